@@ -191,10 +191,16 @@ struct hf_error *ipvs_write_status(struct hf_writer *writer)
 struct hf_error *ipvs_check_state(const char *resource)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    struct hf_error *error = ask("<status/>", &reply);
+    struct hf_buf request = {0};
+    struct hf_error *error;
     const xmlNode *service = NULL;
     const char *mode;
 
+    hf_buf_puts(&request, "<status resource='");
+    hf_buf_xml(&request, resource);
+    hf_buf_puts(&request, "'/>");
+    error = ask(hf_buf_text(&request), &reply);
+    hf_buf_free(&request);
     if (error != NULL)
         return error;
     HF_XML_EACH (each, xmlDocGetRootElement(reply), "service")

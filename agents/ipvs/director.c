@@ -600,7 +600,7 @@ bool director_is_telling(const struct director *director)
     return news_are_under_way(director->news);
 }
 
-char *director_status(struct director *director)
+char *director_status(struct director *director, const char *resource)
 {
     static const char *const forwards[] = {"nat", "?", "tun", "dr"};
     struct hf_buf out = {0};
@@ -611,6 +611,8 @@ char *director_status(struct director *director)
         const struct pool *pool = served->pool;
         const struct table_service *is = table_find(&director->table, &served->key);
 
+        if (resource != NULL && strcmp(served->name, resource) != 0)
+            continue;
         hf_buf_puts(&out, "<service resource='");
         hf_buf_xml(&out, served->name);
         hf_buf_printf(&out, "' at='%s' scheduler='%s' forward='%s' mode='%s' mode-text='%s' for-ms='%lld'>",
@@ -644,8 +646,6 @@ struct hf_error *director_new(qb_loop_t *loop, const char *folder, struct direct
     error = kernel_open(loop, &hooks, director, &director->kernel);
     if (error == NULL)
         error = host_new(loop, &host, &director->host);
-    if (error == NULL)
-        error = director_load(director);
     if (error != NULL)
         director_free(HF_STEAL(director));
     *result = director;

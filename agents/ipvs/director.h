@@ -13,7 +13,7 @@
 
 struct director;
 
-/* folder: where the statements are, NAME.service; the loop is the caller's. */
+/* folder: where the statements are, NAME.service, for director_load(); the loop is the caller's. */
 struct hf_error *director_new(qb_loop_t *loop, const char *folder, struct director **director) HF_MUST_CHECK;
 /* What the kernel has stays.  NULL is fine. */
 void director_free(struct director *director);
@@ -29,7 +29,7 @@ bool director_is_idle(const struct director *director);
 bool director_is_telling(const struct director *director);
 /* Has the kernel count connections now, and calls ready then.  One at a time. */
 void director_count(struct director *director, void (*ready)(void *context), void *context);
-/* Services and servers as XML elements.  The caller frees. */
-char *director_status(struct director *director);
+/* Services and servers as XML elements: all, or that of one resource.  The caller frees. */
+char *director_status(struct director *director, const char *resource);
 
 #endif

@@ -107,7 +107,7 @@ static void reload(struct daemon *daemon, uint64_t client)
 static void on_counted(void *context)
 {
     struct daemon *daemon = context;
-    HF_CLEANUP(hf_freep) char *status = director_status(daemon->director);
+    HF_CLEANUP(hf_freep) char *status = director_status(daemon->director, NULL);
 
     for (size_t i = 0; i < daemon->asking_count; i++)
         answer(daemon, daemon->asking[i], HF_OK, "", status);
@@ -123,6 +123,11 @@ static void on_request(void *context, uint64_t client, const char *user, const c
 
     if (root != NULL && hf_xml_is(root, "reload")) {
         reload(daemon, client);
+    } else if (root != NULL && hf_xml_is(root, "status") && hf_xml_get(root, "resource") != NULL) {
+        /* A monitor's: each service has one, so it must not cost a reading of the whole table. */
+        HF_CLEANUP(hf_freep) char *status = director_status(daemon->director, hf_xml_get(root, "resource"));
+
+        answer(daemon, client, HF_OK, "", status);
     } else if (root != NULL && hf_xml_is(root, "status")) {
         hf_grow(&daemon->asking, &daemon->asking_capacity, daemon->asking_count + 1, sizeof(*daemon->asking));
         daemon->asking[daemon->asking_count++] = client;
@@ -135,18 +140,24 @@ static void on_request(void *context, uint64_t client, const char *user, const c
     hf_error_free(error);
 }
 
-static int32_t on_signal(int32_t number, void *context)
+/* A refusal does not end the daemon, not even at its start: the agent learns the reason by asking it. */
+static void load(struct daemon *daemon)
 {
-    struct daemon *daemon = context;
-    struct hf_error *error = NULL;
+    struct hf_error *error = director_load(daemon->director);
 
-    if (number == SIGHUP)
-        error = director_load(daemon->director);
-    else
-        qb_loop_stop(daemon->loop);
     if (error != NULL)
         hf_warn("%s; everything stays as it was", hf_error_text(error));
     hf_error_free(error);
+}
+
+static int32_t on_signal(int32_t number, void *context)
+{
+    struct daemon *daemon = context;
+
+    if (number == SIGHUP)
+        load(daemon);
+    else
+        qb_loop_stop(daemon->loop);
     return 0;
 }
 
@@ -169,18 +180,20 @@ static struct hf_error *serve(const char *folder)
 
     take_descriptors();
     hf_make_folder_of(inside);
-    error = director_new(daemon.loop, folder, &daemon.director);
+    /* The socket first: a second daemon ends before it has touched anything. */
+    error = hf_control_listen(daemon.loop, IPVS_CONTROL_NAME, on_request, &daemon, &daemon.control);
     if (error == NULL)
-        error = hf_control_listen(daemon.loop, IPVS_CONTROL_NAME, on_request, &daemon, &daemon.control);
+        error = director_new(daemon.loop, folder, &daemon.director);
     if (error == NULL) {
+        load(&daemon);
         qb_loop_signal_add(daemon.loop, QB_LOOP_HIGH, SIGTERM, &daemon, on_signal, NULL);
         qb_loop_signal_add(daemon.loop, QB_LOOP_HIGH, SIGINT, &daemon, on_signal, NULL);
         qb_loop_signal_add(daemon.loop, QB_LOOP_HIGH, SIGHUP, &daemon, on_signal, NULL);
         hf_notice("serving %s", folder);
         qb_loop_run(daemon.loop);
         hf_notice("stopped; the kernel goes on with what it has");
-        hf_control_unlisten(daemon.control);
     }
+    hf_control_unlisten(daemon.control);
     free(daemon.asking);
     director_free(daemon.director);
     qb_loop_destroy(daemon.loop);
