@@ -48,10 +48,6 @@ static struct hf_error *clear_orders(struct network *network, const struct order
 {
     struct hf_error *error = NULL;
 
-    for (size_t i = 0; i < orders->vip_count && error == NULL; i++)
-        if (orders->vips[i].flags & GUARD_VIP_ASSIGN)
-            error = clear_address(network, orders->vips[i].interface, &orders->vips[i].address,
-                                  orders->vips[i].prefix);
     for (size_t i = 0; i < orders->router_count && error == NULL; i++)
         error = clear_router(network, &orders->routers[i]);
     return error;

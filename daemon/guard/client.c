@@ -52,8 +52,6 @@ struct guard_client {
     struct guard_want *wants;
     size_t want_count;
     uint32_t serial; /* of the last one that is new */
-    struct guard_vip *vips;
-    size_t vip_count;
     struct dropped *dropped;
     size_t dropped_count;
     struct guard_router_priority *priorities;
@@ -378,22 +376,7 @@ static bool say_unwant(struct guard_client *client, const char *lock)
 {
     struct guard_frame frame = {.type = GUARD_UNWANT};
 
-    guard_copy(frame.release.lock, sizeof(frame.release.lock), lock);
-    return say(client, &frame);
-}
-
-static bool say_vip(struct guard_client *client, const struct guard_vip *vip)
-{
-    const struct guard_frame frame = {.type = GUARD_VIP_ADD, .vip = *vip};
-
-    return say(client, &frame);
-}
-
-static bool say_vip_remove(struct guard_client *client, const char *id)
-{
-    struct guard_frame frame = {.type = GUARD_VIP_REMOVE};
-
-    guard_copy(frame.vip.id, sizeof(frame.vip.id), id);
+    guard_copy(frame.want.lock, sizeof(frame.want.lock), lock);
     return say(client, &frame);
 }
 
@@ -425,8 +408,6 @@ static void follow_router(struct guard_client *client, const struct guard_router
 
     if (!known && !router->gone && priority != NULL && !client->observer)
         say_priority(client, priority);
-    if (client->hooks->router != NULL)
-        client->hooks->router(client->context, router);
 }
 
 static void follow_routers(struct guard_client *client)
@@ -441,14 +422,6 @@ static void follow_routers(struct guard_client *client)
     free(all);
 }
 
-static struct guard_vip *find_vip(const struct guard_client *client, const char *id)
-{
-    for (size_t i = 0; i < client->vip_count; i++)
-        if (strcmp(client->vips[i].id, id) == 0)
-            return &client->vips[i];
-    return NULL;
-}
-
 static void keep_want(struct guard_client *client, const struct guard_want *want)
 {
     struct guard_want *known = find_want(client, want->lock);
@@ -458,17 +431,6 @@ static void keep_want(struct guard_client *client, const struct guard_want *want
         known = &client->wants[client->want_count++];
     }
     *known = *want;
-}
-
-static void keep_vip(struct guard_client *client, const struct guard_vip *vip)
-{
-    struct guard_vip *known = find_vip(client, vip->id);
-
-    if (known == NULL) {
-        client->vips = hf_realloc(client->vips, client->vip_count + 1, sizeof(*client->vips));
-        known = &client->vips[client->vip_count++];
-    }
-    *known = *vip;
 }
 
 static void drop(struct guard_client *client, enum dropped_kind kind, const char *name)
@@ -503,23 +465,9 @@ static void adopt(struct guard_client *client)
         else
             want->serial = lock->want.serial; /* it is wanted still, not anew */
     }
-    for (size_t i = 0; i < client->status.vip_count; i++) {
-        const struct guard_vip *vip = &client->status.vips[i].vip;
-
-        if (!(vip->flags & GUARD_VIP_ROUTED) && find_vip(client, vip->id) == NULL &&
-            !is_dropped(client, DROPPED_VIP, vip->id))
-            keep_vip(client, vip);
-    }
     free(client->dropped);
     client->dropped = NULL;
     client->dropped_count = 0;
-}
-
-static bool same_vip(const struct guard_vip *a, const struct guard_vip *b)
-{
-    return strcmp(a->id, b->id) == 0 && strcmp(a->lock, b->lock) == 0 &&
-           strcmp(a->interface, b->interface) == 0 && guard_address_equal(&a->address, &b->address) &&
-           a->prefix == b->prefix && a->flags == b->flags;
 }
 
 /* Makes the guard's orders the same as ours. */
@@ -527,11 +475,6 @@ static void reconcile(struct guard_client *client)
 {
     const struct guard_status *status = &client->status;
 
-    for (size_t i = 0; i < status->vip_count; i++)
-        if (!(status->vips[i].vip.flags & GUARD_VIP_ROUTED) &&
-            find_vip(client, status->vips[i].vip.id) == NULL &&
-            !say_vip_remove(client, status->vips[i].vip.id))
-            return;
     for (size_t i = 0; i < status->lock_count; i++)
         if (status->locks[i].wanted && find_want(client, status->locks[i].want.lock) == NULL &&
             !say_unwant(client, status->locks[i].want.lock))
@@ -543,12 +486,6 @@ static void reconcile(struct guard_client *client)
              lock->want.serial != client->wants[i].serial ||
              lock->want.drain_ms != client->wants[i].drain_ms) &&
             !say_want(client, &client->wants[i]))
-            return;
-    }
-    for (size_t i = 0; i < client->vip_count; i++) {
-        const struct guard_vip_state *vip = status_vip(status, client->vips[i].id);
-
-        if ((vip == NULL || !same_vip(&vip->vip, &client->vips[i])) && !say_vip(client, &client->vips[i]))
             return;
     }
 }
@@ -758,7 +695,6 @@ void guard_client_free(struct guard_client *client)
     status_clear(&client->status);
     status_clear(&client->incoming);
     free(client->wants);
-    free(client->vips);
     free(client->dropped);
     free(client->priorities);
     free(client->owned);
@@ -789,19 +725,6 @@ struct hf_error *guard_client_want(struct guard_client *client, const struct gua
     return NULL;
 }
 
-struct hf_error *guard_client_vip(struct guard_client *client, const struct guard_vip *vip)
-{
-    const struct guard_frame frame = {.type = GUARD_VIP_ADD, .vip = *vip};
-    struct hf_error *error = check_order(&frame);
-
-    if (error != NULL)
-        return error;
-    keep_vip(client, vip);
-    if (client->synced)
-        say(client, &frame);
-    return NULL;
-}
-
 void guard_client_unwant(struct guard_client *client, const char *lock)
 {
     struct guard_want *want = find_want(client, lock);
@@ -815,33 +738,6 @@ void guard_client_unwant(struct guard_client *client, const char *lock)
     drop(client, DROPPED_LOCK, lock);
     if (client->synced)
         say_unwant(client, lock);
-}
-
-void guard_client_vip_remove(struct guard_client *client, const char *id)
-{
-    struct guard_vip *vip = find_vip(client, id);
-
-    if (vip != NULL)
-        *vip = client->vips[--client->vip_count];
-    drop(client, DROPPED_VIP, id);
-    if (client->synced)
-        say_vip_remove(client, id);
-}
-
-struct hf_error *guard_client_release(struct guard_client *client, const char *lock, const char *node)
-{
-    struct guard_frame frame = {.type = GUARD_RELEASE};
-
-    guard_copy(frame.release.lock, sizeof(frame.release.lock), lock);
-    guard_copy(frame.release.node, sizeof(frame.release.node), node == NULL ? "" : node);
-
-    struct hf_error *error = check_order(&frame);
-
-    if (error != NULL)
-        return error;
-    if (!client->synced || !say(client, &frame))
-        return hf_error_new(HF_FAILED, "lock %s was not handed over: holdfast-guard is not reachable", lock);
-    return NULL;
 }
 
 void guard_client_alive(struct guard_client *client, const struct guard_alive *alive)
@@ -872,14 +768,6 @@ struct hf_error *guard_client_priority(struct guard_client *client,
     if (client->synced && status_router(&client->status, priority->id) != NULL)
         say_priority(client, priority);
     return NULL;
-}
-
-void guard_client_priority_forget(struct guard_client *client, const char *id)
-{
-    struct guard_router_priority *known = find_priority(client, id);
-
-    if (known != NULL)
-        *known = client->priorities[--client->priority_count];
 }
 
 void guard_client_quorum(struct guard_client *client, const struct guard_quorum *quorum)

@@ -2,8 +2,8 @@
  *
  * The client connects, and connects again when the connection is lost.  It remembers what was ordered and
  * what the guard last said.  The first time it reaches a guard it adopts the orders that it finds (holdfastd
- * was restarted: what it does not want it takes back by guard_client_unwant() and
- * guard_client_vip_remove()); after that its own list is what holds, whatever a restarted guard remembers.
+ * was restarted: what it does not want it takes back by guard_client_unwant());
+ * after that its own list is what holds, whatever a restarted guard remembers.
  * Routers are none of it: agents order them (agent.h), the guard keeps them, and here is only news of them,
  * and what the scheduler says of their priorities.
  *
@@ -48,10 +48,6 @@ struct guard_client_hooks {
      * lock up again within its lease. */
     void (*owned)(void *context, const char *lock, uint64_t token);
     void (*lost)(void *context, const char *lock, uint64_t token);
-    /* A router is there, is no longer (state->gone), changed its state, or was told to be MASTER or not; also
-     * for each that is there when a guard was reached.  What differs from the CIB is to be adopted. Borrowed.
-     */
-    void (*router)(void *context, const struct guard_router_state *state);
     /* Anything in guard_client_status() changed, except the times of leases that were extended. */
     void (*changed)(void *context);
     /* A lease was extended when left_ns of it were left; NULL: nobody wants to know. */
@@ -74,15 +70,9 @@ void guard_client_free(struct guard_client *client);
 /* Orders.  They are kept here and reach the guard now or once it is there.  HF_REFUSED, with nothing
  * changed, if a name or number breaks a limit of protocol.h. */
 struct hf_error *guard_client_want(struct guard_client *client, const struct guard_want *want) HF_MUST_CHECK;
-struct hf_error *guard_client_vip(struct guard_client *client, const struct guard_vip *vip) HF_MUST_CHECK;
 /* Takes an order back; one that was never given is fine.  A lock is not owned from this call on, without
  * lost(); wanted again, it is owned once the guard has got it anew. */
 void guard_client_unwant(struct guard_client *client, const char *lock);
-void guard_client_vip_remove(struct guard_client *client, const char *id);
-/* Hands a lock over to node (NULL: whoever comes); this node stays in the queue behind it.  HF_FAILED if the
- * guard is not there: such an order is not kept. */
-struct hf_error *guard_client_release(struct guard_client *client, const char *lock,
-                                      const char *node) HF_MUST_CHECK;
 /* The heartbeat; to be said about three times in alive->limit_ms. */
 void guard_client_alive(struct guard_client *client, const struct guard_alive *alive);
 
@@ -90,8 +80,6 @@ void guard_client_alive(struct guard_client *client, const struct guard_alive *a
  * or number breaks a limit of protocol.h. */
 struct hf_error *guard_client_priority(struct guard_client *client,
                                        const struct guard_router_priority *priority) HF_MUST_CHECK;
-/* The router's resource is no longer: its priority need not be remembered. */
-void guard_client_priority_forget(struct guard_client *client, const char *id);
 /* Whether this node is quorate; needed where no lock servers are configured, harmless where they are. */
 void guard_client_quorum(struct guard_client *client, const struct guard_quorum *quorum);
 /* A node left (fenced: and is certainly off): its VIPs may be free.  Not kept. */

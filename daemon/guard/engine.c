@@ -65,9 +65,6 @@ static struct orders collect_orders(const struct engine *engine)
     for (size_t i = 0; i < engine->lock_count; i++)
         if (!engine->locks[i]->routed && (engine->locks[i]->wanted || engine->locks[i]->restarting))
             orders_add_want(&orders, &engine->locks[i]->want);
-    for (const struct vip *vip = engine->vips.first; vip != NULL; vip = vip->next)
-        if (!(vip->order.flags & GUARD_VIP_ROUTED))
-            orders_add_vip(&orders, &vip->order);
     routers_collect(engine->routers, &orders);
     return orders;
 }
@@ -524,13 +521,6 @@ static bool is_routed(const struct engine *engine, const char *lock)
     return known != NULL && known->routed;
 }
 
-static bool is_routers_vip(const struct engine *engine, const char *id)
-{
-    const struct vip *vip = vips_find(&engine->vips, id);
-
-    return vip != NULL && (vip->order.flags & GUARD_VIP_ROUTED);
-}
-
 char *engine_order(struct engine *engine, const struct guard_frame *frame, int64_t now)
 {
     char *refusal = NULL;
@@ -540,20 +530,8 @@ char *engine_order(struct engine *engine, const struct guard_frame *frame, int64
         refusal = engine_want(engine, &frame->want, now);
         break;
     case GUARD_UNWANT:
-        if (!is_routed(engine, frame->release.lock))
-            engine_unwant(engine, frame->release.lock, now);
-        break;
-    case GUARD_RELEASE:
-        refusal = engine_hand_over(engine, frame->release.lock, frame->release.node, now);
-        break;
-    case GUARD_VIP_ADD:
-        refusal = engine_protect(engine, &frame->vip, now);
-        break;
-    case GUARD_VIP_REMOVE:
-        if (is_routers_vip(engine, frame->vip.id))
-            refusal = hf_asprintf("VIP %s is a router's: it goes with the router", frame->vip.id);
-        else
-            engine_unprotect(engine, frame->vip.id);
+        if (!is_routed(engine, frame->want.lock))
+            engine_unwant(engine, frame->want.lock, now);
         break;
     case GUARD_ALIVE:
         order_alive(engine, &frame->alive, now);
@@ -573,7 +551,7 @@ char *engine_order(struct engine *engine, const struct guard_frame *frame, int64
     default:
         return hf_asprintf("a frame of type %u is no order", (unsigned)frame->type);
     }
-    if (refusal == NULL && frame->type != GUARD_RELEASE)
+    if (refusal == NULL)
         engine_save(engine);
     settle(engine, now);
     return refusal;
@@ -613,8 +591,6 @@ void engine_needs(const struct engine *engine,
 /* What the last guard of this boot had been told; its gates and addresses may still be at work. */
 static void take_up(struct engine *engine, const struct orders *orders, int64_t now)
 {
-    for (size_t i = 0; i < orders->vip_count; i++)
-        engine_take_up_vip(engine, &orders->vips[i], now);
     for (size_t i = 0; i < orders->router_count; i++)
         routers_take_up(engine->routers, &orders->routers[i], now);
     check_all(engine, now);

@@ -41,7 +41,6 @@ struct hf_error *orders_boot(uint8_t boot[ORDERS_BOOT_BYTES])
 void orders_clear(struct orders *orders)
 {
     free(orders->wants);
-    free(orders->vips);
     free(orders->routers);
     *orders = (struct orders){0};
 }
@@ -50,12 +49,6 @@ void orders_add_want(struct orders *orders, const struct guard_want *want)
 {
     orders->wants = hf_realloc(orders->wants, orders->want_count + 1, sizeof(*want));
     orders->wants[orders->want_count++] = *want;
-}
-
-void orders_add_vip(struct orders *orders, const struct guard_vip *vip)
-{
-    orders->vips = hf_realloc(orders->vips, orders->vip_count + 1, sizeof(*vip));
-    orders->vips[orders->vip_count++] = *vip;
 }
 
 void orders_add_router(struct orders *orders, const struct guard_router *router)
@@ -81,8 +74,6 @@ void orders_encode(const struct orders *orders, const uint8_t boot[ORDERS_BOOT_B
     hf_put_u64(buf, orders->top);
     for (size_t i = 0; i < orders->want_count; i++)
         put_frame(buf, &(struct guard_frame){.type = GUARD_WANT, .want = orders->wants[i]});
-    for (size_t i = 0; i < orders->vip_count; i++)
-        put_frame(buf, &(struct guard_frame){.type = GUARD_VIP_ADD, .vip = orders->vips[i]});
     for (size_t i = 0; i < orders->router_count; i++)
         put_frame(buf, &(struct guard_frame){.type = GUARD_ROUTER_ADD, .router = orders->routers[i]});
     if (orders->alive.limit_ms > 0)
@@ -94,9 +85,6 @@ static struct hf_error *take_order(struct orders *orders, const struct guard_fra
     switch (frame->type) {
     case GUARD_WANT:
         orders_add_want(orders, &frame->want);
-        return NULL;
-    case GUARD_VIP_ADD:
-        orders_add_vip(orders, &frame->vip);
         return NULL;
     case GUARD_ROUTER_ADD:
         orders_add_router(orders, &frame->router);

@@ -12,8 +12,6 @@ enum { ORDERS_BOOT_BYTES = 16, ORDERS_FILE_MAX = 2 * 1024 * 1024 };
 struct orders {
     struct guard_want *wants;
     size_t want_count;
-    struct guard_vip *vips;
-    size_t vip_count;
     struct guard_router *routers; /* of agents, with how each stands in its flags */
     size_t router_count;
     struct guard_alive alive; /* the last heartbeat; limit_ms 0 for none */
@@ -27,7 +25,6 @@ struct hf_error *orders_boot(uint8_t boot[ORDERS_BOOT_BYTES]) HF_MUST_CHECK;
 void orders_clear(struct orders *orders);
 /* Adds a copy. */
 void orders_add_want(struct orders *orders, const struct guard_want *want);
-void orders_add_vip(struct orders *orders, const struct guard_vip *vip);
 void orders_add_router(struct orders *orders, const struct guard_router *router);
 
 /* Appends the file's bytes.  boot: this boot's id; orders of another boot are none. */

@@ -111,19 +111,8 @@ static const char *frame_fault(const struct guard_frame *frame)
     case GUARD_HELLO:
         return (unsigned)frame->kind <= GUARD_AGENT ? NULL : "a client is none of 0 to 2";
     case GUARD_WANT:
-        return want_fault(&frame->want);
-    case GUARD_RELEASE:
-        if (frame->release.node[0] != '\0' && !guard_name_ok(frame->release.node))
-            return "a node's name has to be " GUARD_NAME_RULE;
-        /* fall through */
     case GUARD_UNWANT:
-        return guard_name_ok(frame->release.lock) ? NULL : "a lock's name has to be " GUARD_NAME_RULE;
-    case GUARD_VIP_ADD:
-        if (frame->vip.flags & GUARD_VIP_ROUTED)
-            return "a VIP of a router is ordered with the router";
-        return vip_fault(&frame->vip);
-    case GUARD_VIP_REMOVE:
-        return guard_name_ok(frame->vip.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
+        return want_fault(&frame->want);
     case GUARD_ALIVE:
         return frame->alive.limit_ms > 0 ? NULL : "a heartbeat's limit is more than 0 ms";
     default:
@@ -285,17 +274,8 @@ static void put_body(struct hf_buf *buf, const struct guard_frame *frame)
     case GUARD_WANT:
         put_want(buf, &frame->want);
         break;
-    case GUARD_RELEASE:
-        hf_put_string(buf, frame->release.node);
-        /* fall through */
     case GUARD_UNWANT:
-        hf_put_string(buf, frame->release.lock);
-        break;
-    case GUARD_VIP_ADD:
-        put_vip(buf, &frame->vip);
-        break;
-    case GUARD_VIP_REMOVE:
-        hf_put_string(buf, frame->vip.id);
+        hf_put_string(buf, frame->want.lock);
         break;
     case GUARD_ALIVE:
         hf_put_u8(buf, frame->alive.needed);
@@ -480,17 +460,8 @@ static bool get_body(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_WANT:
         get_want(reader, &frame->want);
         return true;
-    case GUARD_RELEASE:
-        guard_get_text(reader, frame->release.node, sizeof(frame->release.node));
-        /* fall through */
     case GUARD_UNWANT:
-        guard_get_text(reader, frame->release.lock, sizeof(frame->release.lock));
-        return true;
-    case GUARD_VIP_ADD:
-        get_vip(reader, &frame->vip);
-        return true;
-    case GUARD_VIP_REMOVE:
-        guard_get_text(reader, frame->vip.id, sizeof(frame->vip.id));
+        guard_get_text(reader, frame->want.lock, sizeof(frame->want.lock));
         return true;
     case GUARD_ALIVE:
         frame->alive.needed = guard_get_bool(reader);

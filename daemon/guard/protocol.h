@@ -43,10 +43,8 @@ enum {
 enum guard_frame_type {
     GUARD_HELLO = 1,      /* both ways */
     GUARD_WANT = 2,       /* to the guard: want; again to change rank or drain */
-    GUARD_UNWANT = 3,     /* lock (all but its VIPs has stopped already) */
-    GUARD_RELEASE = 4,    /* lock, node: hand it over to node ("": whoever comes), and stay in the queue */
-    GUARD_VIP_ADD = 5,    /* vip; again to change it */
-    GUARD_VIP_REMOVE = 6, /* id in vip.id */
+    GUARD_UNWANT = 3,     /* want.lock: all that it covered has stopped already */
+    /* 4, 5 and 6 are not used, and not to be used again. */
     GUARD_ALIVE = 7,      /* alive */
     /* From agents: each has a serial number, and is answered by ANSWER with the same. */
     GUARD_ROUTER_ADD = 8,      /* router; again to change it */
@@ -217,11 +215,6 @@ struct guard_frame {
     uint32_t serial; /* ROUTER_ADD, _REMOVE, _PROMOTE, _DEMOTE, _TRACK */
     union {
         struct guard_want want;
-        struct {
-            char lock[GUARD_NAME_MAX + 1];
-            char node[GUARD_NAME_MAX + 1];
-        } release; /* UNWANT (lock), RELEASE */
-        struct guard_vip vip;
         struct guard_alive alive;
         struct guard_lock lock;
         struct {

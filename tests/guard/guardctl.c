@@ -2,10 +2,9 @@
  *
  *     guardctl [--socket PATH] ORDER... [once]
  *
- *     want LOCK RANK DRAIN-MS                         vip ID LOCK INTERFACE ADDRESS PREFIX FLAGS
- *     release LOCK NODE (- for whoever comes)
+ *     want LOCK RANK DRAIN-MS
  *     alive LIMIT-MS PERIOD-MS (0: says once that nothing is needed)
- *     priority ROUTER PRIORITY RANK                   quorum 0|1 NOTICE-MS
+ *     priority VIP PRIORITY RANK                      quorum 0|1 NOTICE-MS
  *     hint NODE 0|1 (1: fenced)
  *
  * Gives the orders, then prints what it is told, each line with CLOCK_BOOTTIME in ms, until it is killed;
@@ -29,7 +28,6 @@ struct tool {
     struct guard_alive alive;
     uint32_t period_ms;
     bool once;
-    const char *release, *successor;
     const char *hint;
     bool fenced;
 };
@@ -75,8 +73,6 @@ static void on_attached(void *context, bool same)
     say("attached", same ? "again" : "first", 0);
     if (tool->alive.limit_ms > 0 && !same)
         beat(tool);
-    if (tool->release != NULL)
-        must(guard_client_release(tool->client, tool->release, tool->successor));
     if (tool->hint != NULL)
         guard_client_hint(tool->client, tool->hint, tool->fenced);
     if (tool->once)
@@ -113,16 +109,6 @@ static int take_order(struct tool *tool, int count, char **words)
         must(guard_client_want(tool->client, &want));
         return 4;
     }
-    if (count >= 7 && strcmp(words[0], "vip") == 0) {
-        struct guard_vip vip = {.prefix = (uint8_t)atoi(words[5]), .flags = (uint8_t)atoi(words[6])};
-
-        guard_copy(vip.id, sizeof(vip.id), words[1]);
-        guard_copy(vip.lock, sizeof(vip.lock), words[2]);
-        guard_copy(vip.interface, sizeof(vip.interface), words[3]);
-        must(guard_address_parse(words[4], &vip.address));
-        must(guard_client_vip(tool->client, &vip));
-        return 7;
-    }
     if (count >= 4 && strcmp(words[0], "priority") == 0) {
         struct guard_router_priority priority = {.priority = (uint8_t)atoi(words[2]),
                                                  .rank = (uint8_t)atoi(words[3])};
@@ -139,11 +125,6 @@ static int take_order(struct tool *tool, int count, char **words)
     if (count >= 3 && strcmp(words[0], "hint") == 0) {
         tool->hint = words[1];
         tool->fenced = atoi(words[2]) != 0;
-        return 3;
-    }
-    if (count >= 3 && strcmp(words[0], "release") == 0) {
-        tool->release = words[1];
-        tool->successor = strcmp(words[2], "-") == 0 ? NULL : words[2];
         return 3;
     }
     if (count >= 3 && strcmp(words[0], "alive") == 0) {

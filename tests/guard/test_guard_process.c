@@ -29,7 +29,7 @@
 
 #define MS INT64_C(1000000)
 #define TOLERANCE (20 * MS)
-#define LOCK "vip/web"
+#define LOCK "rsc/web" /* holdfastd's; the VIP has its own, which comes and goes with it */
 
 enum { SERVERS = 3 };
 
@@ -264,25 +264,17 @@ static int end_all(void **state)
 
 /* --- orders --- */
 
-static void order_vips(struct news *news)
+static void start_vip(void)
 {
-    static const char *const addresses[] = {NETLAB_VIP4, NETLAB_VIP6};
-
-    for (int i = 0; i < 2; i++) {
-        struct guard_vip vip = {.lock = LOCK, .interface = "v0", .flags = GUARD_VIP_ASSIGN};
-
-        snprintf(vip.id, sizeof(vip.id), "web%d", i);
-        assert_null(guard_address_parse(addresses[i], &vip.address));
-        vip.prefix = i == 0 ? 32 : 128;
-        assert_null(guard_client_vip(news->client, &vip));
-    }
+    netlab_run("./holdfast-vip start web nic=v0 'ip=" NETLAB_VIP4 "/32 " NETLAB_VIP6 "/128'");
 }
 
 static void order_all(struct news *news)
 {
     const struct guard_want want = {.lock = LOCK};
 
-    order_vips(news);
+    start_vip();
+    netlab_run("./holdfast-vip promote web");
     assert_null(guard_client_want(news->client, &want));
 }
 
@@ -341,7 +333,7 @@ static void test_own(void **state)
 {
     netlab_run("ip addr del " NETLAB_VIP4 "/32 dev v0; ip -6 addr del " NETLAB_VIP6 "/128 dev v0");
     open_client(&holdfastd);
-    order_vips(&holdfastd);
+    start_vip();
     spin_until(&holdfastd, &holdfastd.attached, 1, 5000);
     spin(&holdfastd, 100);
     assert_int_equal(guard_client_status(holdfastd.client)->vip_count, 2);
@@ -414,7 +406,7 @@ static void restart_holdfastd(bool orders)
     assert_true(holdfastd.owned_then); /* or what has a lock would be stopped for want of it */
     spin(&holdfastd, 50);
     assert_int_equal(guard_client_status(holdfastd.client)->vip_count, 2);
-    assert_int_equal(guard_client_status(holdfastd.client)->lock_count, 1);
+    assert_int_equal(guard_client_status(holdfastd.client)->lock_count, 2);
     assert_int_equal(holdfastd.owned, 1);
     assert_int_equal(holdfastd.token, token);
     check_no_gap();
@@ -654,9 +646,6 @@ static void test_no_fork_no_disk(void **state)
 static void test_user_space_only(void **state)
 {
     struct news other;
-    struct guard_vip vip = {
-        .id = "own", .lock = "vip/own", .interface = "v0", .prefix = 32, .flags = GUARD_VIP_ASSIGN};
-    const struct guard_want want = {.lock = "vip/own"};
     char socket[128];
 
     write_file(in_work("other.conf"),
@@ -669,15 +658,11 @@ static void test_user_space_only(void **state)
 
     snprintf(socket, sizeof(socket), "%s/other.sock", work);
     open_client_at(&other, socket);
-    assert_null(guard_address_parse("10.9.0.9", &vip.address));
-    assert_null(guard_client_vip(other.client, &vip));
-    assert_null(guard_client_want(other.client, &want));
+    netlab_run("./holdfast-vip start own --socket %s nic=v0 ip=10.9.0.9/32", socket);
     spin_until(&other, &other.attached, 1, 5000);
     assert_false(guard_client_status(other.client)->gate.kernel);
     assert_non_null(strstr(guard_client_status(other.client)->gate.reason, "not on a BPF filesystem"));
-    for (int waited = 0; waited < 10000 && !guard_client_owns(other.client, "vip/own", NULL); waited += 10)
-        spin(&other, 10);
-    assert_true(guard_client_owns(other.client, "vip/own", NULL));
+    netlab_run("./holdfast-vip promote own --socket %s", socket);
     spin(&other, 20);
     assert_true(address_there("10.9.0.9"));
     assert_false(guard_client_status(other.client)->vips[0].protected);
@@ -695,6 +680,7 @@ static void test_user_space_only(void **state)
     spin(&holdfastd, 500);
     for (int waited = 0; waited < 10000 && !guard_client_owns(holdfastd.client, LOCK, NULL); waited += 10)
         spin(&holdfastd, 10);
+    assert_true(answered_within(3000));
 }
 
 /* Why a lock server is of no use is said in words. */
@@ -747,21 +733,25 @@ static void test_real_time(void **state)
 /* Orders that cannot be followed are refused in words. */
 static void test_refusals(void **state)
 {
-    struct guard_vip vip = {.id = "other", .lock = LOCK, .interface = "v0", .prefix = 32};
-
-    assert_null(guard_address_parse(NETLAB_VIP4, &vip.address));
-    assert_null(guard_client_vip(holdfastd.client, &vip));
-    spin_until(&holdfastd, &holdfastd.refused, 1, 3000);
-    assert_non_null(strstr(holdfastd.text, "belongs to VIP web0"));
-    guard_client_vip_remove(holdfastd.client, "other");
-    assert_null(guard_client_release(holdfastd.client, "nothing", NULL));
-    spin_until(&holdfastd, &holdfastd.refused, 2, 3000);
-    assert_non_null(strstr(holdfastd.text, "does not own it"));
-
-    struct hf_error *error = guard_client_release(holdfastd.client, "bad name", NULL);
+    struct hf_error *error = guard_client_want(holdfastd.client, &(struct guard_want){.lock = "bad name"});
+    struct news other;
+    pid_t pid;
 
     assert_int_equal(hf_error_kind(error), HF_REFUSED);
     hf_error_free(error);
+    assert_true(netlab_try("./holdfast-vip start other nic=v0 ip=" NETLAB_VIP4 "/32 2>&1 | "
+                           "grep -q 'belongs to VIP web'"));
+    write_file(in_work("alone.conf"),
+               "[guard]\ncluster = web\nnode = node4\nright = quorum\n"
+               "socket = %s/alone.sock\norders = %s/alone.orders\npins = %s/pins\n",
+               work, work, work);
+    pid = start_guard_with("alone.conf");
+    open_client_at(&other, in_work("alone.sock"));
+    assert_null(guard_client_want(other.client, &(struct guard_want){.lock = LOCK}));
+    spin_until(&other, &other.refused, 1, 5000);
+    assert_non_null(strstr(other.text, "no lock servers are configured"));
+    close_client(&other);
+    end_process(pid);
 }
 
 static void test_status(void **state)
@@ -775,7 +765,7 @@ static void test_status(void **state)
     text = guard_report(&status, false);
     assert_non_null(strstr(text, "gate: kernel\n"));
     assert_non_null(strstr(text, "lock vip/web: owning, token "));
-    assert_non_null(strstr(text, "vip web0: 10.9.0.7/32 on v0, gate open\n"));
+    assert_non_null(strstr(text, "vip web/1: 10.9.0.7/32 on v0, gate open\n"));
     assert_non_null(strstr(text, "server 127.0.0.3: answers"));
     assert_non_null(strstr(text, "watchdog: off\n"));
     guard_status_clear(&status);
@@ -826,6 +816,7 @@ static void test_unwant(void **state)
 {
     spin(&holdfastd, 100);
 
+    netlab_run("./holdfast-vip demote web");
     guard_client_unwant(holdfastd.client, LOCK);
     assert_false(guard_client_owns(holdfastd.client, LOCK, NULL));
     for (int waited = 0; waited < 3000 && guard_client_status(holdfastd.client)->lock_count > 0;
@@ -839,8 +830,7 @@ static void test_unwant(void **state)
     assert_false(address_there(NETLAB_VIP4));
     spin(&holdfastd, 100);
     assert_int_equal(guard_client_status(holdfastd.client)->lock_count, 0);
-    guard_client_vip_remove(holdfastd.client, "web0");
-    guard_client_vip_remove(holdfastd.client, "web1");
+    netlab_run("./holdfast-vip stop web");
     spin(&holdfastd, 200);
     assert_int_equal(guard_client_status(holdfastd.client)->vip_count, 0);
     assert_false(gated());

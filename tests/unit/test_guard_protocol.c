@@ -112,10 +112,7 @@ static size_t examples(struct guard_frame *frames)
     frames[count++] =
         (struct guard_frame){.type = GUARD_HELLO, .instance = 7, .kind = GUARD_AGENT, .pid = 99};
     frames[count++] = (struct guard_frame){.type = GUARD_WANT, .want = want};
-    frames[count++] = (struct guard_frame){.type = GUARD_UNWANT, .release = {.lock = "cluster"}};
-    frames[count++] = (struct guard_frame){.type = GUARD_RELEASE, .release = {"vip/web", "node2"}};
-    frames[count++] = (struct guard_frame){.type = GUARD_VIP_ADD, .vip = vip};
-    frames[count++] = (struct guard_frame){.type = GUARD_VIP_REMOVE, .vip = {.id = "web"}};
+    frames[count++] = (struct guard_frame){.type = GUARD_UNWANT, .want = {.lock = "cluster"}};
     frames[count++] = (struct guard_frame){.type = GUARD_ALIVE, .alive = {true, 3000, true, 12}};
     frames[count++] = (struct guard_frame){
         .type = GUARD_LOCK, .lock = {want, true, GUARD_OWNING, 41, INT64_MAX - 1, 17, 2, "node1"}};
@@ -200,15 +197,15 @@ static void test_members_arrive(void **state)
     struct hf_buf bytes = {0};
 
     examples(frames);
-    encode(&frames[4], &bytes);
+    encode(&frames[6], &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
-    assert_string_equal(frame.vip.id, "web");
-    assert_string_equal(frame.vip.lock, "vip/web");
-    assert_string_equal(frame.vip.interface, "eth0.10");
-    assert_memory_equal(&frame.vip.address, &frames[4].vip.address, 16);
-    assert_int_equal(frame.vip.prefix, 24);
-    assert_int_equal(frame.vip.flags, GUARD_VIP_CLIENTS | GUARD_VIP_ASSIGN);
-    encode(&frames[7], &bytes);
+    assert_string_equal(frame.vip_state.vip.id, "web");
+    assert_string_equal(frame.vip_state.vip.lock, "vip/web");
+    assert_string_equal(frame.vip_state.vip.interface, "eth0.10");
+    assert_memory_equal(&frame.vip_state.vip.address, &frames[6].vip_state.vip.address, 16);
+    assert_int_equal(frame.vip_state.vip.prefix, 24);
+    assert_int_equal(frame.vip_state.vip.flags, GUARD_VIP_CLIENTS | GUARD_VIP_ASSIGN);
+    encode(&frames[4], &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
     assert_string_equal(frame.lock.want.lock, "vip/web");
     assert_int_equal(frame.lock.want.rank, 3);
@@ -247,7 +244,7 @@ static void test_cut_and_long(void **state)
 
 static void test_malformed(void **state)
 {
-    struct guard_frame frame = {.type = GUARD_UNWANT, .release = {.lock = "cluster"}};
+    struct guard_frame frame = {.type = GUARD_UNWANT, .want = {.lock = "cluster"}};
     struct hf_buf bytes = {0};
     uint8_t big[GUARD_FRAME_MAX + 1] = {GUARD_PROTOCOL_VERSION, GUARD_SYNCED};
 
@@ -283,19 +280,19 @@ static void check_not_said(const struct guard_frame *frame, const char *expected
 
 static void test_limits(void **state)
 {
-    struct guard_frame frame = {.type = GUARD_VIP_ADD,
-                                .vip = {.id = "a", .lock = "l", .interface = "eth0", .prefix = 33}};
+    struct guard_frame frame = {.type = GUARD_VIP,
+                                .vip_state.vip = {.id = "a", .lock = "l", .interface = "eth0", .prefix = 33}};
 
-    frame.vip.address = address("10.0.0.1");
+    frame.vip_state.vip.address = address("10.0.0.1");
     check_not_said(&frame, "0 to 32 bits");
-    frame.vip.prefix = 129;
-    frame.vip.address = address("fe80::1");
+    frame.vip_state.vip.prefix = 129;
+    frame.vip_state.vip.address = address("fe80::1");
     check_not_said(&frame, "0 to 128");
-    frame.vip.prefix = 128;
-    strcpy(frame.vip.interface, "a/b");
+    frame.vip_state.vip.prefix = 128;
+    strcpy(frame.vip_state.vip.interface, "a/b");
     check_not_said(&frame, "interface");
-    strcpy(frame.vip.interface, "eth0");
-    frame.vip.flags = 0x80;
+    strcpy(frame.vip_state.vip.interface, "eth0");
+    frame.vip_state.vip.flags = 0x80;
     check_not_said(&frame, "flag");
     frame = (struct guard_frame){.type = GUARD_WANT};
     check_not_said(&frame, "lock's name");

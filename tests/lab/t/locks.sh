@@ -10,7 +10,7 @@
 . "$top/tests/lab/faults.sh"
 . "$top/tests/lab/peers.sh"
 
-booted() { if [ "$1" = n1 ]; then order_vip n1 0; else order_vip n2 1; fi; }
+booted() { order_vip "$1"; }
 
 story "two nodes, an arbiter, a VIP; 2 s to drain for what no gate covers"
 # with a drain, which is not for what the gate covers: the VIP moves at the lease's speed all the same
