@@ -35,6 +35,7 @@ include daemon/holdfastd/module.am
 include daemon/copy/module.am
 include daemon/lease/module.am
 include daemon/guard/module.am
+include daemon/guardd/module.am
 include daemon/vrrp/module.am
 include arbiter/module.am
 include agents/module.am

@@ -38,7 +38,7 @@ PKG_CHECK_MODULES([SYSTEMD], [libsystemd >= 240])
 PKG_CHECK_MODULES([BPF], [libbpf >= 1.1])
 AC_ARG_VAR([BPF_CLANG], [clang with a BPF target, which compiles the gate])
 AC_CHECK_PROGS([BPF_CLANG], [clang clang-19 clang-16 clang-15 clang-14])
-AS_IF([test -z "$BPF_CLANG"], [AC_MSG_ERROR([clang is needed to compile daemon/guard/gate.bpf.c for BPF])])
+AS_IF([test -z "$BPF_CLANG"], [AC_MSG_ERROR([clang is needed to compile daemon/guardd/gate.bpf.c for BPF])])
 AC_CHECK_PROGS([LLVM_STRIP], [llvm-strip llvm-strip-19 llvm-strip-16 llvm-strip-15 llvm-strip-14], [:])
 # Where <asm/types.h> is, which clang for BPF does not know.
 BPF_CPPFLAGS="-I/usr/include/`$CC -print-multiarch 2>/dev/null`"

@@ -11,7 +11,7 @@
 
 #include "cli/command.h"
 #include "cli/metrics.h"
-#include "daemon/guard/report.h"
+#include "daemon/guardd/report.h"
 #include "lib/xml.h"
 
 enum {

@@ -6,7 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/guard/report.h"
+#include "daemon/guardd/report.h"
 
 #define MS INT64_C(1000000)
 
@@ -87,16 +87,16 @@ static void line_lock(struct hf_writer *writer, const struct guard_lock *lock, b
         hf_write_line(writer, "  * Lock %s: held by %s", lock->want.lock, lock->holder);
     else
         hf_write_line(writer, "  * Lock %s: not owned here (%s)", lock->want.lock,
-                      guard_lock_state_name(lock->state));
+                      lease_state_name(lock->state));
 }
 
 static void write_lock(struct hf_writer *writer, const struct guard_lock *lock, int64_t now)
 {
-    bool owned = (lock->state == GUARD_OWNING || lock->state == GUARD_CLOSING) && now < lock->until;
+    bool owned = (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING) && now < lock->until;
 
     hf_write_object(writer, NULL);
     hf_write_string(writer, "lock", NULL, lock->want.lock);
-    hf_write_string(writer, "state", NULL, guard_lock_state_name(lock->state));
+    hf_write_string(writer, "state", NULL, lease_state_name(lock->state));
     hf_write_bool(writer, "owned", NULL, owned);
     hf_write_int(writer, "term", NULL, (int64_t)lock->token);
     hf_write_int(writer, "left-ms", NULL, owned ? (lock->until - now) / MS : 0);
@@ -105,7 +105,7 @@ static void write_lock(struct hf_writer *writer, const struct guard_lock *lock, 
     line_lock(writer, lock, owned, now);
 }
 
-static void write_vip(struct hf_writer *writer, const struct guard_vip_state *vip, int64_t now)
+static void write_gated(struct hf_writer *writer, const struct guard_address_state *vip, int64_t now)
 {
     char address[46];
 
@@ -172,8 +172,8 @@ void locks_write_status(struct hf_writer *writer, const struct guard_status *sta
         write_lock(writer, &status->locks[i], now);
     hf_write_end(writer);
     hf_write_list(writer, "addresses");
-    for (size_t i = 0; i < status->vip_count; i++)
-        write_vip(writer, &status->vips[i], now);
+    for (size_t i = 0; i < status->address_count; i++)
+        write_gated(writer, &status->addresses[i], now);
     hf_write_end(writer);
     write_protection(writer, status);
     write_clock(writer, &status->clock, now);

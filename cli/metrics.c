@@ -259,15 +259,15 @@ static void put_guard(const struct guard_status *guard, int64_t now, struct hf_b
     head(out, "holdfast_lock_owned", "gauge", "Whether this node has the lock");
     for (size_t i = 0; i < guard->lock_count; i++)
         number(out, "holdfast_lock_owned", LABELS({"lock", guard->locks[i].want.lock}),
-               (guard->locks[i].state == GUARD_OWNING || guard->locks[i].state == GUARD_CLOSING) &&
+               (guard->locks[i].state == LEASE_OWNING || guard->locks[i].state == LEASE_CLOSING) &&
                    guard->locks[i].until > now);
     head(out, "holdfast_address_open", "gauge", "Whether this node answers for the address");
-    for (size_t i = 0; i < guard->vip_count; i++) {
+    for (size_t i = 0; i < guard->address_count; i++) {
         char address[46];
 
-        guard_address_text(&guard->vips[i].vip.address, address);
+        guard_address_text(&guard->addresses[i].vip.address, address);
         number(out, "holdfast_address_open",
-               LABELS({"address", address}, {"resource", guard->vips[i].vip.id}), guard->vips[i].until > now);
+               LABELS({"address", address}, {"resource", guard->addresses[i].vip.id}), guard->addresses[i].until > now);
     }
     head(out, "holdfast_gate_kernel", "gauge",
          "Whether the kernel itself silences an owner whose lease has run out");

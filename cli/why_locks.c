@@ -7,7 +7,7 @@
 #include "arbiter/config.h"
 #include "arbiter/words.h"
 #include "cli/hosts.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 
 /* What a path or a name may have that a shell takes as it is. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@%"

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "cli/corosync_conf.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "lib/buf.h"
 #include "setup/aside.h"
 #include "setup/down.h"

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "cli/corosync_conf.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "lib/log.h"
 #include "setup/channel.h"
 #include "setup/down.h"

@@ -8,7 +8,7 @@
 #include "arbiter/command.h"
 #include "arbiter/key.h"
 #include "cli/corosync_conf.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "lib/buf.h"
 #include "setup/files.h"
 #include "setup/hex.h"

@@ -9,7 +9,7 @@
 #include "arbiter/config.h"
 #include "cli/locks.h"
 #include "cli/program.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "lib/buf.h"
 #include "lib/child.h"
 #include "setup/files.h"

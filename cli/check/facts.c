@@ -14,9 +14,9 @@
 
 #include "arbiter/config.h"
 #include "cli/program.h"
-#include "daemon/guard/config.h"
-#include "daemon/guard/names.h"
-#include "daemon/guard/report.h"
+#include "daemon/guardd/config.h"
+#include "daemon/guardd/names.h"
+#include "daemon/guardd/report.h"
 #include "lib/ini.h"
 #include "lib/text.h"
 

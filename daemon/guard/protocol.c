@@ -8,10 +8,6 @@
 #include "lib/wire.h"
 
 static_assert(GUARD_INTERFACE_MAX == IF_NAMESIZE - 1, "an interface's name has its size from the kernel");
-static_assert((int)ROUTER_INTERFACE_MAX == (int)GUARD_INTERFACE_MAX &&
-                  (int)ROUTER_NAME_MAX == (int)GUARD_NAME_MAX &&
-                  (int)ROUTER_SENTENCE_MAX == (int)GUARD_TEXT_MAX,
-              "names and sentences are the same everywhere");
 
 void guard_copy(char *to, size_t size, const char *text)
 {
@@ -34,7 +30,7 @@ static const char *want_fault(const struct guard_want *want)
     return guard_name_ok(want->lock) ? NULL : "a lock's name has to be " GUARD_NAME_RULE;
 }
 
-static const char *vip_fault(const struct guard_vip *vip)
+static const char *gated_fault(const struct guard_address *vip)
 {
     if (!guard_name_ok(vip->id))
         return "a VIP's id has to be " GUARD_NAME_RULE;
@@ -44,7 +40,7 @@ static const char *vip_fault(const struct guard_vip *vip)
         return "a VIP needs the name of a network interface, 1 to 15 printable characters without / and :";
     if (vip->prefix > (guard_address_is_ipv4(&vip->address) ? 32 : 128))
         return "a VIP's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
-    if ((vip->flags & ~GUARD_VIP_FLAGS) != 0)
+    if ((vip->flags & ~GUARD_ADDRESS_FLAGS) != 0)
         return "a VIP has an unknown flag";
     return NULL;
 }
@@ -52,12 +48,12 @@ static const char *vip_fault(const struct guard_vip *vip)
 static const char *state_fault(const struct guard_frame *frame)
 {
     switch (frame->type) {
-    case GUARD_ROUTER:
-        return guard_router_state_fault(&frame->router_state);
+    case GUARD_VIP_STATE:
+        return vip_state_fault(&frame->vip_state);
     case GUARD_FITNESS:
-        return guard_name_ok(frame->fitness.id) ? NULL : "a router's id has to be " GUARD_NAME_RULE;
+        return guard_name_ok(frame->fitness.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_LOCK:
-        if ((unsigned)frame->lock.state > GUARD_CLOSING)
+        if ((unsigned)frame->lock.state > LEASE_CLOSING)
             return "a lock's state is none of 0 to 4";
         if (frame->lock.holder[0] != '\0' && !guard_name_ok(frame->lock.holder))
             return "a lock's holder has to be " GUARD_NAME_RULE;
@@ -67,8 +63,8 @@ static const char *state_fault(const struct guard_frame *frame)
             if (!guard_name_ok(frame->times.items[i].lock))
                 return "a lock's name has to be " GUARD_NAME_RULE;
         return NULL;
-    case GUARD_VIP:
-        return vip_fault(&frame->vip_state.vip);
+    case GUARD_ADDRESS:
+        return gated_fault(&frame->address.vip);
     case GUARD_SERVER:
         return frame->server.index < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
     case GUARD_WATCHDOG:
@@ -80,25 +76,25 @@ static const char *state_fault(const struct guard_frame *frame)
     }
 }
 
-/* Frames about routers, then news. */
-static const char *router_frame_fault(const struct guard_frame *frame)
+/* Frames about VIPs, then news. */
+static const char *vip_frame_fault(const struct guard_frame *frame)
 {
     switch (frame->type) {
-    case GUARD_ROUTER_ADD:
-        return guard_router_fault(&frame->router);
-    case GUARD_ROUTER_PRIORITY:
-        if (!guard_name_ok(frame->router_priority.id))
-            return "a router's id has to be " GUARD_NAME_RULE;
-        if (frame->router_priority.priority > 254 || frame->router_priority.rank > 31)
-            return "a router's priority is 0 to 254, its rank 0 to 31";
+    case GUARD_VIP_START:
+        return vip_config_fault(&frame->vip);
+    case GUARD_VIP_PRIORITY:
+        if (!guard_name_ok(frame->vip_priority.id))
+            return "a VIP's id has to be " GUARD_NAME_RULE;
+        if (frame->vip_priority.priority > 254 || frame->vip_priority.rank > 31)
+            return "a VIP's priority is 0 to 254, its rank 0 to 31";
         return NULL;
     case GUARD_HINT:
         return guard_name_ok(frame->hint.node) ? NULL : "a node's name has to be " GUARD_NAME_RULE;
-    case GUARD_ROUTER_REMOVE:
-    case GUARD_ROUTER_PROMOTE:
-    case GUARD_ROUTER_DEMOTE:
-    case GUARD_ROUTER_TRACK:
-        return guard_router_order_fault(&frame->router_order);
+    case GUARD_VIP_STOP:
+    case GUARD_VIP_PROMOTE:
+    case GUARD_VIP_DEMOTE:
+    case GUARD_VIP_TRACK:
+        return vip_order_fault(&frame->vip_order);
     default:
         return state_fault(frame);
     }
@@ -116,7 +112,7 @@ static const char *frame_fault(const struct guard_frame *frame)
     case GUARD_ALIVE:
         return frame->alive.limit_ms > 0 ? NULL : "a heartbeat's limit is more than 0 ms";
     default:
-        return router_frame_fault(frame);
+        return vip_frame_fault(frame);
     }
 }
 
@@ -135,7 +131,7 @@ static void put_address(struct hf_buf *buf, const struct gate_address *address)
     hf_buf_add(buf, address->bytes, sizeof(address->bytes));
 }
 
-static void put_vip(struct hf_buf *buf, const struct guard_vip *vip)
+static void put_gated(struct hf_buf *buf, const struct guard_address *vip)
 {
     hf_put_string(buf, vip->id);
     hf_put_string(buf, vip->lock);
@@ -171,8 +167,8 @@ static void put_server(struct hf_buf *buf, const struct guard_server *server)
 static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
 {
     switch (frame->type) {
-    case GUARD_ROUTER:
-        guard_put_router_state(buf, &frame->router_state);
+    case GUARD_VIP_STATE:
+        vip_state_put(buf, &frame->vip_state);
         break;
     case GUARD_FITNESS:
         hf_put_string(buf, frame->fitness.id);
@@ -193,12 +189,12 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
             hf_put_u64(buf, (uint64_t)frame->times.items[i].until);
         }
         break;
-    case GUARD_VIP:
-        put_vip(buf, &frame->vip_state.vip);
-        hf_put_u8(buf, frame->vip_state.gone);
-        hf_put_u8(buf, frame->vip_state.protected);
-        hf_put_u64(buf, (uint64_t)frame->vip_state.until);
-        hf_put_string(buf, frame->vip_state.fault);
+    case GUARD_ADDRESS:
+        put_gated(buf, &frame->address.vip);
+        hf_put_u8(buf, frame->address.gone);
+        hf_put_u8(buf, frame->address.protected);
+        hf_put_u64(buf, (uint64_t)frame->address.until);
+        hf_put_string(buf, frame->address.fault);
         break;
     case GUARD_SERVER:
         put_server(buf, &frame->server);
@@ -229,18 +225,18 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
     }
 }
 
-/* Frames about routers, then news. */
-static void put_router_frame(struct hf_buf *buf, const struct guard_frame *frame)
+/* Frames about VIPs, then news. */
+static void put_vip_frame(struct hf_buf *buf, const struct guard_frame *frame)
 {
     switch (frame->type) {
-    case GUARD_ROUTER_ADD:
+    case GUARD_VIP_START:
         hf_put_u32(buf, frame->serial);
-        guard_put_router(buf, &frame->router);
+        vip_config_put(buf, &frame->vip);
         break;
-    case GUARD_ROUTER_PRIORITY:
-        hf_put_string(buf, frame->router_priority.id);
-        hf_put_u8(buf, frame->router_priority.priority);
-        hf_put_u8(buf, frame->router_priority.rank);
+    case GUARD_VIP_PRIORITY:
+        hf_put_string(buf, frame->vip_priority.id);
+        hf_put_u8(buf, frame->vip_priority.priority);
+        hf_put_u8(buf, frame->vip_priority.rank);
         break;
     case GUARD_QUORUM:
         hf_put_u8(buf, frame->quorum.quorate);
@@ -250,12 +246,12 @@ static void put_router_frame(struct hf_buf *buf, const struct guard_frame *frame
         hf_put_string(buf, frame->hint.node);
         hf_put_u8(buf, frame->hint.fenced);
         break;
-    case GUARD_ROUTER_REMOVE:
-    case GUARD_ROUTER_PROMOTE:
-    case GUARD_ROUTER_DEMOTE:
-    case GUARD_ROUTER_TRACK:
+    case GUARD_VIP_STOP:
+    case GUARD_VIP_PROMOTE:
+    case GUARD_VIP_DEMOTE:
+    case GUARD_VIP_TRACK:
         hf_put_u32(buf, frame->serial);
-        guard_put_router_order(buf, &frame->router_order);
+        vip_order_put(buf, &frame->vip_order);
         break;
     default:
         put_state(buf, frame);
@@ -284,7 +280,7 @@ static void put_body(struct hf_buf *buf, const struct guard_frame *frame)
         hf_put_u64(buf, frame->alive.obeyed);
         break;
     default:
-        put_router_frame(buf, frame);
+        put_vip_frame(buf, frame);
         break;
     }
 }
@@ -311,7 +307,7 @@ static void get_want(struct hf_reader *reader, struct guard_want *want)
     want->serial = hf_get_u32(reader);
 }
 
-static void get_vip(struct hf_reader *reader, struct guard_vip *vip)
+static void get_gated(struct hf_reader *reader, struct guard_address *vip)
 {
     guard_get_text(reader, vip->id, sizeof(vip->id));
     guard_get_text(reader, vip->lock, sizeof(vip->lock));
@@ -326,7 +322,7 @@ static void get_lock(struct hf_reader *reader, struct guard_lock *lock)
 {
     get_want(reader, &lock->want);
     lock->wanted = guard_get_bool(reader);
-    lock->state = (enum guard_lock_state)hf_get_u8(reader);
+    lock->state = (enum lease_state)hf_get_u8(reader);
     lock->token = hf_get_u64(reader);
     lock->until = (int64_t)hf_get_u64(reader);
     lock->not_before = (int64_t)hf_get_u64(reader);
@@ -360,8 +356,8 @@ static void get_times(struct hf_reader *reader, struct guard_frame *frame)
 static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
 {
     switch (frame->type) {
-    case GUARD_ROUTER:
-        guard_get_router_state(reader, &frame->router_state);
+    case GUARD_VIP_STATE:
+        vip_state_get(reader, &frame->vip_state);
         return true;
     case GUARD_FITNESS:
         guard_get_text(reader, frame->fitness.id, sizeof(frame->fitness.id));
@@ -378,12 +374,12 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_TIMES:
         get_times(reader, frame);
         return true;
-    case GUARD_VIP:
-        get_vip(reader, &frame->vip_state.vip);
-        frame->vip_state.gone = guard_get_bool(reader);
-        frame->vip_state.protected = guard_get_bool(reader);
-        frame->vip_state.until = (int64_t)hf_get_u64(reader);
-        guard_get_text(reader, frame->vip_state.fault, sizeof(frame->vip_state.fault));
+    case GUARD_ADDRESS:
+        get_gated(reader, &frame->address.vip);
+        frame->address.gone = guard_get_bool(reader);
+        frame->address.protected = guard_get_bool(reader);
+        frame->address.until = (int64_t)hf_get_u64(reader);
+        guard_get_text(reader, frame->address.fault, sizeof(frame->address.fault));
         return true;
     case GUARD_SERVER:
         get_server(reader, &frame->server);
@@ -416,18 +412,18 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
     }
 }
 
-/* Frames about routers, then news. */
-static bool get_router_frame(struct hf_reader *reader, struct guard_frame *frame)
+/* Frames about VIPs, then news. */
+static bool get_vip_frame(struct hf_reader *reader, struct guard_frame *frame)
 {
     switch (frame->type) {
-    case GUARD_ROUTER_ADD:
+    case GUARD_VIP_START:
         frame->serial = hf_get_u32(reader);
-        guard_get_router(reader, &frame->router);
+        vip_config_get(reader, &frame->vip);
         return true;
-    case GUARD_ROUTER_PRIORITY:
-        guard_get_text(reader, frame->router_priority.id, sizeof(frame->router_priority.id));
-        frame->router_priority.priority = hf_get_u8(reader);
-        frame->router_priority.rank = hf_get_u8(reader);
+    case GUARD_VIP_PRIORITY:
+        guard_get_text(reader, frame->vip_priority.id, sizeof(frame->vip_priority.id));
+        frame->vip_priority.priority = hf_get_u8(reader);
+        frame->vip_priority.rank = hf_get_u8(reader);
         return true;
     case GUARD_QUORUM:
         frame->quorum.quorate = guard_get_bool(reader);
@@ -437,12 +433,12 @@ static bool get_router_frame(struct hf_reader *reader, struct guard_frame *frame
         guard_get_text(reader, frame->hint.node, sizeof(frame->hint.node));
         frame->hint.fenced = guard_get_bool(reader);
         return true;
-    case GUARD_ROUTER_REMOVE:
-    case GUARD_ROUTER_PROMOTE:
-    case GUARD_ROUTER_DEMOTE:
-    case GUARD_ROUTER_TRACK:
+    case GUARD_VIP_STOP:
+    case GUARD_VIP_PROMOTE:
+    case GUARD_VIP_DEMOTE:
+    case GUARD_VIP_TRACK:
         frame->serial = hf_get_u32(reader);
-        guard_get_router_order(reader, &frame->router_order);
+        vip_order_get(reader, &frame->vip_order);
         return true;
     default:
         return get_state(reader, frame);
@@ -470,7 +466,7 @@ static bool get_body(struct hf_reader *reader, struct guard_frame *frame)
         frame->alive.obeyed = hf_get_u64(reader);
         return true;
     default:
-        return get_router_frame(reader, frame);
+        return get_vip_frame(reader, frame);
     }
 }
 
@@ -500,13 +496,6 @@ struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_fra
 }
 
 /* --- words --- */
-
-const char *guard_lock_state_name(enum guard_lock_state state)
-{
-    static const char *const names[] = {"idle", "waiting", "bidding", "owning", "closing"};
-
-    return (unsigned)state < HF_ARRAY_LENGTH(names) ? names[state] : "unknown";
-}
 
 const char *guard_watchdog_mode_name(enum guard_watchdog_mode mode)
 {

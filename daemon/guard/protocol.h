@@ -7,7 +7,7 @@
  * A connection begins with HELLO from both sides.  The guard then sends everything it knows (LOCK, VIP,
  * ROUTER, SERVER, GATE, WATCHDOG frames) and SYNCED; after that, each of them again when it changes.  An
  * owner (holdfastd) gives orders, a later owner's HELLO takes over from an earlier one; agents, of which
- * there may be several, give orders about routers (router_frames.h), each of which is answered; an observer
+ * there may be several, give orders about VIPs (vip.h), each of which is answered; an observer
  * only reads.  The guard keeps its orders when who gave them goes and over its own restart, so either may end
  * and come back: client.h brings what holdfastd and the guard know together again.
  *
@@ -21,7 +21,8 @@
 #include <stdint.h>
 
 #include "daemon/guard/address.h"
-#include "daemon/guard/router_frames.h"
+#include "daemon/guard/vip.h"
+#include "daemon/lease/lease.h"
 #include "lib/buf.h"
 #include "lib/error.h"
 
@@ -31,11 +32,8 @@
 enum {
     GUARD_PROTOCOL_VERSION = 1,
     GUARD_FRAME_MAX = 8192,   /* bytes of one frame */
-    GUARD_NAME_MAX = 63,      /* bytes of a lock, node, resource or VIP id: letters, digits and . _ - : @ / */
-    GUARD_INTERFACE_MAX = 15, /* bytes, as the kernel has it */
-    GUARD_TEXT_MAX = 255,     /* bytes of a sentence; longer ones are cut */
     GUARD_LOCKS_MAX = 256,    /* what a lock server allows a cluster */
-    GUARD_SERVERS_MAX = 9,
+    GUARD_SERVERS_MAX = LEASE_SERVERS_MAX,
     GUARD_TIMES_MAX = 64, /* locks in one TIMES frame */
 };
 
@@ -47,25 +45,25 @@ enum guard_frame_type {
     /* 4, 5 and 6 are not used, and not to be used again. */
     GUARD_ALIVE = 7,      /* alive */
     /* From agents: each has a serial number, and is answered by ANSWER with the same. */
-    GUARD_ROUTER_ADD = 8,      /* router; again to change it */
-    GUARD_ROUTER_REMOVE = 9,   /* router_order: resigns first, if it is MASTER */
-    GUARD_ROUTER_PROMOTE = 10, /* router_order: be MASTER as soon as it has the right; if it is, announce its
+    GUARD_VIP_START = 8,      /* VIP; again to change it */
+    GUARD_VIP_STOP = 9,   /* vip_order: resigns first, if it is MASTER */
+    GUARD_VIP_PROMOTE = 10, /* vip_order: be MASTER as soon as it has the right; if it is, announce its
                                 * addresses again */
-    GUARD_ROUTER_DEMOTE = 11,  /* router_order: close the gate, hand the lock over, resign, stand back */
-    GUARD_ROUTER_TRACK = 12,   /* router_order: whether a tracked script succeeds */
+    GUARD_VIP_DEMOTE = 11,  /* vip_order: close the gate, hand the lock over, resign, stand back */
+    GUARD_VIP_TRACK = 12,   /* vip_order: whether a tracked script succeeds */
     /* From the owner. */
-    GUARD_ROUTER_PRIORITY = 13, /* router_priority */
+    GUARD_VIP_PRIORITY = 13, /* vip_priority */
     GUARD_QUORUM = 14,          /* quorum */
     GUARD_HINT = 15,            /* hint */
     GUARD_LOCK = 65,            /* from the guard: lock */
     GUARD_TIMES = 66,           /* times: leases that were extended */
-    GUARD_VIP = 67,             /* vip_state; gone if it is no longer known */
+    GUARD_ADDRESS = 67,             /* address; gone if it is no longer known */
     GUARD_SERVER = 68,
     GUARD_GATE = 69,
     GUARD_WATCHDOG = 70,
     GUARD_SYNCED = 71,
     GUARD_REFUSED = 72, /* text */
-    GUARD_ROUTER = 73,  /* router_state */
+    GUARD_VIP_STATE = 73,  /* vip_state */
     GUARD_ANSWER = 74,  /* answer */
     GUARD_CLOCK = 75,   /* clock */
     GUARD_FITNESS =
@@ -92,21 +90,21 @@ struct guard_want {
     uint32_t serial;
 };
 
-enum guard_vip_flag {
-    GUARD_VIP_CLIENTS = 1, /* while another node has it, programs of this node may speak with it */
-    GUARD_VIP_ASSIGN = 2,  /* the guard puts the address on the interface while it owns the lock */
-    GUARD_VIP_ROUTED = 4,  /* it belongs to a router: only the guard says so */
-    GUARD_VIP_FLAGS = 7,
+enum guard_address_flag {
+    GUARD_ADDRESS_CLIENTS = 1, /* while another node has it, programs of this node may speak with it */
+    GUARD_ADDRESS_ASSIGN = 2,  /* the guard puts the address on the interface while it owns the lock */
+    GUARD_ADDRESS_ROUTED = 4,  /* it belongs to a VIP: only the guard says so */
+    GUARD_ADDRESS_FLAGS = 7,
 };
 
 /* An order: protect an address.  The gate is shut from then on, except while this node owns the lock. */
-struct guard_vip {
+struct guard_address {
     char id[GUARD_NAME_MAX + 1];   /* the resource's */
     char lock[GUARD_NAME_MAX + 1]; /* whose lease opens the gate */
     char interface[GUARD_INTERFACE_MAX + 1];
     struct gate_address address;
     uint8_t prefix; /* bits; of the IPv4 address itself, where it is one: 0 to 32 */
-    uint8_t flags;  /* enum guard_vip_flag */
+    uint8_t flags;  /* enum guard_address_flag */
 };
 
 /* holdfastd's heartbeat for the watchdog. */
@@ -117,13 +115,10 @@ struct guard_alive {
     uint64_t obeyed;   /* every loss up to this number (guard_lock.losses) has been followed: all stopped */
 };
 
-/* Where a lock stands: the same words as lease.h's states. */
-enum guard_lock_state { GUARD_IDLE, GUARD_WAITING, GUARD_BIDDING, GUARD_OWNING, GUARD_CLOSING };
-
 struct guard_lock {
     struct guard_want want;
     bool wanted;
-    enum guard_lock_state state;
+    enum lease_state state;
     uint64_t token;     /* the fencing token; OWNING, CLOSING */
     int64_t until;      /* the node owns it until then unless renewed; OWNING, CLOSING */
     int64_t not_before; /* no bid before */
@@ -131,8 +126,8 @@ struct guard_lock {
     char holder[GUARD_NAME_MAX + 1]; /* who else has it, as far as is known; "" */
 };
 
-struct guard_vip_state {
-    struct guard_vip vip;
+struct guard_address_state {
+    struct guard_address vip;
     bool gone;                      /* it was removed */
     bool protected;                 /* the gate in the kernel covers it on its interface */
     int64_t until;                  /* the gate is open until then; 0 is shut */
@@ -184,13 +179,13 @@ struct guard_time {
     int64_t until;
 };
 
-/* More of a router's news. */
+/* More of a VIP's news. */
 struct guard_fitness {
     char id[GUARD_NAME_MAX + 1];
     bool poor; /* it can serve, but not as it should: no carrier, or something tracked is down */
 };
 
-/* What a router with a lock needs to be MASTER.  A guard that says this takes lock servers up by SIGHUP, once the nodes
+/* What a VIP with a lock needs to be MASTER.  A guard that says this takes lock servers up by SIGHUP, once the nodes
  * have arranged them (config.h). */
 struct guard_right {
     bool quorum;        /* there are no lock servers */
@@ -212,7 +207,7 @@ struct guard_frame {
     uint64_t instance;           /* of the guard; from a client: enum guard_hears */
     enum guard_client_kind kind; /* from a client; the guard says GUARD_OWNER */
     uint32_t pid;
-    uint32_t serial; /* ROUTER_ADD, _REMOVE, _PROMOTE, _DEMOTE, _TRACK */
+    uint32_t serial; /* VIP_START, _REMOVE, _PROMOTE, _DEMOTE, _TRACK */
     union {
         struct guard_want want;
         struct guard_alive alive;
@@ -221,17 +216,17 @@ struct guard_frame {
             uint8_t count;
             struct guard_time items[GUARD_TIMES_MAX];
         } times;
-        struct guard_vip_state vip_state;
+        struct guard_address_state address;
         struct guard_server server;
         struct guard_gate gate;
         struct guard_watchdog watchdog;
         struct guard_clock clock;
-        struct guard_router router;
-        struct guard_router_order router_order;
-        struct guard_router_priority router_priority;
+        struct vip_config vip;
+        struct vip_order vip_order;
+        struct vip_priority vip_priority;
         struct guard_quorum quorum;
         struct guard_hint hint;
-        struct guard_router_state router_state;
+        struct vip_state vip_state;
         struct guard_answer answer;
         struct guard_fitness fitness;
         struct guard_right right;
@@ -248,8 +243,6 @@ struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_fra
 /* Copies a name or sentence into a member of size bytes, cut if it is too long. */
 void guard_copy(char *to, size_t size, const char *text);
 
-/* "waiting", "owning", ... */
-const char *guard_lock_state_name(enum guard_lock_state state);
 const char *guard_watchdog_mode_name(enum guard_watchdog_mode mode);
 
 #endif

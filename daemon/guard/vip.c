@@ -1,364 +1,521 @@
-/* vip.c - holdfast-vip: speaks with the guard of this machine about a VIP, for the resource agent
- * ocf:holdfast:VIP and for people.  Exit codes are OCF's; the first line on standard error says why. */
-#include <errno.h>
-#include <ifaddrs.h>
-#include <net/if.h>
-#include <netinet/in.h>
-#include <stdio.h>
+/* vip.c - see vip.h. */
+#include "daemon/guard/vip.h"
+
 #include <string.h>
-#include <unistd.h>
 
-#include "daemon/guard/agent.h"
-#include "daemon/guard/report.h"
-#include "daemon/guard/vip_options.h"
-#include "lib/program.h"
+/* --- what is acceptable --- */
 
-/* OCF 1.1, "Exit status codes" */
-enum {
-    OCF_SUCCESS = 0,
-    OCF_ERR_GENERIC = 1,
-    OCF_ERR_ARGS = 2,
-    OCF_ERR_INSTALLED = 5,
-    OCF_ERR_CONFIGURED = 6,
-    OCF_NOT_RUNNING = 7,
-    OCF_RUNNING_PROMOTED = 8,
-    OCF_FAILED_PROMOTED = 9,
-};
-
-enum { CHECK_MS = 1000 /* for what is checked if there is a guard */ };
-/* Of a node that cannot serve as it should: the last choice. */
-enum { POOR_WEIGHT = -1000 };
-
-struct command {
-    const char *socket;
-    const char *successor;
-    int timeout_ms;
-    bool json;
-    const char *id;
-    char **words; /* behind the id */
-    int count;
-};
-
-static const char usage_text[] =
-    "usage: holdfast-vip [--socket PATH] [--timeout SECONDS] [--successor NODE] COMMAND ID [WORD...]\n"
-    "       start ID NAME=VALUE...      take part as BACKUP; the names are ocf:holdfast:VIP's parameters\n"
-    "       stop ID                     give it up, here\n"
-    "       promote ID                  be MASTER\n"
-    "       demote ID                   be it no longer: the lock is for NODE, or for whoever comes\n"
-    "       monitor ID                  0 backup, 8 master, 7 not started, 9 master in trouble\n"
-    "       check ID NAME=VALUE...      what start would refuse\n"
-    "       validate ID NAME=VALUE...   and what this machine cannot do as it is now\n"
-    "       track ID WHAT up|down       whether a tracked script or attribute is up\n"
-    "       status [--json]             everything the guard says\n";
-
-static int complain(int code, struct hf_error *error)
+bool guard_name_ok(const char *name)
 {
-    fprintf(stderr, "%s\n", hf_error_text(error));
-    hf_error_free(error);
-    return code;
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-:@/");
+
+    return length > 0 && length <= GUARD_NAME_MAX && name[length] == '\0';
 }
 
-/* --- what depends on this machine's interfaces --- */
-
-static bool same_network(const struct sockaddr *own, const struct sockaddr *mask,
-                         const struct gate_address *address, uint8_t *prefix)
+bool guard_interface_ok(const char *name)
 {
-    const uint8_t *a, *m, *b;
-    size_t length;
+    size_t length = strlen(name);
 
-    if (own == NULL || mask == NULL ||
-        own->sa_family != (guard_address_is_ipv4(address) ? AF_INET : AF_INET6))
+    if (length == 0 || length > GUARD_INTERFACE_MAX || strcmp(name, ".") == 0 || strcmp(name, "..") == 0)
         return false;
-    if (own->sa_family == AF_INET) {
-        a = (const uint8_t *)&((const struct sockaddr_in *)(const void *)own)->sin_addr;
-        m = (const uint8_t *)&((const struct sockaddr_in *)(const void *)mask)->sin_addr;
-        b = &address->bytes[12];
-        length = 4;
-    } else {
-        a = (const uint8_t *)&((const struct sockaddr_in6 *)(const void *)own)->sin6_addr;
-        m = (const uint8_t *)&((const struct sockaddr_in6 *)(const void *)mask)->sin6_addr;
-        b = address->bytes;
-        length = 16;
-    }
-    *prefix = 0;
-    for (size_t i = 0; i < length; i++) {
-        if ((a[i] & m[i]) != (b[i] & m[i]))
+    for (; *name != '\0'; name++)
+        if (*name == '/' || *name == ':' || (unsigned char)*name <= ' ' || (unsigned char)*name >= 127)
             return false;
-        *prefix = (uint8_t)(*prefix + __builtin_popcount(m[i]));
-    }
-    return *prefix > 0 && *prefix < length * 8;
+    return true;
 }
 
-/* The interface in whose network an address is, and that network's prefix: on nic only, unless that is "". */
-static bool find_network(const struct ifaddrs *all, const struct gate_address *address, const char *nic,
-                         const char **found, uint8_t *prefix)
+static bool prefix_ok(const struct vip_address *address)
 {
-    for (const struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
-        if (*nic != '\0' && strcmp(nic, one->ifa_name) != 0)
-            continue;
-        if (!same_network(one->ifa_addr, one->ifa_netmask, address, prefix))
-            continue;
-        *found = one->ifa_name;
-        return true;
-    }
+    return address->prefix <= (guard_address_is_ipv4(&address->address) ? 32 : 128);
+}
+
+static bool has_family(const struct vip_config *vip, bool ipv4)
+{
+    for (unsigned i = 0; i < vip->address_count; i++)
+        if (guard_address_is_ipv4(&vip->addresses[i].address) == ipv4)
+            return true;
     return false;
 }
 
-/* Fills in what was left open: nic by the network that the first address is in, netmasks by the nic's.  An
- * interface that is not there may come. */
-static struct hf_error *complete(struct vip_options *options)
+static bool has_peer(const struct vip_config *vip, bool ipv4)
 {
-    struct guard_router *router = &options->router;
-    struct ifaddrs *all = NULL;
+    for (unsigned i = 0; i < vip->peer_count; i++)
+        if (guard_address_is_ipv4(&vip->peers[i]) == ipv4)
+            return true;
+    return false;
+}
 
-    if (getifaddrs(&all) != 0)
-        return hf_error_errno(errno, "cannot list the network interfaces");
-    for (unsigned i = 0; i < router->address_count; i++) {
-        struct router_address *address = &router->addresses[i];
-        const char *nic;
-        uint8_t prefix;
-        bool found = find_network(all, &address->address, router->interface, &nic, &prefix);
-
-        if (!found && router->interface[0] == '\0')
-            guard_copy(router->interface, sizeof(router->interface), ROUTER_ANY_INTERFACE);
-        if (found && router->interface[0] == '\0')
-            guard_copy(router->interface, sizeof(router->interface), nic);
-        if (found && !options->prefix_given[i])
-            address->prefix = prefix;
+static const char *addresses_fault(const struct vip_config *vip)
+{
+    if (vip->address_count == 0 || vip->address_count > VIP_ADDRESSES_MAX)
+        return "a VIP has 1 to 32 addresses";
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        if (!prefix_ok(&vip->addresses[i]))
+            return "an address' prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+        for (unsigned j = 0; j < i; j++)
+            if (guard_address_equal(&vip->addresses[i].address, &vip->addresses[j].address))
+                return "an address is there twice";
     }
-    freeifaddrs(all);
+    if (vip->version == 2 && has_family(vip, false))
+        return "VRRP version 2 has no IPv6: expected version 3 for these addresses";
     return NULL;
 }
 
-/* The order that the words mean here. *code: OCF's, if it is none. */
-static struct hf_error *read_options(const struct command *command, struct vip_options *options, int *code)
+static const char *peers_fault(const struct vip_config *vip)
 {
-    struct hf_error *error = vip_options_parse(command->id, command->words, command->count, options);
-
-    *code = OCF_ERR_CONFIGURED;
-    if (error != NULL)
-        return error;
-    *code = OCF_ERR_GENERIC;
-    return complete(options);
+    if (vip->peer_count > VIP_PEERS_MAX)
+        return "a VIP has at most 32 unicast peers";
+    for (unsigned i = 0; i < vip->peer_count; i++)
+        if (!has_family(vip, guard_address_is_ipv4(&vip->peers[i])))
+            return "a unicast peer's family is none of the addresses'";
+    for (int ipv4 = 0; ipv4 < 2 && vip->peer_count > 0; ipv4++)
+        if (has_family(vip, ipv4) && !has_peer(vip, ipv4))
+            return "with unicast peers, each family of addresses needs a peer of its family";
+    if (vip->has_source4 && !guard_address_is_ipv4(&vip->source4))
+        return "the IPv4 source address is none";
+    if (vip->has_source6 && guard_address_is_ipv4(&vip->source6))
+        return "the IPv6 source address is none";
+    return NULL;
 }
 
-/* --- commands --- */
-
-static int give_order(const struct command *command, struct guard_frame *frame)
+static const char *tracks_fault(const struct vip_config *vip)
 {
-    struct guard_agent *agent = NULL;
-    char *refusal HF_CLEANUP(hf_freep) = NULL;
-    struct hf_error *error = guard_agent_open(command->socket, command->timeout_ms, &agent);
+    if (vip->track_count > VIP_TRACKS_MAX)
+        return "a VIP tracks at most 16 interfaces, scripts and attributes";
+    for (unsigned i = 0; i < vip->track_count; i++) {
+        const struct vip_track *track = &vip->tracks[i];
 
-    if (error == NULL)
-        error = guard_agent_order(agent, frame, command->timeout_ms, &refusal);
-    guard_agent_close(agent);
-    if (error != NULL)
-        return complain(OCF_ERR_GENERIC, error);
-    if (refusal == NULL)
-        return OCF_SUCCESS;
-    fprintf(stderr, "%s\n", refusal);
-    return OCF_ERR_GENERIC;
-}
-
-static int run_start(const struct command *command)
-{
-    struct vip_options options;
-    int code;
-    struct hf_error *error = read_options(command, &options, &code);
-
-    if (error != NULL)
-        return complain(code, error);
-    return give_order(command, &(struct guard_frame){.type = GUARD_ROUTER_ADD, .router = options.router});
-}
-
-static int give_named(const struct command *command, enum guard_frame_type type)
-{
-    struct guard_frame frame = {.type = type};
-
-    guard_copy(frame.router_order.id, sizeof(frame.router_order.id), command->id);
-    if (command->successor != NULL)
-        guard_copy(frame.router_order.node, sizeof(frame.router_order.node), command->successor);
-    /* The guard's own limit is the earlier one, so that it can say why. */
-    if (type == GUARD_ROUTER_PROMOTE)
-        frame.router_order.wait_ms = (uint32_t)(command->timeout_ms - command->timeout_ms / 10);
-    return give_order(command, &frame);
-}
-
-static int run_stop(const struct command *command)
-{
-    return give_named(command, GUARD_ROUTER_REMOVE);
-}
-
-static int run_promote(const struct command *command)
-{
-    return give_named(command, GUARD_ROUTER_PROMOTE);
-}
-
-static int run_demote(const struct command *command)
-{
-    return give_named(command, GUARD_ROUTER_DEMOTE);
-}
-
-static int run_track(const struct command *command)
-{
-    struct guard_frame frame = {.type = GUARD_ROUTER_TRACK};
-
-    if (command->count != 2 ||
-        (strcmp(command->words[1], "up") != 0 && strcmp(command->words[1], "down") != 0)) {
-        fputs(usage_text, stderr);
-        return OCF_ERR_ARGS;
+        if ((unsigned)track->kind > VIP_TRACK_SCRIPT)
+            return "what is tracked is an interface or a script";
+        if (track->kind == VIP_TRACK_INTERFACE ? !guard_interface_ok(track->name)
+                                               : !guard_name_ok(track->name))
+            return "what is tracked needs the name of an interface, or a script's name of " GUARD_NAME_RULE;
+        if (track->weight < -253 || track->weight > 253)
+            return "a tracked thing's weight is -253 to 253";
     }
-    guard_copy(frame.router_order.id, sizeof(frame.router_order.id), command->id);
-    guard_copy(frame.router_order.track, sizeof(frame.router_order.track), command->words[0]);
-    frame.router_order.up = strcmp(command->words[1], "up") == 0;
-    return give_order(command, &frame);
+    return NULL;
 }
 
-static int run_monitor(const struct command *command)
+static const char *routes_fault(const struct vip_config *vip)
 {
-    struct guard_agent *agent = NULL;
-    struct hf_error *error = guard_agent_open(command->socket, command->timeout_ms, &agent);
-    const struct guard_router_state *state;
-    int code = OCF_NOT_RUNNING;
+    if (vip->route_count > VIP_ROUTES_MAX || vip->rule_count > VIP_RULES_MAX)
+        return "a VIP has at most 16 routes and 16 rules";
+    for (unsigned i = 0; i < vip->route_count; i++) {
+        const struct vip_route *route = &vip->routes[i];
+        bool ipv4 = guard_address_is_ipv4(&route->destination.address);
 
-    if (error != NULL)
-        return complain(OCF_ERR_GENERIC, error);
-    state = guard_agent_router(agent, command->id);
-    if (state != NULL) {
-        bool master = state->state == ROUTER_MASTER;
-
-        printf("%s %u %d %s\n", guard_router_state_name(state->state), state->priority,
-               state->poor || state->state == ROUTER_FAULT ? POOR_WEIGHT : state->track_weight,
-               state->reason);
-        fflush(stdout);
-        if (state->fault[0] != '\0')
-            fprintf(stderr, "%s\n", state->fault);
-        code = !master                                                    ? OCF_SUCCESS
-               : guard_agent_address_fault(agent, command->id)[0] != '\0' ? OCF_FAILED_PROMOTED
-                                                                          : OCF_RUNNING_PROMOTED;
+        if (!prefix_ok(&route->destination))
+            return "a route's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+        if ((route->has_gateway && guard_address_is_ipv4(&route->gateway) != ipv4) ||
+            (route->has_source && guard_address_is_ipv4(&route->source) != ipv4))
+            return "a route's destination, gateway and source are of one family";
+        if (route->interface[0] != '\0' && !guard_interface_ok(route->interface))
+            return "a route's interface has no acceptable name";
     }
-    guard_agent_close(agent);
-    return code;
-}
+    for (unsigned i = 0; i < vip->rule_count; i++) {
+        const struct vip_rule *rule = &vip->rules[i];
 
-/* A VRID of ours that another VIP on the interface has. */
-static int check_vrid(const struct command *command, const struct guard_router *router)
-{
-    struct guard_agent *agent = NULL;
-    struct hf_error *error HF_CLEANUP(hf_error_freep) = guard_agent_open(command->socket, CHECK_MS, &agent);
-    const struct guard_router_state *others;
-    size_t count;
-    int code = OCF_SUCCESS;
-
-    if (error != NULL)
-        return OCF_SUCCESS; /* the guard, once it runs, refuses it too */
-    others = guard_agent_routers(agent, &count);
-    for (size_t i = 0; i < count && router->vrid != 0; i++) {
-        if (others[i].vrid != router->vrid || strcmp(others[i].interface, router->interface) != 0 ||
-            strcmp(others[i].id, router->id) == 0)
-            continue;
-        fprintf(stderr,
-                "vrid: %u is VIP %s's on %s already; expected another one, or none to have one chosen\n",
-                router->vrid, others[i].id, router->interface);
-        code = OCF_ERR_CONFIGURED;
+        if (!rule->has_from && !rule->has_to)
+            return "a rule needs a from or a to";
+        if ((rule->has_from && !prefix_ok(&rule->from)) || (rule->has_to && !prefix_ok(&rule->to)))
+            return "a rule's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+        if (rule->has_from && rule->has_to &&
+            guard_address_is_ipv4(&rule->from.address) != guard_address_is_ipv4(&rule->to.address))
+            return "a rule's from and to are of one family";
+        if (rule->table == 0)
+            return "a rule needs a routing table, 1 or above";
     }
-    guard_agent_close(agent);
-    return code;
+    return NULL;
 }
 
-/* What no node can do. */
-static int run_check(const struct command *command)
+static const char *timing_fault(const struct vip_config *vip)
 {
-    struct vip_options options;
-    int code;
-    struct hf_error *error = read_options(command, &options, &code);
+    uint32_t us = vip->interval_us;
 
-    return error != NULL ? complain(code, error) : check_vrid(command, &options.router);
+    if (vip->version != 2 && vip->version != 3)
+        return "the version of VRRP is 2 or 3";
+    if (vip->version == 2 && (us < 1000000 || us > 255000000 || us % 1000000 != 0))
+        return "version 2 has an advertisement interval of whole seconds, 1 to 255";
+    if (vip->version == 3 && (us < 10000 || us > 40950000 || us % 10000 != 0))
+        return "version 3 has an advertisement interval of 10 ms to 40.95 s in steps of 10 ms";
+    if (vip->password[0] != '\0' && vip->version != 2)
+        return "a password is version 2's";
+    if (vip->announce_count == 0)
+        return "a burst of announcements has at least one";
+    return NULL;
 }
 
-/* And what this one cannot do now. */
-static int run_validate(const struct command *command)
+const char *vip_config_fault(const struct vip_config *vip)
 {
-    int code = run_check(command);
-    struct vip_options options;
-    struct hf_error *error = NULL;
+    const char *fault;
 
-    if (code != OCF_SUCCESS)
-        return code;
-    error = read_options(command, &options, &code);
-    if (error == NULL && strcmp(options.router.interface, ROUTER_ANY_INTERFACE) == 0)
-        error = hf_error_new(HF_REFUSED, "nic: no network interface here has an address in the network of "
-                                         "the first one; expected the name of one");
-    else if (error == NULL && if_nametoindex(options.router.interface) == 0)
-        error =
-            hf_error_new(HF_REFUSED, "nic: there is no network interface %s here", options.router.interface);
-    return error != NULL ? complain(OCF_ERR_INSTALLED, error) : OCF_SUCCESS;
+    if (!guard_name_ok(vip->id) || strlen(vip->id) > VIP_ID_MAX)
+        return "a VIP's id has to be 1 to 58 letters, digits and . _ - : @ /";
+    if (vip->lock[0] != '\0' && !guard_name_ok(vip->lock))
+        return "a lock's name has to be " GUARD_NAME_RULE;
+    if (vip->lock[0] != '\0' && strncmp(vip->lock, "vip/", 4) != 0)
+        return "a VIP's lock is vip/ and its name or its group's: others are not the gate's to open";
+    if (vip->group[0] != '\0' && !guard_name_ok(vip->group))
+        return "a sync group's name has to be " GUARD_NAME_RULE;
+    if (!guard_interface_ok(vip->interface))
+        return "a VIP needs the name of a network interface, 1 to 15 printable characters without / and :";
+    if (vip->priority > 254)
+        return "a VIP's priority is 1 to 254, or 0 for never by itself";
+    if ((vip->flags & ~VIP_FLAGS) != 0)
+        return "a VIP has an unknown flag";
+    if ((fault = timing_fault(vip)) != NULL || (fault = addresses_fault(vip)) != NULL ||
+        (fault = peers_fault(vip)) != NULL || (fault = tracks_fault(vip)) != NULL)
+        return fault;
+    return routes_fault(vip);
 }
 
-static int run_status(const struct command *command)
+const char *vip_order_fault(const struct vip_order *order)
 {
-    struct guard_status status;
-    char *text HF_CLEANUP(hf_freep) = NULL;
-    struct hf_error *error = guard_ask(command->socket, command->timeout_ms, &status);
-
-    if (error != NULL)
-        return complain(OCF_ERR_GENERIC, error);
-    text = guard_report(&status, command->json);
-    fputs(text, stdout);
-    guard_status_clear(&status);
-    return OCF_SUCCESS;
+    if (!guard_name_ok(order->id))
+        return "a VIP's id has to be " GUARD_NAME_RULE;
+    if (order->node[0] != '\0' && !guard_name_ok(order->node))
+        return "a node's name has to be " GUARD_NAME_RULE;
+    if (order->track[0] != '\0' && !guard_name_ok(order->track))
+        return "a script's name has to be " GUARD_NAME_RULE;
+    return NULL;
 }
 
-static const struct {
-    const char *name;
-    int (*run)(const struct command *command);
-    bool id;
-} commands[] = {
-    {"start", run_start, true},       {"stop", run_stop, true},       {"promote", run_promote, true},
-    {"demote", run_demote, true},     {"monitor", run_monitor, true}, {"track", run_track, true},
-    {"validate", run_validate, true}, {"status", run_status, false},  {"check", run_check, true},
-};
-
-static int misuse(void)
+const char *vip_state_fault(const struct vip_state *state)
 {
-    fputs(usage_text, stderr);
-    return OCF_ERR_ARGS;
+    if (!guard_name_ok(state->id))
+        return "a VIP's id has to be " GUARD_NAME_RULE;
+    if (state->lock[0] != '\0' && !guard_name_ok(state->lock))
+        return "a lock's name has to be " GUARD_NAME_RULE;
+    if (!guard_interface_ok(state->interface))
+        return "a VIP needs the name of a network interface";
+    if ((unsigned)state->state > VRRP_FAULT)
+        return "a VIP's state is none of 0 to 3";
+    if ((unsigned)state->right > VRRP_RIGHT_LOCK)
+        return "a VIP's right is none of 0 to 2";
+    if (state->address_count > VIP_ADDRESSES_MAX)
+        return "a VIP has 1 to 32 addresses";
+    return NULL;
 }
 
-int main(int argc, char **argv)
-{
-    struct command command = {0};
-    const char *timeout = "5";
-    const struct hf_option known[] = {
-        {.name = "socket", .text = &command.socket},
-        {.name = "timeout", .letter = 't', .text = &timeout},
-        {.name = "successor", .text = &command.successor},
-        {.name = "json", .flag = &command.json},
-    };
-    const struct hf_program program = {.name = "holdfast-vip",
-                                       .usage = usage_text,
-                                       .options = known,
-                                       .option_count = HF_ARRAY_LENGTH(known),
-                                       .words = HF_WORDS_AMONG};
-    int code = hf_program_options(&program, argc, argv);
+/* --- parts --- */
 
-    if (code >= 0)
-        return code == 0 ? OCF_SUCCESS : OCF_ERR_ARGS;
-    if (command.successor != NULL && command.successor[0] == '\0')
-        command.successor = NULL;
-    command.timeout_ms = (int)(strtod(timeout, NULL) * 1000);
-    if (optind == argc || command.timeout_ms <= 0)
-        return misuse();
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {
-        if (strcmp(commands[i].name, argv[optind]) != 0)
-            continue;
-        if (commands[i].id && optind + 1 >= argc)
-            return misuse();
-        command.id = commands[i].id ? argv[optind + 1] : NULL;
-        command.words = argv + optind + 1 + commands[i].id;
-        command.count = argc - optind - 1 - commands[i].id;
-        return commands[i].run(&command);
+void guard_get_text(struct hf_reader *reader, char *to, size_t size)
+{
+    size_t length;
+    const void *bytes = hf_get_bytes(reader, &length);
+
+    if (length >= size || (length > 0 && memchr(bytes, '\0', length) != NULL)) {
+        reader->failed = true;
+        length = 0;
     }
-    return misuse();
+    if (length > 0)
+        memcpy(to, bytes, length);
+    to[length] = '\0';
+}
+
+bool guard_get_bool(struct hf_reader *reader)
+{
+    uint8_t value = hf_get_u8(reader);
+
+    if (value > 1)
+        reader->failed = true;
+    return value == 1;
+}
+
+/* How many of something follow; more than there may be fails. */
+static uint8_t get_count(struct hf_reader *reader, unsigned most)
+{
+    uint8_t count = hf_get_u8(reader);
+
+    if (count > most)
+        reader->failed = true;
+    return reader->failed ? 0 : count;
+}
+
+static void put_address(struct hf_buf *buf, const struct gate_address *address)
+{
+    hf_buf_add(buf, address->bytes, sizeof(address->bytes));
+}
+
+static void get_address(struct hf_reader *reader, struct gate_address *address)
+{
+    for (size_t i = 0; i < sizeof(address->bytes); i++)
+        address->bytes[i] = hf_get_u8(reader);
+}
+
+/* One that may be missing: the flag, and the address if it is set. */
+static void put_optional(struct hf_buf *buf, bool has, const struct gate_address *address)
+{
+    hf_put_u8(buf, has);
+    if (has)
+        put_address(buf, address);
+}
+
+static void get_optional(struct hf_reader *reader, bool *has, struct gate_address *address)
+{
+    *has = guard_get_bool(reader);
+    if (*has)
+        get_address(reader, address);
+}
+
+static void put_prefixed(struct hf_buf *buf, const struct vip_address *address)
+{
+    put_address(buf, &address->address);
+    hf_put_u8(buf, address->prefix);
+}
+
+static void get_prefixed(struct hf_reader *reader, struct vip_address *address)
+{
+    get_address(reader, &address->address);
+    address->prefix = hf_get_u8(reader);
+}
+
+static void put_addresses(struct hf_buf *buf, const struct vip_address *addresses, uint8_t count)
+{
+    hf_put_u8(buf, count);
+    for (unsigned i = 0; i < count; i++)
+        put_prefixed(buf, &addresses[i]);
+}
+
+static uint8_t get_addresses(struct hf_reader *reader, struct vip_address *addresses)
+{
+    uint8_t count = get_count(reader, VIP_ADDRESSES_MAX);
+
+    for (unsigned i = 0; i < count; i++)
+        get_prefixed(reader, &addresses[i]);
+    return count;
+}
+
+/* --- the order --- */
+
+static void put_route(struct hf_buf *buf, const struct vip_route *route)
+{
+    put_prefixed(buf, &route->destination);
+    put_optional(buf, route->has_gateway, &route->gateway);
+    put_optional(buf, route->has_source, &route->source);
+    hf_put_u32(buf, route->table);
+    hf_put_u32(buf, route->metric);
+    hf_put_string(buf, route->interface);
+}
+
+static void get_route(struct hf_reader *reader, struct vip_route *route)
+{
+    get_prefixed(reader, &route->destination);
+    get_optional(reader, &route->has_gateway, &route->gateway);
+    get_optional(reader, &route->has_source, &route->source);
+    route->table = hf_get_u32(reader);
+    route->metric = hf_get_u32(reader);
+    guard_get_text(reader, route->interface, sizeof(route->interface));
+}
+
+static void put_rule(struct hf_buf *buf, const struct vip_rule *rule)
+{
+    hf_put_u8(buf, rule->has_from);
+    if (rule->has_from)
+        put_prefixed(buf, &rule->from);
+    hf_put_u8(buf, rule->has_to);
+    if (rule->has_to)
+        put_prefixed(buf, &rule->to);
+    hf_put_u32(buf, rule->table);
+    hf_put_u32(buf, rule->priority);
+}
+
+static void get_rule(struct hf_reader *reader, struct vip_rule *rule)
+{
+    rule->has_from = guard_get_bool(reader);
+    if (rule->has_from)
+        get_prefixed(reader, &rule->from);
+    rule->has_to = guard_get_bool(reader);
+    if (rule->has_to)
+        get_prefixed(reader, &rule->to);
+    rule->table = hf_get_u32(reader);
+    rule->priority = hf_get_u32(reader);
+}
+
+static void put_head(struct hf_buf *buf, const struct vip_config *vip)
+{
+    hf_put_string(buf, vip->id);
+    hf_put_string(buf, vip->lock);
+    hf_put_string(buf, vip->group);
+    hf_put_string(buf, vip->interface);
+    hf_put_u8(buf, vip->version);
+    hf_put_u8(buf, vip->vrid);
+    hf_put_u8(buf, vip->priority);
+    hf_put_u8(buf, vip->flags);
+    hf_put_u8(buf, vip->min_ttl);
+    hf_put_u32(buf, vip->interval_us);
+    hf_put_u32(buf, vip->preempt_delay_ms);
+    hf_put_string(buf, vip->password);
+    hf_put_u8(buf, vip->announce_count);
+    hf_put_u8(buf, vip->refresh_count);
+    hf_put_u32(buf, vip->announce_spacing_ms);
+    hf_put_u32(buf, vip->announce_again_ms);
+    hf_put_u32(buf, vip->refresh_ms);
+    put_optional(buf, vip->has_source4, &vip->source4);
+    put_optional(buf, vip->has_source6, &vip->source6);
+}
+
+static void get_head(struct hf_reader *reader, struct vip_config *vip)
+{
+    guard_get_text(reader, vip->id, sizeof(vip->id));
+    guard_get_text(reader, vip->lock, sizeof(vip->lock));
+    guard_get_text(reader, vip->group, sizeof(vip->group));
+    guard_get_text(reader, vip->interface, sizeof(vip->interface));
+    vip->version = hf_get_u8(reader);
+    vip->vrid = hf_get_u8(reader);
+    vip->priority = hf_get_u8(reader);
+    vip->flags = hf_get_u8(reader);
+    vip->min_ttl = hf_get_u8(reader);
+    vip->interval_us = hf_get_u32(reader);
+    vip->preempt_delay_ms = hf_get_u32(reader);
+    guard_get_text(reader, vip->password, sizeof(vip->password));
+    vip->announce_count = hf_get_u8(reader);
+    vip->refresh_count = hf_get_u8(reader);
+    vip->announce_spacing_ms = hf_get_u32(reader);
+    vip->announce_again_ms = hf_get_u32(reader);
+    vip->refresh_ms = hf_get_u32(reader);
+    get_optional(reader, &vip->has_source4, &vip->source4);
+    get_optional(reader, &vip->has_source6, &vip->source6);
+}
+
+void vip_config_put(struct hf_buf *buf, const struct vip_config *vip)
+{
+    put_head(buf, vip);
+    put_addresses(buf, vip->addresses, vip->address_count);
+    hf_put_u8(buf, vip->peer_count);
+    for (unsigned i = 0; i < vip->peer_count; i++)
+        put_address(buf, &vip->peers[i]);
+    hf_put_u8(buf, vip->track_count);
+    for (unsigned i = 0; i < vip->track_count; i++) {
+        hf_put_u8(buf, (uint8_t)vip->tracks[i].kind);
+        hf_put_string(buf, vip->tracks[i].name);
+        hf_put_u16(buf, (uint16_t)vip->tracks[i].weight);
+    }
+    hf_put_u8(buf, vip->route_count);
+    for (unsigned i = 0; i < vip->route_count; i++)
+        put_route(buf, &vip->routes[i]);
+    hf_put_u8(buf, vip->rule_count);
+    for (unsigned i = 0; i < vip->rule_count; i++)
+        put_rule(buf, &vip->rules[i]);
+}
+
+void vip_config_get(struct hf_reader *reader, struct vip_config *vip)
+{
+    get_head(reader, vip);
+    vip->address_count = get_addresses(reader, vip->addresses);
+    vip->peer_count = get_count(reader, VIP_PEERS_MAX);
+    for (unsigned i = 0; i < vip->peer_count; i++)
+        get_address(reader, &vip->peers[i]);
+    vip->track_count = get_count(reader, VIP_TRACKS_MAX);
+    for (unsigned i = 0; i < vip->track_count; i++) {
+        vip->tracks[i].kind = (enum vip_track_kind)hf_get_u8(reader);
+        guard_get_text(reader, vip->tracks[i].name, sizeof(vip->tracks[i].name));
+        vip->tracks[i].weight = (int16_t)hf_get_u16(reader);
+    }
+    vip->route_count = get_count(reader, VIP_ROUTES_MAX);
+    for (unsigned i = 0; i < vip->route_count; i++)
+        get_route(reader, &vip->routes[i]);
+    vip->rule_count = get_count(reader, VIP_RULES_MAX);
+    for (unsigned i = 0; i < vip->rule_count; i++)
+        get_rule(reader, &vip->rules[i]);
+}
+
+void vip_order_put(struct hf_buf *buf, const struct vip_order *order)
+{
+    hf_put_string(buf, order->id);
+    hf_put_string(buf, order->node);
+    hf_put_string(buf, order->track);
+    hf_put_u8(buf, order->up);
+    hf_put_u32(buf, order->wait_ms);
+}
+
+void vip_order_get(struct hf_reader *reader, struct vip_order *order)
+{
+    guard_get_text(reader, order->id, sizeof(order->id));
+    guard_get_text(reader, order->node, sizeof(order->node));
+    guard_get_text(reader, order->track, sizeof(order->track));
+    order->up = guard_get_bool(reader);
+    order->wait_ms = hf_get_u32(reader);
+}
+
+/* --- the news --- */
+
+void vip_state_put(struct hf_buf *buf, const struct vip_state *state)
+{
+    hf_put_string(buf, state->id);
+    hf_put_string(buf, state->lock);
+    hf_put_string(buf, state->interface);
+    hf_put_u8(buf, state->gone);
+    hf_put_u8(buf, (uint8_t)state->state);
+    hf_put_u8(buf, (uint8_t)state->right);
+    hf_put_u8(buf, state->has_right);
+    hf_put_u8(buf, state->promoted);
+    hf_put_u8(buf, state->stands_back);
+    hf_put_u8(buf, state->vrid_chosen);
+    hf_put_u8(buf, state->version);
+    hf_put_u8(buf, state->vrid);
+    hf_put_u8(buf, state->priority);
+    hf_put_u16(buf, (uint16_t)state->track_weight);
+    put_addresses(buf, state->addresses, state->address_count);
+    hf_put_u64(buf, state->token);
+    hf_put_u64(buf, state->changes);
+    hf_put_u64(buf, (uint64_t)state->since);
+    put_optional(buf, state->master_heard, &state->master);
+    hf_put_u8(buf, state->master_priority);
+    hf_put_u64(buf, state->sent);
+    hf_put_u64(buf, state->heard);
+    hf_put_u64(buf, state->refused);
+    hf_put_u64(buf, state->contested);
+    hf_put_u64(buf, state->became_master);
+    hf_put_string(buf, state->refusal);
+    hf_put_string(buf, state->reason);
+    hf_put_string(buf, state->fault);
+}
+
+void vip_state_get(struct hf_reader *reader, struct vip_state *state)
+{
+    guard_get_text(reader, state->id, sizeof(state->id));
+    guard_get_text(reader, state->lock, sizeof(state->lock));
+    guard_get_text(reader, state->interface, sizeof(state->interface));
+    state->gone = guard_get_bool(reader);
+    state->state = (enum vrrp_state)hf_get_u8(reader);
+    state->right = (enum vrrp_right)hf_get_u8(reader);
+    state->has_right = guard_get_bool(reader);
+    state->promoted = guard_get_bool(reader);
+    state->stands_back = guard_get_bool(reader);
+    state->vrid_chosen = guard_get_bool(reader);
+    state->version = hf_get_u8(reader);
+    state->vrid = hf_get_u8(reader);
+    state->priority = hf_get_u8(reader);
+    state->track_weight = (int16_t)hf_get_u16(reader);
+    state->address_count = get_addresses(reader, state->addresses);
+    state->token = hf_get_u64(reader);
+    state->changes = hf_get_u64(reader);
+    state->since = (int64_t)hf_get_u64(reader);
+    get_optional(reader, &state->master_heard, &state->master);
+    state->master_priority = hf_get_u8(reader);
+    state->sent = hf_get_u64(reader);
+    state->heard = hf_get_u64(reader);
+    state->refused = hf_get_u64(reader);
+    state->contested = hf_get_u64(reader);
+    state->became_master = hf_get_u64(reader);
+    guard_get_text(reader, state->refusal, sizeof(state->refusal));
+    guard_get_text(reader, state->reason, sizeof(state->reason));
+    guard_get_text(reader, state->fault, sizeof(state->fault));
+}
+
+/* --- words --- */
+
+const char *vip_state_name(enum vrrp_state state)
+{
+    static const char *const names[] = {"INIT", "BACKUP", "MASTER", "FAULT"};
+
+    return (unsigned)state < HF_ARRAY_LENGTH(names) ? names[state] : "unknown";
+}
+
+const char *vip_right_name(enum vrrp_right right)
+{
+    static const char *const names[] = {"none", "quorum", "lock"};
+
+    return (unsigned)right < HF_ARRAY_LENGTH(names) ? names[right] : "unknown";
 }

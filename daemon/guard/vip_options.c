@@ -120,7 +120,7 @@ static bool parse_prefix(const char *text, bool ipv4, uint8_t *prefix)
 }
 
 /* ADDRESS[/PREFIX]; *given: it had one. Without, the prefix is the address' length. */
-static struct hf_error *parse_prefixed(const char *name, char *text, struct router_address *result,
+static struct hf_error *parse_prefixed(const char *name, char *text, struct vip_address *result,
                                        bool *given)
 {
     char *slash = strchr(text, '/');
@@ -143,44 +143,44 @@ static struct hf_error *parse_prefixed(const char *name, char *text, struct rout
 
 static struct hf_error *take_ip(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = &parser->options->router;
+    struct vip_config *vip = &parser->options->vip;
     char *word;
 
     while ((word = next_word(&value, " ,\t\n")) != NULL) {
         struct hf_error *error;
 
-        if (router->address_count == ROUTER_ADDRESSES_MAX)
-            return too_many(name, ROUTER_ADDRESSES_MAX, "addresses");
-        error = parse_prefixed(name, word, &router->addresses[router->address_count],
-                               &parser->options->prefix_given[router->address_count]);
+        if (vip->address_count == VIP_ADDRESSES_MAX)
+            return too_many(name, VIP_ADDRESSES_MAX, "addresses");
+        error = parse_prefixed(name, word, &vip->addresses[vip->address_count],
+                               &parser->options->prefix_given[vip->address_count]);
         if (error != NULL)
             return error;
-        router->address_count++;
+        vip->address_count++;
     }
     return NULL;
 }
 
 static struct hf_error *take_peers(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = &parser->options->router;
+    struct vip_config *vip = &parser->options->vip;
     char *word;
 
     while ((word = next_word(&value, " ,\t\n")) != NULL) {
         struct hf_error *error;
 
-        if (router->peer_count == ROUTER_PEERS_MAX)
-            return too_many(name, ROUTER_PEERS_MAX, "addresses");
-        error = parse_address(name, word, &router->peers[router->peer_count]);
+        if (vip->peer_count == VIP_PEERS_MAX)
+            return too_many(name, VIP_PEERS_MAX, "addresses");
+        error = parse_address(name, word, &vip->peers[vip->peer_count]);
         if (error != NULL)
             return error;
-        router->peer_count++;
+        vip->peer_count++;
     }
     return NULL;
 }
 
 static struct hf_error *take_source(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = &parser->options->router;
+    struct vip_config *vip = &parser->options->vip;
     char *word;
 
     while ((word = next_word(&value, " ,\t\n")) != NULL) {
@@ -190,11 +190,11 @@ static struct hf_error *take_source(struct parser *parser, const char *name, cha
         if (error != NULL)
             return error;
         if (guard_address_is_ipv4(&address)) {
-            router->has_source4 = true;
-            router->source4 = address;
+            vip->has_source4 = true;
+            vip->source4 = address;
         } else {
-            router->has_source6 = true;
-            router->source6 = address;
+            vip->has_source6 = true;
+            vip->source6 = address;
         }
     }
     return NULL;
@@ -224,39 +224,39 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
 
 static struct hf_error *take_nic(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = &parser->options->router;
+    struct vip_config *vip = &parser->options->vip;
 
     if (!guard_interface_ok(value))
         return expected(name, "the name of a network interface, at most 15 characters", value);
-    guard_copy(router->interface, sizeof(router->interface), value);
+    guard_copy(vip->interface, sizeof(vip->interface), value);
     return NULL;
 }
 
 static struct hf_error *take_group(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = &parser->options->router;
+    struct vip_config *vip = &parser->options->vip;
 
-    if (!guard_name_ok(value) || strlen(value) > ROUTER_ID_MAX)
+    if (!guard_name_ok(value) || strlen(value) > VIP_ID_MAX)
         return expected(name, "1 to 58 letters, digits and . _ - : @ /", value);
-    guard_copy(router->group, sizeof(router->group), value);
+    guard_copy(vip->group, sizeof(vip->group), value);
     return NULL;
 }
 
 static struct hf_error *take_password(struct parser *parser, const char *name, char *value)
 {
-    if (strlen(value) > ROUTER_PASSWORD_MAX)
+    if (strlen(value) > VIP_PASSWORD_MAX)
         return hf_error_new(HF_REFUSED, "%s: expected a password of at most %d characters", name,
-                            ROUTER_PASSWORD_MAX);
-    guard_copy(parser->options->router.password, sizeof(parser->options->router.password), value);
+                            VIP_PASSWORD_MAX);
+    guard_copy(parser->options->vip.password, sizeof(parser->options->vip.password), value);
     return NULL;
 }
 
 static struct hf_error *take_checksum(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = &parser->options->router;
+    struct vip_config *vip = &parser->options->vip;
 
     if (strcmp(value, "plain") == 0)
-        router->flags &= (uint8_t)~ROUTER_PSEUDO_HEADER;
+        vip->flags &= (uint8_t)~VIP_PSEUDO_HEADER;
     else if (strcmp(value, "pseudo") != 0)
         return expected(name, "pseudo (RFC 5798) or plain (RFC 9568)", value);
     return NULL;
@@ -302,7 +302,7 @@ static struct hf_error *take_flag(const char *name, const char *value, uint8_t f
     return expected(name, "true or false", value);
 }
 
-#define ROUTER(parser) (&(parser)->options->router)
+#define ROUTER(parser) (&(parser)->options->vip)
 #define TAKE_BYTE(function, least, most, member)                                                             \
     static struct hf_error *function(struct parser *parser, const char *name, char *value)                   \
     {                                                                                                        \
@@ -329,15 +329,15 @@ TAKE_TIME(take_preempt_delay, preempt_delay_ms)
 TAKE_TIME(take_garp_interval, announce_spacing_ms)
 TAKE_TIME(take_garp_delay, announce_again_ms)
 TAKE_TIME(take_garp_refresh, refresh_ms)
-TAKE_FLAG(take_preempt, ROUTER_PREEMPT)
-TAKE_FLAG(take_vmac, ROUTER_VMAC)
-TAKE_FLAG(take_clients, ROUTER_CLIENTS)
+TAKE_FLAG(take_preempt, VIP_PREEMPT)
+TAKE_FLAG(take_vmac, VIP_VMAC)
+TAKE_FLAG(take_clients, VIP_CLIENTS)
 
 /* --- tracked things --- */
 
-static struct router_track *add_track(struct guard_router *router)
+static struct vip_track *add_track(struct vip_config *vip)
 {
-    return router->track_count == ROUTER_TRACKS_MAX ? NULL : &router->tracks[router->track_count++];
+    return vip->track_count == VIP_TRACKS_MAX ? NULL : &vip->tracks[vip->track_count++];
 }
 
 static struct hf_error *parse_weight(const char *name, const char *text, int16_t *weight)
@@ -352,18 +352,18 @@ static struct hf_error *parse_weight(const char *name, const char *text, int16_t
 
 /* NAME[:WEIGHT]... */
 static struct hf_error *take_tracked(struct parser *parser, const char *name, char *value,
-                                     enum router_track_kind kind, const char *prefix,
+                                     enum vip_track_kind kind, const char *prefix,
                                      bool (*ok)(const char *), const char *what)
 {
     char *word;
 
     while ((word = next_word(&value, " ,\t\n")) != NULL) {
-        struct router_track *track = add_track(ROUTER(parser));
+        struct vip_track *track = add_track(ROUTER(parser));
         char *colon = strrchr(word, ':');
         struct hf_error *error = NULL;
 
         if (track == NULL)
-            return too_many(name, ROUTER_TRACKS_MAX, "tracked things");
+            return too_many(name, VIP_TRACKS_MAX, "tracked things");
         if (colon != NULL) {
             *colon = '\0';
             error = parse_weight(name, colon + 1, &track->weight);
@@ -380,14 +380,14 @@ static struct hf_error *take_tracked(struct parser *parser, const char *name, ch
 
 static struct hf_error *take_track_interface(struct parser *parser, const char *name, char *value)
 {
-    return take_tracked(parser, name, value, ROUTER_TRACK_INTERFACE, "", guard_interface_ok,
+    return take_tracked(parser, name, value, VIP_TRACK_INTERFACE, "", guard_interface_ok,
                         "names of network interfaces, each with :WEIGHT or without");
 }
 
 /* To the guard each is a script, whose outcome the agent tells. */
 static struct hf_error *take_track_attribute(struct parser *parser, const char *name, char *value)
 {
-    return take_tracked(parser, name, value, ROUTER_TRACK_SCRIPT, "attribute-", guard_name_ok,
+    return take_tracked(parser, name, value, VIP_TRACK_SCRIPT, "attribute-", guard_name_ok,
                         "names of node attributes, each with :WEIGHT or without");
 }
 
@@ -398,12 +398,12 @@ static struct hf_error *take_track_script(struct parser *parser, const char *nam
     char *part;
 
     while ((part = next_part(&value)) != NULL) {
-        struct router_track *track = add_track(ROUTER(parser));
+        struct vip_track *track = add_track(ROUTER(parser));
         struct hf_error *error = NULL;
 
         if (track == NULL)
-            return too_many(name, ROUTER_TRACKS_MAX, "tracked things");
-        track->kind = ROUTER_TRACK_SCRIPT;
+            return too_many(name, VIP_TRACKS_MAX, "tracked things");
+        track->kind = VIP_TRACK_SCRIPT;
         snprintf(track->name, sizeof(track->name), "script-%u", ++number);
         if (strncmp(part, "weight=", 7) == 0) {
             char *weight = next_word(&part, " \t");
@@ -439,7 +439,7 @@ static struct hf_error *optional_address(const char *name, const char *text, boo
 }
 
 /* What follows the destination: via ADDRESS, dev NIC, src ADDRESS, table N, metric N. */
-static struct hf_error *parse_route_words(const char *name, char *rest, struct router_route *route)
+static struct hf_error *parse_route_words(const char *name, char *rest, struct vip_route *route)
 {
     char *key;
 
@@ -465,7 +465,7 @@ static struct hf_error *parse_route_words(const char *name, char *rest, struct r
     return NULL;
 }
 
-static struct hf_error *parse_route(const char *name, char *text, struct router_route *route)
+static struct hf_error *parse_route(const char *name, char *text, struct vip_route *route)
 {
     char *destination = next_word(&text, " \t");
     struct hf_error *error;
@@ -490,15 +490,15 @@ static struct hf_error *parse_route(const char *name, char *text, struct router_
 
 static struct hf_error *take_routes(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = ROUTER(parser);
+    struct vip_config *vip = ROUTER(parser);
     char *part;
 
     while ((part = next_part(&value)) != NULL) {
         struct hf_error *error;
 
-        if (router->route_count == ROUTER_ROUTES_MAX)
-            return too_many(name, ROUTER_ROUTES_MAX, "routes");
-        error = parse_route(name, part, &router->routes[router->route_count++]);
+        if (vip->route_count == VIP_ROUTES_MAX)
+            return too_many(name, VIP_ROUTES_MAX, "routes");
+        error = parse_route(name, part, &vip->routes[vip->route_count++]);
         if (error != NULL)
             return error;
     }
@@ -506,7 +506,7 @@ static struct hf_error *take_routes(struct parser *parser, const char *name, cha
 }
 
 /* from ADDRESS[/PREFIX], to ADDRESS[/PREFIX], table N, priority N */
-static struct hf_error *parse_rule(const char *name, char *rest, struct router_rule *rule)
+static struct hf_error *parse_rule(const char *name, char *rest, struct vip_rule *rule)
 {
     char *key;
     bool given;
@@ -536,15 +536,15 @@ static struct hf_error *parse_rule(const char *name, char *rest, struct router_r
 
 static struct hf_error *take_rules(struct parser *parser, const char *name, char *value)
 {
-    struct guard_router *router = ROUTER(parser);
+    struct vip_config *vip = ROUTER(parser);
     char *part;
 
     while ((part = next_part(&value)) != NULL) {
         struct hf_error *error;
 
-        if (router->rule_count == ROUTER_RULES_MAX)
-            return too_many(name, ROUTER_RULES_MAX, "rules");
-        error = parse_rule(name, part, &router->rules[router->rule_count++]);
+        if (vip->rule_count == VIP_RULES_MAX)
+            return too_many(name, VIP_RULES_MAX, "rules");
+        error = parse_rule(name, part, &vip->rules[vip->rule_count++]);
         if (error != NULL)
             return error;
     }
@@ -613,8 +613,8 @@ static struct hf_error *set_netmask(struct parser *parser)
 {
     struct vip_options *options = parser->options;
 
-    for (unsigned i = 0; i < options->router.address_count && parser->netmask[0] != '\0'; i++) {
-        struct router_address *address = &options->router.addresses[i];
+    for (unsigned i = 0; i < options->vip.address_count && parser->netmask[0] != '\0'; i++) {
+        struct vip_address *address = &options->vip.addresses[i];
 
         if (options->prefix_given[i])
             continue;
@@ -628,8 +628,8 @@ static struct hf_error *set_netmask(struct parser *parser)
 
 static struct hf_error *set_interval(struct parser *parser)
 {
-    struct guard_router *router = ROUTER(parser);
-    bool second = router->version == 2;
+    struct vip_config *vip = ROUTER(parser);
+    bool second = vip->version == 2;
     uint64_t us = second ? 1000000 : 100000;
 
     if (parser->advert_int[0] != '\0' && !parse_time(parser->advert_int, &us))
@@ -640,30 +640,30 @@ static struct hf_error *set_interval(struct parser *parser)
                         second ? "whole seconds, 1 to 255, for version 2"
                                : "0.01 to 40.95 seconds in steps of 0.01 for version 3",
                         parser->advert_int);
-    router->interval_us = (uint32_t)us;
+    vip->interval_us = (uint32_t)us;
     return NULL;
 }
 
 static void set_lock(struct parser *parser)
 {
-    struct guard_router *router = ROUTER(parser);
+    struct vip_config *vip = ROUTER(parser);
 
     if (strcmp(parser->lock, "none") != 0)
-        snprintf(router->lock, sizeof(router->lock), "vip/%.58s",
-                 router->group[0] != '\0' ? router->group : router->id);
+        snprintf(vip->lock, sizeof(vip->lock), "vip/%.58s",
+                 vip->group[0] != '\0' ? vip->group : vip->id);
 }
 
 /* Everything but the interface, which may still be open. */
-static struct hf_error *check(const struct guard_router *router)
+static struct hf_error *check(const struct vip_config *vip)
 {
-    struct guard_router copy = *router;
+    struct vip_config copy = *vip;
     const char *fault;
 
     if (copy.address_count == 0)
         return hf_error_new(HF_REFUSED, "ip: expected at least one address, such as 192.0.2.7/24");
     if (copy.interface[0] == '\0')
         guard_copy(copy.interface, sizeof(copy.interface), "any");
-    fault = guard_router_fault(&copy);
+    fault = vip_config_fault(&copy);
     return fault == NULL ? NULL : hf_error_new(HF_REFUSED, "%s", fault);
 }
 
@@ -673,15 +673,15 @@ struct hf_error *vip_options_parse(const char *id, char *const *words, int count
     struct vrrp_announce_plan plan = vrrp_announce_default(100000);
     struct hf_error *error = NULL;
 
-    *options = (struct vip_options){.router = {.version = 3,
+    *options = (struct vip_options){.vip = {.version = 3,
                                                .priority = 100,
-                                               .flags = ROUTER_PREEMPT | ROUTER_PSEUDO_HEADER,
+                                               .flags = VIP_PREEMPT | VIP_PSEUDO_HEADER,
                                                .min_ttl = 255,
                                                .announce_count = plan.count,
                                                .refresh_count = plan.refresh_count,
                                                .announce_again_ms = plan.again_us / 1000,
                                                .refresh_ms = plan.refresh_us / 1000}};
-    guard_copy(options->router.id, sizeof(options->router.id), id);
+    guard_copy(options->vip.id, sizeof(options->vip.id), id);
     for (int i = 0; i < count && error == NULL; i++)
         error = take_word(&parser, words[i]);
     if (error == NULL)
@@ -691,5 +691,5 @@ struct hf_error *vip_options_parse(const char *id, char *const *words, int count
     if (error != NULL)
         return error;
     set_lock(&parser);
-    return check(&options->router);
+    return check(&options->vip);
 }

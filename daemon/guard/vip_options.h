@@ -1,4 +1,4 @@
-/* vip_options.h - the parameters of ocf:holdfast:VIP, as NAME=VALUE words, to a router's order.
+/* vip_options.h - the parameters of ocf:holdfast:VIP, as NAME=VALUE words, to a VIP's order.
  *
  * Pure: what depends on this machine's interfaces (nic, netmask, if they are not given) is left open and said
  * so. Names are those that users of IPaddr2 and keepalived know; each error says what was expected. */
@@ -8,8 +8,8 @@
 #include "daemon/guard/protocol.h"
 
 struct vip_options {
-    struct guard_router router;
-    bool prefix_given[ROUTER_ADDRESSES_MAX]; /* of each address; the others' prefix is open */
+    struct vip_config vip;
+    bool prefix_given[VIP_ADDRESSES_MAX]; /* of each address; the others' prefix is open */
 };
 
 /* id: the resource's.  words: count of NAME=VALUE; an empty value is as if it were not there.  HF_REFUSED,

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "daemon/guard/protocol.h"
 #include "daemon/holdfastd/lockfiles.h"
 #include "daemon/node/message.h"

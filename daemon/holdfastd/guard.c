@@ -5,8 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guard/client.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/client.h"
+#include "daemon/guardd/config.h"
 #include "lib/log.h"
 
 #define MS UINT64_C(1000000)
@@ -85,9 +85,9 @@ static void tell_own_locks(struct guard_side *side)
     side->step(side->context, &event);
 }
 
-static bool taken_by_another(const struct guard_status *status, const struct guard_router_state *router)
+static bool taken_by_another(const struct guard_status *status, const struct vip_state *router)
 {
-    if (router->state == ROUTER_MASTER)
+    if (router->state == VRRP_MASTER)
         return false;
     for (size_t i = 0; router->lock[0] != '\0' && i < status->lock_count; i++)
         if (strcmp(status->locks[i].want.lock, router->lock) == 0)
@@ -96,23 +96,23 @@ static bool taken_by_another(const struct guard_status *status, const struct gua
 }
 
 static struct node_router router_of(const struct guard_status *status,
-                                    const struct guard_router_state *router)
+                                    const struct vip_state *router)
 {
     return (struct node_router){
         .resource = router->id,
-        .promoted = router->state == ROUTER_MASTER,
+        .promoted = router->state == VRRP_MASTER,
         .taken = taken_by_another(status, router),
-        .token = router->state == ROUTER_MASTER ? router->token : 0,
+        .token = router->state == VRRP_MASTER ? router->token : 0,
         .promotions = router->became_master,
         .contested = router->contested,
         .vrid = router->vrid,
         .priority = router->priority,
         .has_right = router->has_right,
-        .overlap_ms = router->right == ROUTER_RIGHT_QUORUM ? status->right.notice_ms : 0,
-        .state = guard_router_state_name(router->state),
-        .right = guard_router_right_name(router->right),
+        .overlap_ms = router->right == VRRP_RIGHT_QUORUM ? status->right.notice_ms : 0,
+        .state = vip_state_name(router->state),
+        .right = vip_right_name(router->right),
         .interface = router->interface,
-        .fitness = router->state == ROUTER_FAULT ? NODE_ROUTER_UNFIT
+        .fitness = router->state == VRRP_FAULT ? NODE_ROUTER_UNFIT
                    : router->poor                ? NODE_ROUTER_POOR
                                                  : NODE_ROUTER_SOUND,
         .fault = router->fault,
@@ -122,18 +122,18 @@ static struct node_router router_of(const struct guard_status *status,
 static void tell_routers(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
-    HF_CLEANUP(hf_freep) struct guard_router_state *copies = hf_calloc(status->router_count, sizeof(*copies));
-    HF_CLEANUP(hf_freep) struct node_router *list = hf_calloc(status->router_count, sizeof(*list));
+    HF_CLEANUP(hf_freep) struct vip_state *copies = hf_calloc(status->vip_count, sizeof(*copies));
+    HF_CLEANUP(hf_freep) struct node_router *list = hf_calloc(status->vip_count, sizeof(*list));
     struct node_event event = {.type = NODE_ROUTERS};
 
-    for (size_t i = 0; i < status->router_count; i++) {
-        copies[i] = status->routers[i];
+    for (size_t i = 0; i < status->vip_count; i++) {
+        copies[i] = status->vips[i];
         list[i] = router_of(status, &copies[i]);
     }
     event.routers.expected = true;
     event.routers.attached = status->attached;
     event.routers.list = list;
-    event.routers.count = status->router_count;
+    event.routers.count = status->vip_count;
     side->step(side->context, &event);
 }
 
@@ -258,7 +258,7 @@ void guard_side_unwant(struct guard_side *side, const char *lock)
 
 void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank)
 {
-    struct guard_router_priority order = {.priority = (uint8_t)priority, .rank = (uint8_t)rank};
+    struct vip_priority order = {.priority = (uint8_t)priority, .rank = (uint8_t)rank};
     struct hf_error *error;
 
     guard_copy(order.id, sizeof(order.id), vip);

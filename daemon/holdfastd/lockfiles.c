@@ -15,7 +15,7 @@
 #include "arbiter/command.h"
 #include "arbiter/config.h"
 #include "arbiter/key.h"
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "lib/durable.h"
 #include "lib/log.h"
 

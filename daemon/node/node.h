@@ -133,7 +133,7 @@ struct node_duty {
     bool late;   /* the lock is lost, or the quorum, and not all of that has stopped */
 };
 
-/* A VIP in the guard of this node (daemon/guard/router_frames.h). */
+/* A VIP in the guard of this node (daemon/guard/vip.h). */
 enum node_router_fitness {
     NODE_ROUTER_SOUND,
     NODE_ROUTER_POOR,  /* it could serve, but badly: no carrier, something tracked is down */
@@ -150,7 +150,7 @@ struct node_router {
     uint8_t vrid, priority;
     bool has_right;
     uint32_t overlap_ms; /* so long two nodes may be MASTER after a cut, or some times that; 0: never */
-    const char *state, *right; /* as guard_router_state_name() and guard_router_right_name() have them */
+    const char *state, *right; /* as vip_state_name() and vip_right_name() have them */
     const char *interface;
     enum node_router_fitness fitness;
     const char *fault; /* "" for none */

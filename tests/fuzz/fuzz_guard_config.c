@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/guard/config.h"
+#include "daemon/guardd/config.h"
 #include "daemon/guard/orders.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     guard_config_free(&config);
     free(text);
     error = orders_decode(data, size, boot, &orders);
-    if (error != NULL && orders.want_count + orders.router_count > 0)
+    if (error != NULL && orders.want_count + orders.vip_count > 0)
         abort();
     check(error);
     orders_clear(&orders);

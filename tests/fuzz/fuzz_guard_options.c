@@ -11,11 +11,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void check_order(struct vip_options *options)
 {
-    struct guard_frame sent = {.type = GUARD_ROUTER_ADD, .router = options->router}, received;
+    struct guard_frame sent = {.type = GUARD_VIP_START, .vip = options->vip}, received;
     struct hf_buf bytes = {0}, again = {0};
 
-    if (sent.router.interface[0] == '\0')
-        strcpy(sent.router.interface, "eth0");
+    if (sent.vip.interface[0] == '\0')
+        strcpy(sent.vip.interface, "eth0");
     if (guard_encode(&sent, &bytes) != NULL || guard_decode(bytes.data, bytes.length, &received) != NULL ||
         guard_encode(&received, &again) != NULL || again.length != bytes.length ||
         memcmp(again.data, bytes.data, bytes.length) != 0)

@@ -18,9 +18,9 @@
 
 #include <net/if.h>
 
-#include "daemon/guard/client.h"
-#include "daemon/guard/gate_clsact.h"
-#include "daemon/guard/gate_tcx.h"
+#include "daemon/guardd/client.h"
+#include "daemon/guardd/gate_clsact.h"
+#include "daemon/guardd/gate_tcx.h"
 
 struct tool {
     qb_loop_t *loop;
@@ -110,7 +110,7 @@ static int take_order(struct tool *tool, int count, char **words)
         return 4;
     }
     if (count >= 4 && strcmp(words[0], "priority") == 0) {
-        struct guard_router_priority priority = {.priority = (uint8_t)atoi(words[2]),
+        struct vip_priority priority = {.priority = (uint8_t)atoi(words[2]),
                                                  .rank = (uint8_t)atoi(words[3])};
 
         guard_copy(priority.id, sizeof(priority.id), words[1]);

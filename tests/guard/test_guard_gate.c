@@ -23,8 +23,8 @@
 #include <net/if_arp.h>
 #include <net/if.h>
 
-#include "daemon/guard/gate.h"
-#include "daemon/guard/gate_tcx.h"
+#include "daemon/guardd/gate.h"
+#include "daemon/guardd/gate_tcx.h"
 #include "daemon/guard/protocol.h"
 #include "tests/guard/netlab.h"
 
@@ -319,7 +319,7 @@ static void test_removal(void **state)
 }
 
 /* Somebody else's filter: any BPF program will do. */
-#define FOREIGN "bpf direct-action object-file daemon/guard/gate.bpf.o section tc"
+#define FOREIGN "bpf direct-action object-file daemon/guardd/gate.bpf.o section tc"
 
 /* Somebody else's qdisc and filters stay. */
 static void test_foreign_filters(void **state)

@@ -21,8 +21,8 @@
 #include <net/if.h>
 #include <net/if_arp.h>
 
-#include "daemon/guard/gate.h"
-#include "daemon/guard/gate_clsact.h"
+#include "daemon/guardd/gate.h"
+#include "daemon/guardd/gate_clsact.h"
 #include "daemon/guard/protocol.h"
 
 struct packet {

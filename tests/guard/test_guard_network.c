@@ -10,7 +10,7 @@
 #include <net/if.h>
 
 #include "daemon/guard/address.h"
-#include "daemon/guard/network.h"
+#include "daemon/guardd/network.h"
 #include "tests/guard/netlab.h"
 
 static struct network *network;

@@ -21,10 +21,10 @@
 #include <net/if.h>
 #include <qb/qbloop.h>
 
-#include "daemon/guard/client.h"
-#include "daemon/guard/gate.h"
-#include "daemon/guard/gate_tcx.h"
-#include "daemon/guard/report.h"
+#include "daemon/guardd/client.h"
+#include "daemon/guardd/gate.h"
+#include "daemon/guardd/gate_tcx.h"
+#include "daemon/guardd/report.h"
 #include "tests/guard/netlab.h"
 
 #define MS INT64_C(1000000)
@@ -336,9 +336,9 @@ static void test_own(void **state)
     start_vip();
     spin_until(&holdfastd, &holdfastd.attached, 1, 5000);
     spin(&holdfastd, 100);
-    assert_int_equal(guard_client_status(holdfastd.client)->vip_count, 2);
+    assert_int_equal(guard_client_status(holdfastd.client)->address_count, 2);
     assert_true(guard_client_status(holdfastd.client)->gate.kernel);
-    assert_true(guard_client_status(holdfastd.client)->vips[0].protected);
+    assert_true(guard_client_status(holdfastd.client)->addresses[0].protected);
     assert_int_equal(deadline_in_kernel(), 0);
     order_all(&holdfastd);
     spin_until(&holdfastd, &holdfastd.owned, 1, 10000);
@@ -405,7 +405,7 @@ static void restart_holdfastd(bool orders)
     spin_until(&holdfastd, &holdfastd.attached, 1, 3000);
     assert_true(holdfastd.owned_then); /* or what has a lock would be stopped for want of it */
     spin(&holdfastd, 50);
-    assert_int_equal(guard_client_status(holdfastd.client)->vip_count, 2);
+    assert_int_equal(guard_client_status(holdfastd.client)->address_count, 2);
     assert_int_equal(guard_client_status(holdfastd.client)->lock_count, 2);
     assert_int_equal(holdfastd.owned, 1);
     assert_int_equal(holdfastd.token, token);
@@ -553,20 +553,20 @@ static void test_interface_comes_back(void **state)
     netlab_cable();
     spin(&holdfastd, 100);
     assert_true(gated());
-    assert_true(guard_client_status(holdfastd.client)->vips[0].protected);
+    assert_true(guard_client_status(holdfastd.client)->addresses[0].protected);
     assert_true(answered_within(3000));
     netlab_run("ip addr del " NETLAB_VIP4 "/32 dev v0");
     spin(&holdfastd, 100);
     assert_true(address_there(NETLAB_VIP4));
     netlab_run("ip link set v0 down && ip link set v0 name elsewhere && ip link set elsewhere up");
     spin(&holdfastd, 100);
-    assert_false(guard_client_status(holdfastd.client)->vips[0].protected);
-    assert_string_equal(guard_client_status(holdfastd.client)->vips[0].fault,
+    assert_false(guard_client_status(holdfastd.client)->addresses[0].protected);
+    assert_string_equal(guard_client_status(holdfastd.client)->addresses[0].fault,
                         "there is no such network interface");
     netlab_run("ip link set elsewhere down && ip link set elsewhere name v0 && ip link set v0 up");
     spin(&holdfastd, 100);
-    assert_true(guard_client_status(holdfastd.client)->vips[0].protected);
-    assert_string_equal(guard_client_status(holdfastd.client)->vips[0].fault, "");
+    assert_true(guard_client_status(holdfastd.client)->addresses[0].protected);
+    assert_string_equal(guard_client_status(holdfastd.client)->addresses[0].fault, "");
     take_gate_off();
     assert_false(gated());
     spin(&holdfastd, 1500);
@@ -665,7 +665,7 @@ static void test_user_space_only(void **state)
     netlab_run("./holdfast-vip promote own --socket %s", socket);
     spin(&other, 20);
     assert_true(address_there("10.9.0.9"));
-    assert_false(guard_client_status(other.client)->vips[0].protected);
+    assert_false(guard_client_status(other.client)->addresses[0].protected);
     assert_true(
         netlab_try("./holdfast-guard --status --socket %s | grep -q 'gate: user space only (.*BPF'", socket));
     kill(servers[1], SIGSTOP);
@@ -832,7 +832,7 @@ static void test_unwant(void **state)
     assert_int_equal(guard_client_status(holdfastd.client)->lock_count, 0);
     netlab_run("./holdfast-vip stop web");
     spin(&holdfastd, 200);
-    assert_int_equal(guard_client_status(holdfastd.client)->vip_count, 0);
+    assert_int_equal(guard_client_status(holdfastd.client)->address_count, 0);
     assert_false(gated());
 
     struct stat info;

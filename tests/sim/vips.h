@@ -3,7 +3,7 @@
  * Stands where holdfast-guard, the lock servers and VRRP stand: a lock is granted to one node at a time, at a
  * term that rises with each grant; its holder counts a lease that ends before the servers'; a guard becomes
  * MASTER by itself when the lock is free, and BACKUP when its lease runs out.  The rules are those of
- * daemon/guard/router_frames.h.  A guard outlives its node's daemon and dies with the machine.  Pure: the
+ * daemon/guard/vip.h.  A guard outlives its node's daemon and dies with the machine.  Pure: the
  * clock comes in. */
 #ifndef SIM_VIPS_H
 #define SIM_VIPS_H

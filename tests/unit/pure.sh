@@ -7,7 +7,7 @@
 build=${HOLDFAST_BUILD:-$PWD}
 
 # The archives of the core; an archive that mixes is given with the members that count.
-core=(libvrrp.a liblease.a liblock.a libsched.a libtransition.a libfence.a libnode.a
+core=(libvrrp.a liblease.a liblock.a libsched.a libtransition.a libfence.a libnode.a libguard.a
     'libcib.a !store.o'
     'librunner.a queue.o protocol.o capture.o agent.o')
 # What lib/ has that touches the outside.

@@ -14,7 +14,7 @@
 #define NOW (INT64_C(5000) * MS)
 
 static struct guard_lock locks[2];
-static struct guard_vip_state vips[1];
+static struct guard_address_state addresses[1];
 
 /* Two of three servers answer; `cluster' is owned here, the VIP's lock by n2. */
 static struct guard_status usual(void)
@@ -23,8 +23,8 @@ static struct guard_status usual(void)
         .attached = true,
         .locks = locks,
         .lock_count = 2,
-        .vips = vips,
-        .vip_count = 1,
+        .addresses = addresses,
+        .address_count = 1,
         .server_count = 3,
         .gate = {.kernel = true},
         .watchdog = {.mode = GUARD_WATCHDOG_OFF},
@@ -38,15 +38,15 @@ static struct guard_status usual(void)
     guard_copy(status.servers[2].reason, sizeof(status.servers[2].reason),
                "did not answer within 1000 ms: check that machine and the network to it");
     locks[0] =
-        (struct guard_lock){.state = GUARD_OWNING, .wanted = true, .token = 7, .until = NOW + 123 * MS};
+        (struct guard_lock){.state = LEASE_OWNING, .wanted = true, .token = 7, .until = NOW + 123 * MS};
     guard_copy(locks[0].want.lock, sizeof(locks[0].want.lock), "cluster");
-    locks[1] = (struct guard_lock){.state = GUARD_WAITING, .wanted = true};
+    locks[1] = (struct guard_lock){.state = LEASE_WAITING, .wanted = true};
     guard_copy(locks[1].want.lock, sizeof(locks[1].want.lock), "vip/web");
     guard_copy(locks[1].holder, sizeof(locks[1].holder), "n2");
-    vips[0] = (struct guard_vip_state){.protected = true};
-    guard_copy(vips[0].vip.id, sizeof(vips[0].vip.id), "web");
-    guard_copy(vips[0].vip.lock, sizeof(vips[0].vip.lock), "vip/web");
-    guard_copy(vips[0].vip.interface, sizeof(vips[0].vip.interface), "eth0");
+    addresses[0] = (struct guard_address_state){.protected = true};
+    guard_copy(addresses[0].vip.id, sizeof(addresses[0].vip.id), "web");
+    guard_copy(addresses[0].vip.lock, sizeof(addresses[0].vip.lock), "vip/web");
+    guard_copy(addresses[0].vip.interface, sizeof(addresses[0].vip.interface), "eth0");
     return status;
 }
 
@@ -140,7 +140,7 @@ static void test_no_protection(void **state)
 
     status.gate.kernel = false;
     guard_copy(status.gate.reason, sizeof(status.gate.reason), "no BPF");
-    vips[0].protected = false;
+    addresses[0].protected = false;
     status.watchdog.mode = GUARD_WATCHDOG_MISSING;
     guard_copy(status.watchdog.reason, sizeof(status.watchdog.reason), "load softdog");
     assert_says(&status, "  * Gate: user space only: no BPF\n");

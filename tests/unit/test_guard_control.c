@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/control.h"
+#include "daemon/guardd/control.h"
 
 struct world {
     char dir[32], path[64];

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/orders.h"
+#include "daemon/guardd/orders_file.h"
 
 static const uint8_t boot[ORDERS_BOOT_BYTES] = "this boot......",
                      other_boot[ORDERS_BOOT_BYTES] = "another boot...";
@@ -18,7 +18,7 @@ static const uint8_t boot[ORDERS_BOOT_BYTES] = "this boot......",
 static struct orders example(void)
 {
     struct orders orders = {.alive = {.needed = true, .limit_ms = 3000, .obeyed = 7}, .top = 41};
-    static struct guard_router vip = {.id = "web",
+    static struct vip_config vip = {.id = "web",
                                     .lock = "vip/web",
                                     .interface = "eth0",
                                     .version = 3,
@@ -29,21 +29,21 @@ static struct orders example(void)
     assert_null(guard_address_parse("192.0.2.7", &vip.addresses[0].address));
     orders_add_want(&orders, &(struct guard_want){.lock = "cluster", .rank = 1, .drain_ms = 9000});
     orders_add_want(&orders, &(struct guard_want){.lock = "vip/web"});
-    orders_add_router(&orders, &vip);
+    orders_add_vip(&orders, &vip);
     return orders;
 }
 
 static void check_same(const struct orders *a, const struct orders *b)
 {
     assert_int_equal(a->want_count, b->want_count);
-    assert_int_equal(a->router_count, b->router_count);
+    assert_int_equal(a->vip_count, b->vip_count);
     for (size_t i = 0; i < a->want_count; i++) {
         assert_string_equal(a->wants[i].lock, b->wants[i].lock);
         assert_int_equal(a->wants[i].rank, b->wants[i].rank);
         assert_int_equal(a->wants[i].drain_ms, b->wants[i].drain_ms);
     }
-    for (size_t i = 0; i < a->router_count; i++)
-        assert_memory_equal(&a->routers[i], &b->routers[i], sizeof(a->routers[i]));
+    for (size_t i = 0; i < a->vip_count; i++)
+        assert_memory_equal(&a->vips[i], &b->vips[i], sizeof(a->vips[i]));
     assert_int_equal(a->alive.needed, b->alive.needed);
     assert_int_equal(a->alive.limit_ms, b->alive.limit_ms);
     assert_int_equal(a->top, b->top);
@@ -80,7 +80,7 @@ static void test_cut(void **state)
 
         if (error != NULL) {
             assert_int_equal(hf_error_kind(error), HF_REFUSED);
-            assert_int_equal(again.want_count + again.router_count, 0);
+            assert_int_equal(again.want_count + again.vip_count, 0);
             refused++;
         }
         hf_error_free(error);

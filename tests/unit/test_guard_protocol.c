@@ -19,10 +19,10 @@ static struct gate_address address(const char *text)
     return result;
 }
 
-/* A router with every member at a value of its own. */
-static struct guard_router example_router(void)
+/* A VIP with every member at a value of its own. */
+static struct vip_config example_vip(void)
 {
-    struct guard_router router = {
+    struct vip_config vip = {
         .id = "web",
         .lock = "vip/gateway",
         .group = "gateway",
@@ -30,7 +30,7 @@ static struct guard_router example_router(void)
         .version = 3,
         .vrid = 51,
         .priority = 150,
-        .flags = ROUTER_FLAGS,
+        .flags = VIP_FLAGS,
         .min_ttl = 254,
         .interval_us = 100000,
         .preempt_delay_ms = 5,
@@ -48,7 +48,7 @@ static struct guard_router example_router(void)
         .peer_count = 2,
         .peers = {address("192.0.2.2"), address("fe80::2")},
         .track_count = 2,
-        .tracks = {{ROUTER_TRACK_INTERFACE, "eth1", -20}, {ROUTER_TRACK_SCRIPT, "chk", 253}},
+        .tracks = {{VIP_TRACK_INTERFACE, "eth1", -20}, {VIP_TRACK_SCRIPT, "chk", 253}},
         .route_count = 1,
         .routes = {{{address("0.0.0.0"), 0},
                     true,
@@ -62,18 +62,18 @@ static struct guard_router example_router(void)
         .rules = {{true, true, {address("192.0.2.7"), 32}, {address("198.51.100.0"), 24}, 13, 14}},
     };
 
-    return router;
+    return vip;
 }
 
-static struct guard_router_state example_router_state(void)
+static struct vip_state example_vip_state(void)
 {
-    return (struct guard_router_state){
+    return (struct vip_state){
         .id = "web",
         .lock = "vip/web",
         .interface = "eth0",
         .gone = true,
-        .state = ROUTER_FAULT,
-        .right = ROUTER_RIGHT_LOCK,
+        .state = VRRP_FAULT,
+        .right = VRRP_RIGHT_LOCK,
         .has_right = true,
         .promoted = true,
         .stands_back = true,
@@ -105,7 +105,7 @@ static struct guard_router_state example_router_state(void)
 static size_t examples(struct guard_frame *frames)
 {
     const struct guard_want want = {.lock = "vip/web", .rank = 3, .drain_ms = 5000};
-    struct guard_vip vip = {.id = "web", .lock = "vip/web", .interface = "eth0.10", .prefix = 24, .flags = 3};
+    struct guard_address vip = {.id = "web", .lock = "vip/web", .interface = "eth0.10", .prefix = 24, .flags = 3};
     size_t count = 0;
 
     vip.address = address("192.0.2.7");
@@ -115,13 +115,13 @@ static size_t examples(struct guard_frame *frames)
     frames[count++] = (struct guard_frame){.type = GUARD_UNWANT, .want = {.lock = "cluster"}};
     frames[count++] = (struct guard_frame){.type = GUARD_ALIVE, .alive = {true, 3000, true, 12}};
     frames[count++] = (struct guard_frame){
-        .type = GUARD_LOCK, .lock = {want, true, GUARD_OWNING, 41, INT64_MAX - 1, 17, 2, "node1"}};
+        .type = GUARD_LOCK, .lock = {want, true, LEASE_OWNING, 41, INT64_MAX - 1, 17, 2, "node1"}};
     frames[count] = (struct guard_frame){.type = GUARD_TIMES, .times = {.count = GUARD_TIMES_MAX}};
     for (unsigned i = 0; i < GUARD_TIMES_MAX; i++)
         frames[count].times.items[i] = (struct guard_time){.lock = "vip/web", .until = (int64_t)i << 33};
     count++;
     frames[count++] =
-        (struct guard_frame){.type = GUARD_VIP, .vip_state = {vip, true, true, 12345, "no interface"}};
+        (struct guard_frame){.type = GUARD_ADDRESS, .address = {vip, true, true, 12345, "no interface"}};
     frames[count++] = (struct guard_frame){
         .type = GUARD_SERVER, .server = {8, true, true, 5, 6, "arbiter.example:7000", "the key is wrong"}};
     frames[count++] = (struct guard_frame){.type = GUARD_GATE, .gate = {true, "why"}};
@@ -130,16 +130,16 @@ static size_t examples(struct guard_frame *frames)
     frames[count++] = (struct guard_frame){.type = GUARD_SYNCED};
     frames[count++] = (struct guard_frame){.type = GUARD_REFUSED, .text = "no"};
     frames[count++] =
-        (struct guard_frame){.type = GUARD_ROUTER_ADD, .serial = 77, .router = example_router()};
-    for (int type = GUARD_ROUTER_REMOVE; type <= GUARD_ROUTER_TRACK; type++)
+        (struct guard_frame){.type = GUARD_VIP_START, .serial = 77, .vip = example_vip()};
+    for (int type = GUARD_VIP_STOP; type <= GUARD_VIP_TRACK; type++)
         frames[count++] = (struct guard_frame){.type = (enum guard_frame_type)type,
                                                .serial = 78,
-                                               .router_order = {"web", "node2", "chk", true, 5000}};
+                                               .vip_order = {"web", "node2", "chk", true, 5000}};
     frames[count++] =
-        (struct guard_frame){.type = GUARD_ROUTER_PRIORITY, .router_priority = {"web", 254, 31}};
+        (struct guard_frame){.type = GUARD_VIP_PRIORITY, .vip_priority = {"web", 254, 31}};
     frames[count++] = (struct guard_frame){.type = GUARD_QUORUM, .quorum = {true, 1500}};
     frames[count++] = (struct guard_frame){.type = GUARD_HINT, .hint = {"node2", true}};
-    frames[count++] = (struct guard_frame){.type = GUARD_ROUTER, .router_state = example_router_state()};
+    frames[count++] = (struct guard_frame){.type = GUARD_VIP_STATE, .vip_state = example_vip_state()};
     frames[count++] = (struct guard_frame){.type = GUARD_ANSWER, .answer = {79, true, "done"}};
     frames[count++] = (struct guard_frame){.type = GUARD_CLOCK, .clock = {5, -6}};
     frames[count++] = (struct guard_frame){.type = GUARD_RIGHT, .right = {true, true, 2200}};
@@ -199,19 +199,19 @@ static void test_members_arrive(void **state)
     examples(frames);
     encode(&frames[6], &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
-    assert_string_equal(frame.vip_state.vip.id, "web");
-    assert_string_equal(frame.vip_state.vip.lock, "vip/web");
-    assert_string_equal(frame.vip_state.vip.interface, "eth0.10");
-    assert_memory_equal(&frame.vip_state.vip.address, &frames[6].vip_state.vip.address, 16);
-    assert_int_equal(frame.vip_state.vip.prefix, 24);
-    assert_int_equal(frame.vip_state.vip.flags, GUARD_VIP_CLIENTS | GUARD_VIP_ASSIGN);
+    assert_string_equal(frame.address.vip.id, "web");
+    assert_string_equal(frame.address.vip.lock, "vip/web");
+    assert_string_equal(frame.address.vip.interface, "eth0.10");
+    assert_memory_equal(&frame.address.vip.address, &frames[6].address.vip.address, 16);
+    assert_int_equal(frame.address.vip.prefix, 24);
+    assert_int_equal(frame.address.vip.flags, GUARD_ADDRESS_CLIENTS | GUARD_ADDRESS_ASSIGN);
     encode(&frames[4], &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
     assert_string_equal(frame.lock.want.lock, "vip/web");
     assert_int_equal(frame.lock.want.rank, 3);
     assert_int_equal(frame.lock.want.drain_ms, 5000);
     assert_true(frame.lock.wanted);
-    assert_int_equal(frame.lock.state, GUARD_OWNING);
+    assert_int_equal(frame.lock.state, LEASE_OWNING);
     assert_int_equal(frame.lock.token, 41);
     assert_true(frame.lock.until == INT64_MAX - 1);
     assert_int_equal(frame.lock.not_before, 17);
@@ -280,19 +280,19 @@ static void check_not_said(const struct guard_frame *frame, const char *expected
 
 static void test_limits(void **state)
 {
-    struct guard_frame frame = {.type = GUARD_VIP,
-                                .vip_state.vip = {.id = "a", .lock = "l", .interface = "eth0", .prefix = 33}};
+    struct guard_frame frame = {.type = GUARD_ADDRESS,
+                                .address.vip = {.id = "a", .lock = "l", .interface = "eth0", .prefix = 33}};
 
-    frame.vip_state.vip.address = address("10.0.0.1");
+    frame.address.vip.address = address("10.0.0.1");
     check_not_said(&frame, "0 to 32 bits");
-    frame.vip_state.vip.prefix = 129;
-    frame.vip_state.vip.address = address("fe80::1");
+    frame.address.vip.prefix = 129;
+    frame.address.vip.address = address("fe80::1");
     check_not_said(&frame, "0 to 128");
-    frame.vip_state.vip.prefix = 128;
-    strcpy(frame.vip_state.vip.interface, "a/b");
+    frame.address.vip.prefix = 128;
+    strcpy(frame.address.vip.interface, "a/b");
     check_not_said(&frame, "interface");
-    strcpy(frame.vip_state.vip.interface, "eth0");
-    frame.vip_state.vip.flags = 0x80;
+    strcpy(frame.address.vip.interface, "eth0");
+    frame.address.vip.flags = 0x80;
     check_not_said(&frame, "flag");
     frame = (struct guard_frame){.type = GUARD_WANT};
     check_not_said(&frame, "lock's name");
@@ -300,116 +300,116 @@ static void test_limits(void **state)
     check_not_said(&frame, "limit");
 }
 
-/* Every member of the router's frames is carried: what differs before differs afterwards. */
-static void test_router_members_arrive(void **state)
+/* Every member of the VIP's frames is carried: what differs before differs afterwards. */
+static void test_vip_members_arrive(void **state)
 {
-    struct guard_frame sent = {.type = GUARD_ROUTER_ADD, .router = example_router()}, frame;
-    struct guard_frame news = {.type = GUARD_ROUTER, .router_state = example_router_state()};
+    struct guard_frame sent = {.type = GUARD_VIP_START, .vip = example_vip()}, frame;
+    struct guard_frame news = {.type = GUARD_VIP_STATE, .vip_state = example_vip_state()};
     struct hf_buf bytes = {0};
 
     encode(&sent, &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
-    assert_memory_equal(frame.router.addresses, sent.router.addresses, sizeof(sent.router.addresses));
-    assert_memory_equal(frame.router.peers, sent.router.peers, sizeof(sent.router.peers));
-    assert_int_equal(frame.router.tracks[0].weight, -20);
-    assert_string_equal(frame.router.tracks[1].name, "chk");
-    assert_int_equal(frame.router.interval_us, 100000);
-    assert_string_equal(frame.router.group, "gateway");
-    assert_memory_equal(&frame.router.routes[0].gateway, &sent.router.routes[0].gateway, 16);
-    assert_int_equal(frame.router.routes[0].metric, 12);
-    assert_string_equal(frame.router.routes[0].interface, "eth1");
-    assert_int_equal(frame.router.rules[0].to.prefix, 24);
-    assert_int_equal(frame.router.rules[0].priority, 14);
+    assert_memory_equal(frame.vip.addresses, sent.vip.addresses, sizeof(sent.vip.addresses));
+    assert_memory_equal(frame.vip.peers, sent.vip.peers, sizeof(sent.vip.peers));
+    assert_int_equal(frame.vip.tracks[0].weight, -20);
+    assert_string_equal(frame.vip.tracks[1].name, "chk");
+    assert_int_equal(frame.vip.interval_us, 100000);
+    assert_string_equal(frame.vip.group, "gateway");
+    assert_memory_equal(&frame.vip.routes[0].gateway, &sent.vip.routes[0].gateway, 16);
+    assert_int_equal(frame.vip.routes[0].metric, 12);
+    assert_string_equal(frame.vip.routes[0].interface, "eth1");
+    assert_int_equal(frame.vip.rules[0].to.prefix, 24);
+    assert_int_equal(frame.vip.rules[0].priority, 14);
     encode(&news, &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
-    assert_int_equal(frame.router_state.token, 9);
-    assert_int_equal(frame.router_state.state, ROUTER_FAULT);
-    assert_true(frame.router_state.since == INT64_MAX - 2);
-    assert_int_equal(frame.router_state.became_master, 16);
-    assert_string_equal(frame.router_state.reason, "the master was silent");
+    assert_int_equal(frame.vip_state.token, 9);
+    assert_int_equal(frame.vip_state.state, VRRP_FAULT);
+    assert_true(frame.vip_state.since == INT64_MAX - 2);
+    assert_int_equal(frame.vip_state.became_master, 16);
+    assert_string_equal(frame.vip_state.reason, "the master was silent");
     hf_buf_free(&bytes);
 }
 
 /* The longest that may be said fits into a frame. */
-static void test_router_at_its_largest(void **state)
+static void test_vip_at_its_largest(void **state)
 {
-    struct guard_frame frame = {.type = GUARD_ROUTER_ADD, .router = example_router()};
-    struct guard_router *router = &frame.router;
+    struct guard_frame frame = {.type = GUARD_VIP_START, .vip = example_vip()};
+    struct vip_config *vip = &frame.vip;
     struct hf_buf bytes = {0};
 
-    router->address_count = ROUTER_ADDRESSES_MAX;
-    for (unsigned i = 2; i < ROUTER_ADDRESSES_MAX; i++) {
-        router->addresses[i] = router->addresses[0];
-        router->addresses[i].address.bytes[15] = (uint8_t)(100 + i);
+    vip->address_count = VIP_ADDRESSES_MAX;
+    for (unsigned i = 2; i < VIP_ADDRESSES_MAX; i++) {
+        vip->addresses[i] = vip->addresses[0];
+        vip->addresses[i].address.bytes[15] = (uint8_t)(100 + i);
     }
-    router->peer_count = ROUTER_PEERS_MAX;
-    for (unsigned i = 2; i < ROUTER_PEERS_MAX; i++)
-        router->peers[i] = router->peers[0];
-    router->track_count = ROUTER_TRACKS_MAX;
-    for (unsigned i = 0; i < ROUTER_TRACKS_MAX; i++) {
-        router->tracks[i] = (struct router_track){.kind = ROUTER_TRACK_SCRIPT};
-        memset(router->tracks[i].name, 'x', ROUTER_NAME_MAX);
+    vip->peer_count = VIP_PEERS_MAX;
+    for (unsigned i = 2; i < VIP_PEERS_MAX; i++)
+        vip->peers[i] = vip->peers[0];
+    vip->track_count = VIP_TRACKS_MAX;
+    for (unsigned i = 0; i < VIP_TRACKS_MAX; i++) {
+        vip->tracks[i] = (struct vip_track){.kind = VIP_TRACK_SCRIPT};
+        memset(vip->tracks[i].name, 'x', GUARD_NAME_MAX);
     }
-    router->route_count = ROUTER_ROUTES_MAX;
-    router->rule_count = ROUTER_RULES_MAX;
-    for (unsigned i = 1; i < ROUTER_ROUTES_MAX; i++) {
-        router->routes[i] = router->routes[0];
-        router->rules[i] = router->rules[0];
+    vip->route_count = VIP_ROUTES_MAX;
+    vip->rule_count = VIP_RULES_MAX;
+    for (unsigned i = 1; i < VIP_ROUTES_MAX; i++) {
+        vip->routes[i] = vip->routes[0];
+        vip->rules[i] = vip->rules[0];
     }
     encode(&frame, &bytes); /* checks the length */
     hf_buf_free(&bytes);
 }
 
-static void test_router_limits(void **state)
+static void test_vip_limits(void **state)
 {
     static const struct {
         size_t offset;
         uint8_t value;
         const char *expected;
     } bytes[] = {
-        {offsetof(struct guard_router, version), 4, "version of VRRP"},
-        {offsetof(struct guard_router, version), 2, "whole seconds"},
-        {offsetof(struct guard_router, flags), 64, "unknown flag"},
-        {offsetof(struct guard_router, priority), 255, "priority"},
-        {offsetof(struct guard_router, announce_count), 0, "at least one"},
-        {offsetof(struct guard_router, address_count), 0, "1 to 32 addresses"},
-        {offsetof(struct guard_router, address_count), 33, "1 to 32 addresses"},
-        {offsetof(struct guard_router, peer_count), 33, "32 unicast peers"},
-        {offsetof(struct guard_router, peer_count), 1, "peer of its family"},
-        {offsetof(struct guard_router, track_count), 17, "at most 16"},
-        {offsetof(struct guard_router, route_count), 17, "16 routes"},
-        {offsetof(struct guard_router, id), 0, "router's id"},
-        {offsetof(struct guard_router, lock), ' ', "lock's name"},
-        {offsetof(struct guard_router, group), ' ', "group's name"},
-        {offsetof(struct guard_router, interface), '/', "network interface"},
-        {offsetof(struct guard_router, password), 'x', "version 2's"},
+        {offsetof(struct vip_config, version), 4, "version of VRRP"},
+        {offsetof(struct vip_config, version), 2, "whole seconds"},
+        {offsetof(struct vip_config, flags), 64, "unknown flag"},
+        {offsetof(struct vip_config, priority), 255, "priority"},
+        {offsetof(struct vip_config, announce_count), 0, "at least one"},
+        {offsetof(struct vip_config, address_count), 0, "1 to 32 addresses"},
+        {offsetof(struct vip_config, address_count), 33, "1 to 32 addresses"},
+        {offsetof(struct vip_config, peer_count), 33, "32 unicast peers"},
+        {offsetof(struct vip_config, peer_count), 1, "peer of its family"},
+        {offsetof(struct vip_config, track_count), 17, "at most 16"},
+        {offsetof(struct vip_config, route_count), 17, "16 routes"},
+        {offsetof(struct vip_config, id), 0, "VIP's id"},
+        {offsetof(struct vip_config, lock), ' ', "lock's name"},
+        {offsetof(struct vip_config, group), ' ', "group's name"},
+        {offsetof(struct vip_config, interface), '/', "network interface"},
+        {offsetof(struct vip_config, password), 'x', "version 2's"},
     };
-    struct guard_frame frame = {.type = GUARD_ROUTER_ADD};
+    struct guard_frame frame = {.type = GUARD_VIP_START};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(bytes); i++) {
-        frame.router = example_router();
-        ((uint8_t *)&frame.router)[bytes[i].offset] = bytes[i].value;
+        frame.vip = example_vip();
+        ((uint8_t *)&frame.vip)[bytes[i].offset] = bytes[i].value;
         check_not_said(&frame, bytes[i].expected);
     }
-    frame.router = example_router();
-    guard_copy(frame.router.lock, sizeof(frame.router.lock), "cluster");
+    frame.vip = example_vip();
+    guard_copy(frame.vip.lock, sizeof(frame.vip.lock), "cluster");
     check_not_said(&frame, "vip/");
-    frame.router = example_router();
-    frame.router.interval_us = 15000;
+    frame.vip = example_vip();
+    frame.vip.interval_us = 15000;
     check_not_said(&frame, "steps of 10 ms");
-    frame.router = example_router();
-    frame.router.addresses[1] = frame.router.addresses[0];
+    frame.vip = example_vip();
+    frame.vip.addresses[1] = frame.vip.addresses[0];
     check_not_said(&frame, "twice");
-    frame.router = example_router();
-    frame.router.addresses[0].prefix = 33;
+    frame.vip = example_vip();
+    frame.vip.addresses[0].prefix = 33;
     check_not_said(&frame, "0 to 32 bits");
-    frame.router = example_router();
-    frame.router.rules[0].table = 0;
+    frame.vip = example_vip();
+    frame.vip.rules[0].table = 0;
     check_not_said(&frame, "routing table");
-    frame.router = example_router();
-    memset(frame.router.id, 'x', ROUTER_ID_MAX + 1);
+    frame.vip = example_vip();
+    memset(frame.vip.id, 'x', VIP_ID_MAX + 1);
     check_not_said(&frame, "1 to 58");
-    frame = (struct guard_frame){.type = GUARD_ROUTER_PRIORITY, .router_priority = {"web", 255, 0}};
+    frame = (struct guard_frame){.type = GUARD_VIP_PRIORITY, .vip_priority = {"web", 255, 0}};
     check_not_said(&frame, "0 to 254");
     frame = (struct guard_frame){.type = GUARD_HELLO, .kind = (enum guard_client_kind)3};
     check_not_said(&frame, "0 to 2");
@@ -456,9 +456,9 @@ int main(void)
         cmocka_unit_test(test_malformed),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_addresses),
-        cmocka_unit_test(test_router_members_arrive),
-        cmocka_unit_test(test_router_at_its_largest),
-        cmocka_unit_test(test_router_limits),
+        cmocka_unit_test(test_vip_members_arrive),
+        cmocka_unit_test(test_vip_at_its_largest),
+        cmocka_unit_test(test_vip_limits),
         cmocka_unit_test(test_copy),
     };
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/routers.h"
+#include "daemon/guardd/routers.h"
 #include "daemon/vrrp/router.h"
 
 #define MS INT64_C(1000000)
@@ -25,7 +25,7 @@ struct world {
     bool wanted;
     const char *holder; /* of the lock */
     struct guard_answer answered;
-    struct guard_router_state told;
+    struct vip_state told;
     bool poor;
     int asked; /* the neighbours */
     struct orders saved;
@@ -63,7 +63,7 @@ static const char *host_holder(void *context, const char *lock)
     return ((struct world *)context)->holder;
 }
 
-static char *host_protect(void *context, const struct guard_vip *vip, bool take_up, int64_t now)
+static char *host_protect(void *context, const struct guard_address *vip, bool take_up, int64_t now)
 {
     char text[46];
 
@@ -121,7 +121,7 @@ static void host_look(void *context, const char *interface, struct routers_link 
     assert_null(guard_address_parse("fe80::1", &link->addresses[1]));
 }
 
-static void host_follow(void *context, const struct guard_router *router, bool serve)
+static void host_follow(void *context, const struct vip_config *router, bool serve)
 {
     hf_buf_printf(&((struct world *)context)->done, "%s routes; ", serve ? "add" : "remove");
 }
@@ -158,8 +158,8 @@ static void host_tell(void *context, const struct guard_frame *frame)
 {
     struct world *w = context;
 
-    if (frame->type == GUARD_ROUTER)
-        w->told = frame->router_state;
+    if (frame->type == GUARD_VIP_STATE)
+        w->told = frame->vip_state;
     else if (frame->type == GUARD_FITNESS)
         w->poor = frame->fitness.poor;
 }
@@ -251,13 +251,13 @@ static void forget(struct world *w)
     hf_buf_reset(&w->done);
 }
 
-static struct guard_router router(const char *id, const char *lock)
+static struct vip_config router(const char *id, const char *lock)
 {
-    struct guard_router order = {.interface = "eth0",
+    struct vip_config order = {.interface = "eth0",
                                  .version = 3,
                                  .vrid = 51,
                                  .priority = 100,
-                                 .flags = ROUTER_PREEMPT,
+                                 .flags = VIP_PREEMPT,
                                  .min_ttl = 255,
                                  .interval_us = 100000,
                                  .announce_count = 5,
@@ -273,24 +273,24 @@ static struct guard_router router(const char *id, const char *lock)
     return order;
 }
 
-static void add(struct world *w, const struct guard_router *order)
+static void add(struct world *w, const struct vip_config *order)
 {
-    routers_agent(w->routers, 1, &(struct guard_frame){.type = GUARD_ROUTER_ADD, .router = *order}, w->now);
+    routers_agent(w->routers, 1, &(struct guard_frame){.type = GUARD_VIP_START, .vip = *order}, w->now);
 }
 
 static void tell(struct world *w, enum guard_frame_type type, const char *id, const char *node,
                  uint32_t wait_ms)
 {
-    struct guard_frame frame = {.type = type, .router_order = {.wait_ms = wait_ms}};
+    struct guard_frame frame = {.type = type, .vip_order = {.wait_ms = wait_ms}};
 
-    guard_copy(frame.router_order.id, sizeof(frame.router_order.id), id);
-    guard_copy(frame.router_order.node, sizeof(frame.router_order.node), node);
+    guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), id);
+    guard_copy(frame.vip_order.node, sizeof(frame.vip_order.node), node);
     routers_agent(w->routers, 1, &frame, w->now);
 }
 
 static void promote(struct world *w, const char *id)
 {
-    tell(w, GUARD_ROUTER_PROMOTE, id, "", 5000);
+    tell(w, GUARD_VIP_PROMOTE, id, "", 5000);
 }
 
 static void elapse(struct world *w, int64_t ns)
@@ -348,14 +348,14 @@ static void lose(struct world *w, const char *lock, bool given_up)
 /* A router with a lock that is MASTER. */
 static void make_master(struct world *w)
 {
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
 
     add(w, &order);
     promote(w, "web");
     settle(w);
     own(w, "vip/web", 7);
     forget(w);
-    assert_int_equal(w->told.state, ROUTER_MASTER);
+    assert_int_equal(w->told.state, VRRP_MASTER);
 }
 
 /* --- stories --- */
@@ -363,12 +363,12 @@ static void make_master(struct world *w)
 static void the_first_master_is_the_one_that_is_promoted(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
 
     open_world(&w);
     add(&w, &order);
     did(&w, "protect web/1 10.0.0.100 by vip/web; done; ");
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     assert_true(w.told.stands_back);
     assert_int_equal(w.told.priority, 0);
     elapse(&w, 10 * SECOND);
@@ -377,7 +377,7 @@ static void the_first_master_is_the_one_that_is_promoted(void **state)
     did(&w, "want vip/web 0; ");
     own(&w, "vip/web", 7);
     did(&w, "advert 100 to 224.0.0.18; announce web/1 5; done; ");
-    assert_int_equal(w.told.state, ROUTER_MASTER);
+    assert_int_equal(w.told.state, VRRP_MASTER);
     assert_int_equal(w.told.token, 7);
     elapse(&w, 100 * MS);
     did(&w, "advert 100 to 224.0.0.18; ");
@@ -389,7 +389,7 @@ static void the_first_master_is_the_one_that_is_promoted(void **state)
 static void a_promotion_that_cannot_be_says_why(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
 
     open_world(&w);
     add(&w, &order);
@@ -401,7 +401,7 @@ static void a_promotion_that_cannot_be_says_why(void **state)
     promote(&w, "web");
     elapse(&w, 6 * SECOND);
     assert_non_null(strstr(w.answered.text, "which is held by node2"));
-    tell(&w, GUARD_ROUTER_PROMOTE, "other", "", 0);
+    tell(&w, GUARD_VIP_PROMOTE, "other", "", 0);
     assert_non_null(strstr(w.answered.text, "no router other"));
     close_world(&w);
 }
@@ -409,7 +409,7 @@ static void a_promotion_that_cannot_be_says_why(void **state)
 static void who_hears_a_master_is_there_to_fall_back_on(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
 
     open_world(&w);
     add(&w, &order);
@@ -417,7 +417,7 @@ static void who_hears_a_master_is_there_to_fall_back_on(void **state)
     hear(&w, 200);
     did(&w, "want vip/web 0; ");
     assert_false(w.told.stands_back);
-    assert_int_equal(w.saved.routers[0].flags & ROUTER_STANDS_BACK, 0);
+    assert_int_equal(w.saved.vips[0].flags & VIP_STANDS_BACK, 0);
     hear(&w, 0); /* it resigns */
     did(&w, "urge vip/web; ");
     own(&w, "vip/web", 8);
@@ -431,11 +431,11 @@ static void a_planned_move_releases_before_it_resigns(void **state)
 
     open_world(&w);
     make_master(&w);
-    tell(&w, GUARD_ROUTER_DEMOTE, "web", "node2", 0);
+    tell(&w, GUARD_VIP_DEMOTE, "web", "node2", 0);
     did(&w, "hand vip/web to 'node2'; ");
     lose(&w, "vip/web", true); /* shut, verified, released */
     did(&w, "advert 0 to 224.0.0.18; unwant vip/web; done; ");
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     assert_true(w.told.stands_back);
     elapse(&w, 10 * SECOND);
     did(&w, ""); /* not by itself */
@@ -453,7 +453,7 @@ static void a_lost_lock_is_no_resignation(void **state)
     make_master(&w);
     lose(&w, "vip/web", false);
     did(&w, "");
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     assert_true(w.wanted);
     hear(&w, 200);
     settle(&w);
@@ -467,13 +467,13 @@ static void removing_gives_the_lock_up_first(void **state)
 
     open_world(&w);
     make_master(&w);
-    tell(&w, GUARD_ROUTER_REMOVE, "web", "node2", 0);
+    tell(&w, GUARD_VIP_STOP, "web", "node2", 0);
     did(&w, "hand vip/web to 'node2'; ");
     lose(&w, "vip/web", true);
     did(&w, "advert 0 to 224.0.0.18; unwant vip/web; unprotect web/1; done; ");
     assert_true(w.told.gone);
-    assert_int_equal(w.saved.router_count, 0);
-    tell(&w, GUARD_ROUTER_REMOVE, "web", "", 0);
+    assert_int_equal(w.saved.vip_count, 0);
+    tell(&w, GUARD_VIP_STOP, "web", "", 0);
     did(&w, "done; "); /* stopped is stopped */
     close_world(&w);
 }
@@ -481,8 +481,8 @@ static void removing_gives_the_lock_up_first(void **state)
 static void the_owner_says_priorities(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "vip/web");
-    struct guard_frame frame = {.type = GUARD_ROUTER_PRIORITY, .router_priority = {"web", 0, 0}};
+    const struct vip_config order = router("web", "vip/web");
+    struct guard_frame frame = {.type = GUARD_VIP_PRIORITY, .vip_priority = {"web", 0, 0}};
 
     open_world(&w);
     add(&w, &order);
@@ -490,15 +490,15 @@ static void the_owner_says_priorities(void **state)
     forget(&w);
     routers_owner(w.routers, &frame, w.now);
     did(&w, "unwant vip/web; ");                      /* a node in standby */
-    assert_int_equal(w.saved.routers[0].priority, 0); /* also after the guard's restart */
+    assert_int_equal(w.saved.vips[0].priority, 0); /* also after the guard's restart */
     add(&w, &order);
     did(&w, "done; "); /* and that is no other order */
     assert_int_equal(w.told.priority, 0);
-    frame.router_priority = (struct guard_router_priority){"web", 150, 3};
+    frame.vip_priority = (struct vip_priority){"web", 150, 3};
     routers_owner(w.routers, &frame, w.now);
     did(&w, "want vip/web 3; ");
     assert_int_equal(w.told.priority, 150);
-    frame.router_priority = (struct guard_router_priority){"none", 150, 3};
+    frame.vip_priority = (struct vip_priority){"none", 150, 3};
     routers_owner(w.routers, &frame, w.now); /* of a router that is not there: nothing */
     did(&w, "");
     routers_owner(w.routers, &(struct guard_frame){.type = GUARD_HINT, .hint = {"node2", true}}, w.now);
@@ -524,13 +524,13 @@ static void without_a_carrier_the_lock_is_offered(void **state)
     w.present = false;
     routers_network(w.routers, w.now);
     did(&w, "advert 0 to 224.0.0.18; hand vip/web to ''; ");
-    assert_int_equal(w.told.state, ROUTER_FAULT);
+    assert_int_equal(w.told.state, VRRP_FAULT);
     lose(&w, "vip/web", true);
     did(&w, "unwant vip/web; ");
     w.present = w.carrier = true;
     routers_network(w.routers, w.now);
     did(&w, "want vip/web 0; ");
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     close_world(&w);
 }
 
@@ -540,9 +540,9 @@ static void a_restarted_guard_goes_on(void **state)
 
     open_world(&w);
     make_master(&w);
-    assert_int_equal(w.saved.router_count, 1);
+    assert_int_equal(w.saved.vip_count, 1);
     open_world(&next);
-    routers_take_up(next.routers, &w.saved.routers[0], next.now);
+    routers_take_up(next.routers, &w.saved.vips[0], next.now);
     did(&next, "protect web/1 10.0.0.100 by vip/web; want vip/web 0; ");
     assert_true(next.told.promoted);
     close_world(&next);
@@ -553,7 +553,7 @@ static void a_restarted_guard_goes_on(void **state)
 static void without_a_lock_each_advert_opens_the_gate(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "");
+    const struct vip_config order = router("web", "");
 
     open_world(&w);
     add(&w, &order);
@@ -568,7 +568,7 @@ static void without_a_lock_each_advert_opens_the_gate(void **state)
     w.now += 2 * SECOND;
     hear(&w, 90);
     did(&w, "shut none/web; ");
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     assert_string_equal(w.told.reason, "its own adverts were overdue: this machine had slept");
     /* What a killed guard left open goes on. */
     w.until = w.now + 200 * MS;
@@ -579,7 +579,7 @@ static void without_a_lock_each_advert_opens_the_gate(void **state)
     open_world(&next);
     routers_take_up(next.routers, &order, next.now);
     settle(&next);
-    assert_int_equal(next.told.state, ROUTER_MASTER);
+    assert_int_equal(next.told.state, VRRP_MASTER);
     close_world(&next);
     close_world(&w);
 }
@@ -588,7 +588,7 @@ static void without_a_lock_each_advert_opens_the_gate(void **state)
 static void peers_may_name_this_node(void **state)
 {
     struct world w = begin(true);
-    struct guard_router order = router("web", "vip/web");
+    struct vip_config order = router("web", "vip/web");
 
     order.peer_count = 3;
     for (unsigned i = 0; i < 3; i++) {
@@ -610,7 +610,7 @@ static void peers_may_name_this_node(void **state)
 static void an_orderly_end_resigns(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "");
+    const struct vip_config order = router("web", "");
 
     open_world(&w);
     add(&w, &order);
@@ -625,7 +625,7 @@ static void an_orderly_end_resigns(void **state)
 static void without_lock_servers_quorum_is_the_right(void **state)
 {
     struct world w = begin(false);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
     struct guard_frame quorum = {.type = GUARD_QUORUM, .quorum = {true, 500}};
 
     open_world(&w);
@@ -651,7 +651,7 @@ static void without_lock_servers_quorum_is_the_right(void **state)
 static void a_promotion_that_another_overtook_is_refused_soon(void **state)
 {
     struct world w = begin(false);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
     struct guard_frame quorum = {.type = GUARD_QUORUM, .quorum = {true, 500}};
     int64_t began;
 
@@ -674,7 +674,7 @@ static void a_promotion_that_another_overtook_is_refused_soon(void **state)
 static void routers_of_a_group_move_together(void **state)
 {
     struct world w = begin(true);
-    struct guard_router first = router("a", "vip/gate"), second = router("b", "vip/gate");
+    struct vip_config first = router("a", "vip/gate"), second = router("b", "vip/gate");
 
     second.vrid = 52;
     second.route_count = 1;
@@ -689,9 +689,9 @@ static void routers_of_a_group_move_together(void **state)
     own(&w, "vip/gate", 3);
     did(&w, "add routes; advert 100 to 224.0.0.18; announce b/1 5; advert 100 to 224.0.0.18; announce a/1 5; "
             "done; ");
-    tell(&w, GUARD_ROUTER_REMOVE, "a", "", 0);
+    tell(&w, GUARD_VIP_STOP, "a", "", 0);
     did(&w, "advert 0 to 224.0.0.18; unprotect a/1; done; "); /* the rest stays */
-    tell(&w, GUARD_ROUTER_DEMOTE, "b", "", 0);
+    tell(&w, GUARD_VIP_DEMOTE, "b", "", 0);
     forget(&w);
     lose(&w, "vip/gate", true);
     did(&w, "remove routes; advert 0 to 224.0.0.18; unwant vip/gate; done; ");
@@ -701,7 +701,7 @@ static void routers_of_a_group_move_together(void **state)
 static void a_taken_vrid_is_left(void **state)
 {
     struct world w = begin(true);
-    struct guard_router order = router("web", "vip/web");
+    struct vip_config order = router("web", "vip/web");
     uint8_t first = routers_choose_vrid("web", "web", 0), second = routers_choose_vrid("web", "web", 1);
 
     assert_int_not_equal(first, second);
@@ -735,7 +735,7 @@ static void a_taken_vrid_is_left(void **state)
 static void what_does_not_fit_is_refused(void **state)
 {
     struct world w = begin(true);
-    struct guard_router order = router("web", "vip/web"), other = router("other", "vip/other");
+    struct vip_config order = router("web", "vip/web"), other = router("other", "vip/other");
 
     open_world(&w);
     add(&w, &order);
@@ -769,24 +769,24 @@ static void what_does_not_fit_is_refused(void **state)
 static void a_master_is_changed_where_it_is(void **state)
 {
     struct world w = begin(true);
-    struct guard_router order = router("web", "vip/web");
+    struct vip_config order = router("web", "vip/web");
 
     open_world(&w);
     make_master(&w);
     order.interval_us = 200000;
     add(&w, &order);
     did(&w, "protect web/1 10.0.0.100 by vip/web; advert 100 to 224.0.0.18; announce web/1 5; done; ");
-    assert_int_equal(w.told.state, ROUTER_MASTER);
+    assert_int_equal(w.told.state, VRRP_MASTER);
     assert_null(guard_address_parse("10.0.0.101", &order.addresses[0].address));
     add(&w, &order);
     did(&w, "unprotect web/1; protect web/1 10.0.0.101 by vip/web; advert 100 to 224.0.0.18; "
             "announce web/1 5; done; ");
-    assert_int_equal(w.told.state, ROUTER_MASTER);
+    assert_int_equal(w.told.state, VRRP_MASTER);
     /* What cannot be: it goes on as it was. */
     assert_null(guard_address_parse("10.0.0.66", &order.addresses[0].address));
     add(&w, &order);
     assert_string_equal(w.answered.text, "it belongs to another");
-    assert_int_equal(w.told.state, ROUTER_MASTER);
+    assert_int_equal(w.told.state, VRRP_MASTER);
     assert_int_equal(w.told.addresses[0].address.bytes[15], 101);
     close_world(&w);
 }
@@ -806,7 +806,7 @@ static void claim(struct world *w)
 static void what_another_machine_has_is_not_taken(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
 
     open_world(&w);
     add(&w, &order);
@@ -817,17 +817,17 @@ static void what_another_machine_has_is_not_taken(void **state)
     settle(&w);
     assert_false(w.answered.done);
     assert_non_null(strstr(w.answered.text, CLAIMED));
-    assert_int_equal(w.told.state, ROUTER_FAULT);
+    assert_int_equal(w.told.state, VRRP_FAULT);
     assert_false(w.wanted);
     w.now += SECOND;
     routers_network(w.routers, w.now);
     settle(&w);
     assert_int_equal(w.asked, 2);
-    assert_int_equal(w.told.state, ROUTER_FAULT); /* an answer may be lost */
+    assert_int_equal(w.told.state, VRRP_FAULT); /* an answer may be lost */
     w.now += 3 * SECOND;
     routers_network(w.routers, w.now);
     settle(&w);
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     assert_string_equal(w.told.fault, "");
     assert_true(w.wanted); /* it was told to */
     close_world(&w);
@@ -836,7 +836,7 @@ static void what_another_machine_has_is_not_taken(void **state)
 static void who_takes_over_does_not_ask(void **state)
 {
     struct world w = begin(true);
-    const struct guard_router order = router("web", "vip/web");
+    const struct vip_config order = router("web", "vip/web");
 
     open_world(&w);
     add(&w, &order);
@@ -846,16 +846,16 @@ static void who_takes_over_does_not_ask(void **state)
     routers_network(w.routers, w.now);
     settle(&w);
     assert_int_equal(w.asked, 1);
-    assert_int_equal(w.told.state, ROUTER_BACKUP);
+    assert_int_equal(w.told.state, VRRP_BACKUP);
     claim(&w);
     own(&w, "vip/web", 7);
     settle(&w);
-    assert_int_equal(w.told.state, ROUTER_MASTER);
+    assert_int_equal(w.told.state, VRRP_MASTER);
     w.now += SECOND;
     routers_network(w.routers, w.now);
     assert_int_equal(w.asked, 2);
     claim(&w);
-    assert_int_equal(w.told.state, ROUTER_MASTER); /* it stays, and says so */
+    assert_int_equal(w.told.state, VRRP_MASTER); /* it stays, and says so */
     assert_string_equal(w.told.fault, CLAIMED);
     assert_false(w.poor);
     close_world(&w);
@@ -869,14 +869,14 @@ static void a_different_configuration_is_said(void **state)
     make_master(&w);
     hear_as(&w, 51, 200, "10.0.0.100", 2);
     settle(&w);
-    assert_int_equal(w.told.state, ROUTER_MASTER);
+    assert_int_equal(w.told.state, VRRP_MASTER);
 
     struct orders orders = {0};
 
     routers_collect(w.routers, &orders);
-    assert_int_equal(orders.router_count, 1);
+    assert_int_equal(orders.vip_count, 1);
     orders_clear(&orders);
-    tell(&w, GUARD_ROUTER_DEMOTE, "web", "", 0);
+    tell(&w, GUARD_VIP_DEMOTE, "web", "", 0);
     lose(&w, "vip/web", true);
     settle(&w);
     assert_int_equal(w.told.refused, 1);
@@ -887,9 +887,9 @@ static void a_different_configuration_is_said(void **state)
 static void the_virtual_mac_has_an_interface_of_its_own(void **state)
 {
     struct world w = begin(true);
-    struct guard_router order = router("web", "vip/web");
+    struct vip_config order = router("web", "vip/web");
 
-    order.flags |= ROUTER_VMAC;
+    order.flags |= VIP_VMAC;
     open_world(&w);
     add(&w, &order);
     did(&w, "macvlan hf2.51.4 there 33; protect web/1 10.0.0.100 by vip/web; done; ");
@@ -898,7 +898,7 @@ static void the_virtual_mac_has_an_interface_of_its_own(void **state)
     settle(&w);
     assert_int_equal(w.told.master_priority, 150);
     hf_buf_reset(&w.done);
-    tell(&w, GUARD_ROUTER_REMOVE, "web", "", 0);
+    tell(&w, GUARD_VIP_STOP, "web", "", 0);
     did(&w, "unwant vip/web; unprotect web/1; macvlan hf2.51.4 gone 33; done; ");
     close_world(&w);
 }

@@ -51,19 +51,19 @@ static void is_address(const struct gate_address *address, const char *expected)
 static void one_address_is_enough(void **state)
 {
     struct vip_options options = PARSED("ip=192.0.2.7/24");
-    const struct guard_router *router = &options.router;
+    const struct vip_config *vip = &options.vip;
 
-    assert_string_equal(router->id, "web");
-    assert_string_equal(router->lock, "vip/web");
-    assert_string_equal(router->interface, "");
-    assert_int_equal(router->version, 3);
-    assert_int_equal(router->vrid, 0);
-    assert_int_equal(router->interval_us, 100000);
-    assert_int_equal(router->min_ttl, 255);
-    assert_int_equal(router->announce_count, 5);
-    assert_int_equal(router->flags, ROUTER_PREEMPT | ROUTER_PSEUDO_HEADER);
-    assert_int_equal(router->address_count, 1);
-    assert_int_equal(router->addresses[0].prefix, 24);
+    assert_string_equal(vip->id, "web");
+    assert_string_equal(vip->lock, "vip/web");
+    assert_string_equal(vip->interface, "");
+    assert_int_equal(vip->version, 3);
+    assert_int_equal(vip->vrid, 0);
+    assert_int_equal(vip->interval_us, 100000);
+    assert_int_equal(vip->min_ttl, 255);
+    assert_int_equal(vip->announce_count, 5);
+    assert_int_equal(vip->flags, VIP_PREEMPT | VIP_PSEUDO_HEADER);
+    assert_int_equal(vip->address_count, 1);
+    assert_int_equal(vip->addresses[0].prefix, 24);
     assert_true(options.prefix_given[0]);
 }
 
@@ -72,13 +72,13 @@ static void netmasks(void **state)
     struct vip_options options =
         PARSED("ip=192.0.2.7, 192.0.2.8/32 2001:db8::7/64", "cidr_netmask=255.255.255.0");
 
-    assert_int_equal(options.router.address_count, 3);
-    assert_int_equal(options.router.addresses[0].prefix, 24);
-    assert_int_equal(options.router.addresses[1].prefix, 32);
-    assert_int_equal(options.router.addresses[2].prefix, 64);
+    assert_int_equal(options.vip.address_count, 3);
+    assert_int_equal(options.vip.addresses[0].prefix, 24);
+    assert_int_equal(options.vip.addresses[1].prefix, 32);
+    assert_int_equal(options.vip.addresses[2].prefix, 64);
     options = PARSED("ip=192.0.2.7 2001:db8::7");
-    assert_int_equal(options.router.addresses[0].prefix, 32);
-    assert_int_equal(options.router.addresses[1].prefix, 128);
+    assert_int_equal(options.vip.addresses[0].prefix, 32);
+    assert_int_equal(options.vip.addresses[1].prefix, 128);
     assert_false(options.prefix_given[0] || options.prefix_given[1]);
 }
 
@@ -86,50 +86,50 @@ static void every_parameter_arrives(void **state)
 {
     struct vip_options options = PARSED("ip=192.0.2.7", "nic=eth1", "vrid=51", "version=2", "advert_int=2",
                                         "auth_pass=secret", "lock=none", "preempt=no");
-    struct guard_router *router = &options.router;
+    struct vip_config *vip = &options.vip;
 
-    assert_string_equal(router->interface, "eth1");
-    assert_int_equal(router->vrid, 51);
-    assert_int_equal(router->version, 2);
-    assert_int_equal(router->interval_us, 2000000);
-    assert_string_equal(router->password, "secret");
-    assert_string_equal(router->lock, "");
-    assert_int_equal(router->flags & ROUTER_PREEMPT, 0);
+    assert_string_equal(vip->interface, "eth1");
+    assert_int_equal(vip->vrid, 51);
+    assert_int_equal(vip->version, 2);
+    assert_int_equal(vip->interval_us, 2000000);
+    assert_string_equal(vip->password, "secret");
+    assert_string_equal(vip->lock, "");
+    assert_int_equal(vip->flags & VIP_PREEMPT, 0);
     options = PARSED("ip=192.0.2.7", "sync_group=gate", "preempt_delay=1.5", "priority=0", "use_vmac=true",
                      "local_clients=1", "checksum=plain", "min_ttl=254");
-    assert_string_equal(router->lock, "vip/gate");
-    assert_string_equal(router->group, "gate");
-    assert_int_equal(router->preempt_delay_ms, 1500);
-    assert_int_equal(router->priority, 0);
-    assert_int_equal(router->flags, ROUTER_PREEMPT | ROUTER_VMAC | ROUTER_CLIENTS);
-    assert_int_equal(router->min_ttl, 254);
+    assert_string_equal(vip->lock, "vip/gate");
+    assert_string_equal(vip->group, "gate");
+    assert_int_equal(vip->preempt_delay_ms, 1500);
+    assert_int_equal(vip->priority, 0);
+    assert_int_equal(vip->flags, VIP_PREEMPT | VIP_VMAC | VIP_CLIENTS);
+    assert_int_equal(vip->min_ttl, 254);
     options = PARSED("ip=192.0.2.7", "garp_master_repeat=3", "garp_interval=0.05", "garp_master_delay=2",
                      "garp_master_refresh=0", "garp_master_refresh_repeat=2", "advert_int=50ms");
-    assert_int_equal(router->announce_count, 3);
-    assert_int_equal(router->announce_spacing_ms, 50);
-    assert_int_equal(router->announce_again_ms, 2000);
-    assert_int_equal(router->refresh_ms, 0);
-    assert_int_equal(router->refresh_count, 2);
-    assert_int_equal(router->interval_us, 50000);
+    assert_int_equal(vip->announce_count, 3);
+    assert_int_equal(vip->announce_spacing_ms, 50);
+    assert_int_equal(vip->announce_again_ms, 2000);
+    assert_int_equal(vip->refresh_ms, 0);
+    assert_int_equal(vip->refresh_count, 2);
+    assert_int_equal(vip->interval_us, 50000);
     options = PARSED("ip=192.0.2.7", "unicast_peer=192.0.2.2 192.0.2.3", "unicast_src_ip=192.0.2.1",
                      "track_interface=eth1 eth2:-20", "track_script=/bin/true a b; weight=30 /bin/false",
                      "track_attribute=disk-ok uplink:-40");
-    assert_int_equal(router->peer_count, 2);
-    is_address(&router->peers[1], "192.0.2.3");
-    assert_true(router->has_source4);
-    is_address(&router->source4, "192.0.2.1");
-    assert_int_equal(router->track_count, 6);
-    assert_string_equal(router->tracks[0].name, "eth1");
-    assert_int_equal(router->tracks[1].weight, -20);
-    assert_string_equal(router->tracks[2].name, "script-1");
-    assert_int_equal(router->tracks[2].weight, 0);
-    assert_string_equal(router->tracks[3].name, "script-2");
-    assert_int_equal(router->tracks[3].weight, 30);
-    assert_string_equal(router->tracks[4].name, "attribute-disk-ok");
-    assert_int_equal(router->tracks[4].kind, ROUTER_TRACK_SCRIPT);
-    assert_int_equal(router->tracks[4].weight, 0);
-    assert_string_equal(router->tracks[5].name, "attribute-uplink");
-    assert_int_equal(router->tracks[5].weight, -40);
+    assert_int_equal(vip->peer_count, 2);
+    is_address(&vip->peers[1], "192.0.2.3");
+    assert_true(vip->has_source4);
+    is_address(&vip->source4, "192.0.2.1");
+    assert_int_equal(vip->track_count, 6);
+    assert_string_equal(vip->tracks[0].name, "eth1");
+    assert_int_equal(vip->tracks[1].weight, -20);
+    assert_string_equal(vip->tracks[2].name, "script-1");
+    assert_int_equal(vip->tracks[2].weight, 0);
+    assert_string_equal(vip->tracks[3].name, "script-2");
+    assert_int_equal(vip->tracks[3].weight, 30);
+    assert_string_equal(vip->tracks[4].name, "attribute-disk-ok");
+    assert_int_equal(vip->tracks[4].kind, VIP_TRACK_SCRIPT);
+    assert_int_equal(vip->tracks[4].weight, 0);
+    assert_string_equal(vip->tracks[5].name, "attribute-uplink");
+    assert_int_equal(vip->tracks[5].weight, -40);
 }
 
 static void routes_and_rules(void **state)
@@ -137,18 +137,18 @@ static void routes_and_rules(void **state)
     struct vip_options options = PARSED(
         "ip=192.0.2.7", "virtual_routes=default via 192.0.2.254 table 7; 198.51.100.0/24 dev eth1 metric 5",
         "virtual_rules=from 192.0.2.7/32 to 10.0.0.0/8 table 7 priority 70");
-    const struct guard_router *router = &options.router;
+    const struct vip_config *vip = &options.vip;
 
-    assert_int_equal(router->route_count, 2);
-    is_address(&router->routes[0].destination.address, "0.0.0.0");
-    assert_int_equal(router->routes[0].destination.prefix, 0);
-    is_address(&router->routes[0].gateway, "192.0.2.254");
-    assert_int_equal(router->routes[0].table, 7);
-    assert_string_equal(router->routes[1].interface, "eth1");
-    assert_int_equal(router->routes[1].metric, 5);
-    assert_int_equal(router->rule_count, 1);
-    assert_int_equal(router->rules[0].to.prefix, 8);
-    assert_int_equal(router->rules[0].priority, 70);
+    assert_int_equal(vip->route_count, 2);
+    is_address(&vip->routes[0].destination.address, "0.0.0.0");
+    assert_int_equal(vip->routes[0].destination.prefix, 0);
+    is_address(&vip->routes[0].gateway, "192.0.2.254");
+    assert_int_equal(vip->routes[0].table, 7);
+    assert_string_equal(vip->routes[1].interface, "eth1");
+    assert_int_equal(vip->routes[1].metric, 5);
+    assert_int_equal(vip->rule_count, 1);
+    assert_int_equal(vip->rules[0].to.prefix, 8);
+    assert_int_equal(vip->rules[0].priority, 70);
 }
 
 static void what_is_refused_says_what_was_expected(void **state)

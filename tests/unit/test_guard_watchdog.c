@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/clock.h"
-#include "daemon/guard/watchdog.h"
+#include "daemon/guardd/clock.h"
+#include "daemon/guardd/watchdog.h"
 
 #define MS INT64_C(1000000)
 

@@ -1,6 +1,6 @@
 /* test_lock_server.c - the real lock server on loopback, with friendly and hostile clients.
  *
- * Friendly ones are the real holder (daemon/lease/) over the real connection (daemon/guard/link.c); hostile
+ * Friendly ones are the real holder (daemon/lease/) over the real connection (daemon/guardd/link.c); hostile
  * ones are sockets.  Each test starts its own server in a directory of its own. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -28,7 +28,7 @@
 
 #include "arbiter/command.h"
 #include "arbiter/key.h"
-#include "daemon/guard/link.h"
+#include "daemon/guardd/link.h"
 #include "daemon/lease/lease.h"
 
 #define MS INT64_C(1000000)

@@ -1,0 +1,561 @@
+/* gate.c - loads gate.bpf.c, keeps its map pinned and hangs its programs on interfaces; see gate.h. */
+#include "daemon/guardd/gate.h"
+
+#include <bpf/bpf.h>
+#include <bpf/libbpf.h>
+#include <errno.h>
+#include <net/if_arp.h>
+#include <linux/magic.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "daemon/guardd/gate_clsact.h"
+#include "daemon/guardd/gate_tcx.h"
+#include "lib/log.h"
+
+/* The compiled gate.bpf.c, made by module.am. */
+static const unsigned char object_bytes[] __attribute__((aligned(8))) = {
+#include "daemon/guard/gate_bpf.inc"
+};
+
+#define BPFFS "/sys/fs/bpf"
+/* The layout of the map is part of its name: another version makes another map. */
+#define VIPS_PIN "vips-1"
+#define HOOKS_PIN "hooks-1"
+
+enum { LOOPBACK = 1 /* of every network namespace */ };
+
+enum { OUT, IN, BARE_OUT, BARE_IN, PROGRAMS, COPIES = 2 };
+/* By these the next guard knows them, too. */
+static const char *const program_names[PROGRAMS] = {"hf_gate_out", "hf_gate_in", "hf_bare_out", "hf_bare_in"};
+
+struct gate {
+    char *pins;
+    char *reason; /* of GATE_USER_SPACE; NULL: GATE_KERNEL */
+    struct bpf_object *object;
+    struct bpf_map *vips;
+    struct bpf_map *hooks; /* interfaces whose clsact qdisc is ours */
+    /* Each in two copies, since one can be in a place only once: to come first again, the other copy is put
+     * there.  That is loaded when it is needed. */
+    struct program {
+        int fd; /* -1: not loaded */
+        uint32_t id;
+    } programs[COPIES][PROGRAMS];
+    bool pinned;
+    bool tcx; /* the kernel has it */
+};
+
+/* --- loading --- */
+
+static int on_libbpf(enum libbpf_print_level level, const char *format, va_list arguments)
+{
+    char *text HF_CLEANUP(hf_freep) = NULL;
+
+    if (level == LIBBPF_DEBUG)
+        return 0;
+    text = hf_vasprintf(format, arguments);
+    text[strcspn(text, "\n")] = '\0';
+    hf_debug("%s", text);
+    return 0;
+}
+
+static bool is_bpffs(const char *path)
+{
+    struct statfs fs;
+
+    return statfs(path, &fs) == 0 && fs.f_type == BPF_FS_MAGIC;
+}
+
+/* Makes the directory of pins, on a BPF filesystem. */
+static struct hf_error *make_pins(const char *pins)
+{
+    if (strncmp(pins, BPFFS "/", strlen(BPFFS "/")) == 0 && !is_bpffs(BPFFS) &&
+        mount("bpf", BPFFS, "bpf", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=0700") != 0)
+        return hf_error_errno(errno, "there is no BPF filesystem on " BPFFS
+                                     ", and it cannot be mounted (mount -t bpf bpf " BPFFS ")");
+    if (mkdir(pins, 0700) != 0 && errno != EEXIST)
+        return hf_error_errno(errno, "cannot make the directory %s", pins);
+    if (!is_bpffs(pins))
+        return hf_error_new(HF_FAILED, "%s is not on a BPF filesystem (mount -t bpf)", pins);
+    return NULL;
+}
+
+static struct hf_error *load_error(int number, const char *pins)
+{
+    switch (number) {
+    case EPERM:
+    case EACCES:
+        return hf_error_new(HF_FAILED, "the kernel does not allow to load BPF programs: CAP_BPF and "
+                                       "CAP_NET_ADMIN (or root) are needed, and a kernel that is not locked "
+                                       "down");
+    case ENOSYS:
+        return hf_error_new(HF_FAILED, "this kernel has no BPF (CONFIG_BPF_SYSCALL)");
+    case EINVAL:
+        return hf_error_new(HF_FAILED,
+                            "the kernel refuses the gate's program or map; if %s is from another "
+                            "version of Holdfast, remove it and start again",
+                            pins);
+    default:
+        return hf_error_errno(number, "cannot load the gate's BPF program (kernel 5.8 or later is needed)");
+    }
+}
+
+static struct bpf_map *find_map(const struct gate *gate, const char *name, const char *pin)
+{
+    struct bpf_map *map = bpf_object__find_map_by_name(gate->object, name);
+    char *path HF_CLEANUP(hf_freep) = hf_asprintf("%s/%s", gate->pins, pin);
+
+    if (map == NULL || bpf_map__set_pin_path(map, path) != 0)
+        abort(); /* it is in gate.bpf.c */
+    return map;
+}
+
+static void set_program(struct program *program, int fd)
+{
+    struct bpf_prog_info info = {0};
+    uint32_t size = sizeof(info);
+
+    program->fd = fd;
+    program->id = bpf_obj_get_info_by_fd(fd, &info, &size) == 0 ? info.id : 0;
+}
+
+static struct hf_error *load(struct gate *gate)
+{
+    LIBBPF_OPTS(bpf_object_open_opts, options, .object_name = "holdfast_gate");
+    struct hf_error *error = make_pins(gate->pins);
+
+    if (error != NULL)
+        return error;
+    libbpf_set_print(on_libbpf);
+    gate->object = bpf_object__open_mem(object_bytes, sizeof(object_bytes), &options);
+    if (gate->object == NULL)
+        return hf_error_errno(errno, "libbpf cannot read the gate's program");
+    gate->vips = find_map(gate, "vips", VIPS_PIN);
+    gate->hooks = find_map(gate, "hooks", HOOKS_PIN);
+
+    int result = bpf_object__load(gate->object);
+
+    if (result != 0)
+        return load_error(-result, gate->pins);
+    gate->pinned = true;
+    for (int i = 0; i < PROGRAMS; i++)
+        set_program(&gate->programs[0][i],
+                    bpf_program__fd(bpf_object__find_program_by_name(gate->object, program_names[i])));
+
+    struct tcx_list list;
+
+    gate->tcx = tcx_look(LOOPBACK, true, &list) == 0;
+    return NULL;
+}
+
+struct gate *gate_open(const char *pins)
+{
+    struct gate *gate = hf_calloc(1, sizeof(*gate));
+
+    gate->pins = hf_strdup(pins == NULL ? GATE_PINS : pins);
+    for (int i = 0; i < PROGRAMS; i++)
+        gate->programs[1][i].fd = -1;
+
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = load(gate);
+
+    if (error != NULL) {
+        gate->reason = hf_strdup(hf_error_text(error));
+        bpf_object__close(gate->object);
+        gate->object = NULL;
+    }
+    return gate;
+}
+
+void gate_close(struct gate *gate)
+{
+    if (gate == NULL)
+        return;
+    for (int i = 0; i < PROGRAMS; i++)
+        if (gate->programs[1][i].fd >= 0)
+            close(gate->programs[1][i].fd);
+    bpf_object__close(gate->object);
+    free(gate->pins);
+    free(gate->reason);
+    free(gate);
+}
+
+enum gate_mode gate_mode(const struct gate *gate)
+{
+    return gate->reason == NULL ? GATE_KERNEL : GATE_USER_SPACE;
+}
+
+const char *gate_reason(const struct gate *gate)
+{
+    return gate->reason == NULL ? "" : gate->reason;
+}
+
+const char *gate_hook(const struct gate *gate)
+{
+    return gate_mode(gate) == GATE_USER_SPACE ? "" : gate->tcx ? "tcx" : "clsact";
+}
+
+void gate_avoid_tcx(struct gate *gate)
+{
+    gate->tcx = false;
+}
+
+/* --- VIPs --- */
+
+/* With its first VIP the map gets a name, with its last it loses it. */
+static struct hf_error *set_pinned(struct gate *gate, bool pinned)
+{
+    if (gate->pinned == pinned)
+        return NULL;
+
+    int result = pinned ? bpf_map__pin(gate->vips, NULL) : bpf_map__unpin(gate->vips, NULL);
+
+    if (result != 0)
+        return hf_error_errno(-result, "cannot %s the gate's map in %s", pinned ? "pin" : "unpin",
+                              gate->pins);
+    gate->pinned = pinned;
+    return NULL;
+}
+
+static struct hf_error *map_error(int number, const char *what, const struct gate_address *vip)
+{
+    const uint8_t *b = vip->bytes;
+
+    return hf_error_errno(number,
+                          "cannot %s the gate of VIP %02x%02x:%02x%02x:%02x%02x:%02x%02x:%02x%02x:"
+                          "%02x%02x:%02x%02x:%02x%02x",
+                          what, b[0], b[1], b[2], b[3], b[4], b[5], b[6], b[7], b[8], b[9], b[10], b[11],
+                          b[12], b[13], b[14], b[15]);
+}
+
+/* flag: BPF_NOEXIST, BPF_EXIST or BPF_ANY; 0 or errno */
+static int write_entry(struct gate *gate, const struct gate_address *vip, const struct gate_entry *entry,
+                       uint64_t flag)
+{
+    return -bpf_map__update_elem(gate->vips, vip, sizeof(*vip), entry, sizeof(*entry), flag);
+}
+
+bool gate_look(const struct gate *gate, const struct gate_address *vip, struct gate_entry *entry)
+{
+    return gate_mode(gate) == GATE_KERNEL &&
+           bpf_map__lookup_elem(gate->vips, vip, sizeof(*vip), entry, sizeof(*entry), 0) == 0;
+}
+
+struct hf_error *gate_arm(struct gate *gate, const struct gate_address *vip, uint32_t flags)
+{
+    struct gate_entry entry = {.flags = flags};
+    struct gate_entry known;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return NULL;
+
+    struct hf_error *error = set_pinned(gate, true);
+
+    if (error != NULL)
+        return error;
+    if (gate_look(gate, vip, &known)) {
+        if (known.flags == flags)
+            return NULL;
+        entry.deadline = known.deadline;
+    }
+
+    int result = write_entry(gate, vip, &entry, BPF_ANY);
+
+    if (result == E2BIG)
+        return hf_error_new(HF_REFUSED, "the gate can protect at most %d addresses", GATE_VIPS_MAX);
+    return result == 0 ? NULL : map_error(result, "arm", vip);
+}
+
+struct hf_error *gate_disarm(struct gate *gate, const struct gate_address *vip)
+{
+    struct gate_address next;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return NULL;
+
+    int result = -bpf_map__delete_elem(gate->vips, vip, sizeof(*vip), 0);
+
+    if (result != 0 && result != ENOENT)
+        return map_error(result, "disarm", vip);
+    if (bpf_map__get_next_key(gate->vips, NULL, &next, sizeof(next)) == 0)
+        return NULL;
+    return set_pinned(gate, false);
+}
+
+static struct hf_error *set_deadline(struct gate *gate, const struct gate_address *vip, uint64_t deadline,
+                                     const char *what)
+{
+    struct gate_entry entry;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return NULL;
+    if (!gate_look(gate, vip, &entry))
+        return map_error(ENOENT, what, vip);
+    entry.deadline = deadline;
+
+    int result = write_entry(gate, vip, &entry, BPF_EXIST);
+
+    return result == 0 ? NULL : map_error(result, what, vip);
+}
+
+struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *vip, int64_t deadline)
+{
+    return set_deadline(gate, vip, deadline < 0 ? 0 : (uint64_t)deadline, "open");
+}
+
+struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip)
+{
+    struct gate_entry entry;
+    struct hf_error *error = set_deadline(gate, vip, 0, "shut");
+
+    if (error != NULL || gate_mode(gate) == GATE_USER_SPACE)
+        return error;
+    if (!gate_look(gate, vip, &entry) || entry.deadline != 0)
+        return map_error(EIO, "shut and read back", vip);
+    return NULL;
+}
+
+size_t gate_list(const struct gate *gate, struct gate_address **vips)
+{
+    struct gate_address *list = hf_calloc(GATE_VIPS_MAX, sizeof(*list));
+    size_t count = 0;
+
+    *vips = list;
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return 0;
+    while (count < GATE_VIPS_MAX && bpf_map__get_next_key(gate->vips, count == 0 ? NULL : &list[count - 1],
+                                                          &list[count], sizeof(*list)) == 0)
+        count++;
+    return count;
+}
+
+/* --- interfaces --- */
+
+/* Whether frames of such an interface begin with an Ethernet header; *known is false if it is not known. */
+static bool has_ethernet_header(unsigned link_type, bool *known)
+{
+    *known = true;
+    switch (link_type) {
+    case ARPHRD_ETHER:
+    case ARPHRD_LOOPBACK:
+        return true;
+    case ARPHRD_NONE:
+    case ARPHRD_PPP:
+    case ARPHRD_TUNNEL:
+    case ARPHRD_TUNNEL6:
+    case ARPHRD_SIT:
+    case ARPHRD_IPGRE:
+    case ARPHRD_RAWIP:
+        return false;
+    default:
+        *known = false;
+        return false;
+    }
+}
+
+static struct hf_error *attach_error(int number, int ifindex, bool in)
+{
+    const char *way = in ? "ingress" : "egress";
+
+    if (number == EINVAL || number == EEXIST)
+        return hf_error_new(HF_FAILED,
+                            "cannot put the gate on %s of interface %d: another kind of tc filter "
+                            "has priority %d there (tc filter show dev ... %s)",
+                            way, ifindex, CLSACT_PRIORITY, way);
+    return hf_error_errno(number, "cannot put the gate on %s of interface %d", way, ifindex);
+}
+
+/* The name of a program that is loaded: "" if it cannot be told.  True if it is one of the gate's. */
+static bool program_name(uint32_t id, char name[GATE_NAME_MAX + 1])
+{
+    struct bpf_prog_info info = {0};
+    uint32_t size = sizeof(info);
+    int fd = bpf_prog_get_fd_by_id(id);
+
+    if (fd >= 0) {
+        bpf_obj_get_info_by_fd(fd, &info, &size);
+        close(fd);
+    }
+    snprintf(name, GATE_NAME_MAX + 1, "%.*s", GATE_NAME_MAX, info.name);
+    for (int i = 0; i < PROGRAMS; i++)
+        if (strcmp(name, program_names[i]) == 0)
+            return true;
+    return false;
+}
+
+/* 0 or errno */
+static int load_copy(struct gate *gate, int which)
+{
+    const struct bpf_program *from = bpf_object__find_program_by_name(gate->object, program_names[which]);
+    int fd = bpf_prog_load(BPF_PROG_TYPE_SCHED_CLS, program_names[which], "GPL", bpf_program__insns(from),
+                           bpf_program__insn_cnt(from), NULL);
+
+    if (fd < 0)
+        return errno;
+    set_program(&gate->programs[1][which], fd);
+    return 0;
+}
+
+/* Ours behind the first one: of an earlier guard, or from where somebody came before them. */
+static void remove_others(int ifindex, bool in, const struct tcx_list *before)
+{
+    char name[GATE_NAME_MAX + 1];
+
+    for (uint32_t i = 0; i < before->count; i++) {
+        int fd = program_name(before->ids[i], name) ? bpf_prog_get_fd_by_id(before->ids[i]) : -1;
+
+        if (fd < 0)
+            continue;
+        tcx_remove(ifindex, in, fd);
+        close(fd);
+    }
+}
+
+static int put_first(struct gate *gate, int ifindex, bool in, int which)
+{
+    struct program *copy = &gate->programs[1][which];
+    struct tcx_list before;
+    int result;
+
+    if (!gate->tcx)
+        return clsact_put_first(ifindex, in, gate->programs[0][which].fd);
+    result = tcx_look(ifindex, in, &before);
+    if (result == 0)
+        result = tcx_put_first(ifindex, in, gate->programs[0][which].fd);
+    if (result == EEXIST) {
+        result = copy->fd >= 0 ? 0 : load_copy(gate, which);
+        if (result == 0)
+            result = tcx_put_first(ifindex, in, copy->fd);
+    }
+    if (result == 0)
+        remove_others(ifindex, in, &before);
+    return result;
+}
+
+/* The clsact qdisc, and a note in the map of hooks if it was us who made it. */
+static struct hf_error *make_clsact(struct gate *gate, int ifindex)
+{
+    const uint32_t key = (uint32_t)ifindex, ours = 1;
+    int result = clsact_make(ifindex);
+
+    if (result == EEXIST)
+        return NULL;
+    if (result == ENOENT || result == EOPNOTSUPP)
+        return hf_error_new(HF_FAILED,
+                            "interface %d cannot have tc's clsact qdisc (CONFIG_NET_CLS_ACT, "
+                            "CONFIG_NET_SCH_INGRESS)",
+                            ifindex);
+    if (result != 0)
+        return hf_error_errno(result, "cannot add tc's clsact qdisc to interface %d", ifindex);
+    bpf_map__update_elem(gate->hooks, &key, sizeof(key), &ours, sizeof(ours), BPF_ANY);
+    return NULL;
+}
+
+/* What the gate has by tc's filters; 0 or errno. */
+static int leave_clsact(struct gate *gate, int ifindex)
+{
+    const uint32_t key = (uint32_t)ifindex;
+    uint32_t ours = 0;
+    int in = clsact_remove(ifindex, true), out = clsact_remove(ifindex, false);
+
+    if (in != 0 || out != 0)
+        return in != 0 ? in : out;
+    if (bpf_map__lookup_elem(gate->hooks, &key, sizeof(key), &ours, sizeof(ours), 0) != 0)
+        return 0;
+    bpf_map__delete_elem(gate->hooks, &key, sizeof(key), 0);
+    clsact_drop(ifindex);
+    return 0;
+}
+
+struct hf_error *gate_attach(struct gate *gate, int ifindex, unsigned link_type)
+{
+    bool known, ethernet = has_ethernet_header(link_type, &known);
+    struct hf_error *error = NULL;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return hf_error_new(HF_FAILED, "no gate in the kernel: %s", gate->reason);
+    if (!known)
+        return hf_error_new(HF_FAILED, "the gate does not know the frames of interface %d (link type %u)",
+                            ifindex, link_type);
+    if (!gate->tcx)
+        error = make_clsact(gate, ifindex);
+    for (int in = 1; in >= 0 && error == NULL; in--) {
+        int result = put_first(gate, ifindex, in, in + (ethernet ? 0 : BARE_OUT));
+
+        if (result != 0)
+            error = attach_error(result, ifindex, in);
+    }
+    if (error == NULL && gate->tcx)
+        leave_clsact(gate, ifindex); /* an earlier guard's */
+    return error;
+}
+
+/* Loaded by this gate, and not by an earlier guard's. */
+static bool is_own(const struct gate *gate, uint32_t id)
+{
+    for (int i = 0; i < PROGRAMS; i++)
+        if (id == gate->programs[0][i].id || (gate->programs[1][i].fd >= 0 && id == gate->programs[1][i].id))
+            return true;
+    return false;
+}
+
+/* Whether the gate comes first on one way; if it is there, but behind somebody, *before is he. */
+static bool is_first(const struct gate *gate, int ifindex, bool in, char before[GATE_NAME_MAX + 1])
+{
+    struct tcx_list list;
+    bool behind, ours = false;
+
+    if (!gate->tcx) {
+        ours = is_own(gate, clsact_look(ifindex, in, &behind));
+        if (ours && behind)
+            snprintf(before, GATE_NAME_MAX + 1, "a tc filter");
+        return ours && !behind;
+    }
+    if (tcx_look(ifindex, in, &list) != 0 || list.count == 0)
+        return false;
+    if (is_own(gate, list.ids[0]))
+        return true;
+    for (uint32_t i = 1; i < list.count && !ours; i++)
+        ours = is_own(gate, list.ids[i]);
+    if (ours)
+        program_name(list.ids[0], before);
+    return false;
+}
+
+bool gate_attached(const struct gate *gate, int ifindex, char before[GATE_NAME_MAX + 1])
+{
+    before[0] = '\0';
+    return gate_mode(gate) == GATE_KERNEL && is_first(gate, ifindex, true, before) &&
+           is_first(gate, ifindex, false, before);
+}
+
+struct hf_error *gate_detach(struct gate *gate, int ifindex)
+{
+    struct tcx_list list;
+    int result;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return NULL;
+    for (int in = 0; in < 2; in++)
+        if (tcx_look(ifindex, in, &list) == 0)
+            remove_others(ifindex, in, &list);
+    result = leave_clsact(gate, ifindex);
+    return result == 0 ? NULL : hf_error_errno(result, "cannot take the gate off interface %d", ifindex);
+}
+
+struct hf_error *gate_detach_all(struct gate *gate)
+{
+    struct if_nameindex *all = if_nameindex();
+    struct hf_error *error = NULL;
+
+    if (all == NULL)
+        return hf_error_errno(errno, "cannot list the network interfaces");
+    for (const struct if_nameindex *one = all; one->if_index != 0 && error == NULL; one++)
+        error = gate_detach(gate, (int)one->if_index);
+    if_freenameindex(all);
+    return error;
+}

@@ -1,0 +1,166 @@
+/* gate_clsact.c - see gate_clsact.h.
+ *
+ * Of the BPF filters with one priority the kernel runs the newest first.  So the gate's program has one of
+ * two handles: to come first again it is added under the other one, and then removed under the old one. */
+#include "daemon/guardd/gate_clsact.h"
+
+#include <bpf/libbpf.h>
+#include <errno.h>
+#include <linux/pkt_sched.h>
+#include <linux/rtnetlink.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum { HANDLES = 2 };
+static const uint32_t handles[HANDLES] = {0x4846, 0x4847};
+
+static struct bpf_tc_hook make_hook(int ifindex, enum bpf_tc_attach_point point)
+{
+    return (struct bpf_tc_hook){.sz = sizeof(struct bpf_tc_hook), .ifindex = ifindex, .attach_point = point};
+}
+
+static struct bpf_tc_hook make_side(int ifindex, bool in)
+{
+    return make_hook(ifindex, in ? BPF_TC_INGRESS : BPF_TC_EGRESS);
+}
+
+static struct bpf_tc_opts make_filter(uint32_t handle)
+{
+    return (struct bpf_tc_opts){
+        .sz = sizeof(struct bpf_tc_opts), .handle = handle, .priority = CLSACT_PRIORITY};
+}
+
+/* --- what is there --- */
+
+struct filters {
+    unsigned count;
+    uint32_t first; /* handle of the one that sees frames first; 0: it is not of the gate's priority */
+};
+
+/* Takes note of a netlink answer; false when it is at its end. */
+static bool take_filters(const char *bytes, size_t length, struct filters *filters)
+{
+    for (const struct nlmsghdr *message = (const void *)bytes; NLMSG_OK(message, length);
+         message = NLMSG_NEXT(message, length)) {
+        const struct tcmsg *filter = NLMSG_DATA(message);
+
+        if (message->nlmsg_type == NLMSG_DONE)
+            return false;
+        if (message->nlmsg_type == NLMSG_ERROR) {
+            filters->count++; /* unknown: as if there were one */
+            return false;
+        }
+        if (message->nlmsg_type != RTM_NEWTFILTER || filter->tcm_handle == 0)
+            continue;
+        if (filters->count++ == 0 && filter->tcm_info >> 16 == CLSACT_PRIORITY)
+            filters->first = filter->tcm_handle;
+    }
+    return true;
+}
+
+static struct filters list_filters(int ifindex, bool in)
+{
+    struct {
+        struct nlmsghdr header;
+        struct tcmsg tc;
+    } request = {
+        .header = {.nlmsg_len = sizeof(request),
+                   .nlmsg_type = RTM_GETTFILTER,
+                   .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP},
+        .tc = {.tcm_family = AF_UNSPEC,
+               .tcm_ifindex = ifindex,
+               .tcm_parent = TC_H_MAKE(TC_H_CLSACT, in ? TC_H_MIN_INGRESS : TC_H_MIN_EGRESS)},
+    };
+    const struct timeval limit = {.tv_sec = 1};
+    char answer[16384] __attribute__((aligned(8)));
+    struct filters filters = {0};
+    bool more = true;
+    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+
+    if (fd < 0)
+        return (struct filters){.count = 1};
+    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
+    if (send(fd, &request, sizeof(request), 0) != (ssize_t)sizeof(request)) {
+        filters.count++;
+        more = false;
+    }
+    while (more) {
+        ssize_t length = recv(fd, answer, sizeof(answer), 0);
+
+        if (length <= 0)
+            filters.count++;
+        more = length > 0 && take_filters(answer, (size_t)length, &filters);
+    }
+    close(fd);
+    return filters;
+}
+
+/* The program that one of our handles has; 0 for none. */
+static uint32_t find_program(int ifindex, bool in, uint32_t handle)
+{
+    struct bpf_tc_hook hook = make_side(ifindex, in);
+    struct bpf_tc_opts filter = make_filter(handle);
+
+    return bpf_tc_query(&hook, &filter) == 0 ? filter.prog_id : 0;
+}
+
+uint32_t clsact_look(int ifindex, bool in, bool *behind)
+{
+    uint32_t first = list_filters(ifindex, in).first, program = 0;
+
+    *behind = true;
+    for (int i = 0; i < HANDLES && *behind; i++) {
+        uint32_t found = find_program(ifindex, in, handles[i]);
+
+        program = found != 0 ? found : program;
+        *behind = found == 0 || handles[i] != first;
+    }
+    return program;
+}
+
+/* --- on and off --- */
+
+int clsact_make(int ifindex)
+{
+    struct bpf_tc_hook hook = make_hook(ifindex, BPF_TC_INGRESS | BPF_TC_EGRESS);
+
+    return -bpf_tc_hook_create(&hook);
+}
+
+void clsact_drop(int ifindex)
+{
+    struct bpf_tc_hook hook = make_hook(ifindex, BPF_TC_INGRESS | BPF_TC_EGRESS);
+
+    if (list_filters(ifindex, true).count == 0 && list_filters(ifindex, false).count == 0)
+        bpf_tc_hook_destroy(&hook);
+}
+
+static int remove_handle(int ifindex, bool in, uint32_t handle)
+{
+    struct bpf_tc_hook hook = make_side(ifindex, in);
+    struct bpf_tc_opts filter = make_filter(handle);
+    int result = -bpf_tc_detach(&hook, &filter);
+
+    /* No such filter, qdisc or interface: nothing to take away. */
+    return result == ENOENT || result == EINVAL || result == ENODEV ? 0 : result;
+}
+
+int clsact_put_first(int ifindex, bool in, int program)
+{
+    int free = find_program(ifindex, in, handles[0]) == 0 ? 0 : 1;
+    struct bpf_tc_hook hook = make_side(ifindex, in);
+    struct bpf_tc_opts filter = make_filter(handles[free]);
+    int result;
+
+    filter.prog_fd = program;
+    filter.flags = BPF_TC_F_REPLACE; /* both are there if a guard was killed between the two steps */
+    result = -bpf_tc_attach(&hook, &filter);
+    return result != 0 ? result : remove_handle(ifindex, in, handles[1 - free]);
+}
+
+int clsact_remove(int ifindex, bool in)
+{
+    int first = remove_handle(ifindex, in, handles[0]), second = remove_handle(ifindex, in, handles[1]);
+
+    return first != 0 ? first : second;
+}

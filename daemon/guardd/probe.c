@@ -1,0 +1,265 @@
+/* probe.c - see probe.h. */
+#include "daemon/guardd/probe.h"
+
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/if_packet.h>
+#include <net/ethernet.h>
+#include <net/if_arp.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "daemon/guard/address.h"
+
+enum {
+    LISTEN_MS = 1000,
+    READS_AT_ONCE = 64,
+    IGNORE_OUTGOING = 23, /* PACKET_IGNORE_OUTGOING, which the C library's headers may not have */
+};
+
+/* Where things are in a frame. */
+enum {
+    ETHERNET = 14,
+    ARP_SENDER_MAC = ETHERNET + 8,
+    ARP_SENDER = ETHERNET + 14,
+    ARP_TARGET = ETHERNET + 24,
+    ARP_END = ETHERNET + 28,
+    IPV6_NEXT = ETHERNET + 6,
+    ND_TYPE = ETHERNET + 40,
+    ND_TARGET = ND_TYPE + 8,
+    ND_END = ND_TARGET + 16,
+};
+enum { ICMPV6 = 58, SOLICITATION = 135, ADVERTISEMENT = 136 };
+
+struct port {
+    struct port *next;
+    struct probe *probe;
+    int ifindex, fd;
+};
+
+struct probe {
+    struct loop *loop;
+    probe_handler *handler;
+    void *context;
+    struct port *ports; /* open until the timer says that the last answer is too late */
+    int timer;
+};
+
+/* --- frames --- */
+
+static size_t arp_probe(const struct gate_address *address, const uint8_t mac[6], uint8_t *frame)
+{
+    static const uint8_t head[] = {8, 6, 0, 1, 8, 0, 6, 4, 0, 1};
+
+    memset(frame, 0xff, 6);
+    memcpy(frame + 12, head, sizeof(head));
+    memcpy(frame + ARP_SENDER_MAC, mac, 6);
+    memcpy(frame + ARP_TARGET, &address->bytes[12], 4);
+    return ARP_END;
+}
+
+/* RFC 1071, over the pseudo-header of RFC 8200 8.1, too. */
+static uint16_t checksum(const uint8_t *frame)
+{
+    uint32_t sum = ICMPV6 + (ND_END - ND_TYPE);
+
+    for (int i = ETHERNET + 8; i < ND_END; i += 2)
+        sum += (uint32_t)(frame[i] << 8 | frame[i + 1]);
+    while (sum >> 16 != 0)
+        sum = (sum & 0xffff) + (sum >> 16);
+    return (uint16_t)~sum;
+}
+
+static size_t nd_probe(const struct gate_address *address, uint8_t *frame)
+{
+    static const uint8_t type[] = {0x86, 0xdd, 0x60};
+    static const uint8_t group[13] = {0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff};
+    uint16_t sum;
+
+    frame[0] = frame[1] = 0x33;
+    frame[2] = 0xff;
+    memcpy(frame + 3, &address->bytes[13], 3);
+    memcpy(frame + 12, type, sizeof(type));
+    frame[ETHERNET + 5] = ND_END - ND_TYPE;
+    frame[IPV6_NEXT] = ICMPV6;
+    frame[ETHERNET + 7] = 255;
+    memcpy(frame + ETHERNET + 24, group, sizeof(group));
+    memcpy(frame + ETHERNET + 37, &address->bytes[13], 3);
+    frame[ND_TYPE] = SOLICITATION;
+    memcpy(frame + ND_TARGET, address->bytes, 16);
+    sum = checksum(frame);
+    frame[ND_TYPE + 2] = (uint8_t)(sum >> 8);
+    frame[ND_TYPE + 3] = (uint8_t)sum;
+    return ND_END;
+}
+
+size_t probe_question(const struct gate_address *address, const uint8_t mac[6], uint8_t *frame)
+{
+    memset(frame, 0, PROBE_ANSWER_MAX);
+    memcpy(frame + 6, mac, 6);
+    return guard_address_is_ipv4(address) ? arp_probe(address, mac, frame) : nd_probe(address, frame);
+}
+
+bool probe_claim(const uint8_t *frame, size_t length, struct gate_address *address, uint8_t mac[6])
+{
+    uint16_t type = length < ETHERNET ? 0 : (uint16_t)(frame[12] << 8 | frame[13]);
+
+    if (type == ETHERTYPE_ARP && length >= ARP_END) {
+        *address = (struct gate_address){.bytes = {[10] = 0xff, [11] = 0xff}};
+        memcpy(&address->bytes[12], frame + ARP_SENDER, 4);
+        memcpy(mac, frame + ARP_SENDER_MAC, 6);
+        return true;
+    }
+    if (type != ETHERTYPE_IPV6 || length < ND_END || frame[IPV6_NEXT] != ICMPV6 ||
+        frame[ND_TYPE] != ADVERTISEMENT)
+        return false;
+    memcpy(address->bytes, frame + ND_TARGET, 16);
+    memcpy(mac, frame + 6, 6);
+    return true;
+}
+
+/* --- sockets --- */
+
+static void on_port(void *context, uint32_t events)
+{
+    const struct port *port = context;
+    const struct probe *probe = port->probe;
+    uint8_t frame[PROBE_ANSWER_MAX];
+
+    for (int i = 0; i < READS_AT_ONCE; i++) {
+        struct gate_address address;
+        uint8_t mac[6];
+        ssize_t length = recv(port->fd, frame, sizeof(frame), MSG_DONTWAIT);
+
+        if (length < 0)
+            return;
+        if (probe_claim(frame, (size_t)length, &address, mac))
+            probe->handler(probe->context, port->ifindex, &address, mac);
+    }
+}
+
+/* Takes ARP and neighbour advertisements, and nothing else off a busy interface. */
+static int restrict_port(int fd)
+{
+    struct sock_filter code[] = {
+        /* what has a VLAN tag is for an interface on top of this one */
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_VLAN_TAG_PRESENT)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 0, 8),
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_ARP, 5, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_IPV6, 0, 5),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, IPV6_NEXT),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ICMPV6, 0, 3),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, ND_TYPE),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ADVERTISEMENT, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, PROBE_ANSWER_MAX),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+    };
+    const struct sock_fprog program = {.len = HF_ARRAY_LENGTH(code), .filter = code};
+    const int on = 1;
+
+    setsockopt(fd, SOL_PACKET, IGNORE_OUTGOING, &on, sizeof(on));
+    /* Out past the gate, too, as nothing is claimed. */
+    if (setsockopt(fd, SOL_PACKET, PACKET_QDISC_BYPASS, &on, sizeof(on)) != 0)
+        return -1;
+    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+}
+
+/* -1 if it cannot be. */
+static int open_port(int ifindex)
+{
+    const struct sockaddr_ll at = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = ifindex};
+    int fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+    if (fd >= 0 && restrict_port(fd) == 0 && bind(fd, (const struct sockaddr *)&at, sizeof(at)) == 0)
+        return fd;
+    if (fd >= 0)
+        close(fd);
+    return -1;
+}
+
+static void close_ports(struct probe *probe)
+{
+    while (probe->ports != NULL) {
+        struct port *port = probe->ports;
+
+        probe->ports = port->next;
+        loop_unwatch(probe->loop, port->fd);
+        close(port->fd);
+        free(port);
+    }
+}
+
+static void on_timer(void *context, uint32_t events)
+{
+    struct probe *probe = context;
+    uint64_t count;
+
+    if (read(probe->timer, &count, sizeof(count)) == sizeof(count))
+        close_ports(probe);
+}
+
+struct probe *probe_new(struct loop *loop, probe_handler *handler, void *context)
+{
+    struct probe *probe = hf_calloc(1, sizeof(*probe));
+
+    *probe = (struct probe){.loop = loop, .handler = handler, .context = context};
+    probe->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
+    if (probe->timer >= 0)
+        loop_watch(loop, probe->timer, EPOLLIN, on_timer, probe);
+    return probe;
+}
+
+void probe_free(struct probe *probe)
+{
+    if (probe == NULL)
+        return;
+    close_ports(probe);
+    if (probe->timer >= 0) {
+        loop_unwatch(probe->loop, probe->timer);
+        close(probe->timer);
+    }
+    free(probe);
+}
+
+static const struct port *find_port(struct probe *probe, int ifindex)
+{
+    struct port *port = probe->ports;
+    int fd;
+
+    while (port != NULL && port->ifindex != ifindex)
+        port = port->next;
+    if (port != NULL)
+        return port;
+    fd = open_port(ifindex);
+    if (fd < 0)
+        return NULL;
+    port = hf_calloc(1, sizeof(*port));
+    *port = (struct port){.next = probe->ports, .probe = probe, .ifindex = ifindex, .fd = fd};
+    probe->ports = port;
+    loop_watch(probe->loop, fd, EPOLLIN, on_port, port);
+    return port;
+}
+
+void probe_ask(struct probe *probe, const struct network_interface *interface,
+               const struct gate_address *address)
+{
+    const struct itimerspec later = {.it_value = {.tv_sec = LISTEN_MS / 1000}};
+    const struct port *port;
+    uint8_t frame[PROBE_ANSWER_MAX];
+    size_t length;
+
+    if (interface->link_type != ARPHRD_ETHER || !interface->up || probe->timer < 0 ||
+        timerfd_settime(probe->timer, 0, &later, NULL) != 0)
+        return;
+    port = find_port(probe, interface->ifindex);
+    if (port == NULL)
+        return;
+    length = probe_question(address, interface->mac, frame);
+    send(port->fd, frame, length, MSG_DONTWAIT); /* what is lost is asked again */
+}
