@@ -299,7 +299,7 @@ static void extend_owned(struct guard_client *client, const struct guard_frame *
         struct ownership *owned = find_owned(client->owned, client->owned_count, frame->times.items[i].lock);
 
         if (owned == NULL) {
-            missing = true;
+            missing = missing || find_want(client, frame->times.items[i].lock) != NULL;
             continue;
         }
         if (client->hooks->extended != NULL)
