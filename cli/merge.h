@@ -1,6 +1,7 @@
 /* merge.h - two people changed one configuration: their changes together, or where they meet.
  *
- * Pure.  Elements are followed by their ids; what only one of them changed is taken from that one. */
+ * Pure.  Elements are followed by their ids, resources also into and out of groups and clones; what only one
+ * of them changed is taken from that one. */
 #ifndef HF_CLI_MERGE_H
 #define HF_CLI_MERGE_H
 

@@ -18,6 +18,9 @@
     "primitive b ocf:pacemaker:Dummy\nprimitive c ocf:pacemaker:Dummy\ngroup g b c\nlocation l a 5: n1\n"    \
     "property p=1 q=2\n"
 
+#define DUMMY "ocf:pacemaker:Dummy"
+#define A "primitive a " DUMMY " params x=1 op monitor interval=10s"
+
 /* BASE with statements put in, and at last with the objects of "-ID" taken out. */
 static xmlDoc *changed(const char *text)
 {
@@ -69,7 +72,31 @@ static const struct {
     {"primitive d ocf:pacemaker:Dummy", "primitive d ocf:pacemaker:Dummy", "primitive d ocf:pacemaker:Dummy",
      NULL},
     {"-l", "-l", "-l", NULL},
+    /* the first pair of a set, the first set of a section, and the last */
+    {"primitive b " DUMMY " meta m=1", "primitive b " DUMMY " meta n=2", "primitive b " DUMMY " meta n=2 m=1",
+     NULL},
+    {"rsc_defaults m=1", "rsc_defaults n=2", "rsc_defaults n=2 m=1", NULL},
+    {"primitive a " DUMMY, A " op start", "primitive a " DUMMY " op start", NULL},
+    {A " op start", "primitive a " DUMMY, "primitive a " DUMMY " op start", NULL},
+    /* a resource moves on one side and changes on the other */
+    {"clone k a", A " meta m=1", A " meta m=1\nclone k a", NULL},
+    {A " meta m=1", "group g b c a", A " meta m=1\ngroup g b c a", NULL},
+    {"-g", "primitive b " DUMMY " meta m=1", "primitive b " DUMMY " meta m=1\n-g", NULL},
+    {"clone k g", "group g b c a", "group g b c a\nclone k g", NULL},
+    {"group g b c a\nclone k g", A " meta m=1", A " meta m=1\ngroup g b c a\nclone k g", NULL},
+    /* order */
+    {"group g c b", "primitive b " DUMMY " meta m=1", "primitive b " DUMMY " meta m=1\ngroup g c b", NULL},
+    {"primitive b " DUMMY " meta m=1", "group g c b", "primitive b " DUMMY " meta m=1\ngroup g c b", NULL},
+    {"group g b c a", "primitive d " DUMMY "\ngroup g b c d", "primitive d " DUMMY "\ngroup g b c d a", NULL},
     /* they meet */
+    {"rsc_defaults m=1", "rsc_defaults m=2", NULL, "meta_attributes"},
+    {"clone k a", "group g b c a", NULL, "primitive a"},
+    {"group g a b c", "group g b c a", NULL, "group g"},
+    {"group g b a c", "group g c b", NULL, "group g"},
+    {"-g", "-c", NULL, "group g"},
+    {"primitive d " DUMMY, "location d a 1: n2", NULL, "rsc_location d"},
+    {"location m c 1: n1", "-c", NULL, "deleted 'c'"},
+    {"-c", "location m c 1: n1", NULL, "referred to 'c'"},
     {"property p=3", "property p=4", NULL, "cluster_property_set"},
     {"location l a 7: n1", "location l a 8: n1", NULL, "rsc_location l"},
     {"-l", "location l a 8: n1", NULL, "rsc_location l"},
@@ -106,9 +133,54 @@ static void each_of_the_table(void **state)
     }
 }
 
+static xmlDoc *parsed(const char *pairs, const char *constraints)
+{
+    HF_CLEANUP(hf_freep)
+    char *text =
+        hf_asprintf("<configuration><crm_config><cluster_property_set id='s'>%s</cluster_property_set>"
+                    "</crm_config><constraints>%s</constraints></configuration>",
+                    pairs, constraints);
+    xmlDoc *document;
+
+    assert_null(hf_xml_parse(text, strlen(text), "test", &document));
+    return document;
+}
+
+/* Frees the three. */
+static enum hf_error_kind merged(xmlDoc *before, xmlDoc *after, xmlDoc *now)
+{
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = merge_configuration(xmlDocGetRootElement(before), xmlDocGetRootElement(after),
+                                                 xmlDocGetRootElement(now));
+
+    xmlFreeDoc(before);
+    xmlFreeDoc(after);
+    xmlFreeDoc(now);
+    return hf_error_kind(error);
+}
+
+static void one_name_under_two_ids_is_a_conflict(void **state)
+{
+    assert_int_equal(merged(parsed("", ""), parsed("<nvpair id='ours' name='p' value='1'/>", ""),
+                            parsed("<nvpair id='theirs' name='p' value='2'/>", "")),
+                     HF_CONFLICT);
+}
+
+/* Access rules may show a constraint and hide its resource. */
+static void a_reference_to_what_is_hidden_is_none(void **state)
+{
+    assert_int_equal(merged(parsed("", ""), parsed("<nvpair id='p' name='p' value='1'/>", ""),
+                            parsed("", "<rsc_location id='l' rsc='hidden' node='n1' score='1'/>")),
+                     HF_OK);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(each_of_the_table)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_of_the_table),
+        cmocka_unit_test(one_name_under_two_ids_is_a_conflict),
+        cmocka_unit_test(a_reference_to_what_is_hidden_is_none),
+    };
 
     hf_xml_init();
     return cmocka_run_group_tests_name("merge", tests, NULL, NULL);
