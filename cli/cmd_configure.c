@@ -100,7 +100,7 @@ static struct hf_error *run_property(struct session *session, int argc, char **a
     return argc == 1 ? list_options(session) : run_statement(session, argc, argv);
 }
 
-/* A statement as one text: what the shell remembers of a line. */
+/* A statement as one text. */
 static struct hf_error *run_statement_text(struct session *session, int argc, char **argv)
 {
     struct crm_words words = {0};
@@ -1132,7 +1132,7 @@ static struct hf_error *run_rollback(struct session *session, int argc, char **a
 
 #define STATEMENT(name_, arguments_, summary_)                                                               \
     {                                                                                                        \
-        name_, arguments_, summary_, run_statement, 0, -1, COMMAND_COLLECTS, COMPLETE_STATEMENT              \
+        name_, arguments_, summary_, run_statement, 0, -1, 0, COMPLETE_STATEMENT                             \
     }
 
 static const struct command commands[] = {
@@ -1141,13 +1141,13 @@ static const struct command commands[] = {
               "Define a resource"),
     {"vip", "ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]",
      "Make an address that moves by VRRP: a primitive and its promotable clone", run_vip, 1, -1,
-     COMMAND_COLLECTS, COMPLETE_VIP},
+     0, COMPLETE_VIP},
     {"haproxy", "ADDRESS[/PREFIX]... [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME]",
      "Make an address with HAProxy behind it, for these servers or as its configuration file says",
-     run_haproxy, 1, -1, COMMAND_COLLECTS | COMMAND_WHOLE, COMPLETE_NOTHING},
+     run_haproxy, 1, -1, COMMAND_WHOLE, COMPLETE_NOTHING},
     {"ipvs", "ADDRESS:PORT [SCHEDULER] [nat|dr|tun] to SERVER [weight N]... [check KIND] [WORD...] [id=NAME]",
      "Balance an address over real servers: make or change the resource and its clone", run_ipvs, 1, -1,
-     COMMAND_COLLECTS, COMPLETE_NOTHING},
+     0, COMPLETE_NOTHING},
     STATEMENT("group", "ID PRIMITIVE... [meta ...]", "Run primitives together, in order, on one node"),
     STATEMENT("clone", "ID RESOURCE [meta ...]", "Run a primitive or group on several nodes"),
     STATEMENT("ms", "ID RESOURCE [meta ...]", "Define a promotable clone"),
@@ -1165,7 +1165,7 @@ static const struct command commands[] = {
               "Bind resources to a ticket"),
     {"property", "[SET-ID:] NAME=VALUE...",
      "Set cluster options; without one, list those that there are; NAME --help describes one", run_property,
-     0, -1, COMMAND_COLLECTS | COMMAND_HELPS, COMPLETE_STATEMENT},
+     0, -1, COMMAND_HELPS, COMPLETE_STATEMENT},
     STATEMENT("rsc_defaults", "[SET-ID:] NAME=VALUE...", "Set what holds for every resource"),
     STATEMENT("op_defaults", "[SET-ID:] NAME=VALUE...", "Set what holds for every operation"),
     STATEMENT("node", "[ID:] NAME[:TYPE] [attributes ...] [utilization ...]", "Describe a node"),
@@ -1180,28 +1180,28 @@ static const struct command commands[] = {
     STATEMENT("user", "USER role:ROLE...", "The older word for acl_target"),
     STATEMENT("monitor", "RESOURCE[:ROLE] INTERVAL[:TIMEOUT]", "Add a monitor operation"),
     STATEMENT("xml", "ELEMENT", "Give an object as XML"),
-    {"statement", "TEXT", "One statement as one argument", run_statement_text, 1, 1, COMMAND_COLLECTS,
+    {"statement", "TEXT", "One statement as one argument", run_statement_text, 1, 1, 0,
      COMPLETE_NOTHING},
     {"show", "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...]",
      "Print the configuration, or some objects", run_show, 0, -1, 0, COMPLETE_OBJECTS},
     {"edit", "[ID...]", "Change the configuration in an editor", run_edit, 0, -1, 0, COMPLETE_OBJECTS},
     {"load", "[xml] [replace|update|push] FILE", "Read statements or XML from a file (- is standard input)",
-     run_load, 1, 3, COMMAND_COLLECTS, COMPLETE_FILES},
+     run_load, 1, 3, 0, COMPLETE_FILES},
     {"save", "[xml] [ID|type:TYPE...] FILE", "Write the configuration, or some objects, into a file",
      run_save, 1, -1, 0, COMPLETE_FILES},
-    {"delete", "ID...", "Delete objects", run_delete, 1, -1, COMMAND_COLLECTS, COMPLETE_OBJECTS},
+    {"delete", "ID...", "Delete objects", run_delete, 1, -1, 0, COMPLETE_OBJECTS},
     {"rename", "ID NEW-ID", "Give an object another id, also where it is referred to", run_rename, 2, 2,
-     COMMAND_COLLECTS, COMPLETE_OBJECTS},
+     0, COMPLETE_OBJECTS},
     {"modgroup", "GROUP add ID [before|after ID] | GROUP remove ID", "Change what a group contains",
-     run_modgroup, 3, 5, COMMAND_COLLECTS, COMPLETE_RESOURCES},
+     run_modgroup, 3, 5, 0, COMPLETE_RESOURCES},
     {"unset", "property|rsc_defaults|op_defaults NAME...", "Remove options", run_unset, 2, -1,
-     COMMAND_COLLECTS, COMPLETE_NOTHING},
+     0, COMPLETE_NOTHING},
     {"get_property", "[-t] [NAME...]", "The older word for get-property", run_get_property, 0, -1, 0,
      COMPLETE_NOTHING},
     {"get-property", "[-t] [NAME...]", "Print the values of cluster options, or their defaults",
      run_get_property, 0, -1, 0, COMPLETE_NOTHING},
     {"set", "ID.[OPERATION.[INTERVAL.]]NAME VALUE", "Set a value that is configured already", run_set_value,
-     2, 2, COMMAND_COLLECTS, COMPLETE_NOTHING},
+     2, 2, 0, COMPLETE_NOTHING},
     {"filter", "COMMAND [ID...]",
      "Change the configuration by a program that reads and prints it, a statement a line", run_filter, 1, -1,
      0, COMPLETE_NOTHING},
@@ -1214,7 +1214,7 @@ static const struct command commands[] = {
     {"schema", "[VERSION]", "Print the version of the grammar that the CIB is checked against", run_schema, 0,
      1, 0, COMPLETE_NOTHING},
     {"upgrade", "[force]", "Write the CIB of an older release in today's words", run_upgrade, 0, 1, 0, COMPLETE_NOTHING},
-    {"erase", "", "Delete everything but the nodes", run_erase, 0, 1, COMMAND_COLLECTS, COMPLETE_NOTHING},
+    {"erase", "", "Delete everything but the nodes", run_erase, 0, 1, 0, COMPLETE_NOTHING},
     {"verify", "", "Check the configuration against grammar and references", run_verify_pending, 0, 0, 0,
      COMPLETE_NOTHING},
     {"diff", "[REVISION [REVISION]]", "Show what differs from a revision, or what is not yet committed",

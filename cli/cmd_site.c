@@ -152,8 +152,8 @@ static struct hf_error *run_off(struct session *session, int argc, char **argv)
 
 static const struct command maintenance_commands[] = {
     {"on", "[RESOURCE]", "Leave all resources alone, or one: nothing is started, stopped or watched", run_on,
-     0, 1, COMMAND_COLLECTS, COMPLETE_RESOURCES},
-    {"off", "[RESOURCE]", "End that", run_off, 0, 1, COMMAND_COLLECTS, COMPLETE_RESOURCES},
+     0, 1, 0, COMPLETE_RESOURCES},
+    {"off", "[RESOURCE]", "End that", run_off, 0, 1, 0, COMPLETE_RESOURCES},
 };
 
 const struct command_area area_maintenance = {"maintenance", "The whole cluster, or a resource, left alone",

@@ -243,14 +243,6 @@ static struct hf_error *check_arguments(const struct session *session, const str
                         area->name, area->name[0] != '\0' ? " " : "", command->name, command->arguments);
 }
 
-static struct hf_error *replay_configure(struct session *session, int count, char **words)
-{
-    const struct command *command = count > 1 ? command_named(command_area_named(words[0]), words[1]) : NULL;
-
-    return command != NULL ? command->run(session, count - 1, words + 1)
-                           : hf_error_new(HF_FAILED, "cannot repeat '%s'", count > 0 ? words[0] : "");
-}
-
 /* --help: of a command, of an area (command NULL), or of the program. */
 static struct hf_error *run_help(struct session *session, const struct command_area *area,
                                  const struct command *command)
@@ -282,14 +274,6 @@ static struct hf_error *run_command(struct session *session, const struct comman
     error = command->run(session, argc, argv);
     session->origin = NULL;
     hf_buf_free(&origin);
-    if (error == NULL && session_is_collecting(session) && (command->flags & COMMAND_COLLECTS) != 0) {
-        char **words = hf_calloc((size_t)argc + 1, sizeof(*words));
-
-        words[0] = (char *)area->name;
-        memcpy(words + 1, argv, (size_t)argc * sizeof(*words));
-        session_remember(session, replay_configure, argc + 1, words);
-        free(words);
-    }
     return error;
 }
 

@@ -20,18 +20,10 @@
 #include "lib/text.h"
 #include "lib/xml.h"
 
-struct remembered {
-    session_replayer *replayer;
-    int count;
-    char **words;
-};
-
 struct session_pending {
     xmlDoc *base;    /* the CIB the edits were made on; NULL: not yet read */
     xmlDoc *working; /* with the edits */
-    struct remembered *edit;
-    size_t count, capacity;
-    bool replaying;
+    size_t count;    /* of the edits */
 };
 
 void session_init(struct session *session)
@@ -403,7 +395,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     return error;
 }
 
-/* From one <configuration> to another, for the memory of a change that was made by hand. */
+/* From one <configuration> to another: a shadow CIB, or what the shell has collected. */
 struct step {
     const xmlNode *before, *after;
 };
@@ -428,28 +420,6 @@ struct hf_error *session_change_step(struct session *session, const xmlNode *bef
     return session_change(session, &edit, changed);
 }
 
-/* words: what it was, and both configurations as XML. */
-static struct hf_error *replay_step(struct session *session, int count, char **words)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL, *after = NULL;
-    struct hf_error *error = hf_xml_parse(words[1], strlen(words[1]), "before", &before);
-
-    if (error == NULL)
-        error = hf_xml_parse(words[2], strlen(words[2]), "after", &after);
-    return error != NULL ? error
-                         : session_change_step(session, xmlDocGetRootElement(before),
-                                               xmlDocGetRootElement(after), NULL);
-}
-
-static void remember_step(struct session *session, xmlDoc *before, xmlDoc *after)
-{
-    HF_CLEANUP(hf_freep)
-    char *old = hf_xml_text(configuration_of(before), false),
-         *new = hf_xml_text(configuration_of(after), false);
-
-    session_remember(session, replay_step, 3, (char *[]){(char *)"edit", old, new});
-}
-
 static struct hf_error *collect(struct session *session, const struct session_edit *edit, bool *changed)
 {
     struct session_pending *pending = session->pending;
@@ -469,8 +439,8 @@ static struct hf_error *collect(struct session *session, const struct session_ed
         return error;
     }
     *changed = !crm_same(configuration_of(pending->working), configuration_of(after), true, NULL);
-    if (edit->seen != NULL && *changed)
-        remember_step(session, pending->working, after);
+    if (edit->seen == NULL || *changed)
+        pending->count++;
     xmlFreeDoc(pending->working);
     pending->working = after;
     return NULL;
@@ -481,29 +451,46 @@ static void pause_ms(long ms)
     nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, NULL);
 }
 
-struct hf_error *session_change(struct session *session, const struct session_edit *edit, bool *changed)
+/* Makes the edit on the newest configuration, and again while somebody else is faster. */
+static struct hf_error *change_newest(struct session *session, const struct session_edit *edit, bool *changed)
 {
-    bool unused, again = true;
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL;
     struct hf_error *error = NULL;
+    bool again = true;
 
-    changed = changed != NULL ? changed : &unused;
-    *changed = false;
-    if (session->pending != NULL)
-        return collect(session, edit, changed);
-    if (session->wait_ms >= 0 && session->file == NULL)
-        hf_error_free(session_fresh(session, &before));
     for (int attempt = 0; again && attempt < SESSION_RETRIES; attempt++) {
         if (attempt > 0)
             pause_ms(5L << (attempt < 7 ? attempt - 1 : 6));
         hf_error_free(error);
         error = change_once(session, edit, changed, &again);
     }
-    if (error == NULL && *changed && session->wait_ms >= 0)
-        error = session_settle(session, session->wait_ms);
-    if (error == NULL && *changed && session->wait_ms >= 0)
-        error = outcome_check(session, before, NULL);
+    *changed = *changed && error == NULL;
     return error;
+}
+
+/* The same, and waits for what comes of it if that is asked for.  *changed also if the waiting fails. */
+static struct hf_error *change_and_wait(struct session *session, const struct session_edit *edit,
+                                        bool *changed)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL;
+    struct hf_error *error;
+
+    if (session->wait_ms >= 0 && session->file == NULL)
+        hf_error_free(session_fresh(session, &before));
+    error = change_newest(session, edit, changed);
+    if (!*changed || session->wait_ms < 0)
+        return error;
+    error = session_settle(session, session->wait_ms);
+    return error != NULL ? error : outcome_check(session, before, NULL);
+}
+
+struct hf_error *session_change(struct session *session, const struct session_edit *edit, bool *changed)
+{
+    bool unused;
+
+    changed = changed != NULL ? changed : &unused;
+    *changed = false;
+    return session->pending != NULL ? collect(session, edit, changed)
+                                    : change_and_wait(session, edit, changed);
 }
 
 struct hf_error *session_plan(struct session *session, const struct session_edit *edit, char **operations)
@@ -553,41 +540,14 @@ size_t session_pending_count(const struct session *session)
     return session->pending != NULL ? session->pending->count : 0;
 }
 
-void session_remember(struct session *session, session_replayer *replayer, int count, char **words)
-{
-    struct session_pending *pending = session->pending;
-    struct remembered *edit;
-
-    if (pending == NULL || pending->replaying)
-        return;
-    hf_grow(&pending->edit, &pending->capacity, pending->count + 1, sizeof(*pending->edit));
-    edit = &pending->edit[pending->count++];
-    *edit = (struct remembered){.replayer = replayer, .count = count};
-    edit->words = hf_calloc((size_t)count + 1, sizeof(*edit->words));
-    for (int i = 0; i < count; i++)
-        edit->words[i] = hf_strdup(words[i]);
-}
-
-static void forget_documents(struct session_pending *pending)
-{
-    xmlFreeDoc(pending->base);
-    xmlFreeDoc(pending->working);
-    pending->base = pending->working = NULL;
-}
-
 void session_discard(struct session *session)
 {
     struct session_pending *pending = session->pending;
 
     if (pending == NULL)
         return;
-    forget_documents(pending);
-    for (size_t i = 0; i < pending->count; i++) {
-        for (int j = 0; j < pending->edit[i].count; j++)
-            free(pending->edit[i].words[j]);
-        free(pending->edit[i].words);
-    }
-    free(pending->edit);
+    xmlFreeDoc(pending->base);
+    xmlFreeDoc(pending->working);
     *pending = (struct session_pending){0};
 }
 
@@ -598,61 +558,19 @@ void session_stop_collecting(struct session *session)
     session->pending = NULL;
 }
 
-/* Makes every edit again on the newest configuration. */
-static struct hf_error *replay(struct session *session)
-{
-    struct session_pending *pending = session->pending;
-    struct hf_error *error = NULL;
-
-    forget_documents(pending);
-    pending->replaying = true;
-    for (size_t i = 0; i < pending->count && error == NULL; i++) {
-        const struct remembered *edit = &pending->edit[i];
-
-        error = edit->replayer(session, edit->count, edit->words);
-        if (error != NULL) {
-            struct hf_error *why = hf_error_new(HF_CONFLICT,
-                                                "somebody else changed the configuration, and now '%s ...' "
-                                                "cannot be done: %s",
-                                                edit->count > 0 ? edit->words[0] : "", hf_error_text(error));
-
-            hf_error_free(error);
-            error = why;
-        }
-    }
-    pending->replaying = false;
-    return error;
-}
-
 struct hf_error *session_commit(struct session *session, bool *changed)
 {
     struct session_pending *pending = session->pending;
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL;
-    struct hf_error *error = NULL;
+    struct hf_error *error;
 
     *changed = false;
-    for (int attempt = 0; pending != NULL && pending->base != NULL && attempt < SESSION_RETRIES; attempt++) {
-        HF_CLEANUP(hf_freep) char *change = change_text(session, pending->base, pending->working);
-
-        hf_error_free(error);
-        error = change != NULL ? send_change(session, change) : change_nothing(session, pending->base);
-        *changed = change != NULL && error == NULL;
-        if (hf_error_kind(error) != HF_CONFLICT)
-            break;
-        pause_ms(5L << (attempt < 6 ? attempt : 6));
-        hf_error_free(error);
-        error = replay(session);
-        if (error != NULL)
-            break;
-    }
-    if (error != NULL)
-        return error;
-    if (pending != NULL && pending->base != NULL && session->wait_ms >= 0)
-        before = xmlCopyDoc(pending->base, 1);
-    session_discard(session);
-    if (*changed && session->wait_ms >= 0)
-        error = session_settle(session, session->wait_ms);
-    if (error == NULL && *changed && session->wait_ms >= 0)
-        error = outcome_check(session, before, NULL);
+    if (pending == NULL || pending->base == NULL)
+        return NULL;
+    session->pending = NULL; /* this change is not to be collected */
+    error = session_change_step(session, configuration_of(pending->base), configuration_of(pending->working),
+                                changed);
+    session->pending = pending;
+    if (error == NULL || *changed)
+        session_discard(session);
     return error;
 }

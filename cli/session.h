@@ -3,7 +3,7 @@
  * Commands never see which of the two it is.  They read the CIB, and they change its configuration by an
  * editor function; the session turns the edit into one change that names the version it was made from, and
  * makes it again on the newer version if somebody was faster.  While the shell collects changes, edits go
- * to a working copy and are sent together at commit. */
+ * to a working copy, which commit merges into the newest version (merge.h). */
 #ifndef HF_CLI_SESSION_H
 #define HF_CLI_SESSION_H
 
@@ -78,7 +78,7 @@ struct session_edit {
  * somebody else changed the same meanwhile. */
 struct hf_error *session_change_step(struct session *session, const xmlNode *before, const xmlNode *after,
                                      bool *changed) HF_MUST_CHECK;
-/* *changed (may be NULL): whether there was anything to change. */
+/* *changed (may be NULL): whether something was changed, also if the wait for the cluster then failed. */
 struct hf_error *session_change(struct session *session, const struct session_edit *edit,
                                 bool *changed) HF_MUST_CHECK;
 /* The operations that an edit comes to, without doing them; the caller's, NULL if there are none. */
@@ -96,15 +96,13 @@ bool session_is_collecting(const struct session *session);
 struct hf_error *session_base(struct session *session, xmlDoc **cib) HF_MUST_CHECK;
 /* How many edits wait. */
 size_t session_pending_count(const struct session *session);
-/* Sends what was collected as one change; on HF_CONFLICT what can no longer be done is named. */
+/* Sends what was collected as one change.  HF_CONFLICT names what somebody else changed, too; the edits then
+ * go on waiting. */
 struct hf_error *session_commit(struct session *session, bool *changed) HF_MUST_CHECK;
 /* Forgets what was collected and goes on collecting. */
 void session_discard(struct session *session);
 /* Stops collecting; what was not committed is lost. */
 void session_stop_collecting(struct session *session);
-/* A collected edit must be repeatable: it is kept as text, and run by this function when needed. */
-typedef struct hf_error *session_replayer(struct session *session, int count, char **words);
-void session_remember(struct session *session, session_replayer *replayer, int count, char **words);
 
 /* Tells on standard error, line by line, what old words of a configuration were changed to. */
 void session_tell_upgraded(const char *lines);

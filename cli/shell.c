@@ -54,6 +54,8 @@ static void commit(struct shell *shell)
     report(shell, error);
     if (error == NULL && shell->session->interactive)
         printf("%s\n", changed ? "committed" : "nothing to commit");
+    else if (shell->code == HF_CONFLICT && shell->session->interactive)
+        printf("Your changes still wait: 'diff' shows them, 'refresh' forgets them.\n");
 }
 
 /* Leaves a level; changes not yet committed are asked about, or committed where nobody can be asked. */
@@ -118,13 +120,8 @@ static bool asks_for_help(const struct crm_words *words)
 /* A statement keeps its quoting, so it goes past the argument vector. */
 static void run_statement(struct shell *shell, struct crm_words *words, const char *raw)
 {
-    char *remembered[] = {(char *)"configure", (char *)"statement", (char *)raw, NULL};
-    struct hf_error *error = statements_change_words(shell->session, words, raw);
-
-    if (error == NULL)
-        session_remember(shell->session, shell_replay_statement, 3, remembered);
     shell->code = 0;
-    report(shell, error);
+    report(shell, statements_change_words(shell->session, words, raw));
 }
 
 /* Puts the whole word in the place of an abbreviation; false if it could be several. */
@@ -170,11 +167,6 @@ static void run_words(struct shell *shell, struct crm_words *words, const char *
         argv[i] = words->word[i].text;
     shell->code = command_run(shell->session, shell->level, (int)words->count, argv);
     free(argv);
-}
-
-struct hf_error *shell_replay_statement(struct session *session, int count, char **words)
-{
-    return command_named(&area_configure, words[1])->run(session, count - 1, words + 1);
 }
 
 /* Runs every statement of a text; in a batch the first error ends it. */

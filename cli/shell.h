@@ -9,9 +9,6 @@
 #include "cli/command.h"
 
 /* Runs until the end of input or `quit`, beginning in level. Returns an exit code of enum hf_error_kind. */
-/* For session_remember(): words are "configure", "statement" and the text. */
-session_replayer shell_replay_statement;
-
 int shell_run(struct session *session, const struct command_area *level);
 
 #endif

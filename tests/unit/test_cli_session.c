@@ -13,7 +13,6 @@
 #include <qb/qbloop.h>
 
 #include "cli/command.h"
-#include "cli/shell.h"
 #include "cli/statements.h"
 #include "daemon/cib/document.h"
 #include "lib/log.h"
@@ -380,12 +379,8 @@ static void restart_restores(void **state)
 static struct hf_error *statement(struct session *session, const char *text)
 {
     char *argv[] = {(char *)"statement", (char *)text, NULL};
-    char *words[] = {(char *)"configure", (char *)"statement", (char *)text, NULL};
-    struct hf_error *error = command_named(&area_configure, "statement")->run(session, 2, argv);
 
-    if (error == NULL)
-        session_remember(session, shell_replay_statement, 3, words);
-    return error;
+    return command_named(&area_configure, "statement")->run(session, 2, argv);
 }
 
 /* Two statements collected by the shell arrive as one change, also when somebody was faster. */
@@ -407,10 +402,30 @@ static void collected_changes_are_one(void **state)
     assert_null(session_cib(&fixture->session, &cib));
     assert_string_equal(hf_xml_get(xmlDocGetRootElement(cib), "epoch"), "7"); /* the rival's and ours */
     expect_kind(run(fixture, "configure show g"), HF_OK);
+    expect_kind(run(fixture, "configure delete g"), HF_OK);
+    expect_attribute(fixture, "b", "description", "rival 1");
+}
+
+/* A commit that never gets its turn says so, and the next one has all the edits. */
+static void a_commit_that_failed_keeps_the_edits(void **state)
+{
+    struct fixture *fixture = *state;
+    bool changed;
+
+    session_collect(&fixture->session);
+    expect_kind(run(fixture, "resource stop a"), HF_OK);
+    tell(fixture, "<test rivals=\"100\"/>");
+    expect_kind(session_commit(&fixture->session, &changed), HF_CONFLICT);
+    assert_false(changed);
+    tell(fixture, "<test settles=\"no\"/>");
+    fixture->session.wait_ms = 100;
+    expect_kind(session_commit(&fixture->session, &changed), HF_TIMED_OUT);
+    assert_int_equal(session_pending_count(&fixture->session), 0); /* it was made, though */
+    expect_attribute(fixture, "a", "target-role", "Stopped");
 }
 
 /* What can no longer be done after somebody else's change is named, and nothing of it is done. */
-static void impossible_replay_is_a_conflict(void **state)
+static void a_deleted_member_is_a_conflict(void **state)
 {
     struct fixture *fixture = *state;
     struct session other;
@@ -427,7 +442,7 @@ static void impossible_replay_is_a_conflict(void **state)
     session_free(&other);
     error = session_commit(&fixture->session, &changed);
     assert_false(changed);
-    assert_non_null(strstr(hf_error_text(error), "resource 'b' does not exist"));
+    assert_non_null(strstr(hf_error_text(error), "somebody else changed primitive b"));
     expect_kind(error, HF_CONFLICT);
     session_stop_collecting(&fixture->session);
     expect_kind(run(fixture, "configure show c"), HF_REFUSED);
@@ -521,7 +536,8 @@ int main(void)
         WITH_SERVER(cleanup_takes_all_kinds),
         WITH_SERVER(restart_takes_all_kinds),
         WITH_SERVER(collected_changes_are_one),
-        WITH_SERVER(impossible_replay_is_a_conflict),
+        WITH_SERVER(a_commit_that_failed_keeps_the_edits),
+        WITH_SERVER(a_deleted_member_is_a_conflict),
         WITH_SERVER(an_edit_does_not_undo_others),
         WITH_SERVER(a_collected_edit_is_not_lost),
         WITH_SERVER(silence_is_an_unknown_outcome),

@@ -170,6 +170,9 @@ check "starts d2" hfas op --wait=60 resource start d2
 check "says where d1 runs" hfas op --wait=60 configure location there d1 5: n2
 check "moves d2" hfas op --wait=60 resource move d2 n1
 check "and gives it back" hfas op --wait=60 resource clear d2
+on n1 sh -c 'echo "resource meta d2 set priority 7" >/home/web/batch'
+check "web, who sees a part only, commits in the shell" on n1 sh -c 'runuser -u web -- holdfast configure </home/web/batch'
+equal "and it is so" 7 "$(hf n1 resource meta d2 show priority)"
 hf n1 configure show xml >"$scratch/before"
 on n1 sh -c 'echo "primitive new ocf:heartbeat:Dummy" >/home/op/new.crm; echo "resource stop d1" >/home/op/batch'
 while read -r who command; do
