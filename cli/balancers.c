@@ -34,9 +34,24 @@ const char *balancer_parameter(const xmlNode *primitive, const char *name)
     return value == NULL ? "" : value;
 }
 
-char *balancer_attribute(const char *id)
+/* The node attribute that a service's options name, outside of the quotes of their commands; or NULL. */
+static char *attribute_in(const char *options)
 {
-    return hf_asprintf("%s-quorum", id);
+    static const char word[] = "attribute ";
+    bool quoted = false;
+
+    for (const char *at = options; at != NULL && *at != '\0'; at++) {
+        if (*at == '\\' && at[1] != '\0') {
+            at++;
+        } else if (*at == '"') {
+            quoted = !quoted;
+        } else if (!quoted && (at == options || at[-1] == ' ') && strncmp(at, word, strlen(word)) == 0) {
+            at += strlen(word);
+            at += strspn(at, " \"");
+            return hf_strndup(at, strcspn(at, " \""));
+        }
+    }
+    return NULL;
 }
 
 /* --- what is said --- */
@@ -142,6 +157,7 @@ void balancer_clear(struct balancer *balancer)
     free(balancer->id);
     free(balancer->clone);
     free(balancer->vip);
+    free(balancer->attribute);
     *balancer = (struct balancer){0};
 }
 
@@ -211,13 +227,12 @@ static void set_parameters(struct crm_edit *edit, xmlNode *primitive, const stru
     static const char *const names[] = {"service",      "scheduler", "method",
                                         "real_servers", "check",     "sorry_server"},
                              *const orders[] = {"drained", "maintenance"};
-    HF_CLEANUP(hf_freep) char *attribute = balancer_attribute(balancer->id);
     const char *options = value_of(balancer, "options");
+    HF_CLEANUP(hf_freep) char *own = attribute_in(options);
     HF_CLEANUP(hf_freep)
-    char *all = options != NULL && strstr(options, "attribute ") != NULL
-                    ? hf_strdup(options)
-                    : hf_asprintf("%s%sattribute %s", options == NULL ? "" : options,
-                                  options == NULL ? "" : " ", attribute);
+    char *all = own != NULL ? hf_strdup(options)
+                            : hf_asprintf("%s%sattribute %s-quorum", options == NULL ? "" : options,
+                                          options == NULL ? "" : " ", balancer->id);
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
         crm_edit_set_attribute(edit, primitive, PARAMS, names[i], value_of(balancer, names[i]));
@@ -241,10 +256,69 @@ static bool has_word(const char *list, const char *word)
     return false;
 }
 
+/* Adds the attributes that the services below element set, with blanks between. */
+static void list_attributes(const xmlNode *element, struct hf_buf *list)
+{
+    HF_XML_EACH_ANY (child, element) {
+        HF_CLEANUP(hf_freep)
+        char *attribute = balancer_is(child) ? attribute_in(balancer_parameter(child, "options")) : NULL;
+
+        if (attribute != NULL)
+            hf_buf_printf(list, "%s ", attribute);
+        list_attributes(child, list);
+    }
+}
+
+char *balancers_attributes(const struct crm_edit *edit)
+{
+    struct hf_buf list = {0};
+
+    list_attributes(hf_xml_child(edit->configuration, "resources"), &list);
+    return hf_buf_take(&list);
+}
+
+static void untrack_vip(struct crm_edit *edit, xmlNode *vip, const char *before, const char *now)
+{
+    HF_CLEANUP(hf_freep) char *tracked = hf_strdup(balancer_parameter(vip, "track_attribute"));
+    HF_CLEANUP(hf_buf_free) struct hf_buf kept = {0};
+    char *rest = tracked, *item;
+    bool changed = false;
+
+    while ((item = strsep(&rest, " ")) != NULL) {
+        HF_CLEANUP(hf_freep) char *name = hf_strndup(item, strcspn(item, ":"));
+
+        if (has_word(before, name) && !has_word(now, name))
+            changed = true;
+        else if (*item != '\0')
+            hf_buf_printf(&kept, "%s%s", kept.length > 0 ? " " : "", item);
+    }
+    if (changed)
+        crm_edit_set_attribute(edit, vip, PARAMS, "track_attribute",
+                               kept.length > 0 ? hf_buf_text(&kept) : NULL);
+}
+
+static void untrack_below(struct crm_edit *edit, const xmlNode *element, const char *before, const char *now)
+{
+    HF_XML_EACH_ANY (child, element) {
+        if (is_of(child, "VIP"))
+            untrack_vip(edit, (xmlNode *)child, before, now);
+        else
+            untrack_below(edit, child, before, now);
+    }
+}
+
+void balancers_untrack(struct crm_edit *edit, const char *before)
+{
+    HF_CLEANUP(hf_freep) char *now = balancers_attributes(edit);
+
+    if (strcmp(before, now) != 0)
+        untrack_below(edit, hf_xml_child(edit->configuration, "resources"), before, now);
+}
+
 /* Its guard moves the address away from where it sees too few servers, if it is better elsewhere. */
 static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer)
 {
-    HF_CLEANUP(hf_freep) char *attribute = balancer_attribute(balancer->id);
+    const char *attribute = balancer->attribute;
     char address[ENDPOINT_TEXT];
     struct endpoint at = balancer->key.at;
     const xmlNode *vip;
@@ -272,6 +346,7 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
     const xmlNode *resources = hf_xml_child(edit->configuration, "resources");
     const xmlNode *found =
         balancer->named ? crm_edit_find(edit, balancer->id) : find_service(resources, &balancer->key);
+    HF_CLEANUP(hf_freep) char *attributes = balancers_attributes(edit);
     struct hf_error *error = NULL;
 
     if (found != NULL && !balancer_is(found))
@@ -292,6 +367,9 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
         return error;
     found = crm_edit_find(edit, balancer->id);
     set_parameters(edit, (xmlNode *)found, balancer);
+    balancers_untrack(edit, attributes);
+    free(balancer->attribute);
+    balancer->attribute = attribute_in(balancer_parameter(found, "options"));
     free(balancer->clone);
     free(HF_STEAL(balancer->vip));
     balancer->clone = hf_strdup(hf_xml_is(found->parent, "clone") ? hf_xml_get(found->parent, "id") : NULL);

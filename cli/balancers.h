@@ -18,6 +18,7 @@ struct balancer {
     struct service_key key;
     /* What came of it; the caller's. */
     char *clone, *vip;    /* vip: the resource that has the address, NULL if there is none */
+    char *attribute;      /* of nodes: whether enough of its servers are up */
     bool is_new, follows; /* follows: the VIP leaves a node where too few servers are up */
 };
 
@@ -26,7 +27,11 @@ struct hf_error *balancer_read(struct balancer *balancer, int count, char *const
 void balancer_clear(struct balancer *balancer);
 /* A session_editor: makes or changes the resource, its clone, and has the VIP's resource look at it. */
 struct hf_error *balancer_edit(struct crm_edit *edit, void *balancer) HF_MUST_CHECK;
-/* The node attribute that says whether enough of its servers are up; the caller's. */
-char *balancer_attribute(const char *id);
+
+/* The node attributes that services set, for balancers_untrack(); the caller's. */
+char *balancers_attributes(const struct crm_edit *edit);
+/* VIPs stop tracking those of before that no service sets any more: they would be down on every node for
+ * ever, and hide the health of the other services. */
+void balancers_untrack(struct crm_edit *edit, const char *before);
 
 #endif

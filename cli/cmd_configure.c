@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/balancers.h"
 #include "cli/command.h"
 #include "cli/crm/print.h"
 #include "cli/haproxies.h"
@@ -720,9 +721,14 @@ struct names_edit {
 static struct hf_error *delete_editor(struct crm_edit *edit, void *context)
 {
     const struct names_edit *wanted = context;
+    HF_CLEANUP(hf_freep) char *attributes = balancers_attributes(edit);
+    struct hf_error *error;
 
     edit->force = wanted->session->force;
-    return crm_edit_delete(edit, wanted->names, (size_t)wanted->count);
+    error = crm_edit_delete(edit, wanted->names, (size_t)wanted->count);
+    if (error == NULL)
+        balancers_untrack(edit, attributes);
+    return error;
 }
 
 static struct hf_error *rename_editor(struct crm_edit *edit, void *context)

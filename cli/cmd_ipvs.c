@@ -316,7 +316,6 @@ struct hf_error *run_ipvs(struct session *session, int argc, char **argv)
         return error;
     error = session_change(session, &edit, NULL);
     if (error == NULL) {
-        HF_CLEANUP(hf_freep) char *attribute = balancer_attribute(balancer.id);
         char address[ENDPOINT_TEXT];
         struct endpoint at = balancer.key.at;
 
@@ -333,7 +332,7 @@ struct hf_error *run_ipvs(struct session *session, int argc, char **argv)
         else if (balancer.key.mark == 0)
             hf_write_line(session->writer,
                           "No resource has its address: holdfast configure vip %s track_attribute=%s",
-                          address, attribute);
+                          address, balancer.attribute);
     }
     balancer_clear(&balancer);
     return error;

@@ -75,3 +75,10 @@ holdfast: 'vip' is there, and is no service of ocf:holdfast:IPVS
 $ holdfast configure ipvs id=other 10.0.0.20:80 to 10.0.0.21
 holdfast: 10.0.0.20:80 is the service of resource ipvs already
 [3]
+$ tracked() { holdfast resource param vip show track_attribute; }
+$ holdfast configure ipvs id=mail 10.0.0.20:25 quorum-up 'logger attribute up' to 10.0.0.21 >/dev/null; tracked
+ipvs-quorum mail-quorum
+$ holdfast configure ipvs id=mail 10.0.0.20:25 attribute relays to 10.0.0.21 >/dev/null; tracked
+ipvs-quorum relays
+$ holdfast resource param vip set track_attribute 'uplink:-20 ipvs-quorum:-50 relays'; holdfast configure delete ipvs ipvs-clone; tracked
+uplink:-20 relays
