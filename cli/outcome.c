@@ -142,9 +142,8 @@ static bool counts(const struct view *before, const struct view *now, const stru
         return false;
     if (concerned)
         return old == NULL || trouble->reason.rank != SCHED_RANK_LEFT || named != NULL;
-    return failed && before->cib != NULL &&
-           (old == NULL || old->reason.cause == NULL ||
-            strcmp(old->reason.cause, trouble->reason.cause) != 0);
+    /* Each change has what failed tried again; that it fails as before is not the change's doing. */
+    return failed && before->cib != NULL && (old == NULL || old->reason.rank != SCHED_RANK_FAILURE);
 }
 
 static void tell(const struct sched_trouble *trouble, struct hf_buf *text)

@@ -105,6 +105,8 @@ for each in bad slow; do within 30 "that of $each is accepted" typed $each; done
 within 60 "the corrected one serves" eval 'web_answers n1 8081 || web_answers n2 8081'
 within 60 "the one whose port is free serves" eval 'web_answers n1 8082 || web_answers n2 8082'
 within 60 "the slow one has started" dummy_runs slow
+another_change() { sleep 1; hf n1 --wait=60 node attribute n1 set rack "$RANDOM"; }
+within 30 "what fails as before does not fail another change" another_change
 check "the others go" hf n1 --force --wait=60 configure delete missing nic bad port slow
 
 story "a move says what it left"
