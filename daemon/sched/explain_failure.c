@@ -112,8 +112,9 @@ static bool blames(const char *reason, const char *value)
 static const char *blamed_parameter(struct run *run, struct resource *rsc, const struct node *node,
                                     const struct status_failure *failure)
 {
-    static const char *const wrong[] = {"not found", "No such",        "not exist", "nvalid",  "ouldn't find",
-                                        "annot",     "could not find", "missing",   "unknown", "not valid"};
+    static const char *const wrong[] = {
+        "not found",      "No such", "not exist", "nvalid",    "ouldn't find", "annot",
+        "could not find", "missing", "unknown",   "not valid", "unreachable",  "could not be started"};
     const struct attrs *params = sc_params(run, rsc, node);
     bool is_wrong = failure->rc == OCF_INVALID_PARAM;
 
@@ -123,7 +124,8 @@ static const char *blamed_parameter(struct run *run, struct resource *rsc, const
         if (params->at[i].value != NULL && !sc_prefix(params->at[i].name, "CRM_meta_") &&
             blames(failure->exit_reason, params->at[i].value))
             return params->at[i].name;
-    return NULL;
+    /* IPaddr2's words for an address that is in none of the machine's networks. */
+    return strstr(failure->exit_reason, "Unable to find nic or netmask") != NULL ? "ip" : NULL;
 }
 
 /* The command that corrects the parameter which the agent complains about, or NULL. */

@@ -277,6 +277,13 @@ CRM
 
 # AGENT'S-WORDS: with which the last operation that failed ended
 said() { printf '/rc-code="1"/s|exit-reason="[^"]*"|exit-reason="%s"|' "$1"; }
+blamed() { # NAME PARAMETER=VALUE WHAT-THE-AGENT-SAYS
+    EDIT=$(said "$3") trouble "$1" a "$3" "holdfast resource param a set ${2%%=*} VALUE" -F a_start_0@n1=1 -F a_start_0@n2=1 \
+        <<<"primitive a ocf:heartbeat:Dummy params $2"
+}
+blamed "a gateway is in another network" gateway=10.66.0.1 'Gateway address 10.66.0.1 is unreachable.'
+blamed "an address is in no network of the node" ip=10.99.0.1 'Unable to find nic or netmask.'
+blamed "a program is not there" binfile=/usr/bin/nope 'nohup /usr/bin/nope could not be started'
 EDIT=$(said 'write /var/lib/db/log: No space left on device') trouble "a disk is full" a \
     'write /var/lib/db/log: No space left on device' 'holdfast resource cleanup a' -F a_start_0@n1=1 -F a_start_0@n2=1 <<'CRM'
 primitive a Dummy
