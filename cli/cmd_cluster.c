@@ -155,7 +155,7 @@ static void check_resources(struct checks *checks, struct sched_output *output)
     check(checks, stopped.length == 0, "everything that is to run does", hf_buf_text(&stopped));
     check(checks, !model->maintenance_mode, "the cluster is not in maintenance", "");
     advise(checks, model->fencing_enabled, "fencing is enabled",
-           model->fencing_enabled ? "" : "without it a lost node that is only cut off goes on for a while");
+           model->fencing_enabled ? "" : "it is not, so a lost node that is only cut off goes on for a while");
     hf_buf_free(&failed);
     hf_buf_free(&stopped);
 }

@@ -155,6 +155,8 @@ static void write_owner(struct hf_writer *writer, const xmlNode *primitive, cons
     hf_write_string(writer, "right", NULL, count > 0 ? right : NULL);
     hf_write_string(writer, "vrid", NULL, count > 0 ? list[0].vrid : NULL);
     hf_write_int(writer, "overlap-ms", NULL, longest);
+    if (ip != NULL && strchr(ip, '/') != NULL) /* an address's own prefix counts */
+        netmask = NULL;
     hf_write_line(writer, "  * %s (%s%s%s): %s", id, ip == NULL ? "" : ip, netmask != NULL ? "/" : "",
                   netmask != NULL ? netmask : "", owners.length > 0 ? hf_buf_text(&owners) : "nowhere");
     if (count > 0)

@@ -209,3 +209,5 @@ $ holdfast --file held.xml node standby n2; holdfast --file held.xml resource mo
   -INFINITY  vip-clone on n2: the node is in standby
              change it: holdfast node online n2
   A move is an infinite score: it outweighs finite ones. 'explain vip@n2' says more.
+$ holdfast --force configure vip 10.0.9.1/24 id=both >/dev/null 2>&1; holdfast --force resource param both set ip '10.0.9.1/24 fd00::1/64'; holdfast status 2>&1 | grep -F '* both ('
+  * both (10.0.9.1/24 fd00::1/64): nowhere
