@@ -137,19 +137,32 @@ static void send_soon(struct kernel *kernel)
         kernel->sends = qb_loop_job_add(kernel->loop, QB_LOOP_HIGH, kernel, send_queued) == 0;
 }
 
-static int32_t on_readable(int32_t fd, int32_t events, void *context)
+/* Whether there was a message. */
+static bool receive(struct kernel *kernel, int fd)
 {
-    struct kernel *kernel = context;
     struct iovec part = {kernel->bytes, sizeof(kernel->bytes)};
     struct msghdr header = {.msg_iov = &part, .msg_iovlen = 1};
     ssize_t got = recvmsg(fd, &header, MSG_DONTWAIT | MSG_TRUNC);
 
-    if (got > (ssize_t)sizeof(kernel->bytes))
-        begin_afresh(kernel, "a message was too long");
-    else if (got >= 0)
+    if (got >= 0 && got <= (ssize_t)sizeof(kernel->bytes)) {
         exchange_take(kernel->exchange, kernel->bytes, (size_t)got);
+        return true;
+    }
+    if (got >= 0)
+        begin_afresh(kernel, "a message was too long");
     else if (errno != EAGAIN && errno != EINTR)
         begin_afresh(kernel, strerror(errno));
+    return false;
+}
+
+/* The kernel answers each change by a message of its own.  All are taken before more is sent, or each would
+ * make room for one change, and that would go alone. */
+static int32_t on_readable(int32_t fd, int32_t events, void *context)
+{
+    struct kernel *kernel = context;
+
+    while (receive(kernel, fd) && exchange_deadline(kernel->exchange) < INT64_MAX)
+        continue;
     send_queued(kernel);
     return 0;
 }
