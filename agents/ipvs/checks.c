@@ -183,7 +183,9 @@ static struct check_job *new_job(struct checks *checks, struct check_way *way, c
                               .said = AGENT_STATE_NEW,
                               .since = now,
                               .its_way = way,
-                              .its_key = hf_strdup(key)};
+                              .its_key = hf_strdup(key),
+                              .its_users = hf_calloc(1, sizeof(void *)), /* most never have a second */
+                              .its_user_capacity = 1};
     way->jobs++;
     job->verdict = check->kind == CHECK_NONE ? VERDICT_GOOD : VERDICT_NONE;
     /* The first time at once: clients wait for it.  After that in its place, the same after each start. */

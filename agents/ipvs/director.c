@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <glob.h>
 #include <poll.h>
+#include <qb/qbmap.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +36,7 @@ enum {
 struct served {
     struct service_key key;
     char *name; /* of the file */
+    char *text; /* in it */
     char *at;   /* service_text() */
     struct pool *pool;
     int64_t look_at; /* ms */
@@ -353,8 +355,9 @@ static void arm(struct director *director)
 /* --- statements --- */
 
 struct statement {
-    char *name;
+    char *name, *text;
     struct service *service;
+    bool unchanged; /* service is its pool's */
 };
 
 struct statements {
@@ -366,7 +369,9 @@ static void statements_free(struct statements *statements)
 {
     for (size_t i = 0; i < statements->count; i++) {
         free(statements->at[i].name);
-        service_free(statements->at[i].service);
+        free(statements->at[i].text);
+        if (!statements->at[i].unchanged)
+            service_free(statements->at[i].service);
     }
     free(statements->at);
 }
@@ -377,31 +382,42 @@ static int by_key(const void *a, const void *b)
                                &((const struct statement *)b)->service->key);
 }
 
-static struct hf_error *read_one(const char *path, struct statement *statement)
+/* running: services by the text of their statements. */
+static struct hf_error *read_one(const char *path, qb_map_t *running, struct statement *statement)
 {
     const char *name = strrchr(path, '/') + 1;
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct hf_error *error = hf_ini_read(path, STATEMENT_MOST, &text);
 
     statement->name = hf_strndup(name, strlen(name) - strlen(".service"));
-    if (error == NULL)
+    if (error == NULL) {
+        statement->text = hf_strdup(text); /* without the room that reading took */
+        statement->service = qb_map_get(running, text);
+        statement->unchanged = statement->service != NULL;
+    }
+    if (error == NULL && !statement->unchanged)
         error = service_parse(text, &statement->service);
     return hf_error_wrap(error, "%s", statement->name);
 }
 
-static struct hf_error *read_all(const char *folder, struct statements *statements)
+static struct hf_error *read_all(const struct director *director, struct statements *statements)
 {
-    HF_CLEANUP(hf_freep) char *pattern = hf_asprintf("%s/*.service", folder);
+    HF_CLEANUP(hf_freep) char *pattern = hf_asprintf("%s/*.service", director->folder);
     struct hf_error *error = NULL;
     glob_t found;
+    qb_map_t *running;
 
     if (glob(pattern, 0, NULL, &found) != 0)
         return NULL; /* there is none */
+    running = qb_hashtable_create(director->count + 1);
+    for (size_t i = 0; i < director->count; i++)
+        qb_map_put(running, director->served[i].text, director->served[i].pool->service);
     statements->at = hf_calloc(found.gl_pathc, sizeof(*statements->at));
     while (error == NULL && statements->count < found.gl_pathc) {
-        error = read_one(found.gl_pathv[statements->count], &statements->at[statements->count]);
+        error = read_one(found.gl_pathv[statements->count], running, &statements->at[statements->count]);
         statements->count++;
     }
+    qb_map_destroy(running);
     globfree(&found);
     if (error != NULL)
         return error;
@@ -479,13 +495,17 @@ static void serve(struct director *director, struct statements *statements)
         struct service *service = HF_STEAL(statement->service);
         struct served *before = find_among(old, old_count, &service->key);
 
-        *served =
-            (struct served){.key = service->key, .name = HF_STEAL(statement->name), .look_at = INT64_MAX};
+        *served = (struct served){.key = service->key,
+                                  .name = HF_STEAL(statement->name),
+                                  .text = HF_STEAL(statement->text),
+                                  .look_at = INT64_MAX};
         if (before != NULL)
             served->pool = HF_STEAL(before->pool);
         /* Addresses of a group may come in another order. */
         served->at =
             before != NULL && service->reaches.count < 2 ? HF_STEAL(before->at) : service_text(service);
+        if (statement->unchanged)
+            continue;
         if (served->pool != NULL)
             news_change(director->news, served->pool->service, service);
         if (served->pool == NULL)
@@ -498,6 +518,7 @@ static void serve(struct director *director, struct statements *statements)
             news_end(director->news, old[i].name, old[i].pool);
         pool_free(old[i].pool, director->checks);
         free(old[i].name);
+        free(old[i].text);
         free(old[i].at);
     }
     free(old);
@@ -516,7 +537,7 @@ static struct hf_error *prepare_host(struct director *director, const struct sta
 struct hf_error *director_load(struct director *director)
 {
     struct statements statements = {0};
-    struct hf_error *error = read_all(director->folder, &statements);
+    struct hf_error *error = read_all(director, &statements);
 
     for (size_t i = 0; i < statements.count && error == NULL; i++)
         error = hf_error_wrap(offer_check(statements.at[i].service, &director->offered), "%s",
@@ -528,8 +549,9 @@ struct hf_error *director_load(struct director *director)
         remove_old(director);
         remember(director);
         for (size_t i = 0; i < director->count; i++)
-            plan(director, &director->served[i]);
-        kernel_read(director->kernel);
+            if (!statements.at[i].unchanged)
+                plan(director, &director->served[i]);
+        kernel_read(director->kernel); /* all are planned with what that finds */
         arm(director);
     }
     statements_free(&statements);
@@ -660,6 +682,7 @@ void director_free(struct director *director)
     for (size_t i = 0; i < director->count; i++) {
         pool_free(director->served[i].pool, director->checks);
         free(director->served[i].name);
+        free(director->served[i].text);
         free(director->served[i].at);
     }
     free(director->served);

@@ -633,6 +633,15 @@ static enum phrase phrase_of(const struct reader *reader)
     return reader->part == PART_SERVICE ? PHRASE_SERVICE : PHRASE_SERVER;
 }
 
+/* A service lives long, and gets no more of them. */
+static void trim_servers(struct service *service)
+{
+    if (service->count == service->capacity)
+        return;
+    service->servers = hf_realloc(service->servers, service->count, sizeof(*service->servers));
+    service->capacity = service->count;
+}
+
 struct hf_error *service_parse_phrases(const char *statement, struct service **service,
                                        phrase_listener *listener, void *context)
 {
@@ -664,6 +673,8 @@ struct hf_error *service_parse_phrases(const char *statement, struct service **s
         error = check_whole(&reader);
     if (error != NULL)
         service_free(HF_STEAL(reader.service));
+    else
+        trim_servers(reader.service);
     *service = reader.service;
     return error;
 }
