@@ -37,7 +37,7 @@ const char *balancer_parameter(const xmlNode *primitive, const char *name)
 /* The node attribute that a service's options name, outside of the quotes of their commands; or NULL. */
 static char *attribute_in(const char *options)
 {
-    static const char word[] = "attribute ";
+    static const char word[] = "attribute";
     bool quoted = false;
 
     for (const char *at = options; at != NULL && *at != '\0'; at++) {
@@ -45,9 +45,10 @@ static char *attribute_in(const char *options)
             at++;
         } else if (*at == '"') {
             quoted = !quoted;
-        } else if (!quoted && (at == options || at[-1] == ' ') && strncmp(at, word, strlen(word)) == 0) {
+        } else if (!quoted && (at == options || at[-1] == ' ') && strncasecmp(at, word, strlen(word)) == 0 &&
+                   strspn(at + strlen(word), " =") > 0) {
             at += strlen(word);
-            at += strspn(at, " \"");
+            at += strspn(at, " =\"");
             return hf_strndup(at, strcspn(at, " \""));
         }
     }
@@ -56,13 +57,18 @@ static char *attribute_in(const char *options)
 
 /* --- what is said --- */
 
-/* The shell took the quotes away. */
+/* The shell took the quotes away.  Of WORD=VALUE the word stays outside of the new ones. */
 static void put_word(struct hf_buf *statement, const char *word)
 {
     bool plain = *word != '\0' && strpbrk(word, " \t\r\n\"\\") == NULL;
+    size_t named = strspn(word, "abcdefghijklmnopqrstuvwxyz-");
 
     if (statement->length > 0)
         hf_buf_putc(statement, ' ');
+    if (word[named] == '=') {
+        hf_buf_printf(statement, "%.*s=", (int)named, word);
+        word += named + 1;
+    }
     if (!plain)
         hf_buf_putc(statement, '"');
     for (; *word != '\0'; word++) {

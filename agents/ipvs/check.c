@@ -109,6 +109,7 @@ static const struct {
     {"dns", "a name such as example.com", CHECK_DNS, false},
     {"udp", NULL, CHECK_UDP, false},
     {"ping", NULL, CHECK_PING, false},
+    {"icmp", NULL, CHECK_PING, false},
     {"file", "a path", CHECK_FILE, false},
     {"script", "a command", CHECK_SCRIPT, false},
     {"none", NULL, CHECK_NONE, false},
@@ -449,7 +450,7 @@ struct hf_error *check_parse(struct words *words, struct check **check)
     if (error != NULL)
         return error;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
-        if (strcmp(kinds[i].name, name) != 0)
+        if (strcasecmp(kinds[i].name, name) != 0)
             continue;
         if (kinds[i].argument != NULL && (error = words_argument(words, kinds[i].argument, &value)) != NULL)
             return error;

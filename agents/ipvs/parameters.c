@@ -64,8 +64,8 @@ static void take_phrase(void *context, enum phrase about, const char *word, cons
     for (size_t i = 0; i < HF_ARRAY_LENGTH(named); i++) {
         if (strcmp(word, named[i]) != 0)
             continue;
-        length -= strlen(word);
-        text += strlen(word);
+        length -= strlen(word) + 1; /* with the blank or = behind it */
+        text += strlen(word) + 1;
         length -= strspn(text, " \t\r\n");
         text += strspn(text, " \t\r\n");
     }

@@ -297,6 +297,7 @@ static struct hf_error *take_attribute(struct reader *reader)
 
 static struct hf_error *take_panic(struct reader *reader)
 {
+    words_optional(&reader->words, "all");
     reader->service->panic = true;
     return NULL;
 }
@@ -305,6 +306,19 @@ static struct hf_error *take_cut(struct reader *reader)
 {
     reader->service->cut = true;
     return NULL;
+}
+
+static struct hf_error *take_on_down(struct reader *reader)
+{
+    char *way;
+    struct hf_error *error = words_argument(&reader->words, "cut or drain", &way);
+
+    if (error != NULL)
+        return error;
+    reader->service->cut = strcasecmp(way, "cut") == 0;
+    if (reader->service->cut || strcasecmp(way, "drain") == 0)
+        return NULL;
+    return hf_error_new(HF_USAGE, "on-down '%s', expected cut or drain", way);
 }
 
 static struct hf_error *take_drain(struct reader *reader)
@@ -453,7 +467,9 @@ static const struct word words[] = {
     {"attribute", IN_SERVICE, take_attribute},
     {"panic", IN_SERVICE, take_panic},
     {"cut", IN_SERVICE, take_cut},
+    {"on-down", IN_SERVICE, take_on_down},
     {"drain", IN_SERVICE, take_drain},
+    {"drain-timeout", IN_SERVICE, take_drain},
     {"sorry", IN_SERVICE, take_sorry},
     {"also", IN_SERVICE, take_also},
     {"engine", IN_SERVICE, take_engine},
@@ -656,7 +672,7 @@ struct hf_error *service_parse_phrases(const char *statement, struct service **s
     begin = (size_t)(reader.words.text - copy);
     if (error == NULL && listener != NULL)
         listener(context, PHRASE_KEY, "", statement, begin);
-    while (error == NULL && (reader.words.word = words_next(&reader.words)) != NULL) {
+    while (error == NULL && (reader.words.word = words_keyword(&reader.words)) != NULL) {
         size_t end;
 
         error = take_word(&reader);

@@ -1,6 +1,7 @@
 /* words.c - see words.h. */
 #include "agents/ipvs/words.h"
 
+#include <ctype.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -28,6 +29,25 @@ char *words_next(struct words *words)
     words->text = *in == '\0' ? in : in + 1;
     *out = '\0';
     return word;
+}
+
+char *words_keyword(struct words *words)
+{
+    char *begin = words->text + strspn(words->text, " \t\r\n"), *at = begin;
+
+    for (; isalnum((unsigned char)*at) || *at == '-'; at++)
+        *at = (char)tolower((unsigned char)*at);
+    if (at > begin && *at == '=' && strchr(" \t\r\n", at[1]) == NULL)
+        *at = ' ';
+    return words_next(words);
+}
+
+void words_optional(struct words *words, const char *word)
+{
+    const char *next = words->text + strspn(words->text, " \t\r\n");
+
+    if (strcspn(next, " \t\r\n") == strlen(word) && strncasecmp(next, word, strlen(word)) == 0)
+        words_next(words);
 }
 
 struct hf_error *words_argument(struct words *words, const char *expected, char **value)

@@ -18,6 +18,10 @@ struct words {
 
 /* The next word, cut out of the text; NULL at the end.  The one at hand stays. */
 char *words_next(struct words *words);
+/* The same where a word of the language is due: in small letters, and of WORD=VALUE the value comes next. */
+char *words_keyword(struct words *words);
+/* Passes over the next word if it is this one. */
+void words_optional(struct words *words, const char *word);
 
 struct hf_error *words_argument(struct words *words, const char *expected, char **value) HF_MUST_CHECK;
 struct hf_error *words_number(struct words *words, uint32_t least, uint32_t most,

@@ -82,3 +82,6 @@ $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute relays to 10.0.0.21 >/d
 ipvs-quorum relays
 $ holdfast resource param vip set track_attribute 'uplink:-20 ipvs-quorum:-50 relays'; holdfast configure delete ipvs ipvs-clone; tracked
 uplink:-20 relays
+$ holdfast configure ipvs id=mail 10.0.0.20:25 attribute=mx 'quorum-up=logger up' to=10.0.0.21 check=smtp >/dev/null; tracked; holdfast configure show mail | grep params
+uplink:-20 mx
+	params service=10.0.0.20:25 real_servers=10.0.0.21 options="attribute=mx quorum-up=\"logger up\"" check=smtp

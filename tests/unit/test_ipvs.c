@@ -54,6 +54,24 @@ static void a_statement_says_it_all(void **state)
     service_free(service);
 }
 
+static void words_are_taken_as_people_write_them(void **state)
+{
+    struct service *service;
+
+    assert_null(service_parse(
+        "10.0.0.1:80 WRR DR panic=all initial=up on-down=cut drain-timeout=30s to 10.0.0.2 weight=3 "
+        "check HTTP /Up?a=b expect=\"A=b c\" via=service",
+        &service));
+    assert_string_equal(service->scheduler, "wrr");
+    assert_true(service->forward == FORWARD_DR && service->panic && service->initial_up && service->cut);
+    assert_int_equal(service->drain_ms, 30000);
+    assert_int_equal(service->servers[0].weight, 3);
+    assert_string_equal(service->servers[0].check->argument, "/Up?a=b");
+    assert_string_equal(service->servers[0].check->expect, "A=b c");
+    assert_true(service->servers[0].check->via);
+    service_free(service);
+}
+
 static void a_mistake_is_named(void **state)
 {
     static const char *const cases[][2] = {
@@ -77,6 +95,7 @@ static void a_mistake_is_named(void **state)
         {"10.0.0.1:80 quorum 101% to 10.0.0.2", "quorum '101%', expected a sum of weights"},
         {"10.0.0.1:80 quorum 2 hysteresis 1 to 10.0.0.2 to 10.0.0.3", "quorum 2 and hysteresis 1, but all"},
         {"10.0.0.1:80 quorum 1 hysteresis 1 to 10.0.0.2 to 10.0.0.3", "less than the quorum of 1"},
+        {"10.0.0.1:80 on-down=wait to 10.0.0.2", "on-down 'wait', expected cut or drain"},
         {"10.0.0.1:80 initial on to 10.0.0.2", "initial 'on', expected up or down"},
         {"10.0.0.1:80 slow-start 0 to 10.0.0.2", "slow-start '0'"},
         {"10.0.0.1:80 to 10.0.0.2 drained 10.0.0.2@noon", "the time is 'noon', expected one such as 2026"},
@@ -740,6 +759,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_statement_says_it_all),
+        cmocka_unit_test(words_are_taken_as_people_write_them),
         cmocka_unit_test(a_mistake_is_named),
         cmocka_unit_test(a_group_is_one_service),
         cmocka_unit_test(packets_are_wrapped_as_said),
