@@ -27,6 +27,7 @@ LOG_DRIVER_FLAGS =
 include lib/module.am
 include cib-schema/module.am
 include daemon/cib/module.am
+include daemon/operation/module.am
 include daemon/sched/module.am
 include daemon/transition/module.am
 include daemon/node/module.am

@@ -415,23 +415,21 @@ static struct hf_error *inject_op(xmlNode *cib, const char *text, const struct s
     struct simulate_op known = *op;
     if (known.interval_ms < 0)
         known.interval_ms = monitor_interval(xml);
-    struct graph_resource resource = {op->resource, NULL, hf_xml_get(xml, "class"),
-                                      hf_xml_get(xml, "provider"), hf_xml_get(xml, "type")};
-    struct history_op record = {.resource = &resource,
-                                .task = op->task,
-                                .interval_ms = known.interval_ms,
-                                .node_name = op->node,
-                                .node_id = node_id(cib, op->node),
-                                .rc = op->rc,
-                                .run = now,
-                                .changed = now,
-                                .exit_reason = "Simulated action result"};
+    struct operation injected = {.resource = op->resource,
+                                 .task = op->task,
+                                 .interval_ms = (uint32_t)known.interval_ms,
+                                 .class = hf_xml_get(xml, "class"),
+                                 .provider = hf_xml_get(xml, "provider"),
+                                 .type = hf_xml_get(xml, "type")};
+    struct history_place place = {.node_name = op->node, .node_id = node_id(cib, op->node)};
+    struct operation_result record = operation_result_of(&injected, op->rc, RUNNER_DONE, now);
     HF_CLEANUP(hf_freep) char *digest = op->what_if ? copy(known_digest(cib, &known)) : NULL;
-    record.digest = digest;
+    record.op.digests.all = digest;
+    record.reason = "Simulated action result";
     bool infinity =
         strcmp(op->task, "stop") == 0 || (strcmp(op->task, "start") == 0 && start_failure_is_fatal(cib));
     simulate_failcount(cib, op->node, &known, infinity, now, notes);
-    history_record(cib, &record);
+    history_record(cib, &place, &record);
     return NULL;
 }
 

@@ -185,29 +185,29 @@ static void xml_step(xmlNode *list, const struct simulate_step *step)
     static const char *const elements[] = {"pseudo_action", "rsc_action", "fencing_action", "cluster_action"};
     const struct graph_action *action = step->action;
     xmlNode *xml = hf_xml_add(list, elements[action->kind]);
-    const char *how = graph_attr_get(action, "CRM_meta_stonith_action");
+    const char *how = operation_param(&action->op, "CRM_meta_stonith_action");
 
     switch (action->kind) {
     case GRAPH_PSEUDO:
-        hf_xml_set(xml, "task", action->key);
+        hf_xml_set(xml, "task", action->op.key);
         hf_xml_set(xml, "node", action->node_name);
         break;
     case GRAPH_RSC_OP:
         hf_xml_set(xml, "resource", step->resource);
-        hf_xml_set(xml, "op", action->task);
+        hf_xml_set(xml, "op", action->op.task);
         hf_xml_set(xml, "node", action->node_name);
-        if (action->interval_ms > 0)
-            hf_xml_setf(xml, "interval", "%lld", (long long)action->interval_ms);
+        if (action->op.interval_ms > 0)
+            hf_xml_setf(xml, "interval", "%lld", (long long)action->op.interval_ms);
         break;
     case GRAPH_FENCE:
         hf_xml_set(xml, "target", action->node_name);
         hf_xml_set(xml, "op", how == NULL ? "reboot" : how);
         break;
     case GRAPH_EVENT:
-        hf_xml_set(xml, "task", action->task);
+        hf_xml_set(xml, "task", action->op.task);
         hf_xml_set(xml, "node", action->node_name);
-        if (action->resource != NULL)
-            hf_xml_set(xml, "id", action->resource->id);
+        if (action->op.resource != NULL)
+            hf_xml_set(xml, "id", action->op.resource);
         break;
     }
 }
@@ -354,12 +354,12 @@ static void json_steps(struct hf_writer *w, const struct simulate_round *round)
         hf_write_object(w, NULL);
         hf_write_int(w, "id", NULL, step->action->id);
         hf_write_string(w, "kind", NULL, kinds[step->action->kind]);
-        hf_write_string(w, "task", NULL, step->action->task);
-        hf_write_string(w, "key", NULL, step->action->key);
+        hf_write_string(w, "task", NULL, step->action->op.task);
+        hf_write_string(w, "key", NULL, step->action->op.key);
         if (step->resource != NULL)
             hf_write_string(w, "resource", NULL, step->resource);
         hf_write_string(w, "node", NULL, step->action->node_name);
-        hf_write_int(w, "interval-ms", NULL, step->action->interval_ms);
+        hf_write_int(w, "interval-ms", NULL, step->action->op.interval_ms);
         hf_write_int(w, "rc", NULL, step->rc);
         hf_write_bool(w, "failed", NULL, step->failed);
         hf_write_end(w);

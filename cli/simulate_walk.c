@@ -16,23 +16,23 @@ struct walk {
     struct transition *transition;
 };
 
-static const char *history_name(const struct walk *w, const struct graph_resource *rsc)
+static const char *history_name(const struct walk *w, const struct graph_action *action)
 {
     const struct sched_output *output = w->round->decision;
 
-    if (rsc->long_id != NULL && !sched_knows_resource(output, rsc->id) &&
-        sched_knows_resource(output, rsc->long_id))
-        return rsc->long_id;
-    return rsc->id;
+    if (action->long_id != NULL && !sched_knows_resource(output, action->op.resource) &&
+        sched_knows_resource(output, action->long_id))
+        return action->long_id;
+    return action->op.resource;
 }
 
 static bool is_wanted(const struct simulate_op *op, const struct graph_action *action, const char *name)
 {
     if (op->what_if && strcmp(op->task, "monitor") == 0)
         return false; /* it is taken to have failed before */
-    return (strcmp(op->resource, name) == 0 || strcmp(op->resource, action->resource->id) == 0) &&
-           strcmp(op->task, action->task) == 0 &&
-           (op->interval_ms < 0 || op->interval_ms == action->interval_ms) &&
+    return (strcmp(op->resource, name) == 0 || strcmp(op->resource, action->op.resource) == 0) &&
+           strcmp(op->task, action->op.task) == 0 &&
+           (op->interval_ms < 0 || op->interval_ms == action->op.interval_ms) &&
            strcmp(op->node, action->node_name) == 0;
 }
 
@@ -43,7 +43,7 @@ static void fail(struct walk *w, const struct graph_action *action, struct simul
         strcmp(op->task, "stop") == 0 || (strcmp(op->task, "start") == 0 && strcmp(offset, "INFINITY") == 0);
     struct simulate_notes notes = {0};
 
-    op->interval_ms = action->interval_ms;
+    op->interval_ms = action->op.interval_ms;
     hf_buf_printf(&w->s->out, "Pretending action %d failed with rc=%d\n", action->id, op->rc);
     simulate_failcount(w->cib, action->node_name, op, infinity, w->s->recorded, &notes);
     for (int i = 0; i < notes.n; i++)
@@ -81,39 +81,30 @@ static bool wanted_failure(struct walk *w, const struct graph_action *action, co
 static int pretend_operation(struct walk *w, struct simulate_step *step)
 {
     const struct graph_action *action = step->action;
-    const char *name = history_name(w, action->resource);
+    const char *name = history_name(w, action);
     struct hf_buf *out = &w->s->out;
     char digest[SCHED_DIGEST_SIZE];
 
     step->resource = hf_strdup(name);
-    hf_buf_printf(out, "  * Resource action: %-15s %s", name, action->task);
-    if (strcmp(action->task, "delete") == 0) {
+    hf_buf_printf(out, "  * Resource action: %-15s %s", name, action->op.task);
+    if (strcmp(action->op.task, "delete") == 0) {
         hf_buf_printf(out, " on %s\n", action->node_name);
-        return action->target_rc;
+        return action->op.target_rc;
     }
-    if (action->interval_ms != 0)
-        hf_buf_printf(out, "=%lld", (long long)action->interval_ms);
+    if (action->op.interval_ms != 0)
+        hf_buf_printf(out, "=%lld", (long long)action->op.interval_ms);
     hf_buf_printf(out, " on %s\n", action->node_name);
-    struct history_op op = {.resource = action->resource,
-                            .history_name = name,
-                            .task = action->task,
-                            .interval_ms = action->interval_ms,
-                            .node_name = action->node_name,
-                            .node_id = action->node_id,
-                            .parent_id = action->router_node == NULL ? NULL : action->node_name,
-                            .rc = action->target_rc,
-                            .target_rc = action->target_rc,
-                            .run = w->s->recorded,
-                            .changed = w->s->recorded,
-                            .exit_reason = "User-injected result",
-                            .migrate_source = graph_attr_get(action, "CRM_meta_migrate_source"),
-                            .migrate_target = graph_attr_get(action, "CRM_meta_migrate_target"),
-                            .feature_set = graph_attr_get(action, "crm_feature_set"),
-                            .digest = digest};
-    if (strcmp(action->task, "notify") == 0)
-        op.notify_key = action->key;
-    sched_digest_action(action, digest);
-    step->failed = wanted_failure(w, action, name, &op.rc);
+    struct history_place place = {.node_name = action->node_name,
+                                  .node_id = action->node_id,
+                                  .remote = action->router_node != NULL,
+                                  .alias = name,
+                                  .feature_set = operation_param(&action->op, "crm_feature_set")};
+    struct operation_result result =
+        operation_result_of(&action->op, action->op.target_rc, RUNNER_DONE, w->s->recorded);
+    sched_digest_operation(&action->op, NULL, false, digest);
+    result.op.digests.all = digest;
+    result.reason = "User-injected result";
+    step->failed = wanted_failure(w, action, name, &result.rc);
     if (step->failed) {
         struct transition_event abort = {.type = TRANSITION_ABORT,
                                          .priority = TRANSITION_INFINITY,
@@ -121,8 +112,8 @@ static int pretend_operation(struct walk *w, struct simulate_step *step)
                                          .reason = "an operation failed"};
         transition_step(w->transition, &abort);
     }
-    history_record(w->cib, &op);
-    return op.rc;
+    history_record(w->cib, &place, &result);
+    return result.rc;
 }
 
 /* Does what the action says to the CIB; returns the exit code. */
@@ -133,7 +124,7 @@ static int pretend(struct walk *w, struct simulate_step *step)
 
     switch (action->kind) {
     case GRAPH_PSEUDO:
-        hf_buf_printf(out, "  * Pseudo action:   %s", action->key);
+        hf_buf_printf(out, "  * Pseudo action:   %s", action->op.key);
         if (action->node_name != NULL)
             hf_buf_printf(out, " on %s", action->node_name);
         hf_buf_putc(out, '\n');
@@ -141,17 +132,17 @@ static int pretend(struct walk *w, struct simulate_step *step)
     case GRAPH_RSC_OP:
         return pretend_operation(w, step);
     case GRAPH_EVENT:
-        hf_buf_printf(out, "  * Cluster action:  %s", action->task);
-        if (action->resource != NULL)
-            hf_buf_printf(out, " for %s", action->resource->id);
+        hf_buf_printf(out, "  * Cluster action:  %s", action->op.task);
+        if (action->op.resource != NULL)
+            hf_buf_printf(out, " for %s", action->op.resource);
         hf_buf_printf(out, " on %s\n", action->node_name);
-        return action->target_rc;
+        return action->op.target_rc;
     case GRAPH_FENCE: {
-        const char *how = graph_attr_get(action, "CRM_meta_stonith_action");
+        const char *how = operation_param(&action->op, "CRM_meta_stonith_action");
         hf_buf_printf(out, "  * Fencing %s (%s)\n", action->node_name, how == NULL ? "reboot" : how);
         if (how == NULL || strcmp(how, "on") != 0)
             simulate_node_gone(w->cib, action->node_name);
-        return action->target_rc;
+        return action->op.target_rc;
     }
     }
     return 0;

@@ -23,7 +23,7 @@ struct entry {
 
 struct held {
     struct held *next;
-    struct runner_call call;
+    struct operation call;
 };
 
 struct kept {
@@ -86,7 +86,7 @@ static void release(struct kept *kept, const char *resource, bool safe)
         }
         *link = held->next;
         kept->send(kept->context, &held->call);
-        runner_call_clear(&held->call);
+        operation_clear(&held->call);
         free(held);
     }
     kept->held_end = &kept->held;
@@ -207,17 +207,17 @@ static bool leaves_traces(const char *operation)
     return false;
 }
 
-void kept_run(struct kept *kept, const struct runner_call *call)
+void kept_run(struct kept *kept, const struct operation *call)
 {
     struct held *held;
 
-    if (!leaves_traces(call->operation) || is_safe(kept, call->resource)) {
+    if (!leaves_traces(call->task) || is_safe(kept, call->resource)) {
         kept_hurry(kept, call->resource);
         kept->send(kept->context, call);
         return;
     }
     held = hf_calloc(1, sizeof(*held));
-    runner_call_copy(&held->call, call);
+    operation_copy(&held->call, call);
     *kept->held_end = held;
     kept->held_end = &held->next;
     if (!kept->timer_set)
@@ -302,7 +302,7 @@ void kept_close(struct kept *kept)
     hf_worker_stop(kept->worker, true);
     for (struct held *held; (held = kept->held) != NULL;) {
         kept->held = held->next;
-        runner_call_clear(&held->call);
+        operation_clear(&held->call);
         free(held);
     }
     for (size_t i = 0; i < kept->count; i++) {

@@ -14,7 +14,7 @@
 struct kept;
 
 /* Hands a call to the agent runner. */
-typedef void kept_send(void *context, const struct runner_call *call);
+typedef void kept_send(void *context, const struct operation *call);
 
 /* Reads what is there; what cannot be read is logged, and lost. */
 struct kept *kept_open(qb_loop_t *loop, const char *directory, kept_send *send, void *context);
@@ -27,7 +27,7 @@ const struct node_kept *kept_list(const struct kept *kept, size_t *count);
 void kept_put(struct kept *kept, const char *resource, const void *bytes, size_t length);
 /* Sends the call; that of an agent which starts something, once all is on disk that kept_put() was told of
  * its resource. */
-void kept_run(struct kept *kept, const struct runner_call *call);
+void kept_run(struct kept *kept, const struct operation *call);
 /* Something else is about to be ordered for resource (NULL: for any): what waits goes first. */
 void kept_hurry(struct kept *kept, const char *resource);
 

@@ -76,7 +76,7 @@ struct daemon {
     struct node *node; /* NULL until corosync said who we are */
     qb_loop_timer_handle timer;
     int64_t timer_at;
-    struct runner_result *history; /* what runner_client_list() has brought so far */
+    struct operation_result *history; /* what runner_client_list() has brought so far */
     size_t n_history, history_capacity;
     int exit_status;
 };
@@ -128,7 +128,7 @@ static void complain(struct hf_error *error)
     hf_error_free(error);
 }
 
-static void send_call(void *context, const struct runner_call *call)
+static void send_call(void *context, const struct operation *call)
 {
     complain(runner_client_run(((struct daemon *)context)->runner, call));
 }
@@ -179,9 +179,8 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         kept_run(daemon->kept, effect->call);
         break;
     case NODE_CANCEL:
-        kept_hurry(daemon->kept, effect->resource);
-        complain(
-            runner_client_cancel(daemon->runner, effect->resource, effect->operation, effect->interval_ms));
+        kept_hurry(daemon->kept, effect->call->resource);
+        complain(runner_client_cancel(daemon->runner, effect->call));
         break;
     case NODE_FORGET:
         kept_hurry(daemon->kept, effect->resource);
@@ -588,7 +587,7 @@ static void on_detached(void *context)
     step(context, &event);
 }
 
-static void on_result(void *context, const struct runner_result *result)
+static void on_result(void *context, const struct operation_result *result)
 {
     struct node_event event = {.type = NODE_RESULT};
 
@@ -599,16 +598,16 @@ static void on_result(void *context, const struct runner_result *result)
 static void clear_history(struct daemon *daemon)
 {
     for (size_t i = 0; i < daemon->n_history; i++)
-        runner_result_clear(&daemon->history[i]);
+        operation_result_clear(&daemon->history[i]);
     daemon->n_history = 0;
 }
 
-static void on_history(void *context, const struct runner_result *entry)
+static void on_history(void *context, const struct operation_result *entry)
 {
     struct daemon *daemon = context;
 
     hf_grow(&daemon->history, &daemon->history_capacity, daemon->n_history + 1, sizeof(*daemon->history));
-    runner_result_copy(&daemon->history[daemon->n_history++], entry);
+    operation_result_copy(&daemon->history[daemon->n_history++], entry);
 }
 
 static void on_history_end(void *context)

@@ -6,14 +6,13 @@
 #include "lib/buf.h"
 #include "lib/xml.h"
 
-struct agent_info *agents_get(struct agents *agents, const char *class_, const char *provider,
-                              const char *type)
+struct agent_info *agents_get(struct agents *agents, const struct operation *op)
 {
     for (size_t i = 0; i < agents->count; i++) {
         struct agent_info *info = &agents->list[i];
 
-        if (strcmp(info->class_, class_) == 0 && strcmp(info->provider, provider) == 0 &&
-            strcmp(info->type, type) == 0)
+        if (strcmp(info->class_, op->class) == 0 && strcmp(info->provider, op->provider) == 0 &&
+            strcmp(info->type, op->type) == 0)
             return info;
     }
     hf_grow(&agents->list, &agents->capacity, agents->count + 1, sizeof(*agents->list));
@@ -21,7 +20,7 @@ struct agent_info *agents_get(struct agents *agents, const char *class_, const c
     struct agent_info *info = &agents->list[agents->count++];
 
     *info = (struct agent_info){
-        .class_ = hf_strdup(class_), .provider = hf_strdup(provider), .type = hf_strdup(type)};
+        .class_ = hf_strdup(op->class), .provider = hf_strdup(op->provider), .type = hf_strdup(op->type)};
     return info;
 }
 

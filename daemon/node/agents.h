@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "daemon/operation/operation.h"
+
 struct agent_info {
     char *class_, *provider, *type;
     bool asked; /* for its meta-data, last at asked_at (ms) */
@@ -26,9 +28,8 @@ struct agents {
     size_t count, capacity;
 };
 
-/* The entry of an agent, made if there is none; valid until the next call. */
-struct agent_info *agents_get(struct agents *agents, const char *class_, const char *provider,
-                              const char *type);
+/* The entry of an operation's agent, made if there is none; valid until the next call. */
+struct agent_info *agents_get(struct agents *agents, const struct operation *op);
 /* Reads meta-data into info; false, and nothing is changed, if it is no meta-data. */
 bool agent_info_read(struct agent_info *info, const char *text, size_t length);
 void agents_free(struct agents *agents);

@@ -155,7 +155,7 @@ static uint32_t timeout_of(const struct alert_reader *reader, const xmlNode *ale
 
 /* --- the environment --- */
 
-static struct node_pair *find(const struct alert_call *call, const char *name)
+static struct alert_variable *find(const struct alert_call *call, const char *name)
 {
     for (uint32_t i = 0; i < call->n_env; i++)
         if (strcmp(call->env[i].name, name) == 0)
@@ -165,19 +165,19 @@ static struct node_pair *find(const struct alert_call *call, const char *name)
 
 const char *alert_call_get(const struct alert_call *call, const char *name, const char *missing)
 {
-    const struct node_pair *pair = find(call, name);
+    const struct alert_variable *pair = find(call, name);
 
     return pair == NULL ? missing : pair->value;
 }
 
 static void put(struct alert_call *call, const char *name, const char *value)
 {
-    struct node_pair *pair = find(call, name);
+    struct alert_variable *pair = find(call, name);
 
     if (pair == NULL) {
         call->env = hf_realloc(call->env, call->n_env + 1, sizeof(*call->env));
         pair = &call->env[call->n_env++];
-        *pair = (struct node_pair){.name = hf_strdup(name)};
+        *pair = (struct alert_variable){.name = hf_strdup(name)};
     }
     free(pair->value);
     pair->value = hf_strdup(value == NULL ? "" : value);
@@ -322,6 +322,10 @@ void alert_call_free(struct alert_call *call)
     free(call->recipient);
     free(call->timestamp_format);
     free(call->text);
-    node_pairs_free(call->env, call->n_env);
+    for (uint32_t i = 0; i < call->n_env; i++) {
+        free(call->env[i].name);
+        free(call->env[i].value);
+    }
+    free(call->env);
     free(call);
 }

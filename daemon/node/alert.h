@@ -30,6 +30,10 @@ struct alert_event {
     const char *name, *value; /* ATTRIBUTE; value NULL: removed */
 };
 
+struct alert_variable {
+    char *name, *value;
+};
+
 /* One run of an agent, or one line of a mail. */
 struct alert_call {
     char *alert;     /* the <alert>'s id */
@@ -37,7 +41,7 @@ struct alert_call {
     char *recipient; /* of a mail: all of them, one behind the other with a blank between; "" for none */
     char *timestamp_format; /* as date(1) has it, and %N with a number of digits */
     uint32_t timeout_ms;
-    struct node_pair *env; /* without what only the shell knows: the time, the sequence number */
+    struct alert_variable *env; /* without what only the shell knows: the time, the sequence number */
     uint32_t n_env;
     char *text; /* the event in one line */
 };

@@ -46,9 +46,9 @@ static bool has_pending(const xmlNode *history)
 
 /* --- what the runner has and the CIB does not --- */
 
-static bool says_the_same(const xmlNode *op, const struct runner_result *entry)
+static bool says_the_same(const xmlNode *op, const struct operation_result *entry)
 {
-    if (number(op, "call-id") != (int64_t)entry->call_id)
+    if (number(op, "call-id") != (int64_t)entry->op.call_id)
         return false;
     return entry->status == RUNNER_PENDING ? is_pending(op)
                                            : !is_pending(op) && number(op, "rc-code") == entry->rc;
@@ -64,41 +64,41 @@ static bool is_last_failure(const xmlNode *op)
 }
 
 /* Whether op stands where the entry would: one place for all that is done once, one for all failures. */
-static bool is_in_its_place(const xmlNode *op, const struct runner_result *entry)
+static bool is_in_its_place(const xmlNode *op, const struct operation_result *entry)
 {
-    bool failed = entry->status != RUNNER_DONE || entry->rc != entry->expected_rc;
+    bool failed = entry->status != RUNNER_DONE || entry->rc != entry->op.target_rc;
 
-    return entry->interval_ms == 0 ? number(op, "interval") == 0
-                                   : failed && entry->status != RUNNER_PENDING && is_last_failure(op);
+    return entry->op.interval_ms == 0 ? number(op, "interval") == 0
+                                      : failed && entry->status != RUNNER_PENDING && is_last_failure(op);
 }
 
-static bool is_missing(const xmlNode *history, const struct runner_result *entry)
+static bool is_missing(const xmlNode *history, const struct operation_result *entry)
 {
-    const xmlNode *resource = hf_xml_child_by_id(history, "lrm_resource", entry->resource);
+    const xmlNode *resource = hf_xml_child_by_id(history, "lrm_resource", entry->op.resource);
 
-    if (entry->history == RUNNER_FAILURE || vip_is(entry->class, entry->provider, entry->type))
+    if (entry->history == RUNNER_FAILURE || vip_is(entry->op.class, entry->op.provider, entry->op.type))
         return false; /* of a VIP the guard's doing is recorded, too */
     HF_XML_EACH (op, resource, "lrm_rsc_op")
         if (says_the_same(op, entry) ||
-            (is_in_its_place(op, entry) && number(op, "call-id") > (int64_t)entry->call_id))
+            (is_in_its_place(op, entry) && number(op, "call-id") > (int64_t)entry->op.call_id))
             return false;
     return true;
 }
 
 /* --- what the CIB has and the runner does not --- */
 
-static bool is_under_way(const struct runner_result *entries, size_t count, const char *resource,
+static bool is_under_way(const struct operation_result *entries, size_t count, const char *resource,
                          uint64_t call_id)
 {
     for (size_t i = 0; i < count; i++)
-        if (entries[i].call_id == call_id && entries[i].status == RUNNER_PENDING &&
-            strcmp(entries[i].resource, resource) == 0)
+        if (entries[i].op.call_id == call_id && entries[i].status == RUNNER_PENDING &&
+            strcmp(entries[i].op.resource, resource) == 0)
             return true;
     return false;
 }
 
 static bool waits_in_vain(const struct node *node, const xmlNode *history,
-                          const struct runner_result *entries, size_t count)
+                          const struct operation_result *entries, size_t count)
 {
     HF_XML_EACH (resource, history, "lrm_resource") {
         const char *id = hf_xml_get_or(resource, "id", "");
@@ -111,7 +111,7 @@ static bool waits_in_vain(const struct node *node, const xmlNode *history,
     return false;
 }
 
-static bool differs(const struct node *node, const struct runner_result *entries, size_t count)
+static bool differs(const struct node *node, const struct operation_result *entries, size_t count)
 {
     const xmlNode *history = own_history(node);
 
@@ -121,7 +121,7 @@ static bool differs(const struct node *node, const struct runner_result *entries
     return waits_in_vain(node, history, entries, count);
 }
 
-bool audit_differs(struct node *node, const struct runner_result *entries, size_t count)
+bool audit_differs(struct node *node, const struct operation_result *entries, size_t count)
 {
     struct audit *audit = &node->audit;
     bool before = audit->differed;

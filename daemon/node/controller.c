@@ -104,7 +104,7 @@ void controller_walk(struct node *node, const struct transition_event *event)
         hf_memdup(update.dispatch, (size_t)count * sizeof(*update.dispatch));
 
     for (int i = 0; i < update.n_failed; i++)
-        node_log(node, LOG_WARNING, "%s on %s failed", update.failed[i]->key,
+        node_log(node, LOG_WARNING, "%s on %s failed", update.failed[i]->op.key,
                  update.failed[i]->node_name == NULL ? "no node" : update.failed[i]->node_name);
     controller->depth++;
     for (int i = 0; i < count; i++)
@@ -129,8 +129,8 @@ static bool must_tell(const struct transition *walk)
     const struct graph_action *action;
 
     for (int i = 0; (action = transition_under_way(walk, i)) != NULL; i++)
-        if ((strcmp(action->task, "promote") == 0 || strcmp(action->task, "demote") == 0 ||
-             strcmp(action->task, "start") == 0) &&
+        if ((strcmp(action->op.task, "promote") == 0 || strcmp(action->op.task, "demote") == 0 ||
+             strcmp(action->op.task, "start") == 0) &&
             transition_owes(walk, action))
             return true;
     return false;

@@ -1,6 +1,4 @@
 /* dispatch.c - has the actions of a transition done, each where it belongs. */
-#include <stdio.h>
-
 #include "daemon/node/coordinator.h"
 
 enum {
@@ -18,67 +16,39 @@ static void finish(struct node *node, const struct graph_action *action, int rc,
 
 /* A VIP that is demoted here to be promoted there is handed over: its agent is told by the variable that it
  * would have with notify=true. */
-static void name_successor(struct node *node, const struct graph_action *action, struct node_action *out)
+static void name_successor(struct node *node, const struct graph_action *action, struct operation *out)
 {
     static const char name[] = "CRM_meta_notify_promote_uname";
     const char *successor = NULL;
 
-    if (action->resource != NULL && strcmp(action->task, "demote") == 0 &&
-        node_action_param(out, name) == NULL)
-        successor = vip_successor(node->controller.plan, action->resource, action->node_name);
-    if (successor == NULL)
-        return;
-    out->params = hf_realloc(out->params, out->n_params + 1, sizeof(*out->params));
-    out->params[out->n_params++] = (struct node_pair){hf_strdup(name), hf_strdup(successor)};
-}
-
-static void fill_action(struct node *node, const struct graph_action *action, struct node_action *out)
-{
-    struct node_key key = {action->id, sched_graph(node->controller.plan)->id, action->target_rc, ""};
-    const struct graph_resource *resource = action->resource;
-
-    snprintf(key.uuid, sizeof(key.uuid), "%s", node->config.uuid);
-    *out = (struct node_action){
-        .key = node_key_make(&key),
-        .task = hf_strdup(action->task),
-        .operation = hf_strdup(action->key),
-        .resource = hf_strdup(resource == NULL ? "" : resource->id),
-        .class_ = hf_strdup(resource == NULL ? "" : resource->class_),
-        .provider = hf_strdup(resource == NULL || resource->provider == NULL ? "" : resource->provider),
-        .type = hf_strdup(resource == NULL ? "" : resource->type),
-        .interval_ms = (uint32_t)action->interval_ms,
-        .timeout_ms = (uint32_t)action->timeout_ms,
-        .start_delay_ms = (uint32_t)action->start_delay_ms,
-        .target_rc = action->target_rc,
-        .no_record = action->no_record,
-        .params = hf_calloc((size_t)action->n_attrs, sizeof(*out->params)),
-        .n_params = (uint32_t)action->n_attrs,
-    };
-    for (int i = 0; i < action->n_attrs; i++) {
-        out->params[i].name = hf_strdup(action->attrs[i].name);
-        out->params[i].value = hf_strdup(action->attrs[i].value);
-    }
-    name_successor(node, action, out);
+    if (action->op.resource != NULL && strcmp(action->op.task, "demote") == 0 &&
+        operation_param(out, name) == NULL)
+        successor = vip_successor(node->controller.plan, action->op.resource, action->node_name);
+    if (successor != NULL)
+        operation_add_param(out, name, successor);
 }
 
 static void send_action(struct node *node, const struct graph_action *action, uint32_t to)
 {
     struct node_message message = {.kind = NODE_MESSAGE_ACTION, .to = to};
 
-    fill_action(node, action, &message.action);
-    node_log(node, LOG_INFO, "%s on %s", action->key, action->node_name);
+    operation_copy(&message.action, &action->op);
+    message.action.transition_key = node_key_make(action->id, sched_graph(node->controller.plan)->id,
+                                                  action->op.target_rc, node->config.uuid);
+    name_successor(node, action, &message.action);
+    node_log(node, LOG_INFO, "%s on %s", action->op.key, action->node_name);
     if (to == node->self)
         executor_perform(node, &message.action);
     else
         node_send(node, &message);
-    node_action_clear(&message.action);
+    operation_clear(&message.action);
 }
 
 static void clear_failcount(struct node *node, const struct graph_action *action)
 {
     const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), action->node_id);
     struct hf_buf update = {0}, entry = {0};
-    size_t length = strlen(action->resource->id);
+    size_t length = strlen(action->op.resource);
 
     HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
         HF_XML_EACH (pair, set, "nvpair") {
@@ -87,13 +57,13 @@ static void clear_failcount(struct node *node, const struct graph_action *action
                             : strncmp(name, "last-failure-", 13) == 0 ? 13
                                                                       : 0;
 
-            if (prefix > 0 && strncmp(name + prefix, action->resource->id, length) == 0 &&
+            if (prefix > 0 && strncmp(name + prefix, action->op.resource, length) == 0 &&
                 name[prefix + length] == '#')
                 cib_status_set_attribute(&update, action->node_id, name, NULL);
         }
     }
-    hf_buf_printf(&entry, "%s_last_failure_0", action->resource->id);
-    cib_status_remove_history(&update, action->node_id, action->resource->id, hf_buf_text(&entry));
+    hf_buf_printf(&entry, "%s_last_failure_0", action->op.resource);
+    cib_status_remove_history(&update, action->node_id, action->op.resource, hf_buf_text(&entry));
     hf_buf_free(&entry);
     node_status_update(node, &update, 0);
     finish(node, action, 0, RUNNER_DONE);
@@ -103,16 +73,16 @@ static void perform_event(struct node *node, const struct graph_action *action, 
 {
     struct node_message message = {.kind = NODE_MESSAGE_EXIT, .to = to};
 
-    if (strcmp(action->task, "clear_failcount") == 0) {
+    if (strcmp(action->op.task, "clear_failcount") == 0) {
         clear_failcount(node, action);
-    } else if (strcmp(action->task, "lrm_delete") == 0) {
+    } else if (strcmp(action->op.task, "lrm_delete") == 0) {
         send_action(node, action, to);
-    } else if (strcmp(action->task, "do_shutdown") == 0) {
+    } else if (strcmp(action->op.task, "do_shutdown") == 0) {
         /* The node's own good-bye changes its state, which ends this transition. */
         node_send(node, &message);
         finish(node, action, 0, RUNNER_DONE);
     } else {
-        node_log(node, LOG_WARNING, "the transition asks for '%s', which is not done here", action->task);
+        node_log(node, LOG_WARNING, "the transition asks for '%s', which is not done here", action->op.task);
         finish(node, action, 0, RUNNER_DONE);
     }
 }
@@ -135,7 +105,8 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         return;
     }
     if (!node_is_member(node, (uint32_t)to)) {
-        node_log(node, LOG_WARNING, "%s cannot be done: %s is not a member", action->key, action->node_name);
+        node_log(node, LOG_WARNING, "%s cannot be done: %s is not a member", action->op.key,
+                 action->node_name);
         finish(node, action, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED);
         return;
     }

@@ -3,100 +3,70 @@
  * Agents run in the agent runner, which outlives the daemon and remembers what ran last.  So this node's
  * status can be written anew whenever it is lost: after a restart of the daemon, and when another member's
  * state was taken over.  Everything that the status must say about an operation and that the runner does not
- * know by itself travels with the call as userdata. */
+ * know by itself travels with the call (userdata.h). */
 #include <stdio.h>
 
 #include "daemon/node/private.h"
+#include "daemon/node/userdata.h"
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
-#include "lib/wire.h"
-
-enum { USERDATA_VERSION = 3 };
-
-/* What travels with a call; each text may be "". */
-struct userdata {
-    char *key; /* transition key */
-    char *digest;
-    char *restart_list, *restart_digest; /* see agents.h; "" if the agent cannot reload */
-    char *secure_list, *secure_digest;
-    bool runs_with; /* the digests are those of the start, see history.h */
-    bool no_record;
-    struct lease_terms terms;
-};
-
-static void put_terms(struct hf_buf *out, const struct lease_terms *terms)
-{
-    hf_put_u8(out, terms->leased);
-    hf_put_u8(out, terms->promoted);
-    hf_put_u8(out, terms->everywhere);
-    hf_put_u32(out, terms->timeout_ms);
-    node_pairs_put(out, terms->params, terms->n_params);
-}
-
-static void get_terms(struct hf_reader *in, struct lease_terms *terms)
-{
-    terms->leased = hf_get_u8(in) != 0;
-    terms->promoted = hf_get_u8(in) != 0;
-    terms->everywhere = hf_get_u8(in) != 0;
-    terms->timeout_ms = hf_get_u32(in);
-    terms->params = node_pairs_get(in, &terms->n_params);
-}
-
-static void userdata_encode(const struct userdata *data, struct hf_buf *out)
-{
-    hf_put_u8(out, USERDATA_VERSION);
-    hf_put_string(out, data->key);
-    hf_put_string(out, data->digest);
-    hf_put_string(out, data->restart_list);
-    hf_put_string(out, data->restart_digest);
-    hf_put_string(out, data->secure_list);
-    hf_put_string(out, data->secure_digest);
-    hf_put_u8(out, data->runs_with);
-    hf_put_u8(out, data->no_record);
-    put_terms(out, &data->terms);
-}
-
-static void userdata_clear(struct userdata *data)
-{
-    free(data->key);
-    free(data->digest);
-    free(data->restart_list);
-    free(data->restart_digest);
-    free(data->secure_list);
-    free(data->secure_digest);
-    lease_terms_clear(&data->terms);
-    *data = (struct userdata){0};
-}
-
-/* Leaves everything NULL if it is none of ours. */
-static void userdata_decode(const struct runner_result *result, struct userdata *data)
-{
-    struct hf_reader in = hf_reader(result->userdata, result->userdata_length);
-    uint8_t version = hf_get_u8(&in);
-
-    data->key = hf_get_string(&in);
-    data->digest = hf_get_string(&in);
-    data->restart_list = hf_get_string(&in);
-    data->restart_digest = hf_get_string(&in);
-    data->secure_list = hf_get_string(&in);
-    data->secure_digest = hf_get_string(&in);
-    data->runs_with = hf_get_u8(&in) != 0;
-    data->no_record = hf_get_u8(&in) != 0;
-    get_terms(&in, &data->terms);
-    if (version != USERDATA_VERSION || !hf_reader_done(&in))
-        userdata_clear(data);
-}
-
-static const char *given(const char *text)
-{
-    return text == NULL || text[0] == '\0' ? NULL : text;
-}
 
 static const xmlNode *own_state(const struct node *node)
 {
     char id[12];
 
     return cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
+}
+
+/* --- digests --- */
+
+static void set_digest(const char **member, const struct operation *of, const char *list, bool keep)
+{
+    char digest[SCHED_DIGEST_SIZE];
+
+    sched_digest_operation(of, list, keep, digest);
+    operation_set(member, digest);
+}
+
+/* A change of role leaves a resource with the parameters of its last <lrm_rsc_op>. */
+static void keep_digests(struct operation *op, const xmlNode *last)
+{
+    operation_set(&op->digests.all, hf_xml_get(last, "op-digest"));
+    operation_set(&op->digests.restart_list, hf_xml_get(last, "op-force-restart"));
+    operation_set(&op->digests.restart, hf_xml_get(last, "op-restart-digest"));
+    operation_set(&op->digests.secure_list, hf_xml_get(last, "op-secure-params"));
+    operation_set(&op->digests.secure, hf_xml_get(last, "op-secure-digest"));
+    op->digests.of_start = true;
+}
+
+/* What is learned of an agent comes beside its first operation, and may come after that was called: so this
+ * is done to calls, and again to results. */
+static void add_restart_digest(struct node *node, struct operation *op, const struct operation *of)
+{
+    const char *list = agents_get(&node->executor.agents, op)->restart_list;
+
+    if (op->interval_ms > 0 || list == NULL || of == NULL || op->digests.all == NULL ||
+        op->digests.restart_list != NULL)
+        return;
+    operation_set(&op->digests.restart_list, list);
+    set_digest(&op->digests.restart, of, list, true);
+}
+
+/* Gives op the digests of the parameters that `of' has, as the scheduler will want to compare them. */
+static void add_digests(struct node *node, struct operation *op, const struct operation *of)
+{
+    bool changes_role = strcmp(op->task, "promote") == 0 || strcmp(op->task, "demote") == 0;
+    const xmlNode *last = changes_role ? history_last(history_resource(own_state(node), op->resource)) : NULL;
+
+    if (hf_xml_get(last, "op-digest") != NULL) {
+        keep_digests(op, last);
+        return;
+    }
+    set_digest(&op->digests.all, of, NULL, false);
+    add_restart_digest(node, op, of);
+    operation_set(&op->digests.secure_list, agents_get(&node->executor.agents, of)->secure_list);
+    if (op->digests.secure_list != NULL)
+        set_digest(&op->digests.secure, of, op->digests.secure_list, false);
 }
 
 /* --- results into the status --- */
@@ -113,123 +83,59 @@ static xmlDoc *scratch_new(void)
 
 /* The scheduler orders the entries of one recurring operation by the second in which their result changed.
  * A failure in the same second as the success before it must still come after it. */
-static int64_t changed_at(const struct node *node, const struct runner_result *result, bool failed)
+static int64_t failed_at(const struct node *node, const struct operation_result *result)
 {
-    const xmlNode *entry = history_resource(own_state(node), result->resource);
-    HF_CLEANUP(hf_freep)
-    char *id = hf_asprintf("%s_%s_%" PRIu32, result->resource, result->operation, result->interval_ms);
+    const struct operation *op = &result->op;
+    const xmlNode *entry = history_resource(own_state(node), op->resource);
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s_%s_%" PRIu32, op->resource, op->task, op->interval_ms);
     int64_t before = 0;
 
-    if (!failed || result->interval_ms == 0)
-        return result->rc_change_time;
     hf_parse_int64(hf_xml_get(hf_xml_child_by_id(entry, "lrm_rsc_op", id), "last-rc-change"), &before);
     return result->rc_change_time > before ? result->rc_change_time : before + 1;
 }
 
-static void record(struct node *node, xmlDoc *scratch, const struct runner_result *result,
-                   const struct userdata *data)
+static void record(struct node *node, xmlDoc *scratch, const struct operation_result *result)
 {
     char id[12];
-    struct node_key key = {0};
-    struct graph_resource resource = {
-        .id = result->resource,
-        .class_ = result->class,
-        .provider = result->provider[0] == '\0' ? NULL : result->provider,
-        .type = result->type,
-    };
-    struct history_op op = {
-        .resource = &resource,
-        .task = result->operation,
-        .interval_ms = result->interval_ms,
+    const struct operation *op = &result->op;
+    struct operation_result entry = *result;
+    struct history_place place = {
         .node_name = node_name(node, node->self),
         .node_id = node_id_text(node->self, id),
-        .rc = result->rc,
-        .status = result->status,
-        .target_rc = node_key_parse(data->key, &key) ? key.target_rc : result->expected_rc,
-        .call_id = (int)result->call_id,
-        .run = result->start_time,
-        .exec_ms = result->exec_ms,
-        .queue_ms = result->queue_ms,
-        .exit_reason = result->reason[0] == '\0' ? NULL : result->reason,
-        .transition_key = data->key,
         .feature_set = NODE_FEATURE_SET,
-        .digest = given(data->digest),
-        .restart_list = given(data->restart_list),
-        .restart_digest = given(data->restart_digest),
-        .secure_list = given(data->secure_list),
-        .secure_digest = given(data->secure_digest),
-        .runs_with = data->runs_with,
     };
 
-    if (op.interval_ms == 0)
-        vip_recorded(node, result->resource, result->call_id);
-    if (op.status == RUNNER_DONE && op.rc == 0)
-        op.term = vip_term(node, result->resource, result->operation);
-    op.changed = changed_at(node, result, op.status > 0 || (op.status == 0 && op.rc != op.target_rc));
-    history_record(xmlDocGetRootElement(scratch), &op);
+    if (op->interval_ms == 0)
+        vip_recorded(node, op->resource, op->call_id);
+    else if (result->status > RUNNER_DONE || (result->status == RUNNER_DONE && result->rc != op->target_rc))
+        entry.rc_change_time = failed_at(node, result);
+    if (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK)
+        entry.term = vip_term(node, op->resource, op->task);
+    history_record(xmlDocGetRootElement(scratch), &place, &entry);
 }
 
 /* An agent whose meta-data promises more than it does. */
-static bool is_refused_reload(const struct runner_result *result)
+static bool is_refused_reload(const struct operation_result *result)
 {
-    return strncmp(result->operation, "reload", strlen("reload")) == 0 && result->status == RUNNER_DONE &&
+    return strncmp(result->op.task, "reload", strlen("reload")) == 0 && result->status == RUNNER_DONE &&
            result->rc == RUNNER_OCF_UNIMPLEMENTED;
 }
 
 /* What died with its runner is no failure of the resource, and nobody knows what became of it: this node's state
  * is published anew without it, so that the coordinator looks and decides again. */
-static bool is_recorded(const struct runner_result *result, const struct userdata *data)
+bool executor_records(const struct operation_result *result)
 {
     if (is_refused_reload(result) || result->status == RUNNER_NOT_CONNECTED)
         return false;
-    return given(data->key) != NULL && !data->no_record && strcmp(result->operation, "notify") != 0 &&
-           strcmp(result->operation, "meta-data") != 0 && result->status != RUNNER_CANCELLED;
+    return result->op.transition_key != NULL && !result->op.no_record &&
+           strcmp(result->op.task, "notify") != 0 && strcmp(result->op.task, "meta-data") != 0 &&
+           result->status != RUNNER_CANCELLED;
 }
 
-bool executor_records(const struct runner_result *result)
-{
-    struct userdata data = {0};
-    bool recorded;
-
-    userdata_decode(result, &data);
-    recorded = is_recorded(result, &data);
-    userdata_clear(&data);
-    return recorded;
-}
-
-/* Appends to update the entries that the scratch document has. */
-static void take_entries(const xmlDoc *scratch, const char *node_id, struct hf_buf *update)
-{
-    const xmlNode *status = hf_xml_child(xmlDocGetRootElement(scratch), "status");
-    const xmlNode *lrm = hf_xml_child(hf_xml_child(status, "node_state"), "lrm");
-
-    HF_XML_EACH (entry, hf_xml_child(lrm, "lrm_resources"), "lrm_resource") {
-        struct cib_history_resource resource = {
-            .id = hf_xml_get(entry, "id"),
-            .class = hf_xml_get(entry, "class"),
-            .provider = hf_xml_get(entry, "provider"),
-            .type = hf_xml_get(entry, "type"),
-        };
-
-        HF_XML_EACH (op, entry, "lrm_rsc_op")
-            cib_status_put_history(update, node_id, &resource, op);
-    }
-}
-
-static struct graph_attr *pairs_as_attrs(const struct node_pair *pairs, uint32_t count)
-{
-    struct graph_attr *attrs = hf_calloc(count, sizeof(*attrs));
-
-    for (uint32_t i = 0; i < count; i++)
-        attrs[i] = (struct graph_attr){pairs[i].name, pairs[i].value};
-    return attrs;
-}
-
-void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term)
+static void put_entry(const struct node *node, const xmlNode *lrm_resource, const xmlNode *op,
+                      struct hf_buf *update)
 {
     char id[12];
-    struct hf_buf update = {0};
-    xmlNode *op = xmlCopyNode((xmlNode *)last, 1);
     struct cib_history_resource resource = {
         .id = hf_xml_get(lrm_resource, "id"),
         .class = hf_xml_get(lrm_resource, "class"),
@@ -237,91 +143,78 @@ void executor_record_term(struct node *node, const xmlNode *lrm_resource, const 
         .type = hf_xml_get(lrm_resource, "type"),
     };
 
+    cib_status_put_history(update, node_id_text(node->self, id), &resource, op);
+}
+
+/* Brings a result to the group; the runner is told when it has arrived. */
+static void publish_result(struct node *node, const struct operation_result *result)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *scratch = scratch_new();
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement(scratch), "status"), *entries;
+    struct hf_buf update = {0};
+
+    record(node, scratch, result);
+    entries = history_resource(hf_xml_child(status, "node_state"), result->op.resource);
+    HF_XML_EACH (op, entries, "lrm_rsc_op")
+        put_entry(node, entries, op, &update);
+    node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
+}
+
+void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term)
+{
+    struct hf_buf update = {0};
+    xmlNode *op = xmlCopyNode((xmlNode *)last, 1);
+
     hf_xml_setf(op, HISTORY_TERM, "%" PRIu64, term);
-    cib_status_put_history(&update, node_id_text(node->self, id), &resource, op);
+    put_entry(node, lrm_resource, op, &update);
     xmlFreeNode(op);
     node_status_update(node, &update, 0);
 }
 
-/* No agent was called, so that the parameters are those of the last operation. */
+/* The success of an operation that no transition ordered and no agent did; the caller clears it. */
+static struct operation_result own_result(struct node *node, const struct operation *op)
+{
+    struct operation_result result = {.start_time = node->wall, .rc_change_time = node->wall};
+
+    operation_copy(&result.op, op);
+    result.op.call_id = ++node->executor.calls;
+    result.op.transition_key = node_key_make(0, -1, RUNNER_OCF_OK, node->config.uuid);
+    return result;
+}
+
 void executor_record_move(struct node *node, const xmlNode *lrm_resource, const xmlNode *last,
                           const char *task, xmlDoc *scratch)
 {
-    char id[12];
-    struct hf_buf update = {0};
-    struct node_key key = {.action = 0, .transition = -1, .target_rc = RUNNER_OCF_OK};
-    HF_CLEANUP(hf_freep) char *text = NULL;
-    xmlNode *before = xmlCopyNode((xmlNode *)last, 1); /* which is about to be overwritten */
-    struct graph_resource resource = {
-        .id = hf_xml_get(lrm_resource, "id"),
-        .class_ = hf_xml_get(lrm_resource, "class"),
+    struct operation move = {
+        .resource = hf_xml_get(lrm_resource, "id"),
+        .task = task,
+        .class = hf_xml_get(lrm_resource, "class"),
         .provider = hf_xml_get(lrm_resource, "provider"),
         .type = hf_xml_get(lrm_resource, "type"),
     };
-    struct history_op op = {
-        .resource = &resource,
-        .task = task,
-        .node_name = node_name(node, node->self),
-        .node_id = node_id_text(node->self, id),
-        .call_id = (int)++node->executor.calls,
-        .run = node->wall,
-        .changed = node->wall,
-        .feature_set = NODE_FEATURE_SET,
-        .digest = hf_xml_get(before, "op-digest"),
-        .restart_list = hf_xml_get(before, "op-force-restart"),
-        .restart_digest = hf_xml_get(before, "op-restart-digest"),
-        .secure_list = hf_xml_get(before, "op-secure-params"),
-        .secure_digest = hf_xml_get(before, "op-secure-digest"),
-        .runs_with = true,
-        .term = vip_term(node, resource.id, task),
-        .moved = true,
-    };
-    xmlDoc *own = scratch == NULL ? scratch_new() : NULL;
+    HF_CLEANUP(operation_result_clear) struct operation_result result = own_result(node, &move);
 
-    snprintf(key.uuid, sizeof(key.uuid), "%s", node->config.uuid);
-    text = node_key_make(&key);
-    op.transition_key = text;
-    vip_recorded(node, resource.id, node->executor.calls);
-    history_record(xmlDocGetRootElement(own != NULL ? own : scratch), &op);
-    xmlFreeNode(before);
-    if (own == NULL)
-        return;
-    take_entries(own, op.node_id, &update);
-    xmlFreeDoc(own);
-    node_status_update(node, &update, 0);
+    keep_digests(&result.op, last);
+    result.moved = true;
+    if (scratch != NULL)
+        record(node, scratch, &result);
+    else
+        publish_result(node, &result);
 }
 
-void executor_record_start(struct node *node, const struct graph_resource *resource)
+void executor_record_start(struct node *node, const struct operation *op)
 {
-    char id[12], digest[SCHED_DIGEST_SIZE];
-    uint32_t count;
-    const struct node_pair *params = started_params(node, resource->id, &count);
-    HF_CLEANUP(hf_freep) struct graph_attr *attrs = pairs_as_attrs(params, count);
-    struct node_key key = {.transition = -1, .target_rc = RUNNER_OCF_OK};
-    struct hf_buf update = {0};
-    xmlDoc *scratch = scratch_new();
-    struct history_op op = {
-        .resource = resource,
-        .task = "start",
-        .node_name = node_name(node, node->self),
-        .node_id = node_id_text(node->self, id),
-        .call_id = (int)++node->executor.calls,
-        .run = node->wall,
-        .changed = node->wall,
-        .feature_set = NODE_FEATURE_SET,
-    };
+    const struct operation *started = started_with(node, op->resource);
+    struct operation start = {.resource = op->resource,
+                              .task = "start",
+                              .class = op->class,
+                              .provider = op->provider,
+                              .type = op->type};
+    HF_CLEANUP(operation_result_clear) struct operation_result result = own_result(node, &start);
 
-    snprintf(key.uuid, sizeof(key.uuid), "%s", node->config.uuid);
-    op.transition_key = node_key_make(&key);
-    if (params != NULL) {
-        sched_digest_all(attrs, (int)count, digest);
-        op.digest = digest;
-    }
-    history_record(xmlDocGetRootElement(scratch), &op);
-    take_entries(scratch, id, &update);
-    xmlFreeDoc(scratch);
-    node_status_update(node, &update, 0);
-    free((char *)op.transition_key);
+    if (started != NULL)
+        set_digest(&result.op.digests.all, started, NULL, false);
+    publish_result(node, &result);
 }
 
 static void remember_call_id(struct node *node, uint64_t call_id)
@@ -347,131 +240,83 @@ void executor_done(struct node *node, const char *key, int rc, int status, const
 }
 
 /* A recurring operation ended because it was asked to: its entry goes, and whoever asked is told. */
-static void cancelled(struct node *node, const struct runner_result *result)
+static void cancelled(struct node *node, const struct operation_result *result)
 {
     struct executor *executor = &node->executor;
     struct hf_buf update = {0};
     char id[12];
     HF_CLEANUP(hf_freep)
-    char *entry = hf_asprintf("%s_%s_%" PRIu32, result->resource, result->operation, result->interval_ms);
+    char *entry = hf_asprintf("%s_%s_%" PRIu32, result->op.resource, result->op.task, result->op.interval_ms);
 
-    cib_status_remove_history(&update, node_id_text(node->self, id), result->resource, entry);
+    cib_status_remove_history(&update, node_id_text(node->self, id), result->op.resource, entry);
     node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
     for (size_t i = 0; i < executor->n_cancelling; i++) {
-        struct cancelling *wanted = &executor->cancelling[i];
+        struct operation *wanted = &executor->cancelling[i];
 
-        if (wanted->interval_ms != result->interval_ms || strcmp(wanted->resource, result->resource) != 0 ||
-            strcmp(wanted->operation, result->operation) != 0)
+        if (!operation_same(wanted, &result->op))
             continue;
-        executor_done(node, wanted->key, 0, RUNNER_DONE, NULL);
-        free(wanted->resource);
-        free(wanted->operation);
-        free(wanted->key);
+        executor_done(node, wanted->transition_key, 0, RUNNER_DONE, NULL);
+        operation_clear(wanted);
         *wanted = executor->cancelling[--executor->n_cancelling];
         return;
     }
 }
 
-static void log_result(struct node *node, const struct runner_result *result)
+static void log_result(struct node *node, const struct operation_result *result)
 {
     int level = result->status == RUNNER_DONE && (result->rc == 0 || result->rc == 7 || result->rc == 8)
                     ? LOG_INFO
                     : LOG_WARNING;
 
-    node_log(node, level, "%s of %s: %s, exit code %d (%s)%s%s, %" PRIu32 " ms", result->operation,
-             result->resource, runner_status_text(result->status), result->rc, runner_ocf_text(result->rc),
+    node_log(node, level, "%s of %s: %s, exit code %d (%s)%s%s, %" PRIu32 " ms", result->op.task,
+             result->op.resource, runner_status_text(result->status), result->rc, runner_ocf_text(result->rc),
              result->reason[0] != '\0' ? ": " : "", result->reason, result->exec_ms);
 }
 
-/* What is learned of an agent comes beside its first operation, and may come after that was called. */
-static void add_restart_list(struct node *node, const struct runner_result *result, struct userdata *data)
-{
-    const struct agent_info *agent =
-        agents_get(&node->executor.agents, result->class, result->provider, result->type);
-    uint32_t count;
-    const struct node_pair *params = started_params(node, result->resource, &count);
-    HF_CLEANUP(hf_freep) struct graph_attr *attrs = NULL;
-    char digest[SCHED_DIGEST_SIZE];
-
-    if (result->interval_ms > 0 || agent->restart_list == NULL || params == NULL ||
-        given(data->digest) == NULL || given(data->restart_list) != NULL)
-        return;
-    attrs = pairs_as_attrs(params, count);
-    sched_digest_list(attrs, (int)count, agent->restart_list, true, digest);
-    free(data->restart_list);
-    free(data->restart_digest);
-    data->restart_list = hf_strdup(agent->restart_list);
-    data->restart_digest = hf_strdup(digest);
-}
-
-static void end_result(struct node *node, const struct runner_result *result)
-{
-    struct userdata data = {0};
-    struct hf_buf update = {0};
-    char id[12];
-
-    log_result(node, result);
-    userdata_decode(result, &data);
-    leases_result(node, result, &data.terms);
-    if (is_recorded(result, &data)) {
-        xmlDoc *scratch = scratch_new();
-
-        add_restart_list(node, result, &data);
-        record(node, scratch, result, &data);
-        take_entries(scratch, node_id_text(node->self, id), &update);
-        xmlFreeDoc(scratch);
-        node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
-    } else {
-        if (is_refused_reload(result))
-            metadata_restart(node, result->resource, result->class, result->provider, result->type);
-        if (given(data.key) != NULL)
-            executor_done(node, data.key, result->rc, result->status, result->reason);
-        if (result->sequence != 0)
-            node_effect_add(node, NODE_ACK)->ticket = result->sequence;
-    }
-    userdata_clear(&data);
-}
-
 /* What was carried out, and leaves no result in the CIB. */
-static void end_unrecorded(struct node *node, const struct runner_result *result, int rc,
+static void end_unrecorded(struct node *node, const struct operation_result *result, int rc,
                            enum runner_status status)
 {
-    struct userdata data = {0};
-
-    userdata_decode(result, &data);
-    leases_result(node, result, &data.terms);
-    if (given(data.key) != NULL)
-        executor_done(node, data.key, rc, status, result->reason);
+    leases_result(node, result);
+    if (is_refused_reload(result))
+        metadata_restart(node, &result->op);
+    if (result->op.transition_key != NULL)
+        executor_done(node, result->op.transition_key, rc, status, result->reason);
     if (result->sequence != 0)
         node_effect_add(node, NODE_ACK)->ticket = result->sequence;
-    userdata_clear(&data);
+}
+
+static void end_result(struct node *node, const struct operation_result *result)
+{
+    log_result(node, result);
+    if (!executor_records(result)) {
+        end_unrecorded(node, result, result->rc, result->status);
+        return;
+    }
+    leases_result(node, result);
+    publish_result(node, result);
 }
 
 /* A monitor that was started for a role which the VIP has no more. */
-static void outdated(struct node *node, const struct runner_result *result)
+static void outdated(struct node *node, const struct operation_result *result)
 {
-    if (!vip_monitors_anew(node, result)) {
-        struct node_effect *effect = node_effect_add(node, NODE_CANCEL);
-
-        effect->resource = hf_strdup(result->resource);
-        effect->operation = hf_strdup(result->operation);
-        effect->interval_ms = result->interval_ms;
-    }
+    if (!vip_monitors_anew(node, result))
+        executor_cancel(node, &result->op);
     node_log(node, LOG_INFO, "%s of %s every %" PRIu32 " ms was meant for its former role: it ends",
-             result->operation, result->resource, result->interval_ms);
-    end_unrecorded(node, result, result->expected_rc, RUNNER_DONE);
+             result->op.task, result->op.resource, result->op.interval_ms);
+    end_unrecorded(node, result, result->op.target_rc, RUNNER_DONE);
 }
 
 /* The coordinator learns that the promotion did not happen; it is no failure of the resource. */
-static void lost_race(struct node *node, const struct runner_result *result)
+static void lost_race(struct node *node, const struct operation_result *result)
 {
-    node_log(node, LOG_NOTICE, "%s of %s: another node has taken it meanwhile", result->operation,
-             result->resource);
-    vip_not_promoted(node, result->resource);
+    node_log(node, LOG_NOTICE, "%s of %s: another node has taken it meanwhile", result->op.task,
+             result->op.resource);
+    vip_not_promoted(node, result->op.resource);
     end_unrecorded(node, result, result->rc, result->status);
 }
 
-void executor_judged(struct node *node, const struct runner_result *result)
+void executor_judged(struct node *node, const struct operation_result *result)
 {
     if (vip_judge(node, result, true) == VIP_OUTDATED)
         outdated(node, result);
@@ -479,22 +324,23 @@ void executor_judged(struct node *node, const struct runner_result *result)
         end_result(node, result);
 }
 
-void executor_result(struct node *node, const struct runner_result *result)
+/* The result owns its texts, and its userdata is unpacked. */
+static void take_result(struct node *node, struct operation_result *result)
 {
     struct executor *executor = &node->executor;
 
     if (executor->listing ||
-        (vip_guard_awaited(node) && vip_is(result->class, result->provider, result->type))) {
+        (vip_guard_awaited(node) && vip_is(result->op.class, result->op.provider, result->op.type))) {
         hf_grow(&executor->late, &executor->late_capacity, executor->n_late + 1, sizeof(*executor->late));
-        runner_result_copy(&executor->late[executor->n_late++], result);
+        operation_result_copy(&executor->late[executor->n_late++], result);
         return;
     }
-    remember_call_id(node, result->call_id);
-    if (metadata_is(result->resource)) {
+    remember_call_id(node, result->op.call_id);
+    if (metadata_is(result->op.resource)) {
         metadata_result(node, result);
         return;
     }
-    if (result->interval_ms > 0 && result->status == RUNNER_CANCELLED) {
+    if (result->op.interval_ms > 0 && result->status == RUNNER_CANCELLED) {
         cancelled(node, result);
         return;
     }
@@ -503,6 +349,7 @@ void executor_result(struct node *node, const struct runner_result *result)
             node_effect_add(node, NODE_ACK)->ticket = result->sequence;
         return;
     }
+    add_restart_digest(node, &result->op, started_with(node, result->op.resource));
     switch (vip_judge(node, result, false)) {
     case VIP_RECORD:
         end_result(node, result);
@@ -516,6 +363,15 @@ void executor_result(struct node *node, const struct runner_result *result)
     case VIP_WAIT:
         break;
     }
+}
+
+void executor_result(struct node *node, const struct operation_result *result)
+{
+    HF_CLEANUP(operation_result_clear) struct operation_result own;
+
+    operation_result_copy(&own, result);
+    userdata_unpack(&own.op);
+    take_result(node, &own);
 }
 
 /* --- the whole status --- */
@@ -573,22 +429,30 @@ static void describe_self(struct node *node, xmlNode *state)
 
 static int by_call(const void *one, const void *other)
 {
-    const struct runner_result *a = *(const struct runner_result *const *)one,
-                               *b = *(const struct runner_result *const *)other;
+    const struct operation_result *a = one, *b = other;
 
-    return (a->call_id > b->call_id) - (a->call_id < b->call_id);
+    return (a->op.call_id > b->op.call_id) - (a->op.call_id < b->op.call_id);
 }
 
 /* The runner's entries in the order in which their calls were made: a resource's last failure comes behind
- * what was done since. The array is the caller's (free()), what it points at borrowed. */
-static const struct runner_result **in_order(const struct runner_result *entries, size_t count)
+ * what was done since. They are unpacked copies, the caller's. */
+static struct operation_result *in_order(const struct operation_result *entries, size_t count)
 {
-    const struct runner_result **order = hf_calloc(count + 1, sizeof(*order));
+    struct operation_result *order = hf_calloc(count + 1, sizeof(*order));
 
-    for (size_t i = 0; i < count; i++)
-        order[i] = &entries[i];
+    for (size_t i = 0; i < count; i++) {
+        operation_result_copy(&order[i], &entries[i]);
+        userdata_unpack(&order[i].op);
+    }
     qsort(order, count, sizeof(*order), by_call);
     return order;
+}
+
+static void results_free(struct operation_result *results, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        operation_result_clear(&results[i]);
+    free(results);
 }
 
 /* --- transient attributes --- */
@@ -676,7 +540,7 @@ static void put_remembered(struct node *node, const xmlNode *attributes, struct 
 
 /* A node_state with everything that the runner knows; transient attributes stay as the CIB has them, or as
  * they were before this node was lost. */
-static void put_state(struct node *node, const struct runner_result *entries, size_t count,
+static void put_state(struct node *node, struct operation_result *entries, size_t count,
                       struct hf_buf *update)
 {
     char id[12];
@@ -685,18 +549,12 @@ static void put_state(struct node *node, const struct runner_result *entries, si
     xmlNode *state =
         history_node_state(root, node_id_text(node->self, id), node_name(node, node->self), false);
     xmlNode *attributes = hf_xml_child(own_state(node), "transient_attributes");
-    HF_CLEANUP(hf_freep) const struct runner_result **order = in_order(entries, count);
 
     describe_self(node, state);
     for (size_t i = 0; i < count; i++) {
-        struct userdata data = {0};
-
-        remember_call_id(node, order[i]->call_id);
-        userdata_decode(order[i], &data);
-        add_restart_list(node, order[i], &data);
-        if (is_recorded(order[i], &data) && vip_judge_history(node, order[i]))
-            record(node, scratch, order[i], &data);
-        userdata_clear(&data);
+        add_restart_digest(node, &entries[i].op, started_with(node, entries[i].op.resource));
+        if (executor_records(&entries[i]) && vip_judge_history(node, &entries[i]))
+            record(node, scratch, &entries[i]);
     }
     vip_adopt_into(node, scratch);
     if (attributes != NULL)
@@ -717,18 +575,12 @@ static void put_state(struct node *node, const struct runner_result *entries, si
 }
 
 /* What runs here, in the order in which it came to that. */
-static void survey(struct node *node, const struct runner_result *entries, size_t count)
+static void survey(struct node *node, const struct operation_result *entries, size_t count)
 {
-    HF_CLEANUP(hf_freep) const struct runner_result **order = in_order(entries, count);
-
     for (size_t i = 0; i < count; i++) {
-        struct userdata data = {0};
-
-        remember_call_id(node, order[i]->call_id);
-        userdata_decode(order[i], &data);
-        if (!metadata_is(order[i]->resource))
-            leases_history(node, order[i], &data.terms);
-        userdata_clear(&data);
+        remember_call_id(node, entries[i].op.call_id);
+        if (!metadata_is(entries[i].op.resource))
+            leases_history(node, &entries[i]);
     }
     leases_surveyed(node);
 }
@@ -737,26 +589,26 @@ static void survey(struct node *node, const struct runner_result *entries, size_
 static void take_late(struct node *node)
 {
     struct executor *executor = &node->executor;
-    struct runner_result *late = executor->late;
+    struct operation_result *late = executor->late;
     size_t count = executor->n_late;
 
     executor->late = NULL;
     executor->n_late = executor->late_capacity = 0;
-    for (size_t i = 0; i < count; i++) {
-        executor_result(node, &late[i]);
-        runner_result_clear(&late[i]);
-    }
-    free(late);
+    for (size_t i = 0; i < count; i++)
+        take_result(node, &late[i]);
+    results_free(late, count);
 }
 
-void executor_history(struct node *node, const struct runner_result *entries, size_t count)
+void executor_history(struct node *node, const struct operation_result *listed, size_t count)
 {
+    struct operation_result *entries;
     struct executor *executor = &node->executor;
     struct hf_buf update = {0};
 
     if (!executor->listing)
         return;
     executor->listing = false;
+    entries = in_order(listed, count);
     survey(node, entries, count);
     if (cib_replica_in_sync(node->replica) && node->n_names > 0 && !node->farewell &&
         !vip_guard_awaited(node) && (!executor->published || audit_differs(node, entries, count))) {
@@ -767,38 +619,37 @@ void executor_history(struct node *node, const struct runner_result *entries, si
     }
     if (executor->published)
         started_search(node, entries, count);
+    results_free(entries, count);
     take_late(node);
     executor_publish(node);
 }
 
 /* --- actions --- */
 
-static void cancel(struct node *node, const struct node_action *action)
+void executor_cancel(struct node *node, const struct operation *op)
+{
+    node_effect_add(node, NODE_CANCEL)->call = operation_dup(op);
+}
+
+static void cancel(struct node *node, const struct operation *action)
 {
     struct executor *executor = &node->executor;
-    const char *operation = node_action_param(action, "CRM_meta_operation");
-    const char *interval = node_action_param(action, "CRM_meta_interval");
+    struct operation recurring = {.resource = action->resource,
+                                  .task = operation_param(action, "CRM_meta_operation"),
+                                  .transition_key = action->transition_key};
+    const char *interval = operation_param(action, "CRM_meta_interval");
     int64_t interval_ms = 0;
 
-    if (operation == NULL || !hf_parse_int64(interval, &interval_ms)) {
-        executor_done(node, action->key, RUNNER_OCF_ERROR, RUNNER_INVALID,
+    if (recurring.task == NULL || !hf_parse_int64(interval, &interval_ms)) {
+        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_INVALID,
                       "a cancel without operation and interval");
         return;
     }
     hf_grow(&executor->cancelling, &executor->cancelling_capacity, executor->n_cancelling + 1,
             sizeof(*executor->cancelling));
-    executor->cancelling[executor->n_cancelling++] = (struct cancelling){
-        .resource = hf_strdup(action->resource),
-        .operation = hf_strdup(operation),
-        .key = hf_strdup(action->key),
-        .interval_ms = (uint32_t)interval_ms,
-    };
-
-    struct node_effect *effect = node_effect_add(node, NODE_CANCEL);
-
-    effect->resource = hf_strdup(action->resource);
-    effect->operation = hf_strdup(operation);
-    effect->interval_ms = (uint32_t)interval_ms;
+    recurring.interval_ms = (uint32_t)interval_ms;
+    operation_copy(&executor->cancelling[executor->n_cancelling++], &recurring);
+    executor_cancel(node, &recurring);
 }
 
 void executor_forget(struct node *node, const char *resource)
@@ -811,189 +662,89 @@ void executor_forget(struct node *node, const char *resource)
     node_status_update(node, &update, 0);
 }
 
-static int by_name(const void *one, const void *other)
+/* A copy of op with all that this node has to add; its digests are those of the parameters of `of'. */
+static struct operation *complete(struct node *node, struct operation op, const struct operation *of)
 {
-    return strcmp(((const struct graph_attr *)one)->name, ((const struct graph_attr *)other)->name);
+    struct operation *call;
+
+    memset(&op.digests, 0, sizeof(op.digests));
+    call = operation_dup(&op);
+    call->call_id = ++node->executor.calls;
+    leases_classify(call);
+    add_digests(node, call, of);
+    userdata_pack(call);
+    return call;
 }
 
-/* The parameters proper; of the meta-data only the timeout of a recurring operation, which is its own. */
-static bool is_fingerprinted(const struct node_action *action, const char *name)
+static struct operation *make_call(struct node *node, const struct operation *asked)
 {
-    if (strncmp(name, "CRM_meta_", strlen("CRM_meta_")) == 0)
-        return action->interval_ms > 0 && strcmp(name, "CRM_meta_timeout") == 0;
-    return true;
-}
-
-/* A change of role leaves a resource with the parameters that it was started with. */
-static bool keeps_digests(const struct node *node, const struct node_action *action, struct userdata *data)
-{
-    const xmlNode *last = history_last(history_resource(own_state(node), action->resource));
-
-    if ((strcmp(action->task, "promote") != 0 && strcmp(action->task, "demote") != 0) ||
-        hf_xml_get(last, "op-digest") == NULL)
-        return false;
-    data->digest = hf_strdup(hf_xml_get(last, "op-digest"));
-    data->restart_list = hf_strdup(hf_xml_get_or(last, "op-force-restart", ""));
-    data->restart_digest = hf_strdup(hf_xml_get_or(last, "op-restart-digest", ""));
-    data->secure_list = hf_strdup(hf_xml_get_or(last, "op-secure-params", ""));
-    data->secure_digest = hf_strdup(hf_xml_get_or(last, "op-secure-digest", ""));
-    data->runs_with = true;
-    return true;
-}
-
-/* The fingerprints of the parameters, as the scheduler will want to compare them. */
-static void fill_userdata(struct node *node, const struct node_action *action, struct userdata *data)
-{
-    HF_CLEANUP(hf_freep) struct graph_attr *attrs = hf_calloc(action->n_params, sizeof(*attrs));
-    int count = 0;
-    char digest[SCHED_DIGEST_SIZE];
-    const struct agent_info *agent =
-        agents_get(&node->executor.agents, action->class_, action->provider, action->type);
-
-    for (uint32_t i = 0; i < action->n_params; i++)
-        if (is_fingerprinted(action, action->params[i].name))
-            attrs[count++] = (struct graph_attr){action->params[i].name, action->params[i].value};
-    qsort(attrs, (size_t)count, sizeof(*attrs), by_name);
-    *data = (struct userdata){.key = hf_strdup(action->key), .no_record = action->no_record};
-    leases_terms(action, &data->terms);
-    if (keeps_digests(node, action, data))
-        return;
-    sched_digest_all(attrs, count, digest);
-    data->digest = hf_strdup(digest);
-    if (agent->restart_list != NULL && action->interval_ms == 0) {
-        sched_digest_list(attrs, count, agent->restart_list, true, digest);
-        data->restart_list = hf_strdup(agent->restart_list);
-        data->restart_digest = hf_strdup(digest);
-    }
-    if (agent->secure_list != NULL) {
-        sched_digest_list(attrs, count, agent->secure_list, false, digest);
-        data->secure_list = hf_strdup(agent->secure_list);
-        data->secure_digest = hf_strdup(digest);
-    }
-}
-
-static struct runner_call *make_call(struct node *node, const struct node_action *asked)
-{
-    struct runner_call *call = hf_calloc(1, sizeof(*call));
-    struct node_action dressed = started_dress(node, asked), *action = &dressed;
-    const struct agent_info *agent;
-    struct userdata data;
-    struct hf_buf userdata = {0};
+    struct operation dressed = started_dress(node, asked);
+    /* A recurring operation is known by what was asked for: it would be asked for again and again. */
+    struct operation *call = complete(node, dressed, asked->interval_ms > 0 ? asked : &dressed);
+    const struct agent_info *agent = agents_get(&node->executor.agents, call);
     uint64_t token;
     char text[24];
 
-    /* A recurring operation is known by what was asked for: it would be asked for again and again. */
-    fill_userdata(node, asked->interval_ms > 0 ? asked : action, &data);
-    userdata_encode(&data, &userdata);
-    userdata_clear(&data);
-    call->id = ++node->executor.calls;
-    call->resource = hf_strdup(action->resource);
-    call->operation = hf_strdup(action->task);
-    call->interval_ms = action->interval_ms;
-    call->timeout_ms = action->timeout_ms;
-    call->start_delay_ms = action->start_delay_ms;
-    call->expected_rc = action->target_rc;
-    call->class = hf_strdup(action->class_);
-    call->provider = hf_strdup(action->provider);
-    call->type = hf_strdup(action->type);
-    for (uint32_t i = 0; i < action->n_params; i++)
-        runner_call_param(call, action->params[i].name, action->params[i].value);
-    agent = agents_get(&node->executor.agents, action->class_, action->provider, action->type);
-    if (agent->secure_list != NULL || (!agent->known && strcmp(action->class_, "ocf") == 0))
-        runner_call_param(call, RUNNER_PRIVATE_PARAM,
-                          agent->known ? agent->secure_list : RUNNER_PRIVATE_UNKNOWN);
-    if (leases_token(node, action->resource, &token)) {
-        snprintf(text, sizeof(text), "%" PRIu64, token);
-        runner_call_param(call, LEASE_TOKEN_PARAM, text);
-    }
-    call->userdata_length = userdata.length;
-    call->userdata = hf_buf_take(&userdata);
     free(dressed.params);
+    if (agent->secure_list != NULL || (!agent->known && strcmp(call->class, "ocf") == 0))
+        operation_add_param(call, RUNNER_PRIVATE_PARAM,
+                            agent->known ? agent->secure_list : RUNNER_PRIVATE_UNKNOWN);
+    if (leases_token(node, call->resource, &token)) {
+        snprintf(text, sizeof(text), "%" PRIu64, token);
+        operation_add_param(call, LEASE_TOKEN_PARAM, text);
+    }
     return call;
 }
 
 /* Says in the CIB that the operation is under way, so that a new coordinator knows. */
-static void record_pending(struct node *node, const struct runner_call *call)
+static void record_pending(struct node *node, const struct operation *call)
 {
-    struct runner_result pending = runner_call_result(call, RUNNER_OCF_PENDING, RUNNER_PENDING, node->wall);
-    struct userdata data = {0};
-    struct hf_buf update = {0};
-    char id[12];
+    struct operation_result pending =
+        operation_result_of(call, RUNNER_OCF_PENDING, RUNNER_PENDING, node->wall);
 
-    userdata_decode(&pending, &data);
-    if (is_recorded(&pending, &data)) {
-        xmlDoc *scratch = scratch_new();
-
-        record(node, scratch, &pending, &data);
-        take_entries(scratch, node_id_text(node->self, id), &update);
-        xmlFreeDoc(scratch);
-        node_status_update(node, &update, 0);
-    }
-    userdata_clear(&data);
+    if (executor_records(&pending))
+        publish_result(node, &pending);
 }
 
-void executor_announce(struct node *node, const struct node_action *action)
+void executor_announce(struct node *node, const struct operation *action)
 {
-    struct runner_call *call = make_call(node, action);
+    struct operation *call = make_call(node, action);
 
     record_pending(node, call);
-    runner_call_clear(call);
-    free(call);
+    operation_free(call);
 }
 
-void executor_run(struct node *node, const struct node_action *action)
+void executor_run(struct node *node, const struct operation *action)
 {
-    struct runner_call *call;
-    uint64_t id;
+    struct operation *call;
 
     metadata_ask(node, action);
     call = make_call(node, action);
-    id = call->id;
-    started_ran(node, action, id);
+    started_ran(node, action, call->call_id);
     node_effect_add(node, NODE_RUN)->call = call;
-    leases_ran(node, action, id);
+    leases_ran(node, call);
     record_pending(node, call);
 }
 
-void executor_fail(struct node *node, const struct node_action *action, const char *reason)
+void executor_fail(struct node *node, const struct operation *action, const char *reason)
 {
-    struct runner_result result = {
-        .call_id = ++node->executor.calls,
-        .resource = action->resource,
-        .operation = action->task,
-        .interval_ms = action->interval_ms,
-        .expected_rc = action->target_rc,
-        .class = action->class_,
-        .provider = action->provider,
-        .type = action->type,
-        .rc = RUNNER_OCF_ERROR,
-        .status = RUNNER_ERROR,
-        .reason = (char *)reason,
-        .output = "",
-        .start_time = node->wall,
-        .rc_change_time = node->wall,
-    };
-    struct userdata data;
-    struct hf_buf userdata = {0};
+    struct operation *call = complete(node, *action, action);
+    struct operation_result result = operation_result_of(call, RUNNER_OCF_ERROR, RUNNER_ERROR, node->wall);
 
-    fill_userdata(node, action, &data); /* what failed was asked for with these parameters */
-    userdata_encode(&data, &userdata);
-    userdata_clear(&data);
-    result.userdata = userdata.data;
-    result.userdata_length = userdata.length;
+    result.reason = reason;
     executor_result(node, &result);
-    hf_buf_free(&userdata);
+    operation_free(call);
 }
 
-void executor_perform(struct node *node, const struct node_action *action)
+void executor_perform(struct node *node, const struct operation *action)
 {
     if (strcmp(action->task, "lrm_delete") == 0 || strcmp(action->task, "delete") == 0) {
         executor_forget(node, action->resource);
-        executor_done(node, action->key, 0, RUNNER_DONE, NULL);
+        executor_done(node, action->transition_key, 0, RUNNER_DONE, NULL);
         return;
     }
     if (!node->executor.known) {
-        executor_done(node, action->key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
+        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
                       "it was decided before the state of this node was known");
         return;
     }
@@ -1021,13 +772,8 @@ void executor_free(struct node *node)
 
     xmlFreeDoc(executor->attributes);
     free(executor->kept);
-    for (size_t i = 0; i < executor->n_late; i++)
-        runner_result_clear(&executor->late[i]);
-    free(executor->late);
-    for (size_t i = 0; i < executor->n_cancelling; i++) {
-        free(executor->cancelling[i].resource);
-        free(executor->cancelling[i].operation);
-        free(executor->cancelling[i].key);
-    }
+    results_free(executor->late, executor->n_late);
+    for (size_t i = 0; i < executor->n_cancelling; i++)
+        operation_clear(&executor->cancelling[i]);
     free(executor->cancelling);
 }

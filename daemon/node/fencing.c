@@ -101,7 +101,7 @@ static const char *meta(const struct graph_action *action, const char *name)
 {
     HF_CLEANUP(hf_freep) char *full = hf_asprintf("CRM_meta_%s", name);
 
-    return graph_attr_get(action, full);
+    return operation_param(&action->op, full);
 }
 
 /* Hands a request of the transition to the machine. */

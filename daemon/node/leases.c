@@ -8,10 +8,9 @@
  *
  * After each event the state is compared with what it should be (leases_settle()); nothing depends on the
  * order in which the guard, the runner and the coordinator speak. */
-#include <stdio.h>
-
 #include "arbiter/frame.h"
 #include "daemon/node/private.h"
+#include "daemon/node/userdata.h"
 
 #define LOCK_PREFIX "rsc/"
 
@@ -23,15 +22,14 @@ enum {
 /* A resource that was seen here. */
 struct tenant {
     struct tenant *next;
-    char *resource, *class_, *provider, *type;
+    struct operation last; /* that was done once: how it stands to its lock, and what a stop needs */
     uint64_t ordered_id; /* the last call that the runner got */
     uint64_t state_id;   /* the last of those that say or change whether it is active */
     bool active;         /* it runs here, or may */
-    struct lease_terms terms;
     bool using;                  /* what its lock is for runs here, or may */
     bool ordered;                /* the guard was told to get the lock */
     bool yielding;               /* it was told to stop because the lock was lost */
-    struct node_action *waiting; /* to be run once the lock is owned */
+    struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
 };
 
@@ -53,23 +51,22 @@ struct leases {
 static struct tenant *find(const struct node *node, const char *resource)
 {
     for (struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
-        if (strcmp(tenant->resource, resource) == 0)
+        if (strcmp(tenant->last.resource, resource) == 0)
             return tenant;
     return NULL;
 }
 
-static struct tenant *get(struct node *node, const char *resource, const char *class_, const char *provider,
-                          const char *type)
+static struct tenant *get(struct node *node, const struct operation *op)
 {
-    struct tenant *tenant = find(node, resource);
+    struct tenant *tenant = find(node, op->resource);
 
     if (tenant != NULL)
         return tenant;
     tenant = hf_calloc(1, sizeof(*tenant));
-    tenant->resource = hf_strdup(resource);
-    tenant->class_ = hf_strdup(class_);
-    tenant->provider = hf_strdup(provider);
-    tenant->type = hf_strdup(type);
+    operation_copy(&tenant->last, &(struct operation){.resource = op->resource,
+                                                      .class = op->class,
+                                                      .provider = op->provider,
+                                                      .type = op->type});
     tenant->next = node->leases->tenants;
     node->leases->tenants = tenant;
     return tenant;
@@ -85,21 +82,21 @@ static struct own_lock *lock_of(const struct node *node, const char *resource)
 
 static bool owns(const struct node *node, const struct tenant *tenant)
 {
-    const struct own_lock *lock = lock_of(node, tenant->resource);
+    const struct own_lock *lock = lock_of(node, tenant->last.resource);
 
     return lock != NULL && lock->owned;
 }
 
 /* --- terms --- */
 
-static const char *param(const struct node_action *action, const char *name)
+static const char *param(const struct operation *action, const char *name)
 {
-    const char *value = node_action_param(action, name);
+    const char *value = operation_param(action, name);
 
     return value == NULL ? "" : value;
 }
 
-static bool is_param_true(const struct node_action *action, const char *name)
+static bool is_param_true(const struct operation *action, const char *name)
 {
     bool value = false;
 
@@ -107,48 +104,21 @@ static bool is_param_true(const struct node_action *action, const char *name)
     return value;
 }
 
-/* What a stop needs that no transition orders: the agent's parameters, and what makes these terms. */
-static bool is_kept(const struct node_pair *pair)
+void leases_classify(struct operation *op)
 {
-    return strncmp(pair->name, "CRM_meta_", strlen("CRM_meta_")) != 0 ||
-           strcmp(pair->name, "CRM_meta_requires") == 0 || strcmp(pair->name, "CRM_meta_promoted_max") == 0;
-}
-
-void leases_terms(const struct node_action *action, struct lease_terms *terms)
-{
-    *terms = (struct lease_terms){
-        .leased = strcmp(param(action, "CRM_meta_requires"), "lease") == 0,
-        .promoted = *param(action, "CRM_meta_promoted_max") != '\0',
-        .everywhere = *param(action, "CRM_meta_clone_max") != '\0' &&
-                      *param(action, "CRM_meta_promoted_max") == '\0' &&
-                      !is_param_true(action, "CRM_meta_globally_unique"),
-        .timeout_ms = action->timeout_ms,
-    };
-    if (!terms->leased || action->interval_ms > 0)
-        return;
-    terms->params = hf_calloc(action->n_params, sizeof(*terms->params));
-    for (uint32_t i = 0; i < action->n_params; i++)
-        if (is_kept(&action->params[i]))
-            terms->params[terms->n_params++] =
-                (struct node_pair){hf_strdup(action->params[i].name), hf_strdup(action->params[i].value)};
-}
-
-void lease_terms_clear(struct lease_terms *terms)
-{
-    node_pairs_free(terms->params, terms->n_params);
-    *terms = (struct lease_terms){0};
+    op->leased = strcmp(param(op, "CRM_meta_requires"), "lease") == 0;
+    op->promotable = *param(op, "CRM_meta_promoted_max") != '\0';
+    op->everywhere = *param(op, "CRM_meta_clone_max") != '\0' && !op->promotable &&
+                     !is_param_true(op, "CRM_meta_globally_unique");
 }
 
 /* A recurring operation does not say the parameters, so it teaches nothing new. */
-static void learn(struct tenant *tenant, uint32_t interval_ms, struct lease_terms *terms)
+static void learn(struct tenant *tenant, const struct operation *op)
 {
-    if (interval_ms > 0 || (tenant->using && tenant->terms.leased && !terms->leased)) {
-        lease_terms_clear(terms);
+    if (op->interval_ms > 0 || (tenant->using && tenant->last.leased && !op->leased))
         return;
-    }
-    lease_terms_clear(&tenant->terms);
-    tenant->terms = *terms;
-    *terms = (struct lease_terms){0};
+    operation_clear(&tenant->last);
+    operation_copy_with(&tenant->last, op, userdata_keeps);
 }
 
 /* --- what runs here --- */
@@ -159,9 +129,9 @@ static bool starts(const char *operation)
 }
 
 /* The operation by which a resource comes to need its lock. */
-static bool gains(const struct lease_terms *terms, const char *operation)
+static bool gains(const struct operation *op, const char *operation)
 {
-    return terms->promoted ? strcmp(operation, "promote") == 0 : starts(operation);
+    return op->promotable ? strcmp(operation, "promote") == 0 : starts(operation);
 }
 
 static bool changes_state(const char *operation, uint32_t interval_ms)
@@ -177,7 +147,7 @@ static bool changes_state(const char *operation, uint32_t interval_ms)
 static void note_order(struct tenant *tenant, const char *operation)
 {
     tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0;
-    tenant->using = tenant->using || gains(&tenant->terms, operation);
+    tenant->using = tenant->using || gains(&tenant->last, operation);
 }
 
 static void note_inactive(struct tenant *tenant)
@@ -186,21 +156,21 @@ static void note_inactive(struct tenant *tenant)
 }
 
 /* What a finished operation says; failures say nothing: the resource may be in any state. */
-static void note_end(struct tenant *tenant, const struct runner_result *result)
+static void note_end(struct tenant *tenant, const struct operation_result *result)
 {
-    bool monitor = strcmp(result->operation, "monitor") == 0;
+    bool monitor = strcmp(result->op.task, "monitor") == 0;
 
     if (result->status != RUNNER_DONE)
         return;
-    if ((strcmp(result->operation, "stop") == 0 && result->rc == RUNNER_OCF_OK) ||
+    if ((strcmp(result->op.task, "stop") == 0 && result->rc == RUNNER_OCF_OK) ||
         (monitor && result->rc == RUNNER_OCF_NOT_RUNNING)) {
         note_inactive(tenant);
-    } else if (strcmp(result->operation, "demote") == 0 && result->rc == RUNNER_OCF_OK) {
-        if (tenant->terms.promoted)
+    } else if (strcmp(result->op.task, "demote") == 0 && result->rc == RUNNER_OCF_OK) {
+        if (tenant->last.promotable)
             tenant->using = tenant->yielding = false;
     } else if (monitor && (result->rc == RUNNER_OCF_OK || result->rc == RUNNER_OCF_DEGRADED)) {
         tenant->active = true;
-        tenant->using = !tenant->terms.promoted;
+        tenant->using = !tenant->last.promotable;
     } else if (monitor &&
                (result->rc == RUNNER_OCF_RUNNING_PROMOTED || result->rc == RUNNER_OCF_FAILED_PROMOTED ||
                 result->rc == RUNNER_OCF_DEGRADED_PROMOTED)) {
@@ -208,37 +178,35 @@ static void note_end(struct tenant *tenant, const struct runner_result *result)
     }
 }
 
-static void note(struct tenant *tenant, const struct runner_result *result)
+static void note(struct tenant *tenant, const struct operation_result *result)
 {
-    if (result->call_id < tenant->state_id)
+    if (result->op.call_id < tenant->state_id)
         return; /* overtaken by a later order */
-    if (changes_state(result->operation, result->interval_ms)) {
-        tenant->state_id = result->call_id;
-        note_order(tenant, result->operation);
+    if (changes_state(result->op.task, result->op.interval_ms)) {
+        tenant->state_id = result->op.call_id;
+        note_order(tenant, result->op.task);
     }
     note_end(tenant, result);
 }
 
-void leases_result(struct node *node, const struct runner_result *result, struct lease_terms *terms)
+void leases_result(struct node *node, const struct operation_result *result)
 {
-    struct tenant *tenant = find(node, result->resource);
+    struct tenant *tenant = find(node, result->op.resource);
 
-    if (tenant == NULL || result->call_id > tenant->ordered_id) {
-        lease_terms_clear(terms); /* it never ran */
-        return;
-    }
-    learn(tenant, result->interval_ms, terms);
+    if (tenant == NULL || result->op.call_id > tenant->ordered_id)
+        return; /* it never ran */
+    learn(tenant, &result->op);
     note(tenant, result);
     leases_settle(node);
 }
 
-void leases_history(struct node *node, const struct runner_result *entry, struct lease_terms *terms)
+void leases_history(struct node *node, const struct operation_result *entry)
 {
-    struct tenant *tenant = get(node, entry->resource, entry->class, entry->provider, entry->type);
+    struct tenant *tenant = get(node, &entry->op);
 
-    if (entry->call_id > tenant->ordered_id)
-        tenant->ordered_id = entry->call_id;
-    learn(tenant, entry->interval_ms, terms);
+    if (entry->op.call_id > tenant->ordered_id)
+        tenant->ordered_id = entry->op.call_id;
+    learn(tenant, &entry->op);
     note(tenant, entry);
 }
 
@@ -251,49 +219,46 @@ void leases_surveyed(struct node *node)
 bool node_runs_something(const struct node *node)
 {
     for (const struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
-        if (tenant->active && strcmp(tenant->class_, "stonith") != 0)
+        if (tenant->active && strcmp(tenant->last.class, "stonith") != 0)
             return true;
     return !node->leases->surveyed;
 }
 
-/* Nobody may use what action borrows from the tenant after this. */
-void leases_ran(struct node *node, const struct node_action *action, uint64_t call_id)
+void leases_ran(struct node *node, const struct operation *call)
 {
-    struct tenant *tenant = get(node, action->resource, action->class_, action->provider, action->type);
-    struct lease_terms terms;
+    struct tenant *tenant = get(node, call);
 
-    leases_terms(action, &terms);
-    learn(tenant, action->interval_ms, &terms);
-    tenant->ordered_id = call_id;
-    if (changes_state(action->task, action->interval_ms)) {
-        tenant->state_id = call_id;
-        note_order(tenant, action->task);
+    learn(tenant, call);
+    tenant->ordered_id = call->call_id;
+    if (changes_state(call->task, call->interval_ms)) {
+        tenant->state_id = call->call_id;
+        note_order(tenant, call->task);
     }
 }
 
 /* --- waiting for a lock --- */
 
-static struct node_action *stop_waiting(struct tenant *tenant)
+static struct operation *stop_waiting(struct tenant *tenant)
 {
-    struct node_action *action = tenant->waiting;
+    struct operation *action = tenant->waiting;
 
     tenant->waiting = NULL;
     return action;
 }
 
 /* Why such a resource cannot have a lock, the caller's; NULL if it can. */
-static char *obstacle(const struct node *node, const struct node_action *action,
-                      const struct lease_terms *terms)
+static char *obstacle(const struct node *node, const struct operation *action)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(LOCK_PREFIX "%s", action->resource);
     size_t size = 0;
 
-    for (uint32_t i = 0; i < terms->n_params; i++)
-        size += strlen(terms->params[i].name) + strlen(terms->params[i].value) + 8;
+    for (size_t i = 0; i < action->n_params; i++)
+        if (userdata_keeps(action->params[i].name))
+            size += strlen(action->params[i].name) + strlen(action->params[i].value) + 8;
     if (!node->lock.configured)
         return hf_asprintf("it has requires=lease, and this node knows no lock servers: expected "
                            "/etc/holdfast/guard.conf, see holdfast-guard(8)");
-    if (terms->everywhere)
+    if (action->everywhere)
         return hf_asprintf("it has requires=lease, and runs on several nodes: expected a resource that is no "
                            "clone, or a promotable or globally unique one");
     if (!frame_name_ok(name))
@@ -309,54 +274,52 @@ static char *obstacle(const struct node *node, const struct node_action *action,
 
 static void give_up_waiting(struct node *node, struct tenant *tenant, const char *why)
 {
-    struct node_action *action = stop_waiting(tenant);
-    const struct own_lock *lock = lock_of(node, tenant->resource);
+    struct operation *action = stop_waiting(tenant);
+    const struct own_lock *lock = lock_of(node, tenant->last.resource);
     HF_CLEANUP(hf_freep)
     char *reason = hf_asprintf(
-        "it was not run, because this node does not own the lock " LOCK_PREFIX "%s: %s%s%s", tenant->resource,
-        why, lock != NULL && lock->holder[0] != '\0' ? ", and it is held by " : "",
+        "it was not run, because this node does not own the lock " LOCK_PREFIX "%s: %s%s%s",
+        tenant->last.resource, why, lock != NULL && lock->holder[0] != '\0' ? ", and it is held by " : "",
         lock != NULL ? lock->holder : "");
 
     executor_fail(node, action, reason);
-    node_action_free(action);
+    operation_free(action);
 }
 
 /* The agent gets what is left of the time. */
 static void go(struct node *node, struct tenant *tenant)
 {
-    struct node_action *action = stop_waiting(tenant);
+    struct operation *action = stop_waiting(tenant);
 
     if (action->timeout_ms > 0)
         action->timeout_ms = (uint32_t)(tenant->wait_until - node->now);
     executor_run(node, action);
-    node_action_free(action);
+    operation_free(action);
 }
 
-bool leases_take(struct node *node, const struct node_action *action)
+bool leases_take(struct node *node, const struct operation *action)
 {
     struct tenant *tenant = find(node, action->resource);
-    struct lease_terms terms;
+    struct operation op = *action;
     HF_CLEANUP(hf_freep) char *reason = NULL;
-    bool gaining;
 
     if (action->interval_ms > 0)
         return false;
     if (tenant != NULL && tenant->waiting != NULL && changes_state(action->task, 0))
         give_up_waiting(node, tenant, "something else was ordered meanwhile");
-    leases_terms(action, &terms);
-    gaining = terms.leased && gains(&terms, action->task);
-    if (gaining)
-        reason = obstacle(node, action, &terms);
-    if (reason != NULL)
+    leases_classify(&op);
+    if (!op.leased || !gains(&op, op.task))
+        return false;
+    reason = obstacle(node, &op);
+    if (reason != NULL) {
         executor_fail(node, action, reason);
-    if (gaining && reason == NULL)
-        tenant = get(node, action->resource, action->class_, action->provider, action->type);
-    if (!gaining || reason != NULL || owns(node, tenant)) {
-        lease_terms_clear(&terms);
-        return reason != NULL;
+        return true;
     }
-    learn(tenant, 0, &terms);
-    tenant->waiting = node_action_copy(action);
+    tenant = get(node, action);
+    if (owns(node, tenant))
+        return false;
+    learn(tenant, &op);
+    tenant->waiting = operation_dup(action);
     tenant->wait_until = action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms;
     executor_announce(node, action);
     leases_settle(node);
@@ -375,7 +338,7 @@ bool leases_token(const struct node *node, const char *resource, uint64_t *token
     const struct tenant *tenant = find(node, resource);
     const struct own_lock *lock = lock_of(node, resource);
 
-    if (tenant == NULL || !tenant->terms.leased || lock == NULL || !lock->owned)
+    if (tenant == NULL || !tenant->last.leased || lock == NULL || !lock->owned)
         return false;
     *token = lock->token;
     return true;
@@ -386,29 +349,21 @@ bool leases_token(const struct node *node, const char *resource, uint64_t *token
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
 static void yield(struct node *node, struct tenant *tenant)
 {
-    const struct lease_terms *terms = &tenant->terms;
-    const char *task = terms->promoted ? "demote" : "stop";
-    struct node_key key = {.target_rc = RUNNER_OCF_OK};
-    HF_CLEANUP(hf_freep) char *operation = hf_asprintf("%s_%s_0", tenant->resource, task);
-    struct node_action action = {
-        .task = (char *)task,
-        .operation = operation,
-        .resource = tenant->resource,
-        .class_ = tenant->class_,
-        .provider = tenant->provider,
-        .type = tenant->type,
-        .timeout_ms = terms->timeout_ms > STOP_AT_LEAST_MS ? terms->timeout_ms : STOP_AT_LEAST_MS,
-        .params = terms->params,
-        .n_params = terms->n_params,
-    };
+    HF_CLEANUP(hf_freep) char *key = node_key_make(0, 0, RUNNER_OCF_OK, node->config.uuid);
+    HF_CLEANUP(operation_clear) struct operation action;
 
-    snprintf(key.uuid, sizeof(key.uuid), "%s", node->config.uuid);
-    action.key = node_key_make(&key);
+    operation_copy(&action, &tenant->last);
+    operation_set(&action.task, action.promotable ? "demote" : "stop");
+    operation_set(&action.transition_key, key);
+    action.target_rc = RUNNER_OCF_OK;
+    action.start_delay_ms = 0;
+    action.no_record = false;
+    if (action.timeout_ms < STOP_AT_LEAST_MS)
+        action.timeout_ms = STOP_AT_LEAST_MS;
     node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
-             tenant->resource, tenant->resource, terms->promoted ? "demoting it" : "stopping it");
+             tenant->last.resource, tenant->last.resource, action.promotable ? "demoting it" : "stopping it");
     tenant->yielding = true;
     executor_run(node, &action);
-    free(action.key);
 }
 
 /* --- bringing all in line --- */
@@ -429,7 +384,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
 {
     bool own = owns(node, tenant);
 
-    if (!tenant->terms.leased && tenant->waiting == NULL && !tenant->ordered)
+    if (!tenant->last.leased && tenant->waiting == NULL && !tenant->ordered)
         return;
     if (tenant->waiting != NULL && own && node->executor.attached)
         go(node, tenant);
@@ -439,7 +394,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     bool wanted = tenant->waiting != NULL || tenant->using;
 
     if (wanted != tenant->ordered)
-        order_lock(node, tenant->resource, wanted);
+        order_lock(node, tenant->last.resource, wanted);
     tenant->ordered = wanted;
     if (own)
         tenant->yielding = false;
@@ -537,10 +492,9 @@ int64_t leases_deadline(const struct node *node)
 /* An address that the guard's gate shuts by itself may stay; so may what runs on all nodes. */
 static bool must_not_stay(const struct tenant *tenant)
 {
-    bool gated = strcmp(tenant->class_, "ocf") == 0 && strcmp(tenant->provider, "holdfast") == 0 &&
-                 strcmp(tenant->type, "VIP") == 0;
+    bool gated = vip_is(tenant->last.class, tenant->last.provider, tenant->last.type);
 
-    return tenant->active && !tenant->terms.everywhere && !gated && strcmp(tenant->class_, "stonith") != 0;
+    return tenant->active && !tenant->last.everywhere && !gated && strcmp(tenant->last.class, "stonith") != 0;
 }
 
 struct node_duty node_duty(const struct node *node)
@@ -555,7 +509,7 @@ struct node_duty node_duty(const struct node *node)
         return duty;
     for (const struct tenant *tenant = leases->tenants; tenant != NULL; tenant = tenant->next) {
         duty.needed = duty.needed || must_not_stay(tenant);
-        late = late || (tenant->terms.leased && tenant->using && leases->known && !owns(node, tenant));
+        late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
     }
     duty.late = duty.needed && late;
     return duty;
@@ -572,13 +526,8 @@ void leases_free(struct leases *leases)
 {
     for (struct tenant *tenant; (tenant = leases->tenants) != NULL;) {
         leases->tenants = tenant->next;
-        if (tenant->waiting != NULL)
-            node_action_free(tenant->waiting);
-        lease_terms_clear(&tenant->terms);
-        free(tenant->resource);
-        free(tenant->class_);
-        free(tenant->provider);
-        free(tenant->type);
+        operation_free(tenant->waiting);
+        operation_clear(&tenant->last);
         free(tenant);
     }
     forget_locks(leases);

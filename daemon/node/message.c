@@ -4,61 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { FORMAT = 2, PARAMS_MAX = 4096, FLAGS_SHIFT = 8 };
+enum { FORMAT = 2, FLAGS_SHIFT = 8 };
 
-void node_pairs_put(struct hf_buf *out, const struct node_pair *pairs, uint32_t count)
+static void put_action(struct hf_buf *out, const struct operation *action)
 {
-    hf_put_u32(out, count);
-    for (uint32_t i = 0; i < count; i++) {
-        hf_put_string(out, pairs[i].name);
-        hf_put_string(out, pairs[i].value);
-    }
-}
-
-struct node_pair *node_pairs_get(struct hf_reader *in, uint32_t *count)
-{
-    struct node_pair *pairs;
-    uint32_t found = hf_get_u32(in);
-
-    *count = 0;
-    /* Each pair takes at least its two lengths. */
-    if (found > PARAMS_MAX || found > in->left / 8)
-        in->failed = true;
-    if (in->failed || found == 0)
-        return NULL;
-    pairs = hf_calloc(found, sizeof(*pairs));
-    for (; *count < found; ++*count) {
-        pairs[*count].name = hf_get_string(in);
-        pairs[*count].value = hf_get_string(in);
-    }
-    return pairs;
-}
-
-struct node_pair *node_pairs_copy(const struct node_pair *pairs, uint32_t count)
-{
-    struct node_pair *copy = count == 0 ? NULL : hf_calloc(count, sizeof(*copy));
-
-    for (uint32_t i = 0; i < count; i++)
-        copy[i] = (struct node_pair){hf_strdup(pairs[i].name), hf_strdup(pairs[i].value)};
-    return copy;
-}
-
-void node_pairs_free(struct node_pair *pairs, uint32_t count)
-{
-    for (uint32_t i = 0; i < count; i++) {
-        free(pairs[i].name);
-        free(pairs[i].value);
-    }
-    free(pairs);
-}
-
-static void put_action(struct hf_buf *out, const struct node_action *action)
-{
-    hf_put_string(out, action->key);
+    hf_put_string(out, action->transition_key);
     hf_put_string(out, action->task);
-    hf_put_string(out, action->operation);
+    hf_put_string(out, action->key);
     hf_put_string(out, action->resource);
-    hf_put_string(out, action->class_);
+    hf_put_string(out, action->class);
     hf_put_string(out, action->provider);
     hf_put_string(out, action->type);
     hf_put_u32(out, action->interval_ms);
@@ -66,16 +20,16 @@ static void put_action(struct hf_buf *out, const struct node_action *action)
     hf_put_u32(out, action->start_delay_ms);
     hf_put_u32(out, (uint32_t)action->target_rc);
     hf_put_u8(out, action->no_record);
-    node_pairs_put(out, action->params, action->n_params);
+    operation_put_params(out, action);
 }
 
-static void get_action(struct hf_reader *in, struct node_action *action)
+static void get_action(struct hf_reader *in, struct operation *action)
 {
-    action->key = hf_get_string(in);
+    action->transition_key = hf_get_string(in);
     action->task = hf_get_string(in);
-    action->operation = hf_get_string(in);
+    action->key = hf_get_string(in);
     action->resource = hf_get_string(in);
-    action->class_ = hf_get_string(in);
+    action->class = hf_get_string(in);
     action->provider = hf_get_string(in);
     action->type = hf_get_string(in);
     action->interval_ms = hf_get_u32(in);
@@ -83,7 +37,7 @@ static void get_action(struct hf_reader *in, struct node_action *action)
     action->start_delay_ms = hf_get_u32(in);
     action->target_rc = (int32_t)hf_get_u32(in);
     action->no_record = hf_get_u8(in) != 0;
-    action->params = node_pairs_get(in, &action->n_params);
+    operation_get_params(in, action);
 }
 
 static void put_fencing(struct hf_buf *out, const struct node_fencing *fencing)
@@ -322,58 +276,15 @@ struct hf_error *node_message_decode(const void *bytes, size_t length, struct no
     return error;
 }
 
-void node_action_clear(struct node_action *action)
-{
-    free(action->key);
-    free(action->task);
-    free(action->operation);
-    free(action->resource);
-    free(action->class_);
-    free(action->provider);
-    free(action->type);
-    node_pairs_free(action->params, action->n_params);
-    *action = (struct node_action){0};
-}
-
-struct node_action *node_action_copy(const struct node_action *action)
-{
-    struct node_action *copy = hf_memdup(action, sizeof(*action));
-
-    copy->key = hf_strdup(action->key);
-    copy->task = hf_strdup(action->task);
-    copy->operation = hf_strdup(action->operation);
-    copy->resource = hf_strdup(action->resource);
-    copy->class_ = hf_strdup(action->class_);
-    copy->provider = hf_strdup(action->provider);
-    copy->type = hf_strdup(action->type);
-    copy->params = node_pairs_copy(action->params, action->n_params);
-    return copy;
-}
-
-void node_action_free(struct node_action *action)
-{
-    if (action != NULL)
-        node_action_clear(action);
-    free(action);
-}
-
 void node_message_clear(struct node_message *message)
 {
-    node_action_clear(&message->action);
+    operation_clear(&message->action);
     free(message->fencing.device);
     free(message->fencing.target);
     free(message->fencing.parameter);
     free(message->key);
     free(message->text);
     *message = (struct node_message){0};
-}
-
-const char *node_action_param(const struct node_action *action, const char *name)
-{
-    for (uint32_t i = 0; i < action->n_params; i++)
-        if (strcmp(action->params[i].name, name) == 0)
-            return action->params[i].value;
-    return NULL;
 }
 
 bool node_key_parse(const char *text, struct node_key *key)
@@ -386,7 +297,7 @@ bool node_key_parse(const char *text, struct node_key *key)
            text[end] == '\0';
 }
 
-char *node_key_make(const struct node_key *key)
+char *node_key_make(int action, int transition, int target_rc, const char *uuid)
 {
-    return hf_asprintf("%d:%d:%d:%s", key->action, key->transition, key->target_rc, key->uuid);
+    return hf_asprintf("%d:%d:%d:%s", action, transition, target_rc, uuid);
 }

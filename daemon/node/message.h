@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "daemon/operation/operation.h"
 #include "lib/buf.h"
 #include "lib/error.h"
 #include "lib/wire.h"
@@ -60,39 +61,13 @@ struct node_fencing {
     uint32_t timeout_ms;
 };
 
-struct node_pair {
-    char *name, *value;
-};
-
-/* Appends count pairs to a frame. */
-void node_pairs_put(struct hf_buf *out, const struct node_pair *pairs, uint32_t count);
-/* Reads them, the caller's; NULL and *count 0 for none.  A frame that cannot have them fails the reader. */
-struct node_pair *node_pairs_get(struct hf_reader *in, uint32_t *count);
-/* The caller's. */
-struct node_pair *node_pairs_copy(const struct node_pair *pairs, uint32_t count);
-void node_pairs_free(struct node_pair *pairs, uint32_t count);
-
-/* One action of a transition, as the node that carries it out needs it. */
-struct node_action {
-    char *key;       /* transition key ACTION:TRANSITION:TARGET_RC:UUID */
-    char *task;      /* start, monitor, cancel, lrm_delete, ... */
-    char *operation; /* operation key, db_monitor_10000 */
-    char *resource;  /* "" if it is of no resource */
-    char *class_, *provider, *type;
-    uint32_t interval_ms, timeout_ms, start_delay_ms;
-    int32_t target_rc;
-    bool no_record;
-    struct node_pair *params;
-    uint32_t n_params;
-};
-
 struct node_message {
     enum node_message_kind kind;
     uint32_t to; /* node id, 0 for everybody */
     /* REPLICA: borrowed from the decoded bytes */
     const void *bytes;
     size_t length;
-    struct node_action action;   /* ACTION */
+    struct operation action;     /* ACTION */
     struct node_fencing fencing; /* FENCE */
     /* DONE: transition key, exit code, execution status, exit reason.  CLEANUP: text is the resource or "".  HURRY: text is the resource.
      * SETTLED: rc is an enum hf_error_kind, text why.  CONFIRM: text is the node's name.
@@ -124,20 +99,13 @@ struct hf_error *node_message_decode(const void *bytes, size_t length,
                                      struct node_message *message) HF_MUST_CHECK;
 void node_message_clear(struct node_message *message);
 
-const char *node_action_param(const struct node_action *action, const char *name);
-/* Frees what the action owns. */
-void node_action_clear(struct node_action *action);
-/* The caller's, for node_action_free(). */
-struct node_action *node_action_copy(const struct node_action *action);
-/* NULL is fine. */
-void node_action_free(struct node_action *action);
-
 /* The parts of a transition key. False if it is none. */
 struct node_key {
     int action, transition, target_rc;
     char uuid[37];
 };
 bool node_key_parse(const char *text, struct node_key *key);
-char *node_key_make(const struct node_key *key);
+/* The caller's. */
+char *node_key_make(int action, int transition, int target_rc, const char *uuid);
 
 #endif

@@ -14,7 +14,7 @@ enum { METADATA_TIMEOUT_MS = 30000, METADATA_GOOD_MS = 60000 };
 /* A reload that waits for the agent's answer. */
 struct reload {
     struct reload *next;
-    struct node_action *action;
+    struct operation *action;
 };
 
 bool metadata_is(const char *resource)
@@ -24,13 +24,13 @@ bool metadata_is(const char *resource)
 
 static void ask(struct node *node, struct agent_info *agent)
 {
-    struct runner_call *call = hf_calloc(1, sizeof(*call));
+    struct operation *call = hf_calloc(1, sizeof(*call));
 
     agent->asked = true;
     agent->asked_at = node->now;
-    call->id = ++node->executor.calls;
+    call->call_id = ++node->executor.calls;
     call->resource = hf_asprintf(METADATA_RESOURCE "%s:%s:%s", agent->class_, agent->provider, agent->type);
-    call->operation = hf_strdup("meta-data");
+    call->task = hf_strdup("meta-data");
     call->timeout_ms = METADATA_TIMEOUT_MS;
     call->class = hf_strdup(agent->class_);
     call->provider = hf_strdup(agent->provider);
@@ -38,48 +38,42 @@ static void ask(struct node *node, struct agent_info *agent)
     node_effect_add(node, NODE_RUN)->call = call;
 }
 
-void metadata_ask(struct node *node, const struct node_action *action)
+void metadata_ask(struct node *node, const struct operation *action)
 {
-    struct agent_info *agent =
-        agents_get(&node->executor.agents, action->class_, action->provider, action->type);
+    struct agent_info *agent = agents_get(&node->executor.agents, action);
     bool old = strcmp(action->task, "start") == 0 && node->now - agent->asked_at >= METADATA_GOOD_MS;
 
-    if (strcmp(action->class_, "ocf") == 0 && (!agent->asked || old))
+    if (strcmp(action->class, "ocf") == 0 && (!agent->asked || old))
         ask(node, agent);
 }
 
 /* --- reloads --- */
 
-void metadata_reload(struct node *node, const struct node_action *action)
+void metadata_reload(struct node *node, const struct operation *action)
 {
     struct reload *reload = hf_calloc(1, sizeof(*reload));
 
-    reload->action = node_action_copy(action);
+    reload->action = operation_dup(action);
     reload->next = node->reloads;
     node->reloads = reload;
-    ask(node, agents_get(&node->executor.agents, action->class_, action->provider, action->type));
+    ask(node, agents_get(&node->executor.agents, action));
 }
 
-void metadata_restart(struct node *node, const char *resource, const char *class_, const char *provider,
-                      const char *type)
+void metadata_restart(struct node *node, const struct operation *op)
 {
-    const struct graph_resource started = {
-        .id = resource, .class_ = class_, .provider = *provider == '\0' ? NULL : provider, .type = type};
-
-    node_log(node, LOG_NOTICE, "%s: its agent cannot reload: it is to be restarted", resource);
-    executor_record_start(node, &started);
+    node_log(node, LOG_NOTICE, "%s: its agent cannot reload: it is to be restarted", op->resource);
+    executor_record_start(node, op);
 }
 
-static void run_reload(struct node *node, struct node_action *action, const struct agent_info *agent)
+static void run_reload(struct node *node, struct operation *action, const struct agent_info *agent)
 {
     if (agent->reload == NULL) {
-        metadata_restart(node, action->resource, action->class_, action->provider, action->type);
-        executor_done(node, action->key, RUNNER_OCF_UNIMPLEMENTED, RUNNER_NOT_SUPPORTED,
+        metadata_restart(node, action);
+        executor_done(node, action->transition_key, RUNNER_OCF_UNIMPLEMENTED, RUNNER_NOT_SUPPORTED,
                       "the agent cannot reload");
         return;
     }
-    free(action->task);
-    action->task = hf_strdup(agent->reload);
+    operation_set(&action->task, agent->reload);
     executor_run(node, action);
 }
 
@@ -89,32 +83,31 @@ static void run_reloads(struct node *node, const struct agent_info *agent)
 
     node->reloads = NULL;
     for (struct reload *reload; (reload = waiting) != NULL;) {
-        struct node_action *action = reload->action;
+        struct operation *action = reload->action;
 
         waiting = reload->next;
         if (strcmp(action->type, agent->type) != 0 || strcmp(action->provider, agent->provider) != 0 ||
-            strcmp(action->class_, agent->class_) != 0) {
+            strcmp(action->class, agent->class_) != 0) {
             reload->next = node->reloads;
             node->reloads = reload;
             continue;
         }
         run_reload(node, action, agent);
-        node_action_free(action);
+        operation_free(action);
         free(reload);
     }
 }
 
-void metadata_result(struct node *node, const struct runner_result *result)
+void metadata_result(struct node *node, const struct operation_result *result)
 {
-    struct agent_info *agent =
-        agents_get(&node->executor.agents, result->class, result->provider, result->type);
+    struct agent_info *agent = agents_get(&node->executor.agents, &result->op);
 
     if (!agent_info_read(agent, result->output, strlen(result->output)) && !agent->known)
         node_log(node, LOG_WARNING,
                  "%s:%s:%s gave no meta-data that can be read: its parameters are taken to need a restart",
-                 result->class, result->provider, result->type);
+                 result->op.class, result->op.provider, result->op.type);
     agent->known = true;
-    node_effect_add(node, NODE_FORGET)->resource = hf_strdup(result->resource);
+    node_effect_add(node, NODE_FORGET)->resource = hf_strdup(result->op.resource);
     if (result->sequence != 0)
         node_effect_add(node, NODE_ACK)->ticket = result->sequence;
     run_reloads(node, agent);
@@ -124,7 +117,7 @@ void metadata_free(struct node *node)
 {
     for (struct reload *reload; (reload = node->reloads) != NULL;) {
         node->reloads = reload->next;
-        node_action_free(reload->action);
+        operation_free(reload->action);
         free(reload);
     }
     agents_free(&node->executor.agents);

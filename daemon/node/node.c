@@ -27,10 +27,7 @@ static void effects_clear(struct node *node)
 
         free(effect->bytes);
         free(effect->resource);
-        free(effect->operation);
-        if (effect->call != NULL)
-            runner_call_clear(effect->call);
-        free(effect->call);
+        operation_free(effect->call);
         planner_job_free(effect->job);
         alert_call_free(effect->alert);
     }

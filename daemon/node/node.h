@@ -211,7 +211,7 @@ struct node_event {
             const char *failure; /* NULL: it is on disk */
         } stored;
         struct {
-            const struct runner_result *entries;
+            const struct operation_result *entries;
             size_t count;
         } history;
         struct {
@@ -223,7 +223,7 @@ struct node_event {
             uint64_t ticket; /* and its ticket */
             const char *text;
         } told;
-        const struct runner_result *result;
+        const struct operation_result *result;
         const struct node_copy *copy;
         const struct node_servers *servers;
         const struct node_fence_result *fenced;
@@ -244,31 +244,31 @@ struct node_event {
 };
 
 enum node_effect_type {
-    NODE_SEND,        /* bytes to the group */
-    NODE_STORE,       /* make bytes durable: a snapshot, or records for the log; answer with NODE_STORED */
-    NODE_COPY_OPEN,   /* learn what the lock servers keep of the configuration, and be the only one who writes it, for
-                         the term called ticket; bytes are the keys that seal it, interval_ms is the term of what is
-                         here; answer with NODE_COPY */
-    NODE_COPY_PUT,    /* as NODE_STORE, there; answer with NODE_COPY */
-    NODE_COPY_CLOSE,  /* nothing is to be written there any more */
-    NODE_COPY_KEYS,   /* bytes are the keys from now on, also after a restart */
-    NODE_TAKE_SERVERS, /* bytes say which lock servers are used from now on, also after a restart: quorum is no right any
-                          more when this is done */
-    NODE_SERVE_LOCKS, /* the lock server here gets the key that is in these bytes, too; level 1: the cluster is new to it,
-                         and begins at the term called ticket */
-    NODE_REPLY,       /* bytes are the answer to client */
-    NODE_GIVE_UP,     /* bytes, a snapshot of a configuration that others did not take over, are to be kept for
-                         somebody to look at */
-    NODE_KEEP,        /* bytes are to be on disk, readable for nobody else, before what follows is done to
-                         resource; NULL: what was kept of it is to go */
-    NODE_RUN,         /* call to the agent runner */
-    NODE_CANCEL,      /* resource, operation, interval_ms to the runner */
-    NODE_FORGET,      /* resource to the runner */
-    NODE_HURRY,       /* resource to the runner: what its monitors look at has changed */
-    NODE_LIST,        /* ask the runner for its history */
-    NODE_ACK,         /* ticket: results up to this sequence are safe */
-    NODE_WANT_LOCK,   /* take part in the lock called resource, with interval_ms as the rank: 0 bids first */
-    NODE_UNWANT_LOCK, /* give the lock called resource up: all that it was for has stopped */
+    NODE_SEND,       /* bytes to the group */
+    NODE_STORE,      /* make bytes durable: a snapshot, or records for the log; answer with NODE_STORED */
+    NODE_COPY_OPEN,  /* learn what the lock servers keep of the configuration, and be the only one who writes
+                        it, for  the term called ticket; bytes are the keys that seal it, interval_ms is the
+                        term of what is  here; answer with NODE_COPY */
+    NODE_COPY_PUT,   /* as NODE_STORE, there; answer with NODE_COPY */
+    NODE_COPY_CLOSE, /* nothing is to be written there any more */
+    NODE_COPY_KEYS,  /* bytes are the keys from now on, also after a restart */
+    NODE_TAKE_SERVERS, /* bytes say which lock servers are used from now on, also after a restart: quorum is
+                          no right any more when this is done */
+    NODE_SERVE_LOCKS,  /* the lock server here gets the key that is in these bytes, too; level 1: the cluster
+                          is new to it,  and begins at the term called ticket */
+    NODE_REPLY,        /* bytes are the answer to client */
+    NODE_GIVE_UP,   /* bytes, a snapshot of a configuration that others did not take over, are to be kept for
+                       somebody to look at */
+    NODE_KEEP,      /* bytes are to be on disk, readable for nobody else, before what follows is done to
+                       resource; NULL: what was kept of it is to go */
+    NODE_RUN,       /* call to the agent runner */
+    NODE_CANCEL,    /* call to the runner: its resource, task and interval */
+    NODE_FORGET,    /* resource to the runner */
+    NODE_HURRY,     /* resource to the runner: what its monitors look at has changed */
+    NODE_LIST,      /* ask the runner for its history */
+    NODE_ACK,       /* ticket: results up to this sequence are safe */
+    NODE_WANT_LOCK, /* take part in the lock called resource, with interval_ms as the rank: 0 bids first */
+    NODE_UNWANT_LOCK,     /* give the lock called resource up: all that it was for has stopped */
     NODE_ROUTER_PRIORITY, /* tell the guard: of VIP resource, level is the priority (0: never by itself),
                              interval_ms the rank */
     NODE_QUORATE,      /* tell the guard: whether corosync counts this partition as quorate, level 1 or 0 */
@@ -290,10 +290,10 @@ struct node_effect {
     uint64_t client, ticket;
     bool snapshot;
     int level;
-    struct runner_call *call;
+    struct operation *call;
     struct planner_job *job;
     struct alert_call *alert;
-    char *resource, *operation;
+    char *resource;
     uint32_t interval_ms;
 };
 

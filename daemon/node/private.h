@@ -94,24 +94,8 @@ struct shooter {
     struct waiter waiter;
 };
 
-/* How a resource stands to a lock of its own; travels with each of its operations. */
-struct lease_terms {
-    bool leased;         /* requires=lease */
-    bool promoted;       /* an instance of a promotable clone: the lock is for the promoted role */
-    bool everywhere;     /* of an anonymous clone: may run on several nodes */
-    uint32_t timeout_ms; /* of the operation */
-    struct node_pair *params;
-    uint32_t n_params;
-};
-
 /* The environment of agents has it as OCF_RESKEY_CRM_meta_lease_token. */
 #define LEASE_TOKEN_PARAM "CRM_meta_lease_token"
-
-/* A recurring operation that the coordinator wants cancelled. */
-struct cancelling {
-    char *resource, *operation, *key;
-    uint32_t interval_ms;
-};
 
 /* A member whose daemon is gone while its machine is still there. */
 struct away {
@@ -181,9 +165,10 @@ struct executor {
     bool known;     /* ... and was delivered there: what is asked for before that was decided without it */
     struct agents agents; /* what is known of their meta-data */
     uint64_t calls;       /* the last call id given */
-    struct runner_result *late;
+    struct operation_result *late;
     size_t n_late, late_capacity;
-    struct cancelling *cancelling;
+    struct operation
+        *cancelling; /* recurring ones, each with the transition key of the action that cancels it */
     size_t n_cancelling, cancelling_capacity;
     xmlDoc
         *attributes; /* this node's <transient_attributes> as they last were while it was a member; or NULL */
@@ -408,26 +393,28 @@ const xmlNode *executor_attribute(const xmlNode *attributes, const char *name);
 /* The status has changed. */
 void executor_status_applied(struct node *node);
 /* The runner's history, for that. */
-void executor_history(struct node *node, const struct runner_result *entries, size_t count);
-void executor_perform(struct node *node, const struct node_action *action);
-void executor_result(struct node *node, const struct runner_result *result);
+void executor_history(struct node *node, const struct operation_result *entries, size_t count);
+void executor_perform(struct node *node, const struct operation *action);
+void executor_result(struct node *node, const struct operation_result *result);
 /* Hands an action to the runner. */
-void executor_run(struct node *node, const struct node_action *action);
+void executor_run(struct node *node, const struct operation *action);
 /* Says in the CIB that an action is under way. */
-void executor_announce(struct node *node, const struct node_action *action);
+void executor_announce(struct node *node, const struct operation *action);
 /* Ends an action that was not run as failed, for this reason. */
-void executor_fail(struct node *node, const struct node_action *action, const char *reason);
+void executor_fail(struct node *node, const struct operation *action, const char *reason);
+/* Has the runner end a recurring operation. */
+void executor_cancel(struct node *node, const struct operation *op);
 /* What was done to the resource here is forgotten. */
 void executor_forget(struct node *node, const char *resource);
 /* A result that vip_judge() kept until it could be judged. */
-void executor_judged(struct node *node, const struct runner_result *result);
+void executor_judged(struct node *node, const struct operation_result *result);
 /* Writes into the history that the guard did task by itself; lrm_resource is the resource's history and last
  * its last operation. Into scratch, or (NULL) into the CIB. */
 void executor_record_move(struct node *node, const xmlNode *lrm_resource, const xmlNode *last,
                           const char *task, xmlDoc *scratch);
-/* Writes into the history what a resource here was started with, as if that was now and its agent could not
- * reload. */
-void executor_record_start(struct node *node, const struct graph_resource *resource);
+/* Writes into the history what the resource of op was started with, as if that was now and its agent could
+ * not reload. */
+void executor_record_start(struct node *node, const struct operation *op);
 /* Adds the lock's term to the promotion that was recorded last. */
 void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term);
 /* What the daemon's earlier incarnation remembered; taken over, NULL is fine. */
@@ -450,17 +437,16 @@ void node_hurry(struct node *node, const char *resource);
 /* --- metadata.c --- */
 
 /* Asks the agent of an action that is about to run, if it is time to. */
-void metadata_ask(struct node *node, const struct node_action *action);
+void metadata_ask(struct node *node, const struct operation *action);
 /* Reloads by the action that the agent has for it. */
-void metadata_reload(struct node *node, const struct node_action *action);
+void metadata_reload(struct node *node, const struct operation *action);
 /* Whether the runner's resource of this name stands for such a question, whose answer metadata_result()
  * takes. */
 bool metadata_is(const char *resource);
-void metadata_result(struct node *node, const struct runner_result *result);
+void metadata_result(struct node *node, const struct operation_result *result);
 /* The history says of its start that the agent can reload, which is why that was decided, and it cannot.
  * Written anew without that, it leads to a restart. */
-void metadata_restart(struct node *node, const char *resource, const char *class_, const char *provider,
-                      const char *type);
+void metadata_restart(struct node *node, const struct operation *op);
 void metadata_free(struct node *node);
 
 /* --- started.c --- */
@@ -469,16 +455,16 @@ void metadata_free(struct node *node);
 void started_load(struct node *node, const struct node_kept *kept, size_t count);
 /* The action as its agent must be called: with what its resource was started with.  Borrows from action and
  * from the record; the caller frees params, and nothing in it. */
-struct node_action started_dress(const struct node *node, const struct node_action *action);
+struct operation started_dress(const struct node *node, const struct operation *action);
 /* What the resource was started with; NULL: nothing is known. */
-const struct node_pair *started_params(const struct node *node, const char *resource, uint32_t *count);
+const struct operation *started_with(const struct node *node, const char *resource);
 /* It is about to be run. */
-void started_ran(struct node *node, const struct node_action *action, uint64_t call_id);
+void started_ran(struct node *node, const struct operation *action, uint64_t call_id);
 /* True if nobody is to hear of this result. */
-bool started_result(struct node *node, const struct runner_result *result);
+bool started_result(struct node *node, const struct operation_result *result);
 /* Looks for what was started here and is neither known to the agent runner, whose history entries is, nor
  * configured: nobody else would. */
-void started_search(struct node *node, const struct runner_result *entries, size_t count);
+void started_search(struct node *node, const struct operation_result *entries, size_t count);
 /* Whether something that others would start, too, still runs here. */
 bool started_any(const struct node *node);
 /* Whether something was started here, and is not known to have stopped, that is not configured. */
@@ -491,7 +477,7 @@ void started_tick(struct node *node);
 int64_t started_deadline(const struct node *node);
 void started_free(struct node *node);
 /* Whether an entry of the runner's history belongs into the CIB. */
-bool executor_records(const struct runner_result *result);
+bool executor_records(const struct operation_result *result);
 /* Asks the runner for its history, unless that is on its way. */
 void executor_ask_history(struct node *node);
 
@@ -500,7 +486,7 @@ void executor_ask_history(struct node *node);
 /* This node's part of the CIB may not be what the runner has: they are compared soon. */
 void audit_doubt(struct node *node);
 /* Whether the runner's history says that this node's whole status must be written anew. */
-bool audit_differs(struct node *node, const struct runner_result *entries, size_t count);
+bool audit_differs(struct node *node, const struct operation_result *entries, size_t count);
 void audit_tick(struct node *node);
 int64_t audit_deadline(const struct node *node);
 
@@ -604,17 +590,15 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
 
 struct leases *leases_new(void);
 void leases_free(struct leases *leases);
-/* What an action says about its resource; to be cleared by the caller. */
-void leases_terms(const struct node_action *action, struct lease_terms *terms);
-void lease_terms_clear(struct lease_terms *terms);
+/* Reads from its parameters how the operation's resource stands to a lock. */
+void leases_classify(struct operation *op);
 /* True if the action is taken care of: it waits for its lock, or has failed for want of one. */
-bool leases_take(struct node *node, const struct node_action *action);
+bool leases_take(struct node *node, const struct operation *action);
 /* The runner got this call. */
-void leases_ran(struct node *node, const struct node_action *action, uint64_t call_id);
-/* A result; terms are taken. */
-void leases_result(struct node *node, const struct runner_result *result, struct lease_terms *terms);
+void leases_ran(struct node *node, const struct operation *call);
+void leases_result(struct node *node, const struct operation_result *result);
 /* The runner's history, in the order of the calls, and its end. */
-void leases_history(struct node *node, const struct runner_result *entry, struct lease_terms *terms);
+void leases_history(struct node *node, const struct operation_result *entry);
 void leases_surveyed(struct node *node);
 /* The token of a resource's lock, if it has one and this node owns it. */
 bool leases_token(const struct node *node, const char *resource, uint64_t *token);
@@ -673,11 +657,11 @@ enum vip_verdict {
     VIP_LOST_RACE, /* a promotion that came too late: another node has the VIP, or this one cannot serve it */
 };
 /* again: it was kept already. */
-enum vip_verdict vip_judge(struct node *node, const struct runner_result *result, bool again);
+enum vip_verdict vip_judge(struct node *node, const struct operation_result *result, bool again);
 /* Whether a monitor of the same name and interval was started since the one that gave this result. */
-bool vip_monitors_anew(const struct node *node, const struct runner_result *result);
+bool vip_monitors_anew(const struct node *node, const struct operation_result *result);
 /* Whether an entry of the runner's history may be published. */
-bool vip_judge_history(struct node *node, const struct runner_result *result);
+bool vip_judge_history(struct node *node, const struct operation_result *result);
 /* The promotion that was under way here has not come about, and that is no failure. */
 void vip_not_promoted(struct node *node, const char *resource);
 /* Whether an attribute is vip.c's or vip_move.c's: who lost this node may have made other arrangements, so
@@ -704,8 +688,7 @@ void vip_distribute(struct node *node, const struct sched_output *plan);
 /* Everything has to be told again. */
 void vip_forget_told(struct node *node);
 /* The node where the plan wants a VIP that is demoted on node from; NULL if nowhere. */
-const char *vip_successor(const struct sched_output *plan, const struct graph_resource *resource,
-                          const char *from);
+const char *vip_successor(const struct sched_output *plan, const char *resource, const char *from);
 /* The coordinator saw an operation of a resource. */
 void vip_move_seen(struct node *node, const char *resource, const xmlNode *op);
 /* ms: until then a VIP may be on its way from one node to another by itself. */

@@ -12,8 +12,6 @@
  * What is not configured any more, and in nobody's history, is searched for: after a boot, when its history
  * was cleaned up, and again and again while its agent is not installed.  So is what is configured and could
  * not be stopped for that reason: once the agent is there again, it is as the agent finds it. */
-#include <stdio.h>
-
 #include "daemon/node/private.h"
 #include "daemon/sched/history.h"
 
@@ -21,19 +19,15 @@ enum { RECORD_VERSION = 1, SEARCH_TIMEOUT_MS = 60000, SEARCH_AGAIN_MS = 30000 };
 
 struct started {
     struct started *next;
-    char *resource, *class_, *provider, *type;
-    uint64_t call_id; /* of the start */
-    struct node_pair *params;
-    uint32_t n_params;
-    struct node_pair *coming; /* those of a reload that is under way */
-    uint32_t n_coming;
+    struct operation start;  /* on disk: its resource, agent, call id and parameters */
+    struct operation reload; /* that is under way, if it has parameters; only these are on disk */
 };
 
 /* A probe that is under way. */
 struct looking {
     struct looking *next;
     uint64_t call_id;
-    struct node_action *action; /* as it was asked for */
+    struct operation *action;   /* as it was asked for */
     bool recorded;              /* it looks for what a record says, and that is something else */
     bool search, silent;        /* nobody asked for it but this file; nor does the CIB hear of it */
 };
@@ -41,7 +35,7 @@ struct looking {
 static struct started *find(const struct node *node, const char *resource)
 {
     for (struct started *started = node->started; started != NULL; started = started->next)
-        if (strcmp(started->resource, resource) == 0)
+        if (strcmp(started->start.resource, resource) == 0)
             return started;
     return NULL;
 }
@@ -51,25 +45,21 @@ static struct started *find(const struct node *node, const char *resource)
 static void put_record(struct hf_buf *out, const struct started *started)
 {
     hf_put_u8(out, RECORD_VERSION);
-    hf_put_string(out, started->resource);
-    hf_put_string(out, started->class_);
-    hf_put_string(out, started->provider);
-    hf_put_string(out, started->type);
-    hf_put_u64(out, started->call_id);
-    node_pairs_put(out, started->params, started->n_params);
-    node_pairs_put(out, started->coming, started->n_coming);
+    hf_put_string(out, started->start.resource);
+    hf_put_string(out, started->start.class);
+    hf_put_string(out, started->start.provider);
+    hf_put_string(out, started->start.type);
+    hf_put_u64(out, started->start.call_id);
+    operation_put_params(out, &started->start);
+    operation_put_params(out, &started->reload);
 }
 
 static void free_record(struct started *started)
 {
     if (started == NULL)
         return;
-    free(started->resource);
-    free(started->class_);
-    free(started->provider);
-    free(started->type);
-    node_pairs_free(started->params, started->n_params);
-    node_pairs_free(started->coming, started->n_coming);
+    operation_clear(&started->start);
+    operation_clear(&started->reload);
     free(started);
 }
 
@@ -79,13 +69,13 @@ static struct started *get_record(const struct node_kept *kept)
     struct started *started = hf_calloc(1, sizeof(*started));
     uint8_t version = hf_get_u8(&in);
 
-    started->resource = hf_get_string(&in);
-    started->class_ = hf_get_string(&in);
-    started->provider = hf_get_string(&in);
-    started->type = hf_get_string(&in);
-    started->call_id = hf_get_u64(&in);
-    started->params = node_pairs_get(&in, &started->n_params);
-    started->coming = node_pairs_get(&in, &started->n_coming);
+    started->start.resource = hf_get_string(&in);
+    started->start.class = hf_get_string(&in);
+    started->start.provider = hf_get_string(&in);
+    started->start.type = hf_get_string(&in);
+    started->start.call_id = hf_get_u64(&in);
+    operation_get_params(&in, &started->start);
+    operation_get_params(&in, &started->reload);
     if (version == RECORD_VERSION && hf_reader_done(&in))
         return started;
     free_record(started);
@@ -98,7 +88,7 @@ static void keep(struct node *node, const struct started *started)
     struct node_effect *effect = node_effect_add(node, NODE_KEEP);
 
     put_record(&bytes, started);
-    effect->resource = hf_strdup(started->resource);
+    effect->resource = hf_strdup(started->start.resource);
     effect->length = bytes.length;
     effect->bytes = hf_buf_take(&bytes);
 }
@@ -108,7 +98,7 @@ static struct started *detach(struct node *node, const char *resource)
     for (struct started **link = &node->started; *link != NULL; link = &(*link)->next) {
         struct started *started = *link;
 
-        if (strcmp(started->resource, resource) != 0)
+        if (strcmp(started->start.resource, resource) != 0)
             continue;
         *link = started->next;
         return started;
@@ -137,25 +127,19 @@ void started_load(struct node *node, const struct node_kept *kept, size_t count)
         started->next = node->started;
         node->started = started;
         /* Calls are numbered on, so that what is older than a start can be told from what is newer. */
-        if (started->call_id > node->executor.calls)
-            node->executor.calls = started->call_id;
+        if (started->start.call_id > node->executor.calls)
+            node->executor.calls = started->start.call_id;
     }
 }
 
-const struct node_pair *started_params(const struct node *node, const char *resource, uint32_t *count)
+const struct operation *started_with(const struct node *node, const char *resource)
 {
     const struct started *started = find(node, resource);
 
-    *count = started == NULL ? 0 : started->n_params;
-    return started == NULL ? NULL : started->params;
+    return started == NULL ? NULL : &started->start;
 }
 
 /* --- what an operation is called with --- */
-
-static bool is_meta(const char *name)
-{
-    return strncmp(name, "CRM_meta_", strlen("CRM_meta_")) == 0;
-}
 
 /* What says how the resource itself was started: a clone's instance that is none any more still was one. */
 static bool is_of_start(const char *name)
@@ -164,7 +148,7 @@ static bool is_of_start(const char *name)
                                        "promoted_max",    "master_max", "promoted_node_max",
                                        "master_node_max", "notify",     "globally_unique"};
 
-    if (!is_meta(name))
+    if (!operation_is_meta(name))
         return true;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kept); i++)
         if (strcmp(name + strlen("CRM_meta_"), kept[i]) == 0)
@@ -187,7 +171,7 @@ static bool operation_has(const xmlNode *resource, const char *task, const char 
 }
 
 /* Whether the configuration gives this attribute to the operation and not to the resource. */
-static bool is_in_operation(const struct node *node, const struct node_action *action, const char *name)
+static bool is_in_operation(const struct node *node, const struct operation *action, const char *name)
 {
     const struct cib_document *cib = cib_replica_document(node->replica);
     const xmlNode *resource = cib_document_find(cib, action->resource);
@@ -197,14 +181,14 @@ static bool is_in_operation(const struct node *node, const struct node_action *a
            (template != NULL && operation_has(cib_document_find(cib, template), action->task, name));
 }
 
-static bool is_of_operation(const struct node *node, const struct node_action *action, const char *name)
+static bool is_of_operation(const struct node *node, const struct operation *action, const char *name)
 {
     static const char *const others[] = {"crm_feature_set", "pcmk_external_ip", "OCF_CHECK_LEVEL"};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(others); i++)
         if (strcmp(name, others[i]) == 0)
             return true;
-    return is_meta(name) || is_in_operation(node, action, name);
+    return operation_is_meta(name) || is_in_operation(node, action, name);
 }
 
 static bool starts(const char *task)
@@ -228,110 +212,92 @@ static bool follows_start(const char *task)
     return !starts(task) && !reloads(task);
 }
 
-struct node_action started_dress(const struct node *node, const struct node_action *action)
+struct operation started_dress(const struct node *node, const struct operation *action)
 {
     const struct started *started = follows_start(action->task) ? find(node, action->resource) : NULL;
-    uint32_t most = action->n_params + (started == NULL ? 0 : started->n_params);
-    struct node_action dressed = *action;
+    size_t most = action->n_params + (started == NULL ? 0 : started->start.n_params);
+    struct operation dressed = *action;
 
     dressed.params = hf_calloc(most, sizeof(*dressed.params));
     dressed.n_params = 0;
-    for (uint32_t i = 0; i < action->n_params; i++)
+    for (size_t i = 0; i < action->n_params; i++)
         if (started == NULL || is_of_operation(node, action, action->params[i].name))
             dressed.params[dressed.n_params++] = action->params[i];
     if (started == NULL)
         return dressed;
-    dressed.class_ = started->class_;
-    dressed.provider = started->provider;
-    dressed.type = started->type;
-    for (uint32_t i = 0; i < started->n_params; i++)
-        if (node_action_param(&dressed, started->params[i].name) == NULL)
-            dressed.params[dressed.n_params++] = started->params[i];
+    dressed.class = started->start.class;
+    dressed.provider = started->start.provider;
+    dressed.type = started->start.type;
+    for (size_t i = 0; i < started->start.n_params; i++)
+        if (operation_param(&dressed, started->start.params[i].name) == NULL)
+            dressed.params[dressed.n_params++] = started->start.params[i];
     return dressed;
 }
 
 /* --- starting, reloading, looking --- */
 
-static struct node_pair *copy_of_start(const struct node_action *action, uint32_t *count)
-{
-    struct node_pair *kept = hf_calloc(action->n_params, sizeof(*kept));
-
-    *count = 0;
-    for (uint32_t i = 0; i < action->n_params; i++)
-        if (is_of_start(action->params[i].name))
-            kept[(*count)++] =
-                (struct node_pair){hf_strdup(action->params[i].name), hf_strdup(action->params[i].value)};
-    return kept;
-}
-
 /* From now on the machine may have something that was made with these parameters. */
-static void note_start(struct node *node, const struct node_action *action, uint64_t call_id)
+static void note_start(struct node *node, const struct operation *action, uint64_t call_id)
 {
     struct started *started = hf_calloc(1, sizeof(*started));
 
     free_record(detach(node, action->resource));
-    started->resource = hf_strdup(action->resource);
-    started->class_ = hf_strdup(action->class_);
-    started->provider = hf_strdup(action->provider);
-    started->type = hf_strdup(action->type);
-    started->call_id = call_id;
-    started->params = copy_of_start(action, &started->n_params);
+    operation_copy_with(&started->start, action, is_of_start);
+    started->start.call_id = call_id;
     started->next = node->started;
     node->started = started;
     keep(node, started);
 }
 
-static void note_reload(struct node *node, const struct node_action *action)
+static void note_reload(struct node *node, const struct operation *action)
 {
     struct started *started = find(node, action->resource);
 
     if (started == NULL)
         return;
-    node_pairs_free(started->coming, started->n_coming);
-    started->coming = copy_of_start(action, &started->n_coming);
+    operation_clear(&started->reload);
+    operation_copy_with(&started->reload, action, is_of_start);
     keep(node, started);
 }
 
 /* Whether a start would be the same today. */
-static bool is_as_started(const struct node *node, const struct node_action *action,
+static bool is_as_started(const struct node *node, const struct operation *action,
                           const struct started *started)
 {
     uint32_t mine = 0, its = 0;
 
-    if (strcmp(action->class_, started->class_) != 0 || strcmp(action->provider, started->provider) != 0 ||
-        strcmp(action->type, started->type) != 0)
+    if (strcmp(action->class, started->start.class) != 0 ||
+        strcmp(action->provider, started->start.provider) != 0 ||
+        strcmp(action->type, started->start.type) != 0)
         return false;
-    for (uint32_t i = 0; i < started->n_params; i++)
-        its += !is_of_operation(node, action, started->params[i].name);
-    for (uint32_t i = 0; i < action->n_params; i++) {
-        const struct node_pair *pair = &action->params[i];
-        bool same = false;
+    for (size_t i = 0; i < started->start.n_params; i++)
+        its += !is_of_operation(node, action, started->start.params[i].name);
+    for (size_t i = 0; i < action->n_params; i++) {
+        const struct operation_param *pair = &action->params[i];
+        const char *was = operation_param(&started->start, pair->name);
 
         if (is_of_operation(node, action, pair->name))
             continue;
-        for (uint32_t k = 0; k < started->n_params && !same; k++)
-            same = strcmp(started->params[k].name, pair->name) == 0 &&
-                   strcmp(started->params[k].value, pair->value) == 0;
-        if (!same)
+        if (was == NULL || strcmp(was, pair->value) != 0)
             return false;
         mine++;
     }
     return mine == its;
 }
 
-static void note_probe(struct node *node, const struct node_action *action, uint64_t call_id)
+static void note_probe(struct node *node, const struct operation *action, uint64_t call_id)
 {
     const struct started *started = find(node, action->resource);
     struct looking *looking = hf_calloc(1, sizeof(*looking));
 
     looking->call_id = call_id;
-    looking->action = node_action_copy(action);
+    looking->action = operation_dup(action);
     looking->recorded = started != NULL && !is_as_started(node, action, started);
     looking->next = node->looking;
     node->looking = looking;
 }
 
-void started_ran(struct node *node, const struct node_action *action, uint64_t call_id)
+void started_ran(struct node *node, const struct operation *action, uint64_t call_id)
 {
     if (starts(action->task))
         note_start(node, action, call_id);
@@ -345,7 +311,7 @@ void started_ran(struct node *node, const struct node_action *action, uint64_t c
 
 static void free_looking(struct looking *looking)
 {
-    node_action_free(looking->action);
+    operation_free(looking->action);
     free(looking);
 }
 
@@ -362,19 +328,19 @@ static struct looking *take_looking(struct node *node, uint64_t call_id)
     return NULL;
 }
 
-static bool has_no_agent(const struct runner_result *result)
+static bool has_no_agent(const struct operation_result *result)
 {
     return result->status == RUNNER_NOT_INSTALLED ||
            (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_NOT_INSTALLED);
 }
 
 /* Nothing is there, or nothing that could be stopped. */
-static bool found_nothing(const struct runner_result *result)
+static bool found_nothing(const struct operation_result *result)
 {
     return has_no_agent(result) || (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_NOT_RUNNING);
 }
 
-static bool found_something(const struct runner_result *result)
+static bool found_something(const struct operation_result *result)
 {
     static const int codes[] = {RUNNER_OCF_OK,
                                 RUNNER_OCF_ERROR,
@@ -406,76 +372,77 @@ static void search_again(struct node *node)
 
 /* The first search is silent: what the history says of a stop that could not be done stays there until there
  * is something to be said against it. */
-static void searched(struct node *node, const struct runner_result *result)
+static void searched(struct node *node, const struct operation_result *result)
 {
-    const struct started *started = find(node, result->resource);
+    const struct started *started = find(node, result->op.resource);
 
     if (has_no_agent(result)) {
         search_again(node);
         return;
     }
-    executor_forget(node, result->resource);
+    executor_forget(node, result->op.resource);
     if (found_nothing(result)) {
-        drop(node, result->resource);
+        drop(node, result->op.resource);
     } else if (started != NULL) {
         node_log(node, LOG_NOTICE,
-                 is_configured(node, result->resource) ? "%s: its agent is here again, and so is the resource"
-                                                       : "%s is not configured any more, and still here",
-                 result->resource);
+                 is_configured(node, result->op.resource)
+                     ? "%s: its agent is here again, and so is the resource"
+                     : "%s is not configured any more, and still here",
+                 result->op.resource);
         search(node, started, false);
     }
 }
 
 /* True if the result answers nobody's question. */
-static bool looked(struct node *node, const struct looking *looking, const struct runner_result *result)
+static bool looked(struct node *node, const struct looking *looking, const struct operation_result *result)
 {
     if (looking->silent) {
         searched(node, result);
         return true;
     }
     if (found_nothing(result)) {
-        drop(node, result->resource);
+        drop(node, result->op.resource);
         if (looking->search)
-            executor_forget(node, result->resource);
+            executor_forget(node, result->op.resource);
         else if (looking->recorded)
             executor_run(node, looking->action); /* and what would be there if it was started today? */
         return looking->search || looking->recorded;
     }
-    if (!looking->search && found_something(result) && find(node, result->resource) == NULL)
-        note_start(node, looking->action, result->call_id);
+    if (!looking->search && found_something(result) && find(node, result->op.resource) == NULL)
+        note_start(node, looking->action, result->op.call_id);
     return false;
 }
 
 static void reloaded(struct node *node, struct started *started, bool done)
 {
-    if (started->coming == NULL)
+    if (started->reload.params == NULL)
         return;
-    node_pairs_free(done ? started->params : started->coming, done ? started->n_params : started->n_coming);
     if (done) {
-        started->params = started->coming;
-        started->n_params = started->n_coming;
+        operation_clear_params(&started->start);
+        for (size_t i = 0; i < started->reload.n_params; i++)
+            operation_add_param(&started->start, started->reload.params[i].name,
+                                started->reload.params[i].value);
     }
-    started->coming = NULL;
-    started->n_coming = 0;
+    operation_clear(&started->reload);
     keep(node, started);
 }
 
-bool started_result(struct node *node, const struct runner_result *result)
+bool started_result(struct node *node, const struct operation_result *result)
 {
-    struct looking *looking = take_looking(node, result->call_id);
-    struct started *started = find(node, result->resource);
+    struct looking *looking = take_looking(node, result->op.call_id);
+    struct started *started = find(node, result->op.resource);
     bool done = result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK;
     bool swallowed = false;
 
     if (looking != NULL) {
         swallowed = looked(node, looking, result);
         free_looking(looking);
-    } else if (started != NULL && result->call_id > started->call_id) {
-        if (done && strcmp(result->operation, "stop") == 0)
-            drop(node, result->resource);
-        else if (has_no_agent(result) && strcmp(result->operation, "stop") == 0)
+    } else if (started != NULL && result->op.call_id > started->start.call_id) {
+        if (done && strcmp(result->op.task, "stop") == 0)
+            drop(node, result->op.resource);
+        else if (has_no_agent(result) && strcmp(result->op.task, "stop") == 0)
             search_again(node);
-        else if (reloads(result->operation))
+        else if (reloads(result->op.task))
             reloaded(node, started, done);
     }
     return swallowed;
@@ -493,32 +460,28 @@ static bool is_searched(const struct node *node, const char *resource)
 
 static void search(struct node *node, const struct started *started, bool silent)
 {
-    struct node_key key = {.transition = -1, .target_rc = RUNNER_OCF_NOT_RUNNING};
-    struct node_action action = {
-        .task = (char *)"monitor",
-        .resource = started->resource,
-        .class_ = started->class_,
-        .provider = started->provider,
-        .type = started->type,
+    HF_CLEANUP(hf_freep) char *key = node_key_make(0, -1, RUNNER_OCF_NOT_RUNNING, node->config.uuid);
+    struct operation action = {
+        .task = "monitor",
+        .transition_key = key,
+        .resource = started->start.resource,
+        .class = started->start.class,
+        .provider = started->start.provider,
+        .type = started->start.type,
         .timeout_ms = SEARCH_TIMEOUT_MS,
         .target_rc = RUNNER_OCF_NOT_RUNNING,
         .no_record = silent,
     };
 
-    snprintf(key.uuid, sizeof(key.uuid), "%s", node->config.uuid);
-    action.key = node_key_make(&key);
-    action.operation = hf_asprintf("%s_monitor_0", started->resource);
     executor_run(node, &action);
     node->looking->search = true;
     node->looking->silent = silent;
-    free(action.operation);
-    free(action.key);
 }
 
-static bool is_among(const struct runner_result *entries, size_t count, const char *resource)
+static bool is_among(const struct operation_result *entries, size_t count, const char *resource)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(entries[i].resource, resource) == 0)
+        if (strcmp(entries[i].op.resource, resource) == 0)
             return true;
     return false;
 }
@@ -535,8 +498,8 @@ bool started_searching(const struct node *node)
 bool started_any(const struct node *node)
 {
     for (const struct started *started = node->started; started != NULL; started = started->next)
-        if (strcmp(started->class_, "stonith") != 0 &&
-            !vip_is(started->class_, started->provider, started->type))
+        if (strcmp(started->start.class, "stonith") != 0 &&
+            !vip_is(started->start.class, started->start.provider, started->start.type))
             return true;
     return false;
 }
@@ -544,16 +507,16 @@ bool started_any(const struct node *node)
 bool started_has_orphans(const struct node *node)
 {
     for (const struct started *started = node->started; started != NULL; started = started->next)
-        if (!is_configured(node, started->resource))
+        if (!is_configured(node, started->start.resource))
             return true;
     return false;
 }
 
-void started_search(struct node *node, const struct runner_result *entries, size_t count)
+void started_search(struct node *node, const struct operation_result *entries, size_t count)
 {
     for (const struct started *started = node->started; started != NULL; started = started->next)
-        if (!is_configured(node, started->resource) && !is_among(entries, count, started->resource) &&
-            !is_searched(node, started->resource))
+        if (!is_configured(node, started->start.resource) &&
+            !is_among(entries, count, started->start.resource) && !is_searched(node, started->start.resource))
             search(node, started, true);
 }
 
@@ -591,7 +554,7 @@ void started_tick(struct node *node)
         return;
     }
     for (const struct started *started = node->started; started != NULL; started = started->next)
-        if (!is_searched(node, started->resource) && is_given_up(node, started->resource))
+        if (!is_searched(node, started->start.resource) && is_given_up(node, started->start.resource))
             search(node, started, true);
 }
 

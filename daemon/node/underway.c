@@ -11,36 +11,36 @@
 enum { STEP_START = 1, STEP_STOP = 2, STEP_PROMOTE = 4, STEP_DEMOTE = 8 };
 
 /* An operation that the CIB calls pending; all texts are the CIB's. */
-struct operation {
+struct pending {
     const char *resource, *node, *task, *key;
     int64_t interval_ms, since; /* epoch seconds */
     unsigned steps;             /* that the graph has for this resource there */
     const struct graph_action *same;
 };
 
-struct operations {
-    struct operation *list;
+struct pendings {
+    struct pending *list;
     size_t count, capacity;
 };
 
 static int by_place(const void *a, const void *b)
 {
-    const struct operation *x = a, *y = b;
+    const struct pending *x = a, *y = b;
     int order = strcmp(x->resource, y->resource);
 
     return order != 0 ? order : strcmp(x->node, y->node);
 }
 
-static void add_pending(const xmlNode *resource, const char *node, struct operations *all)
+static void add_pending(const xmlNode *resource, const char *node, struct pendings *all)
 {
     HF_XML_EACH (op, resource, "lrm_rsc_op") {
-        struct operation *one;
+        struct pending *one;
 
         if (strcmp(hf_xml_get_or(op, "op-status", ""), "-1") != 0)
             continue;
         hf_grow(&all->list, &all->capacity, all->count + 1, sizeof(*all->list));
         one = &all->list[all->count++];
-        *one = (struct operation){
+        *one = (struct pending){
             .resource = hf_xml_get_or(resource, "id", ""),
             .node = node,
             .task = hf_xml_get_or(op, "operation", ""),
@@ -52,9 +52,9 @@ static void add_pending(const xmlNode *resource, const char *node, struct operat
 }
 
 /* Of the members: the others' agents are not heard. */
-static struct operations find_pending(const struct node *node)
+static struct pendings find_pending(const struct node *node)
 {
-    struct operations all = {0};
+    struct pendings all = {0};
 
     for (size_t i = 0; i < node->n_members; i++) {
         char id[12];
@@ -71,13 +71,13 @@ static struct operations find_pending(const struct node *node)
 }
 
 /* The first operation of the action's resource on its node; the others follow it. */
-static struct operation *find_first(const struct operations *all, const struct graph_action *action)
+static struct pending *find_first(const struct pendings *all, const struct graph_action *action)
 {
-    struct operation wanted = {0}, *found;
+    struct pending wanted = {0}, *found;
 
-    if (all->count == 0 || action->resource == NULL || action->node_id == NULL)
+    if (all->count == 0 || action->op.resource == NULL || action->node_id == NULL)
         return NULL;
-    wanted.resource = action->resource->id;
+    wanted.resource = action->op.resource;
     wanted.node = action->node_id;
     found = bsearch(&wanted, all->list, all->count, sizeof(*all->list), by_place);
     while (found != NULL && found > all->list && by_place(found - 1, &wanted) == 0)
@@ -85,7 +85,7 @@ static struct operation *find_first(const struct operations *all, const struct g
     return found;
 }
 
-static struct operation *next_of(const struct operations *all, struct operation *one)
+static struct pending *next_of(const struct pendings *all, struct pending *one)
 {
     return one + 1 < all->list + all->count && by_place(one, one + 1) == 0 ? one + 1 : NULL;
 }
@@ -105,7 +105,7 @@ static unsigned step_of(const char *task)
 }
 
 /* Whether the graph, too, has this operation, and nothing that must come before it. */
-static bool is_next(const struct operation *one)
+static bool is_next(const struct pending *one)
 {
     if (one->same == NULL)
         return false;
@@ -124,24 +124,24 @@ static bool is_next(const struct operation *one)
     }
 }
 
-static void compare(const struct operations *all, const struct graph_action *action)
+static void compare(const struct pendings *all, const struct graph_action *action)
 {
-    for (struct operation *one = find_first(all, action); one != NULL; one = next_of(all, one)) {
-        one->steps |= step_of(action->task);
-        if (action->interval_ms == one->interval_ms && strcmp(action->task, one->task) == 0)
+    for (struct pending *one = find_first(all, action); one != NULL; one = next_of(all, one)) {
+        one->steps |= step_of(action->op.task);
+        if (action->op.interval_ms == one->interval_ms && strcmp(action->op.task, one->task) == 0)
             one->same = action;
     }
 }
 
 /* Its result was due long ago: it is asked for anew. */
-static bool is_lost(const struct node *node, const struct operation *one, const struct graph_action *action)
+static bool is_lost(const struct node *node, const struct pending *one, const struct graph_action *action)
 {
-    int64_t limit = action->timeout_ms + sched_graph(node->controller.plan)->cluster_delay_ms;
+    int64_t limit = action->op.timeout_ms + sched_graph(node->controller.plan)->cluster_delay_ms;
 
     return one->since > 0 && (node->wall - one->since) * 1000 > limit;
 }
 
-static void await(struct node *node, const struct operation *one)
+static void await(struct node *node, const struct pending *one)
 {
     struct controller *controller = &node->controller;
 
@@ -151,14 +151,14 @@ static void await(struct node *node, const struct operation *one)
     controller->adopted[controller->n_adopted++] = (struct adopted){hf_strdup(one->key), one->same->id};
 }
 
-static void place(struct node *node, const struct operations *all, const struct graph_action *action)
+static void place(struct node *node, const struct pendings *all, const struct graph_action *action)
 {
-    for (struct operation *one = find_first(all, action); one != NULL; one = next_of(all, one)) {
+    for (struct pending *one = find_first(all, action); one != NULL; one = next_of(all, one)) {
         if (is_lost(node, one, action))
             continue;
         if (is_next(one) && one->same == action) {
             await(node, one);
-        } else if (!is_next(one) && one->interval_ms == 0 && strcmp(action->task, "notify") != 0) {
+        } else if (!is_next(one) && one->interval_ms == 0 && strcmp(action->op.task, "notify") != 0) {
             transition_hold(node->controller.walk, action->id);
             node->controller.held = true;
         }
@@ -168,7 +168,7 @@ static void place(struct node *node, const struct operations *all, const struct 
 void underway_take_over(struct node *node)
 {
     const struct sched_graph *graph = sched_graph(node->controller.plan);
-    struct operations all = find_pending(node);
+    struct pendings all = find_pending(node);
 
     underway_forget(&node->controller);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
@@ -200,22 +200,22 @@ bool underway_action(const struct node *node, const char *key, int *action)
 }
 
 /* Whether the next plan will know of it: what leaves no trace in the CIB had better end first. */
-static bool is_seen(const struct node *node, const struct operations *all, const struct graph_action *action)
+static bool is_seen(const struct node *node, const struct pendings *all, const struct graph_action *action)
 {
     int64_t id = 0;
 
-    if (action->kind != GRAPH_RSC_OP || action->interval_ms > 0 || !hf_parse_int64(action->node_id, &id) ||
+    if (action->kind != GRAPH_RSC_OP || action->op.interval_ms > 0 || !hf_parse_int64(action->node_id, &id) ||
         !node_is_member(node, (uint32_t)id))
         return true;
-    for (struct operation *one = find_first(all, action); one != NULL; one = next_of(all, one))
-        if (one->interval_ms == 0 && strcmp(one->task, action->task) == 0)
+    for (struct pending *one = find_first(all, action); one != NULL; one = next_of(all, one))
+        if (one->interval_ms == 0 && strcmp(one->task, action->op.task) == 0)
             return true;
     return false;
 }
 
 bool underway_is_known(const struct node *node)
 {
-    struct operations all = find_pending(node);
+    struct pendings all = find_pending(node);
     const struct graph_action *action;
     bool known = true;
 
@@ -225,7 +225,7 @@ bool underway_is_known(const struct node *node)
     return known;
 }
 
-static bool is_pending(const struct operations *all, const char *key)
+static bool is_pending(const struct pendings *all, const char *key)
 {
     for (size_t i = 0; i < all->count; i++)
         if (strcmp(all->list[i].key, key) == 0)
@@ -236,7 +236,7 @@ static bool is_pending(const struct operations *all, const char *key)
 void underway_check(struct node *node)
 {
     struct controller *controller = &node->controller;
-    struct operations all = {0};
+    struct pendings all = {0};
     int action;
 
     if (controller->walk == NULL || controller->n_adopted == 0)

@@ -63,7 +63,7 @@ struct vip {
 /* A monitor's result that speaks of another role than the guard: one of the two is late. */
 struct doubt {
     int64_t until;
-    struct runner_result result;
+    struct operation_result result;
 };
 
 /* A VIP that a node lost by itself, and that another may be about to take. */
@@ -226,15 +226,12 @@ static const xmlNode *history_of(const struct node *node, const char *resource)
 static void cancel_monitors(struct node *node, const xmlNode *lrm_resource)
 {
     HF_XML_EACH (op, lrm_resource, "lrm_rsc_op") {
-        uint64_t interval = number(op, "interval");
-        struct node_effect *effect;
+        struct operation monitor = {.resource = hf_xml_get_or(lrm_resource, "id", ""),
+                                    .task = hf_xml_get_or(op, "operation", ""),
+                                    .interval_ms = (uint32_t)number(op, "interval")};
 
-        if (interval == 0 || strcmp(hf_xml_get_or(op, "op-status", ""), "-1") == 0)
-            continue;
-        effect = node_effect_add(node, NODE_CANCEL);
-        effect->resource = hf_strdup(hf_xml_get_or(lrm_resource, "id", ""));
-        effect->operation = hf_strdup(hf_xml_get_or(op, "operation", ""));
-        effect->interval_ms = (uint32_t)interval;
+        if (monitor.interval_ms > 0 && strcmp(hf_xml_get_or(op, "op-status", ""), "-1") != 0)
+            executor_cancel(node, &monitor);
     }
 }
 
@@ -490,52 +487,51 @@ static int role_of(int32_t rc)
 }
 
 /* Whether the monitor found the role that it was not started for. */
-static bool finds_other_role(const struct runner_result *result)
+static bool finds_other_role(const struct operation_result *result)
 {
-    int found = role_of(result->rc), wanted = role_of(result->expected_rc);
+    int found = role_of(result->rc), wanted = role_of(result->op.target_rc);
 
-    return result->interval_ms > 0 && strcmp(result->operation, "monitor") == 0 &&
+    return result->op.interval_ms > 0 && strcmp(result->op.task, "monitor") == 0 &&
            result->status == RUNNER_DONE && found >= 0 && wanted >= 0 && found != wanted;
 }
 
-static void keep_in_doubt(struct node *node, const struct runner_result *result)
+static void keep_in_doubt(struct node *node, const struct operation_result *result)
 {
     struct vips *vips = node->vips;
 
     hf_grow(&vips->doubts, &vips->doubts_capacity, vips->n_doubts + 1, sizeof(*vips->doubts));
     vips->doubts[vips->n_doubts].until = node->now + SETTLE_MS;
-    runner_result_copy(&vips->doubts[vips->n_doubts++].result, result);
+    operation_result_copy(&vips->doubts[vips->n_doubts++].result, result);
 }
 
 /* What a monitor says now is worth more than what it said before and was not believed. */
-static void drop_doubts(struct node *node, const struct runner_result *newer)
+static void drop_doubts(struct node *node, const struct operation_result *newer)
 {
     struct vips *vips = node->vips;
     size_t kept = 0;
 
     for (size_t i = 0; i < vips->n_doubts; i++) {
-        struct runner_result *old = &vips->doubts[i].result;
+        struct operation_result *old = &vips->doubts[i].result;
 
-        if (old->interval_ms == newer->interval_ms && strcmp(old->resource, newer->resource) == 0 &&
-            strcmp(old->operation, newer->operation) == 0)
-            runner_result_clear(old);
+        if (operation_same(&old->op, &newer->op))
+            operation_result_clear(old);
         else
             vips->doubts[kept++] = vips->doubts[i];
     }
     vips->n_doubts = kept;
 }
 
-enum vip_verdict vip_judge(struct node *node, const struct runner_result *result, bool again)
+enum vip_verdict vip_judge(struct node *node, const struct operation_result *result, bool again)
 {
-    const struct vip *vip = find(node, result->resource);
+    const struct vip *vip = find(node, result->op.resource);
 
     if (!again)
         drop_doubts(node, result);
-    if (vip != NULL && finds_other_role(result) && result->call_id < vip->last_call)
+    if (vip != NULL && finds_other_role(result) && result->op.call_id < vip->last_call)
         return VIP_OUTDATED;
     if (vip == NULL || !vip->there || !node->vips->attached)
         return VIP_RECORD;
-    if (strcmp(result->operation, "promote") == 0 && (vip->taken || vip->unfit != NULL) && !vip->promoted &&
+    if (strcmp(result->op.task, "promote") == 0 && (vip->taken || vip->unfit != NULL) && !vip->promoted &&
         (result->status == RUNNER_TIMEOUT || (result->status == RUNNER_DONE && result->rc != RUNNER_OCF_OK)))
         return VIP_LOST_RACE;
     if (!finds_other_role(result))
@@ -548,22 +544,22 @@ enum vip_verdict vip_judge(struct node *node, const struct runner_result *result
     return VIP_WAIT;
 }
 
-bool vip_monitors_anew(const struct node *node, const struct runner_result *result)
+bool vip_monitors_anew(const struct node *node, const struct operation_result *result)
 {
     HF_CLEANUP(hf_freep)
-    char *id = hf_asprintf("%s_%s_%" PRIu32, result->resource, result->operation, result->interval_ms);
-    const xmlNode *entry = history_of(node, result->resource);
+    char *id = hf_asprintf("%s_%s_%" PRIu32, result->op.resource, result->op.task, result->op.interval_ms);
+    const xmlNode *entry = history_of(node, result->op.resource);
     const xmlNode *op = entry == NULL ? NULL : hf_xml_child_by_id(entry, "lrm_rsc_op", id);
 
-    return op != NULL && number(op, "call-id") > result->call_id;
+    return op != NULL && number(op, "call-id") > result->op.call_id;
 }
 
 /* The runner remembers the last failure for ever: if it is one of these, it was none. */
-bool vip_judge_history(struct node *node, const struct runner_result *result)
+bool vip_judge_history(struct node *node, const struct operation_result *result)
 {
-    const struct vip *vip = find(node, result->resource);
+    const struct vip *vip = find(node, result->op.resource);
 
-    if (!vip_is(result->class, result->provider, result->type) || !finds_other_role(result))
+    if (!vip_is(result->op.class, result->op.provider, result->op.type) || !finds_other_role(result))
         return true;
     if (result->history == RUNNER_FAILURE)
         return false;
@@ -586,7 +582,7 @@ static void resolve_doubts(struct node *node)
         }
         memmove(vips->doubts + i, vips->doubts + i + 1, (--vips->n_doubts - i) * sizeof(*vips->doubts));
         executor_judged(node, &doubt.result);
-        runner_result_clear(&doubt.result);
+        operation_result_clear(&doubt.result);
     }
 }
 
@@ -723,14 +719,13 @@ void vip_forget_told(struct node *node)
     node->vips->n_told = 0;
 }
 
-const char *vip_successor(const struct sched_output *plan, const struct graph_resource *resource,
-                          const char *from)
+const char *vip_successor(const struct sched_output *plan, const char *resource, const char *from)
 {
     int count;
     const struct sched_promotion *list = sched_promotions(plan, &count);
 
     for (int i = 0; i < count; i++)
-        if (is_vip(&list[i]) && list[i].promoted && strcmp(list[i].resource, resource->id) == 0 &&
+        if (is_vip(&list[i]) && list[i].promoted && strcmp(list[i].resource, resource) == 0 &&
             strcmp(list[i].node, from) != 0)
             return list[i].node;
     return NULL;
@@ -914,7 +909,7 @@ void vip_free(struct node *node)
         free(vips->list[i].unfit_said);
     }
     for (size_t i = 0; i < vips->n_doubts; i++)
-        runner_result_clear(&vips->doubts[i].result);
+        operation_result_clear(&vips->doubts[i].result);
     for (size_t i = 0; i < vips->n_moving; i++)
         free(vips->moving[i].resource);
     vip_forget_told(node);

@@ -112,11 +112,11 @@ static void set_stack(struct environment *environment)
         environment_set(environment, stack[i][0], stack[i][1]);
 }
 
-static void set_ocf(struct environment *environment, const struct runner_call *call,
+static void set_ocf(struct environment *environment, const struct operation *call,
                     const struct runner_places *places)
 {
-    for (size_t i = 0; i < call->param_count; i++) {
-        const struct runner_param *param = &call->params[i];
+    for (size_t i = 0; i < call->n_params; i++) {
+        const struct operation_param *param = &call->params[i];
         /* The one parameter that the API passes without prefix. */
         bool plain = strcmp(param->name, "OCF_CHECK_LEVEL") == 0;
         char *name;
@@ -144,7 +144,7 @@ static void set_ocf(struct environment *environment, const struct runner_call *c
     environment_set(environment, "OCF_RESOURCE_PROVIDER", call->provider);
 }
 
-static char **make_environment(const struct runner_call *call, enum runner_class class,
+static char **make_environment(const struct operation *call, enum runner_class class,
                                const struct runner_places *places, char *const base[])
 {
     struct environment environment = {0};
@@ -173,7 +173,7 @@ static bool plain_name(const char *name)
     return name[0] != '\0' && strchr(name, '/') == NULL && strcmp(name, "..") != 0 && strcmp(name, ".") != 0;
 }
 
-static struct hf_error *check_names(const struct runner_call *call, enum runner_class class)
+static struct hf_error *check_names(const struct operation *call, enum runner_class class)
 {
     switch (class) {
     case RUNNER_OCF:
@@ -204,12 +204,12 @@ static struct hf_error *check_names(const struct runner_call *call, enum runner_
     }
 }
 
-struct hf_error *runner_command_make(const struct runner_call *call, enum runner_class class,
+struct hf_error *runner_command_make(const struct operation *call, enum runner_class class,
                                      const struct runner_places *places, char *const base[],
                                      struct runner_command *command)
 {
     struct hf_error *error = check_names(call, class);
-    bool monitor = strcmp(call->operation, "monitor") == 0;
+    bool monitor = strcmp(call->task, "monitor") == 0;
 
     *command = (struct runner_command){0};
     if (error != NULL)
@@ -217,15 +217,15 @@ struct hf_error *runner_command_make(const struct runner_call *call, enum runner
     switch (class) {
     case RUNNER_OCF:
         command->path = hf_asprintf("%s/resource.d/%s/%s", places->ocf_root, call->provider, call->type);
-        command->argv[1] = hf_strdup(call->operation);
+        command->argv[1] = hf_strdup(call->task);
         break;
     case RUNNER_LSB:
         command->path = runner_script_path(places, call->type);
-        command->argv[1] = hf_strdup(monitor ? "status" : call->operation);
+        command->argv[1] = hf_strdup(monitor ? "status" : call->task);
         break;
     default:
         command->path = hf_strdup(class == RUNNER_STONITH ? places->fence : places->systemd);
-        command->argv[1] = hf_strdup(call->operation);
+        command->argv[1] = hf_strdup(call->task);
         command->argv[2] = hf_strdup(call->type);
     }
     command->argv[0] = hf_strdup(command->path);
@@ -277,7 +277,7 @@ int runner_exit_code(enum runner_class class, const char *operation, int exit_st
     return exit_status >= 0 && exit_status <= RUNNER_OCF_FAILED_PROMOTED ? exit_status : RUNNER_OCF_ERROR;
 }
 
-struct runner_refusal runner_exec_failure(int error)
+struct operation_result runner_exec_failure(int error)
 {
     switch (error) {
     case ENOENT:
@@ -285,11 +285,11 @@ struct runner_refusal runner_exec_failure(int error)
     case ENOTDIR:
     case EINVAL:
     case ENOEXEC:
-        return (struct runner_refusal){.rc = RUNNER_OCF_NOT_INSTALLED, .status = RUNNER_NOT_INSTALLED};
+        return (struct operation_result){.rc = RUNNER_OCF_NOT_INSTALLED, .status = RUNNER_NOT_INSTALLED};
     case EACCES:
     case EPERM:
-        return (struct runner_refusal){.rc = RUNNER_OCF_INSUFFICIENT_PRIV, .status = RUNNER_ERROR};
+        return (struct operation_result){.rc = RUNNER_OCF_INSUFFICIENT_PRIV, .status = RUNNER_ERROR};
     default:
-        return (struct runner_refusal){.rc = RUNNER_OCF_ERROR, .status = RUNNER_ERROR};
+        return (struct operation_result){.rc = RUNNER_OCF_ERROR, .status = RUNNER_ERROR};
     }
 }

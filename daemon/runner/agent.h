@@ -53,7 +53,7 @@ char *runner_script_path(const struct runner_places *places, const char *type);
 /* Makes the command of a call. class: resolved; base: the environment to start from ("NAME=value", NULL at
  * the end), whose OCF_ variables and those that systemd meant for the runner itself are left out.
  * HF_USAGE if the call names a class that there is none of, or a provider or type with a '/' inside. */
-struct hf_error *runner_command_make(const struct runner_call *call, enum runner_class class,
+struct hf_error *runner_command_make(const struct operation *call, enum runner_class class,
                                      const struct runner_places *places, char *const base[],
                                      struct runner_command *command) HF_MUST_CHECK;
 void runner_command_clear(struct runner_command *command);
@@ -62,9 +62,6 @@ void runner_command_clear(struct runner_command *command);
 int runner_exit_code(enum runner_class class, const char *operation, int exit_status);
 
 /* The OCF code and status for an agent that could not be executed with this errno value. */
-struct runner_refusal {
-    int rc;
-    enum runner_status status;
-} runner_exec_failure(int error);
+struct operation_result runner_exec_failure(int error);
 
 #endif

@@ -28,7 +28,7 @@ struct asked {
     bool cancel;             /* a CANCEL; else a RUN */
     bool doubtful;           /* sent over a connection that was lost since */
     bool reported;           /* a recurring one: its first result is known */
-    struct runner_call call; /* without parameters */
+    struct operation call;   /* without parameters */
 };
 
 struct runner_client {
@@ -60,35 +60,28 @@ static void retry_later(struct runner_client *client);
 
 static void asked_drop(struct runner_client *client, size_t index)
 {
-    runner_call_clear(&client->asked[index].call);
+    operation_clear(&client->asked[index].call);
     client->asked_count--;
     memmove(client->asked + index, client->asked + index + 1,
             (client->asked_count - index) * sizeof(*client->asked));
 }
 
-static void asked_add(struct runner_client *client, bool cancel, const struct runner_call *call)
+static void asked_add(struct runner_client *client, bool cancel, const struct operation *call)
 {
-    struct runner_call bare = *call;
+    struct operation bare = *call;
 
     bare.params = NULL;
-    bare.param_count = 0;
+    bare.n_params = 0;
     hf_grow(&client->asked, &client->asked_capacity, client->asked_count + 1, sizeof(*client->asked));
 
     struct asked *asked = &client->asked[client->asked_count++];
 
     *asked = (struct asked){.cancel = cancel};
-    runner_call_copy(&asked->call, &bare);
-}
-
-static bool same_recurring(const struct runner_call *call, const char *resource, const char *operation,
-                           uint32_t interval_ms)
-{
-    return call->interval_ms == interval_ms && strcmp(call->resource, resource) == 0 &&
-           strcmp(call->operation, operation) == 0;
+    operation_copy(&asked->call, &bare);
 }
 
 /* Strikes off what this result is the last word on. */
-static void asked_answered(struct runner_client *client, const struct runner_result *result)
+static void asked_answered(struct runner_client *client, const struct operation_result *result)
 {
     bool over = result->status == RUNNER_CANCELLED || result->status == RUNNER_INVALID;
     bool cancel_answered = false;
@@ -98,11 +91,10 @@ static void asked_answered(struct runner_client *client, const struct runner_res
         bool strike;
 
         if (asked->cancel)
-            strike = over && !cancel_answered &&
-                     same_recurring(&asked->call, result->resource, result->operation, result->interval_ms);
+            strike = over && !cancel_answered && operation_same(&asked->call, &result->op);
         else
-            strike = asked->call.id == result->call_id && (result->interval_ms == 0 || over);
-        asked->reported = asked->reported || (!asked->cancel && asked->call.id == result->call_id);
+            strike = asked->call.call_id == result->op.call_id && (result->op.interval_ms == 0 || over);
+        asked->reported = asked->reported || (!asked->cancel && asked->call.call_id == result->op.call_id);
         cancel_answered = cancel_answered || (strike && asked->cancel);
         if (strike)
             asked_drop(client, i);
@@ -128,26 +120,15 @@ static bool tell_one_lost(struct runner_client *client)
         if (!client->asked[i].doubtful)
             continue;
 
-        struct runner_call call = client->asked[i].call;
-        const struct runner_result result = {.call_id = client->asked[i].cancel ? 0 : call.id,
-                                             .resource = call.resource,
-                                             .operation = call.operation,
-                                             .interval_ms = call.interval_ms,
-                                             .expected_rc = call.expected_rc,
-                                             .class = call.class,
-                                             .provider = call.provider,
-                                             .type = call.type,
-                                             .rc = RUNNER_OCF_ERROR,
-                                             .status = RUNNER_NOT_CONNECTED,
-                                             .reason = (char *)"the agent runner was lost while it ran this",
-                                             .output = (char *)"",
-                                             .userdata = call.userdata,
-                                             .userdata_length = call.userdata_length};
+        struct operation call = client->asked[i].call;
+        struct operation_result result =
+            operation_result_of(&call, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED, 0);
 
-        client->asked[i].call = (struct runner_call){0};
+        result.reason = "the agent runner was lost while it ran this";
+        client->asked[i].call = (struct operation){0};
         asked_drop(client, i);
         client->hooks->result(client->context, &result);
-        runner_call_clear(&call);
+        operation_clear(&call);
         return true;
     }
     return false;
@@ -187,19 +168,18 @@ static struct hf_error *send_frame(struct runner_client *client, const struct ru
     return error;
 }
 
-struct hf_error *runner_client_run(struct runner_client *client, const struct runner_call *call)
+struct hf_error *runner_client_run(struct runner_client *client, const struct operation *call)
 {
     /* Encoding reads only, so the caller's strings can be lent to the frame. */
     const struct runner_frame frame = {.type = RUNNER_RUN, .call = *call};
     struct hf_error *error = send_frame(client, &frame);
 
     if (error != NULL)
-        return hf_error_wrap(error, "%s of %s", call->operation, call->resource);
+        return hf_error_wrap(error, "%s of %s", call->task, call->resource);
     for (size_t i = 0; call->interval_ms > 0 && i < client->asked_count; i++) {
         const struct asked *asked = &client->asked[i];
 
-        if (asked->cancel ||
-            !same_recurring(&asked->call, call->resource, call->operation, call->interval_ms))
+        if (asked->cancel || !operation_same(&asked->call, call))
             continue;
         asked_drop(client, i);
         break;
@@ -208,24 +188,13 @@ struct hf_error *runner_client_run(struct runner_client *client, const struct ru
     return NULL;
 }
 
-struct hf_error *runner_client_cancel(struct runner_client *client, const char *resource,
-                                      const char *operation, uint32_t interval_ms)
+struct hf_error *runner_client_cancel(struct runner_client *client, const struct operation *op)
 {
-    const struct runner_frame frame = {.type = RUNNER_CANCEL,
-                                       .resource = (char *)resource,
-                                       .operation = (char *)operation,
-                                       .interval_ms = interval_ms};
-    const struct runner_call call = {.resource = (char *)resource,
-                                     .operation = (char *)operation,
-                                     .interval_ms = interval_ms,
-                                     .expected_rc = -1,
-                                     .class = (char *)"",
-                                     .provider = (char *)"",
-                                     .type = (char *)""};
+    const struct runner_frame frame = {.type = RUNNER_CANCEL, .call = runner_cancel_of(op)};
     struct hf_error *error = send_frame(client, &frame);
 
     if (error == NULL)
-        asked_add(client, true, &call);
+        asked_add(client, true, &frame.call);
     return error;
 }
 
@@ -311,7 +280,7 @@ static void greeted(struct runner_client *client, uint64_t instance)
 static void note_known(struct runner_client *client, uint64_t call_id)
 {
     for (size_t i = 0; i < client->asked_count; i++)
-        if (!client->asked[i].cancel && client->asked[i].call.id == call_id)
+        if (!client->asked[i].cancel && client->asked[i].call.call_id == call_id)
             client->asked[i].doubtful = false;
 }
 
@@ -328,7 +297,7 @@ static struct hf_error *handle(struct runner_client *client, const struct runner
         return NULL;
     case RUNNER_HISTORY:
         if (client->checking)
-            note_known(client, frame->result.call_id);
+            note_known(client, frame->result.op.call_id);
         else if (client->hooks->history != NULL)
             client->hooks->history(client->context, &frame->result);
         return NULL;

@@ -25,9 +25,9 @@ struct runner_client_hooks {
     /* The connection was lost; it is being made again. May be NULL. */
     void (*detached)(void *context);
     /* A result; runner_client_ack(result->sequence) once it is safe (not for sequence 0). */
-    void (*result)(void *context, const struct runner_result *result);
+    void (*result)(void *context, const struct operation_result *result);
     /* Answers to runner_client_list(): entries, then the end. May be NULL if it is never called. */
-    void (*history)(void *context, const struct runner_result *entry);
+    void (*history)(void *context, const struct operation_result *entry);
     void (*history_end)(void *context);
 };
 
@@ -44,10 +44,8 @@ struct runner_client *runner_client_new(qb_loop_t *loop, const struct runner_cli
 void runner_client_free(struct runner_client *client);
 
 /* call is copied. HF_REFUSED (and nothing is sent) if it breaks a limit of protocol.h. */
-struct hf_error *runner_client_run(struct runner_client *client,
-                                   const struct runner_call *call) HF_MUST_CHECK;
-struct hf_error *runner_client_cancel(struct runner_client *client, const char *resource,
-                                      const char *operation, uint32_t interval_ms) HF_MUST_CHECK;
+struct hf_error *runner_client_run(struct runner_client *client, const struct operation *call) HF_MUST_CHECK;
+struct hf_error *runner_client_cancel(struct runner_client *client, const struct operation *op) HF_MUST_CHECK;
 struct hf_error *runner_client_forget(struct runner_client *client, const char *resource) HF_MUST_CHECK;
 /* Its recurring operations run now, and then after their interval again: what they look at has changed. */
 struct hf_error *runner_client_hurry(struct runner_client *client, const char *resource) HF_MUST_CHECK;

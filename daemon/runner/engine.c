@@ -11,7 +11,7 @@
 /* An agent that could not be started: its end is an event of its own, after the one that asked for it. */
 struct stillborn {
     uint64_t run;
-    struct runner_end end;
+    struct operation_result end;
     char *reason;
 };
 
@@ -73,7 +73,7 @@ const struct runner_queue *runner_engine_queue(const struct runner_engine *engin
 
 /* --- performing --- */
 
-static void process_done(void *context, uint64_t run, const struct runner_end *end)
+static void process_done(void *context, uint64_t run, const struct operation_result *end)
 {
     struct runner_engine *engine = context;
 
@@ -88,12 +88,12 @@ static void process_done(void *context, uint64_t run, const struct runner_end *e
 
 static void start(struct runner_engine *engine, const struct runner_todo *todo)
 {
-    struct runner_end end;
+    struct operation_result end;
     char *reason;
     struct runner_process *process = runner_process_start(engine->loop, &engine->places, todo->run,
                                                           todo->call, process_done, engine, &end, &reason);
 
-    hf_debug("%s: %s begins", todo->call->resource, todo->call->operation);
+    hf_debug("%s: %s begins", todo->call->resource, todo->call->task);
     if (process != NULL) {
         hf_grow(&engine->processes, &engine->process_capacity, engine->process_count + 1,
                 sizeof(*engine->processes));
@@ -169,16 +169,16 @@ static void set_timer(struct runner_engine *engine)
 /* What the owner will be told, the log is told too. */
 static void log_results(struct runner_engine *engine)
 {
-    const struct runner_result *result;
+    const struct operation_result *result;
 
     while ((result = runner_queue_outbox(engine->queue, engine->logged)) != NULL) {
-        int expected = result->expected_rc < 0 ? RUNNER_OCF_OK : result->expected_rc;
+        int expected = result->op.target_rc < 0 ? RUNNER_OCF_OK : result->op.target_rc;
         bool good =
             result->status == RUNNER_CANCELLED || (result->status == RUNNER_DONE && result->rc == expected);
 
         hf_log(good ? LOG_INFO : LOG_WARNING, "%s: %s every %u ms: %s, rc %d (%s) after %u ms%s%s",
-               result->resource, result->operation, result->interval_ms, runner_status_text(result->status),
-               result->rc, runner_ocf_text(result->rc), result->exec_ms,
+               result->op.resource, result->op.task, result->op.interval_ms,
+               runner_status_text(result->status), result->rc, runner_ocf_text(result->rc), result->exec_ms,
                result->reason[0] == '\0' ? "" : ": ", result->reason);
         engine->logged = result->sequence;
     }

@@ -23,8 +23,7 @@ struct runner_process {
     qb_loop_t *loop;
     uint64_t run;
     enum runner_class class;
-    char *operation;
-    struct runner_call call; /* a copy: what failed may have to be told without its secrets */
+    struct operation call;   /* a copy: what failed may have to be told without its secrets */
     char *log;               /* NULL: the agent's log goes only to the system's */
     uint64_t began;          /* ms */
     qb_loop_timer_handle look;
@@ -82,9 +81,8 @@ void runner_process_free(struct runner_process *process)
     qb_loop_timer_del(process->loop, process->look);
     runner_capture_clear(&process->output);
     runner_capture_clear(&process->errors);
-    runner_call_clear(&process->call);
+    operation_clear(&process->call);
     runner_agentlog_close(process->log);
-    free(process->operation);
     free(process->waited);
     free(process);
 }
@@ -116,24 +114,25 @@ static int32_t readable(int32_t fd, int32_t revents, void *data)
     return 0;
 }
 
-static struct runner_end end_of(const struct runner_process *process, int status, char **reason)
+static struct operation_result end_of(const struct runner_process *process, int status, char **reason)
 {
     /* Only OCF agents (and our own systemd helper) speak of exit reasons. */
     *reason = process->class == RUNNER_LSB ? hf_strdup("") : runner_capture_reason(&process->errors);
     if (!WIFSIGNALED(status))
-        return (struct runner_end){
-            .rc = runner_exit_code(process->class, process->operation, WEXITSTATUS(status)),
+        return (struct operation_result){
+            .rc = runner_exit_code(process->class, process->call.task, WEXITSTATUS(status)),
             .status = RUNNER_DONE};
     if (!process->signalled) {
         free(*reason);
-        *reason = hf_asprintf("%s was killed by signal %d (%s)", process->operation, WTERMSIG(status),
+        *reason = hf_asprintf("%s was killed by signal %d (%s)", process->call.task, WTERMSIG(status),
                               strsignal(WTERMSIG(status)));
     }
-    return (struct runner_end){.rc = RUNNER_OCF_ERROR, .status = RUNNER_ERROR};
+    return (struct operation_result){.rc = RUNNER_OCF_ERROR, .status = RUNNER_ERROR};
 }
 
 /* Of a failure: also what the agent logged, and what it printed. */
-static void complete_reason(const struct runner_process *process, const struct runner_end *end, char **reason)
+static void complete_reason(const struct runner_process *process, const struct operation_result *end,
+                            char **reason)
 {
     HF_CLEANUP(hf_freep) char *said = *reason, *log = NULL, *printed = NULL, *raw = NULL;
 
@@ -163,7 +162,7 @@ static void finish_stream(const struct runner_process *process, int fd, struct r
 }
 
 /* As long as nobody knows what the agent calls private, what it was given is, other than paths. */
-static bool is_private(const char *list, const struct runner_param *param)
+static bool is_private(const char *list, const struct operation_param *param)
 {
     HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", param->name);
 
@@ -173,14 +172,14 @@ static bool is_private(const char *list, const struct runner_param *param)
 }
 
 /* An agent may print a password that it was given; what it says is recorded. */
-static void erase_secrets(const struct runner_call *call, char *text)
+static void erase_secrets(const struct operation *call, char *text)
 {
     const char *list = "";
 
-    for (size_t i = 0; i < call->param_count; i++)
+    for (size_t i = 0; i < call->n_params; i++)
         if (strcmp(call->params[i].name, RUNNER_PRIVATE_PARAM) == 0)
             list = call->params[i].value;
-    for (size_t i = 0; i < call->param_count; i++)
+    for (size_t i = 0; i < call->n_params; i++)
         if (is_private(list, &call->params[i]))
             hf_secret_erase(text, call->params[i].value);
 }
@@ -204,7 +203,7 @@ static int32_t ended(int32_t fd, int32_t revents, void *data)
     HF_CLEANUP(hf_freep)
     char *output =
         runner_capture_text(runner_capture_empty(&process->errors) ? &process->output : &process->errors);
-    struct runner_end end = end_of(process, status, &reason);
+    struct operation_result end = end_of(process, status, &reason);
 
     complete_reason(process, &end, &reason);
     erase_secrets(&process->call, reason);
@@ -217,9 +216,11 @@ static int32_t ended(int32_t fd, int32_t revents, void *data)
 }
 
 /* Fills end for an agent that did not come to run. */
-static void refuse(struct runner_end *end, struct runner_refusal refusal, const char *reason)
+static void refuse(struct operation_result *end, int error, const char *reason)
 {
-    *end = (struct runner_end){.rc = refusal.rc, .status = refusal.status, .reason = reason, .output = ""};
+    *end = runner_exec_failure(error);
+    end->reason = reason;
+    end->output = "";
 }
 
 static uint64_t now_ms(void)
@@ -238,7 +239,7 @@ static void look(void *data)
 
     if (pipe >= 0) {
         hf_notice("%s: %s waited for the end of what a service prints; it goes on", process->call.resource,
-                  process->operation);
+                  process->call.task);
         runner_relay(process->call.resource, pipe);
         close(pipe);
         next = LOOK_FIRST;
@@ -263,8 +264,8 @@ static void close_log(char **path)
 }
 
 struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner_places *places, uint64_t run,
-                                            const struct runner_call *call, runner_process_done *done,
-                                            void *context, struct runner_end *end, char **reason)
+                                            const struct operation *call, runner_process_done *done,
+                                            void *context, struct operation_result *end, char **reason)
 {
     struct runner_command command;
     struct hf_child child;
@@ -279,14 +280,14 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
         class = runner_class_resolve(class, access(script, F_OK) == 0);
     }
 
-    if (class == RUNNER_OCF && strcmp(call->operation, "meta-data") != 0)
+    if (class == RUNNER_OCF && strcmp(call->task, "meta-data") != 0)
         here.log = log = runner_agentlog_open();
 
     struct hf_error *error = runner_command_make(call, class, &here, environ, &command);
 
     if (error != NULL) {
         *reason = hf_strdup(hf_error_text(error));
-        refuse(end, runner_exec_failure(ENOENT), *reason);
+        refuse(end, ENOENT, *reason);
         hf_error_free(error);
         return NULL;
     }
@@ -297,7 +298,7 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
 
     if (failure != 0) {
         *reason = hf_asprintf("%s: %s", command.path, strerror(failure));
-        refuse(end, runner_exec_failure(failure), *reason);
+        refuse(end, failure, *reason);
         runner_command_clear(&command);
         return NULL;
     }
@@ -305,18 +306,17 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
 
     struct runner_process *process = hf_calloc(1, sizeof(*process));
     /* Of meta-data nothing may be missing. */
-    bool whole = strcmp(call->operation, "meta-data") == 0;
+    bool whole = strcmp(call->task, "meta-data") == 0;
 
     process->loop = loop;
     process->run = run;
     process->class = class;
-    process->operation = hf_strdup(call->operation);
     process->began = now_ms();
     process->child = child;
     if (log != NULL)
         runner_leftover_note(log, child.pid);
     process->log = HF_STEAL(log);
-    runner_call_copy(&process->call, call);
+    operation_copy(&process->call, call);
     runner_capture_init(&process->output, whole ? RUNNER_OUTPUT_LONG : RUNNER_OUTPUT_MAX);
     runner_capture_init(&process->errors, RUNNER_OUTPUT_MAX);
     process->done = done;

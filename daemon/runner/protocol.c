@@ -5,145 +5,61 @@
 
 #include "lib/wire.h"
 
-static void free_text(char **text)
-{
-    free(*text);
-    *text = NULL;
-}
-
-void runner_call_clear(struct runner_call *call)
-{
-    free(call->resource);
-    free(call->operation);
-    free(call->class);
-    free(call->provider);
-    free(call->type);
-    for (size_t i = 0; i < call->param_count; i++) {
-        free(call->params[i].name);
-        free(call->params[i].value);
-    }
-    free(call->params);
-    free(call->userdata);
-    *call = (struct runner_call){0};
-}
-
-void runner_result_clear(struct runner_result *result)
-{
-    free(result->resource);
-    free(result->operation);
-    free(result->class);
-    free(result->provider);
-    free(result->type);
-    free(result->reason);
-    free(result->output);
-    free(result->userdata);
-    *result = (struct runner_result){0};
-}
-
 void runner_frame_clear(struct runner_frame *frame)
 {
-    free_text(&frame->resource);
-    free_text(&frame->operation);
-    runner_call_clear(&frame->call);
-    runner_result_clear(&frame->result);
+    free(frame->resource);
+    operation_clear(&frame->call);
+    operation_result_clear(&frame->result);
     *frame = (struct runner_frame){0};
 }
 
-struct runner_result runner_call_result(const struct runner_call *call, int32_t rc, enum runner_status status,
-                                        int64_t time)
+struct operation runner_cancel_of(const struct operation *op)
 {
-    return (struct runner_result){
-        .call_id = call->id,
-        .resource = call->resource,
-        .operation = call->operation,
-        .interval_ms = call->interval_ms,
-        .expected_rc = call->expected_rc,
-        .class = call->class,
-        .provider = call->provider,
-        .type = call->type,
-        .rc = rc,
-        .status = status,
-        .reason = "",
-        .output = "",
-        .start_time = time,
-        .rc_change_time = time,
-        .userdata = call->userdata,
-        .userdata_length = call->userdata_length,
-    };
-}
-
-void runner_call_param(struct runner_call *call, const char *name, const char *value)
-{
-    call->params = hf_realloc(call->params, call->param_count + 1, sizeof(*call->params));
-    call->params[call->param_count++] =
-        (struct runner_param){.name = hf_strdup(name), .value = hf_strdup(value)};
-}
-
-void runner_call_copy(struct runner_call *copy, const struct runner_call *call)
-{
-    *copy = *call;
-    copy->resource = hf_strdup(call->resource);
-    copy->operation = hf_strdup(call->operation);
-    copy->class = hf_strdup(call->class);
-    copy->provider = hf_strdup(call->provider);
-    copy->type = hf_strdup(call->type);
-    copy->params = NULL;
-    if (call->param_count > 0)
-        copy->params = hf_calloc(call->param_count, sizeof(*copy->params));
-    for (size_t i = 0; i < call->param_count; i++) {
-        copy->params[i].name = hf_strdup(call->params[i].name);
-        copy->params[i].value = hf_strdup(call->params[i].value);
-    }
-    copy->userdata = call->userdata_length == 0 ? NULL : hf_memdup(call->userdata, call->userdata_length);
-}
-
-void runner_result_copy(struct runner_result *copy, const struct runner_result *result)
-{
-    *copy = *result;
-    copy->resource = hf_strdup(result->resource);
-    copy->operation = hf_strdup(result->operation);
-    copy->class = hf_strdup(result->class);
-    copy->provider = hf_strdup(result->provider);
-    copy->type = hf_strdup(result->type);
-    copy->reason = hf_strdup(result->reason);
-    copy->output = hf_strdup(result->output);
-    copy->userdata =
-        result->userdata_length == 0 ? NULL : hf_memdup(result->userdata, result->userdata_length);
+    return (struct operation){.resource = op->resource,
+                              .task = op->task,
+                              .interval_ms = op->interval_ms,
+                              .target_rc = -1,
+                              .class = "",
+                              .provider = "",
+                              .type = ""};
 }
 
 /* --- encoding --- */
 
-static void put_call(struct hf_buf *buf, const struct runner_call *call)
+/* What tells it from the resource's other operations. */
+static void put_name(struct hf_buf *buf, const struct operation *op)
 {
-    hf_put_u64(buf, call->id);
-    hf_put_string(buf, call->resource);
-    hf_put_string(buf, call->operation);
-    hf_put_u32(buf, call->interval_ms);
+    hf_put_string(buf, op->resource);
+    hf_put_string(buf, op->task);
+    hf_put_u32(buf, op->interval_ms);
+}
+
+/* The agent, and what it is to answer. */
+static void put_agent(struct hf_buf *buf, const struct operation *op)
+{
+    hf_put_u32(buf, (uint32_t)op->target_rc);
+    hf_put_string(buf, op->class);
+    hf_put_string(buf, op->provider);
+    hf_put_string(buf, op->type);
+}
+
+static void put_call(struct hf_buf *buf, const struct operation *call)
+{
+    hf_put_u64(buf, call->call_id);
+    put_name(buf, call);
     hf_put_u32(buf, call->timeout_ms);
     hf_put_u32(buf, call->start_delay_ms);
-    hf_put_u32(buf, (uint32_t)call->expected_rc);
-    hf_put_string(buf, call->class);
-    hf_put_string(buf, call->provider);
-    hf_put_string(buf, call->type);
-    hf_put_u32(buf, (uint32_t)call->param_count);
-    for (size_t i = 0; i < call->param_count; i++) {
-        hf_put_string(buf, call->params[i].name);
-        hf_put_string(buf, call->params[i].value);
-    }
+    put_agent(buf, call);
+    operation_put_params(buf, call);
     hf_put_bytes(buf, call->userdata, call->userdata_length);
 }
 
-static void put_result(struct hf_buf *buf, const struct runner_result *result)
+static void put_result(struct hf_buf *buf, const struct operation_result *result)
 {
     hf_put_u64(buf, result->sequence);
-    hf_put_u64(buf, result->call_id);
-    hf_put_string(buf, result->resource);
-    hf_put_string(buf, result->operation);
-    hf_put_u32(buf, result->interval_ms);
-    hf_put_u32(buf, (uint32_t)result->expected_rc);
-    hf_put_string(buf, result->class);
-    hf_put_string(buf, result->provider);
-    hf_put_string(buf, result->type);
+    hf_put_u64(buf, result->op.call_id);
+    put_name(buf, &result->op);
+    put_agent(buf, &result->op);
     hf_put_u32(buf, (uint32_t)result->rc);
     hf_put_u8(buf, (uint8_t)(int8_t)result->status);
     hf_put_u8(buf, (uint8_t)result->history);
@@ -153,7 +69,7 @@ static void put_result(struct hf_buf *buf, const struct runner_result *result)
     hf_put_u64(buf, (uint64_t)result->rc_change_time);
     hf_put_u32(buf, result->exec_ms);
     hf_put_u32(buf, result->queue_ms);
-    hf_put_bytes(buf, result->userdata, result->userdata_length);
+    hf_put_bytes(buf, result->op.userdata, result->op.userdata_length);
 }
 
 static bool name_fits(const char *name, bool may_be_empty)
@@ -164,16 +80,16 @@ static bool name_fits(const char *name, bool may_be_empty)
 }
 
 /* What is wrong with a call, or NULL. The same rules for what is sent and what is received. */
-static const char *call_fault(const struct runner_call *call)
+static const char *call_fault(const struct operation *call)
 {
-    if (call->id == 0)
+    if (call->call_id == 0)
         return "its call id is 0";
-    if (!name_fits(call->resource, false) || !name_fits(call->operation, false) ||
+    if (!name_fits(call->resource, false) || !name_fits(call->task, false) ||
         !name_fits(call->class, false) || !name_fits(call->type, false) || !name_fits(call->provider, true))
         return "a resource id, operation, class or type is empty or longer than 1024 bytes";
-    if (call->param_count > RUNNER_PARAMS_MAX)
+    if (call->n_params > RUNNER_PARAMS_MAX)
         return "it has more than 1024 parameters";
-    for (size_t i = 0; i < call->param_count; i++) {
+    for (size_t i = 0; i < call->n_params; i++) {
         if (!name_fits(call->params[i].name, false) || strchr(call->params[i].name, '=') != NULL)
             return "a parameter's name is empty, longer than 1024 bytes or has a '=' inside";
         if (call->params[i].value == NULL)
@@ -184,17 +100,17 @@ static const char *call_fault(const struct runner_call *call)
     return NULL;
 }
 
-static const char *result_fault(const struct runner_result *result)
+static const char *result_fault(const struct operation_result *result)
 {
-    if (!name_fits(result->resource, false) || !name_fits(result->operation, false) ||
-        !name_fits(result->class, true) || !name_fits(result->type, true) ||
-        !name_fits(result->provider, true))
+    if (!name_fits(result->op.resource, false) || !name_fits(result->op.task, false) ||
+        !name_fits(result->op.class, true) || !name_fits(result->op.type, true) ||
+        !name_fits(result->op.provider, true))
         return "a resource id, operation, class or type is empty or longer than 1024 bytes";
     if (result->status < RUNNER_PENDING || result->status > RUNNER_INVALID)
         return "its status is none of -1 to 9";
     if ((unsigned)result->history > RUNNER_INFLIGHT)
         return "its history kind is none of 0 to 2";
-    if (result->userdata_length > RUNNER_USERDATA_MAX)
+    if (result->op.userdata_length > RUNNER_USERDATA_MAX)
         return "its user data is longer than 16384 bytes";
     return NULL;
 }
@@ -208,9 +124,9 @@ static const char *frame_fault(const struct runner_frame *frame)
     case RUNNER_HISTORY:
         return result_fault(&frame->result);
     case RUNNER_CANCEL:
-        if (!name_fits(frame->operation, false))
-            return "the operation to cancel is empty or longer than 1024 bytes";
-        /* fall through */
+        if (!name_fits(frame->call.resource, false) || !name_fits(frame->call.task, false))
+            return "the resource id or the operation to cancel is empty or longer than 1024 bytes";
+        return NULL;
     case RUNNER_FORGET:
     case RUNNER_HURRY:
         return name_fits(frame->resource, false) ? NULL
@@ -232,9 +148,7 @@ static void put_body(struct hf_buf *buf, const struct runner_frame *frame)
         put_call(buf, &frame->call);
         break;
     case RUNNER_CANCEL:
-        hf_put_string(buf, frame->resource);
-        hf_put_string(buf, frame->operation);
-        hf_put_u32(buf, frame->interval_ms);
+        put_name(buf, &frame->call);
         break;
     case RUNNER_FORGET:
     case RUNNER_HURRY:
@@ -283,44 +197,38 @@ static void get_userdata(struct hf_reader *reader, void **userdata, size_t *leng
     *userdata = *length == 0 ? NULL : hf_memdup(bytes, *length);
 }
 
-static void get_call(struct hf_reader *reader, struct runner_call *call)
+static void get_name(struct hf_reader *reader, struct operation *op)
 {
-    call->id = hf_get_u64(reader);
-    call->resource = hf_get_string(reader);
-    call->operation = hf_get_string(reader);
-    call->interval_ms = hf_get_u32(reader);
+    op->resource = hf_get_string(reader);
+    op->task = hf_get_string(reader);
+    op->interval_ms = hf_get_u32(reader);
+}
+
+static void get_agent(struct hf_reader *reader, struct operation *op)
+{
+    op->target_rc = (int32_t)hf_get_u32(reader);
+    op->class = hf_get_string(reader);
+    op->provider = hf_get_string(reader);
+    op->type = hf_get_string(reader);
+}
+
+static void get_call(struct hf_reader *reader, struct operation *call)
+{
+    call->call_id = hf_get_u64(reader);
+    get_name(reader, call);
     call->timeout_ms = hf_get_u32(reader);
     call->start_delay_ms = hf_get_u32(reader);
-    call->expected_rc = (int32_t)hf_get_u32(reader);
-    call->class = hf_get_string(reader);
-    call->provider = hf_get_string(reader);
-    call->type = hf_get_string(reader);
-
-    uint32_t count = hf_get_u32(reader);
-
-    if (count > RUNNER_PARAMS_MAX)
-        reader->failed = true;
-    if (!reader->failed && count > 0)
-        call->params = hf_calloc(count, sizeof(*call->params));
-    for (uint32_t i = 0; i < count && !reader->failed; i++) {
-        call->params[i].name = hf_get_string(reader);
-        call->params[i].value = hf_get_string(reader);
-        call->param_count = i + 1;
-    }
+    get_agent(reader, call);
+    operation_get_params(reader, call);
     get_userdata(reader, &call->userdata, &call->userdata_length);
 }
 
-static void get_result(struct hf_reader *reader, struct runner_result *result)
+static void get_result(struct hf_reader *reader, struct operation_result *result)
 {
     result->sequence = hf_get_u64(reader);
-    result->call_id = hf_get_u64(reader);
-    result->resource = hf_get_string(reader);
-    result->operation = hf_get_string(reader);
-    result->interval_ms = hf_get_u32(reader);
-    result->expected_rc = (int32_t)hf_get_u32(reader);
-    result->class = hf_get_string(reader);
-    result->provider = hf_get_string(reader);
-    result->type = hf_get_string(reader);
+    result->op.call_id = hf_get_u64(reader);
+    get_name(reader, &result->op);
+    get_agent(reader, &result->op);
     result->rc = (int32_t)hf_get_u32(reader);
     result->status = (enum runner_status)(int8_t)hf_get_u8(reader);
     result->history = (enum runner_history)hf_get_u8(reader);
@@ -330,7 +238,7 @@ static void get_result(struct hf_reader *reader, struct runner_result *result)
     result->rc_change_time = (int64_t)hf_get_u64(reader);
     result->exec_ms = hf_get_u32(reader);
     result->queue_ms = hf_get_u32(reader);
-    get_userdata(reader, &result->userdata, &result->userdata_length);
+    get_userdata(reader, &result->op.userdata, &result->op.userdata_length);
 }
 
 /* False if the type is unknown. */
@@ -346,9 +254,7 @@ static bool get_body(struct hf_reader *reader, struct runner_frame *frame)
         get_call(reader, &frame->call);
         return true;
     case RUNNER_CANCEL:
-        frame->resource = hf_get_string(reader);
-        frame->operation = hf_get_string(reader);
-        frame->interval_ms = hf_get_u32(reader);
+        get_name(reader, &frame->call);
         return true;
     case RUNNER_FORGET:
     case RUNNER_HURRY:

@@ -23,17 +23,9 @@ enum {
     RUNNER_OUTBOX_MAX = 4096,    /* above, results of recurring operations that a later one supersedes go */
 };
 
-/* How one run of an agent ended, in OCF terms (agent.h makes one from an exit status). */
-struct runner_end {
-    int rc;
-    enum runner_status status;
-    const char *reason; /* borrowed; "" for none */
-    const char *output; /* the same */
-};
-
 enum runner_event_type {
     RUNNER_ASKED,     /* call: a RUN has come */
-    RUNNER_UNASKED,   /* resource, operation, interval_ms: a CANCEL */
+    RUNNER_UNASKED,   /* call: a CANCEL */
     RUNNER_FORGOTTEN, /* resource: a FORGET */
     RUNNER_HURRIED,   /* resource: a HURRY */
     RUNNER_ENDED,     /* run, end: its process is gone (or could not be started) */
@@ -46,12 +38,10 @@ struct runner_event {
     enum runner_event_type type;
     int64_t now;  /* CLOCK_MONOTONIC, ms */
     int64_t wall; /* wall clock, s: only copied into results */
-    const struct runner_call *call;
+    const struct operation *call;
     const char *resource;
-    const char *operation;
-    uint32_t interval_ms;
     uint64_t run;
-    struct runner_end end;
+    struct operation_result end; /* its rc, status, reason and output */
     uint64_t sequence;
 };
 
@@ -64,7 +54,7 @@ enum runner_todo_type {
 struct runner_todo {
     enum runner_todo_type type;
     uint64_t run;
-    const struct runner_call *call; /* RUNNER_START; the queue's, valid until this run has ended */
+    const struct operation *call; /* RUNNER_START; the queue's, valid until this run has ended */
 };
 
 /* Do these in this order; valid until the next step. */
@@ -87,9 +77,9 @@ int64_t runner_queue_deadline(const struct runner_queue *queue);
 bool runner_queue_idle(const struct runner_queue *queue);
 
 /* The first unacknowledged result with a sequence above after, or NULL; valid until the next step. */
-const struct runner_result *runner_queue_outbox(const struct runner_queue *queue, uint64_t after);
+const struct operation_result *runner_queue_outbox(const struct runner_queue *queue, uint64_t after);
 /* Calls each() for every entry of the history, resource by resource. */
 void runner_queue_history(const struct runner_queue *queue,
-                          void (*each)(void *context, const struct runner_result *entry), void *context);
+                          void (*each)(void *context, const struct operation_result *entry), void *context);
 
 #endif

@@ -83,12 +83,12 @@ static bool is_secret(const char *name)
     return false;
 }
 
-static void mask(struct hf_buf *text, const char *detail, const struct runner_call *call)
+static void mask(struct hf_buf *text, const char *detail, const struct operation *call)
 {
     while (*detail != '\0') {
         size_t hidden = 0;
 
-        for (size_t i = 0; i < call->param_count; i++) {
+        for (size_t i = 0; i < call->n_params; i++) {
             const char *value = call->params[i].value;
             size_t length = strlen(value);
 
@@ -105,7 +105,7 @@ static void mask(struct hf_buf *text, const char *detail, const struct runner_ca
 }
 
 char *runner_reason_full(const char *reason, const char *log, const char *printed,
-                         const struct runner_call *call)
+                         const struct operation *call)
 {
     HF_CLEANUP(hf_freep) char *detail = first_error(log, reason);
     struct hf_buf text = {0};

@@ -13,6 +13,6 @@ bool runner_reason_wanted(int rc);
  * form of ocf-shellfuncs; where it has neither, the last line that it printed as an error.  What is a secret
  * among the call's parameters is masked.  The caller frees. */
 char *runner_reason_full(const char *reason, const char *log, const char *printed,
-                         const struct runner_call *call);
+                         const struct operation *call);
 
 #endif

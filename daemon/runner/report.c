@@ -31,19 +31,19 @@ static void json_member(struct hf_buf *buf, const char *name, const char *value)
     json_string(buf, value);
 }
 
-void runner_result_json(struct hf_buf *buf, const struct runner_result *result)
+void runner_result_json(struct hf_buf *buf, const struct operation_result *result)
 {
     static const char *const kinds[] = {"last", "failure", "in-flight"};
 
     hf_buf_puts(buf, "{\"resource\": ");
-    json_string(buf, result->resource);
-    json_member(buf, "operation", result->operation);
-    hf_buf_printf(buf, ", \"interval_ms\": %u", result->interval_ms);
-    json_member(buf, "class", result->class);
-    json_member(buf, "provider", result->provider);
-    json_member(buf, "type", result->type);
+    json_string(buf, result->op.resource);
+    json_member(buf, "operation", result->op.task);
+    hf_buf_printf(buf, ", \"interval_ms\": %u", result->op.interval_ms);
+    json_member(buf, "class", result->op.class);
+    json_member(buf, "provider", result->op.provider);
+    json_member(buf, "type", result->op.type);
     json_member(buf, "kind", kinds[result->history]);
-    hf_buf_printf(buf, ", \"call_id\": %llu", (unsigned long long)result->call_id);
+    hf_buf_printf(buf, ", \"call_id\": %llu", (unsigned long long)result->op.call_id);
     json_member(buf, "status", runner_status_text(result->status));
     hf_buf_printf(buf, ", \"rc\": %d", result->rc);
     json_member(buf, "rc_text", runner_ocf_text(result->rc));
@@ -54,7 +54,7 @@ void runner_result_json(struct hf_buf *buf, const struct runner_result *result)
     hf_buf_printf(buf, ", \"exec_ms\": %u, \"queue_ms\": %u}", result->exec_ms, result->queue_ms);
 }
 
-static void print_json(const struct runner_result *result)
+static void print_json(const struct operation_result *result)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf buf = {0};
 
@@ -70,7 +70,7 @@ struct once {
     int code;
 };
 
-static bool good(const struct runner_result *result)
+static bool good(const struct operation_result *result)
 {
     if (result->status != RUNNER_DONE)
         return false;
@@ -81,7 +81,7 @@ static bool good(const struct runner_result *result)
     case RUNNER_OCF_DEGRADED_PROMOTED:
         return true;
     case RUNNER_OCF_NOT_RUNNING:
-        return strcmp(result->operation, "monitor") == 0;
+        return strcmp(result->op.task, "monitor") == 0;
     default:
         return false;
     }
@@ -90,7 +90,7 @@ static bool good(const struct runner_result *result)
 static void once_changed(void *context)
 {
     struct once *once = context;
-    const struct runner_result *result = runner_queue_outbox(runner_engine_queue(once->engine), 0);
+    const struct operation_result *result = runner_queue_outbox(runner_engine_queue(once->engine), 0);
 
     if (result == NULL)
         return;
@@ -100,7 +100,7 @@ static void once_changed(void *context)
 }
 
 /* Splits CLASS[:PROVIDER]:TYPE. False if it is none. */
-static bool parse_agent(const char *text, struct runner_call *call)
+static bool parse_agent(const char *text, struct operation *call)
 {
     const char *first = strchr(text, ':');
     const char *second = first == NULL ? NULL : strchr(first + 1, ':');
@@ -118,17 +118,17 @@ static bool parse_agent(const char *text, struct runner_call *call)
     return call->type[0] != '\0';
 }
 
-static struct hf_error *parse_call(const struct runner_one_call *one, struct runner_call *call)
+static struct hf_error *parse_call(const struct runner_one_call *one, struct operation *call)
 {
     if (one->count < 2 || !parse_agent(one->arguments[0], call))
         return hf_error_new(HF_USAGE,
                             "--call: expected ocf:PROVIDER:TYPE, lsb:NAME, service:NAME or systemd:NAME, "
                             "then the action, then NAME=VALUE parameters");
-    call->id = 1;
+    call->call_id = 1;
     call->resource = hf_strdup(one->resource);
-    call->operation = hf_strdup(one->arguments[1]);
+    call->task = hf_strdup(one->arguments[1]);
     call->timeout_ms = one->timeout_ms;
-    call->expected_rc = -1;
+    call->target_rc = -1;
     for (int i = 2; i < one->count; i++) {
         const char *equals = strchr(one->arguments[i], '=');
 
@@ -138,20 +138,20 @@ static struct hf_error *parse_call(const struct runner_one_call *one, struct run
         HF_CLEANUP(hf_freep)
         char *name = hf_strndup(one->arguments[i], (size_t)(equals - one->arguments[i]));
 
-        runner_call_param(call, name, equals + 1);
+        operation_add_param(call, name, equals + 1);
     }
     return NULL;
 }
 
 int runner_call_once(const struct runner_one_call *one, const struct runner_places *places)
 {
-    struct runner_call call = {0};
+    struct operation call = {0};
     struct hf_error *error = parse_call(one, &call);
 
     if (error != NULL) {
         fprintf(stderr, "holdfast-runner: %s\n", hf_error_text(error));
         hf_error_free(error);
-        runner_call_clear(&call);
+        operation_clear(&call);
         return HF_USAGE;
     }
 
@@ -163,7 +163,7 @@ int runner_call_once(const struct runner_one_call *one, const struct runner_plac
         qb_loop_run(once.loop);
     runner_engine_free(once.engine);
     qb_loop_destroy(once.loop);
-    runner_call_clear(&call);
+    operation_clear(&call);
     return once.code;
 }
 
@@ -189,11 +189,11 @@ static void list_detached(void *context)
     qb_loop_stop(lister->loop);
 }
 
-static void list_result(void *context, const struct runner_result *result)
+static void list_result(void *context, const struct operation_result *result)
 {
 }
 
-static void list_entry(void *context, const struct runner_result *entry)
+static void list_entry(void *context, const struct operation_result *entry)
 {
     print_json(entry);
 }

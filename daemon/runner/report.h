@@ -5,7 +5,7 @@
 #include "daemon/runner/agent.h"
 
 /* The result as one JSON object, without the user data. Appended to buf. */
-void runner_result_json(struct hf_buf *buf, const struct runner_result *result);
+void runner_result_json(struct hf_buf *buf, const struct operation_result *result);
 
 struct runner_one_call {
     const char *resource;

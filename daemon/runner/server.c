@@ -57,7 +57,7 @@ static void queue_frame(struct peer *peer, const struct runner_frame *frame)
 /* Takes the owner's next result from the outbox into its queue. False if there is none. */
 static bool queue_result(struct peer *peer)
 {
-    const struct runner_result *result;
+    const struct operation_result *result;
 
     if (peer != peer->server->owner)
         return false;
@@ -155,7 +155,7 @@ static void engine_changed(void *context)
     leave_if_done(server);
 }
 
-static void queue_history(void *context, const struct runner_result *entry)
+static void queue_history(void *context, const struct operation_result *entry)
 {
     struct runner_frame frame = {.type = RUNNER_HISTORY, .result = *entry};
 
@@ -183,11 +183,8 @@ static void greet(struct peer *peer, const struct runner_frame *hello)
 /* What only the owner may ask for. */
 static struct hf_error *handle_order(struct runner_server *server, const struct runner_frame *frame)
 {
-    struct runner_event event = {.resource = frame->resource,
-                                 .operation = frame->operation,
-                                 .interval_ms = frame->interval_ms,
-                                 .sequence = frame->sequence,
-                                 .call = &frame->call};
+    struct runner_event event = {
+        .resource = frame->resource, .sequence = frame->sequence, .call = &frame->call};
 
     switch (frame->type) {
     case RUNNER_RUN:

@@ -25,13 +25,13 @@ static bool listed(const char *list, const char *name)
 }
 
 /* Meta-data is not part of what an agent is called with, except the timeout, which agents may read. */
-static bool is_parameter(const char *name)
+static bool is_parameter(const char *name, bool timed)
 {
     static const char *const skip[] = {"id",           "crm_feature_set",  "op-digest",   "on_node",
                                        "on_node_uuid", "pcmk_external_ip", "op_target_rc"};
 
     if (strncmp(name, "CRM_meta_", 9) == 0)
-        return strcmp(name, "CRM_meta_timeout") == 0;
+        return timed && strcmp(name, "CRM_meta_timeout") == 0;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(skip); i++)
         if (strcmp(name, skip[i]) == 0)
             return false;
@@ -40,23 +40,22 @@ static bool is_parameter(const char *name)
 
 static int by_name(const void *a, const void *b)
 {
-    return strcmp((*(const struct graph_attr *const *)a)->name, (*(const struct graph_attr *const *)b)->name);
+    return strcmp((*(const struct operation_param *const *)a)->name,
+                  (*(const struct operation_param *const *)b)->name);
 }
 
-/* The digest of those attributes for which use() holds; mode -1 leaves out the listed, 1 keeps only them. */
-static void digest_of(const struct graph_attr *attrs, int count, const char *list, int mode,
+/* The digest of those attributes that are listed (keep), or are not; timed: the timeout counts. */
+static void digest_of(const struct operation_param *attrs, int count, const char *list, bool keep, bool timed,
                       char digest[SCHED_DIGEST_SIZE])
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     HF_CLEANUP(hf_freep)
-    const struct graph_attr **sorted = hf_calloc((size_t)count + 1, sizeof(*sorted));
+    const struct operation_param **sorted = hf_calloc((size_t)count + 1, sizeof(*sorted));
     int used = 0;
 
-    for (int i = 0; i < count; i++) {
-        bool in_list = mode != 0 && listed(list, attrs[i].name);
-        if (is_parameter(attrs[i].name) && (mode == 0 || in_list == (mode > 0)))
+    for (int i = 0; i < count; i++)
+        if (is_parameter(attrs[i].name, timed) && listed(list, attrs[i].name) == keep)
             sorted[used++] = &attrs[i];
-    }
     qsort(sorted, (size_t)used, sizeof(*sorted), by_name);
     hf_buf_puts(&text, " <parameters");
     for (int i = 0; i < used; i++) {
@@ -68,18 +67,19 @@ static void digest_of(const struct graph_attr *attrs, int count, const char *lis
     sched_md5(text.data, text.length, digest);
 }
 
-void sched_digest_all(const struct graph_attr *attrs, int count, char digest[SCHED_DIGEST_SIZE])
+void sched_digest_all(const struct operation_param *attrs, int count, char digest[SCHED_DIGEST_SIZE])
 {
-    digest_of(attrs, count, NULL, 0, digest);
+    digest_of(attrs, count, NULL, false, true, digest);
 }
 
-void sched_digest_action(const struct graph_action *action, char digest[SCHED_DIGEST_SIZE])
+void sched_digest_operation(const struct operation *op, const char *list, bool keep,
+                            char digest[SCHED_DIGEST_SIZE])
 {
-    digest_of(action->attrs, action->n_attrs, "CRM_meta_timeout", action->interval_ms == 0 ? -1 : 0, digest);
+    digest_of(op->params, (int)op->n_params, list, keep, op->interval_ms > 0, digest);
 }
 
-void sched_digest_list(const struct graph_attr *attrs, int count, const char *list, bool keep,
+void sched_digest_list(const struct operation_param *attrs, int count, const char *list, bool keep,
                        char digest[SCHED_DIGEST_SIZE])
 {
-    digest_of(attrs, count, list, keep ? 1 : -1, digest);
+    digest_of(attrs, count, list, keep, true, digest);
 }

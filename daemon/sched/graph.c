@@ -3,22 +3,6 @@
 
 #include <string.h>
 
-const char *graph_attr_get(const struct graph_action *action, const char *name)
-{
-    int low = 0, high = action->n_attrs;
-
-    while (low < high) {
-        int middle = (low + high) / 2, order = strcmp(action->attrs[middle].name, name);
-        if (order == 0)
-            return action->attrs[middle].value;
-        if (order < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return NULL;
-}
-
 /* --- XML --- */
 
 static void attribute(struct hf_buf *out, const char *name, const char *value)
@@ -39,24 +23,24 @@ static const char *element(const struct graph_action *action)
 static void open_action(struct hf_buf *out, const struct graph_action *action)
 {
     hf_buf_printf(out, "<%s id=\"%d\"", element(action), action->id);
-    if (action->kind == GRAPH_EVENT && strcmp(action->task, "lrm_delete") == 0)
+    if (action->kind == GRAPH_EVENT && strcmp(action->op.task, "lrm_delete") == 0)
         attribute(out, "mode", "cib");
-    attribute(out, "operation", action->task);
-    attribute(out, "operation_key", action->key);
+    attribute(out, "operation", action->op.task);
+    attribute(out, "operation_key", action->op.key);
     attribute(out, "internal_operation_key", action->internal_key);
     attribute(out, "on_node", action->node_name);
     attribute(out, "on_node_uuid", action->node_id);
     attribute(out, "router_node", action->router_node);
 }
 
-static void write_resource(struct hf_buf *out, const struct graph_resource *resource)
+static void write_resource(struct hf_buf *out, const struct graph_action *action)
 {
     hf_buf_puts(out, "        <primitive");
-    attribute(out, "id", resource->id);
-    attribute(out, "long-id", resource->long_id);
-    attribute(out, "class", resource->class_);
-    attribute(out, "provider", resource->provider);
-    attribute(out, "type", resource->type);
+    attribute(out, "id", action->op.resource);
+    attribute(out, "long-id", action->long_id);
+    attribute(out, "class", action->op.class);
+    attribute(out, "provider", *action->op.provider == '\0' ? NULL : action->op.provider);
+    attribute(out, "type", action->op.type);
     hf_buf_puts(out, "/>\n");
 }
 
@@ -99,18 +83,18 @@ static void write_attributes(struct hf_buf *out, const struct graph_action *acti
     bool others = false;
 
     hf_buf_puts(out, "        <attributes");
-    for (int i = 0; i < action->n_attrs; i++) {
-        if (is_xml_name(action->attrs[i].name))
-            attribute(out, action->attrs[i].name, action->attrs[i].value);
+    for (size_t i = 0; i < action->op.n_params; i++) {
+        if (is_xml_name(action->op.params[i].name))
+            attribute(out, action->op.params[i].name, action->op.params[i].value);
         else
             others = true;
     }
     hf_buf_puts(out, others ? ">\n" : "/>\n");
-    for (int i = 0; others && i < action->n_attrs; i++)
-        if (!is_xml_name(action->attrs[i].name)) {
+    for (size_t i = 0; others && i < action->op.n_params; i++)
+        if (!is_xml_name(action->op.params[i].name)) {
             hf_buf_puts(out, "          <param");
-            attribute(out, "name", action->attrs[i].name);
-            attribute(out, "value", action->attrs[i].value);
+            attribute(out, "name", action->op.params[i].name);
+            attribute(out, "value", action->op.params[i].value);
             hf_buf_puts(out, "/>\n");
         }
     if (others)
@@ -124,8 +108,8 @@ static void write_action(struct hf_buf *out, const struct graph_action *action)
     if (action->shutdown_lock > 0)
         hf_buf_printf(out, " shutdown-lock=\"%lld\"", (long long)action->shutdown_lock);
     hf_buf_puts(out, ">\n");
-    if (action->resource != NULL)
-        write_resource(out, action->resource);
+    if (action->op.resource != NULL)
+        write_resource(out, action);
     write_attributes(out, action);
     write_node_lists(out, action);
     hf_buf_printf(out, "      </%s>\n", element(action));

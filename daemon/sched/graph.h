@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "daemon/operation/operation.h"
 #include "lib/buf.h"
 #include "lib/error.h"
 
@@ -19,41 +20,21 @@ enum graph_kind {
     GRAPH_EVENT, /* other cluster work: task is do_shutdown, clear_failcount, lrm_delete, maintenance_nodes */
 };
 
-/* A name and a value: an agent parameter, or "CRM_meta_..." */
-struct graph_attr {
-    const char *name;
-    const char *value;
-};
-
-struct graph_resource {
-    const char *id;       /* the instance's name in the history: "db:0" for a unique clone, else "db" */
-    const char *long_id;  /* "group:db:0", NULL if the same as id */
-    const char *class_;   /* ocf, lsb, systemd, service, stonith */
-    const char *provider; /* NULL unless class is ocf */
-    const char *type;
-};
-
 struct graph_action {
     int id; /* as in key="ID:TRANSITION:..."; unique, not dense */
     enum graph_kind kind;
     int priority;             /* of the synapse; higher must not be dropped by a lower abort */
-    const char *task;         /* start, stop, monitor, promote, demote, notify, migrate_to, stonith... */
-    const char *key;          /* operation key: db_monitor_10000 */
-    const char *internal_key; /* the same with the instance's number, or NULL if key has that */
+    /* Its resource is NULL if it is of none, and its task may be one that no agent does: stonith, running,
+     * ... Its parameters are sorted by name. */
+    struct operation op;
+    const char *long_id;      /* of the resource: "group:db:0", NULL if it has no other name */
+    const char *internal_key; /* op.key with the instance's number, or NULL if it has that */
     const char *node_name;    /* where (or whom), NULL for pseudo actions */
     const char *node_id;      /* its uuid */
     const char *router_node;  /* the cluster node that carries it out for a guest or remote node; or NULL */
-    const struct graph_resource *resource; /* NULL if not of a resource */
-    int64_t interval_ms;                   /* 0 unless recurring */
-    int64_t timeout_ms;                    /* of the operation itself; 0 if not bounded */
-    int64_t start_delay_ms;                /* wait this long before the agent is called */
-    int target_rc;                         /* the exit code that counts as success */
-    bool can_fail;                         /* a failure does not fail the transition */
-    bool no_record;                        /* result is not recorded in the history */
+    bool can_fail;            /* a failure does not fail the transition */
     bool no_wait;                          /* confirmed as soon as it is dispatched */
     int64_t shutdown_lock;                 /* the resource is tied to the node since then; 0 not */
-    const struct graph_attr *attrs;        /* parameters and CRM_meta_*, sorted by name */
-    int n_attrs;
     const int *inputs; /* indices into graph->actions, in the order of the XML */
     int n_inputs;
     bool blocked; /* it also waits for something that will not happen, so it must not happen either */
@@ -78,8 +59,6 @@ struct sched_graph {
     int64_t recheck_by; /* epoch seconds of the next decision that time alone changes; 0 none */
 };
 
-/* The attribute's value or NULL. */
-const char *graph_attr_get(const struct graph_action *action, const char *name);
 /* Appends the graph as XML in the shape of Pacemaker's transition files. */
 void graph_to_xml(const struct sched_graph *graph, struct hf_buf *out);
 

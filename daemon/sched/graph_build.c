@@ -186,13 +186,13 @@ static void add_resource(struct run *run, struct resource *rsc)
 /* --- attributes --- */
 
 struct attr_list {
-    struct graph_attr *at;
+    struct operation_param *at;
     int n, capacity;
 };
 
 static void add_attr(struct run *run, struct attr_list *list, const char *name, const char *value)
 {
-    struct graph_attr attr = {name, value};
+    struct operation_param attr = {name, value};
 
     if (value == NULL)
         return;
@@ -316,12 +316,13 @@ static void add_guest_meta(struct run *run, struct attr_list *list, const struct
 
 static int by_name(const void *a, const void *b)
 {
-    return strcmp(((const struct graph_attr *)a)->name, ((const struct graph_attr *)b)->name);
+    return strcmp(((const struct operation_param *)a)->name, ((const struct operation_param *)b)->name);
 }
 
 static void fill_attrs(struct run *run, struct graph_action *out, const struct action *action, bool node_info)
 {
-    struct attr_list list = {0};
+    struct operation_param few[32];
+    struct attr_list list = {.at = few, .capacity = HF_ARRAY_LENGTH(few)};
 
     add_attr(run, &list, "crm_feature_set", FEATURE_SET);
     add_params(run, &list, action);
@@ -342,8 +343,9 @@ static void fill_attrs(struct run *run, struct graph_action *out, const struct a
     if (action->rsc != NULL)
         add_guest_meta(run, &list, action);
     qsort(list.at, (size_t)list.n, sizeof(*list.at), by_name);
-    out->attrs = list.at;
-    out->n_attrs = list.n;
+    out->op.n_params = (size_t)list.n;
+    out->op.params = hf_arena_alloc(run->arena, out->op.n_params * sizeof(*list.at));
+    memcpy(out->op.params, list.at, out->op.n_params * sizeof(*list.at));
 }
 
 /* --- one action --- */
@@ -376,25 +378,20 @@ static const char *graph_key(struct run *run, const struct action *action)
                            (long long)action->interval_ms);
 }
 
-static const struct graph_resource *graph_resource(struct run *run, struct resource *rsc)
+static void fill_resource(struct graph_action *out, const struct resource *rsc)
 {
-    if (rsc->graph == NULL) {
-        struct graph_resource *out = HF_ARENA_NEW(run->arena, struct graph_resource);
-        rsc->graph = out;
-        out->id = rsc->id;
-        if ((rsc->flags & RSC_REMOVED) && rsc->history_id != NULL) {
-            out->id = rsc->history_id;
-            out->long_id = rsc->id;
-        } else if (!(rsc->flags & RSC_UNIQUE)) {
-            out->id = rsc->xml_id;
-            out->long_id =
-                rsc->history_id != NULL && !sc_eq(rsc->xml_id, rsc->history_id) ? rsc->history_id : rsc->id;
-        }
-        out->class_ = rsc->class_;
-        out->provider = rsc->provider;
-        out->type = rsc->type;
+    out->op.resource = rsc->id;
+    if ((rsc->flags & RSC_REMOVED) && rsc->history_id != NULL) {
+        out->op.resource = rsc->history_id;
+        out->long_id = rsc->id;
+    } else if (!(rsc->flags & RSC_UNIQUE)) {
+        out->op.resource = rsc->xml_id;
+        out->long_id =
+            rsc->history_id != NULL && !sc_eq(rsc->xml_id, rsc->history_id) ? rsc->history_id : rsc->id;
     }
-    return rsc->graph;
+    out->op.class = rsc->class_;
+    out->op.provider = rsc->provider == NULL ? "" : rsc->provider;
+    out->op.type = rsc->type;
 }
 
 struct ids {
@@ -477,8 +474,8 @@ static void fill_action(struct run *run, struct graph_action *out, const struct 
 {
     out->id = action->id;
     out->kind = kind_of(action);
-    out->task = action->name;
-    out->key = graph_key(run, action);
+    out->op.task = action->name;
+    out->op.key = graph_key(run, action);
     if (action->rsc != NULL && action->rsc->history_id != NULL)
         out->internal_key = action->key;
     bool node_info = out->kind != GRAPH_PSEUDO || action->task == TASK_FENCE;
@@ -493,15 +490,15 @@ static void fill_action(struct run *run, struct graph_action *out, const struct 
         out->router_node = router == NULL ? NULL : router->name;
     }
     if (action->rsc != NULL && !(action->flags & ACT_PSEUDO))
-        out->resource = graph_resource(run, action->rsc);
-    out->interval_ms = action->interval_ms;
+        fill_resource(out, action->rsc);
+    out->op.interval_ms = (uint32_t)action->interval_ms;
     if (out->kind != GRAPH_PSEUDO && action->op != NULL) {
-        out->timeout_ms = meta_ms(action, "timeout");
-        out->start_delay_ms = meta_ms(action, "start-delay");
+        out->op.timeout_ms = (uint32_t)meta_ms(action, "timeout");
+        out->op.start_delay_ms = (uint32_t)meta_ms(action, "start-delay");
     } else if (out->kind == GRAPH_FENCE) {
-        out->timeout_ms = run->fencing_timeout_ms;
+        out->op.timeout_ms = (uint32_t)run->fencing_timeout_ms;
     }
-    out->target_rc = (int)meta_ms(action, "op_target_rc");
+    out->op.target_rc = (int)meta_ms(action, "op_target_rc");
     out->can_fail = sc_true(sc_action_meta(action, "can_fail"));
     out->no_wait = sc_true(sc_action_meta(action, "op_no_wait"));
     if (action->rsc != NULL && action->rsc->lock_node != NULL && action->node == action->rsc->lock_node &&

@@ -44,25 +44,24 @@ const xmlNode *history_last(const xmlNode *lrm_resource)
     return hf_xml_child_by_id(lrm_resource, "lrm_rsc_op", id);
 }
 
-static xmlNode *resource_entry(xmlNode *state, const struct history_op *op)
+static xmlNode *resource_entry(xmlNode *state, const char *alias, const struct operation *op)
 {
-    const struct graph_resource *rsc = op->resource;
     xmlNode *lrm = hf_xml_ensure(state, "lrm");
     xmlNode *list = hf_xml_ensure(lrm, "lrm_resources"), *entry = NULL;
 
     if (hf_xml_get(lrm, "id") == NULL)
         hf_xml_set(lrm, "id", hf_xml_get(state, "id"));
-    if (op->history_name != NULL)
-        entry = hf_xml_child_by_id(list, "lrm_resource", op->history_name);
+    if (alias != NULL)
+        entry = hf_xml_child_by_id(list, "lrm_resource", alias);
     if (entry == NULL)
-        entry = hf_xml_child_by_id(list, "lrm_resource", rsc->id);
+        entry = hf_xml_child_by_id(list, "lrm_resource", op->resource);
     if (entry != NULL)
         return entry;
     entry = hf_xml_add(list, "lrm_resource");
-    hf_xml_set(entry, "id", rsc->id);
-    hf_xml_set(entry, "class", rsc->class_);
-    hf_xml_set(entry, "provider", rsc->provider);
-    hf_xml_set(entry, "type", rsc->type);
+    hf_xml_set(entry, "id", op->resource);
+    hf_xml_set(entry, "class", op->class);
+    hf_xml_set(entry, "provider", same(op->provider, "") ? NULL : op->provider);
+    hf_xml_set(entry, "type", op->type);
     return entry;
 }
 
@@ -81,129 +80,112 @@ static bool is_migration(const char *task)
     return same(task, "migrate_to") || same(task, "migrate_from");
 }
 
-/* A result that counts as a failure; what is under way or was cancelled does not. */
-static bool failed(const struct history_op *op)
-{
-    switch (op->status) {
-    case -1:
-    case 1:
-        return false;
-    case 0:
-        break;
-    default:
-        return true;
-    }
-    return op->rc != op->target_rc && !(op->rc == 190 && op->target_rc == 0) &&
-           !(op->rc == 191 && op->target_rc == 8);
-}
-
 /* It runs, and may fail soon: no failure, but the agent says why. */
-static bool is_degraded(const struct history_op *op)
+static bool is_degraded(const struct operation_result *result)
 {
-    return op->status == 0 && (op->rc == 190 || op->rc == 191);
+    return result->status == RUNNER_DONE &&
+           (result->rc == RUNNER_OCF_DEGRADED || result->rc == RUNNER_OCF_DEGRADED_PROMOTED);
 }
 
-struct entry {
-    const char *task, *key, *transition_key, *transition_magic, *exit_reason;
-    int call_id;
-};
-
-static void write_times(xmlNode *xml, const struct history_op *op)
+static void write_times(xmlNode *xml, const struct operation_result *result)
 {
-    if (op->run <= 0 && op->changed <= 0)
+    bool changed = result->op.interval_ms > 0 && result->rc_change_time > 0;
+
+    if (result->start_time <= 0 && result->rc_change_time <= 0)
         return;
     hf_xml_setf(xml, "last-rc-change", "%lld",
-                (long long)(op->interval_ms > 0 && op->changed > 0 ? op->changed : op->run));
-    hf_xml_setf(xml, "exec-time", "%lld", (long long)op->exec_ms);
-    hf_xml_setf(xml, "queue-time", "%lld", (long long)op->queue_ms);
+                (long long)(changed ? result->rc_change_time : result->start_time));
+    hf_xml_setf(xml, "exec-time", "%u", result->exec_ms);
+    hf_xml_setf(xml, "queue-time", "%u", result->queue_ms);
 }
 
-static void write_digests(xmlNode *xml, const struct history_op *op)
+static void write_digests(xmlNode *xml, const struct operation *op)
 {
-    hf_xml_set(xml, "op-digest", op->digest);
-    hf_xml_set(xml, "op-force-restart", op->restart_list);
-    hf_xml_set(xml, "op-restart-digest", op->restart_digest);
-    hf_xml_set(xml, "op-secure-params", op->secure_list);
-    hf_xml_set(xml, "op-secure-digest", op->secure_digest);
-    hf_xml_set(xml, HISTORY_DIGESTS, op->runs_with ? HISTORY_START : NULL);
+    hf_xml_set(xml, "op-digest", op->digests.all);
+    hf_xml_set(xml, "op-force-restart", op->digests.restart_list);
+    hf_xml_set(xml, "op-restart-digest", op->digests.restart);
+    hf_xml_set(xml, "op-secure-params", op->digests.secure_list);
+    hf_xml_set(xml, "op-secure-digest", op->digests.secure);
+    hf_xml_set(xml, HISTORY_DIGESTS, op->digests.of_start ? HISTORY_START : NULL);
 }
 
-static void write_move(xmlNode *xml, const struct history_op *op)
+static void write_move(xmlNode *xml, const struct operation_result *result)
 {
     hf_xml_set(xml, HISTORY_TERM, NULL);
-    if (op->term > 0)
-        hf_xml_setf(xml, HISTORY_TERM, "%llu", (unsigned long long)op->term);
-    hf_xml_set(xml, HISTORY_MOVED, op->moved ? HISTORY_GUARD : NULL);
+    if (result->term > 0)
+        hf_xml_setf(xml, HISTORY_TERM, "%llu", (unsigned long long)result->term);
+    hf_xml_set(xml, HISTORY_MOVED, result->moved ? HISTORY_GUARD : NULL);
 }
 
-static xmlNode *write_op(xmlNode *resource, const char *id, const struct history_op *op,
-                         const struct entry *entry)
+static xmlNode *write_op(xmlNode *resource, const char *id, const struct history_place *place,
+                         const struct operation_result *result)
 {
+    const struct operation *op = &result->op;
     xmlNode *xml = hf_xml_child_by_id(resource, "lrm_rsc_op", id);
 
     if (xml == NULL)
         xml = hf_xml_add(resource, "lrm_rsc_op");
     hf_xml_set(xml, "id", id);
-    hf_xml_set(xml, "operation_key", entry->key);
-    hf_xml_set(xml, "operation", entry->task);
-    hf_xml_set(xml, "crm_feature_set", op->feature_set);
-    hf_xml_set(xml, "transition-key", entry->transition_key);
-    hf_xml_set(xml, "transition-magic", entry->transition_magic);
-    hf_xml_set(xml, "exit-reason", entry->exit_reason);
-    hf_xml_set(xml, "on_node", op->node_name);
-    hf_xml_setf(xml, "call-id", "%d", entry->call_id);
-    hf_xml_setf(xml, "rc-code", "%d", op->rc);
-    hf_xml_setf(xml, "op-status", "%d", op->status);
-    hf_xml_setf(xml, "interval", "%lld", (long long)op->interval_ms);
-    write_times(xml, op);
+    hf_xml_set(xml, "operation_key", op->key);
+    hf_xml_set(xml, "operation", op->task);
+    hf_xml_set(xml, "crm_feature_set", place->feature_set);
+    hf_xml_set(xml, "transition-key", op->transition_key);
+    hf_xml_setf(xml, "transition-magic", "%d:%d;%s", result->status, result->rc, op->transition_key);
+    hf_xml_set(xml, "exit-reason", result->reason);
+    hf_xml_set(xml, "on_node", place->node_name);
+    hf_xml_setf(xml, "call-id", "%d", (int)op->call_id);
+    hf_xml_setf(xml, "rc-code", "%d", result->rc);
+    hf_xml_setf(xml, "op-status", "%d", result->status);
+    hf_xml_setf(xml, "interval", "%u", op->interval_ms);
+    write_times(xml, result);
     if (is_migration(op->task)) {
-        hf_xml_set(xml, "migrate_source", op->migrate_source);
-        hf_xml_set(xml, "migrate_target", op->migrate_target);
+        hf_xml_set(xml, "migrate_source", operation_param(op, "CRM_meta_migrate_source"));
+        hf_xml_set(xml, "migrate_target", operation_param(op, "CRM_meta_migrate_target"));
     }
     write_digests(xml, op);
-    write_move(xml, op);
+    write_move(xml, result);
     return xml;
 }
 
 /* A reload is remembered as a start that brought the new parameters, or, failed, as a failed monitor. */
-static const char *recorded_task(const struct history_op *op)
+static const char *recorded_task(const struct operation_result *result)
 {
-    if (same(op->task, "reload") || same(op->task, "reload-agent"))
-        return op->status == 0 ? "start" : "monitor";
-    return op->task;
+    if (same(result->op.task, "reload") || same(result->op.task, "reload-agent"))
+        return result->status == RUNNER_DONE ? "start" : "monitor";
+    return result->op.task;
 }
 
-xmlNode *history_record(xmlNode *cib, const struct history_op *op)
+xmlNode *history_record(xmlNode *cib, const struct history_place *place,
+                        const struct operation_result *result)
 {
-    xmlNode *state = history_node_state(cib, op->parent_id != NULL ? op->parent_id : op->node_id,
-                                        op->node_name, op->parent_id != NULL);
-    xmlNode *resource = resource_entry(state, op);
-    HF_CLEANUP(hf_buf_free)
-    struct hf_buf key = {0}, transition_key = {0}, magic = {0}, last = {0}, failure = {0};
-    struct entry entry = {.task = recorded_task(op),
-                          .exit_reason = "",
-                          .call_id = op->call_id != 0 ? op->call_id : next_call_id(resource)};
-    bool is_failure = failed(op) && !is_migration(op->task) && op->notify_key == NULL;
+    struct operation_result entry = *result;
+    struct operation *op = &entry.op;
+    xmlNode *state = history_node_state(cib, place->remote ? place->node_name : place->node_id,
+                                        place->node_name, place->remote);
+    xmlNode *resource = resource_entry(state, place->alias, op);
+    bool notifies = same(op->task, "notify") && op->key != NULL;
+    bool is_failure = operation_result_failed(result) && !is_migration(op->task) && !notifies;
+    HF_CLEANUP(hf_freep) char *key = NULL, *made_up = NULL, *last = NULL, *failure = NULL;
 
-    hf_buf_printf(&key, "%s_%s_%lld", op->resource->id, entry.task, (long long)op->interval_ms);
-    hf_buf_printf(&transition_key, "%d:-1:%d:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx", entry.call_id,
-                  op->target_rc);
-    hf_buf_printf(&last, "%s_last_0", op->resource->id);
-    hf_buf_printf(&failure, "%s_last_failure_0", op->resource->id);
-    entry.key = hf_buf_text(&key);
-    entry.transition_key = op->transition_key != NULL ? op->transition_key : hf_buf_text(&transition_key);
-    hf_buf_printf(&magic, "%d:%d;%s", op->status, op->rc, entry.transition_key);
-    entry.transition_magic = op->transition_magic != NULL ? op->transition_magic : hf_buf_text(&magic);
-    if ((is_failure || is_degraded(op)) && op->exit_reason != NULL)
-        entry.exit_reason = op->exit_reason;
-    if (op->notify_key != NULL)
-        return write_op(resource, op->notify_key, op, &entry);
+    op->task = recorded_task(result);
+    op->key = key = hf_asprintf("%s_%s_%u", op->resource, op->task, op->interval_ms);
+    if (op->call_id == 0)
+        op->call_id = (uint64_t)next_call_id(resource);
+    if (op->transition_key == NULL)
+        op->transition_key = made_up =
+            hf_asprintf("%d:-1:%d:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx", (int)op->call_id, op->target_rc);
+    if (entry.reason == NULL || (!is_failure && !is_degraded(result)))
+        entry.reason = "";
+    if (notifies)
+        return write_op(resource, result->op.key, place, &entry);
     if (is_migration(op->task) || (op->interval_ms > 0 && !is_failure))
-        return write_op(resource, entry.key, op, &entry);
+        return write_op(resource, key, place, &entry);
+    last = hf_asprintf("%s_last_0", op->resource);
     if (!is_failure)
-        return write_op(resource, hf_buf_text(&last), op, &entry);
-    xmlNode *written = write_op(resource, hf_buf_text(&failure), op, &entry);
-    return op->interval_ms == 0 ? write_op(resource, hf_buf_text(&last), op, &entry) : written;
+        return write_op(resource, last, place, &entry);
+    failure = hf_asprintf("%s_last_failure_0", op->resource);
+    xmlNode *written = write_op(resource, failure, place, &entry);
+    return op->interval_ms == 0 ? write_op(resource, last, place, &entry) : written;
 }
 
 void history_attribute(xmlNode *cib, const char *node_id, const char *node_name, const char *name,

@@ -552,7 +552,6 @@ struct resource {
     struct node *lock_node;
     int64_t lock_time;
     bool params_have_rules, params_checked;
-    const struct graph_resource *graph;
     bool blocks_known, blocks; /* an operation has on-fail=block */
     const struct node *held_by; /* may still run there, until it must have stopped (takeover.c) */
     int64_t held_ms;            /* for so long */

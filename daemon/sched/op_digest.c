@@ -32,15 +32,15 @@ static void collect(struct run *run, struct resource *rsc, const struct op_confi
 }
 
 /* The parameters; the timeout of a recurring operation is one. */
-static int filter(const struct attrs *attrs, const struct op_config *config, struct graph_attr *out)
+static int filter(const struct attrs *attrs, const struct op_config *config, struct operation_param *out)
 {
     int n = 0;
 
     for (int i = 0; i < attrs->n; i++)
         if (!sc_prefix(attrs->at[i].name, "CRM_meta_"))
-            out[n++] = (struct graph_attr){attrs->at[i].name, attrs->at[i].value};
+            out[n++] = (struct operation_param){attrs->at[i].name, attrs->at[i].value};
     if (config->interval_ms > 0)
-        out[n++] = (struct graph_attr){"CRM_meta_timeout", sc_attr(&config->meta, "timeout")};
+        out[n++] = (struct operation_param){"CRM_meta_timeout", sc_attr(&config->meta, "timeout")};
     return n;
 }
 
@@ -50,7 +50,7 @@ static const char *keep(struct run *run, const char text[SCHED_DIGEST_SIZE])
 }
 
 struct prepared {
-    struct graph_attr *attrs;
+    struct operation_param *attrs;
     int n;
     bool op_params;
 };

@@ -52,7 +52,7 @@ struct sched_score {
     const char *resource; /* instance name; NULL for a capacity */
     const char *node;     /* NULL: the instance is nowhere */
     int score;            /* of the first two kinds; INFINITY is 1000000 */
-    const struct graph_attr *amounts; /* of the other two */
+    const struct operation_param *amounts; /* of the other two */
     int n_amounts;
 };
 

@@ -247,12 +247,12 @@ void sc_order_utilization(struct run *run, struct resource *rsc, const struct no
 /* The amounts are copied: a node's are counted down as resources are assigned to it. */
 static void note_amounts(struct run *run, struct sched_score score, const struct attrs *attrs)
 {
-    struct graph_attr *amounts =
-        hf_arena_alloc(run->arena, (size_t)(attrs->n + 1) * sizeof(struct graph_attr));
+    struct operation_param *amounts =
+        hf_arena_alloc(run->arena, (size_t)(attrs->n + 1) * sizeof(struct operation_param));
 
     for (int i = 0; i < attrs->n; i++)
         if (attrs->at[i].value != NULL)
-            amounts[score.n_amounts++] = (struct graph_attr){attrs->at[i].name, attrs->at[i].value};
+            amounts[score.n_amounts++] = (struct operation_param){attrs->at[i].name, attrs->at[i].value};
     score.amounts = amounts;
     SC_PUSH(run, &run->scores, score);
 }

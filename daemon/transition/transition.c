@@ -228,10 +228,7 @@ static void result(struct transition *t, const struct transition_event *event)
     if (index < 0 || t->items[index].state != TRANSITION_EXECUTING || event->status == -1)
         return;
     const struct graph_action *action = &t->graph->actions[index];
-    bool good = event->status == 0 && event->rc == action->target_rc;
-    /* 190 and 191 are successes with a warning. */
-    good = good || (event->status == 0 && event->rc == 190 && action->target_rc == 0) ||
-           (event->status == 0 && event->rc == 191 && action->target_rc == 8);
+    bool good = event->status == RUNNER_DONE && operation_accepts(&action->op, event->rc);
     if (good || action->can_fail)
         confirm(t, index);
     else
@@ -254,7 +251,7 @@ static void tick(struct transition *t, int64_t now)
 
 static bool is_migration(const struct graph_action *action)
 {
-    return strcmp(action->task, "migrate_to") == 0 || strcmp(action->task, "migrate_from") == 0;
+    return strcmp(action->op.task, "migrate_to") == 0 || strcmp(action->op.task, "migrate_from") == 0;
 }
 
 static bool within_migration_limit(const struct transition *t, const struct graph_action *action)
@@ -273,13 +270,13 @@ static bool within_migration_limit(const struct transition *t, const struct grap
 
 static int64_t deadline(const struct transition *t, const struct graph_action *action, int64_t now)
 {
-    int64_t timeout = action->timeout_ms;
+    int64_t timeout = action->op.timeout_ms;
 
     if (action->kind == GRAPH_FENCE && timeout < t->graph->stonith_timeout_ms)
         timeout = t->graph->stonith_timeout_ms;
     if (timeout <= 0)
         return INT64_MAX;
-    return now + timeout + action->start_delay_ms + t->graph->cluster_delay_ms;
+    return now + timeout + action->op.start_delay_ms + t->graph->cluster_delay_ms;
 }
 
 void transition_adopt(struct transition *t, int action, int64_t now)

@@ -2,8 +2,8 @@
  * frame is written again as the same bytes, and a queue fed with frames keeps its rules.
  *
  *     clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -DHF_RUNDIR='""' -I. \
- *         tests/fuzz/fuzz_runner.c daemon/runner/protocol.c daemon/runner/queue.c \
- *         lib/alloc.c lib/buf.c lib/error.c lib/wire.c -o fuzz_runner
+ *         tests/fuzz/fuzz_runner.c daemon/runner/protocol.c daemon/runner/queue.c
+ * daemon/operation/operation.c \ lib/alloc.c lib/buf.c lib/error.c lib/wire.c -o fuzz_runner
  *     ./fuzz_runner -max_len=4096 -max_total_time=60
  *
  * The input is a row of frames, each behind one byte that is its length times four. */
@@ -38,12 +38,8 @@ static void step(struct runner_queue *queue, struct runner_event event, uint64_t
 static void feed(struct runner_queue *queue, const struct runner_frame *frame, int64_t *now,
                  uint64_t *running)
 {
-    struct runner_event event = {.now = ++*now,
-                                 .call = &frame->call,
-                                 .resource = frame->resource,
-                                 .operation = frame->operation,
-                                 .interval_ms = frame->interval_ms,
-                                 .sequence = frame->sequence};
+    struct runner_event event = {
+        .now = ++*now, .call = &frame->call, .resource = frame->resource, .sequence = frame->sequence};
 
     if (frame->type == RUNNER_RUN)
         event.type = RUNNER_ASKED;

@@ -19,8 +19,8 @@ static void walk(const struct sched_graph *graph)
 
     while (update.n_dispatch > 0) {
         const struct graph_action *last = update.dispatch[update.n_dispatch - 1];
-        event =
-            (struct transition_event){.type = TRANSITION_RESULT, .action = last->id, .rc = last->target_rc};
+        event = (struct transition_event){
+            .type = TRANSITION_RESULT, .action = last->id, .rc = last->op.target_rc};
         update = transition_step(transition, &event);
     }
     transition_free(transition);

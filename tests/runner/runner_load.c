@@ -23,22 +23,22 @@ struct load {
 static void ask(struct load *load, int number, const char *operation, uint32_t interval_ms, int expected)
 {
     char userdata[200] = "user data";
-    struct runner_call call = {.id = ++load->last_id,
-                               .resource = hf_asprintf("resource-%d", number),
-                               .operation = hf_strdup(operation),
-                               .interval_ms = interval_ms,
-                               .timeout_ms = 20000,
-                               .expected_rc = expected,
-                               .class = hf_strdup("ocf"),
-                               .provider = hf_strdup("heartbeat"),
-                               .type = hf_strdup("Dummy"),
-                               .userdata = hf_memdup(userdata, sizeof(userdata)),
-                               .userdata_length = sizeof(userdata)};
+    struct operation call = {.call_id = ++load->last_id,
+                             .resource = hf_asprintf("resource-%d", number),
+                             .task = hf_strdup(operation),
+                             .interval_ms = interval_ms,
+                             .timeout_ms = 20000,
+                             .target_rc = expected,
+                             .class = hf_strdup("ocf"),
+                             .provider = hf_strdup("heartbeat"),
+                             .type = hf_strdup("Dummy"),
+                             .userdata = hf_memdup(userdata, sizeof(userdata)),
+                             .userdata_length = sizeof(userdata)};
 
     for (int i = 0; i < load->parameters; i++) {
         char *name = hf_asprintf("CRM_meta_parameter_%d", i);
 
-        runner_call_param(&call, name, "a value of about twenty b");
+        operation_add_param(&call, name, "a value of about twenty b");
         free(name);
     }
 
@@ -47,7 +47,7 @@ static void ask(struct load *load, int number, const char *operation, uint32_t i
     if (error != NULL)
         fprintf(stderr, "%s\n", hf_error_text(error));
     hf_error_free(error);
-    runner_call_clear(&call);
+    operation_clear(&call);
 }
 
 static void on_attached(void *context, bool same)
@@ -66,12 +66,12 @@ static void on_end(void *data)
     qb_loop_stop(data);
 }
 
-static void on_result(void *context, const struct runner_result *result)
+static void on_result(void *context, const struct operation_result *result)
 {
     struct load *load = context;
 
     load->results++;
-    load->bad += result->status != RUNNER_DONE || result->rc != result->expected_rc;
+    load->bad += result->status != RUNNER_DONE || result->rc != result->op.target_rc;
     runner_client_ack(load->client, result->sequence);
     if (load->results == 3U * (unsigned)load->count)
         qb_loop_timer_add(load->loop, QB_LOOP_LOW, 1000000000, load->loop, on_end, NULL);

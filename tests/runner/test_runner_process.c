@@ -33,7 +33,7 @@ struct world {
     qb_loop_t *loop;
     struct runner_client *client;
     uint64_t last_id;
-    struct runner_result *results; /* all that came, in order */
+    struct operation_result *results; /* all that came, in order */
     size_t result_count, result_capacity;
     size_t history_count, inflight_count, ends;
     size_t attached, attached_same, detached;
@@ -60,18 +60,18 @@ static void on_detached(void *context)
     qb_loop_stop(world->loop);
 }
 
-static void on_result(void *context, const struct runner_result *result)
+static void on_result(void *context, const struct operation_result *result)
 {
     struct world *world = context;
 
     hf_grow(&world->results, &world->result_capacity, world->result_count + 1, sizeof(*world->results));
-    runner_result_copy(&world->results[world->result_count++], result);
+    operation_result_copy(&world->results[world->result_count++], result);
     if (world->acknowledge)
         runner_client_ack(world->client, result->sequence);
     qb_loop_stop(world->loop);
 }
 
-static void on_history(void *context, const struct runner_result *entry)
+static void on_history(void *context, const struct operation_result *entry)
 {
     struct world *world = context;
 
@@ -232,7 +232,7 @@ static int teardown(void **state)
         end_the_one_that_serves(world);
     nftw(world->folder, remove_one, 8, FTW_DEPTH | FTW_PHYS);
     while (world->result_count > 0)
-        runner_result_clear(&world->results[--world->result_count]);
+        operation_result_clear(&world->results[--world->result_count]);
     free(world->results);
     free(world->folder);
     free(world->socket);
@@ -244,21 +244,21 @@ static int teardown(void **state)
 static void ask_with(struct world *world, const char *agent, const char *operation, uint32_t interval_ms,
                      uint32_t timeout_ms, const char *value)
 {
-    struct runner_call call = {.id = ++world->last_id,
-                               .resource = (char *)agent,
-                               .operation = (char *)operation,
-                               .interval_ms = interval_ms,
-                               .timeout_ms = timeout_ms,
-                               .class = (char *)"ocf",
-                               .provider = (char *)"test",
-                               .type = (char *)agent,
-                               .userdata = (void *)(uintptr_t) "opaque",
-                               .userdata_length = 6};
-    struct runner_param param = {(char *)"value", (char *)(uintptr_t)value};
+    struct operation call = {.call_id = ++world->last_id,
+                             .resource = (char *)agent,
+                             .task = (char *)operation,
+                             .interval_ms = interval_ms,
+                             .timeout_ms = timeout_ms,
+                             .class = (char *)"ocf",
+                             .provider = (char *)"test",
+                             .type = (char *)agent,
+                             .userdata = (void *)(uintptr_t) "opaque",
+                             .userdata_length = 6};
+    struct operation_param param = {(char *)"value", (char *)(uintptr_t)value};
 
     if (value != NULL) {
         call.params = &param;
-        call.param_count = 1;
+        call.n_params = 1;
     }
     assert_null(runner_client_run(world->client, &call));
 }
@@ -269,7 +269,7 @@ static void ask(struct world *world, const char *agent, const char *operation, u
 }
 
 /* The result that came as number index (from 0), waited for. */
-static const struct runner_result *result(struct world *world, size_t index)
+static const struct operation_result *result(struct world *world, size_t index)
 {
     wait_for(world, &world->result_count, index + 1);
     return &world->results[index];
@@ -349,13 +349,13 @@ static void an_agent_runs_as_the_api_says(void **state)
                 "echo warn >&2; exit 7");
     ask_with(world, "good", "monitor", 0, 10000, "a 'b' $c\nd");
 
-    const struct runner_result *one = result(world, 0);
+    const struct operation_result *one = result(world, 0);
     unsigned long long blocked, ignored;
 
     assert_int_equal(one->status, RUNNER_DONE);
     assert_int_equal(one->rc, 7);
     assert_string_equal(one->output, "warn\n");
-    assert_memory_equal(one->userdata, "opaque", 6);
+    assert_memory_equal(one->op.userdata, "opaque", 6);
 
     HF_CLEANUP(hf_freep) char *seen = content(world, "seen");
     HF_CLEANUP(hf_freep) char *signals = content(world, "signals");
@@ -398,19 +398,19 @@ static void a_missing_agent_and_one_that_may_not_run(void **state)
 static void what_an_unknown_agent_was_given_is_not_told(void **state)
 {
     struct world *world = *state;
-    struct runner_param params[] = {{(char *)"pin", (char *)"4711-0815"},
-                                    {(char *)"file", (char *)"/etc/pins"},
-                                    {(char *)"CRM_meta_timeout", (char *)"20000"},
-                                    {(char *)RUNNER_PRIVATE_PARAM, (char *)RUNNER_PRIVATE_UNKNOWN}};
-    struct runner_call call = {.id = ++world->last_id,
-                               .resource = (char *)"new",
-                               .operation = (char *)"start",
-                               .timeout_ms = 20000,
-                               .class = (char *)"ocf",
-                               .provider = (char *)"test",
-                               .type = (char *)"new",
-                               .params = params,
-                               .param_count = HF_ARRAY_LENGTH(params)};
+    struct operation_param params[] = {{(char *)"pin", (char *)"4711-0815"},
+                                       {(char *)"file", (char *)"/etc/pins"},
+                                       {(char *)"CRM_meta_timeout", (char *)"20000"},
+                                       {(char *)RUNNER_PRIVATE_PARAM, (char *)RUNNER_PRIVATE_UNKNOWN}};
+    struct operation call = {.call_id = ++world->last_id,
+                             .resource = (char *)"new",
+                             .task = (char *)"start",
+                             .timeout_ms = 20000,
+                             .class = (char *)"ocf",
+                             .provider = (char *)"test",
+                             .type = (char *)"new",
+                             .params = params,
+                             .n_params = HF_ARRAY_LENGTH(params)};
 
     write_agent(world, "new",
                 "echo \"ocf-exit-reason:$OCF_RESKEY_pin is not in $OCF_RESKEY_file after 20000 ms\" >&2; exit 1");
@@ -418,7 +418,7 @@ static void what_an_unknown_agent_was_given_is_not_told(void **state)
     assert_string_equal(result(world, 0)->reason, "********* is not in /etc/pins after 20000 ms");
     assert_null(strstr(result(world, 0)->output, "4711-0815"));
     params[3].value = (char *)" other ";
-    call.id = ++world->last_id;
+    call.call_id = ++world->last_id;
     assert_null(runner_client_run(world->client, &call));
     assert_string_equal(result(world, 1)->reason, "4711-0815 is not in /etc/pins after 20000 ms");
 }
@@ -434,7 +434,7 @@ static void an_exit_reason_survives_ten_megabytes(void **state)
                 "echo the last line >&2; exit 1");
     ask(world, "loud", "start", 20000);
 
-    const struct runner_result *one = result(world, 0);
+    const struct operation_result *one = result(world, 0);
 
     assert_int_equal(one->status, RUNNER_DONE);
     assert_int_equal(one->rc, 1);
@@ -492,7 +492,7 @@ static void a_service_may_keep_the_pipe_that_its_agent_waits_for(void **state)
                 "output=$(echo begins; setsid " SERVICE " 2>&1 &)\necho \"<$output>\"; exit 0");
     ask(world, "waits", "start", 60000);
 
-    const struct runner_result *one = result(world, 0);
+    const struct operation_result *one = result(world, 0);
 
     assert_int_equal(one->status, RUNNER_DONE);
     assert_int_equal(one->rc, 0);
@@ -533,7 +533,7 @@ static void a_late_agent_goes_with_all_its_children(void **state)
                 "while :; do sleep 1; done");
     ask(world, "stubborn", "start", 300);
 
-    const struct runner_result *one = result(world, 0);
+    const struct operation_result *one = result(world, 0);
 
     assert_int_equal(one->status, RUNNER_TIMEOUT);
     assert_int_equal(one->rc, RUNNER_OCF_ERROR);
@@ -626,12 +626,12 @@ static void nothing_is_lost_when_the_client_is_killed(void **state)
     wait_for(world, &world->ends, 1);
     assert_int_equal(world->result_count, 3);
     assert_int_equal(world->results[0].sequence, 1);
-    assert_string_equal(world->results[0].operation, "start");
-    assert_string_equal(world->results[1].operation, "monitor");
+    assert_string_equal(world->results[0].op.task, "start");
+    assert_string_equal(world->results[1].op.task, "monitor");
     assert_int_equal(world->results[1].rc, 0);
-    assert_string_equal(world->results[2].operation, "monitor");
+    assert_string_equal(world->results[2].op.task, "monitor");
     assert_int_equal(world->results[2].rc, 1);
-    assert_memory_equal(world->results[2].userdata, "opaque", 6);
+    assert_memory_equal(world->results[2].op.userdata, "opaque", 6);
     assert_int_equal(world->inflight_count, 1);
     assert_int_equal(world->history_count, 4); /* start, monitor and its failure; slow's start in flight */
     {
@@ -639,7 +639,7 @@ static void nothing_is_lost_when_the_client_is_killed(void **state)
 
         fclose(fopen(path, "w"));
     }
-    assert_string_equal(result(world, 3)->resource, "slow");
+    assert_string_equal(result(world, 3)->op.resource, "slow");
     assert_int_equal(result(world, 3)->rc, 0);
     /* Acknowledged: a further client hears none of it again. */
     runner_client_list(world->client);
@@ -666,38 +666,39 @@ static void a_lost_runner_is_told_and_replaced(void **state)
     wait_for(world, &world->attached, 2);
     assert_int_equal(world->attached_same, 0);
 
-    struct runner_call call = {.id = 7,
-                               .resource = (char *)"r",
-                               .operation = (char *)"start",
-                               .class = (char *)"lsb",
-                               .provider = (char *)"",
-                               .type = hf_asprintf("%s/resource.d/test/endless", world->agents)};
+    struct operation call = {.call_id = 7,
+                             .resource = (char *)"r",
+                             .task = (char *)"start",
+                             .class = (char *)"lsb",
+                             .provider = (char *)"",
+                             .type = hf_asprintf("%s/resource.d/test/endless", world->agents)};
 
     write_agent(world, "endless", "echo $PPID > its-runner; exec sleep 30");
     assert_null(runner_client_run(world->client, &call));
-    assert_null(runner_client_cancel(world->client, "r", "monitor", 10000));
+    assert_null(runner_client_cancel(
+        world->client, &(struct operation){.resource = "r", .task = "monitor", .interval_ms = 10000}));
     assert_int_equal(result(world, 0)->status, RUNNER_CANCELLED);
     wait_for_file(world, "its-runner");
 
     /* Two recurring operations: one has said that all is well, the other has said nothing yet. */
-    struct runner_call recurring = {.id = 5,
-                                    .resource = (char *)"well",
-                                    .operation = (char *)"monitor",
-                                    .class = (char *)"lsb",
-                                    .provider = (char *)"",
-                                    .type = hf_asprintf("%s/resource.d/test/well", world->agents),
-                                    .interval_ms = 60000};
+    struct operation recurring = {.call_id = 5,
+                                  .resource = (char *)"well",
+                                  .task = (char *)"monitor",
+                                  .class = (char *)"lsb",
+                                  .provider = (char *)"",
+                                  .type = hf_asprintf("%s/resource.d/test/well", world->agents),
+                                  .interval_ms = 60000};
 
     write_agent(world, "well", "exit 0");
     assert_null(runner_client_run(world->client, &recurring));
-    assert_int_equal(result(world, 1)->call_id, 5);
+    assert_int_equal(result(world, 1)->op.call_id, 5);
     assert_int_equal(result(world, 1)->status, RUNNER_DONE);
-    recurring.id = 6;
+    recurring.call_id = 6;
     recurring.resource = (char *)"slow";
-    free(recurring.type);
+    free((char *)recurring.type);
     recurring.type = hf_strdup(call.type);
     assert_null(runner_client_run(world->client, &recurring));
-    free(recurring.type);
+    free((char *)recurring.type);
     nap(50);
 
     HF_CLEANUP(hf_freep) char *pid = content(world, "its-runner");
@@ -706,20 +707,20 @@ static void a_lost_runner_is_told_and_replaced(void **state)
     kill(atoi(pid), SIGKILL);
     wait_for(world, &world->detached, 1);
     /* What is asked meanwhile is for the next one. */
-    call.id = 8;
+    call.call_id = 8;
     call.resource = (char *)"other";
-    free(call.type);
+    free((char *)call.type);
     call.type = hf_strdup("/nowhere");
     assert_null(runner_client_run(world->client, &call));
     /* What was open is told; not what had said how it is. */
     assert_int_equal(result(world, 2)->status, RUNNER_NOT_CONNECTED);
-    assert_int_equal(result(world, 2)->call_id, 7);
+    assert_int_equal(result(world, 2)->op.call_id, 7);
     assert_int_equal(result(world, 2)->sequence, 0);
     assert_int_equal(result(world, 3)->status, RUNNER_NOT_CONNECTED);
-    assert_int_equal(result(world, 3)->call_id, 6);
-    assert_int_equal(result(world, 4)->call_id, 8);
+    assert_int_equal(result(world, 3)->op.call_id, 6);
+    assert_int_equal(result(world, 4)->op.call_id, 8);
     assert_int_equal(result(world, 4)->status, RUNNER_NOT_INSTALLED);
-    free(call.type);
+    free((char *)call.type);
     assert_int_equal(world->attached, 3);
     assert_int_equal(world->attached_same, 0);
 
@@ -779,7 +780,7 @@ static void a_second_owner_takes_over(void **state)
     assert_int_equal(result(&second, 0)->rc, 0);
     runner_client_free(second.client);
     world->client = NULL;
-    runner_result_clear(&second.results[0]);
+    operation_result_clear(&second.results[0]);
     free(second.results);
 }
 
@@ -814,7 +815,7 @@ static void a_reattached_client_knows_its_calls(void **state)
         fclose(fopen(path, "w"));
     }
     for (size_t i = 0; i < 3; i++) {
-        assert_int_equal(result(world, i)->call_id, i + 1);
+        assert_int_equal(result(world, i)->op.call_id, i + 1);
         assert_int_equal(result(world, i)->status, RUNNER_DONE);
     }
 }

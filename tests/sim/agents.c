@@ -19,9 +19,9 @@ struct resource {
 };
 
 /* One operation: waiting or running (not done), or recurring between two runs. */
-struct operation {
-    struct operation *next;
-    struct runner_call call;
+struct job {
+    struct job *next;
+    struct operation call;
     int64_t due;    /* when it ends, or runs next */
     int64_t end;    /* when it is late; 0: never */
     bool recurring; /* has run at least once */
@@ -31,7 +31,7 @@ struct operation {
 /* One result: in the history, and to be told until it is acknowledged. */
 struct told {
     struct told *next;
-    struct runner_result result;
+    struct operation_result result;
     bool told, acked, history, failure;
 };
 
@@ -43,7 +43,7 @@ struct sim_agents {
     sim_agent *agent;
     void *context;
     struct resource *resources;
-    struct operation *operations;
+    struct job *operations;
     struct told *results, **results_end;
 };
 
@@ -72,14 +72,14 @@ static uint64_t below(struct sim_agents *agents, uint64_t limit)
 
 void sim_agents_forget_all(struct sim_agents *agents)
 {
-    for (struct operation *operation; (operation = agents->operations) != NULL;) {
+    for (struct job *operation; (operation = agents->operations) != NULL;) {
         agents->operations = operation->next;
-        runner_call_clear(&operation->call);
+        operation_clear(&operation->call);
         free(operation);
     }
     for (struct told *told; (told = agents->results) != NULL;) {
         agents->results = told->next;
-        runner_result_clear(&told->result);
+        operation_result_clear(&told->result);
         free(told);
     }
     agents->results_end = &agents->results;
@@ -163,33 +163,33 @@ void sim_agents_failures(struct sim_agents *agents, unsigned start_percent, unsi
 
 /* --- results --- */
 
-static bool same_place(const struct runner_result *one, const struct runner_result *other)
+static bool same_place(const struct operation_result *one, const struct operation_result *other)
 {
-    return strcmp(one->resource, other->resource) == 0 && one->interval_ms == other->interval_ms &&
-           strcmp(one->operation, other->operation) == 0;
+    return strcmp(one->op.resource, other->op.resource) == 0 &&
+           one->op.interval_ms == other->op.interval_ms && strcmp(one->op.task, other->op.task) == 0;
 }
 
-static bool is_failure(const struct runner_result *result)
+static bool is_failure(const struct operation_result *result)
 {
     return result->status > RUNNER_DONE ||
-           (result->status == RUNNER_DONE && result->rc != result->expected_rc);
+           (result->status == RUNNER_DONE && result->rc != result->op.target_rc);
 }
 
 /* The runner keeps the last result of each operation, and each resource's last failure. */
-static void add_result(struct sim_agents *agents, const struct runner_call *call, int32_t rc,
+static void add_result(struct sim_agents *agents, const struct operation *call, int32_t rc,
                        enum runner_status status)
 {
     struct told *told = hf_calloc(1, sizeof(*told));
-    struct runner_result result = runner_call_result(call, rc, status, WALL + agents->now / 1000);
+    struct operation_result result = operation_result_of(call, rc, status, WALL + agents->now / 1000);
 
     result.sequence = ++agents->sequence;
-    runner_result_copy(&told->result, &result);
-    told->history = status == RUNNER_DONE && strcmp(call->operation, "meta-data") != 0;
+    operation_result_copy(&told->result, &result);
+    told->history = status == RUNNER_DONE && strcmp(call->task, "meta-data") != 0;
     told->failure = told->history && is_failure(&result);
     for (struct told *old = agents->results; told->history && old != NULL; old = old->next) {
         if (same_place(&old->result, &told->result))
             old->history = false;
-        if (told->failure && strcmp(old->result.resource, told->result.resource) == 0)
+        if (told->failure && strcmp(old->result.op.resource, told->result.op.resource) == 0)
             old->failure = false;
     }
     *agents->results_end = told;
@@ -198,15 +198,15 @@ static void add_result(struct sim_agents *agents, const struct runner_call *call
 
 void sim_agents_lose(struct sim_agents *agents)
 {
-    struct operation *lost = agents->operations;
+    struct job *lost = agents->operations;
 
     agents->operations = NULL;
     sim_agents_forget_all(agents);
-    for (struct operation *next; lost != NULL; lost = next) {
+    for (struct job *next; lost != NULL; lost = next) {
         next = lost->next;
         if (!lost->recurring)
             add_result(agents, &lost->call, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED);
-        runner_call_clear(&lost->call);
+        operation_clear(&lost->call);
         free(lost);
     }
 }
@@ -225,18 +225,18 @@ void sim_agents_attach(struct sim_agents *agents)
 }
 
 /* What is under way is part of the history, too. */
-static struct runner_result pending_result(const struct operation *operation, int64_t now)
+static struct operation_result pending_result(const struct job *operation, int64_t now)
 {
-    struct runner_result result =
-        runner_call_result(&operation->call, RUNNER_OCF_PENDING, RUNNER_PENDING, WALL + now / 1000);
+    struct operation_result result =
+        operation_result_of(&operation->call, RUNNER_OCF_PENDING, RUNNER_PENDING, WALL + now / 1000);
 
     result.history = RUNNER_INFLIGHT;
     return result;
 }
 
-struct runner_result *sim_agents_history(struct sim_agents *agents, size_t *count)
+struct operation_result *sim_agents_history(struct sim_agents *agents, size_t *count)
 {
-    struct runner_result *list = NULL;
+    struct operation_result *list = NULL;
     size_t capacity = 0;
 
     *count = 0;
@@ -253,8 +253,8 @@ struct runner_result *sim_agents_history(struct sim_agents *agents, size_t *coun
         list[*count] = told->result;
         list[(*count)++].history = RUNNER_FAILURE;
     }
-    for (struct operation *at = agents->operations; at != NULL; at = at->next) {
-        if (at->recurring || strcmp(at->call.operation, "meta-data") == 0)
+    for (struct job *at = agents->operations; at != NULL; at = at->next) {
+        if (at->recurring || strcmp(at->call.task, "meta-data") == 0)
             continue;
         hf_grow(&list, &capacity, *count + 1, sizeof(*list));
         list[(*count)++] = pending_result(at, agents->now);
@@ -264,35 +264,35 @@ struct runner_result *sim_agents_history(struct sim_agents *agents, size_t *coun
 
 /* --- operations --- */
 
-static void drop_operation(struct sim_agents *agents, struct operation *operation)
+static void drop_operation(struct sim_agents *agents, struct job *operation)
 {
-    for (struct operation **at = &agents->operations; *at != NULL; at = &(*at)->next) {
+    for (struct job **at = &agents->operations; *at != NULL; at = &(*at)->next) {
         if (*at == operation) {
             *at = operation->next;
             break;
         }
     }
-    runner_call_clear(&operation->call);
+    operation_clear(&operation->call);
     free(operation);
 }
 
 void sim_agents_cancel(struct sim_agents *agents, const char *resource, const char *operation,
                        uint32_t interval_ms, int64_t now)
 {
-    struct runner_call nothing = {.resource = (char *)resource,
-                                  .operation = (char *)operation,
-                                  .interval_ms = interval_ms,
-                                  .class = "",
-                                  .provider = "",
-                                  .type = ""};
+    struct operation nothing = {.resource = (char *)resource,
+                                .task = (char *)operation,
+                                .interval_ms = interval_ms,
+                                .class = "",
+                                .provider = "",
+                                .type = ""};
 
-    for (struct operation *at = agents->operations; at != NULL; at = at->next) {
+    for (struct job *at = agents->operations; at != NULL; at = at->next) {
         if (at->call.interval_ms != interval_ms || strcmp(at->call.resource, resource) != 0 ||
-            strcmp(at->call.operation, operation) != 0)
+            strcmp(at->call.task, operation) != 0)
             continue;
         add_result(agents, &at->call, 0, RUNNER_CANCELLED);
         for (struct told *old = agents->results; old != NULL; old = old->next)
-            if (old->result.interval_ms == interval_ms && strcmp(old->result.resource, resource) == 0)
+            if (old->result.op.interval_ms == interval_ms && strcmp(old->result.op.resource, resource) == 0)
                 old->history = false;
         drop_operation(agents, at);
         return;
@@ -302,27 +302,27 @@ void sim_agents_cancel(struct sim_agents *agents, const char *resource, const ch
 
 void sim_agents_forget(struct sim_agents *agents, const char *resource)
 {
-    for (struct operation *at = agents->operations, *next; at != NULL; at = next) {
+    for (struct job *at = agents->operations, *next; at != NULL; at = next) {
         next = at->next;
         if (at->call.interval_ms > 0 && strcmp(at->call.resource, resource) == 0)
             drop_operation(agents, at);
     }
     for (struct told *told = agents->results; told != NULL; told = told->next)
-        if (strcmp(told->result.resource, resource) == 0)
+        if (strcmp(told->result.op.resource, resource) == 0)
             told->history = told->failure = false;
 }
 
 void sim_agents_hurry(struct sim_agents *agents, const char *resource, int64_t now)
 {
-    for (struct operation *at = agents->operations; at != NULL; at = at->next)
+    for (struct job *at = agents->operations; at != NULL; at = at->next)
         if (at->recurring && strcmp(at->call.resource, resource) == 0)
             at->due = now;
 }
 
-static bool changes_state(const struct runner_call *call)
+static bool changes_state(const struct operation *call)
 {
-    return call->interval_ms == 0 && strcmp(call->operation, "monitor") != 0 &&
-           strcmp(call->operation, "notify") != 0 && strcmp(call->operation, "meta-data") != 0;
+    return call->interval_ms == 0 && strcmp(call->task, "monitor") != 0 &&
+           strcmp(call->task, "notify") != 0 && strcmp(call->task, "meta-data") != 0;
 }
 
 /* When what was ordered once of the resource has ended: a monitor that is under way is ended for the next order. */
@@ -330,28 +330,28 @@ static int64_t busy_with(const struct sim_agents *agents, const char *resource, 
 {
     int64_t until = now;
 
-    for (const struct operation *at = agents->operations; at != NULL; at = at->next)
+    for (const struct job *at = agents->operations; at != NULL; at = at->next)
         if (at->call.interval_ms == 0 && at->due > until && strcmp(at->call.resource, resource) == 0)
             until = at->due;
     return until;
 }
 
-void sim_agents_run(struct sim_agents *agents, const struct runner_call *call, int64_t now)
+void sim_agents_run(struct sim_agents *agents, const struct operation *call, int64_t now)
 {
-    struct operation *operation = hf_calloc(1, sizeof(*operation));
+    struct job *operation = hf_calloc(1, sizeof(*operation));
     struct resource *resource = find(agents, call->resource);
 
-    for (struct operation *at = agents->operations, *next; changes_state(call) && at != NULL; at = next) {
+    for (struct job *at = agents->operations, *next; changes_state(call) && at != NULL; at = next) {
         next = at->next;
         if (at->call.interval_ms > 0 && strcmp(at->call.resource, call->resource) == 0)
-            sim_agents_cancel(agents, call->resource, at->call.operation, at->call.interval_ms, now);
+            sim_agents_cancel(agents, call->resource, at->call.task, at->call.interval_ms, now);
     }
     if (resource->busy_until < now || changes_state(call))
         resource->busy_until = busy_with(agents, call->resource, now);
     resource->busy_until += 1 + (int64_t)below(agents, LONGEST_MS);
-    if (resource->slow != NULL && strcmp(resource->slow, call->operation) == 0)
+    if (resource->slow != NULL && strcmp(resource->slow, call->task) == 0)
         resource->busy_until += resource->slow_ms;
-    runner_call_copy(&operation->call, call);
+    operation_copy(&operation->call, call);
     operation->due = resource->busy_until;
     operation->end = call->timeout_ms == 0 ? 0 : operation->due + call->timeout_ms;
     operation->next = agents->operations;
@@ -391,27 +391,28 @@ static int32_t act(struct sim_agents *agents, struct resource *resource, const c
 }
 
 /* What was ordered for the same resource since waits, too. */
-static void postpone(struct sim_agents *agents, struct operation *operation)
+static void postpone(struct sim_agents *agents, struct job *operation)
 {
-    for (struct operation *at = agents->operations; at != NULL; at = at->next)
-        if (at->call.id >= operation->call.id && strcmp(at->call.resource, operation->call.resource) == 0)
+    for (struct job *at = agents->operations; at != NULL; at = at->next)
+        if (at->call.call_id >= operation->call.call_id &&
+            strcmp(at->call.resource, operation->call.resource) == 0)
             at->due += AGAIN_MS;
     find(agents, operation->call.resource)->busy_until += AGAIN_MS;
 }
 
-static const char *parameter_of(const struct runner_call *call)
+static const char *parameter_of(const struct operation *call)
 {
-    for (size_t i = 0; i < call->param_count; i++)
+    for (size_t i = 0; i < call->n_params; i++)
         if (strcmp(call->params[i].name, SIM_PARAMETER) == 0)
             return call->params[i].value;
     return "";
 }
 
-static void remember_parameter(struct resource *resource, const struct runner_call *call)
+static void remember_parameter(struct resource *resource, const struct operation *call)
 {
-    bool starts = strcmp(call->operation, "start") == 0;
+    bool starts = strcmp(call->task, "start") == 0;
 
-    if (!starts && strcmp(call->operation, "stop") != 0)
+    if (!starts && strcmp(call->task, "stop") != 0)
         return;
     free(resource->runs_with);
     resource->runs_with = starts ? hf_strdup(parameter_of(call)) : NULL;
@@ -419,20 +420,19 @@ static void remember_parameter(struct resource *resource, const struct runner_ca
 
 /* An agent finds what it is told of by its parameter: of what was started with another one it sees nothing,
  * stops nothing, and leaves it behind when it starts. */
-static bool is_blind(struct sim_agents *agents, const struct resource *resource,
-                     const struct runner_call *call)
+static bool is_blind(struct sim_agents *agents, const struct resource *resource, const struct operation *call)
 {
     bool other = resource->state != SIM_STOPPED && resource->runs_with != NULL &&
                  strcmp(resource->runs_with, parameter_of(call)) != 0;
 
-    if (other && strcmp(call->operation, "start") == 0)
+    if (other && strcmp(call->task, "start") == 0)
         agents->left_behind++;
-    return other && (strcmp(call->operation, "stop") == 0 || strcmp(call->operation, "monitor") == 0);
+    return other && (strcmp(call->task, "stop") == 0 || strcmp(call->task, "monitor") == 0);
 }
 
-static int32_t blind_rc(const struct runner_call *call)
+static int32_t blind_rc(const struct operation *call)
 {
-    return strcmp(call->operation, "stop") == 0 ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING;
+    return strcmp(call->task, "stop") == 0 ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING;
 }
 
 unsigned sim_agents_left_behind(const struct sim_agents *agents)
@@ -440,7 +440,7 @@ unsigned sim_agents_left_behind(const struct sim_agents *agents)
     return agents == NULL ? 0 : agents->left_behind;
 }
 
-static void end_operation(struct sim_agents *agents, struct operation *operation)
+static void end_operation(struct sim_agents *agents, struct job *operation)
 {
     enum runner_status status = RUNNER_DONE;
     int32_t rc = agents->agent == NULL ? SIM_AGENT_PLAIN
@@ -455,7 +455,7 @@ static void end_operation(struct sim_agents *agents, struct operation *operation
         rc = RUNNER_OCF_ERROR;
         status = RUNNER_TIMEOUT;
     } else if (rc == SIM_AGENT_PLAIN) {
-        rc = blind ? blind_rc(&operation->call) : act(agents, resource, operation->call.operation);
+        rc = blind ? blind_rc(&operation->call) : act(agents, resource, operation->call.task);
     }
     if (rc == RUNNER_OCF_OK && !blind)
         remember_parameter(resource, &operation->call);
@@ -472,19 +472,20 @@ static void end_operation(struct sim_agents *agents, struct operation *operation
 }
 
 /* The operation that is due first: by time, then by call, so that the order is that of the orders. */
-static struct operation *first_due(const struct sim_agents *agents)
+static struct job *first_due(const struct sim_agents *agents)
 {
-    struct operation *first = NULL;
+    struct job *first = NULL;
 
-    for (struct operation *at = agents->operations; at != NULL; at = at->next)
-        if (first == NULL || at->due < first->due || (at->due == first->due && at->call.id < first->call.id))
+    for (struct job *at = agents->operations; at != NULL; at = at->next)
+        if (first == NULL || at->due < first->due ||
+            (at->due == first->due && at->call.call_id < first->call.call_id))
             first = at;
     return first;
 }
 
-const struct runner_result *sim_agents_next(struct sim_agents *agents, int64_t now)
+const struct operation_result *sim_agents_next(struct sim_agents *agents, int64_t now)
 {
-    struct operation *operation;
+    struct job *operation;
 
     agents->now = now;
     while ((operation = first_due(agents)) != NULL && operation->due <= now)
@@ -500,7 +501,7 @@ const struct runner_result *sim_agents_next(struct sim_agents *agents, int64_t n
 
 int64_t sim_agents_deadline(const struct sim_agents *agents)
 {
-    const struct operation *operation = first_due(agents);
+    const struct job *operation = first_due(agents);
 
     for (const struct told *told = agents->results; told != NULL; told = told->next)
         if (!told->told)

@@ -385,14 +385,14 @@ static void tell_own_locks(struct process *process)
 }
 
 /* What has a lock starts under it, and is told its token. */
-static void check_token(struct process *process, const struct runner_call *call)
+static void check_token(struct process *process, const struct operation *call)
 {
     struct cluster *cluster = process->cluster;
     const char *token = NULL;
 
-    if (strcmp(call->operation, "start") != 0)
+    if (strcmp(call->task, "start") != 0)
         return;
-    for (size_t i = 0; i < call->param_count; i++)
+    for (size_t i = 0; i < call->n_params; i++)
         if (strcmp(call->params[i].name, "CRM_meta_lease_token") == 0)
             token = call->params[i].value;
     for (size_t i = 0; i < cluster->n_locks; i++) {
@@ -411,14 +411,14 @@ static void check_token(struct process *process, const struct runner_call *call)
 
 /* --- effects --- */
 
-static void count_call(struct cluster *cluster, const struct runner_call *call)
+static void count_call(struct cluster *cluster, const struct operation *call)
 {
-    cluster->starts += strcmp(call->operation, "start") == 0;
-    cluster->stops += strcmp(call->operation, "stop") == 0;
-    cluster->monitors += strcmp(call->operation, "monitor") == 0;
-    cluster->promotes += strcmp(call->operation, "promote") == 0;
-    cluster->notifies += strcmp(call->operation, "notify") == 0;
-    cluster->demotes += strcmp(call->operation, "demote") == 0;
+    cluster->starts += strcmp(call->task, "start") == 0;
+    cluster->stops += strcmp(call->task, "stop") == 0;
+    cluster->monitors += strcmp(call->task, "monitor") == 0;
+    cluster->promotes += strcmp(call->task, "promote") == 0;
+    cluster->notifies += strcmp(call->task, "notify") == 0;
+    cluster->demotes += strcmp(call->task, "demote") == 0;
 }
 
 static void reply(struct cluster *cluster, const struct node_effect *effect)
@@ -556,7 +556,7 @@ static void perform(struct process *process, const struct node_effect *effect)
         sim_agents_run(agents, effect->call, now);
         break;
     case NODE_CANCEL:
-        sim_agents_cancel(agents, effect->resource, effect->operation, effect->interval_ms, now);
+        sim_agents_cancel(agents, effect->call->resource, effect->call->task, effect->call->interval_ms, now);
         break;
     case NODE_FORGET:
         sim_agents_forget(agents, effect->resource);
@@ -653,7 +653,7 @@ static void tell_history(struct process *process)
 {
     struct node_event event = {.type = NODE_RUNNER_HISTORY};
     size_t count;
-    struct runner_result *entries =
+    struct operation_result *entries =
         sim_agents_history(process->cluster->machines[process->number].agents, &count);
 
     process->listing = false;
@@ -721,7 +721,7 @@ static void tell_copies(struct process *process)
 static void catch_up(struct process *process)
 {
     struct sim_agents *agents = process->cluster->machines[process->number].agents;
-    const struct runner_result *result;
+    const struct operation_result *result;
 
     if (process->listing)
         tell_history(process);
@@ -730,13 +730,13 @@ static void catch_up(struct process *process)
     tell_copies(process);
     tell_plan(process);
     while (!process->ending && (result = sim_agents_next(agents, world_now(process->world))) != NULL) {
-        struct runner_result copy;
+        struct operation_result copy;
         struct node_event event = {.type = NODE_RESULT};
 
-        runner_result_copy(&copy, result);
+        operation_result_copy(&copy, result);
         event.result = &copy;
         step(process, &event);
-        runner_result_clear(&copy);
+        operation_result_clear(&copy);
     }
 }
 
@@ -1005,19 +1005,19 @@ static void look_at_routers(struct process *process)
 }
 
 /* The agent of a VIP asks the guard of its machine. */
-static int32_t vip_agent(void *context, const struct runner_call *call, int64_t now)
+static int32_t vip_agent(void *context, const struct operation *call, int64_t now)
 {
     struct machine *machine = context;
     struct cluster *cluster = machine->cluster;
     const char *successor = NULL;
 
-    if (strcmp(call->type, "VIP") != 0 || strcmp(call->operation, "meta-data") == 0)
+    if (strcmp(call->type, "VIP") != 0 || strcmp(call->task, "meta-data") == 0)
         return SIM_AGENT_PLAIN;
-    for (size_t i = 0; i < call->param_count; i++)
+    for (size_t i = 0; i < call->n_params; i++)
         if (strcmp(call->params[i].name, "CRM_meta_notify_promote_uname") == 0)
             successor = call->params[i].value;
-    return sim_vips_act(cluster->vips, (unsigned)(machine - cluster->machines), call->resource,
-                        call->operation, successor, now);
+    return sim_vips_act(cluster->vips, (unsigned)(machine - cluster->machines), call->resource, call->task,
+                        successor, now);
 }
 
 static void on_event(void *data, const struct world_event *world_event)

@@ -11,16 +11,16 @@
 #include "daemon/node/message.h"
 #include "lib/wire.h"
 
-static struct node_pair params[] = {{"ip", "10.0.0.1"}, {"CRM_meta_timeout", "20000"}};
+static struct operation_param params[] = {{"ip", "10.0.0.1"}, {"CRM_meta_timeout", "20000"}};
 
 static const struct node_message samples[] = {
     {.kind = NODE_MESSAGE_ACTION,
      .to = 2,
-     .action = {.key = "4:7:0:u",
+     .action = {.transition_key = "4:7:0:u",
                 .task = "start",
-                .operation = "ip_start_0",
+                .key = "ip_start_0",
                 .resource = "ip",
-                .class_ = "ocf",
+                .class = "ocf",
                 .provider = "heartbeat",
                 .type = "IPaddr2",
                 .timeout_ms = 20000,
@@ -169,7 +169,7 @@ static void transition_keys(void **state)
     assert_int_equal(key.action, 12);
     assert_int_equal(key.transition, 34);
     assert_int_equal(key.target_rc, 7);
-    text = node_key_make(&key);
+    text = node_key_make(key.action, key.transition, key.target_rc, key.uuid);
     assert_string_equal(text, "12:34:7:3e0d9a52-6d1c-4d1a-9a5e-0123456789ab");
     for (size_t i = 0; i < HF_ARRAY_LENGTH(wrong); i++)
         assert_false(node_key_parse(wrong[i], &key));

@@ -34,15 +34,15 @@ static const char *variable(const struct runner_command *command, const char *na
     return value;
 }
 
-static struct runner_call call_of(const char *class, const char *provider, const char *type,
-                                  const char *operation)
+static struct operation call_of(const char *class, const char *provider, const char *type,
+                                const char *operation)
 {
-    return (struct runner_call){.id = 1,
-                                .resource = (char *)"web:0",
-                                .operation = (char *)operation,
-                                .class = (char *)class,
-                                .provider = (char *)provider,
-                                .type = (char *)type};
+    return (struct operation){.call_id = 1,
+                              .resource = (char *)"web:0",
+                              .task = (char *)operation,
+                              .class = (char *)class,
+                              .provider = (char *)provider,
+                              .type = (char *)type};
 }
 
 static void ocf_agents_get_their_environment(void **state)
@@ -55,16 +55,16 @@ static void ocf_agents_get_their_environment(void **state)
                           (char *)"odd",
                           (char *)"LISTEN_FDS=3",
                           NULL};
-    struct runner_param params[] = {{(char *)"ip", (char *)"10.0.0.1 = x"},
-                                    {(char *)"CRM_meta_timeout", (char *)"20000"},
-                                    {(char *)"OCF_CHECK_LEVEL", (char *)"10"},
-                                    {(char *)RUNNER_PRIVATE_PARAM, (char *)" pin "},
-                                    {(char *)"ip", (char *)"10.0.0.2"}};
-    struct runner_call call = call_of("ocf", "heartbeat", "IPaddr2", "monitor");
+    struct operation_param params[] = {{(char *)"ip", (char *)"10.0.0.1 = x"},
+                                       {(char *)"CRM_meta_timeout", (char *)"20000"},
+                                       {(char *)"OCF_CHECK_LEVEL", (char *)"10"},
+                                       {(char *)RUNNER_PRIVATE_PARAM, (char *)" pin "},
+                                       {(char *)"ip", (char *)"10.0.0.2"}};
+    struct operation call = call_of("ocf", "heartbeat", "IPaddr2", "monitor");
     struct runner_command command;
 
     call.params = params;
-    call.param_count = HF_ARRAY_LENGTH(params);
+    call.n_params = HF_ARRAY_LENGTH(params);
     assert_null(runner_command_make(&call, RUNNER_OCF, &places, base, &command));
     assert_string_equal(command.path, "/ocf/resource.d/heartbeat/IPaddr2");
     assert_string_equal(command.argv[0], "/ocf/resource.d/heartbeat/IPaddr2");
@@ -95,12 +95,12 @@ static void ocf_agents_get_their_environment(void **state)
 static void lsb_scripts_are_asked_for_their_status(void **state)
 {
     char *const base[] = {NULL};
-    struct runner_param params[] = {{(char *)"x", (char *)"y"}};
-    struct runner_call call = call_of("lsb", "", "haproxy", "monitor");
+    struct operation_param params[] = {{(char *)"x", (char *)"y"}};
+    struct operation call = call_of("lsb", "", "haproxy", "monitor");
     struct runner_command command;
 
     call.params = params;
-    call.param_count = 1;
+    call.n_params = 1;
     assert_null(runner_command_make(&call, RUNNER_LSB, &places, base, &command));
     assert_string_equal(command.path, "/init/haproxy");
     assert_string_equal(command.argv[1], "status");
@@ -110,7 +110,7 @@ static void lsb_scripts_are_asked_for_their_status(void **state)
                         "/compat:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
     runner_command_clear(&command);
     call.type = (char *)"/opt/odd/script";
-    call.operation = (char *)"start";
+    call.task = (char *)"start";
     assert_null(runner_command_make(&call, RUNNER_LSB, &places, base, &command));
     assert_string_equal(command.path, "/opt/odd/script");
     assert_string_equal(command.argv[1], "start");
@@ -120,7 +120,7 @@ static void lsb_scripts_are_asked_for_their_status(void **state)
 static void systemd_units_go_to_the_helper(void **state)
 {
     char *const base[] = {NULL};
-    struct runner_call call = call_of("systemd", "", "getty@tty1", "monitor");
+    struct operation call = call_of("systemd", "", "getty@tty1", "monitor");
     struct runner_command command;
 
     assert_null(runner_command_make(&call, RUNNER_SYSTEMD, &places, base, &command));
@@ -134,11 +134,11 @@ static void systemd_units_go_to_the_helper(void **state)
 static void fence_devices_go_to_their_helper(void **state)
 {
     char *const base[] = {NULL};
-    struct runner_call call = call_of("stonith", "", "fence_ipmilan", "monitor");
+    struct operation call = call_of("stonith", "", "fence_ipmilan", "monitor");
     struct runner_command command;
     bool parameter = false;
 
-    runner_call_param(&call, "ip", "10.0.0.9");
+    operation_add_param(&call, "ip", "10.0.0.9");
     assert_null(runner_command_make(&call, RUNNER_STONITH, &places, base, &command));
     assert_string_equal(command.path, "/fence");
     assert_string_equal(command.argv[1], "monitor");
@@ -147,9 +147,9 @@ static void fence_devices_go_to_their_helper(void **state)
         parameter |= strcmp(command.environment[i], "OCF_RESKEY_ip=10.0.0.9") == 0;
     assert_true(parameter);
     runner_command_clear(&command);
-    for (size_t i = 0; i < call.param_count; i++) {
-        free(call.params[i].name);
-        free(call.params[i].value);
+    for (size_t i = 0; i < call.n_params; i++) {
+        free((char *)call.params[i].name);
+        free((char *)call.params[i].value);
     }
     free(call.params);
 }
@@ -164,7 +164,7 @@ static void names_that_name_nothing_are_refused(void **state)
     char *const base[] = {NULL};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(bad); i++) {
-        struct runner_call call = call_of(bad[i][0], bad[i][1], bad[i][2], "start");
+        struct operation call = call_of(bad[i][0], bad[i][1], bad[i][2], "start");
         struct runner_command command;
         HF_CLEANUP(hf_error_freep)
         struct hf_error *error =

@@ -10,47 +10,47 @@
 
 #include "daemon/runner/protocol.h"
 
-static struct runner_call sample_call(void)
+static struct operation sample_call(void)
 {
-    struct runner_call call = {.id = 42,
-                               .resource = hf_strdup("web"),
-                               .operation = hf_strdup("monitor"),
-                               .interval_ms = 10000,
-                               .timeout_ms = 20000,
-                               .start_delay_ms = 5,
-                               .expected_rc = -1,
-                               .class = hf_strdup("ocf"),
-                               .provider = hf_strdup("heartbeat"),
-                               .type = hf_strdup("Dummy"),
-                               .userdata = hf_memdup("a\0b", 3),
-                               .userdata_length = 3};
+    struct operation call = {.call_id = 42,
+                             .resource = hf_strdup("web"),
+                             .task = hf_strdup("monitor"),
+                             .interval_ms = 10000,
+                             .timeout_ms = 20000,
+                             .start_delay_ms = 5,
+                             .target_rc = -1,
+                             .class = hf_strdup("ocf"),
+                             .provider = hf_strdup("heartbeat"),
+                             .type = hf_strdup("Dummy"),
+                             .userdata = hf_memdup("a\0b", 3),
+                             .userdata_length = 3};
 
-    runner_call_param(&call, "state", "/run/x y=z");
-    runner_call_param(&call, "empty", "");
+    operation_add_param(&call, "state", "/run/x y=z");
+    operation_add_param(&call, "empty", "");
     return call;
 }
 
-static struct runner_result sample_result(void)
+static struct operation_result sample_result(void)
 {
-    return (struct runner_result){.sequence = 1ULL << 40,
-                                  .call_id = 42,
-                                  .resource = hf_strdup("web"),
-                                  .operation = hf_strdup("start"),
-                                  .expected_rc = 0,
-                                  .class = hf_strdup("ocf"),
-                                  .provider = hf_strdup("heartbeat"),
-                                  .type = hf_strdup("Dummy"),
-                                  .rc = 193,
-                                  .status = RUNNER_PENDING,
-                                  .history = RUNNER_INFLIGHT,
-                                  .reason = hf_strdup("because"),
-                                  .output = hf_strdup("line\nline\n"),
-                                  .start_time = 1700000000,
-                                  .rc_change_time = 1700000001,
-                                  .exec_ms = 12,
-                                  .queue_ms = 3,
-                                  .userdata = hf_memdup("u", 1),
-                                  .userdata_length = 1};
+    return (struct operation_result){.sequence = 1ULL << 40,
+                                     .op.call_id = 42,
+                                     .op.resource = hf_strdup("web"),
+                                     .op.task = hf_strdup("start"),
+                                     .op.target_rc = 0,
+                                     .op.class = hf_strdup("ocf"),
+                                     .op.provider = hf_strdup("heartbeat"),
+                                     .op.type = hf_strdup("Dummy"),
+                                     .rc = 193,
+                                     .status = RUNNER_PENDING,
+                                     .history = RUNNER_INFLIGHT,
+                                     .reason = hf_strdup("because"),
+                                     .output = hf_strdup("line\nline\n"),
+                                     .start_time = 1700000000,
+                                     .rc_change_time = 1700000001,
+                                     .exec_ms = 12,
+                                     .queue_ms = 3,
+                                     .op.userdata = hf_memdup("u", 1),
+                                     .op.userdata_length = 1};
 }
 
 /* Encodes and decodes; the frame given is cleared. */
@@ -87,30 +87,30 @@ static void run_there_and_back(void **state)
         there_and_back((struct runner_frame){.type = RUNNER_RUN, .call = sample_call()});
 
     assert_int_equal(back.type, RUNNER_RUN);
-    assert_int_equal(back.call.id, 42);
+    assert_int_equal(back.call.call_id, 42);
     assert_string_equal(back.call.resource, "web");
-    assert_string_equal(back.call.operation, "monitor");
+    assert_string_equal(back.call.task, "monitor");
     assert_int_equal(back.call.interval_ms, 10000);
     assert_int_equal(back.call.timeout_ms, 20000);
     assert_int_equal(back.call.start_delay_ms, 5);
-    assert_int_equal(back.call.expected_rc, -1);
+    assert_int_equal(back.call.target_rc, -1);
     assert_string_equal(back.call.class, "ocf");
     assert_string_equal(back.call.provider, "heartbeat");
     assert_string_equal(back.call.type, "Dummy");
-    assert_int_equal(back.call.param_count, 2);
+    assert_int_equal(back.call.n_params, 2);
     assert_string_equal(back.call.params[0].name, "state");
     assert_string_equal(back.call.params[0].value, "/run/x y=z");
     assert_string_equal(back.call.params[1].value, "");
     assert_int_equal(back.call.userdata_length, 3);
     assert_memory_equal(back.call.userdata, "a\0b", 3);
 
-    struct runner_call copy;
+    struct operation copy;
 
-    runner_call_copy(&copy, &back.call);
+    operation_copy(&copy, &back.call);
     runner_frame_clear(&back);
     assert_string_equal(copy.params[0].name, "state");
     assert_memory_equal(copy.userdata, "a\0b", 3);
-    runner_call_clear(&copy);
+    operation_clear(&copy);
 }
 
 static void result_there_and_back(void **state)
@@ -119,7 +119,7 @@ static void result_there_and_back(void **state)
         there_and_back((struct runner_frame){.type = RUNNER_HISTORY, .result = sample_result()});
 
     assert_int_equal(back.result.sequence, 1ULL << 40);
-    assert_int_equal(back.result.call_id, 42);
+    assert_int_equal(back.result.op.call_id, 42);
     assert_int_equal(back.result.rc, 193);
     assert_int_equal(back.result.status, RUNNER_PENDING);
     assert_int_equal(back.result.history, RUNNER_INFLIGHT);
@@ -129,7 +129,7 @@ static void result_there_and_back(void **state)
     assert_int_equal(back.result.rc_change_time, 1700000001);
     assert_int_equal(back.result.exec_ms, 12);
     assert_int_equal(back.result.queue_ms, 3);
-    assert_memory_equal(back.result.userdata, "u", 1);
+    assert_memory_equal(back.result.op.userdata, "u", 1);
     runner_frame_clear(&back);
 }
 
@@ -143,13 +143,12 @@ static void small_frames_there_and_back(void **state)
     assert_int_equal(back.pid, 99);
     back = there_and_back((struct runner_frame){.type = RUNNER_ACK, .sequence = 8});
     assert_int_equal(back.sequence, 8);
-    back = there_and_back((struct runner_frame){.type = RUNNER_CANCEL,
-                                                .resource = hf_strdup("r"),
-                                                .operation = hf_strdup("monitor"),
-                                                .interval_ms = 9});
-    assert_string_equal(back.resource, "r");
-    assert_string_equal(back.operation, "monitor");
-    assert_int_equal(back.interval_ms, 9);
+    back = there_and_back((struct runner_frame){
+        .type = RUNNER_CANCEL,
+        .call = {.resource = hf_strdup("r"), .task = hf_strdup("monitor"), .interval_ms = 9}});
+    assert_string_equal(back.call.resource, "r");
+    assert_string_equal(back.call.task, "monitor");
+    assert_int_equal(back.call.interval_ms, 9);
     runner_frame_clear(&back);
     back = there_and_back((struct runner_frame){.type = RUNNER_FORGET, .resource = hf_strdup("r")});
     assert_string_equal(back.resource, "r");
@@ -178,25 +177,25 @@ static void limits_are_kept_when_sending(void **state)
     char *big = hf_calloc(1, RUNNER_FRAME_MAX + 1);
 
     memset(big, 'v', RUNNER_FRAME_MAX);
-    frame.call.id = 0;
+    frame.call.call_id = 0;
     refuses(&frame, "call id is 0");
-    frame.call.id = 1;
-    runner_call_param(&frame.call, "big", big);
+    frame.call.call_id = 1;
+    operation_add_param(&frame.call, "big", big);
     refuses(&frame, "limit is 131072");
-    frame.call.params[2].name[0] = '=';
+    ((char *)frame.call.params[2].name)[0] = '=';
     refuses(&frame, "'=' inside");
-    free(frame.call.params[2].name);
+    free((char *)frame.call.params[2].name);
     frame.call.params[2].name = hf_strdup("ok");
-    free(frame.call.params[2].value);
+    free((char *)frame.call.params[2].value);
     frame.call.params[2].value = hf_strdup("fine");
     free(frame.call.userdata);
     frame.call.userdata = hf_calloc(1, RUNNER_USERDATA_MAX + 1);
     frame.call.userdata_length = RUNNER_USERDATA_MAX + 1;
     refuses(&frame, "user data");
     frame.call.userdata_length = RUNNER_USERDATA_MAX;
-    frame.call.resource[0] = '\0';
+    ((char *)frame.call.resource)[0] = '\0';
     refuses(&frame, "empty");
-    frame.call.resource[0] = 'w';
+    ((char *)frame.call.resource)[0] = 'w';
 
     struct hf_buf buf = {0};
 

@@ -55,7 +55,7 @@ static void step(struct story *story, struct runner_event event)
                                    i == 0 ? "" : ", ", names[todo->type], (unsigned long long)todo->run);
         if (todo->type == RUNNER_START)
             length += (size_t)snprintf(story->wanted + length, sizeof(story->wanted) - length, " %s %s",
-                                       todo->call->resource, todo->call->operation);
+                                       todo->call->resource, todo->call->task);
     }
 }
 
@@ -63,20 +63,20 @@ static void ask_for(struct story *story, const char *resource, const char *opera
                     uint32_t timeout_ms, uint32_t delay_ms, int expected)
 {
     char userdata[32];
-    struct runner_call call = {.id = ++story->last_id,
-                               .resource = (char *)resource,
-                               .operation = (char *)operation,
-                               .interval_ms = interval_ms,
-                               .timeout_ms = timeout_ms,
-                               .start_delay_ms = delay_ms,
-                               .expected_rc = expected,
-                               .class = (char *)"ocf",
-                               .provider = (char *)"heartbeat",
-                               .type = (char *)"Dummy",
-                               .userdata = userdata};
+    struct operation call = {.call_id = ++story->last_id,
+                             .resource = (char *)resource,
+                             .task = (char *)operation,
+                             .interval_ms = interval_ms,
+                             .timeout_ms = timeout_ms,
+                             .start_delay_ms = delay_ms,
+                             .target_rc = expected,
+                             .class = (char *)"ocf",
+                             .provider = (char *)"heartbeat",
+                             .type = (char *)"Dummy",
+                             .userdata = userdata};
 
     call.userdata_length =
-        (size_t)snprintf(userdata, sizeof(userdata), "data %llu", (unsigned long long)call.id);
+        (size_t)snprintf(userdata, sizeof(userdata), "data %llu", (unsigned long long)call.call_id);
     step(story, (struct runner_event){.type = RUNNER_ASKED, .call = &call});
 }
 
@@ -101,10 +101,10 @@ static void end(struct story *story, uint64_t run, int rc)
 
 static void cancel(struct story *story, const char *resource, const char *operation, uint32_t interval_ms)
 {
-    step(story, (struct runner_event){.type = RUNNER_UNASKED,
-                                      .resource = resource,
-                                      .operation = operation,
-                                      .interval_ms = interval_ms});
+    step(story,
+         (struct runner_event){.type = RUNNER_UNASKED,
+                               .call = &(struct operation){
+                                   .resource = resource, .task = operation, .interval_ms = interval_ms}});
 }
 
 /* Goes to the next deadline, which must be this many ms away. */
@@ -118,12 +118,13 @@ static void elapse(struct story *story, int64_t ms)
 #define WANTED(story, text) assert_string_equal((story)->wanted, text)
 
 /* The next result; it must be this one. */
-static const struct runner_result *told(struct story *story, uint64_t id, enum runner_status status, int rc)
+static const struct operation_result *told(struct story *story, uint64_t id, enum runner_status status,
+                                           int rc)
 {
-    const struct runner_result *result = runner_queue_outbox(story->queue, story->read);
+    const struct operation_result *result = runner_queue_outbox(story->queue, story->read);
 
     assert_non_null(result);
-    assert_int_equal(result->call_id, id);
+    assert_int_equal(result->op.call_id, id);
     assert_int_equal(result->status, status);
     assert_int_equal(result->rc, rc);
     story->read = result->sequence;
@@ -140,7 +141,7 @@ struct listing {
     size_t length;
 };
 
-static void list_one(void *context, const struct runner_result *entry)
+static void list_one(void *context, const struct operation_result *entry)
 {
     static const char *const kinds[] = {"", "failure ", "inflight "};
     struct listing *listing = context;
@@ -148,7 +149,7 @@ static void list_one(void *context, const struct runner_result *entry)
     listing->length +=
         (size_t)snprintf(listing->text + listing->length, sizeof(listing->text) - listing->length,
                          "%s%s%s %s_%u=%d", listing->length == 0 ? "" : "; ", kinds[entry->history],
-                         entry->resource, entry->operation, entry->interval_ms, entry->rc);
+                         entry->op.resource, entry->op.task, entry->op.interval_ms, entry->rc);
 }
 
 #define HISTORY(story, expected)                                                                             \
@@ -176,13 +177,13 @@ static void one_at_a_time_per_resource_in_order(void **state)
     end(story, 1, 7);
     WANTED(story, "start 3 web start");
 
-    const struct runner_result *result = told(story, 1, RUNNER_DONE, 7);
+    const struct operation_result *result = told(story, 1, RUNNER_DONE, 7);
 
     assert_int_equal(result->exec_ms, 30);
     assert_int_equal(result->queue_ms, 0);
     assert_string_equal(result->output, "words of the agent\n");
-    assert_int_equal(result->userdata_length, 6);
-    assert_memory_equal(result->userdata, "data 1", 6);
+    assert_int_equal(result->op.userdata_length, 6);
+    assert_memory_equal(result->op.userdata, "data 1", 6);
     story->now += 500;
     end(story, 3, 0);
     WANTED(story, "start 4 web notify");
@@ -214,7 +215,7 @@ static void late_gets_term_then_kill_and_is_a_timeout(void **state)
     /* Whatever it exits with then. */
     end_with(story, 1, 0, "waiting for the disk");
 
-    const struct runner_result *result = told(story, 1, RUNNER_TIMEOUT, RUNNER_OCF_ERROR);
+    const struct operation_result *result = told(story, 1, RUNNER_TIMEOUT, RUNNER_OCF_ERROR);
 
     assert_string_equal(result->reason,
                         "start of web did not complete within 20000 ms: waiting for the disk");
@@ -250,7 +251,7 @@ static void recurring_reports_first_and_changes_only(void **state)
     elapse(story, 10000);
     end_with(story, 5, 1, "no answer");
 
-    const struct runner_result *result = told(story, 1, RUNNER_DONE, 1);
+    const struct operation_result *result = told(story, 1, RUNNER_DONE, 1);
 
     assert_int_equal(result->rc_change_time, 1000042);
     assert_string_equal(result->reason, "no answer");
@@ -343,12 +344,12 @@ static void probes_and_notifications_leave_monitors_alone(void **state)
 static void cancel_answers_exactly_once(void **state)
 {
     struct story *story = *state;
-    const struct runner_result *result;
+    const struct operation_result *result;
 
     cancel(story, "web", "monitor", 10000); /* unknown resource */
     result = told(story, 0, RUNNER_CANCELLED, 0);
-    assert_string_equal(result->resource, "web");
-    assert_int_equal(result->interval_ms, 10000);
+    assert_string_equal(result->op.resource, "web");
+    assert_int_equal(result->op.interval_ms, 10000);
     ask(story, "web", "monitor", 10000);
     cancel(story, "web", "monitor", 10000); /* while it runs */
     WANTED(story, "term 1");
@@ -395,7 +396,7 @@ static void the_same_again_replaces_and_runs_now(void **state)
     WANTED(story, "start 4 web monitor");
     told_nothing(story);
     end(story, 4, 0);
-    assert_memory_equal(told(story, 3, RUNNER_DONE, 0)->userdata, "data 3", 6);
+    assert_memory_equal(told(story, 3, RUNNER_DONE, 0)->op.userdata, "data 3", 6);
     HISTORY(story, "web monitor_10000=0");
 }
 
@@ -492,7 +493,7 @@ static void a_flapping_monitor_does_not_fill_the_memory(void **state)
         after = runner_queue_outbox(story->queue, after)->sequence;
     assert_int_equal(kept, RUNNER_OUTBOX_MAX);
     /* What is the last word on something is not dropped. */
-    assert_string_equal(runner_queue_outbox(story->queue, 0)->resource, "db");
+    assert_string_equal(runner_queue_outbox(story->queue, 0)->op.resource, "db");
     assert_int_equal(runner_queue_outbox(story->queue, 1)->sequence, 101);
 }
 
@@ -629,11 +630,11 @@ static void random_step(struct story *story, struct running *running, uint64_t *
 static void check_answers(struct story *story, const struct running *running)
 {
     int answers[512] = {0};
-    const struct runner_result *result;
+    const struct operation_result *result;
 
     for (uint64_t after = 0; (result = runner_queue_outbox(story->queue, after)) != NULL;) {
         after = result->sequence;
-        answers[result->call_id]++;
+        answers[result->op.call_id]++;
     }
     for (uint64_t id = 1; id <= story->last_id; id++)
         if (running->once[id])

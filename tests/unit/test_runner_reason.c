@@ -10,9 +10,9 @@
 
 static void expect(const char *expected, const char *reason, const char *log, const char *printed)
 {
-    struct runner_param params[] = {{(char *)"admin_password", (char *)"s3cret"},
-                                    {(char *)"ip", (char *)"::1"}};
-    struct runner_call call = {.params = params, .param_count = HF_ARRAY_LENGTH(params)};
+    struct operation_param params[] = {{(char *)"admin_password", (char *)"s3cret"},
+                                       {(char *)"ip", (char *)"::1"}};
+    struct operation call = {.params = params, .n_params = HF_ARRAY_LENGTH(params)};
     HF_CLEANUP(hf_freep) char *text = runner_reason_full(reason, log, printed, &call);
 
     assert_string_equal(text, expected);

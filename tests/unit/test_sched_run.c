@@ -26,7 +26,15 @@ static const char tail[] =
     "</status></cib>";
 
 static const char dummy[] = "<primitive id='web' class='ocf' provider='pacemaker' type='Dummy'/>";
-static const struct graph_resource web = {"web", NULL, "ocf", "pacemaker", "Dummy"};
+/* A result of an ocf:pacemaker:Dummy on a node. */
+static void record(xmlDoc *cib, const char *node, const char *id, struct operation_result result)
+{
+    result.op.class = "ocf";
+    result.op.provider = "pacemaker";
+    result.op.type = "Dummy";
+    history_record(xmlDocGetRootElement(cib), &(struct history_place){.node_name = node, .node_id = id},
+                   &result);
+}
 
 static xmlDoc *cluster(const char *resources, const char *constraints)
 {
@@ -58,17 +66,15 @@ static struct sched_output *run(xmlDoc *cib)
 static void happened(xmlDoc *cib, const char *task, const char *node, const char *id, int rc)
 {
     char digest[SCHED_DIGEST_SIZE];
-    struct history_op op = {.resource = &web,
-                            .task = task,
-                            .node_name = node,
-                            .node_id = id,
-                            .rc = rc,
-                            .run = 1699999000,
-                            .changed = 1699999000,
-                            .digest = digest};
+    struct operation_result result = {.op.resource = "web",
+                                      .op.task = task,
+                                      .rc = rc,
+                                      .start_time = 1699999000,
+                                      .rc_change_time = 1699999000,
+                                      .op.digests.all = digest};
 
     sched_digest_all(NULL, 0, digest);
-    history_record(xmlDocGetRootElement(cib), &op);
+    record(cib, node, id, result);
 }
 
 static const struct graph_action *find(const struct sched_output *output, const char *key, const char *node)
@@ -76,7 +82,7 @@ static const struct graph_action *find(const struct sched_output *output, const 
     const struct sched_graph *graph = sched_graph(output);
 
     for (int i = 0; i < graph->n_actions; i++)
-        if (strcmp(graph->actions[i].key, key) == 0 &&
+        if (strcmp(graph->actions[i].op.key, key) == 0 &&
             (node == NULL || strcmp(graph->actions[i].node_name, node) == 0))
             return &graph->actions[i];
     return NULL;
@@ -108,7 +114,7 @@ static void probes_come_before_the_start(void **state)
     assert_non_null(find(output, "web_monitor_0", "n2"));
     assert_non_null(start);
     assert_true(start->n_inputs > 0);
-    assert_int_equal(find(output, "web_monitor_0", "n1")->target_rc, 7);
+    assert_int_equal(find(output, "web_monitor_0", "n1")->op.target_rc, 7);
     sched_output_free(output);
     xmlFreeDoc(cib);
 }
@@ -149,7 +155,7 @@ static void the_output_outlives_the_cib(void **state)
     (void)state;
 
     xmlFreeDoc(cib);
-    assert_string_equal(find(output, "web_start_0", NULL)->resource->type, "Dummy");
+    assert_string_equal(find(output, "web_start_0", NULL)->op.type, "Dummy");
     sched_print_status(output, STATUS_SIMULATE, "", &text);
     sched_print_summary(output, "", &text);
     graph_to_xml(sched_graph(output), &text);
@@ -191,19 +197,17 @@ static void old_shapes_are_understood(void **state)
 static void promoted(xmlDoc *cib, const char *node, const char *id, uint64_t term)
 {
     char digest[SCHED_DIGEST_SIZE];
-    struct history_op op = {.resource = &web,
-                            .task = "promote",
-                            .node_name = node,
-                            .node_id = id,
-                            .run = 1699999100,
-                            .changed = 1699999100,
-                            .term = term,
-                            .moved = true,
-                            .digest = digest};
+    struct operation_result result = {.op.resource = "web",
+                                      .op.task = "promote",
+                                      .start_time = 1699999100,
+                                      .rc_change_time = 1699999100,
+                                      .term = term,
+                                      .moved = true,
+                                      .op.digests.all = digest};
 
     sched_digest_all(NULL, 0, digest);
     happened(cib, "start", node, id, 0);
-    history_record(xmlDocGetRootElement(cib), &op);
+    record(cib, node, id, result);
 }
 
 /* Both say that they have the VIP: who took its lock later is right, in whichever order they say so. */
@@ -270,8 +274,7 @@ static void what_is_beside_a_vip_follows_it(void **state)
                                       "<rsc_location id='k' rsc='c' role='Promoted' node='n2' score='1'/>"
                                       "<rsc_colocation id='x' score='INFINITY' rsc='g' with-rsc='c' "
                                       "with-rsc-role='Promoted'/>";
-    static const struct graph_resource members[] = {{"a", NULL, "ocf", "pacemaker", "Dummy"},
-                                                    {"b", NULL, "ocf", "pacemaker", "Dummy"}};
+    static const char *const members[] = {"a", "b"};
     xmlDoc *cib = cluster(resources, constraints);
     struct sched_output *output;
 
@@ -279,16 +282,14 @@ static void what_is_beside_a_vip_follows_it(void **state)
     promoted(cib, "n2", "2", 6);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(members); i++) {
         char digest[SCHED_DIGEST_SIZE];
-        struct history_op op = {.resource = &members[i],
-                                .task = "start",
-                                .node_name = "n1",
-                                .node_id = "1",
-                                .run = 1699999000,
-                                .changed = 1699999000,
-                                .digest = digest};
+        struct operation_result result = {.op.resource = members[i],
+                                          .op.task = "start",
+                                          .start_time = 1699999000,
+                                          .rc_change_time = 1699999000,
+                                          .op.digests.all = digest};
 
         sched_digest_all(NULL, 0, digest);
-        history_record(xmlDocGetRootElement(cib), &op);
+        record(cib, "n1", "1", result);
     }
     output = run(cib);
     assert_null(find(output, "web_demote_0", NULL));
@@ -596,7 +597,7 @@ static void an_entry_without_an_operation_says_nothing(void **state)
     struct sched_output *output = run(cib);
     const struct sched_graph *graph = sched_graph(output);
     for (int i = 0; i < graph->n_actions; i++)
-        assert_null(strstr(graph->actions[i].key, "null"));
+        assert_null(strstr(graph->actions[i].op.key, "null"));
     sched_output_free(output);
     xmlFreeDoc(cib);
 }
@@ -688,18 +689,15 @@ static void an_unmanaged_instance_is_followed_to_its_node(void **state)
 static void was_started(xmlDoc *cib, const char *id, int64_t when, int64_t exec_ms)
 {
     char digest[SCHED_DIGEST_SIZE];
-    struct graph_resource resource = {id, NULL, "ocf", "pacemaker", "Dummy"};
-    struct history_op op = {.resource = &resource,
-                            .task = "start",
-                            .node_name = "n1",
-                            .node_id = "1",
-                            .run = when,
-                            .changed = when + exec_ms / 1000,
-                            .exec_ms = exec_ms,
-                            .digest = digest};
+    struct operation_result result = {.op.resource = id,
+                                      .op.task = "start",
+                                      .start_time = when,
+                                      .rc_change_time = when + exec_ms / 1000,
+                                      .exec_ms = exec_ms,
+                                      .op.digests.all = digest};
 
     sched_digest_all(NULL, 0, digest);
-    history_record(xmlDocGetRootElement(cib), &op);
+    record(cib, "n1", "1", result);
 }
 
 static bool waits_for(const struct sched_output *output, const char *key, const char *first)
@@ -735,19 +733,16 @@ static void what_was_deleted_stops_in_reverse(void **state)
 static void is_stopping(xmlDoc *cib, const char *id, int call_id)
 {
     char digest[SCHED_DIGEST_SIZE];
-    struct graph_resource resource = {id, NULL, "ocf", "pacemaker", "Dummy"};
-    struct history_op op = {.resource = &resource,
-                            .task = "stop",
-                            .node_name = "n1",
-                            .node_id = "1",
-                            .rc = 193,
-                            .status = -1,
-                            .call_id = call_id,
-                            .run = 1699999999,
-                            .digest = digest};
+    struct operation_result result = {.op.resource = id,
+                                      .op.task = "stop",
+                                      .rc = 193,
+                                      .status = -1,
+                                      .op.call_id = call_id,
+                                      .start_time = 1699999999,
+                                      .op.digests.all = digest};
 
     sched_digest_all(NULL, 0, digest);
-    history_record(xmlDocGetRootElement(cib), &op);
+    record(cib, "n1", "1", result);
 }
 
 static void deleted_ones_that_stop_are_waited_for(void **state)
@@ -773,26 +768,24 @@ static void deleted_ones_that_stop_are_waited_for(void **state)
 /* The copy of an old failure stays in the history, and the operation has another result by now. */
 static void the_last_failure_of_an_operation_is_told(void **state)
 {
-    struct history_op op = {.resource = &web,
-                            .task = "monitor",
-                            .interval_ms = 5000,
-                            .node_name = "n1",
-                            .node_id = "1",
-                            .rc = 1,
-                            .call_id = 5,
-                            .changed = 1699999100,
-                            .exit_reason = "killed"};
+    struct operation_result result = {.op.resource = "web",
+                                      .op.task = "monitor",
+                                      .op.interval_ms = 5000,
+                                      .rc = 1,
+                                      .op.call_id = 5,
+                                      .rc_change_time = 1699999100,
+                                      .reason = "killed"};
     xmlDoc *cib = cluster(dummy, "");
     struct sched_output *output;
     (void)state;
 
     happened(cib, "start", "n1", "1", 0);
-    history_record(xmlDocGetRootElement(cib), &op);
-    op.rc = 190;
-    op.call_id = 6;
-    op.changed = 1699999200;
-    op.exit_reason = "its file is refused";
-    history_record(xmlDocGetRootElement(cib), &op);
+    record(cib, "n1", "1", result);
+    result.rc = 190;
+    result.op.call_id = 6;
+    result.rc_change_time = 1699999200;
+    result.reason = "its file is refused";
+    record(cib, "n1", "1", result);
     output = run(cib);
     assert_int_equal(sched_status(output)->n_failures, 1);
     assert_string_equal(sched_status(output)->failures[0].exit_reason, "its file is refused");
@@ -836,16 +829,10 @@ static void a_new_name_waits_for_the_old_one(void **state)
 
 static void cannot_stop(xmlDoc *cib, const char *id)
 {
-    struct graph_resource resource = {id, NULL, "ocf", "pacemaker", "Dummy"};
-    struct history_op op = {.resource = &resource,
-                            .task = "stop",
-                            .node_name = "n1",
-                            .node_id = "1",
-                            .rc = 1,
-                            .call_id = 20,
-                            .run = 1699999999};
+    struct operation_result result = {
+        .op.resource = id, .op.task = "stop", .rc = 1, .op.call_id = 20, .start_time = 1699999999};
 
-    history_record(xmlDocGetRootElement(cib), &op);
+    record(cib, "n1", "1", result);
 }
 
 /* stonith-enabled=false is deleted with the rest. */

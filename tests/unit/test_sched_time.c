@@ -115,8 +115,8 @@ static void names_sort_as_people_count(void **state)
 static void digests_are_pacemakers(void **state)
 {
     char digest[SCHED_DIGEST_SIZE];
-    const struct graph_attr monitor[] = {{"CRM_meta_timeout", "20000"}, {"CRM_meta_name", "monitor"}};
-    const struct graph_attr secret[] = {{"user", "joe"}, {"passwd", "x"}};
+    struct operation_param monitor[] = {{"CRM_meta_timeout", "20000"}, {"CRM_meta_name", "monitor"}};
+    const struct operation_param secret[] = {{"user", "joe"}, {"passwd", "x"}};
     char without[SCHED_DIGEST_SIZE];
     (void)state;
 
@@ -124,11 +124,12 @@ static void digests_are_pacemakers(void **state)
     assert_string_equal(digest, "f2317cad3d54cec5d7d7aa7d0bf35cf8");
     sched_digest_all(monitor, 2, digest);
     assert_string_equal(digest, "4811cef7f7f94e3a35a70be7916cb2fd");
-    struct graph_action action = {.attrs = monitor, .n_attrs = 2};
-    sched_digest_action(&action, digest); /* the timeout of what is done once is no parameter */
+    struct graph_action action = {.op.params = monitor, .op.n_params = 2};
+    sched_digest_operation(&action.op, NULL, false,
+                           digest); /* the timeout of what is done once is no parameter */
     assert_string_equal(digest, "f2317cad3d54cec5d7d7aa7d0bf35cf8");
-    action.interval_ms = 10000;
-    sched_digest_action(&action, digest);
+    action.op.interval_ms = 10000;
+    sched_digest_operation(&action.op, NULL, false, digest);
     assert_string_equal(digest, "4811cef7f7f94e3a35a70be7916cb2fd");
     sched_digest_list(secret, 2, " passwd ", false, digest);
     sched_digest_all(secret, 1, without);

@@ -27,9 +27,9 @@ static struct graph_action *act(struct story *s, enum graph_kind kind, const cha
 
     action->id = ++s->graph.n_actions;
     action->kind = kind;
-    action->task = task;
+    action->op.task = task;
     action->node_name = node;
-    action->timeout_ms = 20000;
+    action->op.timeout_ms = 20000;
     action->inputs = s->inputs[action->id - 1];
     s->graph.actions = s->actions;
     s->graph.migration_limit = -1;
@@ -50,7 +50,7 @@ static void step(struct story *s, struct transition_event event)
     for (int i = 0; i < s->last.n_dispatch; i++) {
         const struct graph_action *action = s->last.dispatch[i];
         size_t at = strlen(s->said);
-        snprintf(s->said + at, sizeof(s->said) - at, "%s:%s ", action->task,
+        snprintf(s->said + at, sizeof(s->said) - at, "%s:%s ", action->op.task,
                  action->node_name == NULL ? "-" : action->node_name);
     }
 }
@@ -156,7 +156,7 @@ static void an_expected_exit_code_is_a_success(void **state)
     struct graph_action *probe = act(&s, GRAPH_RSC_OP, "monitor", "n1");
     (void)state;
 
-    probe->target_rc = 7;
+    probe->op.target_rc = 7;
     begin(&s);
     result(&s, probe, 7);
     assert_int_equal(transition_state(s.walk, probe->id), TRANSITION_CONFIRMED);
