@@ -4,6 +4,7 @@
 
 #include "cli/command.h"
 #include "cli/program.h"
+#include "daemon/guardd/config.h"
 #include "lib/ini.h"
 #include "setup/address.h"
 #include "setup/begin.h"
@@ -18,6 +19,14 @@ static struct hf_error *read_number(const char *option, const char *text, uint32
                ? NULL
                : hf_error_new(HF_USAGE, "%s: found '%s', expected a number from %u to %u", option, text,
                               least, most);
+}
+
+static struct hf_error *read_lease(const char *text, uint32_t *ms)
+{
+    return hf_ini_number(text, true, GUARD_LEASE_MIN_MS, GUARD_LEASE_MAX_MS, ms)
+               ? NULL
+               : hf_error_new(HF_USAGE, "--lease: found '%s', expected a time from %dms to %ds", text,
+                              GUARD_LEASE_MIN_MS, GUARD_LEASE_MAX_MS / 1000);
 }
 
 static struct hf_error *read_wish(int argc, char **argv, struct setup_wish *wish)
@@ -47,9 +56,11 @@ static struct hf_error *read_wish(int argc, char **argv, struct setup_wish *wish
             error = read_number("--nodes", value, 1, NODES_MAX, &wish->nodes);
         else if (strncmp(word, "--port", length) == 0 && length == strlen("--port"))
             error = read_number("--port", value, 1, UINT16_MAX, &wish->port);
+        else if (strncmp(word, "--lease", length) == 0 && length == strlen("--lease"))
+            error = read_lease(value, &wish->lease_ms);
         else
-            error =
-                hf_error_new(HF_USAGE, "found '%s', expected --arbiter, --nodes, --address or --port", word);
+            error = hf_error_new(
+                HF_USAGE, "found '%s', expected --arbiter, --nodes, --lease, --address or --port", word);
     }
     return error;
 }

@@ -151,7 +151,7 @@ static struct hf_error *make(const struct setup_wish *wish, const char *had)
     } else {
         add_readable(&files, had);
     }
-    guard = plan_guard(cluster, node != NULL ? node : host, wish->arbiter);
+    guard = plan_guard(cluster, node != NULL ? node : host, wish->arbiter, wish->lease_ms);
     add_text(&files, GUARD_CONF, guard, 0644);
     error = start(&files, cluster, wish->arbiter != NULL, had == NULL);
     files_free(&files);
@@ -266,6 +266,10 @@ static struct hf_error *compare(const struct setup_wish *wish, const struct guar
 
     if (wish->cluster != NULL && guard->cluster != NULL && strcmp(wish->cluster, guard->cluster) != 0)
         return hf_error_new(HF_REFUSED, "this machine is a node of the cluster '%s' already", guard->cluster);
+    if (wish->lease_ms != 0 && wish->lease_ms != guard->lease_ms)
+        return hf_error_new(HF_REFUSED,
+                            "the cluster '%s' has a lease of %u ms: holdfast-guard(8) tells how to change it",
+                            guard->cluster, guard->lease_ms);
     if (wish->arbiter != NULL && strcmp(wish->arbiter, arbiter) != 0)
         return hf_error_new(HF_REFUSED, "the cluster '%s' has %s%s%s", guard->cluster,
                             *arbiter == '\0' ? "no arbiter" : "the arbiter '", arbiter,

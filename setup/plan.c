@@ -405,14 +405,16 @@ struct hf_error *plan_remove(const char *conf, const char *node, char **result)
 
 /* --- guard.conf --- */
 
-char *plan_guard(const char *cluster, const char *node, const char *arbiter)
+enum { USUAL_LEASE_MS = 300 };
+
+char *plan_guard(const char *cluster, const char *node, const char *arbiter, unsigned lease_ms)
 {
     struct hf_buf text = {0};
 
     hf_buf_printf(&text,
                   "# Made by 'holdfast setup'; holdfast-guard(8) tells what else can be here.\n"
-                  "[guard]\ncluster = %s\nnode = %s\nlease = 300ms\n",
-                  cluster, node);
+                  "[guard]\ncluster = %s\nnode = %s\nlease = %ums\n",
+                  cluster, node, lease_ms != 0 ? lease_ms : USUAL_LEASE_MS);
     if (arbiter != NULL && *arbiter != '\0')
         hf_buf_printf(&text, "arbiter = %s\nkey = arbiter.key\n", arbiter);
     return hf_buf_take(&text);

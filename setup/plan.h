@@ -65,8 +65,8 @@ bool plan_has(const char *conf, const char *node);
 /* Whether both have the same nodes, at the same addresses. */
 bool plan_agrees(const char *conf, const char *other);
 
-/* A node's guard.conf, the caller's.  arbiter: NULL or "" for none. */
-char *plan_guard(const char *cluster, const char *node, const char *arbiter);
+/* A node's guard.conf, the caller's.  arbiter: NULL or "" for none; lease_ms: 0 for the usual one. */
+char *plan_guard(const char *cluster, const char *node, const char *arbiter, unsigned lease_ms);
 /* The text of a guard.conf with another value for an option, the caller's. */
 char *plan_guard_set(const char *text, const char *option, const char *value);
 

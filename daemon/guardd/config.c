@@ -32,7 +32,7 @@ static const struct option options[] = {
     {"certificate", PATH, AT(certificate), 0, 0},
     {"private-key", PATH, AT(private_key), 0, 0},
     {"ca", PATH, AT(ca), 0, 0},
-    {"lease", DURATION, AT(lease_ms), 100, 60000},
+    {"lease", DURATION, AT(lease_ms), GUARD_LEASE_MIN_MS, GUARD_LEASE_MAX_MS},
     {"drain", DURATION, AT(drain_ms), 0, 600000},
     {"watchdog", PATH, AT(watchdog), 0, 0},
     {"watchdog-timeout", DURATION, AT(watchdog_ms), 1000, 600000},

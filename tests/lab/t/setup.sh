@@ -25,7 +25,8 @@ nodelist {
 CONF
 
 story "three commands"
-check "a# holdfast setup, over Debian's sample of a corosync.conf" hf n1 setup web --arbiter arb
+check "too short a lease is refused" says 'from 100ms to 60s' hf n1 setup web --lease 99ms
+check "a# holdfast setup, over Debian's sample of a corosync.conf" hf n1 setup web --arbiter arb --lease 400ms
 check "the sample is kept beside" on n1 grep -q 127.0.0.1 /etc/corosync/corosync.conf.sample
 node=$(token n1 node) arbiter=$(token n1 arbiter)
 wrong=${node%?}0
@@ -36,6 +37,8 @@ check "b# holdfast join, in capitals" hf n2 join "${node^^}"
 within 60 "both nodes are there" two_online n1
 within 60 "the right to an address is a lease, on one" leased n1
 within 60 "and the other" leased n2
+check "who joined has the lease that was chosen" on n2 grep -x 'lease = 400ms' /etc/holdfast/guard.conf
+check "setup does not change it" says 'has a lease of 400 ms' hf n1 setup --lease 100ms
 check "the messages between them are encrypted" on n2 grep -q 'crypto_cipher: aes256' /etc/corosync/corosync.conf
 check "no key is to be read by others" on n2 sh -c '! find /etc/corosync/authkey /etc/holdfast /var/lib/holdfast -name "*key*" -type f -perm /007 | grep .'
 check "said twice, setup says what there is" sh -c "lab exec n1 holdfast setup | grep -x 'Cluster web: n1, n2, arbiter arb'"
