@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "daemon/guard/vip_parameters.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -79,15 +80,9 @@ static const struct {
     const char *provider, *type, *parameter;
     enum form form;
 } parameters[] = {
-    {"holdfast", "VIP", "ip", ALL},
-    {"holdfast", "VIP", "unicast_peer", ALL},
-    {"holdfast", "VIP", "unicast_src_ip", ALL},
-    {"holdfast", "realserver", "ip", ALL},
-    {"holdfast", "IPVS", "service", FIRST},
-    {"holdfast", "IPVS", "real_servers", LIST},
-    {"holdfast", "IPVS", "sorry_server", FIRST},
-    {"heartbeat", "IPaddr2", "ip", ALL},
-    {"heartbeat", "IPaddr", "ip", ALL},
+    {"holdfast", "realserver", "ip", ALL},        {"holdfast", "IPVS", "service", FIRST},
+    {"holdfast", "IPVS", "real_servers", LIST},   {"holdfast", "IPVS", "sorry_server", FIRST},
+    {"heartbeat", "IPaddr2", "ip", ALL},          {"heartbeat", "IPaddr", "ip", ALL},
     {"heartbeat", "IPsrcaddr", "ipaddress", ALL},
 };
 
@@ -118,12 +113,22 @@ static struct hf_error *replace(const char *value, enum form form, char **change
     return error;
 }
 
+static bool is_of_vip(const char *provider, const char *type, const char *name)
+{
+    const struct vip_parameter *parameter = vip_parameter_named(name, strlen(name));
+
+    return strcmp(provider, "holdfast") == 0 && strcmp(type, "VIP") == 0 && parameter != NULL &&
+           parameter->hosts;
+}
+
 struct hf_error *hosts_value(const char *provider, const char *type, const char *parameter, const char *value,
                              char **changed)
 {
     struct hf_error *error = NULL;
 
     *changed = NULL;
+    if (is_of_vip(provider, type, parameter))
+        error = replace(value, ALL, changed);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parameters); i++)
         if (strcmp(parameters[i].provider, provider) == 0 && strcmp(parameters[i].type, type) == 0 &&
             strcmp(parameters[i].parameter, parameter) == 0)

@@ -7,16 +7,23 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/vrrp/router.h"
+#include "daemon/guard/vip_parameters.h"
 
 enum { VALUE_MAX = 4096 };
 
-struct parser {
-    struct vip_options *options;
-    char advert_int[64], lock[64], netmask[64]; /* kept until all the others are known */
+/* A value whose meaning depends on other parameters: it is kept until all are known. */
+struct deferred {
+    const char *name;
+    char value[64];
+    bool given; /* by the user, not by default */
 };
 
-typedef struct hf_error *take_function(struct parser *parser, const char *name, char *value);
+struct parser {
+    struct vip_options *options;
+    struct deferred interval, netmask;
+    bool defaults_taken;
+    bool lockless;
+};
 
 /* --- words --- */
 
@@ -202,15 +209,12 @@ static struct hf_error *take_source(struct parser *parser, const char *name, cha
 
 /* --- simple ones --- */
 
-static struct hf_error *take_netmask(struct parser *parser, const char *name, char *value)
+static struct hf_error *defer(const struct parser *parser, const char *name, const char *value,
+                              struct deferred *deferred)
 {
-    guard_copy(parser->netmask, sizeof(parser->netmask), value);
-    return NULL;
-}
-
-static struct hf_error *take_advert_int(struct parser *parser, const char *name, char *value)
-{
-    guard_copy(parser->advert_int, sizeof(parser->advert_int), value);
+    deferred->name = name;
+    deferred->given = parser->defaults_taken;
+    guard_copy(deferred->value, sizeof(deferred->value), value);
     return NULL;
 }
 
@@ -218,7 +222,7 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
 {
     if (strcmp(value, "none") != 0 && strcmp(value, "auto") != 0)
         return expected(name, "auto or none", value);
-    guard_copy(parser->lock, sizeof(parser->lock), value);
+    parser->lockless = strcmp(value, "none") == 0;
     return NULL;
 }
 
@@ -257,7 +261,9 @@ static struct hf_error *take_checksum(struct parser *parser, const char *name, c
 
     if (strcmp(value, "plain") == 0)
         vip->flags &= (uint8_t)~VIP_PSEUDO_HEADER;
-    else if (strcmp(value, "pseudo") != 0)
+    else if (strcmp(value, "pseudo") == 0)
+        vip->flags |= VIP_PSEUDO_HEADER;
+    else
         return expected(name, "pseudo (RFC 5798) or plain (RFC 9568)", value);
     return NULL;
 }
@@ -302,37 +308,6 @@ static struct hf_error *take_flag(const char *name, const char *value, uint8_t f
     return expected(name, "true or false", value);
 }
 
-#define ROUTER(parser) (&(parser)->options->vip)
-#define TAKE_BYTE(function, least, most, member)                                                             \
-    static struct hf_error *function(struct parser *parser, const char *name, char *value)                   \
-    {                                                                                                        \
-        return take_byte(name, value, least, most, &ROUTER(parser)->member);                                 \
-    }
-#define TAKE_TIME(function, member)                                                                          \
-    static struct hf_error *function(struct parser *parser, const char *name, char *value)                   \
-    {                                                                                                        \
-        return take_milliseconds(name, value, &ROUTER(parser)->member);                                      \
-    }
-#define TAKE_FLAG(function, flag)                                                                            \
-    static struct hf_error *function(struct parser *parser, const char *name, char *value)                   \
-    {                                                                                                        \
-        return take_flag(name, value, flag, &ROUTER(parser)->flags);                                         \
-    }
-
-TAKE_BYTE(take_vrid, 1, 255, vrid)
-TAKE_BYTE(take_version, 2, 3, version)
-TAKE_BYTE(take_priority, 0, 254, priority)
-TAKE_BYTE(take_min_ttl, 1, 255, min_ttl)
-TAKE_BYTE(take_repeat, 1, 255, announce_count)
-TAKE_BYTE(take_refresh_repeat, 0, 255, refresh_count)
-TAKE_TIME(take_preempt_delay, preempt_delay_ms)
-TAKE_TIME(take_garp_interval, announce_spacing_ms)
-TAKE_TIME(take_garp_delay, announce_again_ms)
-TAKE_TIME(take_garp_refresh, refresh_ms)
-TAKE_FLAG(take_preempt, VIP_PREEMPT)
-TAKE_FLAG(take_vmac, VIP_VMAC)
-TAKE_FLAG(take_clients, VIP_CLIENTS)
-
 /* --- tracked things --- */
 
 static struct vip_track *add_track(struct vip_config *vip)
@@ -358,7 +333,7 @@ static struct hf_error *take_tracked(struct parser *parser, const char *name, ch
     char *word;
 
     while ((word = next_word(&value, " ,\t\n")) != NULL) {
-        struct vip_track *track = add_track(ROUTER(parser));
+        struct vip_track *track = add_track(&parser->options->vip);
         char *colon = strrchr(word, ':');
         struct hf_error *error = NULL;
 
@@ -398,7 +373,7 @@ static struct hf_error *take_track_script(struct parser *parser, const char *nam
     char *part;
 
     while ((part = next_part(&value)) != NULL) {
-        struct vip_track *track = add_track(ROUTER(parser));
+        struct vip_track *track = add_track(&parser->options->vip);
         struct hf_error *error = NULL;
 
         if (track == NULL)
@@ -490,7 +465,7 @@ static struct hf_error *parse_route(const char *name, char *text, struct vip_rou
 
 static struct hf_error *take_routes(struct parser *parser, const char *name, char *value)
 {
-    struct vip_config *vip = ROUTER(parser);
+    struct vip_config *vip = &parser->options->vip;
     char *part;
 
     while ((part = next_part(&value)) != NULL) {
@@ -536,7 +511,7 @@ static struct hf_error *parse_rule(const char *name, char *rest, struct vip_rule
 
 static struct hf_error *take_rules(struct parser *parser, const char *name, char *value)
 {
-    struct vip_config *vip = ROUTER(parser);
+    struct vip_config *vip = &parser->options->vip;
     char *part;
 
     while ((part = next_part(&value)) != NULL) {
@@ -551,60 +526,81 @@ static struct hf_error *take_rules(struct parser *parser, const char *name, char
     return NULL;
 }
 
-/* --- the table --- */
+/* --- by the table --- */
 
-static const struct option {
-    const char *name;
-    take_function *take;
-} options_table[] = {
-    {"ip", take_ip},
-    {"cidr_netmask", take_netmask},
-    {"nic", take_nic},
-    {"vrid", take_vrid},
-    {"version", take_version},
-    {"advert_int", take_advert_int},
-    {"priority", take_priority},
-    {"preempt", take_preempt},
-    {"preempt_delay", take_preempt_delay},
-    {"lock", take_lock},
-    {"sync_group", take_group},
-    {"unicast_peer", take_peers},
-    {"unicast_src_ip", take_source},
-    {"min_ttl", take_min_ttl},
-    {"auth_pass", take_password},
-    {"checksum", take_checksum},
-    {"use_vmac", take_vmac},
-    {"local_clients", take_clients},
-    {"garp_master_repeat", take_repeat},
-    {"garp_interval", take_garp_interval},
-    {"garp_master_delay", take_garp_delay},
-    {"garp_master_refresh", take_garp_refresh},
-    {"garp_master_refresh_repeat", take_refresh_repeat},
-    {"track_interface", take_track_interface},
-    {"track_script", take_track_script},
-    {"track_attribute", take_track_attribute},
-    {"virtual_routes", take_routes},
-    {"virtual_rules", take_rules},
-};
+static struct hf_error *take_value(struct parser *parser, const struct vip_parameter *parameter,
+                                   const char *text)
+{
+    struct vip_config *vip = &parser->options->vip;
+    void *member = (char *)vip + parameter->offset;
+    const char *name = parameter->name;
+    char value[VALUE_MAX];
+
+    if (strlen(text) >= sizeof(value))
+        return too_many(name, VALUE_MAX - 1, "bytes");
+    strcpy(value, text);
+    switch (parameter->syntax) {
+    case VIP_SYNTAX_NUMBER:
+        return take_byte(name, value, parameter->least, parameter->most, member);
+    case VIP_SYNTAX_TIME:
+        return take_milliseconds(name, value, member);
+    case VIP_SYNTAX_FLAG:
+        return take_flag(name, value, parameter->flag, &vip->flags);
+    case VIP_SYNTAX_NETMASK:
+        return defer(parser, name, value, &parser->netmask);
+    case VIP_SYNTAX_INTERVAL:
+        return defer(parser, name, value, &parser->interval);
+    case VIP_SYNTAX_ADDRESSES:
+        return take_ip(parser, name, value);
+    case VIP_SYNTAX_INTERFACE:
+        return take_nic(parser, name, value);
+    case VIP_SYNTAX_LOCK:
+        return take_lock(parser, name, value);
+    case VIP_SYNTAX_GROUP:
+        return take_group(parser, name, value);
+    case VIP_SYNTAX_PEERS:
+        return take_peers(parser, name, value);
+    case VIP_SYNTAX_SOURCES:
+        return take_source(parser, name, value);
+    case VIP_SYNTAX_PASSWORD:
+        return take_password(parser, name, value);
+    case VIP_SYNTAX_CHECKSUM:
+        return take_checksum(parser, name, value);
+    case VIP_SYNTAX_TRACKED_INTERFACES:
+        return take_track_interface(parser, name, value);
+    case VIP_SYNTAX_TRACKED_SCRIPTS:
+        return take_track_script(parser, name, value);
+    case VIP_SYNTAX_TRACKED_ATTRIBUTES:
+        return take_track_attribute(parser, name, value);
+    case VIP_SYNTAX_ROUTES:
+        return take_routes(parser, name, value);
+    case VIP_SYNTAX_RULES:
+        return take_rules(parser, name, value);
+    }
+    abort();
+}
+
+static struct hf_error *take_defaults(struct parser *parser)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < vip_parameter_count && error == NULL; i++)
+        if (vip_parameters[i].by_default != NULL)
+            error = take_value(parser, &vip_parameters[i], vip_parameters[i].by_default);
+    parser->defaults_taken = true;
+    return error;
+}
 
 static struct hf_error *take_word(struct parser *parser, const char *word)
 {
     size_t length = strcspn(word, "=");
-    char value[VALUE_MAX];
+    const struct vip_parameter *parameter = vip_parameter_named(word, length);
 
     if (word[length] == '\0')
         return hf_error_new(HF_USAGE, "'%s': expected NAME=VALUE", word);
-    if (strlen(word + length + 1) >= sizeof(value))
-        return hf_error_new(HF_REFUSED, "%.*s: expected at most %d bytes", (int)length, word, VALUE_MAX - 1);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(options_table); i++) {
-        const struct option *option = &options_table[i];
-
-        if (strlen(option->name) != length || strncmp(option->name, word, length) != 0)
-            continue;
-        strcpy(value, word + length + 1);
-        return value[0] == '\0' ? NULL : option->take(parser, option->name, value);
-    }
-    return hf_error_new(HF_REFUSED, "%.*s: there is no such parameter of a VIP", (int)length, word);
+    if (parameter == NULL)
+        return hf_error_new(HF_REFUSED, "%.*s: there is no such parameter of a VIP", (int)length, word);
+    return word[length + 1] == '\0' ? NULL : take_value(parser, parameter, word + length + 1);
 }
 
 /* --- what depends on several --- */
@@ -613,14 +609,15 @@ static struct hf_error *set_netmask(struct parser *parser)
 {
     struct vip_options *options = parser->options;
 
-    for (unsigned i = 0; i < options->vip.address_count && parser->netmask[0] != '\0'; i++) {
+    for (unsigned i = 0; i < options->vip.address_count && parser->netmask.given; i++) {
         struct vip_address *address = &options->vip.addresses[i];
 
         if (options->prefix_given[i])
             continue;
-        if (!parse_prefix(parser->netmask, guard_address_is_ipv4(&address->address), &address->prefix))
-            return expected("cidr_netmask", "a netmask such as 24 or 255.255.255.0 that fits the addresses",
-                            parser->netmask);
+        if (!parse_prefix(parser->netmask.value, guard_address_is_ipv4(&address->address), &address->prefix))
+            return expected(parser->netmask.name,
+                            "a netmask such as 24 or 255.255.255.0 that fits the addresses",
+                            parser->netmask.value);
         options->prefix_given[i] = true;
     }
     return NULL;
@@ -628,27 +625,28 @@ static struct hf_error *set_netmask(struct parser *parser)
 
 static struct hf_error *set_interval(struct parser *parser)
 {
-    struct vip_config *vip = ROUTER(parser);
+    struct vip_config *vip = &parser->options->vip;
     bool second = vip->version == 2;
-    uint64_t us = second ? 1000000 : 100000;
+    const char *value = second && !parser->interval.given ? "1" : parser->interval.value;
+    uint64_t us;
 
-    if (parser->advert_int[0] != '\0' && !parse_time(parser->advert_int, &us))
+    if (!parse_time(value, &us))
         us = 0;
     if (second ? us < 1000000 || us > 255000000 || us % 1000000 != 0
                : us < 10000 || us > 40950000 || us % 10000 != 0)
-        return expected("advert_int",
+        return expected(parser->interval.name,
                         second ? "whole seconds, 1 to 255, for version 2"
                                : "0.01 to 40.95 seconds in steps of 0.01 for version 3",
-                        parser->advert_int);
+                        value);
     vip->interval_us = (uint32_t)us;
     return NULL;
 }
 
 static void set_lock(struct parser *parser)
 {
-    struct vip_config *vip = ROUTER(parser);
+    struct vip_config *vip = &parser->options->vip;
 
-    if (strcmp(parser->lock, "none") != 0)
+    if (!parser->lockless)
         snprintf(vip->lock, sizeof(vip->lock), "vip/%.58s",
                  vip->group[0] != '\0' ? vip->group : vip->id);
 }
@@ -670,18 +668,11 @@ static struct hf_error *check(const struct vip_config *vip)
 struct hf_error *vip_options_parse(const char *id, char *const *words, int count, struct vip_options *options)
 {
     struct parser parser = {.options = options};
-    struct vrrp_announce_plan plan = vrrp_announce_default(100000);
-    struct hf_error *error = NULL;
+    struct hf_error *error;
 
-    *options = (struct vip_options){.vip = {.version = 3,
-                                               .priority = 100,
-                                               .flags = VIP_PREEMPT | VIP_PSEUDO_HEADER,
-                                               .min_ttl = 255,
-                                               .announce_count = plan.count,
-                                               .refresh_count = plan.refresh_count,
-                                               .announce_again_ms = plan.again_us / 1000,
-                                               .refresh_ms = plan.refresh_us / 1000}};
+    memset(options, 0, sizeof(*options));
     guard_copy(options->vip.id, sizeof(options->vip.id), id);
+    error = take_defaults(&parser);
     for (int i = 0; i < count && error == NULL; i++)
         error = take_word(&parser, words[i]);
     if (error == NULL)

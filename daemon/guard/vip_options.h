@@ -1,7 +1,7 @@
 /* vip_options.h - the parameters of ocf:holdfast:VIP, as NAME=VALUE words, to a VIP's order.
  *
  * Pure: what depends on this machine's interfaces (nic, netmask, if they are not given) is left open and said
- * so. Names are those that users of IPaddr2 and keepalived know; each error says what was expected. */
+ * so. Names and defaults are those of vip_parameters.h; each error says what was expected. */
 #ifndef GUARD_VIP_OPTIONS_H
 #define GUARD_VIP_OPTIONS_H
 

@@ -12,15 +12,6 @@ enum {
 
 /* --- configuration --- */
 
-struct vrrp_announce_plan vrrp_announce_default(uint32_t interval_us)
-{
-    return (struct vrrp_announce_plan){.count = 5,
-                                       .again_us = 5000000,
-                                       .refresh_us = 60000000,
-                                       .refresh_count = 1,
-                                       .contest_us = 3 * interval_us};
-}
-
 static struct hf_error *check_interval(const struct vrrp_config *config)
 {
     uint32_t us = config->interval_us;

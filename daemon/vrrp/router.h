@@ -68,9 +68,6 @@ struct vrrp_config {
     struct vrrp_announce_plan announce;
 };
 
-/* A plan as keepalived's users know it: 5, again after 5 s; besides, after a contest once it was quiet for
- * three intervals, and one a minute for hosts that missed them all. */
-struct vrrp_announce_plan vrrp_announce_default(uint32_t interval_us);
 /* NULL, or what is wrong and what was expected. */
 struct hf_error *vrrp_config_check(const struct vrrp_config *config) HF_MUST_CHECK;
 

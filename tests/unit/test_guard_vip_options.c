@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "daemon/guard/vip_options.h"
+#include "daemon/guard/vip_parameters.h"
 
 enum { WORDS = 8 };
 
@@ -199,6 +200,64 @@ static void what_is_refused_says_what_was_expected(void **state)
     }
 }
 
+/* --- each row of the table --- */
+
+/* The least VIP with one value more, as the guard gets it: through the control socket's encoding. */
+static struct hf_error *order_with(const struct vip_parameter *parameter, const char *value,
+                                   struct hf_buf *bytes)
+{
+    HF_CLEANUP(hf_freep) char *word = hf_asprintf("%s=%s", parameter->name, value);
+    const char *words[] = {"ip=192.0.2.7", "nic=eth0", word, parameter->needs, NULL};
+    struct vip_options options;
+    struct hf_error *error = parse(words, &options);
+
+    if (error == NULL)
+        vip_config_put(bytes, &options.vip);
+    return error;
+}
+
+static bool changes_the_order(const struct vip_parameter *parameter, const char *value)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf without = {0}, with = {0};
+    struct hf_error *error = order_with(parameter, value, &with);
+
+    if (error != NULL)
+        fail_msg("%s", hf_error_text(error));
+    assert_null(order_with(parameter, "", &without));
+    return with.length != without.length || memcmp(with.data, without.data, with.length) != 0;
+}
+
+static void each_example_reaches_the_guard(void **state)
+{
+    for (size_t i = 0; i < vip_parameter_count; i++)
+        if (!changes_the_order(&vip_parameters[i], vip_parameters[i].example))
+            fail_msg("%s=%s changes nothing", vip_parameters[i].name, vip_parameters[i].example);
+}
+
+static void each_default_is_what_holds_without_it(void **state)
+{
+    for (size_t i = 0; i < vip_parameter_count; i++) {
+        const struct vip_parameter *parameter = &vip_parameters[i];
+
+        if (parameter->by_default != NULL && changes_the_order(parameter, parameter->by_default))
+            fail_msg("%s=%s is not the default", parameter->name, parameter->by_default);
+    }
+    assert_int_equal(PARSED("ip=192.0.2.7", "version=2").vip.interval_us, 1000000);
+}
+
+static void each_wrong_value_is_refused_by_name(void **state)
+{
+    for (size_t i = 0; i < vip_parameter_count; i++) {
+        const struct vip_parameter *parameter = &vip_parameters[i];
+        HF_CLEANUP(hf_freep) char *begin = hf_asprintf("%s: expected ", parameter->name);
+        HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = order_with(parameter, parameter->wrong, &bytes);
+
+        if (error == NULL || strncmp(hf_error_text(error), begin, strlen(begin)) != 0)
+            fail_msg("%s=%s is not refused with '%s...'", parameter->name, parameter->wrong, begin);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -207,6 +266,9 @@ int main(void)
         cmocka_unit_test(every_parameter_arrives),
         cmocka_unit_test(routes_and_rules),
         cmocka_unit_test(what_is_refused_says_what_was_expected),
+        cmocka_unit_test(each_example_reaches_the_guard),
+        cmocka_unit_test(each_default_is_what_holds_without_it),
+        cmocka_unit_test(each_wrong_value_is_refused_by_name),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -168,7 +168,11 @@ static void boot(struct net *net, int index)
                                  .primary = own_address(index),
                                  .count = 1,
                                  .addresses = {{.family = VRRP_IPV4, .bytes = {10, 0, 0, 1}}},
-                                 .announce = vrrp_announce_default(INTERVAL)};
+                                 .announce = {.count = 5,
+                                              .again_us = 5000000,
+                                              .refresh_us = 60000000,
+                                              .refresh_count = 1,
+                                              .contest_us = 3 * INTERVAL}};
 
     *node = (struct node){.up = true, .boot = node->boot + 1, .renew_at = INT64_MAX, .right_at = INT64_MAX};
     config.announce.again_us = 5 * INTERVAL;
