@@ -283,6 +283,28 @@ static bool get_body(struct hf_reader *reader, struct frame *frame, struct frame
     return false;
 }
 
+static void get_header(struct hf_reader *reader, struct frame *frame, size_t *size, int *version)
+{
+    memset(frame, 0, sizeof(*frame));
+    *size = hf_get_u16(reader);
+    *version = hf_get_u8(reader);
+    frame->type = hf_get_u8(reader);
+    frame->seq = hf_get_u32(reader);
+    frame->session = hf_get_u64(reader);
+}
+
+bool frame_read(const uint8_t *bytes, size_t length, struct frame *frame,
+                struct frame_item items[FRAME_ITEMS_MAX])
+{
+    struct hf_reader reader = hf_reader(bytes, length);
+    int version;
+    size_t size;
+
+    get_header(&reader, frame, &size, &version);
+    return !reader.failed && size == length && length <= FRAME_MAX && version == FRAME_VERSION &&
+           get_body(&reader, frame, items) && hf_reader_done(&reader);
+}
+
 struct hf_error *frame_decode(const uint8_t *bytes, size_t length, struct frame *frame,
                               struct frame_item items[FRAME_ITEMS_MAX])
 {
@@ -290,12 +312,9 @@ struct hf_error *frame_decode(const uint8_t *bytes, size_t length, struct frame 
     int version;
     size_t size;
 
-    memset(frame, 0, sizeof(*frame));
-    size = hf_get_u16(&reader);
-    version = hf_get_u8(&reader);
-    frame->type = hf_get_u8(&reader);
-    frame->seq = hf_get_u32(&reader);
-    frame->session = hf_get_u64(&reader);
+    if (frame_read(bytes, length, frame, items))
+        return NULL;
+    get_header(&reader, frame, &size, &version);
     if (reader.failed || size != length || length > FRAME_MAX)
         return hf_error_new(HF_REFUSED, "lock frame of %zu bytes says it has %zu; expected %d to %d", length,
                             size, FRAME_HEADER, FRAME_MAX);
@@ -303,8 +322,6 @@ struct hf_error *frame_decode(const uint8_t *bytes, size_t length, struct frame 
         return hf_error_new(HF_REFUSED, "lock frame has version %d, expected %d", version, FRAME_VERSION);
     if (!get_body(&reader, frame, items))
         return hf_error_new(HF_REFUSED, "lock frame has unknown type %d", (int)frame->type);
-    if (!hf_reader_done(&reader))
-        return hf_error_new(HF_REFUSED, "lock frame of type %d is %s", (int)frame->type,
-                            reader.failed ? "cut short or has a bad name" : "followed by excess bytes");
-    return NULL;
+    return hf_error_new(HF_REFUSED, "lock frame of type %d is %s", (int)frame->type,
+                        reader.failed ? "cut short or has a bad name" : "followed by excess bytes");
 }

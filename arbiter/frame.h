@@ -128,5 +128,8 @@ int frame_size(const uint8_t *bytes, size_t length);
  * HF_REFUSED, with what was expected, for anything that frame_encode() and frame_add() cannot have made. */
 struct hf_error *frame_decode(const uint8_t *bytes, size_t length, struct frame *frame,
                               struct frame_item items[FRAME_ITEMS_MAX]) HF_MUST_CHECK;
+/* The same without words, and so without allocating: false if it is refused. */
+bool frame_read(const uint8_t *bytes, size_t length, struct frame *frame,
+                struct frame_item items[FRAME_ITEMS_MAX]);
 
 #endif

@@ -105,23 +105,23 @@ static void write_lock(struct hf_writer *writer, const struct guard_lock *lock, 
     line_lock(writer, lock, owned, now);
 }
 
-static void write_gated(struct hf_writer *writer, const struct guard_address_state *vip, int64_t now)
+static void write_gated(struct hf_writer *writer, const struct guard_address *gated, int64_t now)
 {
     char address[46];
 
-    guard_address_text(&vip->vip.address, address);
+    guard_address_text(&gated->address, address);
     hf_write_object(writer, NULL);
-    hf_write_string(writer, "id", NULL, vip->vip.id);
+    hf_write_string(writer, "id", NULL, gated->id);
     hf_write_string(writer, "address", NULL, address);
-    hf_write_string(writer, "interface", NULL, vip->vip.interface);
-    hf_write_string(writer, "lock", NULL, vip->vip.lock);
-    hf_write_bool(writer, "open", NULL, vip->until > now);
-    hf_write_bool(writer, "protected", NULL, vip->protected);
-    hf_write_string(writer, "problem", NULL, vip->fault);
+    hf_write_string(writer, "interface", NULL, gated->interface);
+    hf_write_string(writer, "lock", NULL, gated->lock);
+    hf_write_bool(writer, "open", NULL, gated->until > now);
+    hf_write_bool(writer, "protected", NULL, gated->protected);
+    hf_write_string(writer, "problem", NULL, gated->fault);
     hf_write_end(writer);
-    hf_write_line(writer, "  * Address %s on %s (%s): %s%s%s%s", address, vip->vip.interface, vip->vip.id,
-                  vip->until > now ? "open" : "shut", vip->protected ? "" : ", NOT protected by the kernel",
-                  vip->fault[0] != '\0' ? ": " : "", vip->fault);
+    hf_write_line(writer, "  * Address %s on %s (%s): %s%s%s%s", address, gated->interface, gated->id,
+                  gated->until > now ? "open" : "shut", gated->protected ? "" : ", NOT protected by the kernel",
+                  gated->fault[0] != '\0' ? ": " : "", gated->fault);
 }
 
 /* --- the whole --- */

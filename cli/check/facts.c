@@ -15,7 +15,6 @@
 #include "arbiter/config.h"
 #include "cli/program.h"
 #include "daemon/guardd/config.h"
-#include "daemon/guardd/names.h"
 #include "daemon/guardd/report.h"
 #include "lib/ini.h"
 #include "lib/text.h"

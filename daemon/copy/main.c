@@ -16,7 +16,7 @@
 #include "daemon/copy/keeper.h"
 #include "daemon/copy/orders.h"
 #include "daemon/copy/remote.h"
-#include "daemon/guardd/names.h"
+#include "daemon/guardd/config.h"
 #include "lib/ini.h"
 #include "lib/log.h"
 #include "lib/program.h"

@@ -11,6 +11,11 @@ bool guard_address_is_ipv4(const struct gate_address *address)
     return memcmp(address->bytes, mapped, sizeof(mapped)) == 0;
 }
 
+enum vrrp_family guard_address_family(const struct gate_address *address)
+{
+    return guard_address_is_ipv4(address) ? VRRP_IPV4 : VRRP_IPV6;
+}
+
 struct hf_error *guard_address_parse(const char *text, struct gate_address *address)
 {
     memcpy(address->bytes, mapped, sizeof(mapped));
@@ -36,7 +41,7 @@ bool guard_address_equal(const struct gate_address *a, const struct gate_address
 
 struct vrrp_address guard_address_to_vrrp(const struct gate_address *address)
 {
-    struct vrrp_address result = {.family = guard_address_is_ipv4(address) ? VRRP_IPV4 : VRRP_IPV6};
+    struct vrrp_address result = {.family = guard_address_family(address)};
 
     if (result.family == VRRP_IPV4)
         memcpy(result.bytes, &address->bytes[12], 4);

@@ -14,6 +14,7 @@ struct hf_error *guard_address_parse(const char *text, struct gate_address *addr
 /* As text; INET6_ADDRSTRLEN bytes. */
 void guard_address_text(const struct gate_address *address, char text[46]);
 bool guard_address_is_ipv4(const struct gate_address *address);
+enum vrrp_family guard_address_family(const struct gate_address *address);
 bool guard_address_equal(const struct gate_address *a, const struct gate_address *b);
 
 /* To and from what the VRRP state machine has, which names the family. */

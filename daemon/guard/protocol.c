@@ -25,22 +25,27 @@ void guard_copy(char *to, size_t size, const char *text)
 
 /* --- what is acceptable --- */
 
+bool guard_is_agents_order(enum guard_frame_type type)
+{
+    return type >= GUARD_VIP_START && type <= GUARD_VIP_TRACK;
+}
+
 static const char *want_fault(const struct guard_want *want)
 {
     return guard_name_ok(want->lock) ? NULL : "a lock's name has to be " GUARD_NAME_RULE;
 }
 
-static const char *gated_fault(const struct guard_address *vip)
+static const char *gated_fault(const struct guard_address *gated)
 {
-    if (!guard_name_ok(vip->id))
+    if (!guard_name_ok(gated->id))
         return "a VIP's id has to be " GUARD_NAME_RULE;
-    if (!guard_name_ok(vip->lock))
+    if (!guard_name_ok(gated->lock))
         return "a VIP needs the name of a lock, " GUARD_NAME_RULE;
-    if (!guard_interface_ok(vip->interface))
+    if (!guard_interface_ok(gated->interface))
         return "a VIP needs the name of a network interface, 1 to 15 printable characters without / and :";
-    if (vip->prefix > (guard_address_is_ipv4(&vip->address) ? 32 : 128))
+    if (gated->prefix > (guard_address_is_ipv4(&gated->address) ? 32 : 128))
         return "a VIP's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
-    if ((vip->flags & ~GUARD_ADDRESS_FLAGS) != 0)
+    if ((gated->flags & ~GUARD_ADDRESS_FLAGS) != 0)
         return "a VIP has an unknown flag";
     return NULL;
 }
@@ -64,7 +69,7 @@ static const char *state_fault(const struct guard_frame *frame)
                 return "a lock's name has to be " GUARD_NAME_RULE;
         return NULL;
     case GUARD_ADDRESS:
-        return gated_fault(&frame->address.vip);
+        return gated_fault(&frame->address);
     case GUARD_SERVER:
         return frame->server.index < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
     case GUARD_WATCHDOG:
@@ -131,14 +136,14 @@ static void put_address(struct hf_buf *buf, const struct gate_address *address)
     hf_buf_add(buf, address->bytes, sizeof(address->bytes));
 }
 
-static void put_gated(struct hf_buf *buf, const struct guard_address *vip)
+static void put_gated(struct hf_buf *buf, const struct guard_address *gated)
 {
-    hf_put_string(buf, vip->id);
-    hf_put_string(buf, vip->lock);
-    hf_put_string(buf, vip->interface);
-    put_address(buf, &vip->address);
-    hf_put_u8(buf, vip->prefix);
-    hf_put_u8(buf, vip->flags);
+    hf_put_string(buf, gated->id);
+    hf_put_string(buf, gated->lock);
+    hf_put_string(buf, gated->interface);
+    put_address(buf, &gated->address);
+    hf_put_u8(buf, gated->prefix);
+    hf_put_u8(buf, gated->flags);
 }
 
 static void put_lock(struct hf_buf *buf, const struct guard_lock *lock)
@@ -190,7 +195,7 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
         }
         break;
     case GUARD_ADDRESS:
-        put_gated(buf, &frame->address.vip);
+        put_gated(buf, &frame->address);
         hf_put_u8(buf, frame->address.gone);
         hf_put_u8(buf, frame->address.protected);
         hf_put_u64(buf, (uint64_t)frame->address.until);
@@ -307,15 +312,15 @@ static void get_want(struct hf_reader *reader, struct guard_want *want)
     want->serial = hf_get_u32(reader);
 }
 
-static void get_gated(struct hf_reader *reader, struct guard_address *vip)
+static void get_gated(struct hf_reader *reader, struct guard_address *gated)
 {
-    guard_get_text(reader, vip->id, sizeof(vip->id));
-    guard_get_text(reader, vip->lock, sizeof(vip->lock));
-    guard_get_text(reader, vip->interface, sizeof(vip->interface));
-    for (size_t i = 0; i < sizeof(vip->address.bytes); i++)
-        vip->address.bytes[i] = hf_get_u8(reader);
-    vip->prefix = hf_get_u8(reader);
-    vip->flags = hf_get_u8(reader);
+    guard_get_text(reader, gated->id, sizeof(gated->id));
+    guard_get_text(reader, gated->lock, sizeof(gated->lock));
+    guard_get_text(reader, gated->interface, sizeof(gated->interface));
+    for (size_t i = 0; i < sizeof(gated->address.bytes); i++)
+        gated->address.bytes[i] = hf_get_u8(reader);
+    gated->prefix = hf_get_u8(reader);
+    gated->flags = hf_get_u8(reader);
 }
 
 static void get_lock(struct hf_reader *reader, struct guard_lock *lock)
@@ -375,7 +380,7 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
         get_times(reader, frame);
         return true;
     case GUARD_ADDRESS:
-        get_gated(reader, &frame->address.vip);
+        get_gated(reader, &frame->address);
         frame->address.gone = guard_get_bool(reader);
         frame->address.protected = guard_get_bool(reader);
         frame->address.until = (int64_t)hf_get_u64(reader);

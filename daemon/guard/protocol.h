@@ -4,8 +4,8 @@
  * what state everything is.  Frames of lib/wire.h's encoding over a SOCK_SEQPACKET unix socket that only
  * root may open: one frame a packet, at most GUARD_FRAME_MAX bytes.
  *
- * A connection begins with HELLO from both sides.  The guard then sends everything it knows (LOCK, VIP,
- * ROUTER, SERVER, GATE, WATCHDOG frames) and SYNCED; after that, each of them again when it changes.  An
+ * A connection begins with HELLO from both sides.  The guard then sends everything it knows (LOCK, ADDRESS,
+ * VIP_STATE, SERVER, GATE, WATCHDOG frames) and SYNCED; after that, each of them again when it changes.  An
  * owner (holdfastd) gives orders, a later owner's HELLO takes over from an earlier one; agents, of which
  * there may be several, give orders about VIPs (vip.h), each of which is answered; an observer
  * only reads.  The guard keeps its orders when who gave them goes and over its own restart, so either may end
@@ -31,44 +31,43 @@
 
 enum {
     GUARD_PROTOCOL_VERSION = 1,
-    GUARD_FRAME_MAX = 8192,   /* bytes of one frame */
-    GUARD_LOCKS_MAX = 256,    /* what a lock server allows a cluster */
+    GUARD_FRAME_MAX = 8192, /* bytes of one frame */
+    GUARD_LOCKS_MAX = 256,  /* what a lock server allows a cluster */
     GUARD_SERVERS_MAX = LEASE_SERVERS_MAX,
     GUARD_TIMES_MAX = 64, /* locks in one TIMES frame */
 };
 
 /* The numbers are part of the protocol. */
 enum guard_frame_type {
-    GUARD_HELLO = 1,      /* both ways */
-    GUARD_WANT = 2,       /* to the guard: want; again to change rank or drain */
-    GUARD_UNWANT = 3,     /* want.lock: all that it covered has stopped already */
+    GUARD_HELLO = 1,  /* both ways */
+    GUARD_WANT = 2,   /* to the guard: want; again to change rank or drain */
+    GUARD_UNWANT = 3, /* want.lock: all that it covered has stopped already */
     /* 4, 5 and 6 are not used, and not to be used again. */
-    GUARD_ALIVE = 7,      /* alive */
+    GUARD_ALIVE = 7, /* alive */
     /* From agents: each has a serial number, and is answered by ANSWER with the same. */
-    GUARD_VIP_START = 8,      /* VIP; again to change it */
-    GUARD_VIP_STOP = 9,   /* vip_order: resigns first, if it is MASTER */
+    GUARD_VIP_START = 8,    /* vip; again to change it */
+    GUARD_VIP_STOP = 9,     /* vip_order: resigns first, if it is MASTER */
     GUARD_VIP_PROMOTE = 10, /* vip_order: be MASTER as soon as it has the right; if it is, announce its
-                                * addresses again */
+                             * addresses again */
     GUARD_VIP_DEMOTE = 11,  /* vip_order: close the gate, hand the lock over, resign, stand back */
     GUARD_VIP_TRACK = 12,   /* vip_order: whether a tracked script succeeds */
     /* From the owner. */
     GUARD_VIP_PRIORITY = 13, /* vip_priority */
-    GUARD_QUORUM = 14,          /* quorum */
-    GUARD_HINT = 15,            /* hint */
-    GUARD_LOCK = 65,            /* from the guard: lock */
-    GUARD_TIMES = 66,           /* times: leases that were extended */
-    GUARD_ADDRESS = 67,             /* address; gone if it is no longer known */
+    GUARD_QUORUM = 14,       /* quorum */
+    GUARD_HINT = 15,         /* hint */
+    GUARD_LOCK = 65,         /* from the guard: lock */
+    GUARD_TIMES = 66,        /* times: leases that were extended */
+    GUARD_ADDRESS = 67,      /* address; gone if it is no longer known */
     GUARD_SERVER = 68,
     GUARD_GATE = 69,
     GUARD_WATCHDOG = 70,
     GUARD_SYNCED = 71,
-    GUARD_REFUSED = 72, /* text */
-    GUARD_VIP_STATE = 73,  /* vip_state */
-    GUARD_ANSWER = 74,  /* answer */
-    GUARD_CLOCK = 75,   /* clock */
-    GUARD_FITNESS =
-        76, /* fitness: after each ROUTER that it changes with; to who hears it (GUARD_HEARS_...) */
-    GUARD_RIGHT = 77, /* right; to who hears it */
+    GUARD_REFUSED = 72,   /* text */
+    GUARD_VIP_STATE = 73, /* vip_state */
+    GUARD_ANSWER = 74,    /* answer */
+    GUARD_CLOCK = 75,     /* clock */
+    GUARD_FITNESS = 76,   /* fitness: after each VIP_STATE that it changes with; to who hears it */
+    GUARD_RIGHT = 77,     /* right; to who hears it */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
@@ -92,19 +91,22 @@ struct guard_want {
 
 enum guard_address_flag {
     GUARD_ADDRESS_CLIENTS = 1, /* while another node has it, programs of this node may speak with it */
-    GUARD_ADDRESS_ASSIGN = 2,  /* the guard puts the address on the interface while it owns the lock */
-    GUARD_ADDRESS_ROUTED = 4,  /* it belongs to a VIP: only the guard says so */
+    GUARD_ADDRESS_ALWAYS = 6,  /* set for every address: agents of the first release look for them */
     GUARD_ADDRESS_FLAGS = 7,
 };
 
-/* An order: protect an address.  The gate is shut from then on, except while this node owns the lock. */
+/* One address of a VIP, and its gate. */
 struct guard_address {
-    char id[GUARD_NAME_MAX + 1];   /* the resource's */
-    char lock[GUARD_NAME_MAX + 1]; /* whose lease opens the gate */
-    char interface[GUARD_INTERFACE_MAX + 1];
     struct gate_address address;
-    uint8_t prefix; /* bits; of the IPv4 address itself, where it is one: 0 to 32 */
-    uint8_t flags;  /* enum guard_address_flag */
+    uint8_t prefix;                /* bits; of the IPv4 address itself, where it is one: 0 to 32 */
+    uint8_t flags;                 /* enum guard_address_flag */
+    char id[GUARD_NAME_MAX + 1];   /* the VIP's, a slash, and its place there from 1 on */
+    char lock[GUARD_NAME_MAX + 1]; /* whose lease opens the gate; without one "none/" and the group */
+    char interface[GUARD_INTERFACE_MAX + 1];
+    bool gone;                      /* it was removed */
+    bool protected;                 /* the gate in the kernel covers it on its interface */
+    int64_t until;                  /* the gate is open until then; 0 is shut */
+    char fault[GUARD_TEXT_MAX + 1]; /* what is wrong, "" if nothing */
 };
 
 /* holdfastd's heartbeat for the watchdog. */
@@ -126,14 +128,6 @@ struct guard_lock {
     char holder[GUARD_NAME_MAX + 1]; /* who else has it, as far as is known; "" */
 };
 
-struct guard_address_state {
-    struct guard_address vip;
-    bool gone;                      /* it was removed */
-    bool protected;                 /* the gate in the kernel covers it on its interface */
-    int64_t until;                  /* the gate is open until then; 0 is shut */
-    char fault[GUARD_TEXT_MAX + 1]; /* what is wrong, "" if nothing */
-};
-
 struct guard_server {
     uint8_t index;
     bool up;                         /* connected and welcomed */
@@ -144,7 +138,7 @@ struct guard_server {
     char reason[GUARD_TEXT_MAX + 1]; /* why it is not up, or grants nothing; "" if all is well */
 };
 
-/* The last time that this machine's wall clock was set (clock.h). */
+/* The last time that this machine's wall clock was set. */
 struct guard_clock {
     int64_t at;   /* CLOCK_BOOTTIME, ns; 0: it was not, since the guard began */
     int64_t step; /* forward, ns */
@@ -185,8 +179,8 @@ struct guard_fitness {
     bool poor; /* it can serve, but not as it should: no carrier, or something tracked is down */
 };
 
-/* What a VIP with a lock needs to be MASTER.  A guard that says this takes lock servers up by SIGHUP, once the nodes
- * have arranged them (config.h). */
+/* What a VIP with a lock needs to be MASTER.  A guard that says this takes lock servers up by SIGHUP, once
+ * the nodes have arranged them (config.h). */
 struct guard_right {
     bool quorum;        /* there are no lock servers */
     bool by_name;       /* guard.conf asks for that */
@@ -207,16 +201,16 @@ struct guard_frame {
     uint64_t instance;           /* of the guard; from a client: enum guard_hears */
     enum guard_client_kind kind; /* from a client; the guard says GUARD_OWNER */
     uint32_t pid;
-    uint32_t serial; /* VIP_START, _REMOVE, _PROMOTE, _DEMOTE, _TRACK */
+    uint32_t serial; /* VIP_START, _STOP, _PROMOTE, _DEMOTE, _TRACK */
     union {
         struct guard_want want;
         struct guard_alive alive;
         struct guard_lock lock;
-        struct {
+        struct guard_times {
             uint8_t count;
             struct guard_time items[GUARD_TIMES_MAX];
         } times;
-        struct guard_address_state address;
+        struct guard_address address;
         struct guard_server server;
         struct guard_gate gate;
         struct guard_watchdog watchdog;
@@ -239,6 +233,9 @@ struct hf_error *guard_encode(const struct guard_frame *frame, struct hf_buf *bu
 /* Reads exactly one frame of length bytes; it owns nothing.  HF_REFUSED, with what was expected, for
  * anything that guard_encode() cannot have made. */
 struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_frame *frame) HF_MUST_CHECK;
+
+/* VIP_START to VIP_TRACK. */
+bool guard_is_agents_order(enum guard_frame_type type);
 
 /* Copies a name or sentence into a member of size bytes, cut if it is too long. */
 void guard_copy(char *to, size_t size, const char *text);

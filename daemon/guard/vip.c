@@ -1,6 +1,7 @@
 /* vip.c - see vip.h. */
 #include "daemon/guard/vip.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* --- what is acceptable --- */
@@ -420,6 +421,20 @@ void vip_config_get(struct hf_reader *reader, struct vip_config *vip)
         get_rule(reader, &vip->rules[i]);
 }
 
+/* By their encodings, which have no padding and no unused places.  The buffers are too large ever to grow. */
+bool vip_config_same(const struct vip_config *a, const struct vip_config *b)
+{
+    char bytes[2][2 * sizeof(*a)];
+    struct hf_buf first = {.data = bytes[0], .capacity = sizeof(bytes[0])};
+    struct hf_buf second = {.data = bytes[1], .capacity = sizeof(bytes[1])};
+    struct vip_config with = *a;
+
+    with.priority = b->priority;
+    vip_config_put(&first, &with);
+    vip_config_put(&second, b);
+    return first.length == second.length && memcmp(first.data, second.data, first.length) == 0;
+}
+
 void vip_order_put(struct hf_buf *buf, const struct vip_order *order)
 {
     hf_put_string(buf, order->id);
@@ -505,6 +520,11 @@ void vip_state_get(struct hf_reader *reader, struct vip_state *state)
 }
 
 /* --- words --- */
+
+void vip_macvlan_name(int ifindex, uint8_t vrid, enum vrrp_family family, char name[GUARD_INTERFACE_MAX + 1])
+{
+    snprintf(name, GUARD_INTERFACE_MAX + 1, "hf%d.%u.%d", ifindex % 100000, vrid, (int)family);
+}
 
 const char *vip_state_name(enum vrrp_state state)
 {

@@ -1,5 +1,5 @@
-/* vip.h - the part of the guard's protocol (protocol.h) that is about virtual routers: the VIPs
- * that VRRP moves.
+/* vip.h - a VIP's configuration and its state, as agents, the guard, holdfastd and `status' all have them,
+ * and their part of the guard's protocol (protocol.h).
  *
  * A VIP is ordered by an agent (VIP_START) and lives until VIP_STOP; the guard keeps it over its own
  * restart, and holdfastd's list of orders does not touch it.  It begins as BACKUP and stands back: it bids
@@ -192,6 +192,12 @@ bool guard_interface_ok(const char *name);
 const char *vip_config_fault(const struct vip_config *vip);
 const char *vip_order_fault(const struct vip_order *order);
 const char *vip_state_fault(const struct vip_state *state);
+
+/* Whether two acceptable ones say the same, but for the priority: the file of orders has holdfastd's there.
+ */
+bool vip_config_same(const struct vip_config *a, const struct vip_config *b);
+/* The name of the macvlan interface with the virtual MAC address, on the interface of an index. */
+void vip_macvlan_name(int ifindex, uint8_t vrid, enum vrrp_family family, char name[GUARD_INTERFACE_MAX + 1]);
 
 /* Appends one to a frame, and reads one from it: what is not as it should be fails the reader. */
 void vip_config_put(struct hf_buf *buf, const struct vip_config *vip);

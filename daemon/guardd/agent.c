@@ -17,7 +17,7 @@ struct guard_agent {
     uint32_t serial;
     struct vip_state *vips;
     size_t count;
-    struct guard_address_state *addresses;
+    struct guard_address *addresses;
     size_t address_count;
 };
 
@@ -94,10 +94,10 @@ static void keep_fitness(struct guard_agent *agent, const struct guard_fitness *
             agent->vips[i].poor = fitness->poor;
 }
 
-static void keep_gated(struct guard_agent *agent, const struct guard_address_state *vip)
+static void keep_gated(struct guard_agent *agent, const struct guard_address *gated)
 {
     agent->addresses = hf_realloc(agent->addresses, agent->address_count + 1, sizeof(*agent->addresses));
-    agent->addresses[agent->address_count++] = *vip;
+    agent->addresses[agent->address_count++] = *gated;
 }
 
 static struct hf_error *greet(struct guard_agent *agent, int64_t until)
@@ -196,12 +196,11 @@ const char *guard_agent_address_fault(const struct guard_agent *agent, const cha
 {
     size_t length = strlen(id);
 
-    /* A VIP's VIPs are named after it: ID/1, ID/2... */
+    /* A VIP's addresses are named after it: ID/1, ID/2... */
     for (size_t i = 0; i < agent->address_count; i++) {
-        const struct guard_address_state *vip = &agent->addresses[i];
+        const struct guard_address *vip = &agent->addresses[i];
 
-        if ((vip->vip.flags & GUARD_ADDRESS_ROUTED) && strncmp(vip->vip.id, id, length) == 0 &&
-            vip->vip.id[length] == '/' && vip->fault[0] != '\0')
+        if (strncmp(vip->id, id, length) == 0 && vip->id[length] == '/' && vip->fault[0] != '\0')
             return vip->fault;
     }
     return "";

@@ -1,13 +1,9 @@
-/* clear.c - see clear.h. */
-#include "daemon/guardd/clear.h"
+/* clear.c - `holdfast-guard --clear': takes away what a guard that ended left in the kernel. */
+#include "daemon/guardd/guardd.h"
 
 #include <errno.h>
 #include <unistd.h>
 
-#include "daemon/guardd/gate.h"
-#include "daemon/guardd/network.h"
-#include "daemon/guardd/orders_file.h"
-#include "daemon/guardd/routers.h"
 #include "lib/socket.h"
 
 static struct hf_error *clear_address(struct network *network, const char *interface,
@@ -33,7 +29,7 @@ static struct hf_error *clear_vip(struct network *network, const struct vip_conf
 
         /* 0: it was made for an interface that came later */
         for (int i = 0; i < 2 && error == NULL; i++) {
-            routers_macvlan_name(i == 0 ? found.ifindex : 0, vip->vrid, (enum vrrp_family)family, name);
+            vip_macvlan_name(i == 0 ? found.ifindex : 0, vip->vrid, (enum vrrp_family)family, name);
             error = network_macvlan_remove(network, name);
         }
     }

@@ -90,10 +90,10 @@ static struct guard_lock *status_lock(const struct guard_status *status, const c
     return NULL;
 }
 
-static struct guard_address_state *status_gated(const struct guard_status *status, const char *id)
+static struct guard_address *status_gated(const struct guard_status *status, const char *id)
 {
     for (size_t i = 0; i < status->address_count; i++)
-        if (strcmp(status->addresses[i].vip.id, id) == 0)
+        if (strcmp(status->addresses[i].id, id) == 0)
             return &status->addresses[i];
     return NULL;
 }
@@ -114,11 +114,11 @@ static void status_set_lock(struct guard_status *status, const struct guard_lock
     *known = *lock;
 }
 
-static void status_set_gated(struct guard_status *status, const struct guard_address_state *vip)
+static void status_set_gated(struct guard_status *status, const struct guard_address *gated)
 {
-    struct guard_address_state *known = status_gated(status, vip->vip.id);
+    struct guard_address *known = status_gated(status, gated->id);
 
-    if (vip->gone) {
+    if (gated->gone) {
         if (known != NULL)
             *known = status->addresses[--status->address_count];
         return;
@@ -128,7 +128,7 @@ static void status_set_gated(struct guard_status *status, const struct guard_add
             hf_realloc(status->addresses, status->address_count + 1, sizeof(*status->addresses));
         known = &status->addresses[status->address_count++];
     }
-    *known = *vip;
+    *known = *gated;
 }
 
 static struct vip_state *status_vip(const struct guard_status *status, const char *id)

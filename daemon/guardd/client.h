@@ -24,7 +24,7 @@ struct guard_status {
     uint32_t pid;
     struct guard_lock *locks;
     size_t lock_count;
-    struct guard_address_state *addresses;
+    struct guard_address *addresses;
     size_t address_count;
     struct vip_state *vips; /* what agents ordered */
     size_t vip_count;

@@ -61,6 +61,10 @@ struct hf_error *guard_config_read(const char *path, struct guard_config *config
 /* The same for text, named source in errors. */
 struct hf_error *guard_config_parse(const char *text, const char *source,
                                     struct guard_config *config) HF_MUST_CHECK;
+/* Puts an IP address in place of each server's name; the name is then whom its certificate must name, unless
+ * another is given.  While a machine boots names may not be known yet: it waits for so many seconds.
+ * HF_FAILED names the one that is not found. */
+struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience) HF_MUST_CHECK;
 /* Frees what is in it. */
 void guard_config_free(struct guard_config *config);
 

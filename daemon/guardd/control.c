@@ -61,11 +61,6 @@ static void say(struct peer *peer, const struct guard_frame *frame)
         peer->broken = true;
 }
 
-static void say_to(void *to, const struct guard_frame *frame)
-{
-    say(to, frame);
-}
-
 static void owner_left(struct control *control)
 {
     for (const struct peer *peer = control->peers; peer != NULL; peer = peer->next)
@@ -115,11 +110,11 @@ void control_tell(struct control *control, const struct guard_frame *frame)
         drop_broken(control);
 }
 
-void control_answer(struct control *control, uint64_t asker, const struct guard_answer *answer)
+void control_reply(struct control *control, uint64_t client, const struct guard_frame *frame)
 {
     for (struct peer *peer = control->peers; peer != NULL; peer = peer->next)
-        if (peer->number == asker)
-            say(peer, &(struct guard_frame){.type = GUARD_ANSWER, .answer = *answer});
+        if (peer->number == client)
+            say(peer, frame);
     if (!control->reading)
         drop_broken(control);
 }
@@ -146,41 +141,23 @@ static void greet(struct peer *peer, const struct guard_frame *hello)
                                     .instance = control->instance,
                                     .kind = GUARD_OWNER,
                                     .pid = (uint32_t)getpid()});
-    control->hooks->describe(control->context, say_to, peer);
+    control->hooks->describe(control->context, peer->number);
     say(peer, &(struct guard_frame){.type = GUARD_SYNCED});
-}
-
-static bool is_agents(enum guard_frame_type type)
-{
-    return type >= GUARD_VIP_START && type <= GUARD_VIP_TRACK;
 }
 
 static void take_frame(struct peer *peer, const struct guard_frame *frame)
 {
-    struct guard_frame answer = {.type = GUARD_REFUSED};
-
     if (!peer->greeted && frame->type == GUARD_HELLO) {
         greet(peer, frame);
         return;
     }
-    if (!peer->greeted || peer->kind != (is_agents(frame->type) ? GUARD_AGENT : GUARD_OWNER)) {
+    if (!peer->greeted || peer->kind != (guard_is_agents_order(frame->type) ? GUARD_AGENT : GUARD_OWNER)) {
         hf_warn("a client sent a frame of type %u, which is not its to send; closing its connection",
                 (unsigned)frame->type);
         peer->broken = true;
         return;
     }
-    if (peer->kind == GUARD_AGENT) {
-        peer->control->hooks->agent(peer->control->context, peer->number, frame);
-        return;
-    }
-
-    char *refusal HF_CLEANUP(hf_freep) = peer->control->hooks->order(peer->control->context, frame);
-
-    if (refusal == NULL)
-        return;
-    hf_warn("%s", refusal);
-    guard_copy(answer.text, sizeof(answer.text), refusal);
-    say(peer, &answer);
+    peer->control->hooks->order(peer->control->context, peer->number, frame);
 }
 
 static void on_peer(void *context, uint32_t events)

@@ -277,6 +277,8 @@ static bool take_frames(struct link *link, int64_t now)
             return false;
         at += (size_t)size;
     }
+    if (at == 0)
+        return true;
     link->input_length -= at;
     memmove(link->input, link->input + at, link->input_length);
     return true;

@@ -1,5 +1,5 @@
-/* names.c - see names.h. */
-#include "daemon/guardd/names.h"
+/* names.c - addresses of lock servers that were given by name; see config.h. */
+#include "daemon/guardd/config.h"
 
 #include <netdb.h>
 #include <string.h>

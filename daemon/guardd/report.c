@@ -188,26 +188,26 @@ static void write_lock(struct hf_writer *writer, const struct guard_lock *lock, 
     hf_write_line(writer, "%s", hf_buf_text(&line));
 }
 
-static void write_gated(struct hf_writer *writer, const struct guard_address_state *vip, int64_t now)
+static void write_gated(struct hf_writer *writer, const struct guard_address *gated, int64_t now)
 {
-    bool open = vip->until > now;
+    bool open = gated->until > now;
     char address[46];
 
-    guard_address_text(&vip->vip.address, address);
+    guard_address_text(&gated->address, address);
     hf_write_object(writer, NULL);
-    hf_write_string(writer, "id", NULL, vip->vip.id);
+    hf_write_string(writer, "id", NULL, gated->id);
     hf_write_string(writer, "address", NULL, address);
-    hf_write_int(writer, "prefix", NULL, vip->vip.prefix);
-    hf_write_string(writer, "interface", NULL, vip->vip.interface);
-    hf_write_string(writer, "lock", NULL, vip->vip.lock);
+    hf_write_int(writer, "prefix", NULL, gated->prefix);
+    hf_write_string(writer, "interface", NULL, gated->interface);
+    hf_write_string(writer, "lock", NULL, gated->lock);
     hf_write_bool(writer, "open", NULL, open);
-    hf_write_bool(writer, "protected", NULL, vip->protected);
-    hf_write_string(writer, "fault", NULL, vip->fault);
+    hf_write_bool(writer, "protected", NULL, gated->protected);
+    hf_write_string(writer, "fault", NULL, gated->fault);
     hf_write_end(writer);
-    hf_write_line(writer, "vip %s: %s/%u on %s, gate %s%s%s%s", vip->vip.id, address, vip->vip.prefix,
-                  vip->vip.interface, open ? "open" : "shut",
-                  vip->protected ? "" : ", NOT protected by the kernel", vip->fault[0] == '\0' ? "" : ": ",
-                  vip->fault);
+    hf_write_line(writer, "vip %s: %s/%u on %s, gate %s%s%s%s", gated->id, address, gated->prefix,
+                  gated->interface, open ? "open" : "shut",
+                  gated->protected ? "" : ", NOT protected by the kernel",
+                  gated->fault[0] == '\0' ? "" : ": ", gated->fault);
 }
 
 static void vip_line(struct hf_buf *line, const struct vip_state *vip, const char *master, int64_t now)

@@ -245,20 +245,20 @@ void sockets_end(struct sockets *sockets)
 /* --- out --- */
 
 /* info, of size bytes: from which address and interface, as a control message of that level and type. */
-static ssize_t send_packet(const struct port *port, struct msghdr *message, int level, int type,
+static ssize_t send_packet(const struct port *port, struct msghdr message, int level, int type,
                            const void *info, size_t size)
 {
     char control[CMSG_SPACE(sizeof(struct in6_pktinfo))] __attribute__((aligned(8))) = {0};
     struct cmsghdr *head;
 
-    message->msg_control = control;
-    message->msg_controllen = CMSG_SPACE(size);
-    head = CMSG_FIRSTHDR(message);
+    message.msg_control = control;
+    message.msg_controllen = CMSG_SPACE(size);
+    head = CMSG_FIRSTHDR(&message);
     head->cmsg_level = level;
     head->cmsg_type = type;
     head->cmsg_len = CMSG_LEN(size);
     memcpy(CMSG_DATA(head), info, size);
-    return sendmsg(port->fd, message, MSG_DONTWAIT);
+    return sendmsg(port->fd, &message, MSG_DONTWAIT);
 }
 
 static ssize_t send_ipv4(const struct port *port, const struct vrrp_address *source,
@@ -270,7 +270,7 @@ static ssize_t send_ipv4(const struct port *port, const struct vrrp_address *sou
 
     memcpy(&to.sin_addr, destination->bytes, 4);
     memcpy(&info.ipi_spec_dst, source->bytes, 4);
-    return send_packet(port, &message, IPPROTO_IP, IP_PKTINFO, &info, sizeof(info));
+    return send_packet(port, message, IPPROTO_IP, IP_PKTINFO, &info, sizeof(info));
 }
 
 static ssize_t send_ipv6(const struct port *port, const struct vrrp_address *source,
@@ -282,7 +282,7 @@ static ssize_t send_ipv6(const struct port *port, const struct vrrp_address *sou
 
     memcpy(&to.sin6_addr, destination->bytes, 16);
     memcpy(&info.ipi6_addr, source->bytes, 16);
-    return send_packet(port, &message, IPPROTO_IPV6, IPV6_PKTINFO, &info, sizeof(info));
+    return send_packet(port, message, IPPROTO_IPV6, IPV6_PKTINFO, &info, sizeof(info));
 }
 
 struct hf_error *sockets_send(struct sockets *sockets, const char *interface,

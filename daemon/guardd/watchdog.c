@@ -11,41 +11,6 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#define MS INT64_C(1000000)
-
-int64_t watchdog_expiry(const struct watchdog_facts *facts)
-{
-    if (!facts->alive.needed || facts->alive.limit_ms == 0)
-        return INT64_MAX;
-    return facts->alive_at + facts->alive.limit_ms * MS;
-}
-
-enum watchdog_verdict watchdog_judge(const struct watchdog_facts *facts, char reason[GUARD_TEXT_MAX + 1])
-{
-    enum { SIZE = GUARD_TEXT_MAX + 1 };
-
-    reason[0] = '\0';
-    if (!facts->alive.needed || facts->alive.limit_ms == 0)
-        return WATCHDOG_NOT_NEEDED;
-    if (facts->now >= watchdog_expiry(facts)) {
-        snprintf(reason, SIZE, "holdfastd has not been heard for more than its %u ms", facts->alive.limit_ms);
-        return WATCHDOG_STARVE;
-    }
-    if (facts->alive.late) {
-        snprintf(reason, SIZE, "what has to stop here, without lock or quorum, has not stopped yet");
-        return WATCHDOG_STARVE;
-    }
-    if (facts->alive.obeyed < facts->losses) {
-        snprintf(reason, SIZE, "a lock was lost, and holdfastd has not said that all it covered has stopped");
-        return WATCHDOG_STARVE;
-    }
-    if (facts->gates != NULL) {
-        snprintf(reason, SIZE, "a gate is not as ordered: %.200s", facts->gates);
-        return WATCHDOG_STARVE;
-    }
-    return WATCHDOG_FEED;
-}
-
 struct watchdog {
     char *path;
     int fd;
@@ -151,27 +116,15 @@ void watchdog_free(struct watchdog *watchdog)
     free(watchdog);
 }
 
-bool watchdog_configured(const struct watchdog *watchdog)
-{
-    return watchdog->path != NULL;
-}
-
 bool watchdog_left_running(const struct watchdog *watchdog)
 {
     return watchdog->path != NULL && watchdog->fd < 0 && read_sysfs(watchdog->path, "state") == 'a';
 }
 
-bool watchdog_can_stop(const struct watchdog *watchdog)
+struct guard_device watchdog_device(const struct watchdog *watchdog)
 {
-    return watchdog->fd < 0 || watchdog->can_stop;
-}
-
-bool watchdog_running(const struct watchdog *watchdog)
-{
-    return watchdog->fd >= 0;
-}
-
-uint32_t watchdog_timeout(const struct watchdog *watchdog)
-{
-    return watchdog->timeout_ms;
+    return (struct guard_device){.configured = watchdog->path != NULL,
+                                 .running = watchdog->fd >= 0,
+                                 .can_stop = watchdog->fd < 0 || watchdog->can_stop,
+                                 .timeout_ms = watchdog->timeout_ms};
 }

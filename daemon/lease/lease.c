@@ -7,6 +7,7 @@
 #include "daemon/lease/mutant.h"
 
 enum { SENT_RING = 256 }; /* frames to one server whose answers may still come */
+enum { BUCKETS = 128 };   /* in which locks are found by name */
 
 #define NS_PER_MS INT64_C(1000000)
 #define NEVER INT64_MAX
@@ -35,7 +36,7 @@ struct view {
 };
 
 struct lock {
-    struct lock *next;
+    struct lock *next, *same_bucket;
     char name[FRAME_NAME_MAX + 1];
     enum lease_state state;
     bool wanted;
@@ -89,7 +90,8 @@ struct lease {
     int64_t open_until;   /* what an earlier process of this boot opened may be open until then */
     int64_t refreshed_at; /* when all servers were asked for their terms */
     struct server servers[LEASE_SERVERS_MAX];
-    struct lock *locks;
+    struct lock *locks, *buckets[BUCKETS];
+    size_t lock_count;
     struct frame_item items[FRAME_ITEMS_MAX];
 };
 
@@ -528,12 +530,21 @@ static void settle(const struct step *step, struct lock *lock)
 
 /* --- answers --- */
 
+static unsigned bucket_of(const char *name)
+{
+    unsigned hash = 0;
+
+    while (*name != '\0')
+        hash = hash * 31 + (unsigned char)*name++;
+    return hash % BUCKETS;
+}
+
 static struct lock *find_lock(const struct lease *lease, const char *name)
 {
-    struct lock *lock = lease->locks;
+    struct lock *lock = lease->buckets[bucket_of(name)];
 
     while (lock != NULL && strcmp(lock->name, name) != 0)
-        lock = lock->next;
+        lock = lock->same_bucket;
     return lock;
 }
 
@@ -737,11 +748,10 @@ static void take_frame(const struct step *step, const struct lease_event *event)
     struct lease *lease = step->lease;
     struct server *server = &lease->servers[event->server];
     struct frame frame;
-    struct hf_error *error = frame_decode(event->bytes, event->length, &frame, lease->items);
+    bool well_formed = frame_read(event->bytes, event->length, &frame, lease->items);
     int64_t sent;
 
-    if (error != NULL || (frame.type == FRAME_GOODBYE && server->up)) {
-        hf_error_free(error);
+    if (!well_formed || (frame.type == FRAME_GOODBYE && server->up)) {
         add_update(step, LEASE_RECONNECT)->server = event->server;
         server->up = server->welcomed = false;
         return;
@@ -851,6 +861,9 @@ static struct lock *get_lock(struct lease *lease, const char *name)
         lock->views[i].free_at = NEVER;
     lock->next = lease->locks;
     lease->locks = lock;
+    lock->same_bucket = lease->buckets[bucket_of(name)];
+    lease->buckets[bucket_of(name)] = lock;
+    lease->lock_count++;
     return lock;
 }
 
@@ -964,6 +977,20 @@ void lease_free(struct lease *lease)
         free(lock);
     }
     free(lease);
+}
+
+/* In one step a lock fills at most a frame to each server and has two updates of its own; besides, a server gets a
+ * few frames to greet and teach it. */
+void lease_reserve(struct lease *lease, const char *lock, struct lease_updates *updates)
+{
+    enum { FRAMES_BESIDES = 6 };
+    size_t frames;
+
+    if (lock != NULL)
+        get_lock(lease, lock);
+    frames = lease->config.servers * (lease->lock_count + FRAMES_BESIDES);
+    hf_grow(&updates->items, &updates->capacity, frames + 2 * lease->lock_count, sizeof(*updates->items));
+    hf_grow(&updates->bytes.data, &updates->bytes.capacity, frames * FRAME_MAX, 1);
 }
 
 void lease_step(struct lease *lease, const struct lease_event *event, struct lease_updates *updates)

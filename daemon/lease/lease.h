@@ -99,6 +99,9 @@ void lease_updates_free(struct lease_updates *updates);
 struct lease *lease_new(const struct lease_config *config);
 void lease_free(struct lease *lease);
 
+/* Makes a lock known before it is wanted (NULL: none), and room in empty updates for any step.  Steps allocate
+ * nothing as long as all locks came this way. */
+void lease_reserve(struct lease *lease, const char *lock, struct lease_updates *updates);
 void lease_step(struct lease *lease, const struct lease_event *event, struct lease_updates *updates);
 /* When a TICK is due, CLOCK_BOOTTIME ns; INT64_MAX for never. */
 int64_t lease_deadline(const struct lease *lease);

@@ -134,7 +134,7 @@ static const char *word_before(struct run *run, const char *fault, const char *w
     return end == NULL ? NULL : hf_arena_strndup(run->arena, begin, (size_t)(end - begin));
 }
 
-/* What mends the guard's fault, by its words (daemon/guardd/router_links.c, router_claims.c), or NULL. */
+/* What mends the guard's fault, by its words (daemon/guard/health.c), or NULL. */
 static const char *vip_remedy(struct run *run, const struct resource *rsc, const struct node *node,
                               const char *fault)
 {

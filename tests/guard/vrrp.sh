@@ -345,7 +345,7 @@ refuses() { # WHAT NAME=VALUE...
     printf '%s\n' "$out" | grep -q "$what" || fail "$*: the reason says '$what'" "$out"
 }
 before=$failed
-refuses 'VRID 9 on eth0 is router web' ip=10.77.0.102/24 vrid=9
+refuses 'VRID 9 on eth0 is VIP web' ip=10.77.0.102/24 vrid=9
 refuses 'belongs to VIP web/1 already' ip=$vip/24 vrid=10
 refuses 'expected addresses' ip=10.77.0.300
 refuses 'steps of 0.01' ip=10.77.0.102 advert_int=0.001

@@ -14,7 +14,7 @@
 #define NOW (INT64_C(5000) * MS)
 
 static struct guard_lock locks[2];
-static struct guard_address_state addresses[1];
+static struct guard_address addresses[1];
 
 /* Two of three servers answer; `cluster' is owned here, the VIP's lock by n2. */
 static struct guard_status usual(void)
@@ -43,10 +43,10 @@ static struct guard_status usual(void)
     locks[1] = (struct guard_lock){.state = LEASE_WAITING, .wanted = true};
     guard_copy(locks[1].want.lock, sizeof(locks[1].want.lock), "vip/web");
     guard_copy(locks[1].holder, sizeof(locks[1].holder), "n2");
-    addresses[0] = (struct guard_address_state){.protected = true};
-    guard_copy(addresses[0].vip.id, sizeof(addresses[0].vip.id), "web");
-    guard_copy(addresses[0].vip.lock, sizeof(addresses[0].vip.lock), "vip/web");
-    guard_copy(addresses[0].vip.interface, sizeof(addresses[0].vip.interface), "eth0");
+    addresses[0] = (struct guard_address){.protected = true};
+    guard_copy(addresses[0].id, sizeof(addresses[0].id), "web");
+    guard_copy(addresses[0].lock, sizeof(addresses[0].lock), "vip/web");
+    guard_copy(addresses[0].interface, sizeof(addresses[0].interface), "eth0");
     return status;
 }
 

@@ -27,11 +27,6 @@ static void ok(struct hf_error *error)
         fail_msg("%s", hf_error_text(error));
 }
 
-static char *take_order(void *context, const struct guard_frame *frame)
-{
-    return NULL;
-}
-
 /* With the owner's coming and going something changes, which all clients are told. */
 static void on_owner(void *context, bool present)
 {
@@ -41,16 +36,16 @@ static void on_owner(void *context, bool present)
     control_tell(w->control, &(struct guard_frame){.type = GUARD_SYNCED});
 }
 
-static void take_agent(void *context, uint64_t asker, const struct guard_frame *frame)
+static void take_order(void *context, uint64_t client, const struct guard_frame *frame)
 {
 }
 
-static void describe(void *context, void (*take)(void *to, const struct guard_frame *frame), void *to)
+static void describe(void *context, uint64_t client)
 {
 }
 
 static const struct control_hooks hooks = {
-    .order = take_order, .owner = on_owner, .agent = take_agent, .describe = describe};
+    .order = take_order, .owner = on_owner, .describe = describe};
 
 static void open_world(struct world *w)
 {

@@ -105,7 +105,8 @@ static struct vip_state example_vip_state(void)
 static size_t examples(struct guard_frame *frames)
 {
     const struct guard_want want = {.lock = "vip/web", .rank = 3, .drain_ms = 5000};
-    struct guard_address vip = {.id = "web", .lock = "vip/web", .interface = "eth0.10", .prefix = 24, .flags = 3};
+    struct guard_address vip = {.id = "web", .lock = "vip/web", .interface = "eth0.10", .prefix = 24, .flags = 7,
+                                .gone = true, .protected = true, .until = 12345, .fault = "no interface"};
     size_t count = 0;
 
     vip.address = address("192.0.2.7");
@@ -121,7 +122,7 @@ static size_t examples(struct guard_frame *frames)
         frames[count].times.items[i] = (struct guard_time){.lock = "vip/web", .until = (int64_t)i << 33};
     count++;
     frames[count++] =
-        (struct guard_frame){.type = GUARD_ADDRESS, .address = {vip, true, true, 12345, "no interface"}};
+        (struct guard_frame){.type = GUARD_ADDRESS, .address = vip};
     frames[count++] = (struct guard_frame){
         .type = GUARD_SERVER, .server = {8, true, true, 5, 6, "arbiter.example:7000", "the key is wrong"}};
     frames[count++] = (struct guard_frame){.type = GUARD_GATE, .gate = {true, "why"}};
@@ -199,12 +200,12 @@ static void test_members_arrive(void **state)
     examples(frames);
     encode(&frames[6], &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
-    assert_string_equal(frame.address.vip.id, "web");
-    assert_string_equal(frame.address.vip.lock, "vip/web");
-    assert_string_equal(frame.address.vip.interface, "eth0.10");
-    assert_memory_equal(&frame.address.vip.address, &frames[6].address.vip.address, 16);
-    assert_int_equal(frame.address.vip.prefix, 24);
-    assert_int_equal(frame.address.vip.flags, GUARD_ADDRESS_CLIENTS | GUARD_ADDRESS_ASSIGN);
+    assert_string_equal(frame.address.id, "web");
+    assert_string_equal(frame.address.lock, "vip/web");
+    assert_string_equal(frame.address.interface, "eth0.10");
+    assert_memory_equal(&frame.address.address, &frames[6].address.address, 16);
+    assert_int_equal(frame.address.prefix, 24);
+    assert_int_equal(frame.address.flags, GUARD_ADDRESS_CLIENTS | GUARD_ADDRESS_ALWAYS);
     encode(&frames[4], &bytes);
     assert_null(guard_decode(bytes.data, bytes.length, &frame));
     assert_string_equal(frame.lock.want.lock, "vip/web");
@@ -281,18 +282,18 @@ static void check_not_said(const struct guard_frame *frame, const char *expected
 static void test_limits(void **state)
 {
     struct guard_frame frame = {.type = GUARD_ADDRESS,
-                                .address.vip = {.id = "a", .lock = "l", .interface = "eth0", .prefix = 33}};
+                                .address = {.id = "a", .lock = "l", .interface = "eth0", .prefix = 33}};
 
-    frame.address.vip.address = address("10.0.0.1");
+    frame.address.address = address("10.0.0.1");
     check_not_said(&frame, "0 to 32 bits");
-    frame.address.vip.prefix = 129;
-    frame.address.vip.address = address("fe80::1");
+    frame.address.prefix = 129;
+    frame.address.address = address("fe80::1");
     check_not_said(&frame, "0 to 128");
-    frame.address.vip.prefix = 128;
-    strcpy(frame.address.vip.interface, "a/b");
+    frame.address.prefix = 128;
+    strcpy(frame.address.interface, "a/b");
     check_not_said(&frame, "interface");
-    strcpy(frame.address.vip.interface, "eth0");
-    frame.address.vip.flags = 0x80;
+    strcpy(frame.address.interface, "eth0");
+    frame.address.flags = 0x80;
     check_not_said(&frame, "flag");
     frame = (struct guard_frame){.type = GUARD_WANT};
     check_not_said(&frame, "lock's name");

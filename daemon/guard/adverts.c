@@ -1,0 +1,157 @@
+/* adverts.c - VRRP packets that come in.  The VRID and the addresses of one say whose it is:
+ *
+ *   both are a VIP's     its master speaks
+ *   only the VRID is     a stranger uses the same; a VIP whose VRID was chosen moves on to another
+ *   only the addresses   its master has moved on in that way, and the VIP follows */
+#include "daemon/guard/private.h"
+
+#include <inttypes.h>
+
+enum { VRID_ATTEMPTS = 32 }; /* before the strangers are left to find another one */
+
+struct arrival {
+    const char *interface;
+    const struct vrrp_received *packet;
+    bool well_formed;
+    struct vrrp_advert advert; /* if it is */
+};
+
+/* The VIP's instance that hears it, or NULL.  A frame from the MAC address of a macvlan interface comes in by
+ * that one alone. */
+static struct family *adverts_listener(struct vip *vip, const struct arrival *arrival)
+{
+    struct family *family = family_of(vip, arrival->packet->source.family);
+
+    if (family == NULL || (strcmp(vip->config.interface, arrival->interface) != 0 &&
+                           strcmp(family->interface, arrival->interface) != 0))
+        return NULL;
+    return family;
+}
+
+static bool adverts_is_credible(const struct family *family, const struct arrival *arrival)
+{
+    const struct vrrp_config *config = &family->vrrp.config;
+
+    return arrival->well_formed && arrival->packet->ttl >= config->min_ttl &&
+           !vrrp_address_equal(&arrival->packet->source, &config->primary);
+}
+
+static bool adverts_shares_address(const struct family *family, const struct vrrp_advert *advert)
+{
+    const struct vrrp_config *config = &family->vrrp.config;
+
+    for (unsigned i = 0; i < config->count; i++)
+        for (unsigned k = 0; k < advert->count && k < VRRP_ADDRESSES_MAX; k++)
+            if (vrrp_address_equal(&config->addresses[i], &advert->addresses[k]))
+                return true;
+    return false;
+}
+
+static bool adverts_may_change_vrid(const struct vip *vip)
+{
+    return vip->config.vrid == 0 && !(vip->config.flags & VIP_VMAC);
+}
+
+/* A stranger has the VIP's VRID.  True if the VIP has moved on. */
+static bool adverts_evade(struct guard *guard, struct vip *vip, const struct vrrp_address *stranger)
+{
+    bool may = adverts_may_change_vrid(vip) && vip->vrid_attempts < VRID_ATTEMPTS;
+    uint8_t vrid = may ? vrid_choose(guard, vip) : vip->state.vrid;
+    bool moves = vrid != vip->state.vrid;
+    char text[TEXT_SIZE], source[46];
+
+    snprintf(text, sizeof(text), "%s uses VRID %u on %s for other addresses%s",
+             vrrp_address_text(stranger, source), vip->state.vrid, vip->config.interface,
+             moves ? "" : ": expected a VRID of its own for each VIP");
+    health_warn(guard, vip, text);
+    if (moves)
+        vrid_change(guard, vip, vrid);
+    return moves;
+}
+
+/* The log gets a line for the first of a kind, and for every doubling. */
+static void adverts_refuse(struct guard *guard, const struct family *family, const struct vrrp_address *from,
+                           enum vrrp_refusal refusal)
+{
+    struct vip_state *state = &family->vip->state;
+    uint64_t count = family->vrrp.counters.refused[refusal];
+    char source[46];
+
+    snprintf(state->refusal, sizeof(state->refusal), "from %s: %s", vrrp_address_text(from, source),
+             vrrp_refusal_text(refusal));
+    if ((count & (count - 1)) == 0)
+        update_log(guard, LOG_WARNING, "VIP %s: advert refused %" PRIu64 " times, %s", state->id, count,
+                   state->refusal);
+    agenda_touch(guard, family->vip->group);
+}
+
+static void adverts_hear(struct guard *guard, const struct family *family, const struct vrrp_address *from,
+                         const struct vrrp_advert *advert)
+{
+    struct vip *vip = family->vip;
+    bool promoting;
+
+    vip->state.master_heard = true;
+    vip->state.master = guard_address_from_vrrp(from);
+    vip->state.master_priority = advert->priority;
+    family_step(guard, vip->group, family,
+                (struct vrrp_event){.type = VRRP_HEARD, .advert = advert, .source = *from});
+    if (advert->priority == 0 || family_any_master(vip->group))
+        return;
+    /* A promotion stands for as long as its agent waits. */
+    promoting = answers_overtaken(guard, vip);
+    if (!promoting || vip->role != ROLE_PROMOTED)
+        role_step(guard, vip, ROLE_ON_MASTER_HEARD);
+}
+
+static void adverts_with_same_vrid(struct guard *guard, struct vip *vip, const struct arrival *arrival)
+{
+    const struct vrrp_address *from = &arrival->packet->source;
+    struct family *family = adverts_listener(vip, arrival);
+    struct vrrp_advert advert;
+    enum vrrp_refusal refusal;
+
+    if (family == NULL)
+        return;
+    group_check_lapse(guard, vip->group);
+    if (adverts_is_credible(family, arrival) && !adverts_shares_address(family, &arrival->advert) &&
+        adverts_evade(guard, vip, from))
+        return;
+    refusal = vrrp_check(&family->vrrp, arrival->packet, &advert);
+    if (refusal == VRRP_ACCEPTED)
+        adverts_hear(guard, family, from, &advert);
+    else if (refusal != VRRP_OWN_PACKET)
+        adverts_refuse(guard, family, from, refusal);
+}
+
+static void adverts_with_same_address(struct guard *guard, struct vip *vip, const struct arrival *arrival)
+{
+    const struct family *family;
+
+    if (vip->state.vrid == arrival->advert.vrid || !adverts_may_change_vrid(vip) || family_all_master(vip))
+        return;
+    family = adverts_listener(vip, arrival);
+    if (family != NULL && adverts_is_credible(family, arrival))
+        vrid_change(guard, vip, arrival->advert.vrid);
+}
+
+void adverts_receive(struct guard *guard, const char *interface, const struct vrrp_received *packet)
+{
+    enum { VRID_BYTE = 1 }; /* in every version, so that a malformed advert is counted for its VIP */
+    struct arrival arrival = {.interface = interface, .packet = packet};
+
+    if (packet->length <= VRID_BYTE)
+        return;
+    arrival.well_formed = vrrp_decode(packet, &arrival.advert) == VRRP_ACCEPTED;
+    for (struct vip *vip = guard->by_vrid[packet->bytes[VRID_BYTE]], *next; vip != NULL; vip = next) {
+        next = vip->same_vrid;
+        adverts_with_same_vrid(guard, vip, &arrival);
+    }
+    for (unsigned i = 0; arrival.well_formed && i < arrival.advert.count && i < VRRP_ADDRESSES_MAX; i++) {
+        const struct gate_address key = guard_address_from_vrrp(&arrival.advert.addresses[i]);
+        const struct address *address = sorted_find(&guard->addresses, &key);
+
+        if (address != NULL)
+            adverts_with_same_address(guard, address->vip, &arrival);
+    }
+}

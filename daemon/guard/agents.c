@@ -1,0 +1,120 @@
+/* agents.c - what the agent of a VIP orders: start, stop, promote, demote, and how a tracked script did. */
+#include "daemon/guard/private.h"
+
+/* A start ends once the macvlan interfaces of its draft have been made, or could not be. */
+static void agents_finish_start(struct guard *guard, struct request *request)
+{
+    if (guard->awaited > 0)
+        return;
+    if (request->decided) {
+        lifecycle_discard(guard, guard->draft);
+    } else {
+        lifecycle_commit(guard, guard->draft);
+        answers_accept(request);
+    }
+    guard->draft = NULL;
+}
+
+static void agents_start(struct guard *guard, const struct vip *vip, const struct guard_event *event,
+                         struct request *request)
+{
+    char why[TEXT_SIZE];
+
+    if (vip != NULL && vip_config_same(&vip->config, &event->frame->vip)) {
+        answers_accept(request);
+        return;
+    }
+    guard->draft = lifecycle_draft(guard, &event->frame->vip, event->network, why);
+    if (guard->draft == NULL)
+        answers_refuse(request, "%s", why);
+    else
+        agents_finish_start(guard, request);
+}
+
+void agents_macvlan_made(struct guard *guard, const char *fault)
+{
+    struct request *request;
+
+    if (guard->draft == NULL)
+        return; /* health.c asked for it, and will again */
+    request = &guard->requests[guard->request_count - 1];
+    if (fault != NULL)
+        answers_refuse(request, "%s", fault);
+    agents_finish_start(guard, request);
+}
+
+/* The rest of its group serves on; with its last VIP a group gives way. */
+static void agents_stop(struct guard *guard, struct vip *vip, const struct vip_order *order)
+{
+    role_step(guard, vip, ROLE_ON_STOP);
+    for (const struct vip *other = vip->group->vips; other != NULL; other = other->next)
+        if (other->role != ROLE_STOPPING)
+            return;
+    group_give_way(guard, vip->group, order->node);
+}
+
+static void agents_promote(struct guard *guard, struct vip *vip, const struct guard_event *event,
+                           struct request *request)
+{
+    uint32_t wait_ms = event->frame->vip_order.wait_ms;
+
+    role_step(guard, vip, ROLE_ON_PROMOTE);
+    if (event->network != NULL)
+        health_look(guard, vip, event->network);
+    health_check(guard, vip);
+    if (family_all_master(vip))
+        family_step(guard, vip->group, NULL, (struct vrrp_event){.type = VRRP_REFRESH});
+    else
+        locks_urge(guard, vip->group->lock);
+    if (wait_ms == 0)
+        answers_accept(request);
+    else
+        request->until = guard->now + wait_ms * MS;
+}
+
+static void agents_demote(struct guard *guard, struct group *group, const struct vip_order *order)
+{
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        role_step(guard, vip, ROLE_ON_DEMOTE);
+    group_give_way(guard, group, order->node);
+}
+
+static void agents_track(struct guard *guard, struct vip *vip, const struct vip_order *order,
+                         struct request *request)
+{
+    for (unsigned i = 0; i < vip->config.track_count; i++) {
+        const struct vip_track *track = &vip->config.tracks[i];
+
+        if (track->kind != VIP_TRACK_SCRIPT || strcmp(track->name, order->track) != 0)
+            continue;
+        vip->health.track_down[i] = !order->up;
+        health_check(guard, vip);
+        answers_accept(request);
+        return;
+    }
+    answers_refuse(request, "VIP %s tracks no script %s", vip->config.id, order->track);
+}
+
+void agents_order(struct guard *guard, const struct guard_event *event)
+{
+    const struct guard_frame *frame = event->frame;
+    struct request *request = answers_expect(guard, event);
+    struct vip *vip = sorted_find(&guard->vips, request->vip);
+
+    if (vip != NULL && vip->role == ROLE_STOPPING)
+        answers_refuse(request, "VIP %s is being stopped, and its gates are not shut yet", request->vip);
+    else if (frame->type == GUARD_VIP_START)
+        agents_start(guard, vip, event, request);
+    else if (vip == NULL && frame->type == GUARD_VIP_STOP)
+        answers_accept(request);
+    else if (vip == NULL)
+        answers_refuse(request, "there is no VIP %s here", request->vip);
+    else if (frame->type == GUARD_VIP_STOP)
+        agents_stop(guard, vip, &frame->vip_order);
+    else if (frame->type == GUARD_VIP_PROMOTE)
+        agents_promote(guard, vip, event, request);
+    else if (frame->type == GUARD_VIP_DEMOTE)
+        agents_demote(guard, vip->group, &frame->vip_order);
+    else
+        agents_track(guard, vip, &frame->vip_order, request);
+}

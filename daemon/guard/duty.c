@@ -1,0 +1,130 @@
+/* duty.c - when the watchdog is fed.
+ *
+ * It runs only while holdfastd says that something here must not outlive its lock, and is fed only while
+ * holdfastd's last word still holds.  A node whose holdfastd hangs, or cannot stop what has lost its lock, is
+ * reset; the other nodes wait for the lock's drain, which must be longer than the device's timeout.
+ *
+ *   from            event                        to       why
+ *   any             nothing needs it             IDLE     it is disarmed; fed on if the kernel forbids that
+ *   any             it was fed                   FED      holdfastd's word holds
+ *   any             it could not be fed          MISSING  it is tried again at the same pace
+ *   one that runs   duty_is_broken()             STARVED  the machine is to be reset
+ *
+ * Without a device it stays OFF. */
+#include "daemon/guard/private.h"
+
+enum { FEEDS_IN_TIMEOUT = 4 };
+
+static bool duty_is_needed(const struct guard *guard)
+{
+    return guard->alive.needed && guard->alive.limit_ms != 0;
+}
+
+static int64_t duty_heartbeat_due(const struct guard *guard)
+{
+    return guard->alive_at + guard->alive.limit_ms * MS;
+}
+
+static bool duty_is_broken(const struct guard *guard, char why[TEXT_SIZE])
+{
+    if (guard->now >= duty_heartbeat_due(guard))
+        snprintf(why, TEXT_SIZE, "holdfastd has not been heard for more than its %u ms",
+                 guard->alive.limit_ms);
+    else if (guard->alive.late)
+        snprintf(why, TEXT_SIZE, "what has to stop here, without lock or quorum, has not stopped yet");
+    else if (guard->alive.obeyed < guard->losses)
+        snprintf(why, TEXT_SIZE,
+                 "a lock was lost, and holdfastd has not said that all it covered has stopped");
+    else if (guard->gate_fault[0] != '\0')
+        snprintf(why, TEXT_SIZE, "a gate is not as ordered: %.200s", guard->gate_fault);
+    else
+        return false;
+    return true;
+}
+
+static void duty_enter(struct guard *guard, enum guard_watchdog_mode mode, const char *why)
+{
+    struct guard_watchdog *state = &guard->watchdog;
+
+    if (state->mode == mode && state->timeout_ms == guard->device.timeout_ms &&
+        strncmp(state->reason, why, GUARD_TEXT_MAX) == 0)
+        return;
+    state->mode = mode;
+    state->timeout_ms = guard->device.timeout_ms;
+    COPY_TEXT(state->reason, why);
+    if (mode == GUARD_WATCHDOG_STARVED)
+        update_log(guard, LOG_ERR, "the watchdog is not fed, this machine will be reset within %u ms: %s",
+                   state->timeout_ms, why);
+    else if (mode == GUARD_WATCHDOG_MISSING)
+        update_log(guard, LOG_WARNING, "no watchdog: %s", why);
+    else
+        update_log(guard, LOG_NOTICE, "watchdog: %s", guard_watchdog_mode_name(mode));
+    update_tell(guard, NULL, GUARD_WATCHDOG, state, sizeof(*state));
+}
+
+/* At its pace, and at once after a pause.  The question comes up again at the latest by until. */
+static void duty_feed(struct guard *guard, int64_t until)
+{
+    int64_t due = guard->fed_at + guard->device.timeout_ms * MS / FEEDS_IN_TIMEOUT;
+    bool in_pace =
+        guard->watchdog.mode == GUARD_WATCHDOG_FED || guard->watchdog.mode == GUARD_WATCHDOG_MISSING;
+
+    if (in_pace && guard->now <= due)
+        guard->feed_at = earlier(due + 1, until);
+    else
+        update_await(guard, GUARD_DO_FEED, UPDATE_SIZE(size));
+}
+
+void duty_mind(struct guard *guard)
+{
+    const struct guard_device *device = &guard->device;
+    char why[TEXT_SIZE];
+
+    guard->feed_at = NEVER;
+    if (!device->configured || guard->ended)
+        return;
+    if (duty_is_needed(guard)) {
+        if (!duty_is_broken(guard, why))
+            duty_feed(guard, duty_heartbeat_due(guard));
+        else if (device->running)
+            duty_enter(guard, GUARD_WATCHDOG_STARVED, why);
+    } else if (!device->running) {
+        duty_enter(guard, GUARD_WATCHDOG_IDLE, "");
+    } else if (device->can_stop) {
+        update_await(guard, GUARD_DO_DISARM, UPDATE_SIZE(size));
+    } else {
+        duty_feed(guard, NEVER);
+    }
+}
+
+void duty_result(struct guard *guard, const struct guard_event *event)
+{
+    guard->device = event->watchdog;
+    if (event->update->action == GUARD_DO_DISARM) {
+        if (event->text != NULL)
+            update_log(guard, LOG_WARNING, "%s", event->text);
+        return;
+    }
+    guard->fed_at = guard->now;
+    if (event->text != NULL)
+        duty_enter(guard, GUARD_WATCHDOG_MISSING, event->text);
+    else if (duty_is_needed(guard))
+        duty_enter(guard, GUARD_WATCHDOG_FED, "");
+    else
+        duty_enter(guard, GUARD_WATCHDOG_FED, "nothing needs it, but the kernel does not let it be stopped");
+}
+
+/* What needs the watchdog needs it all the more without a guard. */
+void duty_end(struct guard *guard)
+{
+    guard->ended = true;
+    if (!guard->device.running)
+        return;
+    if (guard->alive.needed)
+        update_log(
+            guard, LOG_WARNING,
+            "the watchdog runs on: this machine will be reset within %u ms unless the next guard feeds it",
+            guard->device.timeout_ms);
+    else
+        update_await(guard, GUARD_DO_DISARM, UPDATE_SIZE(size));
+}

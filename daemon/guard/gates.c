@@ -1,0 +1,157 @@
+/* gates.c - what the guard knows of each address' gate.
+ *
+ * A gate is not shut because it was told to be, but because the shell has read it back.  Releases (locks.c)
+ * and resignations (family.c) wait for GATE_SHUT, and the table has one way there. */
+#include "daemon/guard/private.h"
+
+enum { SHUT_AGAIN_MS = 5 };
+
+enum gate_event { GATE_ON_OPEN, GATE_ON_SHUT, GATE_ON_VERIFIED, GATE_ON_FAILED, GATE_ON_RETRY };
+
+static const struct gate_transition {
+    enum gate_state from;
+    enum gate_event event;
+    enum gate_state to;
+} gate_transitions[] = {
+    /* clang-format off */
+    {GATE_OPEN,       GATE_ON_OPEN,     GATE_OPEN},     /* the right was renewed */
+    {GATE_OPEN,       GATE_ON_SHUT,     GATE_SHUTTING}, /* the right is lost, or is being given up */
+    {GATE_SHUTTING,   GATE_ON_VERIFIED, GATE_SHUT},     /* nothing answers any more */
+    {GATE_SHUTTING,   GATE_ON_FAILED,   GATE_STUCK},    /* something may */
+    {GATE_SHUTTING,   GATE_ON_OPEN,     GATE_OPEN},     /* the right is back: the result will not count */
+    {GATE_STUCK,      GATE_ON_RETRY,    GATE_SHUTTING}, /* for as long as it takes */
+    {GATE_STUCK,      GATE_ON_OPEN,     GATE_OPEN},     /* the right is back */
+    {GATE_SHUT,       GATE_ON_OPEN,     GATE_OPEN},     /* the right was got */
+    {GATE_UNVERIFIED, GATE_ON_OPEN,     GATE_OPEN},     /* the same, for the first time */
+    {GATE_UNVERIFIED, GATE_ON_SHUT,     GATE_SHUTTING}, /* an earlier guard may have left it open */
+    /* clang-format on */
+};
+
+/* The shell is asked for what the new state needs.  An opening is awaited, a renewal is not. */
+static void gates_enter(struct guard *guard, struct address *address)
+{
+    struct guard_update *update;
+
+    if (address->gate == GATE_SHUTTING) {
+        update = update_await(guard, GUARD_DO_SHUT, UPDATE_SIZE(gate));
+        update->gate.ticket = address->ticket = ++guard->last_ticket;
+    } else if (address->gate == GATE_OPEN && address->state.until == 0) {
+        update = update_await(guard, GUARD_DO_OPEN, UPDATE_SIZE(gate));
+        update->gate.until = address->until;
+    } else if (address->gate == GATE_OPEN) {
+        update = update_add(guard, GUARD_DO_OPEN, UPDATE_SIZE(gate));
+        update->gate.until = address->state.until = address->until;
+    } else {
+        return;
+    }
+    update->gate.address = address->state.address;
+}
+
+/* False if the event means nothing in this state. */
+static bool gates_step(struct guard *guard, struct address *address, enum gate_event event)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(gate_transitions); i++) {
+        if (gate_transitions[i].from != address->gate || gate_transitions[i].event != event)
+            continue;
+        address->gate = gate_transitions[i].to;
+        gates_enter(guard, address);
+        return true;
+    }
+    return false;
+}
+
+static void gates_step_vip(struct guard *guard, struct vip *vip, enum gate_event event)
+{
+    for (unsigned i = 0; i < vip->config.address_count; i++)
+        gates_step(guard, vip->addresses[i], event);
+}
+
+void gates_open_address(struct guard *guard, struct address *address, int64_t until)
+{
+    address->until = until;
+    gates_step(guard, address, GATE_ON_OPEN);
+}
+
+void gates_open(struct guard *guard, struct group *group, int64_t until)
+{
+    if (group->open_until == until)
+        return;
+    group->open_until = until;
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        for (unsigned i = 0; i < vip->config.address_count && vip->role != ROLE_STOPPING; i++)
+            gates_open_address(guard, vip->addresses[i], until);
+}
+
+void gates_shut_vip(struct guard *guard, struct vip *vip)
+{
+    gates_step_vip(guard, vip, GATE_ON_SHUT);
+}
+
+void gates_shut(struct guard *guard, struct group *group)
+{
+    group->open_until = 0;
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        gates_shut_vip(guard, vip);
+    agenda_touch(guard, group);
+}
+
+bool gates_vip_is_shut(const struct vip *vip)
+{
+    for (unsigned i = 0; i < vip->config.address_count; i++)
+        if (vip->addresses[i]->gate != GATE_SHUT)
+            return false;
+    return true;
+}
+
+bool gates_are_shut(const struct group *group)
+{
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        if (!gates_vip_is_shut(vip))
+            return false;
+    return true;
+}
+
+static void gates_show(struct address *address, int64_t until)
+{
+    address->changed = address->changed || (address->state.until == 0) != (until == 0);
+    address->state.until = until;
+}
+
+void gates_result(struct guard *guard, const struct guard_update *update, bool failed)
+{
+    struct address *address = sorted_find(&guard->addresses, &update->gate.address);
+
+    if (address == NULL)
+        return;
+    agenda_touch(guard, address->vip->group);
+    if (update->action == GUARD_DO_OPEN) {
+        if (!failed)
+            gates_show(address, update->gate.until);
+    } else if (update->gate.ticket == address->ticket) {
+        if (!failed && gates_step(guard, address, GATE_ON_VERIFIED))
+            gates_show(address, 0);
+        if (failed && gates_step(guard, address, GATE_ON_FAILED))
+            address->vip->group->shut_again_at = guard->now + SHUT_AGAIN_MS * MS;
+    }
+}
+
+void gates_tick(struct guard *guard, struct group *group)
+{
+    if (guard->now < group->shut_again_at)
+        return;
+    group->shut_again_at = NEVER;
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        gates_step_vip(guard, vip, GATE_ON_RETRY);
+}
+
+void gates_report(struct guard *guard, const struct guard_address *report)
+{
+    struct address *address = sorted_find(&guard->addresses, &report->address);
+
+    if (address == NULL)
+        return;
+    address->state.protected = report->protected;
+    COPY_TEXT(address->state.fault, report->fault);
+    address->changed = true;
+    agenda_touch(guard, address->vip->group);
+}

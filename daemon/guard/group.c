@@ -1,0 +1,305 @@
+/* group.c - VIPs that move together, and their right to be MASTER.
+ *
+ *   lock    The owner of the group's lock is MASTER, and the lease opens and shuts the gates.  A group that
+ * may take over wants its lock all the time: the servers tell it when that is free. quorum  VRRP elects among
+ * quorate nodes, and each advert opens the gates for a while. none    The same among all that speak VRRP. */
+#include "daemon/guard/private.h"
+
+enum {
+    UNSOUND_MASTER_RANK = 32, /* the place in the queue for a lock, behind all sound nodes */
+    UNSOUND_RANK = 40,
+};
+
+/* --- members --- */
+
+const char *group_name_for(const struct vip_config *config)
+{
+    if (config->lock[0] != '\0')
+        return config->lock;
+    return config->group[0] != '\0' ? config->group : config->id;
+}
+
+enum vrrp_right group_right_for(const struct guard *guard, const struct vip_config *config)
+{
+    if (config->lock[0] == '\0')
+        return VRRP_RIGHT_NONE;
+    return guard->lease != NULL ? VRRP_RIGHT_LOCK : VRRP_RIGHT_QUORUM;
+}
+
+static struct group *group_make(struct guard *guard, const struct vip_config *config)
+{
+    struct group *group = spares_take(&guard->spare_groups);
+
+    COPY_TEXT(group->name, group_name_for(config));
+    group->right = group_right_for(guard, config);
+    group->shut_again_at = NEVER;
+    if (group->right == VRRP_RIGHT_LOCK) {
+        group->lock = locks_use(guard, group->name);
+        group->lock->group = group;
+    }
+    sorted_insert(&guard->groups, group);
+    agenda_enter(guard, group);
+    return group;
+}
+
+void group_join(struct guard *guard, struct vip *vip)
+{
+    struct group *group = sorted_find(&guard->groups, group_name_for(&vip->config));
+
+    vip->group = group != NULL ? group : group_make(guard, &vip->config);
+    vip->next = vip->group->vips;
+    vip->group->vips = vip;
+    agenda_touch(guard, vip->group);
+}
+
+void group_part(struct guard *guard, struct vip *vip)
+{
+    struct group *group = vip->group;
+    struct vip **link = &group->vips;
+
+    while (*link != vip)
+        link = &(*link)->next;
+    *link = vip->next;
+    agenda_touch(guard, group);
+    if (group->vips != NULL)
+        return;
+    if (group->lock != NULL) {
+        group->lock->group = NULL;
+        locks_unwant(guard, group->lock);
+    }
+    agenda_leave(guard, group);
+    sorted_remove(&guard->groups, group);
+    spares_give(&guard->spare_groups, group);
+}
+
+bool group_is_sound(const struct group *group)
+{
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        if (!vip->health.sound)
+            return false;
+    return true;
+}
+
+bool group_is_idle(const struct group *group)
+{
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        for (unsigned i = 0; i < vip->family_count; i++)
+            if (vip->families[i].resigning)
+                return false;
+    return group->tenure == TENURE_NONE && !family_any_master(group);
+}
+
+/* --- the right --- */
+
+bool group_has_right(const struct guard *guard, const struct group *group)
+{
+    if (group->right == VRRP_RIGHT_LOCK)
+        return group->tenure != TENURE_NONE;
+    return group->right == VRRP_RIGHT_NONE || guard->now < guard->quorate_until;
+}
+
+static void group_tell_right(struct guard *guard, struct group *group)
+{
+    family_step(guard, group, NULL,
+                (struct vrrp_event){.type = VRRP_RIGHT, .may_be_master = group_has_right(guard, group)});
+}
+
+static void group_resign(struct guard *guard, struct group *group)
+{
+    if (family_any_master(group))
+        family_step(guard, group, NULL,
+                    (struct vrrp_event){.type = VRRP_FOLLOW, .follow = VRRP_BACKUP, .ordered = true});
+}
+
+enum tenure_event { TENURE_ON_ACQUIRED, TENURE_ON_GIVE_WAY, TENURE_ON_RELEASED, TENURE_ON_EXPIRED };
+
+static const struct tenure_transition {
+    enum tenure from;
+    enum tenure_event event;
+    enum tenure to;
+    const char *why;
+} tenure_transitions[] = {
+    /* clang-format off */
+    {TENURE_NONE,         TENURE_ON_ACQUIRED, TENURE_HOLDING,      "most servers granted its lock"},
+    {TENURE_HOLDING,      TENURE_ON_GIVE_WAY, TENURE_HANDING_OVER, "it keeps its lock until all is shut"},
+    {TENURE_HOLDING,      TENURE_ON_EXPIRED,  TENURE_NONE,         "its lock may be another's already"},
+    {TENURE_HANDING_OVER, TENURE_ON_RELEASED, TENURE_NONE,         "all is shut, and its lock is free"},
+    {TENURE_HANDING_OVER, TENURE_ON_EXPIRED,  TENURE_NONE,         "its lease ended before all was shut"},
+    /* clang-format on */
+};
+
+/* False if the event means nothing in this state. */
+static bool group_tenure_step(struct guard *guard, struct group *group, enum tenure_event event)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(tenure_transitions); i++) {
+        const struct tenure_transition *transition = &tenure_transitions[i];
+
+        if (transition->from != group->tenure || transition->event != event)
+            continue;
+        update_log(guard, LOG_DEBUG, "group %s: %s", group->name, transition->why);
+        group->tenure = transition->to;
+        return true;
+    }
+    return false;
+}
+
+void group_give_way(struct guard *guard, struct group *group, const char *successor)
+{
+    agenda_touch(guard, group);
+    if (group->right != VRRP_RIGHT_LOCK)
+        group_resign(guard, group);
+    else if (group_tenure_step(guard, group, TENURE_ON_GIVE_WAY))
+        locks_step(guard, (struct lease_event){.type = LEASE_HANDOVER,
+                                               .lock = group->name,
+                                               .successor = successor[0] == '\0' ? NULL : successor});
+}
+
+/* VRRP learns what the lease did.  After a release the group resigns, so that the successor need not wait for
+ * its silence; after an expiry it says nothing, since another may be MASTER already. */
+static void group_follow_lock(struct guard *guard, struct group *group)
+{
+    struct lock *lock = group->lock;
+
+    locks_release_if_shut(guard, lock);
+    if (lock->lost) {
+        bool released = lock->loss == LEASE_GIVEN_UP;
+
+        lock->lost = false;
+        group_tenure_step(guard, group, released ? TENURE_ON_RELEASED : TENURE_ON_EXPIRED);
+        if (released)
+            group_resign(guard, group);
+        group_tell_right(guard, group);
+    }
+    if (lock->owned && group_tenure_step(guard, group, TENURE_ON_ACQUIRED)) {
+        group->served_unsound = group->served_unsound && !group_is_sound(group);
+        group_tell_right(guard, group);
+    }
+    /* It cannot serve: the lock is for a node that can. */
+    if (group->tenure == TENURE_HOLDING && !family_any_master(group))
+        group_give_way(guard, group, "");
+}
+
+void group_set_quorum(struct guard *guard, int64_t until)
+{
+    guard->quorate_until = until;
+    for (size_t i = 0; i < guard->groups.count; i++) {
+        struct group *group = guard->groups.items[i];
+
+        if (group->right != VRRP_RIGHT_QUORUM)
+            continue;
+        for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+            for (unsigned k = 0; k < vip->family_count; k++)
+                vip->families[k].vrrp.config.right_lost_within_us = guard->right.notice_ms * 1000;
+        group_tell_right(guard, group);
+    }
+}
+
+/* --- taking over --- */
+
+/* All its VIPs can serve, and either all would by themselves or one was promoted. */
+static bool group_may_take_over(const struct guard *guard, const struct group *group)
+{
+    bool any = false, all = true, promoted = false;
+
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
+        if (vip->role == ROLE_STOPPING)
+            continue;
+        if (!vip->health.fit)
+            return false;
+        any = true;
+        all = all && role_takes_over(vip);
+        promoted = promoted || vip->role == ROLE_PROMOTED;
+    }
+    return any && (all || promoted) && !guard->retiring;
+}
+
+/* Its place among the nodes that bid for its lock. */
+static unsigned group_rank(const struct group *group)
+{
+    unsigned rank = 0;
+
+    if (!group_is_sound(group))
+        return group->served_unsound ? UNSOUND_MASTER_RANK : UNSOUND_RANK;
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
+        if (vip->role == ROLE_PROMOTED)
+            return 0;
+        if (vip->rank > rank)
+            rank = vip->rank;
+    }
+    return rank;
+}
+
+static void group_queue_for_lock(struct guard *guard, struct group *group, bool takes_over)
+{
+    struct lock *lock = group->lock;
+    unsigned rank = group_rank(group);
+
+    if (takes_over && (!lock->wanted || lock->want.rank != rank)) {
+        lock->want.rank = rank;
+        locks_want(guard, lock);
+    } else if (!takes_over && lock->wanted && !lock->owned) {
+        locks_unwant(guard, lock);
+    }
+}
+
+/* --- time --- */
+
+/* When gates that adverts keep open shut by themselves. */
+static int64_t group_lapses_at(const struct group *group)
+{
+    return group->right == VRRP_RIGHT_LOCK || group->open_until == 0 ? NEVER : group->open_until;
+}
+
+/* This process or machine has slept past its adverts: another node may have taken over. */
+void group_check_lapse(struct guard *guard, struct group *group)
+{
+    if (guard->now < group_lapses_at(group))
+        return;
+    gates_shut(guard, group);
+    family_step(guard, group, NULL, (struct vrrp_event){.type = VRRP_LAPSED});
+}
+
+static int64_t group_family_due(const struct family *family)
+{
+    int64_t due = vrrp_deadline(&family->vrrp);
+
+    return due < NEVER / US ? due * US : NEVER;
+}
+
+void group_tick(struct guard *guard, struct group *group)
+{
+    gates_tick(guard, group);
+    group_check_lapse(guard, group);
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        for (unsigned i = 0; i < vip->family_count; i++)
+            if (guard->now >= group_family_due(&vip->families[i]))
+                family_step(guard, group, &vip->families[i], (struct vrrp_event){.type = VRRP_TICK});
+}
+
+static int64_t group_due(const struct group *group)
+{
+    int64_t due = earlier(group->shut_again_at, group_lapses_at(group));
+
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        for (unsigned i = 0; i < vip->family_count; i++)
+            due = earlier(due, group_family_due(&vip->families[i]));
+    return due;
+}
+
+void group_settle(struct guard *guard, struct group *group)
+{
+    bool takes_over = group_may_take_over(guard, group);
+
+    if (group->lock != NULL)
+        group_follow_lock(guard, group);
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
+        /* A resignation makes the others bid: the lock has to be free by then. */
+        if (group->tenure != TENURE_HANDING_OVER)
+            family_resign_if_shut(guard, vip);
+        if (vip->families[0].vrrp.passive == takes_over)
+            family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_PASSIVE, .passive = !takes_over});
+    }
+    if (group->lock != NULL)
+        group_queue_for_lock(guard, group, takes_over);
+    agenda_schedule(guard, group, group_due(group));
+}

@@ -1,0 +1,260 @@
+/* guard.c - see guard.h.  A step has three parts: the event goes to the part that it is for, the groups that
+ * this has touched are settled, and what has changed is told. */
+#include "daemon/guard/private.h"
+
+#include <assert.h>
+
+enum {
+    CHECK_MS = 1000,     /* how often gates and interfaces are compared with the orders */
+    CHECK_AGAIN_MS = 50, /* and how often at most, however much happens to them */
+};
+
+static void guard_check_if_due(struct guard *guard)
+{
+    if (guard->now < guard->check_at)
+        return;
+    guard->checked_at = guard->now;
+    guard->check_at = guard->now + CHECK_MS * MS;
+    update_await(guard, GUARD_DO_CHECK, UPDATE_SIZE(size));
+}
+
+static void guard_start(struct guard *guard, const struct guard_event *event)
+{
+    const struct orders *orders = event->orders;
+    const int64_t *deadlines = event->deadlines;
+
+    guard->right =
+        (struct guard_right){.quorum = guard->lease == NULL, .by_name = guard->settings.quorum_by_name};
+    guard->device = guard->settings.watchdog;
+    guard->watchdog.timeout_ms = guard->device.timeout_ms;
+    guard->top_token = orders->top;
+    guard->lease_due = NEVER;
+    news_start(guard);
+    for (size_t i = 0; i < orders->vip_count; i++) {
+        lifecycle_inherit(guard, &orders->vips[i], deadlines, event->network);
+        deadlines += orders->vips[i].address_count;
+    }
+    owner_inherit(guard, orders);
+    guard_check_if_due(guard);
+}
+
+static void guard_tick(struct guard *guard)
+{
+    if (guard->now >= earlier(guard->lease_due, guard->check_at))
+        owner_check_absence(guard);
+    if (guard->now >= guard->lease_due)
+        locks_step(guard, (struct lease_event){.type = LEASE_TICK});
+    if (guard->quorate_until != 0 && guard->now >= guard->quorate_until)
+        group_set_quorum(guard, 0);
+    for (struct group *group; (group = agenda_take_due(guard)) != NULL;)
+        group_tick(guard, group);
+    guard_check_if_due(guard);
+}
+
+static void guard_take_result(struct guard *guard, const struct guard_event *event)
+{
+    const struct guard_update *update = event->update;
+    const char *fault = event->text;
+    struct vip *vip;
+
+    guard->awaited -= update->awaited;
+    switch (update->action) {
+    case GUARD_DO_OPEN:
+    case GUARD_DO_SHUT:
+        gates_result(guard, update, fault != NULL);
+        break;
+    case GUARD_DO_CHECK:
+        COPY_TEXT(guard->gate_fault, fault == NULL ? "" : fault);
+        health_check_all(guard, event->network);
+        break;
+    case GUARD_DO_MACVLAN:
+        agents_macvlan_made(guard, fault);
+        break;
+    case GUARD_DO_FEED:
+    case GUARD_DO_DISARM:
+        duty_result(guard, event);
+        break;
+    case GUARD_DO_ADVERT:
+        vip = sorted_find(&guard->vips, update->advert.vip);
+        if (vip != NULL && fault != NULL)
+            health_warn(guard, vip, fault);
+        break;
+    default:
+        if (fault != NULL)
+            update_log(guard, LOG_ERR, "%s", fault);
+        break;
+    }
+}
+
+/* What holdfastd runs under this lock runs on without the guard: the next guard takes the lock up again, or
+ * the servers count lease and drain for it. */
+static bool guard_keeps_lock(const struct guard *guard, const struct lock *lock)
+{
+    return lock->ordered && lock->owned && guard->unattended_since == NEVER;
+}
+
+static void guard_retire(struct guard *guard)
+{
+    guard->retiring = true;
+    for (size_t i = 0; i < guard->groups.count; i++)
+        group_give_way(guard, guard->groups.items[i], "");
+    for (size_t i = 0; i < guard->locks.count; i++) {
+        struct lock *lock = guard->locks.items[i];
+
+        if (lock->ordered && !guard_keeps_lock(guard, lock))
+            locks_unwant(guard, lock);
+    }
+}
+
+bool guard_retired(const struct guard *guard)
+{
+    for (size_t i = 0; i < guard->locks.count && guard->retiring; i++) {
+        const struct lock *lock = guard->locks.items[i];
+
+        if (lock->owned && !guard_keeps_lock(guard, lock))
+            return false;
+    }
+    return guard->retiring;
+}
+
+static void guard_dispatch(struct guard *guard, const struct guard_event *event)
+{
+    switch (event->type) {
+    case GUARD_ON_START:
+        guard_start(guard, event);
+        break;
+    case GUARD_ON_TICK:
+        guard_tick(guard);
+        break;
+    case GUARD_ON_CLOCK:
+        news_clock(guard, event->wall);
+        break;
+    case GUARD_ON_RESULT:
+        guard_take_result(guard, event);
+        break;
+    case GUARD_ON_RETIRE:
+        guard_retire(guard);
+        break;
+    case GUARD_ON_END:
+        duty_end(guard);
+        break;
+    case GUARD_ON_CLIENT:
+        news_tell_all(guard, event->client);
+        break;
+    case GUARD_ON_OWNER:
+        owner_present(guard, event->present);
+        break;
+    case GUARD_ON_ORDER:
+        assert(guard->awaited == 0);
+        if (guard_is_agents_order(event->frame->type))
+            agents_order(guard, event);
+        else
+            owner_order(guard, event);
+        break;
+    case GUARD_ON_LINK_UP:
+        locks_step(guard, (struct lease_event){.type = LEASE_LINK_UP, .server = event->server});
+        break;
+    case GUARD_ON_LINK_DOWN:
+        locks_step(guard, (struct lease_event){.type = LEASE_LINK_DOWN, .server = event->server});
+        /* fall through */
+    case GUARD_ON_LINK_WHY:
+        news_server_down(guard, event->server, event->text);
+        break;
+    case GUARD_ON_LINK_FRAME:
+        locks_step(guard, (struct lease_event){.type = LEASE_FRAME,
+                                               .server = event->server,
+                                               .bytes = event->bytes,
+                                               .length = event->length});
+        break;
+    case GUARD_ON_PACKET:
+        adverts_receive(guard, event->interface, event->packet);
+        break;
+    case GUARD_ON_CLAIM:
+        health_claimed(guard, event);
+        break;
+    case GUARD_ON_NETWORK:
+        guard->check_at = earlier(guard->check_at, guard->checked_at + CHECK_AGAIN_MS * MS);
+        guard_check_if_due(guard);
+        break;
+    case GUARD_ON_ADDRESS:
+        gates_report(guard, event->address);
+        break;
+    }
+}
+
+void guard_step(struct guard *guard, const struct guard_event *event, struct guard_updates *updates)
+{
+    guard->now = event->now;
+    guard->updates = updates;
+    guard_dispatch(guard, event);
+
+    for (struct group *group; (group = agenda_take(guard, AGENDA_SETTLE)) != NULL;) {
+        group_settle(guard, group);
+        lifecycle_reap(guard, group);
+    }
+
+    /* The rest waits for the last result: clients hear what is so, and no file is written between the
+     * shutting of a gate and the release of its lock. */
+    if (guard->awaited > 0)
+        return;
+    if (guard->unsaved)
+        update_add(guard, GUARD_DO_SAVE, UPDATE_SIZE(size));
+    guard->unsaved = false;
+    duty_mind(guard);
+    answers_send(guard);
+    news_tell_changes(guard);
+}
+
+int64_t guard_deadline(const struct guard *guard)
+{
+    int64_t deadline = earlier(guard->check_at, earlier(guard->lease_due, guard->feed_at));
+
+    if (guard->quorate_until != 0)
+        deadline = earlier(deadline, guard->quorate_until);
+    return earlier(deadline, earlier(agenda_deadline(guard), answers_deadline(guard)));
+}
+
+/* The configuration, with the VIP's role in its flags and holdfastd's priority in place of its own. */
+static void guard_keep_vip(struct orders *orders, const struct vip *vip)
+{
+    struct vip_config *config = &orders->vips[orders->vip_count++];
+
+    *config = vip->config;
+    if (vip->given_priority >= 0)
+        config->priority = (uint8_t)vip->given_priority;
+    if (vip->role == ROLE_PROMOTED)
+        config->flags |= VIP_PROMOTED;
+    if (vip->role == ROLE_STANDING_BACK)
+        config->flags |= VIP_STANDS_BACK;
+}
+
+struct orders guard_orders(const struct guard *guard)
+{
+    struct orders orders = {.vips = hf_calloc(guard->vips.count, sizeof(*orders.vips)),
+                            .alive = guard->alive,
+                            .top = guard->top_token};
+
+    for (size_t i = 0; i < guard->locks.count; i++) {
+        const struct lock *lock = guard->locks.items[i];
+
+        if (lock->ordered)
+            orders_add_want(&orders, &lock->want);
+    }
+    for (size_t i = 0; i < guard->vips.count; i++) {
+        const struct vip *vip = guard->vips.items[i];
+
+        if (vip->role != ROLE_STOPPING)
+            guard_keep_vip(&orders, vip);
+    }
+    return orders;
+}
+
+const struct vip_config *guard_vip_at(const struct guard *guard, size_t place)
+{
+    return place < guard->vips.count ? guard->vips.items[place] : NULL;
+}
+
+const struct vip_config *guard_vip(const struct guard *guard, const char *id)
+{
+    return sorted_find(&guard->vips, id);
+}

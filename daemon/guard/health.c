@@ -1,0 +1,292 @@
+/* health.c - whether a VIP can serve on this node, and how well.
+ *
+ * It is unfit without its interface, without an address to send adverts from, or while a machine outside the
+ * cluster has its address.  It is unsound without a carrier, or while something that it tracks without a
+ * weight is down.  Under a lock an unsound VIP offers the lock to others, and serves if nobody takes it;
+ * without a lock nothing tells whether another would, and unsound is unfit. */
+#include "daemon/guard/private.h"
+
+enum {
+    WARNING_MS = 10000,     /* how long what went wrong once is worth mentioning */
+    PROBE_MS = 1000,        /* between probes for an address that is free, or should be */
+    PROBE_SERVED_MS = 5000, /* and for one that is served here */
+    CLAIM_MS = 3500,        /* an answer counts for so long: one may be lost now and then */
+    SILENT_ADVERTS = 4,     /* a master of this cluster is heard within so many intervals */
+};
+
+void health_warn(struct guard *guard, struct vip *vip, const char *text)
+{
+    vip->warned_at = guard->now;
+    if (strcmp(vip->warning, text) == 0)
+        return;
+    update_log(guard, LOG_WARNING, "VIP %s: %s", vip->config.id, text);
+    COPY_TEXT(vip->warning, text);
+    agenda_touch(guard, vip->group);
+}
+
+/* --- interfaces --- */
+
+static const struct guard_interface *health_interface(const struct guard_network *network, const char *name)
+{
+    static const struct guard_interface none;
+
+    for (size_t i = 0; i < network->count; i++)
+        if (strcmp(network->interfaces[i].name, name) == 0)
+            return &network->interfaces[i];
+    return &none;
+}
+
+static bool health_is_link_local(const struct gate_address *address)
+{
+    return address->bytes[0] == 0xfe && (address->bytes[1] & 0xc0) == 0x80;
+}
+
+/* The VIP's own addresses are not among the guard's while it is a draft. */
+static bool health_is_virtual(const struct guard *guard, const struct vip_config *config,
+                              const struct gate_address *address)
+{
+    for (unsigned i = 0; i < config->address_count; i++)
+        if (guard_address_equal(&config->addresses[i].address, address))
+            return true;
+    return sorted_find(&guard->addresses, address) != NULL;
+}
+
+/* The address to send adverts from: the configured one if the interface has it, else its first that fits the
+ * peers; or NULL. */
+static const struct gate_address *health_source(const struct guard *guard, const struct vip_config *config,
+                                                const struct guard_interface *interface,
+                                                enum vrrp_family which)
+{
+    const struct gate_address *configured = which == VRRP_IPV4 ? &config->source4 : &config->source6;
+    bool is_configured = which == VRRP_IPV4 ? config->has_source4 : config->has_source6;
+    bool link_local = which == VRRP_IPV6;
+
+    for (size_t i = 0; is_configured && i < interface->address_count; i++)
+        if (guard_address_equal(configured, &interface->addresses[i]))
+            return configured;
+    for (unsigned i = 0; i < config->peer_count; i++)
+        if (!guard_address_is_ipv4(&config->peers[i]) && !health_is_link_local(&config->peers[i]))
+            link_local = false;
+    for (size_t i = 0; i < interface->address_count; i++) {
+        const struct gate_address *address = &interface->addresses[i];
+
+        if (guard_address_family(address) == which && health_is_link_local(address) == link_local &&
+            !health_is_virtual(guard, config, address))
+            return address;
+    }
+    return NULL;
+}
+
+void health_look(const struct guard *guard, struct vip *vip, const struct guard_network *network)
+{
+    const struct vip_config *config = &vip->config;
+    const struct guard_interface *interface = health_interface(network, config->interface);
+
+    vip->health.ifindex = interface->ifindex;
+    vip->health.up = interface->up;
+    vip->health.carrier = interface->carrier;
+    for (unsigned i = 0; i < vip->family_count; i++) {
+        struct vrrp_config *vrrp = &vip->families[i].vrrp.config;
+        const struct gate_address *source = health_source(guard, config, interface, vrrp->family);
+
+        vip->families[i].has_source = source != NULL;
+        if (source != NULL)
+            vrrp->primary = guard_address_to_vrrp(source);
+    }
+    for (unsigned i = 0; i < config->track_count; i++) {
+        if (config->tracks[i].kind != VIP_TRACK_INTERFACE)
+            continue;
+        interface = health_interface(network, config->tracks[i].name);
+        vip->health.track_down[i] = !interface->up || !interface->carrier;
+    }
+}
+
+/* Whether the interface rules serving out; then fault says how. */
+static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
+{
+    const char *name = vip->config.interface;
+
+    if (strcmp(name, VIP_ANY_INTERFACE) == 0)
+        snprintf(fault, TEXT_SIZE,
+                 "no network interface here has an address in the VIP's network, and nic names none");
+    else if (vip->health.ifindex == 0)
+        snprintf(fault, TEXT_SIZE, "there is no network interface %s", name);
+    else if (!vip->health.up)
+        snprintf(fault, TEXT_SIZE, "%s is down", name);
+    for (unsigned i = 0; i < vip->family_count && fault[0] == '\0'; i++) {
+        enum vrrp_family which = vip->families[i].vrrp.config.family;
+
+        if (!vip->families[i].has_source)
+            snprintf(fault, TEXT_SIZE, "%s has no IPv%d address of its own to send adverts from%s", name,
+                     (int)which, which == VRRP_IPV6 ? " (a link-local one)" : "");
+    }
+    return fault[0] != '\0';
+}
+
+/* --- other machines with the address --- */
+
+/* A backup that has heard a master does not probe, so that taking over costs no time. */
+void health_probe(struct guard *guard, struct vip *vip)
+{
+    bool serves = family_all_master(vip);
+
+    if (guard->now < vip->claim.probe_at || (!serves && vip->state.master_heard))
+        return;
+    vip->claim.probe_at = guard->now + (serves ? PROBE_SERVED_MS : PROBE_MS) * MS;
+    for (unsigned i = 0; i < vip->config.address_count; i++)
+        update_add(guard, GUARD_DO_PROBE, UPDATE_SIZE(gate))->gate.address = vip->config.addresses[i].address;
+}
+
+static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE])
+{
+    const uint8_t *mac = claim->mac;
+    char address[46];
+
+    guard_address_text(&claim->address, address);
+    snprintf(text, TEXT_SIZE,
+             "%s is in use by another machine, with the MAC address %02x:%02x:%02x:%02x:%02x:%02x", address,
+             mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
+}
+
+static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
+{
+    const struct group *group = vip->group;
+    int64_t silence = SILENT_ADVERTS * US * vip->config.interval_us;
+
+    if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
+        return false;
+    if (vip->state.master_heard || family_any_master(group) || group->tenure != TENURE_NONE ||
+        locks_holder(guard, group->lock)[0] != '\0')
+        return false;
+    /* The answer may be from a node of this cluster that is heard soon; but not if this one is to be MASTER.
+     */
+    return vip->role == ROLE_PROMOTED || guard->now - vip->claim.probing_since >= silence;
+}
+
+/* All nodes of a VIP share it. */
+static bool health_is_virtual_mac(const struct vip *vip, const uint8_t *mac)
+{
+    static const uint8_t prefix[] = {0, 0, 0x5e, 0};
+
+    return (vip->config.flags & VIP_VMAC) && memcmp(mac, prefix, sizeof(prefix)) == 0 &&
+           mac[5] == vip->state.vrid;
+}
+
+void health_claimed(struct guard *guard, const struct guard_event *event)
+{
+    const struct address *address = sorted_find(&guard->addresses, event->claimed);
+    char text[TEXT_SIZE];
+    struct vip *vip;
+
+    if (address == NULL || strcmp(address->state.interface, event->interface) != 0 ||
+        health_is_virtual_mac(address->vip, event->mac))
+        return;
+    vip = address->vip;
+    vip->claim.heard_at = guard->now;
+    vip->claim.address = *event->claimed;
+    memcpy(vip->claim.mac, event->mac, sizeof(vip->claim.mac));
+    if (family_all_master(vip)) {
+        health_describe_claim(&vip->claim, text);
+        health_warn(guard, vip, text);
+    }
+    health_check(guard, vip);
+}
+
+/* --- the verdict --- */
+
+/* Sets the priority in use.  Returns the first thing that is tracked without a weight and is down, or NULL.
+ */
+static const char *health_weigh_tracks(struct vip *vip)
+{
+    const struct vip_config *config = &vip->config;
+    int base = vip->given_priority > 0 ? vip->given_priority : config->priority;
+    struct vrrp_track tracks[VIP_TRACKS_MAX] = {0};
+    const char *down = NULL;
+    bool fit;
+
+    vip->state.track_weight = 0;
+    for (unsigned i = 0; i < config->track_count; i++) {
+        tracks[i] = (struct vrrp_track){.weight = config->tracks[i].weight, .up = !vip->health.track_down[i]};
+        if (tracks[i].weight == 0 && !tracks[i].up && down == NULL)
+            down = config->tracks[i].name;
+        if ((tracks[i].weight > 0) == tracks[i].up)
+            vip->state.track_weight += tracks[i].weight;
+    }
+    vip->health.priority =
+        vrrp_effective_priority((uint8_t)(base < 1 ? 1 : base), tracks, config->track_count, &fit);
+    return down;
+}
+
+void health_judge(struct guard *guard, struct vip *vip)
+{
+    struct health *health = &vip->health;
+    const char *down = health_weigh_tracks(vip);
+    char fault[TEXT_SIZE] = "";
+
+    health->sound = health->up && health->carrier && down == NULL;
+    health->fit = health->sound || vip->group->right == VRRP_RIGHT_LOCK;
+    if (health_interface_fails(vip, fault)) {
+        health->fit = false;
+    } else if (!health->carrier) {
+        snprintf(fault, sizeof(fault), "%s has no carrier", vip->config.interface);
+    } else if (down != NULL) {
+        snprintf(fault, sizeof(fault), "%s, which is tracked, is down", down);
+    } else if (health_is_claimed(guard, vip)) {
+        health_describe_claim(&vip->claim, fault);
+        health->fit = false;
+    }
+    if (fault[0] != '\0' && strcmp(fault, health->fault) != 0)
+        update_log(guard, LOG_WARNING, "VIP %s: %s", vip->config.id, fault);
+    COPY_TEXT(health->fault, fault);
+    agenda_touch(guard, vip->group);
+}
+
+void health_check(struct guard *guard, struct vip *vip)
+{
+    const struct health *health = &vip->health;
+    struct group *group = vip->group;
+    bool was_sound = group_is_sound(group), was_fit = health->fit;
+
+    health_judge(guard, vip);
+    if ((health->fit && !was_fit) || guard->now - vip->warned_at > WARNING_MS * MS)
+        vip->warning[0] = '\0';
+    for (unsigned i = 0; i < vip->family_count; i++) {
+        const struct family *family = &vip->families[i];
+
+        if (family->vrrp.priority != health->priority)
+            family_step(guard, group, family,
+                        (struct vrrp_event){.type = VRRP_PRIORITY, .priority = health->priority});
+        if (family->vrrp.fit != health->fit)
+            family_step(guard, group, family, (struct vrrp_event){.type = VRRP_FIT, .fit = health->fit});
+    }
+    if (was_sound == group_is_sound(group))
+        return;
+    group->served_unsound = was_sound && family_any_master(group);
+    if (group->served_unsound && group->tenure == TENURE_HOLDING) {
+        update_log(guard, LOG_NOTICE, "VIP %s: offers its lock to others: %s", vip->config.id, health->fault);
+        group_give_way(guard, group, "");
+    }
+}
+
+/* An interface that has come, or come back, has no macvlan on it. */
+static void health_restore_macvlans(struct guard *guard, const struct vip *vip,
+                                    const struct guard_network *network)
+{
+    if (!(vip->config.flags & VIP_VMAC) || vip->health.ifindex == 0)
+        return;
+    for (unsigned i = 0; i < vip->family_count; i++)
+        if (health_interface(network, vip->families[i].interface)->ifindex == 0)
+            family_macvlan(guard, &vip->families[i], true);
+}
+
+void health_check_all(struct guard *guard, const struct guard_network *network)
+{
+    for (size_t i = 0; i < guard->vips.count; i++) {
+        struct vip *vip = guard->vips.items[i];
+
+        health_look(guard, vip, network);
+        health_restore_macvlans(guard, vip, network);
+        health_probe(guard, vip);
+        health_check(guard, vip);
+    }
+}

@@ -1,0 +1,390 @@
+/* lifecycle.c - a VIP comes, is changed, and goes.
+ *
+ * A configuration first becomes a draft, and all that can fail does so before the draft is committed: a
+ * refused change leaves the VIP as it was.  A draft that stays in the group of the VIP that it replaces takes
+ * over that one's gates, and is MASTER at once if the group is. */
+#include "daemon/guard/private.h"
+
+/* --- what can be refused; old is the VIP with the same id, or NULL --- */
+
+static bool lifecycle_refuse(char why[TEXT_SIZE], const char *format, ...) HF_PRINTF(2, 3);
+static bool lifecycle_refuse(char why[TEXT_SIZE], const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(why, TEXT_SIZE, format, arguments);
+    va_end(arguments);
+    return false;
+}
+
+static bool lifecycle_keeps_group(const struct guard *guard, const struct vip *old,
+                                  const struct vip_config *config)
+{
+    return old != NULL && strcmp(old->group->name, group_name_for(config)) == 0 &&
+           old->group->right == group_right_for(guard, config);
+}
+
+static bool lifecycle_group_admits(const struct guard *guard, const struct vip *old,
+                                   const struct vip_config *config, char why[TEXT_SIZE])
+{
+    const struct group *group = sorted_find(&guard->groups, group_name_for(config));
+    const struct lock *lock = sorted_find(&guard->locks, config->lock);
+    enum vrrp_right right = group_right_for(guard, config);
+
+    if (old != NULL && !lifecycle_keeps_group(guard, old, config) && !group_is_idle(old->group))
+        return lifecycle_refuse(
+            why, "VIP %s is MASTER: expected it to be demoted or stopped before its lock or group is changed",
+            config->id);
+    if (group != NULL && group->right != right)
+        return lifecycle_refuse(
+            why, "VIP %s: its group %s has VIPs with a lock and without; expected one or the other",
+            config->id, group->name);
+    if (lock != NULL && lock->ordered)
+        return lifecycle_refuse(why, "VIP %s: its lock %s is holdfastd's", config->id, config->lock);
+    if (lock == NULL && right == VRRP_RIGHT_LOCK && guard->locks.count >= GUARD_LOCKS_MAX)
+        return lifecycle_refuse(why, "lock %s: the guard takes part in at most %d locks", config->lock,
+                                GUARD_LOCKS_MAX);
+    return true;
+}
+
+static bool lifecycle_addresses_free(const struct guard *guard, const struct vip *old,
+                                     const struct vip_config *config, char why[TEXT_SIZE])
+{
+    size_t others = guard->addresses.count - (old == NULL ? 0 : old->config.address_count);
+    char text[46];
+
+    for (unsigned i = 0; i < config->address_count; i++) {
+        const struct address *address = sorted_find(&guard->addresses, &config->addresses[i].address);
+
+        if (address == NULL || address->vip == old)
+            continue;
+        guard_address_text(&address->state.address, text);
+        return lifecycle_refuse(why, "VIP %s: its address %s belongs to VIP %s already", config->id, text,
+                                address->state.id);
+    }
+    if (others + config->address_count > GATE_VIPS_MAX)
+        return lifecycle_refuse(why, "VIP %s: the guard protects at most %d addresses", config->id,
+                                GATE_VIPS_MAX);
+    return true;
+}
+
+static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
+                             const struct vip_config *config, char why[TEXT_SIZE])
+{
+    const struct vip *user = config->vrid == 0 ? NULL : vrid_user(guard, config, config->vrid);
+
+    if (user != NULL)
+        return lifecycle_refuse(
+            why,
+            "VIP %s: VRID %u on %s is VIP %s's already; expected another one, or none to have one chosen",
+            config->id, config->vrid, config->interface, user->config.id);
+    if (old == NULL && guard->vips.count >= VIPS_MAX)
+        return lifecycle_refuse(why, "VIP %s: a guard has at most %d", config->id, VIPS_MAX);
+    return lifecycle_group_admits(guard, old, config, why) &&
+           lifecycle_addresses_free(guard, old, config, why);
+}
+
+/* --- macvlan interfaces --- */
+
+/* The instance of another version of its VIP (may be NULL) that has the macvlan which this one needs, or
+ * NULL. */
+static const struct family *lifecycle_same_macvlan(const struct family *family, struct vip *other)
+{
+    const struct vip *vip = family->vip;
+
+    if (other == NULL || !(other->config.flags & VIP_VMAC) || other->state.vrid != vip->state.vrid ||
+        strcmp(other->config.interface, vip->config.interface) != 0)
+        return NULL;
+    return family_of(other, family->vrrp.config.family);
+}
+
+/* Without the interface, health.c makes them when it comes. */
+static void lifecycle_make_macvlans(struct guard *guard, struct vip *draft, struct vip *old)
+{
+    for (unsigned i = 0; i < draft->family_count && (draft->config.flags & VIP_VMAC); i++) {
+        struct family *family = &draft->families[i];
+        const struct family *same = lifecycle_same_macvlan(family, old);
+
+        if (same != NULL)
+            COPY_TEXT(family->interface, same->interface);
+        else
+            vip_macvlan_name(draft->health.ifindex, draft->state.vrid, family->vrrp.config.family,
+                             family->interface);
+        if (draft->health.ifindex != 0)
+            family_macvlan(guard, family, true);
+    }
+}
+
+static void lifecycle_remove_macvlans(struct guard *guard, const struct vip *vip, struct vip *survivor)
+{
+    for (unsigned i = 0; i < vip->family_count && (vip->config.flags & VIP_VMAC); i++)
+        if (lifecycle_same_macvlan(&vip->families[i], survivor) == NULL)
+            family_macvlan(guard, &vip->families[i], false);
+}
+
+/* --- drafts --- */
+
+/* What a VIP has been told and has heard outlives a change within its group. */
+static void lifecycle_remember(struct vip *draft, const struct vip *old)
+{
+    draft->state = old->state;
+    draft->told = old->told;
+    draft->claim = old->claim;
+    draft->vrid_attempts = old->vrid_attempts;
+    draft->warned_at = old->warned_at;
+    COPY_TEXT(draft->warning, old->warning);
+    for (unsigned i = 0; i < draft->config.track_count; i++)
+        for (unsigned k = 0; k < old->config.track_count; k++)
+            if (old->config.tracks[k].kind == VIP_TRACK_SCRIPT &&
+                strcmp(draft->config.tracks[i].name, old->config.tracks[k].name) == 0)
+                draft->health.track_down[i] = old->health.track_down[k];
+}
+
+/* The part of its state that the configuration says.  A VRID that was chosen stays. */
+static void lifecycle_describe(const struct guard *guard, struct vip *draft)
+{
+    const struct vip_config *config = &draft->config;
+    struct vip_state *state = &draft->state;
+
+    COPY_TEXT(state->id, config->id);
+    COPY_TEXT(state->lock, config->lock);
+    COPY_TEXT(state->interface, config->interface);
+    state->right = group_right_for(guard, config);
+    state->version = config->version;
+    state->address_count = config->address_count;
+    memcpy(state->addresses, config->addresses, sizeof(state->addresses));
+    if (config->vrid != 0 || !state->vrid_chosen)
+        state->vrid = config->vrid;
+    if (state->vrid == 0)
+        state->vrid = vrid_choose(guard, draft);
+    state->vrid_chosen = config->vrid == 0;
+}
+
+struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config,
+                            const struct guard_network *network, char why[TEXT_SIZE])
+{
+    struct vip *old = sorted_find(&guard->vips, config->id), *draft;
+
+    if (!lifecycle_admits(guard, old, config, why))
+        return NULL;
+    draft = spares_take(&guard->spare_vips);
+    draft->config = *config;
+    draft->config.flags &= (uint8_t) ~(VIP_PROMOTED | VIP_STANDS_BACK);
+    draft->role = ROLE_STANDING_BACK;
+    draft->given_priority = -1;
+    draft->state.since = draft->claim.probing_since = guard->now;
+    COPY_TEXT(draft->state.reason, vrrp_reason_text(VRRP_WHY_STARTED));
+    if (lifecycle_keeps_group(guard, old, config))
+        lifecycle_remember(draft, old);
+    lifecycle_describe(guard, draft);
+    family_init_all(guard, draft, draft->state.right);
+    health_look(guard, draft, network);
+    lifecycle_make_macvlans(guard, draft, old);
+    return draft;
+}
+
+void lifecycle_discard(struct guard *guard, struct vip *draft)
+{
+    lifecycle_remove_macvlans(guard, draft, sorted_find(&guard->vips, draft->config.id));
+    spares_give(&guard->spare_vips, draft);
+}
+
+/* --- addresses --- */
+
+static struct address *lifecycle_new_address(struct guard *guard, const struct vip *vip, unsigned place)
+{
+    struct address *address = spares_take(&guard->spare_addresses);
+    struct guard_address *state = &address->state;
+
+    state->address = vip->config.addresses[place].address;
+    state->protected = guard->settings.gate.kernel;
+    snprintf(state->id, sizeof(state->id), "%.*s/%u", VIP_ID_MAX, vip->config.id, (uint8_t)(place + 1));
+    if (vip->group->right == VRRP_RIGHT_NONE)
+        snprintf(state->lock, sizeof(state->lock), "none/%.*s", VIP_ID_MAX, vip->group->name);
+    else
+        COPY_TEXT(state->lock, vip->group->name);
+    sorted_insert(&guard->addresses, address);
+    return address;
+}
+
+/* The shell learns of an address that is new or has changed.  inherited: its deadline in the kernel, or NULL.
+ */
+static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned place, const int64_t *inherited)
+{
+    const struct vip_address *wish = &vip->config.addresses[place];
+    const char *interface = family_of(vip, guard_address_family(&wish->address))->interface;
+    uint8_t flags = GUARD_ADDRESS_ALWAYS | (vip->config.flags & VIP_CLIENTS ? GUARD_ADDRESS_CLIENTS : 0);
+    struct address *address = vip->addresses[place];
+    struct guard_update *update;
+
+    if (address == NULL)
+        address = vip->addresses[place] = lifecycle_new_address(guard, vip, place);
+    address->vip = vip;
+    if (address->state.flags == flags && address->state.prefix == wish->prefix &&
+        strcmp(address->state.interface, interface) == 0)
+        return;
+    address->state.flags = flags;
+    address->state.prefix = wish->prefix;
+    COPY_TEXT(address->state.interface, interface);
+    if (inherited != NULL)
+        address->state.until = *inherited;
+    address->changed = true;
+    update = update_await(guard, GUARD_DO_PROTECT, UPDATE_SIZE(protect));
+    update->protect.address = address->state;
+    COPY_TEXT(update->protect.parent, vip->config.interface);
+    update->protect.inherited = inherited != NULL;
+    if (vip->group->open_until > guard->now)
+        gates_open_address(guard, address, vip->group->open_until);
+}
+
+static void lifecycle_unprotect(struct guard *guard, struct address *address)
+{
+    update_add(guard, GUARD_DO_UNPROTECT, UPDATE_SIZE(gate))->gate.address = address->state.address;
+    address->state.gone = true;
+    update_tell(guard, NULL, GUARD_ADDRESS, &address->state, sizeof(address->state));
+    sorted_remove(&guard->addresses, address);
+    spares_give(&guard->spare_addresses, address);
+}
+
+/* --- beginning and end --- */
+
+/* A VIP that has joined its group begins as BACKUP, or as MASTER if the group serves. */
+static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, const int64_t *deadlines)
+{
+    bool has_right = group_has_right(guard, vip->group);
+
+    sorted_insert(&guard->vips, vip);
+    vrid_enter(guard, vip);
+    for (unsigned i = 0; i < vip->config.address_count; i++)
+        lifecycle_protect(guard, vip, i, deadlines == NULL ? NULL : &deadlines[i]);
+    if (vip->group->tenure == TENURE_HANDING_OVER)
+        gates_shut_vip(guard, vip); /* the release waits for these, too */
+    health_judge(guard, vip);
+    for (unsigned i = 0; i < vip->family_count; i++)
+        vip->families[i].vrrp.config.grouped = vip->family_count > 1 || vip->next != NULL;
+    family_step_apart(guard, vip,
+                      (struct vrrp_event){.type = VRRP_PRIORITY, .priority = vip->health.priority});
+    family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_FIT, .fit = vip->health.fit});
+    family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_PASSIVE, .passive = true});
+    family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_STARTUP});
+    family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_RIGHT, .may_be_master = has_right});
+    if (serves)
+        family_step_apart(guard, vip,
+                          (struct vrrp_event){.type = VRRP_FOLLOW, .follow = VRRP_MASTER, .ordered = true});
+    health_probe(guard, vip);
+}
+
+/* Takes a VIP out of the guard.  An heir (may be NULL) in its group gets the addresses that keep their place;
+ * without one, clients are told that it is gone. */
+static void lifecycle_withdraw(struct guard *guard, struct vip *vip, struct vip *heir)
+{
+    bool goes_on = heir != NULL;
+
+    family_route(guard, vip, false);
+    for (unsigned i = 0; i < vip->config.address_count; i++) {
+        if (goes_on && i < heir->config.address_count &&
+            guard_address_equal(&vip->config.addresses[i].address, &heir->config.addresses[i].address))
+            heir->addresses[i] = vip->addresses[i];
+        else
+            lifecycle_unprotect(guard, vip->addresses[i]);
+    }
+    group_part(guard, vip);
+    vrid_leave(guard, vip);
+    sorted_remove(&guard->vips, vip);
+    vip->state.gone = !goes_on;
+    if (vip->state.gone)
+        update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
+}
+
+void lifecycle_commit(struct guard *guard, struct vip *draft)
+{
+    struct vip *old = sorted_find(&guard->vips, draft->config.id);
+    bool serves;
+
+    guard->unsaved = true;
+    if (old == NULL) {
+        group_join(guard, draft);
+        lifecycle_begin(guard, draft, family_any_master(draft->group), NULL);
+        return;
+    }
+    draft->given_priority = old->given_priority;
+    draft->rank = old->rank;
+    if (lifecycle_keeps_group(guard, old, &draft->config)) {
+        draft->role = old->role;
+        group_join(guard, draft);
+        serves = family_any_master(draft->group);
+        lifecycle_withdraw(guard, old, draft);
+    } else {
+        draft->role = old->role == ROLE_PROMOTED ? ROLE_CANDIDATE : old->role;
+        lifecycle_withdraw(guard, old, NULL);
+        group_join(guard, draft);
+        serves = family_any_master(draft->group);
+    }
+    lifecycle_begin(guard, draft, serves, NULL);
+    lifecycle_discard(guard, old);
+}
+
+/* The last guard's lease may have been longer: what the servers hold for the next bid must not end before a
+ * gate that is open by that.  Returns until when one is open. */
+static int64_t lifecycle_limit_gates(struct guard *guard, struct vip *vip)
+{
+    int64_t latest = guard->lease == NULL ? NEVER : guard->now + guard->settings.lease.lease_ms * MS / 10 * 9;
+    int64_t until = 0;
+
+    for (unsigned i = 0; i < vip->config.address_count; i++) {
+        struct address *address = vip->addresses[i];
+
+        if (address->gate == GATE_UNVERIFIED && address->state.until > latest)
+            gates_open_address(guard, address, latest);
+        if (address->state.until > until)
+            until = address->state.until;
+    }
+    return until;
+}
+
+void lifecycle_inherit(struct guard *guard, const struct vip_config *config, const int64_t *deadlines,
+                       const struct guard_network *network)
+{
+    char why[TEXT_SIZE] = "it is there twice";
+    struct vip *vip = NULL;
+    int64_t until;
+
+    if (sorted_find(&guard->vips, config->id) == NULL)
+        vip = lifecycle_draft(guard, config, network, why);
+    if (vip == NULL) {
+        update_log(guard, LOG_ERR, "cannot take up VIP %s: %s", config->id, why);
+        return;
+    }
+    if (!(config->flags & VIP_STANDS_BACK))
+        vip->role = config->flags & VIP_PROMOTED ? ROLE_PROMOTED : ROLE_CANDIDATE;
+    group_join(guard, vip);
+    lifecycle_begin(guard, vip, family_any_master(vip->group), deadlines);
+    until = lifecycle_limit_gates(guard, vip);
+    if (vip->group->right == VRRP_RIGHT_LOCK || until <= guard->now)
+        return;
+    /* A lock is bid for anew.  Without one the VIP goes on: nobody else takes over while its gates are open.
+     */
+    if (vip->group->right == VRRP_RIGHT_QUORUM && guard->quorate_until < until)
+        group_set_quorum(guard, until);
+    family_step(guard, vip->group, NULL,
+                (struct vrrp_event){.type = VRRP_FOLLOW, .follow = VRRP_MASTER, .ordered = true});
+}
+
+void lifecycle_reap(struct guard *guard, struct group *group)
+{
+    if (group->tenure == TENURE_HANDING_OVER)
+        return;
+    for (struct vip *vip = group->vips, *next; vip != NULL; vip = next) {
+        next = vip->next;
+        if (vip->role != ROLE_STOPPING)
+            continue;
+        gates_shut_vip(guard, vip);
+        if (vip->families[0].vrrp.state != VRRP_INITIALIZE) {
+            family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_SHUTDOWN});
+        } else if (gates_vip_is_shut(vip)) {
+            lifecycle_withdraw(guard, vip, NULL);
+            lifecycle_discard(guard, vip);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+/* locks.c - the guard's locks: holdfastd's, and one for each group of VIPs.  daemon/lease/ bids for them and
+ * renews them; here its decisions become updates, and a lease opens and shuts the gates of its group. */
+#include "daemon/guard/private.h"
+
+#include <inttypes.h>
+
+bool locks_need_drain(const struct guard *guard, const struct guard_want *want)
+{
+    return (want->drain_ms == GUARD_DRAIN_DEFAULT ? guard->settings.lease.drain_ms : want->drain_ms) > 0;
+}
+
+static void locks_send(struct guard *guard, const struct lease_update *decision)
+{
+    struct guard_update *update =
+        update_add(guard, GUARD_DO_SEND, offsetof(struct guard_update, link.bytes) + decision->length);
+
+    update->link.server = decision->server;
+    update->link.length = decision->length;
+    memcpy(update->link.bytes, guard->lease_updates.bytes.data + decision->offset, decision->length);
+}
+
+static void locks_acquired(struct guard *guard, struct lock *lock, uint64_t token)
+{
+    lock->owned = true;
+    lock->token = token;
+    if (token > guard->top_token) {
+        guard->top_token = token;
+        guard->unsaved = true;
+    }
+    update_log(guard, LOG_NOTICE, "own lock %s, token %" PRIu64, lock->want.lock, token);
+    if (lock->group != NULL)
+        agenda_touch(guard, lock->group);
+}
+
+static void locks_lost(struct guard *guard, struct lock *lock, enum lease_loss loss)
+{
+    lock->owned = lock->closing = false;
+    if (loss == LEASE_EXPIRED) {
+        update_log(guard, LOG_WARNING, "lost lock %s (token %" PRIu64 "): it was not renewed in time",
+                   lock->want.lock, lock->token);
+        guard->losses += locks_need_drain(guard, &lock->want);
+    } else {
+        update_log(guard, LOG_NOTICE, "gave lock %s up (token %" PRIu64 ")", lock->want.lock, lock->token);
+    }
+    if (lock->group == NULL)
+        return;
+    lock->lost = true;
+    lock->loss = loss;
+    agenda_touch(guard, lock->group);
+}
+
+/* A lock is kept for as long as the lease can speak of it: locks_drop_unused(). */
+static void locks_follow(struct guard *guard, const struct lease_update *decision)
+{
+    struct lock *lock;
+
+    switch (decision->action) {
+    case LEASE_SEND:
+        locks_send(guard, decision);
+        break;
+    case LEASE_RECONNECT:
+        update_add(guard, GUARD_DO_RECONNECT, UPDATE_SIZE(link.server))->link.server = decision->server;
+        break;
+    case LEASE_OPEN_GATE:
+        lock = sorted_find(&guard->locks, decision->lock);
+        if (lock->group != NULL)
+            gates_open(guard, lock->group, decision->deadline);
+        break;
+    case LEASE_CLOSE_GATE:
+        lock = sorted_find(&guard->locks, decision->lock);
+        lock->closing = decision->verify;
+        if (lock->group != NULL)
+            gates_shut(guard, lock->group);
+        break;
+    case LEASE_OWNED:
+        locks_acquired(guard, sorted_find(&guard->locks, decision->lock), decision->token);
+        break;
+    case LEASE_LOST:
+        locks_lost(guard, sorted_find(&guard->locks, decision->lock), decision->loss);
+        break;
+    }
+}
+
+void locks_step(struct guard *guard, struct lease_event event)
+{
+    event.now = guard->now;
+    lease_step(guard->lease, &event, &guard->lease_updates);
+    for (size_t i = 0; i < guard->lease_updates.count; i++)
+        locks_follow(guard, &guard->lease_updates.items[i]);
+    lease_updates_reset(&guard->lease_updates);
+    guard->lease_due = lease_deadline(guard->lease);
+    guard->lease_changed = true;
+}
+
+/* Shut before release: the lease releases a lock that it owns on this event alone. */
+void locks_release_if_shut(struct guard *guard, struct lock *lock)
+{
+    if (lock->closing && (lock->group == NULL || gates_are_shut(lock->group)))
+        locks_step(guard, (struct lease_event){.type = LEASE_GATE_CLOSED, .lock = lock->want.lock});
+}
+
+void locks_want(struct guard *guard, struct lock *lock)
+{
+    const struct guard_want *want = &lock->want;
+
+    lock->wanted = true;
+    locks_step(guard,
+               (struct lease_event){
+                   .type = LEASE_WANT, .lock = want->lock, .rank = want->rank, .drain_ms = want->drain_ms});
+}
+
+void locks_unwant(struct guard *guard, struct lock *lock)
+{
+    lock->wanted = false;
+    locks_step(guard, (struct lease_event){.type = LEASE_UNWANT, .lock = lock->want.lock});
+    locks_release_if_shut(guard, lock);
+}
+
+void locks_urge(struct guard *guard, const struct lock *lock)
+{
+    if (lock != NULL && lock->wanted)
+        locks_step(guard, (struct lease_event){.type = LEASE_URGE, .lock = lock->want.lock});
+}
+
+const char *locks_holder(const struct guard *guard, const struct lock *lock)
+{
+    struct lease_lock_status status = {.holder = ""};
+
+    if (lock != NULL)
+        lease_lock_status(guard->lease, lock->want.lock, &status);
+    return status.holder;
+}
+
+struct lock *locks_use(struct guard *guard, const char *name)
+{
+    struct lock *lock = sorted_find(&guard->locks, name);
+
+    if (lock == NULL) {
+        lock = spares_take(&guard->spare_locks);
+        COPY_TEXT(lock->want.lock, name);
+        sorted_insert(&guard->locks, lock);
+    }
+    return lock;
+}
+
+void locks_drop_unused(struct guard *guard)
+{
+    for (size_t i = guard->locks.count; i-- > 0;) {
+        struct lock *lock = guard->locks.items[i];
+
+        if (lock->group != NULL || lock->ordered || lock->wanted || lock->owned)
+            continue;
+        sorted_remove(&guard->locks, lock);
+        spares_give(&guard->spare_locks, lock);
+    }
+}

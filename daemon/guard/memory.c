@@ -1,0 +1,139 @@
+/* memory.c - all that the guard allocates.
+ *
+ * A guard begins small.  guard_reserve() looks at an order before the step does, and lays out what following
+ * it can take: the structs, their places in the sets, and room for the updates of the worst event to come. */
+#include "daemon/guard/private.h"
+
+/* Bytes of updates that one event and its results can lead to, generously. */
+enum {
+    ROOM_ALWAYS =
+        2 * sizeof(struct guard_update), /* the watchdog, the clock, a refusal; and a whole last one */
+    ROOM_PER_SERVER = 2048,              /* its news, greetings and heartbeats */
+    ROOM_PER_LOCK = 768,                 /* its news and log lines */
+    ROOM_PER_LOCK_AND_SERVER = 768,      /* to release it, and queue again */
+    ROOM_PER_REQUEST = 640,              /* the answer and its log line */
+    ROOM_PER_VIP = sizeof(struct vip_state) + 2048,            /* its news, log lines and macvlans */
+    ROOM_PER_ADDRESS = 2 * sizeof(struct guard_address) + 512, /* protected, told, opened, announced, shut */
+    ADVERTS_PER_EVENT = 2,                                     /* a last one, and the resignation */
+};
+
+static size_t memory_room_for_vip(const struct vip_config *config)
+{
+    size_t advert = offsetof(struct guard_update, advert.bytes) +
+                    sizeof(struct gate_address) * (config->address_count + 2);
+    size_t destinations = config->peer_count > 0 ? config->peer_count : FAMILIES_MAX;
+
+    return ROOM_PER_VIP + config->address_count * ROOM_PER_ADDRESS +
+           ADVERTS_PER_EVENT * destinations * advert +
+           2 * UPDATE_SIZE(routing) * (config->route_count + config->rule_count);
+}
+
+/* For the VIPs and locks that these orders bring, beside those that are there. */
+static void memory_reserve_for(struct guard *guard, const struct vip_config *vips, size_t vip_count,
+                               const struct guard_want *wants, size_t want_count)
+{
+    size_t servers = guard->settings.lease.servers, locks = vip_count + want_count, addresses = 0;
+    size_t families = FAMILIES_MAX * (guard->vips.count + vip_count);
+
+    guard->room = ROOM_ALWAYS + servers * ROOM_PER_SERVER +
+                  (guard->locks.count + locks) * (ROOM_PER_LOCK + servers * ROOM_PER_LOCK_AND_SERVER);
+    for (size_t i = 0; i < guard->vips.count; i++)
+        guard->room += memory_room_for_vip(guard_vip_at(guard, i));
+    for (size_t i = 0; i < vip_count; i++) {
+        guard->room += memory_room_for_vip(&vips[i]);
+        addresses += vips[i].address_count;
+        if (group_right_for(guard, &vips[i]) == VRRP_RIGHT_LOCK)
+            lease_reserve(guard->lease, vips[i].lock, &guard->lease_updates);
+    }
+    for (size_t i = 0; i < want_count && guard->lease != NULL; i++)
+        lease_reserve(guard->lease, wants[i].lock, &guard->lease_updates);
+
+    spares_reserve(&guard->spare_vips, vip_count);
+    sorted_reserve(&guard->vips, vip_count);
+    spares_reserve(&guard->spare_groups, vip_count);
+    sorted_reserve(&guard->groups, vip_count);
+    spares_reserve(&guard->spare_addresses, addresses);
+    sorted_reserve(&guard->addresses, addresses);
+    spares_reserve(&guard->spare_locks, locks);
+    sorted_reserve(&guard->locks, locks);
+    hf_grow(&guard->timers, &guard->timer_capacity, guard->groups.count + vip_count, sizeof(*guard->timers));
+    hf_grow(&guard->members, &guard->member_capacity, families, sizeof(*guard->members));
+    hf_grow(&guard->member_updates, &guard->member_update_capacity, families, sizeof(*guard->member_updates));
+}
+
+static void memory_reserve_start(struct guard *guard, const struct orders *orders, int64_t now)
+{
+    struct lease_config lease = guard->settings.lease;
+
+    if (lease.servers > 0) {
+        lease.now = now;
+        if (lease.floor < orders->top)
+            lease.floor = orders->top;
+        guard->lease = lease_new(&lease);
+        lease_reserve(guard->lease, NULL, &guard->lease_updates);
+        guard->servers = hf_calloc(lease.servers, sizeof(*guard->servers));
+    }
+    memory_reserve_for(guard, orders->vips, orders->vip_count, orders->wants, orders->want_count);
+}
+
+static void memory_reserve_order(struct guard *guard, const struct guard_frame *frame)
+{
+    if (frame->type == GUARD_VIP_START)
+        memory_reserve_for(guard, &frame->vip, 1, NULL, 0);
+    if (frame->type == GUARD_WANT)
+        memory_reserve_for(guard, NULL, 0, &frame->want, 1);
+    if (guard_is_agents_order(frame->type))
+        hf_grow(&guard->requests, &guard->request_capacity, guard->request_count + 1,
+                sizeof(*guard->requests));
+}
+
+void guard_reserve(struct guard *guard, const struct guard_event *event, struct guard_updates *updates)
+{
+    size_t room;
+
+    if (event->type == GUARD_ON_START)
+        memory_reserve_start(guard, event->orders, event->now);
+    if (event->type == GUARD_ON_ORDER)
+        memory_reserve_order(guard, event->frame);
+    room = guard->room + guard->request_capacity * ROOM_PER_REQUEST;
+    if (updates->capacity < room) {
+        updates->capacity = room + room / 4; /* not twice: all of it is locked in memory */
+        updates->bytes = hf_realloc(updates->bytes, updates->capacity, 1);
+    }
+}
+
+struct guard *guard_new(const struct guard_settings *settings)
+{
+    struct guard *guard = hf_calloc(1, sizeof(*guard));
+
+    guard->settings = *settings;
+    guard->addresses.key_size = sizeof(struct gate_address);
+    guard->spare_vips.item_size = sizeof(struct vip);
+    guard->spare_addresses.item_size = sizeof(struct address);
+    guard->spare_groups.item_size = sizeof(struct group);
+    guard->spare_locks.item_size = sizeof(struct lock);
+    return guard;
+}
+
+void guard_free(struct guard *guard)
+{
+    if (guard == NULL)
+        return;
+    sorted_free(&guard->vips);
+    sorted_free(&guard->addresses);
+    sorted_free(&guard->groups);
+    sorted_free(&guard->locks);
+    spares_free(&guard->spare_vips);
+    spares_free(&guard->spare_addresses);
+    spares_free(&guard->spare_groups);
+    spares_free(&guard->spare_locks);
+    lease_free(guard->lease);
+    lease_updates_free(&guard->lease_updates);
+    free(guard->draft);
+    free(guard->servers);
+    free(guard->timers);
+    free(guard->requests);
+    free(guard->members);
+    free(guard->member_updates);
+    free(guard);
+}

@@ -1,0 +1,178 @@
+/* owner.c - what holdfastd orders: locks, priorities, quorum, hints, its heartbeat; and what becomes of its
+ * locks while it is away. */
+#include "daemon/guard/private.h"
+
+enum { ABSENCE_MS = 10000 };
+
+/* --- locks --- */
+
+static void owner_want(struct guard *guard, const struct guard_want *want, char refusal[TEXT_SIZE])
+{
+    struct lock *lock = sorted_find(&guard->locks, want->lock);
+
+    if (lock == NULL && guard->locks.count >= GUARD_LOCKS_MAX) {
+        snprintf(refusal, TEXT_SIZE, "lock %s: the guard takes part in at most %d locks", want->lock,
+                 GUARD_LOCKS_MAX);
+    } else if (guard->retiring) {
+        snprintf(refusal, TEXT_SIZE, "lock %s: the guard is ending", want->lock);
+    } else if (guard->lease == NULL) {
+        snprintf(refusal, TEXT_SIZE, "lock %s: no lock servers are configured in guard.conf", want->lock);
+    } else if (lock != NULL && lock->group != NULL) {
+        snprintf(refusal, TEXT_SIZE, "lock %s is a VIP's", want->lock);
+    } else {
+        lock = locks_use(guard, want->lock);
+        lock->want = *want;
+        lock->ordered = guard->unsaved = true;
+        locks_want(guard, lock);
+    }
+}
+
+static void owner_unwant(struct guard *guard, const char *name)
+{
+    struct lock *lock = sorted_find(&guard->locks, name);
+
+    if (lock == NULL || !lock->ordered)
+        return;
+    lock->ordered = false;
+    guard->unsaved = true;
+    locks_unwant(guard, lock);
+}
+
+void owner_inherit(struct guard *guard, const struct orders *orders)
+{
+    for (size_t i = 0; i < orders->want_count; i++) {
+        char refusal[TEXT_SIZE];
+
+        owner_want(guard, &orders->wants[i], refusal);
+        /* It may have been lost in between, and holdfastd has to say that it knows.  The number is above all
+         * that were told in this boot. */
+        if (locks_need_drain(guard, &orders->wants[i]))
+            guard->losses = (uint64_t)guard->now;
+    }
+    guard->alive = orders->alive;
+    guard->alive.obeyed = UINT64_MAX; /* until holdfastd speaks, which its limit sees to */
+    guard->alive_at = guard->unattended_since = guard->now;
+}
+
+/* --- absence --- */
+
+/* Since when holdfastd is gone, or silent though connected; that may be still to come, or NEVER. */
+static int64_t owner_absent_since(const struct guard *guard)
+{
+    if (guard->unattended_since != NEVER || guard->alive.limit_ms == 0)
+        return guard->unattended_since;
+    return guard->alive_at + guard->alive.limit_ms * MS;
+}
+
+/* A lock with nothing to drain is a right to decide, which nobody uses here: others may have it. */
+void owner_check_absence(struct guard *guard)
+{
+    if (guard->now - ABSENCE_MS * MS < owner_absent_since(guard))
+        return;
+    for (size_t i = 0; i < guard->locks.count; i++) {
+        struct lock *lock = guard->locks.items[i];
+
+        if (!lock->ordered || !lock->wanted || locks_need_drain(guard, &lock->want))
+            continue;
+        update_log(guard, LOG_WARNING, "lock %s is left to others: holdfastd has not been heard for %d s",
+                   lock->want.lock, ABSENCE_MS / 1000);
+        locks_unwant(guard, lock);
+    }
+}
+
+static void owner_returns(struct guard *guard)
+{
+    for (size_t i = 0; i < guard->locks.count && !guard->retiring; i++) {
+        struct lock *lock = guard->locks.items[i];
+
+        if (lock->ordered && !lock->wanted)
+            locks_want(guard, lock);
+    }
+}
+
+void owner_present(struct guard *guard, bool present)
+{
+    guard->unattended_since = present ? NEVER : guard->now;
+    if (present)
+        owner_returns(guard);
+}
+
+static void owner_alive(struct guard *guard, const struct guard_alive *alive)
+{
+    if (alive->needed != guard->alive.needed || alive->limit_ms != guard->alive.limit_ms)
+        guard->unsaved = true;
+    guard->alive = *alive;
+    guard->alive_at = guard->now;
+    owner_returns(guard);
+}
+
+/* --- VIPs --- */
+
+static void owner_priority(struct guard *guard, const struct vip_priority *order)
+{
+    struct vip *vip = sorted_find(&guard->vips, order->id);
+
+    if (vip == NULL)
+        return;
+    if (vip->given_priority == 0 && order->priority > 0)
+        role_step(guard, vip, ROLE_ON_ADMITTED);
+    if (vip->given_priority != order->priority)
+        guard->unsaved = true;
+    vip->given_priority = order->priority;
+    vip->rank = order->rank;
+    health_check(guard, vip);
+}
+
+static void owner_quorum(struct guard *guard, const struct guard_quorum *quorum)
+{
+    if (quorum->notice_ms != guard->right.notice_ms) {
+        guard->right.notice_ms = quorum->notice_ms;
+        update_tell(guard, NULL, GUARD_RIGHT, &guard->right, sizeof(guard->right));
+    }
+    group_set_quorum(guard, quorum->quorate ? NEVER : 0);
+}
+
+/* A bid for a lock is always safe; without one, only a node that was fenced is certainly silent. */
+static void owner_hint(struct guard *guard, const struct guard_hint *hint)
+{
+    for (size_t i = 0; i < guard->groups.count; i++) {
+        struct group *group = guard->groups.items[i];
+
+        if (group->right == VRRP_RIGHT_LOCK || hint->fenced)
+            family_step(guard, group, NULL, (struct vrrp_event){.type = VRRP_URGE});
+    }
+}
+
+void owner_order(struct guard *guard, const struct guard_event *event)
+{
+    const struct guard_frame *frame = event->frame;
+    char refusal[TEXT_SIZE] = "";
+
+    switch (frame->type) {
+    case GUARD_WANT:
+        owner_want(guard, &frame->want, refusal);
+        break;
+    case GUARD_UNWANT:
+        owner_unwant(guard, frame->want.lock);
+        break;
+    case GUARD_ALIVE:
+        owner_alive(guard, &frame->alive);
+        break;
+    case GUARD_VIP_PRIORITY:
+        owner_priority(guard, &frame->vip_priority);
+        break;
+    case GUARD_QUORUM:
+        owner_quorum(guard, &frame->quorum);
+        break;
+    case GUARD_HINT:
+        owner_hint(guard, &frame->hint);
+        break;
+    default:
+        snprintf(refusal, sizeof(refusal), "a frame of type %u is no order", (unsigned)frame->type);
+        break;
+    }
+    if (refusal[0] == '\0')
+        return;
+    update_log(guard, LOG_WARNING, "%s", refusal);
+    update_tell(guard, &event->client, GUARD_REFUSED, refusal, sizeof(refusal));
+}

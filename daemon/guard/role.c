@@ -1,0 +1,47 @@
+/* role.c - what the cluster wants of a VIP on this node.
+ *
+ * A VIP begins by standing back, so that its first master is the scheduler's choice.  Once it has heard a
+ * master it is a candidate, and the guards move it among themselves. */
+#include "daemon/guard/private.h"
+
+static const struct role_transition {
+    enum role from;
+    enum role_event event;
+    enum role to;
+    const char *why;
+} role_transitions[] = {
+    /* clang-format off */
+    {ROLE_STANDING_BACK, ROLE_ON_PROMOTE,      ROLE_PROMOTED,      "it is to be MASTER"},
+    {ROLE_STANDING_BACK, ROLE_ON_MASTER_HEARD, ROLE_CANDIDATE,     "a master can fall back on it"},
+    {ROLE_STANDING_BACK, ROLE_ON_ADMITTED,     ROLE_CANDIDATE,     "its priority is 0 no longer"},
+    {ROLE_STANDING_BACK, ROLE_ON_STOP,         ROLE_STOPPING,      "it is stopped"},
+    {ROLE_CANDIDATE,     ROLE_ON_PROMOTE,      ROLE_PROMOTED,      "it is to be MASTER"},
+    {ROLE_CANDIDATE,     ROLE_ON_DEMOTE,       ROLE_STANDING_BACK, "another is to be MASTER"},
+    {ROLE_CANDIDATE,     ROLE_ON_STOP,         ROLE_STOPPING,      "it is stopped"},
+    {ROLE_PROMOTED,      ROLE_ON_MASTER_HEARD, ROLE_CANDIDATE,     "another has become MASTER"},
+    {ROLE_PROMOTED,      ROLE_ON_DEMOTE,       ROLE_STANDING_BACK, "another is to be MASTER"},
+    {ROLE_PROMOTED,      ROLE_ON_STOP,         ROLE_STOPPING,      "it is stopped"},
+    /* clang-format on */
+};
+
+void role_step(struct guard *guard, struct vip *vip, enum role_event event)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(role_transitions); i++) {
+        const struct role_transition *transition = &role_transitions[i];
+
+        if (transition->from != vip->role || transition->event != event)
+            continue;
+        update_log(guard, LOG_DEBUG, "VIP %s: %s", vip->config.id, transition->why);
+        vip->role = transition->to;
+        guard->unsaved = true;
+        agenda_touch(guard, vip->group);
+        return;
+    }
+}
+
+bool role_takes_over(const struct vip *vip)
+{
+    int priority = vip->given_priority >= 0 ? vip->given_priority : vip->config.priority;
+
+    return vip->role == ROLE_PROMOTED || (vip->role == ROLE_CANDIDATE && priority != 0);
+}

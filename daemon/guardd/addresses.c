@@ -1,0 +1,417 @@
+/* addresses.c - see addresses.h. */
+#include "daemon/guardd/addresses.h"
+
+#include <net/if.h>
+#include <string.h>
+
+#include "daemon/guard/containers.h"
+#include "lib/log.h"
+
+#define MS INT64_C(1000000)
+#define NEVER INT64_MAX
+
+/* After an address was put back, ms: for switches that were busy, and neighbours that were asleep. */
+static const int announce_after[] = {0, 100, 500, 2000};
+
+struct interface {
+    char name[GUARD_INTERFACE_MAX + 1]; /* the key */
+    unsigned users;
+    struct network_interface found; /* ifindex 0: there is none */
+    bool attached;
+    char fault[GUARD_TEXT_MAX + 1];
+};
+
+struct entry {
+    struct guard_address state; /* begins with the key; as the handler heard it last */
+    struct interface *interface;
+    bool assigned; /* the address may be on the interface */
+    int64_t put_back_at;
+    size_t announcements_left;
+    char fault[GUARD_TEXT_MAX + 1];
+};
+
+struct addresses {
+    struct gate *gate;
+    struct network *network;
+    addresses_handler *handler;
+    void *context;
+    struct sorted entries, interfaces;
+    int64_t announce_at;
+};
+
+/* --- interfaces --- */
+
+static void interface_set_fault(struct interface *interface, const char *text)
+{
+    if (text[0] != '\0' && strncmp(interface->fault, text, GUARD_TEXT_MAX) != 0)
+        hf_warn("%s: %s", interface->name, text);
+    guard_copy(interface->fault, sizeof(interface->fault), text);
+}
+
+/* Takes the gate off, unless it is there under another of its names, too. */
+static void interface_detach(struct addresses *addresses, const struct interface *interface)
+{
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
+
+    for (size_t i = 0; i < addresses->interfaces.count; i++) {
+        const struct interface *other = addresses->interfaces.items[i];
+
+        if (other != interface && other->found.ifindex == interface->found.ifindex)
+            return;
+    }
+    error = gate_detach(addresses->gate, interface->found.ifindex);
+    if (error != NULL)
+        hf_error_log("%s: %s", interface->name, hf_error_text(error));
+}
+
+/* Addresses went with the interface; from one that only has another name now, they are taken. */
+static void interface_leave(struct addresses *addresses, struct interface *interface)
+{
+    int ifindex = interface->found.ifindex;
+    char name[IF_NAMESIZE];
+    bool renamed = if_indextoname((unsigned)ifindex, name) != NULL;
+
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *entry = addresses->entries.items[i];
+
+        if (entry->interface != interface)
+            continue;
+        if (renamed && entry->assigned)
+            hf_error_free(
+                network_unassign(addresses->network, ifindex, &entry->state.address, entry->state.prefix));
+        entry->assigned = false;
+    }
+    interface->attached = false;
+    if (!renamed)
+        return;
+    hf_warn("%s is called %s now", interface->name, name);
+    interface_detach(addresses, interface);
+}
+
+static void interface_attach(struct gate *gate, struct interface *interface)
+{
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
+    char before[GATE_NAME_MAX + 1] = "";
+
+    if (interface->attached) {
+        if (gate_attached(gate, interface->found.ifindex, before))
+            return;
+        if (before[0] != '\0')
+            hf_warn("%s: %s came before the gate; the gate goes first again", interface->name, before);
+        else
+            hf_warn("%s: somebody took the gate off; putting it back", interface->name);
+    }
+    error = gate_attach(gate, interface->found.ifindex, interface->found.link_type);
+    interface->attached = error == NULL;
+    interface_set_fault(interface, hf_error_text(error));
+}
+
+/* Brings the gate to whichever interface has the name now. */
+static void interface_check(struct addresses *addresses, struct interface *interface)
+{
+    struct network_interface found;
+
+    if (!network_find(addresses->network, interface->name, &found))
+        found.ifindex = 0;
+    if (found.ifindex != interface->found.ifindex && interface->found.ifindex != 0)
+        interface_leave(addresses, interface);
+    if (found.ifindex != interface->found.ifindex && found.ifindex != 0)
+        network_keep_neighbours(addresses->network, found.ifindex);
+    interface->found = found;
+    if (found.ifindex == 0)
+        interface_set_fault(interface, "there is no such network interface");
+    else if (gate_mode(addresses->gate) == GATE_USER_SPACE)
+        interface_set_fault(interface, "");
+    else
+        interface_attach(addresses->gate, interface);
+}
+
+static struct interface *interface_use(struct addresses *addresses, const char *name)
+{
+    struct interface *interface = sorted_find(&addresses->interfaces, name);
+
+    if (interface == NULL) {
+        interface = hf_calloc(1, sizeof(*interface));
+        guard_copy(interface->name, sizeof(interface->name), name);
+        sorted_reserve(&addresses->interfaces, 1);
+        sorted_insert(&addresses->interfaces, interface);
+    }
+    interface->users++;
+    if (!interface->attached)
+        interface_check(addresses, interface);
+    return interface;
+}
+
+static void interface_unuse(struct addresses *addresses, struct interface *interface)
+{
+    if (--interface->users > 0)
+        return;
+    if (interface->found.ifindex != 0)
+        interface_detach(addresses, interface);
+    sorted_remove(&addresses->interfaces, interface);
+    free(interface);
+}
+
+/* --- one address --- */
+
+/* Takes the error, which is logged if it is new; NULL clears the fault.  True if there is none. */
+static bool entry_note(struct entry *entry, struct hf_error *error)
+{
+    if (error != NULL && strncmp(entry->fault, hf_error_text(error), GUARD_TEXT_MAX) != 0)
+        hf_error_log("VIP %s: %s", entry->state.id, hf_error_text(error));
+    guard_copy(entry->fault, sizeof(entry->fault), hf_error_text(error));
+    hf_error_free(error);
+    return entry->fault[0] == '\0';
+}
+
+static struct hf_error *entry_error(const struct entry *entry)
+{
+    return hf_error_new(HF_FAILED, "VIP %s: %s", entry->state.id, entry->fault);
+}
+
+static void entry_report(const struct addresses *addresses, struct entry *entry)
+{
+    const struct interface *interface = entry->interface;
+    const char *fault = interface->fault[0] != '\0' ? interface->fault : entry->fault;
+
+    if (entry->state.protected == interface->attached && strcmp(entry->state.fault, fault) == 0)
+        return;
+    entry->state.protected = interface->attached;
+    guard_copy(entry->state.fault, sizeof(entry->state.fault), fault);
+    addresses->handler(addresses->context, &entry->state);
+}
+
+static struct hf_error *entry_arm(struct gate *gate, const struct entry *entry)
+{
+    return gate_arm(gate, &entry->state.address,
+                    entry->state.flags & GUARD_ADDRESS_CLIENTS ? GATE_CLIENTS : 0);
+}
+
+/* VRRP announces an address that arrives, but knows nothing of one that is put back. */
+static void entry_assign(struct addresses *addresses, struct entry *entry, int64_t now)
+{
+    const struct guard_address *state = &entry->state;
+    int ifindex = entry->interface->found.ifindex;
+    bool before = entry->assigned, added = false;
+
+    if (ifindex == 0)
+        return;
+    entry->assigned = true;
+    if (!entry_note(entry,
+                    network_assign(addresses->network, ifindex, &state->address, state->prefix, &added)) ||
+        !before || !added)
+        return;
+    hf_warn("VIP %s: somebody took the address off %s; putting it back", state->id, state->interface);
+    entry->announcements_left = HF_ARRAY_LENGTH(announce_after);
+    entry->put_back_at = addresses->announce_at = now;
+}
+
+/* True if the address is certainly not on the interface. */
+static bool entry_unassign(struct addresses *addresses, struct entry *entry)
+{
+    const struct guard_address *state = &entry->state;
+    int ifindex = entry->interface->found.ifindex;
+
+    entry->announcements_left = 0;
+    if (entry->assigned && ifindex != 0 &&
+        !entry_note(entry, network_unassign(addresses->network, ifindex, &state->address, state->prefix)))
+        return false;
+    entry->assigned = false;
+    return true;
+}
+
+/* True if the kernel's entry is what it was told, or shut. */
+static bool entry_check_gate(struct gate *gate, struct entry *entry)
+{
+    const struct guard_address *state = &entry->state;
+    struct hf_error *error = NULL;
+    struct gate_entry found;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return true;
+    if (!gate_look(gate, &state->address, &found)) {
+        hf_warn("VIP %s: somebody took it out of the gate; putting it back", state->id);
+        error = entry_arm(gate, entry);
+    } else if (found.deadline > (uint64_t)state->until) {
+        hf_warn("VIP %s: its gate was open for longer than its lock; shutting it", state->id);
+    } else {
+        return true;
+    }
+    if (error == NULL)
+        error = gate_open_until(gate, &state->address, state->until);
+    return error == NULL || entry_note(entry, error);
+}
+
+static int64_t entry_announce_at(const struct entry *entry)
+{
+    size_t done = HF_ARRAY_LENGTH(announce_after) - entry->announcements_left;
+
+    return entry->announcements_left == 0 ? NEVER : entry->put_back_at + announce_after[done] * MS;
+}
+
+/* --- updates --- */
+
+void addresses_protect(struct addresses *addresses, const struct guard_address *address, bool inherited)
+{
+    struct entry *entry = sorted_find(&addresses->entries, &address->address);
+    struct interface *before = NULL;
+
+    if (entry == NULL) {
+        entry = hf_calloc(1, sizeof(*entry));
+        entry->state.address = address->address;
+        sorted_reserve(&addresses->entries, 1);
+        sorted_insert(&addresses->entries, entry);
+    } else if (entry_unassign(addresses, entry)) {
+        before = entry->interface; /* one that keeps the address keeps the gate */
+    }
+    entry->state = *address;
+    entry->assigned = inherited;
+    entry_note(entry, entry_arm(addresses->gate, entry));
+    entry->interface = interface_use(addresses, address->interface);
+    if (before != NULL)
+        interface_unuse(addresses, before);
+    entry_report(addresses, entry);
+}
+
+void addresses_unprotect(struct addresses *addresses, const struct gate_address *key)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+
+    if (entry_unassign(addresses, entry)) {
+        entry_note(entry, gate_disarm(addresses->gate, key));
+        interface_unuse(addresses, entry->interface);
+    } else {
+        hf_error_log("VIP %s is kept shut: its address is still on %s", entry->state.id,
+                     entry->state.interface);
+        entry_note(entry, gate_shut(addresses->gate, key));
+    }
+    sorted_remove(&addresses->entries, entry);
+    free(entry);
+}
+
+struct hf_error *addresses_open(struct addresses *addresses, const struct gate_address *key, int64_t until,
+                                int64_t now)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+    struct hf_error *error = gate_open_until(addresses->gate, key, until);
+    bool open = error == NULL || entry_note(entry, error);
+
+    if (open)
+        entry->state.until = until;
+    if (open && (!entry->assigned || entry->fault[0] != '\0'))
+        entry_assign(addresses, entry, now);
+    entry_report(addresses, entry);
+    return open ? NULL : entry_error(entry);
+}
+
+/* Either is enough: a shut gate on the interface, or no address there. */
+struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_address *key)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+    struct hf_error *error = gate_shut(addresses->gate, key);
+    bool shut = error == NULL || entry_note(entry, error);
+    bool gone = entry_unassign(addresses, entry);
+
+    entry->state.until =
+        0; /* also if the gate is open still, or addresses_check() would put the address back */
+    entry_report(addresses, entry);
+    return gone || (shut && entry->interface->attached) ? NULL : entry_error(entry);
+}
+
+void addresses_announce(struct addresses *addresses, const struct gate_address *key, unsigned times,
+                        int64_t now)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+
+    for (unsigned i = 0; i < times && now < entry->state.until; i++)
+        entry_note(entry, network_announce(addresses->network, &entry->interface->found, key));
+    entry_report(addresses, entry);
+}
+
+struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < addresses->interfaces.count; i++)
+        interface_check(addresses, addresses->interfaces.items[i]);
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *entry = addresses->entries.items[i];
+
+        if (!entry_check_gate(addresses->gate, entry) && error == NULL)
+            error = entry_error(entry);
+        if (now < entry->state.until)
+            entry_assign(addresses, entry, now);
+        else
+            entry_unassign(addresses, entry);
+        entry_report(addresses, entry);
+    }
+    return error;
+}
+
+/* --- all of them --- */
+
+const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key)
+{
+    const struct entry *entry = sorted_find(&addresses->entries, key);
+
+    return entry == NULL ? NULL : entry->state.interface;
+}
+
+int64_t addresses_deadline(const struct addresses *addresses)
+{
+    return addresses->announce_at;
+}
+
+void addresses_tick(struct addresses *addresses, int64_t now)
+{
+    addresses->announce_at = NEVER;
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *entry = addresses->entries.items[i];
+
+        if (now >= entry_announce_at(entry)) {
+            entry->announcements_left--;
+            addresses_announce(addresses, &entry->state.address, 1, now);
+        }
+        if (entry_announce_at(entry) < addresses->announce_at)
+            addresses->announce_at = entry_announce_at(entry);
+    }
+}
+
+void addresses_log_stale(const struct addresses *addresses)
+{
+    struct gate_address *armed HF_CLEANUP(hf_freep) = NULL;
+    size_t count = gate_list(addresses->gate, &armed);
+    char text[46];
+
+    for (size_t i = 0; i < count; i++) {
+        if (sorted_find(&addresses->entries, &armed[i]) != NULL)
+            continue;
+        guard_address_text(&armed[i], text);
+        hf_warn("the gate keeps %s shut, which no order names; `holdfast-guard --clear' (while no guard "
+                "runs) opens it",
+                text);
+    }
+}
+
+struct addresses *addresses_new(struct gate *gate, struct network *network, addresses_handler *handler,
+                                void *context)
+{
+    struct addresses *addresses = hf_calloc(1, sizeof(*addresses));
+
+    *addresses = (struct addresses){.gate = gate,
+                                    .network = network,
+                                    .handler = handler,
+                                    .context = context,
+                                    .entries.key_size = sizeof(struct gate_address),
+                                    .announce_at = NEVER};
+    return addresses;
+}
+
+void addresses_free(struct addresses *addresses)
+{
+    if (addresses == NULL)
+        return;
+    sorted_free(&addresses->entries);
+    sorted_free(&addresses->interfaces);
+    free(addresses);
+}

@@ -1,0 +1,46 @@
+/* addresses.h - the addresses that the guard protects, as the kernel has them: their gates, the gate's
+ * programs on their interfaces, and the addresses themselves.  Does what the updates of daemon/guard/guard.h
+ * say, and puts back what others take away.  Times are CLOCK_BOOTTIME, ns. */
+#ifndef GUARDD_ADDRESSES_H
+#define GUARDD_ADDRESSES_H
+
+#include "daemon/guard/guard.h"
+#include "daemon/guardd/gate.h"
+#include "daemon/guardd/network.h"
+
+struct addresses;
+
+/* `protected' or `fault' of one has changed. */
+typedef void addresses_handler(void *context, const struct guard_address *address);
+
+/* gate and network outlive it. */
+struct addresses *addresses_new(struct gate *gate, struct network *network, addresses_handler *handler,
+                                void *context);
+/* Leaves gates and addresses as they are.  NULL is fine. */
+void addresses_free(struct addresses *addresses);
+
+/* First its entry in the gate, then the gate on its interface.  inherited: it may be on that already. */
+void addresses_protect(struct addresses *addresses, const struct guard_address *address, bool inherited);
+
+/* These are for addresses that are protected. */
+void addresses_unprotect(struct addresses *addresses, const struct gate_address *key);
+/* An error if the gate did not open. */
+struct hf_error *addresses_open(struct addresses *addresses, const struct gate_address *key, int64_t until,
+                                int64_t now) HF_MUST_CHECK;
+/* An error unless it is certain that nothing answers for it any more. */
+struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_address *key) HF_MUST_CHECK;
+void addresses_announce(struct addresses *addresses, const struct gate_address *key, unsigned times,
+                        int64_t now);
+
+/* The name of the interface that it is on; NULL if it is not protected.  Borrowed. */
+const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key);
+
+/* Mends what is not as ordered; an error if a gate stays so. */
+struct hf_error *addresses_check(struct addresses *addresses, int64_t now) HF_MUST_CHECK;
+/* An address that was put back is announced a few times: when that is due, and doing it. */
+int64_t addresses_deadline(const struct addresses *addresses);
+void addresses_tick(struct addresses *addresses, int64_t now);
+/* Logs the addresses that an earlier guard armed, and that no order names. */
+void addresses_log_stale(const struct addresses *addresses);
+
+#endif

@@ -1,0 +1,327 @@
+/* events.c - opens what the guard listens to, and turns what that says into events. */
+#include "daemon/guardd/guardd.h"
+
+#include <errno.h>
+#include <net/if.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/random.h>
+#include <sys/signalfd.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lib/log.h"
+
+#define SECOND INT64_C(1000000000)
+
+enum { NAMES_S = 60 /* for the name service, while the machine boots */ };
+
+/* --- clients --- */
+
+/* A VIP is started or promoted with the network as it is now, not as it was at the last check. */
+static void on_order(void *context, uint64_t client, const struct guard_frame *frame)
+{
+    struct guardd *guardd = context;
+    struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
+    struct guard_event event = {.type = GUARD_ON_ORDER, .client = client, .frame = frame};
+    const struct vip_config *vip = NULL;
+
+    if (frame->type == GUARD_VIP_START)
+        vip = &frame->vip;
+    else if (frame->type == GUARD_VIP_PROMOTE)
+        vip = guard_vip(guardd->guard, frame->vip_order.id);
+    if (vip != NULL) {
+        survey_vip(&survey, vip);
+        event.network = &survey.seen;
+    }
+    guardd_step(guardd, event);
+}
+
+static void on_owner(void *context, bool present)
+{
+    guardd_step(context, (struct guard_event){.type = GUARD_ON_OWNER, .present = present});
+}
+
+static void on_client(void *context, uint64_t client)
+{
+    guardd_step(context, (struct guard_event){.type = GUARD_ON_CLIENT, .client = client});
+}
+
+/* --- the network --- */
+
+static void on_link(void *context, struct guard_event event)
+{
+    guardd_step(context, event);
+}
+
+static void on_packet(void *context, const char *interface, const struct vrrp_received *packet)
+{
+    guardd_step(context,
+                (struct guard_event){.type = GUARD_ON_PACKET, .interface = interface, .packet = packet});
+}
+
+static void on_claim(void *context, int ifindex, const struct gate_address *address, const uint8_t mac[6])
+{
+    struct guardd *guardd = context;
+    char name[IF_NAMESIZE];
+
+    if (addresses_interface(guardd->addresses, address) == NULL ||
+        if_indextoname((unsigned)ifindex, name) == NULL || network_is_own_mac(mac))
+        return;
+    guardd_step(guardd, (struct guard_event){
+                            .type = GUARD_ON_CLAIM, .interface = name, .claimed = address, .mac = mac});
+}
+
+static void on_address(void *context, const struct guard_address *address)
+{
+    guardd_step(context, (struct guard_event){.type = GUARD_ON_ADDRESS, .address = address});
+}
+
+static void on_network(void *context, uint32_t events)
+{
+    struct guardd *guardd = context;
+
+    network_drain(guardd->network);
+    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_NETWORK});
+}
+
+/* --- signals --- */
+
+/* Whether the nodes have arranged lock servers since this guard began without any. */
+static bool has_new_servers(const struct guardd *guardd)
+{
+    struct guard_config config;
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
+    bool found;
+
+    if (guardd->config.server_count > 0 || guardd->config.quorum)
+        return false;
+    guard_config_init(&config);
+    error = guard_config_read(guardd->config_path, &config);
+    found = error == NULL && config.is_arranged;
+    guard_config_free(&config);
+    if (error != NULL)
+        hf_error_log("%s", hf_error_text(error));
+    return found;
+}
+
+/* Quorum is no right any more: what is MASTER by it stops, and its gate is shut, before the guard of leases
+ * begins in this one's place. */
+static void begin_anew(struct guardd *guardd)
+{
+    hf_notice("the nodes are lock servers for each other from now on: beginning anew with them");
+    on_order(guardd, 0, &(struct guard_frame){.type = GUARD_QUORUM, .quorum.quorate = false});
+    guardd->ending = guardd->again = true;
+}
+
+static void on_signal(void *context, uint32_t events)
+{
+    struct guardd *guardd = context;
+    struct signalfd_siginfo info;
+
+    if (read(guardd->signals, &info, sizeof(info)) != (ssize_t)sizeof(info))
+        return;
+    switch (info.ssi_signo) {
+    case SIGHUP:
+        if (has_new_servers(guardd))
+            begin_anew(guardd);
+        else
+            links_reload_keys(guardd->links);
+        break;
+    case SIGINT:
+        hf_notice("ending, and giving all locks up");
+        guardd_step(guardd, (struct guard_event){.type = GUARD_ON_RETIRE});
+        break;
+    default:
+        hf_notice("ending; locks run out unless the next guard takes them up");
+        guardd->ending = true;
+        break;
+    }
+}
+
+static sigset_t our_signals(void)
+{
+    sigset_t set;
+
+    sigemptyset(&set);
+    sigaddset(&set, SIGTERM);
+    sigaddset(&set, SIGINT);
+    sigaddset(&set, SIGHUP);
+    return set;
+}
+
+void guardd_block_signals(void)
+{
+    const sigset_t signals = our_signals();
+
+    sigprocmask(SIG_BLOCK, &signals, NULL);
+}
+
+/* --- start and end --- */
+
+static uint64_t random_number(void)
+{
+    uint64_t number = (uint64_t)loop_now() ^ (uint64_t)getpid() << 32;
+
+    if (getrandom(&number, sizeof(number), 0) != (ssize_t)sizeof(number))
+        number ^= (uint64_t)(uintptr_t)&number;
+    return number;
+}
+
+static struct guard *new_guard(const struct guardd *guardd)
+{
+    const struct guard_config *config = &guardd->config;
+    bool kernel = gate_mode(guardd->gate) == GATE_KERNEL;
+    struct guard_settings settings = {
+        .lease = {.servers = config->server_count,
+                  .lease_ms = config->lease_ms,
+                  .drain_ms = config->drain_ms,
+                  .seed = random_number()},
+        .cluster = config->cluster,
+        .quorum_by_name = config->quorum,
+        .gate.kernel = kernel,
+        .watchdog = watchdog_device(guardd->watchdog),
+    };
+
+    memcpy(settings.lease.boot, guardd->boot, sizeof(guardd->boot));
+    for (unsigned i = 0; i < config->server_count; i++)
+        settings.servers[i] = config->servers[i].address;
+    guard_copy(settings.gate.reason, sizeof(settings.gate.reason),
+               kernel ? gate_hook(guardd->gate) : gate_reason(guardd->gate));
+    return guard_new(&settings);
+}
+
+/* A damaged file is none: holdfastd gives its orders again, and gates without one stay shut. */
+static struct orders load_orders(const struct guardd *guardd)
+{
+    const char *path = guardd->config.orders;
+    struct orders orders;
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = orders_load(path, guardd->boot, &orders);
+
+    if (error != NULL) {
+        char *aside HF_CLEANUP(hf_freep) = hf_asprintf("%s.damaged", path);
+
+        rename(path, aside);
+        hf_error_log("%s; set aside as %s", hf_error_text(error), aside);
+    }
+    return orders;
+}
+
+/* With what the last guard of this boot has left: orders, open gates, a running watchdog. */
+static void start_guard(struct guardd *guardd)
+{
+    struct orders orders HF_CLEANUP(orders_clear) = load_orders(guardd);
+    struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
+    int64_t *deadlines HF_CLEANUP(hf_freep) =
+        hf_calloc(orders.vip_count * VIP_ADDRESSES_MAX, sizeof(*deadlines));
+    size_t count = 0;
+
+    for (size_t i = 0; i < orders.vip_count; i++) {
+        survey_vip(&survey, &orders.vips[i]);
+        for (unsigned k = 0; k < orders.vips[i].address_count; k++) {
+            struct gate_entry entry = {0};
+
+            gate_look(guardd->gate, &orders.vips[i].addresses[k].address, &entry);
+            deadlines[count++] = (int64_t)entry.deadline;
+        }
+    }
+    if (watchdog_left_running(guardd->watchdog))
+        hf_error_free(watchdog_feed(guardd->watchdog));
+    guardd->guard = new_guard(guardd);
+    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_START,
+                                             .orders = &orders,
+                                             .deadlines = deadlines,
+                                             .network = &survey.seen});
+    addresses_log_stale(guardd->addresses);
+}
+
+/* The control socket comes first: its lock is what keeps two guards from using one gate. */
+struct hf_error *guardd_open(struct guardd *guardd)
+{
+    static const struct control_hooks hooks = {.order = on_order, .owner = on_owner, .describe = on_client};
+    const sigset_t signals = our_signals();
+    struct guard_config *config = &guardd->config;
+    struct hf_error *error = orders_boot(guardd->boot);
+
+    if (error == NULL)
+        error = loop_new(&guardd->loop);
+    if (error == NULL)
+        error = control_new(guardd->loop, config->socket, &hooks, guardd, &guardd->control);
+    if (error == NULL)
+        error = network_new(&guardd->network);
+    if (error == NULL)
+        error = guard_config_resolve(config, NAMES_S);
+    if (error == NULL)
+        error = links_new(guardd->loop, config, random_number(), on_link, guardd, &guardd->links);
+    if (error != NULL)
+        return error;
+    guardd->signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+    if (guardd->signals < 0)
+        return hf_error_errno(errno, "cannot wait for signals");
+    guardd->gate = gate_open(config->pins);
+    if (gate_mode(guardd->gate) == GATE_USER_SPACE)
+        hf_warn("gate: user space only: %s", gate_reason(guardd->gate));
+    guardd->addresses = addresses_new(guardd->gate, guardd->network, on_address, guardd);
+    guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
+    guardd->sockets = sockets_new(guardd->loop, on_packet, guardd);
+    guardd->probe = probe_new(guardd->loop, on_claim, guardd);
+    loop_watch(guardd->loop, guardd->signals, EPOLLIN, on_signal, guardd);
+    loop_watch(guardd->loop, network_fd(guardd->network), EPOLLIN, on_network, guardd);
+    start_guard(guardd);
+    return NULL;
+}
+
+void guardd_close(struct guardd *guardd)
+{
+    if (guardd->guard != NULL)
+        guardd_step(guardd, (struct guard_event){.type = GUARD_ON_END});
+    control_free(guardd->control);
+    links_free(guardd->links);
+    guard_free(guardd->guard);
+    guard_updates_free(&guardd->updates);
+    addresses_free(guardd->addresses);
+    watchdog_free(guardd->watchdog);
+    gate_close(guardd->gate);
+    network_free(guardd->network);
+    sockets_free(guardd->sockets);
+    probe_free(guardd->probe);
+    loop_free(guardd->loop);
+}
+
+/* --- time --- */
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* The guard ticks once a second and more often, so this needs no deadline of its own. */
+static void look_at_clock(struct guardd *guardd, int64_t now)
+{
+    struct timespec wall;
+
+    if (now < guardd->clock_at)
+        return;
+    guardd->clock_at = now + SECOND;
+    clock_gettime(CLOCK_REALTIME, &wall);
+    guardd_step(guardd,
+                (struct guard_event){.type = GUARD_ON_CLOCK, .wall = wall.tv_sec * SECOND + wall.tv_nsec});
+}
+
+void guardd_run(struct guardd *guardd)
+{
+    while (!guardd->ending && !guard_retired(guardd->guard)) {
+        int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
+
+        loop_once(guardd->loop, earlier(due, guard_deadline(guardd->guard)));
+        now = loop_now();
+        if (now >= guard_deadline(guardd->guard))
+            guardd_step(guardd, (struct guard_event){.type = GUARD_ON_TICK});
+        if (now >= addresses_deadline(guardd->addresses))
+            addresses_tick(guardd->addresses, now);
+        look_at_clock(guardd, now);
+        links_tick(guardd->links, now);
+    }
+}

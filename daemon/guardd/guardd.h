@@ -1,0 +1,77 @@
+/* guardd.h - holdfast-guard, the shell around daemon/guard/: what its own files share.
+ *
+ * events.c turns what sockets, signals and the clock say into events; perform.c steps the guard and carries
+ * out its updates.  Neither decides anything. */
+#ifndef GUARDD_GUARDD_H
+#define GUARDD_GUARDD_H
+
+#include "daemon/guardd/addresses.h"
+#include "daemon/guardd/config.h"
+#include "daemon/guardd/control.h"
+#include "daemon/guardd/links.h"
+#include "daemon/guardd/orders_file.h"
+#include "daemon/guardd/probe.h"
+#include "daemon/guardd/sockets.h"
+#include "daemon/guardd/watchdog.h"
+
+struct guardd {
+    const char *config_path;
+    struct guard_config config;
+    uint8_t boot[FRAME_BOOT_BYTES];
+    struct guard *guard;
+    struct guard_updates updates;
+    bool performing;
+    bool sockets_stale; /* VRRP is heard where no VIP is, or the other way round */
+    struct loop *loop;
+    struct gate *gate;
+    struct network *network;
+    struct addresses *addresses;
+    struct watchdog *watchdog;
+    struct control *control;
+    struct sockets *sockets;
+    struct probe *probe;
+    struct links *links;
+    int signals;
+    int64_t clock_at; /* when the clocks are compared next */
+    bool ending;
+    bool again; /* ending, to begin anew with another configuration */
+};
+
+/* --- survey.c: interfaces as they are now, each asked for once --- */
+
+struct survey {
+    struct network *network;
+    struct guard_network seen;
+    struct guard_interface *interfaces; /* those of seen */
+    size_t capacity;
+};
+
+/* Borrowed until the next one; ifindex 0 if there is none. */
+struct guard_interface *survey_interface(struct survey *survey, const char *name);
+/* The VIP's interface with its addresses, and those that it tracks. */
+void survey_vip(struct survey *survey, const struct vip_config *config);
+void survey_free(struct survey *survey);
+
+/* --- perform.c --- */
+
+/* One event, whose time is filled in, and all that follows from it.  An event that performing causes is
+ * stepped at once, and its updates wait their turn. */
+void guardd_step(struct guardd *guardd, struct guard_event event);
+
+/* --- events.c --- */
+
+/* Before any thread is started. */
+void guardd_block_signals(void);
+struct hf_error *guardd_open(struct guardd *guardd) HF_MUST_CHECK;
+/* Until a signal ends it. */
+void guardd_run(struct guardd *guardd);
+/* Also after guardd_open() has failed. */
+void guardd_close(struct guardd *guardd);
+
+/* --- clear.c --- */
+
+/* Takes away what a guard has left: its addresses and macvlan interfaces, then the gates, then the file of
+ * orders. HF_REFUSED if a guard runs; HF_FAILED if something could not be done: then the gates stay shut. */
+struct hf_error *clear_all(const struct guard_config *config) HF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,32 @@
+/* links.h - the guard's connections (link.h) to all of its lock servers, on its loop. */
+#ifndef GUARDD_LINKS_H
+#define GUARDD_LINKS_H
+
+#include "daemon/guard/guard.h"
+#include "daemon/guardd/config.h"
+#include "daemon/guardd/loop.h"
+
+struct links;
+
+/* One of GUARD_ON_LINK_..., without its time. */
+typedef void links_handler(void *context, struct guard_event event);
+
+/* loop and config outlive it; the servers' names have been resolved.  Nothing connects before links_tick().
+ * *links is the caller's, also with an error. */
+struct hf_error *links_new(struct loop *loop, const struct guard_config *config, uint64_t seed,
+                           links_handler *handler, void *context, struct links **links) HF_MUST_CHECK;
+/* NULL is fine. */
+void links_free(struct links *links);
+
+void links_send(struct links *links, unsigned server, const uint8_t *bytes, size_t length);
+/* With the next links_tick(), so that the handler may call it. */
+void links_reconnect(struct links *links, unsigned server);
+/* Reads keys or certificates anew, for the connections to come. */
+void links_reload_keys(struct links *links);
+
+/* CLOCK_BOOTTIME, ns */
+int64_t links_deadline(const struct links *links);
+/* Does what is due, if anything. */
+void links_tick(struct links *links, int64_t now);
+
+#endif

@@ -1,0 +1,189 @@
+/* perform.c - steps the guard, carries out its updates in their order, and tells it what became of them. */
+#include "daemon/guardd/guardd.h"
+
+#include "lib/log.h"
+
+static void perform_listen(struct guardd *guardd, struct survey *survey, const char *interface,
+                           const struct gate_address *address)
+{
+    int ifindex = survey_interface(survey, interface)->ifindex;
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
+
+    if (ifindex != 0)
+        error = sockets_need(guardd->sockets, interface, ifindex, guard_address_family(address));
+    if (error != NULL)
+        hf_error_log("%s", hf_error_text(error));
+}
+
+/* VRRP is heard on each VIP's interface and on its macvlans, and nowhere else. */
+static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
+{
+    const struct vip_config *vip;
+
+    guardd->sockets_stale = false;
+    sockets_begin(guardd->sockets);
+    for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++) {
+        for (unsigned k = 0; k < vip->address_count; k++) {
+            const struct gate_address *address = &vip->addresses[k].address;
+            const char *interface = addresses_interface(guardd->addresses, address);
+
+            perform_listen(guardd, survey, vip->interface, address);
+            if (interface != NULL)
+                perform_listen(guardd, survey, interface, address);
+        }
+    }
+    sockets_end(guardd->sockets);
+}
+
+static void perform_protect(struct guardd *guardd, struct survey *survey, const struct guard_update *update)
+{
+    const struct guard_address *address = &update->protect.address;
+
+    addresses_protect(guardd->addresses, address, update->protect.inherited);
+    perform_listen(guardd, survey, update->protect.parent, &address->address);
+    perform_listen(guardd, survey, address->interface, &address->address);
+}
+
+static struct hf_error *perform_check(struct guardd *guardd, struct survey *survey)
+{
+    struct hf_error *error = addresses_check(guardd->addresses, loop_now());
+    const struct vip_config *vip;
+
+    for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++)
+        survey_vip(survey, vip);
+    perform_listen_anew(guardd, survey);
+    return error;
+}
+
+static void perform_probe(struct guardd *guardd, const struct gate_address *address)
+{
+    struct network_interface found;
+
+    if (network_find(guardd->network, addresses_interface(guardd->addresses, address), &found))
+        probe_ask(guardd->probe, &found, address);
+}
+
+static struct hf_error *perform_routing(struct network *network, const struct guard_update *update)
+{
+    struct hf_error *error = NULL;
+    struct network_interface found;
+
+    if (update->action == GUARD_DO_RULE)
+        error = network_rule(network, update->routing.add, &update->routing.rule);
+    else if (network_find(network, update->routing.route.interface, &found))
+        error = network_route(network, update->routing.add, found.ifindex, &update->routing.route);
+    return hf_error_wrap(error, "VIP %s", update->routing.vip);
+}
+
+static struct hf_error *perform_macvlan(struct network *network, const struct guard_update *update)
+{
+    struct network_interface parent;
+
+    if (!update->macvlan.add)
+        return network_macvlan_remove(network, update->macvlan.name);
+    if (!network_find(network, update->macvlan.parent, &parent))
+        return hf_error_new(HF_FAILED, "there is no network interface %s", update->macvlan.parent);
+    return network_macvlan_add(network, parent.ifindex, update->macvlan.name, update->macvlan.mac);
+}
+
+static struct hf_error *perform_save(const struct guardd *guardd)
+{
+    struct orders orders HF_CLEANUP(orders_clear) = guard_orders(guardd->guard);
+
+    return orders_save(guardd->config.orders, &orders, guardd->boot);
+}
+
+static struct hf_error *perform(struct guardd *guardd, const struct guard_update *update,
+                                struct survey *survey)
+{
+    switch (update->action) {
+    case GUARD_DO_PROTECT:
+        perform_protect(guardd, survey, update);
+        break;
+    case GUARD_DO_UNPROTECT:
+        addresses_unprotect(guardd->addresses, &update->gate.address);
+        guardd->sockets_stale = true;
+        break;
+    case GUARD_DO_OPEN:
+        return addresses_open(guardd->addresses, &update->gate.address, update->gate.until, loop_now());
+    case GUARD_DO_SHUT:
+        return addresses_shut(guardd->addresses, &update->gate.address);
+    case GUARD_DO_ANNOUNCE:
+        addresses_announce(guardd->addresses, &update->gate.address, update->gate.times, loop_now());
+        break;
+    case GUARD_DO_PROBE:
+        perform_probe(guardd, &update->gate.address);
+        break;
+    case GUARD_DO_CHECK:
+        return perform_check(guardd, survey);
+    case GUARD_DO_ADVERT:
+        return sockets_send(guardd->sockets, update->advert.interface, &update->advert.source,
+                            &update->advert.destination, update->advert.bytes, update->advert.length);
+    case GUARD_DO_ROUTE:
+    case GUARD_DO_RULE:
+        return perform_routing(guardd->network, update);
+    case GUARD_DO_MACVLAN:
+        guardd->sockets_stale = true;
+        return perform_macvlan(guardd->network, update);
+    case GUARD_DO_SEND:
+        links_send(guardd->links, update->link.server, update->link.bytes, update->link.length);
+        break;
+    case GUARD_DO_RECONNECT:
+        links_reconnect(guardd->links, update->link.server);
+        break;
+    case GUARD_DO_FEED:
+        return watchdog_feed(guardd->watchdog);
+    case GUARD_DO_DISARM:
+        return watchdog_stop(guardd->watchdog);
+    case GUARD_DO_SAVE:
+        return perform_save(guardd);
+    case GUARD_DO_TELL:
+        control_tell(guardd->control, &update->news.frame);
+        break;
+    case GUARD_DO_REPLY:
+        control_reply(guardd->control, update->news.client, &update->news.frame);
+        break;
+    case GUARD_DO_LOG:
+        hf_log((uint8_t)update->log.priority, "%s", update->log.text);
+        break;
+    }
+    return NULL;
+}
+
+static void perform_step(struct guardd *guardd, struct guard_event event)
+{
+    event.now = loop_now();
+    guard_reserve(guardd->guard, &event, &guardd->updates);
+    guard_step(guardd->guard, &event, &guardd->updates);
+}
+
+static void perform_and_report(struct guardd *guardd, const struct guard_update *update)
+{
+    struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = perform(guardd, update, &survey);
+
+    if (update->awaited || error != NULL)
+        perform_step(guardd, (struct guard_event){.type = GUARD_ON_RESULT,
+                                                  .update = update,
+                                                  .text = error == NULL ? NULL : hf_error_text(error),
+                                                  .network = &survey.seen,
+                                                  .watchdog = watchdog_device(guardd->watchdog)});
+}
+
+void guardd_step(struct guardd *guardd, struct guard_event event)
+{
+    struct guard_update update;
+
+    perform_step(guardd, event);
+    if (guardd->performing)
+        return;
+    guardd->performing = true;
+    while (guard_updates_take(&guardd->updates, &update))
+        perform_and_report(guardd, &update);
+    guardd->performing = false;
+    if (guardd->sockets_stale) {
+        struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
+
+        perform_listen_anew(guardd, &survey);
+    }
+}

@@ -1,0 +1,47 @@
+/* survey.c - the network as the guard's events have it. */
+#include "daemon/guardd/guardd.h"
+
+#include <string.h>
+
+/* The VIPs on an interface may come before the machine's own addresses. */
+enum { SURVEY_ADDRESSES_MAX = GATE_VIPS_MAX + 128 };
+
+struct guard_interface *survey_interface(struct survey *survey, const char *name)
+{
+    struct guard_interface *interface;
+    struct network_interface found;
+
+    for (size_t i = 0; i < survey->seen.count; i++)
+        if (strcmp(survey->interfaces[i].name, name) == 0)
+            return &survey->interfaces[i];
+    if (!network_find(survey->network, name, &found))
+        found = (struct network_interface){0};
+    hf_grow(&survey->interfaces, &survey->capacity, survey->seen.count + 1, sizeof(*interface));
+    survey->seen.interfaces = survey->interfaces;
+    interface = &survey->interfaces[survey->seen.count++];
+    *interface = (struct guard_interface){.ifindex = found.ifindex, .up = found.up, .carrier = found.carrier};
+    guard_copy(interface->name, sizeof(interface->name), name);
+    return interface;
+}
+
+void survey_vip(struct survey *survey, const struct vip_config *config)
+{
+    struct guard_interface *interface = survey_interface(survey, config->interface);
+
+    if (interface->ifindex != 0 && interface->addresses == NULL) {
+        struct gate_address addresses[SURVEY_ADDRESSES_MAX];
+
+        interface->address_count = network_addresses(interface->name, addresses, SURVEY_ADDRESSES_MAX);
+        interface->addresses = hf_memdup(addresses, interface->address_count * sizeof(*addresses));
+    }
+    for (unsigned i = 0; i < config->track_count; i++)
+        if (config->tracks[i].kind == VIP_TRACK_INTERFACE)
+            survey_interface(survey, config->tracks[i].name);
+}
+
+void survey_free(struct survey *survey)
+{
+    for (size_t i = 0; i < survey->seen.count; i++)
+        free((void *)survey->interfaces[i].addresses);
+    free(survey->interfaces);
+}

@@ -1,0 +1,1000 @@
+/* test_guard.c - which order, lock, packet or interface leads to which updates of the guard, and in which
+ * order. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "tests/guard/rig.h"
+
+static struct rig *rig;
+
+/* What was told last. */
+#define VIP (rig->told[GUARD_VIP_STATE].vip_state)
+#define POOR (rig->told[GUARD_FITNESS].fitness.poor)
+#define LOCK (rig->told[GUARD_LOCK].lock)
+#define ANSWER (rig->told[GUARD_ANSWER].answer)
+#define WATCHDOG (rig->told[GUARD_WATCHDOG].watchdog)
+
+#define ADVERT "advert 100 to 224.0.0.18; "
+#define RESIGN "advert 0 to 224.0.0.18; "
+#define SERVE "open web/1; " ADVERT "announce web/1 5; "
+#define CLAIMED "10.0.0.100 is in use by another machine, with the MAC address 02:00:00:00:00:fa"
+
+/* --- what a story is made of --- */
+
+static int begin(void **state)
+{
+    rig = rig_new();
+    rig_start(rig);
+    return 0;
+}
+
+static int end(void **state)
+{
+    rig_free(rig);
+    return 0;
+}
+
+static void forget(void)
+{
+    hf_buf_reset(&rig->done);
+}
+
+/* Since the last time. */
+#define did(expected) (assert_string_equal(hf_buf_text(&rig->done), expected), forget())
+#define says(text, part) assert_string_equal(strstr(text, part) != NULL ? (part) : (text), part)
+
+static struct gate_address address(const char *text)
+{
+    struct gate_address result;
+
+    assert_null(guard_address_parse(text, &result));
+    return result;
+}
+
+static struct vip_config vip(const char *id, const char *lock)
+{
+    struct vip_config config = {.interface = "eth0",
+                                .version = 3,
+                                .vrid = 51,
+                                .priority = 100,
+                                .flags = VIP_PREEMPT,
+                                .min_ttl = 255,
+                                .interval_us = 100000,
+                                .announce_count = 5,
+                                .announce_again_ms = 5000,
+                                .refresh_ms = 60000,
+                                .refresh_count = 1,
+                                .address_count = 1,
+                                .addresses = {{address("10.0.0.100"), 24}}};
+
+    guard_copy(config.id, sizeof(config.id), id);
+    guard_copy(config.lock, sizeof(config.lock), lock);
+    return config;
+}
+
+static struct vip_config second_vip(const char *id, const char *lock)
+{
+    struct vip_config config = vip(id, lock);
+
+    config.vrid = 52;
+    config.addresses[0].address = address("10.0.0.66");
+    return config;
+}
+
+static void order(struct guard_frame frame)
+{
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_ORDER, .client = 1, .frame = &frame});
+}
+
+static void start(struct vip_config config)
+{
+    assert_null(vip_config_fault(&config));
+    order((struct guard_frame){.type = GUARD_VIP_START, .vip = config});
+}
+
+static void tell(enum guard_frame_type type, const char *id, const char *successor)
+{
+    struct guard_frame frame = {.type = type, .vip_order.wait_ms = 5000};
+
+    guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), id);
+    guard_copy(frame.vip_order.node, sizeof(frame.vip_order.node), successor);
+    order(frame);
+}
+
+static void promote(const char *id)
+{
+    tell(GUARD_VIP_PROMOTE, id, "");
+}
+
+static void prioritise(struct vip_priority priority)
+{
+    order((struct guard_frame){.type = GUARD_VIP_PRIORITY, .vip_priority = priority});
+}
+
+static void quorum(bool quorate)
+{
+    order((struct guard_frame){.type = GUARD_QUORUM, .quorum = {quorate, 500}});
+}
+
+static void heartbeat(struct guard_alive alive)
+{
+    order((struct guard_frame){.type = GUARD_ALIVE, .alive = alive});
+}
+
+static void happen(enum guard_input type)
+{
+    rig_step(rig, (struct guard_event){.type = type});
+}
+
+static void network_changed(void)
+{
+    happen(GUARD_ON_NETWORK);
+    rig_elapse(rig, 50 * MS);
+}
+
+static void hear_on(const char *interface, uint8_t vrid, uint8_t priority, struct gate_address what,
+                    uint8_t version)
+{
+    const struct vrrp_advert advert = {.version = version,
+                                       .family = VRRP_IPV4,
+                                       .vrid = vrid,
+                                       .priority = priority,
+                                       .interval_us = version == 3 ? 100000 : 1000000,
+                                       .count = 1,
+                                       .addresses = {guard_address_to_vrrp(&what)}};
+    uint8_t bytes[VRRP_PACKET_MAX];
+    struct vrrp_received packet = {.source = {VRRP_IPV4, {10, 0, 0, 2}},
+                                   .destination = vrrp_group_address(VRRP_IPV4),
+                                   .ttl = 255,
+                                   .bytes = bytes};
+
+    packet.length = vrrp_encode(&advert, &packet.source, &packet.destination, bytes);
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_PACKET, .interface = interface, .packet = &packet});
+}
+
+static void hear(uint8_t priority)
+{
+    hear_on("eth0", 51, priority, address("10.0.0.100"), 3);
+}
+
+static void claim(struct gate_address claimed)
+{
+    static const uint8_t mac[6] = {2, 0, 0, 0, 0, 0xfa};
+
+    rig_step(rig, (struct guard_event){
+                      .type = GUARD_ON_CLAIM, .interface = "eth0", .claimed = &claimed, .mac = mac});
+}
+
+static void await(enum vrrp_state state)
+{
+    for (int ms = 0; ms < 5000 && VIP.state != state; ms++)
+        rig_elapse(rig, MS);
+    assert_int_equal(VIP.state, state);
+}
+
+static void make_master(const char *lock)
+{
+    start(vip("web", lock));
+    promote("web");
+    await(VRRP_MASTER);
+    forget();
+}
+
+static void make_backup_of_node2(void)
+{
+    rig_rival(rig, "vip/web", true);
+    start(vip("web", "vip/web"));
+    hear(200);
+    forget();
+}
+
+static void do_without_lock_servers(void)
+{
+    rig->settings.lease.servers = 0;
+    rig_start(rig);
+}
+
+/* --- with a lock --- */
+
+static void the_first_master_is_the_one_that_is_promoted(void **state)
+{
+    start(vip("web", "vip/web"));
+    did("protect web/1 10.0.0.100 by vip/web; done; ");
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    assert_true(VIP.stands_back);
+    assert_int_equal(VIP.priority, 0);
+    rig_elapse(rig, 10 * SECOND);
+    did(""); /* silence is no reason */
+    promote("web");
+    did("acquire vip/web; " SERVE "done; ");
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(VIP.token, 7);
+    rig_elapse(rig, 100 * MS);
+    did(ADVERT);
+    promote("web");
+    did("announce web/1 5; done; "); /* it is already, and says so again */
+}
+
+static void a_promotion_that_cannot_be_says_why(void **state)
+{
+    rig_rival(rig, "vip/web", true);
+    rig->cut = true;
+    start(vip("web", "vip/web"));
+    promote("web");
+    rig_elapse(rig, 6 * SECOND);
+    assert_false(ANSWER.done);
+    assert_string_equal(ANSWER.text, "VIP web is not MASTER yet: it has not got the lock vip/web");
+    rig->cut = false;
+    promote("web");
+    rig_elapse(rig, 6 * SECOND);
+    says(ANSWER.text, "which is held by node2");
+    promote("other");
+    says(ANSWER.text, "no VIP other");
+}
+
+static void who_hears_a_master_is_there_to_fall_back_on(void **state)
+{
+    make_backup_of_node2();
+    assert_int_equal(LOCK.state, LEASE_WAITING);
+    assert_false(VIP.stands_back);
+    assert_int_equal(rig->saved.vips[0].flags & VIP_STANDS_BACK, 0);
+    rig_rival(rig, "vip/web", false);
+    did("acquire vip/web; " SERVE);
+}
+
+static void a_planned_move_shuts_releases_and_resigns(void **state)
+{
+    make_master("vip/web");
+    rig_rival(rig, "vip/web", true);
+    tell(GUARD_VIP_DEMOTE, "web", "node2");
+    did("shut web/1; release vip/web to 'node2'; " RESIGN "done; ");
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    assert_true(VIP.stands_back);
+    rig_elapse(rig, 10 * SECOND);
+    assert_int_equal(LOCK.state, LEASE_IDLE); /* not by itself */
+    hear(100);
+    assert_int_equal(LOCK.state, LEASE_WAITING);
+}
+
+static void a_lock_is_kept_while_its_gate_does_not_shut(void **state)
+{
+    make_master("vip/web");
+    rig_rival(rig, "vip/web", true);
+    rig->failing = 1 << GUARD_DO_SHUT;
+    tell(GUARD_VIP_DEMOTE, "web", "node2");
+    rig_elapse(rig, 450 * MS);
+    did(ADVERT ADVERT ADVERT ADVERT);
+    assert_int_equal(LOCK.state, LEASE_CLOSING);
+    rig->failing = 0;
+    rig_elapse(rig, 5 * MS);
+    did("shut web/1; release vip/web to 'node2'; " RESIGN "done; ");
+}
+
+static void lose_the_lock(void)
+{
+    rig->cut = true;
+    await(VRRP_BACKUP);
+}
+
+/* What is lost may be another's: nothing is said, and it queues again. */
+static void a_lost_lock_is_no_resignation(void **state)
+{
+    make_master("vip/web");
+    lose_the_lock();
+    did(ADVERT ADVERT "shut web/1; ");
+    assert_int_equal(LOCK.state, LEASE_WAITING);
+    hear(200);
+    assert_false(VIP.promoted);
+}
+
+static void a_resignation_ends_a_hold_down(void **state)
+{
+    make_master("vip/web");
+    lose_the_lock();
+    forget();
+    hear(0);
+    did("acquire vip/web; ");
+}
+
+static void a_hint_ends_a_hold_down(void **state)
+{
+    make_master("vip/web");
+    lose_the_lock();
+    forget();
+    order((struct guard_frame){.type = GUARD_HINT, .hint = {"node2", true}});
+    did("acquire vip/web; ");
+}
+
+static void stopping_gives_the_lock_up_first(void **state)
+{
+    make_master("vip/web");
+    tell(GUARD_VIP_STOP, "web", "node2");
+    did("shut web/1; release vip/web to 'node2'; " RESIGN "unprotect web/1; done; ");
+    assert_true(VIP.gone);
+    assert_int_equal(LOCK.state, LEASE_IDLE);
+    assert_int_equal(rig->saved.vip_count, 0);
+    tell(GUARD_VIP_STOP, "web", "");
+    did("done; "); /* stopped is stopped */
+}
+
+static void the_owner_says_priorities(void **state)
+{
+    make_backup_of_node2();
+    prioritise((struct vip_priority){"web", 0, 0}); /* a node in standby */
+    assert_int_equal(LOCK.state, LEASE_IDLE);
+    assert_int_equal(rig->saved.vips[0].priority, 0);
+    rig_start(rig);
+    forget();
+    start(vip("web", "vip/web")); /* which is no other configuration */
+    did("done; ");
+    assert_int_equal(VIP.priority, 0);
+    prioritise((struct vip_priority){"web", 150, 3});
+    prioritise((struct vip_priority){"none", 160, 4}); /* of a VIP that is not there */
+    assert_int_equal(LOCK.state, LEASE_WAITING);
+    assert_int_equal(LOCK.want.rank, 3);
+    assert_int_equal(VIP.priority, 150);
+    did("");
+}
+
+static void without_a_carrier_the_lock_is_offered(void **state)
+{
+    const struct guard_interface eth0 = rig->eth[0];
+
+    make_master("vip/web");
+    rig->eth[0].carrier = false;
+    network_changed();
+    did("shut web/1; release vip/web to ''; " RESIGN);
+    assert_int_equal(LOCK.want.rank, 32);
+    assert_string_equal(VIP.fault, "eth0 has no carrier");
+    assert_true(POOR);
+    await(VRRP_MASTER); /* nobody wanted it */
+    did("acquire vip/web; " SERVE);
+    rig->eth[0] = (struct guard_interface){0};
+    network_changed();
+    did("shut web/1; release vip/web to ''; " RESIGN);
+    assert_int_equal(VIP.state, VRRP_FAULT);
+    assert_int_equal(LOCK.state, LEASE_IDLE);
+    rig->eth[0] = eth0;
+    network_changed();
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    assert_int_equal(LOCK.state, LEASE_WAITING);
+    assert_int_equal(LOCK.want.rank, 0);
+}
+
+static void what_is_tracked_has_weight(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_INTERFACE, "eth1", -30};
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_SCRIPT, "check", -5};
+    start(config);
+    promote("web");
+    rig->eth[1].carrier = false;
+    network_changed();
+    order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "check"}});
+    assert_int_equal(VIP.priority, 65);
+    config.tracks[1].weight = -6;
+    start(config); /* the script is still down */
+    assert_int_equal(VIP.track_weight, -36);
+    order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "other"}});
+    says(ANSWER.text, "tracks no script other");
+}
+
+static void a_restarted_guard_goes_on(void **state)
+{
+    make_master("vip/web");
+    rig_start(rig);
+    did("protect web/1 10.0.0.100 by vip/web; acquire vip/web; " ADVERT "announce web/1 5; ");
+    assert_true(VIP.promoted);
+    assert_int_equal(VIP.token, 8);
+    rig->settings.lease.lease_ms = 100; /* with a shorter lease, it shuts earlier */
+    rig->cut = true;
+    rig_start(rig);
+    assert_int_equal(rig->gates[0].until, rig->now + 90 * MS);
+}
+
+/* The same list on all nodes: adverts go to the others in it. */
+static void peers_may_name_this_node(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.peers[config.peer_count++] = address("10.0.0.1");
+    config.peers[config.peer_count++] = address("10.0.0.2");
+    config.peers[config.peer_count++] = address("10.0.0.3");
+    config.has_source4 = true; /* and another node's address is not taken for ours */
+    config.source4 = address("10.0.0.2");
+    start(config);
+    forget();
+    promote("web");
+    did("acquire vip/web; open web/1; advert 100 to 10.0.0.2; advert 100 to 10.0.0.3; announce web/1 5; "
+        "done; ");
+}
+
+static void vips_of_a_group_move_together(void **state)
+{
+    struct vip_config second = second_vip("b", "vip/gate");
+
+    second.routes[second.route_count++].destination = second.addresses[0];
+    start(vip("a", "vip/gate"));
+    start(second);
+    did("protect a/1 10.0.0.100 by vip/gate; done; protect b/1 10.0.0.66 by vip/gate; done; ");
+    promote("a");
+    did("acquire vip/gate; open b/1; open a/1; add route; " ADVERT "announce b/1 5; " ADVERT
+        "announce a/1 5; done; ");
+    tell(GUARD_VIP_STOP, "a", "");
+    did("shut a/1; " RESIGN "unprotect a/1; done; "); /* the rest stays */
+    tell(GUARD_VIP_DEMOTE, "b", "");
+    did("shut b/1; release vip/gate to ''; remove route; " RESIGN "done; ");
+}
+
+/* --- without a lock --- */
+
+/* The gate is open for as long as nobody else takes over: three silent intervals. */
+static void without_a_lock_each_advert_opens_the_gate(void **state)
+{
+    start(vip("web", ""));
+    promote("web");
+    did("protect web/1 10.0.0.100 by none/web; done; ");
+    rig_elapse(rig, 361 * MS);
+    did(SERVE "done; ");
+    rig_elapse(rig, 100 * MS);
+    did(ADVERT);
+    assert_in_range(rig->gates[0].until - rig->now, 200 * MS, 270 * MS);
+    rig_start(rig); /* what a killed guard left open goes on */
+    did("protect web/1 10.0.0.100 by none/web; " ADVERT "announce web/1 5; ");
+    rig->now += 2 * SECOND; /* stopped for longer than that, it listens before it speaks */
+    hear(90);
+    did("shut web/1; ");
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    assert_string_equal(VIP.reason, "its own adverts were overdue: this machine had slept");
+}
+
+static void a_parting_advert_opens_no_gate(void **state)
+{
+    make_master("");
+    hear(200);
+    did("shut web/1; " ADVERT);
+}
+
+static void a_resignation_waits_for_a_gate_that_does_not_shut(void **state)
+{
+    make_master("");
+    rig->failing = 1 << GUARD_DO_SHUT;
+    tell(GUARD_VIP_DEMOTE, "web", "");
+    rig_elapse(rig, 50 * MS);
+    did("");
+    rig->failing = 0;
+    rig_elapse(rig, 5 * MS);
+    did("shut web/1; " RESIGN "done; ");
+}
+
+static void an_orderly_end_resigns(void **state)
+{
+    make_master("");
+    start(second_vip("b", "vip/b"));
+    promote("b");
+    forget();
+    assert_false(guard_retired(rig->guard));
+    happen(GUARD_ON_RETIRE);
+    did("shut b/1; shut web/1; release vip/b to ''; " RESIGN RESIGN);
+    assert_true(guard_retired(rig->guard));
+    assert_int_equal(rig->saved.vip_count, 2);
+}
+
+static void without_lock_servers_quorum_is_the_right(void **state)
+{
+    do_without_lock_servers();
+    start(vip("web", "vip/web"));
+    promote("web");
+    forget();
+    rig_elapse(rig, 3 * SECOND);
+    assert_false(VIP.has_right);
+    quorum(true);
+    rig_elapse(rig, 600 * MS);
+    did(""); /* another one may not have noticed that it lost it */
+    rig_elapse(rig, 100 * MS);
+    did(SERVE "done; ");
+    quorum(false);
+    did("shut web/1; ");
+}
+
+static void inherited_quorum_ends_with_the_inherited_gate(void **state)
+{
+    int64_t until;
+
+    do_without_lock_servers();
+    quorum(true);
+    make_master("vip/web");
+    until = rig->gates[0].until;
+    rig_start(rig);
+    rig_elapse(rig, until - rig->now - 1);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(rig->gates[0].until, until);
+    rig_elapse(rig, 1);
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+}
+
+/* Two nodes bid for a place that the third gave up, and the other one is faster: the agent hears of it long
+ * before its time-out. */
+static void a_promotion_that_another_overtook_is_refused_soon(void **state)
+{
+    int64_t began;
+
+    do_without_lock_servers();
+    quorum(true);
+    start(vip("web", "vip/web"));
+    hear(110);
+    forget();
+    promote("web");
+    for (began = rig->now; rig->done.length == 0 && rig->now < began + 4 * SECOND; hear(110))
+        rig_elapse(rig, 90 * MS);
+    did("refused; ");
+    assert_in_range(rig->now - began, SECOND, SECOND + 200 * MS);
+}
+
+/* --- configurations --- */
+
+/* The numbers are those of every release: its nodes have to find each other. */
+static void a_taken_vrid_is_left(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.vrid = 0;
+    start(config);
+    assert_int_equal(VIP.vrid, 137);
+    assert_true(VIP.vrid_chosen);
+    hear_on("eth0", VIP.vrid, 100, address("10.0.0.55"), 2); /* a stranger, of whatever version */
+    assert_int_equal(VIP.vrid, 238);
+    assert_true(VIP.stands_back);                        /* it was no master of ours */
+    hear_on("eth0", 200, 100, address("10.0.0.100"), 3); /* one of ours has moved further */
+    assert_int_equal(VIP.vrid, 200);
+}
+
+static void a_configured_vrid_stays(void **state)
+{
+    start(vip("web", "vip/web"));
+    hear_on("eth0", 51, 100, address("10.0.0.55"), 3);
+    assert_int_equal(VIP.vrid, 51);
+    says(VIP.fault, "10.0.0.2 uses VRID 51 on eth0 for other addresses");
+}
+
+static void what_does_not_fit_is_refused(void **state)
+{
+    struct vip_config config = vip("web", "vip/web"), other = vip("other", "vip/other");
+
+    start(config);
+    start(other);
+    assert_false(ANSWER.done);
+    says(ANSWER.text, "VRID 51 on eth0 is VIP web's already");
+    other.vrid = 52;
+    start(other);
+    says(ANSWER.text, "its address 10.0.0.100 belongs to VIP web/1 already");
+    other = second_vip("other", "");
+    guard_copy(other.group, sizeof(other.group), "vip/web");
+    start(other);
+    says(ANSWER.text, "with a lock and without");
+    forget();
+    start(config); /* the same again */
+    config.interval_us = 200000;
+    start(config); /* another, and it does not serve */
+    did("done; done; ");
+    start(vip("web", "vip/new"));
+    did("unprotect web/1; protect web/1 10.0.0.100 by vip/new; done; ");
+    promote("web");
+    start(config);
+    says(ANSWER.text, "is MASTER");
+}
+
+static void a_master_is_changed_where_it_is(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    start(second_vip("other", "vip/other"));
+    make_master("vip/web");
+    config.interval_us = 200000;
+    start(config);
+    did(ADVERT "announce web/1 5; done; ");
+    config.addresses[0].address = address("10.0.0.101");
+    start(config);
+    did("unprotect web/1; protect web/1 10.0.0.101 by vip/web; " SERVE "done; ");
+    config.addresses[0].address = address("10.0.0.66");
+    start(config);
+    did("refused; "); /* and it goes on as it was */
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(VIP.addresses[0].address.bytes[15], 101);
+}
+
+static void a_different_configuration_is_said(void **state)
+{
+    make_master("vip/web");
+    hear_on("eth0", 51, 200, address("10.0.0.100"), 2);
+    happen(GUARD_ON_CLIENT);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(VIP.refused, 1);
+    assert_string_equal(VIP.refusal, "from 10.0.0.2: another version of VRRP than the one configured");
+}
+
+static void the_virtual_mac_has_an_interface_of_its_own(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.flags |= VIP_VMAC;
+    rig_rival(rig, "vip/web", true);
+    start(config);
+    did("macvlan hf2.51.4 there 33; protect web/1 10.0.0.100 by vip/web; done; ");
+    hear(200);
+    hear_on("hf2.51.4", 51, 150, address("10.0.0.100"), 3); /* where frames from this MAC address come in */
+    assert_int_equal(VIP.master_priority, 150);
+    rig->failing = 1 << GUARD_DO_MACVLAN;
+    config.vrid = 52;
+    start(config);
+    did("refused; ");
+    rig->failing = 0;
+    tell(GUARD_VIP_STOP, "web", "");
+    did("shut web/1; unprotect web/1; macvlan hf2.51.4 gone 33; done; ");
+}
+
+/* --- other machines --- */
+
+static void what_another_machine_has_is_not_taken(void **state)
+{
+    start(vip("web", "vip/web"));
+    assert_int_equal(rig->counts[GUARD_DO_PROBE], 1);
+    claim(address("10.0.0.100"));
+    assert_string_equal(VIP.fault, ""); /* it may be one of ours, which is heard soon */
+    forget();
+    promote("web");
+    says(ANSWER.text, CLAIMED);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(rig->counts[GUARD_DO_PROBE], 2);
+    assert_int_equal(VIP.state, VRRP_FAULT); /* an answer may be lost */
+    did("refused; ");
+    rig_elapse(rig, 3 * SECOND);
+    did("acquire vip/web; " SERVE); /* it was told to */
+    assert_string_equal(VIP.fault, "");
+}
+
+static void who_takes_over_does_not_ask(void **state)
+{
+    rig_rival(rig, "vip/web", true);
+    start(vip("web", "vip/web"));
+    claim(address("10.0.0.100"));
+    hear(200); /* it was one of ours */
+    rig_elapse(rig, SECOND);
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    claim(address("10.0.0.100"));
+    rig_rival(rig, "vip/web", false);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(rig->counts[GUARD_DO_PROBE], 1);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(rig->counts[GUARD_DO_PROBE], 2);
+    claim(address("10.0.0.100"));
+    assert_int_equal(VIP.state, VRRP_MASTER); /* it stays, and says so */
+    assert_string_equal(VIP.fault, CLAIMED);
+    assert_false(POOR);
+}
+
+/* --- holdfastd, the watchdog, the clock --- */
+
+static void the_right_to_decide_is_left_while_holdfastd_is_away(void **state)
+{
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "cluster"}});
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "rsc/db", .drain_ms = 1000}});
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_OWNER, .present = false});
+    rig_elapse(rig, 9900 * MS);
+    did("acquire cluster; acquire rsc/db; ");
+    rig_elapse(rig, SECOND);
+    did("release cluster to ''; ");
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_OWNER, .present = true});
+    did("acquire cluster; ");
+    happen(GUARD_ON_RETIRE); /* what holdfastd runs under them runs on */
+    assert_true(guard_retired(rig->guard));
+    did("");
+}
+
+/* holdfastd gave it up and wanted it anew while it was not connected: it knows its lock by the serial number.
+ */
+static void a_new_serial_is_news(void **state)
+{
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "cluster", .serial = 1}});
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "cluster", .serial = 2}});
+    assert_int_equal(LOCK.want.serial, 2);
+}
+
+static void have_watchdog(bool can_stop)
+{
+    rig->settings.watchdog =
+        (struct guard_device){.configured = true, .can_stop = can_stop, .timeout_ms = 1000};
+    rig_start(rig);
+}
+
+#define watchdog_is(expected, why)                                                                           \
+    (assert_int_equal(WATCHDOG.mode, GUARD_WATCHDOG_##expected), says(WATCHDOG.reason, why))
+
+static void the_watchdog_is_fed_while_the_heartbeat_is_fresh(void **state)
+{
+    have_watchdog(true);
+    watchdog_is(IDLE, ""); /* never heard of holdfastd: nothing runs */
+    heartbeat((struct guard_alive){.limit_ms = 10});
+    rig_elapse(rig, SECOND);
+    watchdog_is(IDLE, ""); /* silent, but nothing ran when it last spoke */
+    heartbeat((struct guard_alive){.needed = true, .limit_ms = 900});
+    rig_elapse(rig, 900 * MS - 1);
+    watchdog_is(FED, "");
+    rig_elapse(rig, 1);
+    watchdog_is(STARVED, "not been heard for more than its 900 ms");
+    rig_elapse(rig, SECOND);
+    assert_int_equal(rig->counts[GUARD_DO_FEED], 4);
+    heartbeat((struct guard_alive){.limit_ms = 10});
+    watchdog_is(IDLE, "");
+    assert_int_equal(rig->counts[GUARD_DO_DISARM], 1);
+}
+
+static void the_watchdog_starves_while_something_has_not_stopped(void **state)
+{
+    have_watchdog(true);
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "rsc/db", .drain_ms = 1000}});
+    heartbeat((struct guard_alive){.needed = true, .limit_ms = 5000});
+    rig->cut = true;
+    rig_elapse(rig, SECOND);
+    watchdog_is(STARVED, "a lock was lost");
+    heartbeat((struct guard_alive){.needed = true, .limit_ms = 5000, .late = true, .obeyed = 1});
+    watchdog_is(STARVED, "has not stopped yet");
+    heartbeat((struct guard_alive){.needed = true, .limit_ms = 5000, .obeyed = 1});
+    watchdog_is(FED, "");
+    rig->failing = 1 << GUARD_DO_CHECK;
+    rig_elapse(rig, SECOND);
+    watchdog_is(STARVED, "a gate is not as ordered: the kernel refuses");
+    rig->failing = 0;
+    rig_elapse(rig, SECOND);
+    watchdog_is(FED, "");
+    happen(GUARD_ON_END);
+    assert_true(rig->settings.watchdog.running);
+}
+
+static void a_watchdog_that_cannot_be_stopped_is_fed_on(void **state)
+{
+    have_watchdog(false);
+    rig->failing = 1 << GUARD_DO_FEED;
+    heartbeat((struct guard_alive){.needed = true, .limit_ms = 5000});
+    watchdog_is(MISSING, "the kernel refuses");
+    rig->failing = 0;
+    rig_elapse(rig, SECOND);
+    heartbeat((struct guard_alive){.limit_ms = 10});
+    rig_elapse(rig, SECOND);
+    watchdog_is(FED, "does not let it be stopped");
+}
+
+/* By how much the clock is said to have been set. */
+static int64_t clock_after(int64_t ns, int64_t wall)
+{
+    rig->told[GUARD_CLOCK].clock.step = 0;
+    rig->now += ns;
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_CLOCK, .wall = wall});
+    return rig->told[GUARD_CLOCK].clock.step;
+}
+
+static void a_clock_that_is_set_is_noticed(void **state)
+{
+    const int64_t day = 86400 * SECOND;
+
+    assert_int_equal(clock_after(0, day), 0); /* nothing to compare with */
+    assert_int_equal(clock_after(SECOND, day + SECOND), 0);
+    assert_int_equal(clock_after(SECOND, day + 2499 * MS), 0); /* slow looks */
+    assert_int_equal(clock_after(SECOND, 3499 * MS), -day);
+    assert_int_equal(clock_after(SECOND, 4499 * MS), 0);
+    assert_int_equal(clock_after(SECOND, 5999 * MS), 500 * MS);
+    assert_int_equal(clock_after(day, day + 5999 * MS), 0); /* the machine slept */
+}
+
+/* --- what the rig checks by itself, under load --- */
+
+/* The number-th of many, with so many addresses, and half as many of everything else. */
+static struct vip_config numbered_vip(unsigned number, unsigned size)
+{
+    struct vip_config config = vip("", "");
+
+    snprintf(config.id, sizeof(config.id), "%0*u", VIP_ID_MAX, number);
+    snprintf(config.lock, sizeof(config.lock), "vip/%0*u", VIP_ID_MAX, number);
+    config.vrid = 0;
+    config.address_count = (uint8_t)size;
+    config.peer_count = config.route_count = config.rule_count = (uint8_t)(size / 4 * 2);
+    for (unsigned i = 0; i < size; i++) {
+        struct vip_address *one = &config.addresses[i];
+
+        one->address = config.peers[i] = address(i % 2 == 0 ? "10.0.0.2" : "fe80::2");
+        one->address.bytes[13] = (uint8_t)(1 + i);
+        one->address.bytes[14] = (uint8_t)number;
+        config.routes[i / 2].destination = *one;
+        config.rules[i / 2] = (struct vip_rule){.has_to = true, .to = *one, .table = 1};
+    }
+    return config;
+}
+
+static unsigned open_gates(void)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < rig->gate_count; i++)
+        count += rig->now < rig->gates[i].until;
+    return count;
+}
+
+/* Events that concern all VIPs at once. */
+static void shake(unsigned vips, unsigned size)
+{
+    for (unsigned i = 0; i < vips; i++) {
+        start(numbered_vip(i, size));
+        promote(numbered_vip(i, size).id);
+    }
+    assert_int_equal(open_gates(), vips * size);
+    assert_true(rig->reservations >= vips);                  /* so the rig does see the heap */
+    hear_on("eth0", VIP.vrid, 100, address("10.0.0.55"), 3); /* of 255, none is left to move to */
+    happen(GUARD_ON_CLIENT);
+    rig_start(rig);
+    rig_step(rig, (struct guard_event){
+                      .type = GUARD_ON_LINK_FRAME, .bytes = (const uint8_t *)"junk", .length = 4});
+    rig->eth[0].carrier = false;
+    network_changed();
+    assert_int_equal(open_gates(), 0);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), vips * size);
+    rig->cut = true;
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), 0);
+}
+
+static void a_step_allocates_nothing_with_the_most_vips(void **state)
+{
+    shake(255, 1);
+}
+
+static void a_step_allocates_nothing_with_the_largest_vips(void **state)
+{
+    shake(GATE_VIPS_MAX / VIP_ADDRESSES_MAX, VIP_ADDRESSES_MAX);
+}
+
+static unsigned draw(unsigned below)
+{
+    static uint64_t state;
+
+    state = state * UINT64_C(6364136223846793005) + 1;
+    return (unsigned)(state >> 33) % below;
+}
+
+enum { RANDOM_VIPS = 5 };
+
+static void give_any_order(struct vip_config config)
+{
+    static const char *const locks[] = {"", "vip/a", "vip/b"};
+    static const enum guard_frame_type types[] = {GUARD_VIP_PROMOTE, GUARD_VIP_PROMOTE, GUARD_VIP_DEMOTE,
+                                                  GUARD_VIP_STOP};
+
+    guard_copy(config.lock, sizeof(config.lock), locks[draw(3)]);
+    guard_copy(config.group, sizeof(config.group), draw(2) ? "g" : "");
+    guard_copy(config.interface, sizeof(config.interface), rig->eth[draw(2)].name);
+    config.flags |= draw(4) == 0 ? VIP_VMAC : 0;
+    if (draw(3) == 0)
+        start(config);
+    else
+        tell(types[draw(4)], config.id, "");
+}
+
+static void do_anything(void)
+{
+    static const unsigned fallible = 1 << GUARD_DO_SHUT | 1 << GUARD_DO_OPEN | 1 << GUARD_DO_MACVLAN |
+                                     1 << GUARD_DO_ADVERT | 1 << GUARD_DO_ROUTE;
+    unsigned number = draw(RANDOM_VIPS);
+    struct vip_config config = numbered_vip(number, 1 + draw(4));
+
+    config.vrid = (uint8_t)(1 + number);
+    switch (draw(16)) {
+    case 0:
+        rig->failing = draw(2) ? draw(UINT16_MAX) & fallible : 0;
+        break;
+    case 1:
+        rig->cut = draw(4) == 0;
+        quorum(!rig->cut);
+        break;
+    case 2:
+        rig->eth[number % 2].up = draw(6) > 0;
+        rig->eth[number % 2].carrier = draw(6) > 0;
+        happen(GUARD_ON_NETWORK);
+        break;
+    case 3:
+        hear_on("eth0", config.vrid, (uint8_t)(draw(3) * 90), config.addresses[0].address, 3);
+        break;
+    case 4:
+        rig_rival(rig, "vip/a", draw(3) == 0);
+        break;
+    case 5:
+        if (draw(4) == 0)
+            rig_start(rig);
+        else if (draw(2) == 0)
+            claim(config.addresses[0].address);
+        else
+            rig->now += draw(400) * MS; /* asleep */
+        break;
+    case 6:
+    case 7:
+    case 8:
+        rig_elapse(rig, draw(400) * MS);
+        break;
+    default:
+        give_any_order(config);
+        break;
+    }
+}
+
+static void any_story_keeps_the_invariants(void **state)
+{
+    for (int round = 0; round < 40; round++) {
+        end(state);
+        begin(state);
+        if (round % 4 == 0)
+            do_without_lock_servers();
+        for (int i = 0; i < 2000; i++, forget())
+            do_anything();
+        assert_true(rig->counts[GUARD_DO_OPEN] > 0 && rig->counts[GUARD_DO_SHUT] > 0);
+        rig->failing = 0;
+        rig_elapse(rig, 10 * MS);
+        for (unsigned i = 0; i < RANDOM_VIPS; i++)
+            tell(GUARD_VIP_STOP, numbered_vip(i, 1).id, "");
+        assert_null(guard_vip_at(rig->guard, 0));
+    }
+}
+
+#define STORY(name) cmocka_unit_test_setup_teardown(name, begin, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        STORY(the_first_master_is_the_one_that_is_promoted),
+        STORY(a_promotion_that_cannot_be_says_why),
+        STORY(who_hears_a_master_is_there_to_fall_back_on),
+        STORY(a_planned_move_shuts_releases_and_resigns),
+        STORY(a_lock_is_kept_while_its_gate_does_not_shut),
+        STORY(a_lost_lock_is_no_resignation),
+        STORY(a_resignation_ends_a_hold_down),
+        STORY(a_hint_ends_a_hold_down),
+        STORY(stopping_gives_the_lock_up_first),
+        STORY(the_owner_says_priorities),
+        STORY(without_a_carrier_the_lock_is_offered),
+        STORY(what_is_tracked_has_weight),
+        STORY(a_restarted_guard_goes_on),
+        STORY(peers_may_name_this_node),
+        STORY(vips_of_a_group_move_together),
+        STORY(without_a_lock_each_advert_opens_the_gate),
+        STORY(a_parting_advert_opens_no_gate),
+        STORY(a_resignation_waits_for_a_gate_that_does_not_shut),
+        STORY(an_orderly_end_resigns),
+        STORY(without_lock_servers_quorum_is_the_right),
+        STORY(inherited_quorum_ends_with_the_inherited_gate),
+        STORY(a_promotion_that_another_overtook_is_refused_soon),
+        STORY(a_taken_vrid_is_left),
+        STORY(a_configured_vrid_stays),
+        STORY(what_does_not_fit_is_refused),
+        STORY(a_master_is_changed_where_it_is),
+        STORY(a_different_configuration_is_said),
+        STORY(the_virtual_mac_has_an_interface_of_its_own),
+        STORY(what_another_machine_has_is_not_taken),
+        STORY(who_takes_over_does_not_ask),
+        STORY(the_right_to_decide_is_left_while_holdfastd_is_away),
+        STORY(a_new_serial_is_news),
+        STORY(the_watchdog_is_fed_while_the_heartbeat_is_fresh),
+        STORY(the_watchdog_starves_while_something_has_not_stopped),
+        STORY(a_watchdog_that_cannot_be_stopped_is_fed_on),
+        STORY(a_clock_that_is_set_is_noticed),
+        STORY(a_step_allocates_nothing_with_the_most_vips),
+        STORY(a_step_allocates_nothing_with_the_largest_vips),
+        STORY(any_story_keeps_the_invariants),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
