@@ -39,9 +39,9 @@ symbols() { # FLAG ARCHIVE [!MEMBER | MEMBER...]: "member symbol" lines
 }
 
 defined=$({
-    for part in "${core[@]}"; do symbols --defined-only $part; done
-    symbols --defined-only libholdfast.a | grep -vE "^($impure_lib) "
-    symbols --defined-only libschema.a
+    for part in "${core[@]}"; do symbols -gU $part; done
+    symbols -gU libholdfast.a | grep -vE "^($impure_lib) "
+    symbols -gU libschema.a
 } | awk '{print $2}' | sort -u)
 
 # PART: what it needs that it may not.
@@ -59,6 +59,16 @@ for part in "${core[@]}"; do
     fi
     equal "$part" "" "$(needs_of "$part")"
 done
+
+# ARCHIVE: its members, each before those that it calls; fails if they call each other in a circle.
+layers() {
+    awk 'NR == FNR { home[$2] = $1; next } $2 in home { print $1, home[$2] }' \
+        <(symbols -gU "$1") <(symbols -u "$1") | tsort
+}
+
+story "the guard's files"
+check "they call each other in no circle" layers libguard.a
+check "and the check sees their calls" grep -qx gates.o <(layers libguard.a)
 
 story "the check sees what is not pure"
 for symbol in 'send (outbound.o)' 'qb_loop_timer_add (client.o)'; do
