@@ -92,7 +92,7 @@ void configured_write_nodes(struct node *node)
     char id[12];
     size_t head;
 
-    if (node->controller.nodes_written || node->controller.nodes_retry > node->now ||
+    if (node->controller->nodes_written || node->controller->nodes_retry > node->now ||
         !cib_replica_open(node->replica))
         return;
     hf_buf_puts(&change, "<change origin=\"members\">");
@@ -108,7 +108,7 @@ void configured_write_nodes(struct node *node)
         hf_buf_puts(&change, "\"/></create>");
     }
     rename_change(configuration, node->names, node->n_names, &change, log_renamed, node);
-    node->controller.nodes_written = true;
+    node->controller->nodes_written = true;
     if (change.length > head) {
         hf_buf_puts(&change, "</change>");
         node_change(node, TICKET_OWN | OWN_NODES, hf_buf_text(&change), change.length, CIB_ORIGIN_MEMBERS);
@@ -117,8 +117,16 @@ void configured_write_nodes(struct node *node)
     rename_states(node);
 }
 
+void controller_names(struct node *node)
+{
+    if (node->controller != NULL)
+        node->controller->nodes_written = false;
+}
+
 void controller_nodes_refused(struct node *node)
 {
-    node->controller.nodes_written = false;
-    node->controller.nodes_retry = node->now + NODES_RETRY_MS;
+    if (node->controller == NULL)
+        return;
+    node->controller->nodes_written = false;
+    node->controller->nodes_retry = node->now + NODES_RETRY_MS;
 }

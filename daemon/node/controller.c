@@ -15,9 +15,9 @@ enum {
 
 void controller_want(struct node *node, const char *why)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
 
-    if (!controller->active)
+    if (controller == NULL)
         return;
     controller->outdated = true;
     controller->not_before = 0; /* what happened need not wait for a fencing that failed */
@@ -39,28 +39,13 @@ void controller_want(struct node *node, const char *why)
     }
 }
 
-void controller_activate(struct node *node, bool active)
+void controller_activate(struct node *node)
 {
-    struct controller *controller = &node->controller;
-    bool now_active = active && node->is_dc && cib_replica_in_sync(node->replica);
-
-    if (now_active == controller->active)
-        return;
-    planning_drop(controller);
-    controller->active = now_active;
-    controller->planning = false;
-    controller->mirrored = false;
-    controller->discarded = 0;
-    controller->wanted = false;
-    controller->nodes_written = false;
-    controller->marking = false;
-    controller->join_by = 0;
-    controller->n_waiters = 0;
-    controller->n_awaited = 0;
-    recovery_free(controller->recovery);
-    controller->recovery = NULL;
-    vip_forget_told(node);
-    if (now_active) {
+    if (!node->is_dc || !cib_replica_in_sync(node->replica)) {
+        controller_free(HF_STEAL(node->controller));
+    } else if (node->controller == NULL) {
+        node->controller = hf_calloc(1, sizeof(*node->controller));
+        node->controller->recovery = recovery_new();
         fencing_take_over(node);
         controller_want(node, "a new coordinator");
     }
@@ -76,18 +61,17 @@ static bool must_run_again(const struct controller *controller, enum transition_
 
 static void ended(struct node *node, const struct transition_update *update)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct transition_counts counts = transition_counts(controller->walk);
 
-    node_log(node, LOG_NOTICE, "transition %d: %d of %d actions done, %d failed%s%s", controller->number,
+    node_log(node, LOG_NOTICE, "transition %d: %d of %d actions done, %d failed%s%s", node->transition,
              counts.confirmed, counts.total, counts.failed,
              update->reason != NULL ? ", given up because " : "",
              update->reason != NULL ? update->reason : "");
     if (must_run_again(controller, update->then))
         controller->wanted = true;
-    else if (controller->recovery != NULL && recovery_tried(controller->recovery))
+    else if (recovery_tried(controller->recovery))
         controller_want(node, "what had failed was tried again");
-    controller->gave_up = false;
     transition_free(controller->walk);
     controller->walk = NULL;
 }
@@ -96,7 +80,7 @@ static void ended(struct node *node, const struct transition_update *update)
  * therefore only ended when the outermost step is through. */
 void controller_walk(struct node *node, const struct transition_event *event)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct transition_update update = transition_step(controller->walk, event);
     int count = update.n_dispatch;
     HF_CLEANUP(hf_freep)
@@ -139,7 +123,7 @@ static bool must_tell(const struct transition *walk)
 /* What was given up need not wait for a slow agent: the next transition knows what is under way. */
 static void leave_behind(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct transition_counts counts;
 
     if (controller->walk == NULL || transition_then(controller->walk) != TRANSITION_RESTART ||
@@ -153,7 +137,7 @@ static void leave_behind(struct node *node)
     counts = transition_counts(controller->walk);
     node_log(node, LOG_NOTICE,
              "transition %d: %d of %d actions done, %d are under way: the others need not wait",
-             controller->number, counts.confirmed, counts.total, counts.executing);
+             node->transition, counts.confirmed, counts.total, counts.executing);
     transition_free(controller->walk);
     controller->walk = NULL;
     controller->wanted = true;
@@ -183,10 +167,10 @@ static bool has_something_running(const struct status_resource *resources, int c
  * make sure themselves that nothing runs here before they start it; without, it has to have stopped. */
 static void end_lock(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     const struct status_model *status;
 
-    if (!quorum_wastes_lock(node) || controller->plan == NULL || controller->drained == controller->number)
+    if (!quorum_wastes_lock(node) || controller->plan == NULL || controller->drained)
         return;
     status = sched_status(controller->plan);
     if (status->have_quorum)
@@ -198,19 +182,19 @@ static void end_lock(struct node *node)
             controller_want(node, "it must be seen whether all has stopped");
             return;
         }
-        controller->drained = controller->number;
+        controller->drained = true;
         if (has_something_running(status->resources, status->n_resources))
             return;
     }
-    controller->drained = controller->number;
+    controller->drained = true;
     node_send(node, &(struct node_message){.kind = NODE_MESSAGE_DRAINED});
 }
 
 void controller_run(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
 
-    if (!controller->active)
+    if (controller == NULL)
         return;
     if (controller->walk != NULL && transition_deadline(controller->walk) <= node->now) {
         struct transition_event tick = {.type = TRANSITION_TICK, .now = node->now};
@@ -242,10 +226,10 @@ int64_t controller_earliest(int64_t deadline, int64_t at, int64_t now)
 
 int64_t controller_deadline(const struct node *node)
 {
-    const struct controller *controller = &node->controller;
+    const struct controller *controller = node->controller;
     int64_t deadline = INT64_MAX;
 
-    if (!controller->active)
+    if (controller == NULL)
         return INT64_MAX;
     if (controller->walk != NULL) {
         deadline = transition_deadline(controller->walk);
@@ -255,16 +239,16 @@ int64_t controller_deadline(const struct node *node)
                 controller->stale_since + UNKNOWN_MS, node->now);
     } else if (controller->wanted && !controller->planning && !members_awaited(node))
         deadline = next_run(controller);
-    for (size_t i = 0; i < controller->n_away; i++)
-        deadline = controller_earliest(controller_earliest(deadline, controller->away[i].awaited, node->now),
-                                       controller->away[i].deadline, node->now);
+    for (size_t i = 0; i < node->absences.n_away; i++)
+        deadline =
+            controller_earliest(controller_earliest(deadline, node->absences.away[i].awaited, node->now),
+                                node->absences.away[i].deadline, node->now);
     deadline = controller_earliest(deadline, controller->join_by, node->now);
-    deadline = controller_earliest(deadline, controller->takeover_at, node->now);
+    deadline = controller_earliest(deadline, node->absences.takeover_at, node->now);
     deadline = controller_earliest(deadline, vip_moving_until(node), node->now);
     if (quorum_grace(node) < deadline)
         deadline = quorum_grace(node);
-    if (controller->recovery != NULL && controller_idle(node) &&
-        recovery_deadline(controller->recovery) < deadline)
+    if (controller_idle(node) && recovery_deadline(controller->recovery) < deadline)
         deadline = recovery_deadline(controller->recovery);
     if (!controller->nodes_written)
         deadline = controller_earliest(deadline, controller->nodes_retry, node->now);
@@ -277,17 +261,26 @@ int64_t controller_deadline(const struct node *node)
     return deadline;
 }
 
-void controller_free(struct node *node)
+void controller_free(struct controller *controller)
 {
-    struct controller *controller = &node->controller;
-
+    if (controller == NULL)
+        return;
     planning_drop(controller);
     recovery_free(controller->recovery);
     hf_buf_free(&controller->journal);
     free(controller->adopted);
     free(controller->why);
     free(controller->warned);
-    free(controller->away);
     free(controller->waiters);
     free(controller->awaited);
+    for (size_t i = 0; i < controller->n_fencings; i++)
+        free(controller->fencings[i].target);
+    free(controller->fencings);
+    for (size_t i = 0; i < controller->n_moving; i++)
+        free(controller->moving[i].resource);
+    free(controller->moving);
+    for (size_t i = 0; i < controller->n_told; i++)
+        free(controller->told[i].resource);
+    free(controller->told);
+    free(controller);
 }

@@ -4,6 +4,95 @@
 
 #include "daemon/node/private.h"
 
+/* A member that the coordinator has to hear of before it answers a waiter. */
+struct awaited {
+    uint32_t member;
+    struct waiter waiter;
+};
+
+/* An operation of an earlier transition that is an action of the present one, too. */
+struct adopted {
+    char *key; /* of the earlier one */
+    int action;
+};
+
+/* A request for the fencing machine that waits for the end of a struct foreign_run. */
+struct held_request {
+    uint64_t request;
+    char *target;
+    enum fence_action action;
+    int64_t delay_ms;
+};
+
+/* A VIP that a node lost by itself, and that another may be about to take. */
+struct moving {
+    int64_t until;
+    char *resource;
+};
+
+/* What the coordinator has told a node of a VIP. */
+struct told {
+    uint32_t node;
+    char *resource;
+    int priority, rank;
+};
+
+/* All that a node remembers because it coordinates.  It is made, empty, when the node begins to, and freed
+ * when it stops, which it does with every change of the members. */
+struct controller {
+    /* When the scheduler runs */
+    bool wanted;               /* it must */
+    char *why;                 /* what the pending or current run is for */
+    int64_t not_before;        /* ms: after a fencing that failed, unless something else happens */
+    int64_t last_run;          /* ms */
+    int64_t recheck_at;        /* epoch seconds, 0: none */
+    struct recovery *recovery; /* what failed, and when it is tried again */
+
+    /* Its run */
+    bool planning;         /* it runs, for node->transition */
+    bool outdated;         /* something happened since that began */
+    int discarded;         /* plans in a row that were outdated */
+    bool mirrored;         /* the planner's copy is the CIB as it was when the journal began */
+    struct hf_buf journal; /* what happened to the CIB since the last run (planner.h) */
+    char *warned;          /* its warnings that were logged last */
+
+    /* The plan in hand: planning_drop() empties these */
+    struct sched_output *plan;
+    struct transition *walk; /* NULL once it has ended, or was left behind */
+    int64_t stale_since;     /* ms: the walk is given up, and waits for what is under way; 0: it is not */
+    bool acted;              /* it did something: what it failed in may be tried again */
+    bool gave_up;            /* a fencing of it failed so often that this is no reason to run again */
+    bool held;               /* actions wait for an operation that is not one of this transition */
+    bool drained;            /* end_lock() has had its answer */
+    struct adopted *adopted;
+    size_t n_adopted, adopted_capacity;
+
+    /* Within one event */
+    int depth;  /* of steps of the walk within each other */
+    bool over;  /* a step said that the walk has ended */
+    bool check; /* what was adopted may have ended without a result */
+
+    /* Members */
+    int64_t join_by;     /* ms: until then they may be late with their state; 0: none is */
+    bool marking;        /* lost ones are being marked: not applied yet */
+    bool nodes_written;  /* <nodes> has them all, or is about to */
+    int64_t nodes_retry; /* ms: after that was refused */
+    struct held_request *fencings;
+    size_t n_fencings, fencings_capacity;
+
+    /* Clients that wait until the cluster has settled */
+    struct waiter *waiters;
+    size_t n_waiters, waiters_capacity;
+    struct awaited *awaited;
+    size_t n_awaited, awaited_capacity;
+
+    /* VIPs */
+    struct moving *moving;
+    size_t n_moving, moving_capacity;
+    struct told *told;
+    size_t n_told, told_capacity;
+};
+
 /* --- controller.c --- */
 
 /* Steps the transition and does what it says. */

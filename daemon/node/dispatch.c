@@ -23,7 +23,7 @@ static void name_successor(struct node *node, const struct graph_action *action,
 
     if (action->op.resource != NULL && strcmp(action->op.task, "demote") == 0 &&
         operation_param(out, name) == NULL)
-        successor = vip_successor(node->controller.plan, action->op.resource, action->node_name);
+        successor = vip_successor(node->controller->plan, action->op.resource, action->node_name);
     if (successor != NULL)
         operation_add_param(out, name, successor);
 }
@@ -33,7 +33,7 @@ static void send_action(struct node *node, const struct graph_action *action, ui
     struct node_message message = {.kind = NODE_MESSAGE_ACTION, .to = to};
 
     operation_copy(&message.action, &action->op);
-    message.action.transition_key = node_key_make(action->id, sched_graph(node->controller.plan)->id,
+    message.action.transition_key = node_key_make(action->id, sched_graph(node->controller->plan)->id,
                                                   action->op.target_rc, node->config.uuid);
     name_successor(node, action, &message.action);
     node_log(node, LOG_INFO, "%s on %s", action->op.key, action->node_name);
@@ -90,7 +90,7 @@ static void perform_event(struct node *node, const struct graph_action *action, 
 void dispatch_action(struct node *node, const struct graph_action *action)
 {
     const char *id = action->router_node != NULL ? NULL : action->node_id;
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     int64_t to = 0;
 
     if (action->kind == GRAPH_PSEUDO)
@@ -101,7 +101,7 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         hf_parse_int64(id, &to);
     if (action->kind == GRAPH_FENCE) {
         controller->acted = true;
-        fencing_request(node, action, (uint64_t)node->controller.number << 32 | (uint32_t)action->id);
+        fencing_request(node, action, (uint64_t)node->transition << 32 | (uint32_t)action->id);
         return;
     }
     if (!node_is_member(node, (uint32_t)to)) {
@@ -132,7 +132,7 @@ static bool too_many(const struct node *node, int failures)
 
 void controller_fenced(struct node *node, uint64_t request, bool done, int failures)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct transition_event event = {
         .type = TRANSITION_RESULT,
         .now = node->now,
@@ -141,8 +141,13 @@ void controller_fenced(struct node *node, uint64_t request, bool done, int failu
         .status = done ? RUNNER_DONE : RUNNER_ERROR,
     };
 
+    if (controller == NULL)
+        return;
     if (!done)
         controller->not_before = node->now + FENCE_RETRY_MS;
+    if (controller->walk == NULL || (request >> 32) != (uint32_t)node->transition ||
+        transition_state(controller->walk, event.action) != TRANSITION_EXECUTING)
+        return;
     if (!done && too_many(node, failures)) {
         node_log(node, LOG_ERR,
                  "fencing failed %d times in a row (stonith-max-attempts): it is tried again when something "
@@ -150,9 +155,6 @@ void controller_fenced(struct node *node, uint64_t request, bool done, int failu
                  failures);
         controller->gave_up = true;
     }
-    if (controller->walk == NULL || (request >> 32) != (uint32_t)controller->number ||
-        transition_state(controller->walk, event.action) != TRANSITION_EXECUTING)
-        return;
     controller_walk(node, &event);
 }
 
@@ -166,7 +168,7 @@ void controller_confirm(struct node *node, uint32_t from, const struct node_mess
         .text = "its machine is still heard, only its daemon is gone: start holdfastd there",
     };
 
-    if (!node->controller.active)
+    if (node->controller == NULL)
         return;
     if (node_is_heard(node, node_id_by_name(node, message->text))) {
         node_send(node, &refusal);
@@ -178,6 +180,6 @@ void controller_confirm(struct node *node, uint32_t from, const struct node_mess
 
 void controller_shoot(struct node *node, uint32_t from, const struct node_message *message)
 {
-    if (node->controller.active)
+    if (node->controller != NULL)
         fencing_shoot(node, from, message);
 }

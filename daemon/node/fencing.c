@@ -4,7 +4,7 @@
  * The machine lives on the coordinator.  An agent runs where the machine says, which may be another member:
  * its order and result then travel as messages.  A node that was fenced is dead until it joins again: its
  * history and transient attributes go, and it is expected to be down. */
-#include "daemon/node/private.h"
+#include "daemon/node/coordinator.h"
 
 static void perform(struct node *node, const struct fence_updates *updates);
 static void put_record(struct node *node, const struct fence_record *record);
@@ -131,6 +131,7 @@ void fencing_request(struct node *node, const struct graph_action *action, uint6
 {
     const char *what = meta(action, "stonith_action"), *delay = meta(action, "priority_fencing_delay");
     struct held_request held = {.request = request, .target = (char *)action->node_name};
+    struct controller *controller = node->controller;
     int64_t seconds = 0;
 
     if (what == NULL || !fence_action_parse(what, &held.action))
@@ -144,8 +145,9 @@ void fencing_request(struct node *node, const struct graph_action *action, uint6
     node_log(node, LOG_NOTICE, "%s is being fenced already, by order of the coordinator that was lost",
              action->node_name);
     held.target = hf_strdup(held.target);
-    hf_grow(&node->held, &node->held_capacity, node->n_held + 1, sizeof(*node->held));
-    node->held[node->n_held++] = held;
+    hf_grow(&controller->fencings, &controller->fencings_capacity, controller->n_fencings + 1,
+            sizeof(*controller->fencings));
+    controller->fencings[controller->n_fencings++] = held;
 }
 
 void fencing_shoot(struct node *node, uint32_t from, const struct node_message *message)
@@ -210,14 +212,17 @@ static void foreign_clear(struct foreign_run *run)
 /* What waited for the end of a run on target: is done with it, or begins now. */
 static void release_held(struct node *node, const char *target, bool done)
 {
-    for (size_t i = 0; i < node->n_held;) {
-        struct held_request held = node->held[i];
+    struct controller *controller = node->controller;
+
+    for (size_t i = 0; controller != NULL && i < controller->n_fencings;) {
+        struct held_request held = controller->fencings[i];
 
         if (strcmp(held.target, target) != 0) {
             i++;
             continue;
         }
-        memmove(&node->held[i], &node->held[i + 1], (--node->n_held - i) * sizeof(held));
+        memmove(&controller->fencings[i], &controller->fencings[i + 1],
+                (--controller->n_fencings - i) * sizeof(held));
         if (done)
             controller_fenced(node, held.request, true, 0);
         else
@@ -618,7 +623,4 @@ void fencing_end(struct node *node)
     for (size_t i = 0; i < node->n_foreign; i++)
         foreign_clear(&node->foreign[i]);
     free(node->foreign);
-    for (size_t i = 0; i < node->n_held; i++)
-        free(node->held[i].target);
-    free(node->held);
 }

@@ -116,7 +116,7 @@ void lost_planned(struct node *node, const struct sched_output *plan)
 
 bool lost_awaited(const struct node *node)
 {
-    const struct sched_output *plan = node->controller.plan;
+    const struct sched_output *plan = node->controller->plan;
     uint32_t id;
 
     for (const xmlNode *at = NULL; plan != NULL && (at = next_lost(node, at, &id)) != NULL;)

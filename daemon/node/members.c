@@ -13,23 +13,23 @@ enum {
 
 static void remember_away(struct node *node, uint32_t id)
 {
-    struct controller *controller = &node->controller;
+    struct absences *absences = &node->absences;
 
-    for (size_t i = 0; i < controller->n_away; i++)
-        if (controller->away[i].id == id)
+    for (size_t i = 0; i < absences->n_away; i++)
+        if (absences->away[i].id == id)
             return;
-    hf_grow(&controller->away, &controller->away_capacity, controller->n_away + 1, sizeof(*controller->away));
-    controller->away[controller->n_away++] =
+    hf_grow(&absences->away, &absences->away_capacity, absences->n_away + 1, sizeof(*absences->away));
+    absences->away[absences->n_away++] =
         (struct away){.id = id, .awaited = node->now + AWAY_HOLD_MS, .deadline = node->now + AWAY_GRACE_MS};
 }
 
 static void forget_away(struct node *node, uint32_t id)
 {
-    struct controller *controller = &node->controller;
+    struct absences *absences = &node->absences;
 
-    for (size_t i = 0; i < controller->n_away; i++)
-        if (controller->away[i].id == id)
-            controller->away[i--] = controller->away[--controller->n_away];
+    for (size_t i = 0; i < absences->n_away; i++)
+        if (absences->away[i].id == id)
+            absences->away[i--] = absences->away[--absences->n_away];
 }
 
 bool members_left_well(const struct node *node, uint32_t id)
@@ -45,8 +45,8 @@ bool members_left_well(const struct node *node, uint32_t id)
  * lost the lock, or the quorum, and either obeyed or was reset by its watchdog. */
 static void wait_for_takeover(struct node *node, int64_t ms)
 {
-    if (node->controller.takeover_at < node->now + ms)
-        node->controller.takeover_at = node->now + ms;
+    if (node->absences.takeover_at < node->now + ms)
+        node->absences.takeover_at = node->now + ms;
 }
 
 /* Whether a configured node is not here, and did not leave in good order. */
@@ -93,22 +93,19 @@ void controller_view(struct node *node, const struct node_event *event)
         lost_forget(node, event->view.members[i].id);
     }
     /* What a machine runs that was up before this daemon is known only to its own daemon. */
-    for (int i = 0; !node->controller.seen_view && i < event->view.machines; i++)
+    for (int i = 0; !node->absences.seen_view && i < event->view.machines; i++)
         if (!node_is_member(node, event->view.heard[i]))
             remember_away(node, event->view.heard[i]);
-    vip_forget_told(node);
-    node->controller.seen_view = true;
-    node->controller.marking = false;
-    node->controller.outdated = true;
+    node->absences.seen_view = true;
 }
 
 /* The machine of a daemon that is away may go, too: then nothing of it is to be waited for. */
 void controller_machines(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct absences *absences = &node->absences;
 
-    for (size_t i = 0; i < controller->n_away; i++) {
-        uint32_t id = controller->away[i].id;
+    for (size_t i = 0; i < absences->n_away; i++) {
+        uint32_t id = absences->away[i].id;
 
         if (node_is_heard(node, id))
             continue;
@@ -117,7 +114,7 @@ void controller_machines(struct node *node)
         lost_note(node, id);
         if (node->lock.configured && !members_left_well(node, id))
             wait_for_takeover(node, (int64_t)node->lock.lease_ms + node->lock.drain_ms);
-        controller->away[i--] = controller->away[--controller->n_away];
+        absences->away[i--] = absences->away[--absences->n_away];
         controller_want(node, "a machine is not heard any more");
     }
 }
@@ -130,9 +127,9 @@ void controller_expelled(struct node *node, uint32_t id)
 
 static const struct away *find_away(const struct node *node, uint32_t id)
 {
-    for (size_t i = 0; i < node->controller.n_away; i++)
-        if (node->controller.away[i].id == id)
-            return &node->controller.away[i];
+    for (size_t i = 0; i < node->absences.n_away; i++)
+        if (node->absences.away[i].id == id)
+            return &node->absences.away[i];
     return NULL;
 }
 
@@ -232,7 +229,7 @@ void members_mark_lost(struct node *node)
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
     struct hf_buf update = {0};
 
-    if (node->controller.marking)
+    if (node->controller->marking)
         return;
     HF_XML_EACH (state, status, "node_state") {
         const char *id = hf_xml_get_or(state, "id", "");
@@ -254,8 +251,14 @@ void members_mark_lost(struct node *node)
         }
     }
     lost_mark_unknown(node, &update);
-    node->controller.marking = update.length > 0;
+    node->controller->marking = update.length > 0;
     node_status_update(node, &update, TICKET_OWN | OWN_MARK);
+}
+
+void controller_marked(struct node *node)
+{
+    if (node->controller != NULL)
+        node->controller->marking = false;
 }
 
 /* What a member runs is known once it has put its state into the CIB. */
@@ -276,7 +279,7 @@ bool members_published(const struct node *node)
 /* Members get so long to do that; then the others go on without knowing. */
 void members_watch_joining(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
 
     if (members_published(node))
         controller->join_by = 0;
@@ -289,7 +292,7 @@ static bool awaiting_takeover(const struct node *node)
 {
     uint32_t term;
 
-    return node->controller.takeover_at > node->now && !node_fencing_enabled(node) &&
+    return node->absences.takeover_at > node->now && !node_fencing_enabled(node) &&
            quorum_now(node, &term) == CIB_QUORUM_YES && is_missing_any(node);
 }
 
@@ -298,7 +301,7 @@ static bool awaiting_takeover(const struct node *node)
  * node is not configured that must be. */
 bool members_awaited(const struct node *node)
 {
-    const struct controller *controller = &node->controller;
+    const struct controller *controller = node->controller;
 
     if (cib_replica_quorate(node->replica) &&
         configured_lacks_nodes(node)) /* without quorum nothing can be written */
@@ -306,8 +309,8 @@ bool members_awaited(const struct node *node)
     if (!cib_replica_agreed(node->replica) || controller->marking || controller->join_by > node->now ||
         awaiting_takeover(node) || vip_moving_until(node) > node->now || quorum_grace(node) != INT64_MAX)
         return true;
-    for (size_t i = 0; i < controller->n_away; i++)
-        if (controller->away[i].awaited > node->now)
+    for (size_t i = 0; i < node->absences.n_away; i++)
+        if (node->absences.away[i].awaited > node->now)
             return true;
     return false;
 }

@@ -168,7 +168,7 @@ static void take_names(struct node *node, const struct node_event *event)
     node->n_names = (size_t)event->names.count;
     free(node->cluster);
     node->cluster = hf_strdup(event->names.cluster);
-    node->controller.nodes_written = false;
+    controller_names(node);
     executor_publish(node);
 }
 
@@ -195,7 +195,7 @@ static void answer(struct node *node, struct cib_update *update)
         else if (update->client == (TICKET_OWN | OWN_NODES) && update->error != NULL)
             controller_nodes_refused(node);
         else if (update->client == (TICKET_OWN | OWN_MARK))
-            node->controller.marking = false;
+            controller_marked(node);
         else if (update->client == (TICKET_OWN | OWN_STATE) && update->error == NULL)
             node->executor.known = true;
         else if (update->client == (TICKET_OWN | OWN_STATE))
@@ -303,7 +303,7 @@ static void coordinator(struct node *node, cib_member member)
     show_coordinator(node);
     if (is_dc != node->is_dc) {
         node->is_dc = is_dc;
-        controller_activate(node, is_dc);
+        controller_activate(node);
     }
     request_ask_again(node);
 }
@@ -416,7 +416,7 @@ static void perform_update(struct node *node, struct cib_update *update)
     case CIB_UPDATE_OUT_OF_SYNC:
         node->executor.published = node->executor.known = false;
         node->is_dc = false;
-        controller_activate(node, false);
+        controller_activate(node);
         break;
     case CIB_UPDATE_DC:
         coordinator(node, update->member);
@@ -956,7 +956,8 @@ void node_free(struct node *node)
         return;
     effects_clear(node);
     free(node->effects);
-    controller_free(node);
+    controller_free(node->controller);
+    free(node->absences.away);
     executor_free(node);
     metadata_free(node);
     started_free(node);

@@ -15,12 +15,14 @@ void planning_drop(struct controller *controller)
     controller->walk = NULL;
     sched_output_free(controller->plan);
     controller->plan = NULL;
+    controller->stale_since = 0;
+    controller->acted = controller->gave_up = controller->drained = false;
     underway_forget(controller);
 }
 
 static void log_warnings(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct hf_buf all = {0};
     int count;
     const char *const *warnings = sched_warnings(controller->plan, &count);
@@ -38,7 +40,7 @@ static void log_warnings(struct node *node)
  * foresee (date specifications), and for fencing that was given up. */
 static int64_t next_recheck(const struct node *node)
 {
-    int64_t said = sched_next_recheck(node->controller.plan), interval = RECHECK_MS, regular;
+    int64_t said = sched_next_recheck(node->controller->plan), interval = RECHECK_MS, regular;
     const char *given = node_property(node, "cluster-recheck-interval", NULL);
 
     if (given != NULL && !sched_parse_interval(given, &interval))
@@ -50,12 +52,10 @@ static int64_t next_recheck(const struct node *node)
 /* What could not be started for old failures alone is tried again by itself (recovery.h). */
 static void note_failures(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     int count;
     const struct sched_barred *barred = sched_barred(controller->plan, &count);
 
-    if (controller->recovery == NULL)
-        controller->recovery = recovery_new();
     recovery_planned(controller->recovery, barred, count, node->now, node->wall);
 }
 
@@ -63,7 +63,7 @@ void planning_forget_failures(struct node *node)
 {
     struct recovery_due due;
 
-    while (node->controller.recovery != NULL && recovery_next(node->controller.recovery, node->now, &due))
+    while (recovery_next(node->controller->recovery, node->now, &due))
         node_send(node, &(struct node_message){
                             .kind = NODE_MESSAGE_CLEANUP,
                             .to = due.node == NULL ? 0 : node_id_by_name(node, due.node),
@@ -74,7 +74,7 @@ void planning_forget_failures(struct node *node)
 /* Takes a plan over and begins to walk it. */
 static void adopt(struct node *node, struct sched_output *plan, struct hf_error *error)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct transition_event start = {.type = TRANSITION_START, .now = node->now};
 
     planning_drop(controller);
@@ -88,15 +88,13 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     }
     log_warnings(node);
     controller->recheck_at = next_recheck(node);
-    node_log(node, LOG_INFO, "transition %d: %d actions, because %s", controller->number,
+    node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->transition,
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "of an abort" : controller->why);
     note_failures(node);
     lost_planned(node, controller->plan);
     vip_distribute(node, controller->plan);
-    controller->acted = false;
     controller->walk = transition_new(sched_graph(controller->plan));
-    controller->stale_since = 0;
     underway_take_over(node);
     controller_walk(node, &start);
 }
@@ -104,7 +102,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
 /* Has the shell run the scheduler over what the CIB is now, beside this node (planner.h). */
 static void order_plan(struct node *node, const struct sched_input *input)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct planner_job *job = hf_calloc(1, sizeof(*job));
     const struct cib_document *document = cib_replica_document(node->replica);
 
@@ -115,7 +113,7 @@ static void order_plan(struct node *node, const struct sched_input *input)
     controller->mirrored = true;
     controller->planning = true;
     controller->outdated = false;
-    job->number = (uint64_t)controller->number;
+    job->number = (uint64_t)node->transition;
     job->input = *input;
     job->configuration = cib_document_configuration_digest(document);
     job->status = cib_document_status_digest(document);
@@ -127,14 +125,14 @@ static void order_plan(struct node *node, const struct sched_input *input)
 /* Where changes come faster than plans, every plan would be thrown away: then one is made while all wait. */
 void planning_run(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct sched_input input = {
         .now = node->wall,
         .utc_offset = node->utc_offset,
-        .transition_id = ++controller->number,
+        .transition_id = ++node->transition,
         .under_way = true,
         .frozen = quorum_is_blind(node),
-        .steady = controller->recovery != NULL && recovery_trying(controller->recovery),
+        .steady = recovery_trying(controller->recovery),
     };
     struct sched_output *plan = NULL;
     struct hf_error *error;
@@ -152,9 +150,9 @@ void planning_run(struct node *node)
 
 void controller_planned(struct node *node, struct planner_result *result)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
 
-    if (!controller->active || !controller->planning || result->number != (uint64_t)controller->number) {
+    if (controller == NULL || !controller->planning || result->number != (uint64_t)node->transition) {
         planner_result_clear(result); /* this node did not coordinate all the while */
         return;
     }
@@ -174,16 +172,18 @@ void controller_planned(struct node *node, struct planner_result *result)
 
 void controller_applied(struct node *node, const struct cib_update *update)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
 
-    if (controller->active && update->configuration &&
+    if (controller == NULL)
+        return;
+    if (update->configuration &&
         (configured_lacks_nodes(node) ||
          rename_wanted(cib_document_configuration(cib_replica_document(node->replica)), node->names,
                        node->n_names)))
         controller->nodes_written = false;
-    if (update->configuration && controller->recovery != NULL)
+    if (update->configuration)
         recovery_changed(controller->recovery, node->now);
-    if (!controller->active || !controller->mirrored)
+    if (!controller->mirrored)
         return;
     if (update->configuration)
         planner_journal_change(&controller->journal, update->bytes.data, update->bytes.length);
@@ -195,6 +195,8 @@ void controller_applied(struct node *node, const struct cib_update *update)
 
 void controller_replaced(struct node *node)
 {
-    node->controller.mirrored = false;
-    hf_buf_reset(&node->controller.journal);
+    if (node->controller == NULL)
+        return;
+    node->controller->mirrored = false;
+    hf_buf_reset(&node->controller->journal);
 }

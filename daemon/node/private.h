@@ -48,12 +48,6 @@ struct waiter {
     uint64_t ticket;
 };
 
-/* A member that the coordinator has to hear of before it answers a waiter. */
-struct awaited {
-    uint32_t member;
-    struct waiter waiter;
-};
-
 /* What a client asked and the coordinator must answer. */
 struct question {
     enum node_message_kind kind; /* NODE_MESSAGE_SETTLE, CONFIRM, SHOOT or MOVE */
@@ -80,14 +74,6 @@ struct foreign_run {
     enum fence_action action;
 };
 
-/* A request for the fencing machine that waits for the end of such a run. */
-struct held_request {
-    uint64_t request;
-    char *target;
-    enum fence_action action;
-    int64_t delay_ms;
-};
-
 /* An operator who wants a node fenced, and waits for the verdict. */
 struct shooter {
     uint64_t request; /* in the fencing machine */
@@ -111,51 +97,12 @@ struct lost_machine {
     int64_t since; /* ms */
 };
 
-/* An operation of an earlier transition that is an action of the present one, too. */
-struct adopted {
-    char *key; /* of the earlier one */
-    int action;
-};
-
-struct controller {
-    bool active;
-    bool wanted;        /* the scheduler must run */
-    int64_t not_before; /* ms: after a fencing that failed, unless something else happens */
-    int64_t last_run;   /* ms */
-    int64_t recheck_at; /* epoch seconds, 0: none */
-    int number;         /* of the last transition */
-    int drained;        /* the transition after which end_lock() had its answer */
-    struct sched_output *plan;
-    struct transition *walk;
-    int depth;           /* of steps of the walk within each other */
-    bool over;           /* a step said that the walk has ended */
-    int64_t stale_since; /* ms: the walk is given up, and waits for what is under way; 0: it is not */
-    struct adopted *adopted;
-    size_t n_adopted, adopted_capacity;
-    bool check;              /* what was adopted may have ended without a result */
-    bool held; /* actions wait for an operation that is not one of the present transition */
-    char *why;           /* what the pending or current run is for */
-    char *warned;        /* the scheduler's warnings that were logged last */
-    int64_t join_by;     /* ms: until then members may be late with their state; 0: none is */
+/* Every member keeps count of who is missing, so that the next coordinator does not begin to wait anew. */
+struct absences {
     bool seen_view;      /* since this daemon began */
     int64_t takeover_at; /* ms: until then what a lost machine ran may run there still */
     struct away *away;
     size_t n_away, away_capacity;
-    struct waiter *waiters;
-    size_t n_waiters, waiters_capacity;
-    struct awaited *awaited;
-    size_t n_awaited, awaited_capacity;
-    bool marking;          /* lost members are being marked: not applied yet */
-    bool acted;            /* the present transition did something: what it failed in may be tried again */
-    bool gave_up;          /* fencing failed so often that its next failure is no reason to run again */
-    bool planning;         /* the scheduler runs, for the transition called number */
-    bool outdated;         /* something happened since that began */
-    int discarded;         /* plans in a row that were outdated */
-    bool mirrored;         /* the planner's copy is the CIB as it was when the journal began */
-    struct hf_buf journal; /* what happened to the CIB since the last run (planner.h) */
-    struct recovery *recovery; /* what failed, and when it is tried again */
-    bool nodes_written;
-    int64_t nodes_retry;
 };
 
 struct executor {
@@ -249,7 +196,9 @@ struct node {
     int64_t leave_by; /* ms: leaves even if not told to */
 
     struct measures measures;
-    struct controller controller;
+    struct controller *controller; /* NULL unless this node coordinates */
+    int transition;                /* the last one's number: this daemon gives none twice */
+    struct absences absences;
     struct executor executor;
     struct started *started; /* what the resources here were started with */
     struct looking *looking; /* probes that are under way */
@@ -279,8 +228,6 @@ struct node {
     uint64_t shots; /* asked for by operators so far */
     struct foreign_run *foreign;
     size_t n_foreign, foreign_capacity;
-    struct held_request *held;
-    size_t n_held, held_capacity;
     struct fencing_record *records;
     size_t n_records, records_capacity;
 };
@@ -492,7 +439,8 @@ int64_t audit_deadline(const struct node *node);
 
 /* --- controller.c --- */
 
-void controller_activate(struct node *node, bool active);
+/* Makes node->controller, or frees it, as node->is_dc says.  Any member may call the others. */
+void controller_activate(struct node *node);
 /* The scheduler must run, because of why; what is under way is given up. */
 void controller_want(struct node *node, const char *why);
 void controller_view(struct node *node, const struct node_event *event);
@@ -503,6 +451,10 @@ void controller_status_applied(struct node *node, const void *update, size_t len
 void controller_applied(struct node *node, const struct cib_update *update);
 /* The CIB is another one. */
 void controller_replaced(struct node *node);
+/* corosync.conf names other nodes. */
+void controller_names(struct node *node);
+/* The marks of lost members are in the CIB, or were refused. */
+void controller_marked(struct node *node);
 /* What this node wanted to add to <nodes> was refused. */
 void controller_nodes_refused(struct node *node);
 /* The scheduler has run. Takes what is in result. */
@@ -526,7 +478,8 @@ void controller_drop_transient(struct node *node, const char *id, struct hf_buf 
 /* Runs what is due; called at the end of every step. */
 void controller_run(struct node *node);
 int64_t controller_deadline(const struct node *node);
-void controller_free(struct node *node);
+/* NULL is fine. */
+void controller_free(struct controller *controller);
 
 /* --- fencing.c --- */
 
@@ -685,8 +638,6 @@ void troubles_publish_again(struct node *node);
 void vip_priority(struct node *node, const struct node_message *message);
 /* Tells the nodes what the plan makes of their VIPs' priorities, as far as it changed. */
 void vip_distribute(struct node *node, const struct sched_output *plan);
-/* Everything has to be told again. */
-void vip_forget_told(struct node *node);
 /* The node where the plan wants a VIP that is demoted on node from; NULL if nowhere. */
 const char *vip_successor(const struct sched_output *plan, const char *resource, const char *from);
 /* The coordinator saw an operation of a resource. */

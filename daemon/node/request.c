@@ -50,7 +50,7 @@ static void query_node(struct node *node, uint64_t client)
                   node->executor.attached ? "true" : "false", node->leaving ? "true" : "false");
     if (node->is_dc)
         hf_buf_printf(&text, " settled=\"%s\" transition=\"%d\"", node_settled(node) ? "true" : "false",
-                      node->controller.number);
+                      node->transition);
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");

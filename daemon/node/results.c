@@ -23,7 +23,7 @@ static bool next_failcount(const struct node *node, const char *task, int64_t in
                            int64_t *next)
 {
     const struct sched_graph *graph =
-        node->controller.plan == NULL ? NULL : sched_graph(node->controller.plan);
+        node->controller->plan == NULL ? NULL : sched_graph(node->controller->plan);
     const char *offset = NULL;
 
     if (interval == 0 && strcmp(task, "start") == 0)
@@ -65,7 +65,7 @@ static void count_failure(struct node *node, const char *node_id, const char *re
  * number there. */
 static bool is_mine(const struct node *node, const char *text, struct node_key *key)
 {
-    const struct controller *controller = &node->controller;
+    const struct controller *controller = node->controller;
 
     if (underway_action(node, text, &key->action))
         return true;
@@ -128,7 +128,7 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
         break;
     case CIB_STATUS_NODE:
         controller_want(node, "the state of a node changed");
-        node->controller.check = true;
+        node->controller->check = true;
         break;
     case CIB_STATUS_ATTRIBUTE:
         if (withheld_is(seen->name) ||
@@ -147,11 +147,11 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
 
 void controller_status_applied(struct node *node, const void *update, size_t length)
 {
-    if (!node->controller.active)
+    if (node->controller == NULL)
         return;
-    node->controller.check = false;
+    node->controller->check = false;
     cib_status_update_each(update, length, status_seen, node);
-    if (node->controller.check)
+    if (node->controller->check)
         underway_check(node);
 }
 
@@ -159,7 +159,7 @@ void controller_done(struct node *node, const struct node_message *message)
 {
     struct node_key key;
 
-    if (!node->controller.active || !node_key_parse(message->key, &key) || !is_mine(node, message->key, &key))
+    if (node->controller == NULL || !node_key_parse(message->key, &key) || !is_mine(node, message->key, &key))
         return;
 
     struct transition_event event = {.type = TRANSITION_RESULT,

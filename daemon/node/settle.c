@@ -9,9 +9,9 @@ static bool same_waiter(const struct waiter *one, const struct waiter *other)
 /* Whether all that members had to say when this was asked has been said. */
 static bool heard_of_all(struct node *node, const struct waiter *waiter)
 {
-    for (size_t i = 0; i < node->controller.n_awaited; i++)
-        if (same_waiter(&node->controller.awaited[i].waiter, waiter) &&
-            node_is_member(node, node->controller.awaited[i].member))
+    for (size_t i = 0; i < node->controller->n_awaited; i++)
+        if (same_waiter(&node->controller->awaited[i].waiter, waiter) &&
+            node_is_member(node, node->controller->awaited[i].member))
             return false;
     return true;
 }
@@ -25,7 +25,7 @@ static void await_nobody(struct controller *controller, const struct waiter *wai
 
 void settle_answer(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     size_t kept = 0;
 
     if (controller->n_waiters == 0 || !node_settled(node))
@@ -49,9 +49,9 @@ void settle_answer(struct node *node)
 
 bool controller_idle(const struct node *node)
 {
-    const struct controller *controller = &node->controller;
+    const struct controller *controller = node->controller;
 
-    if (!controller->active || controller->wanted || controller->planning || controller->walk != NULL ||
+    if (controller == NULL || controller->wanted || controller->planning || controller->walk != NULL ||
         controller->held || members_awaited(node) || !node->executor.published ||
         !cib_replica_idle(node->replica) || started_searching(node))
         return false;
@@ -65,10 +65,10 @@ bool node_settled(const struct node *node)
 
 void controller_settle(struct node *node, uint32_t from, uint64_t ticket)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct waiter waiter = {from, ticket};
 
-    if (!controller->active)
+    if (controller == NULL)
         return;
     for (size_t i = 0; i < controller->n_waiters; i++)
         if (same_waiter(&controller->waiters[i], &waiter))
@@ -87,9 +87,11 @@ void controller_settle(struct node *node, uint32_t from, uint64_t ticket)
 
 void controller_caught_up(struct node *node, uint32_t member, const struct node_message *message)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct waiter waiter = {(uint32_t)message->rc, message->ticket};
 
+    if (controller == NULL)
+        return;
     for (size_t i = controller->n_awaited; i-- > 0;)
         if (controller->awaited[i].member == member && same_waiter(&controller->awaited[i].waiter, &waiter))
             controller->awaited[i] = controller->awaited[--controller->n_awaited];

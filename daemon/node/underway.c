@@ -136,14 +136,14 @@ static void compare(const struct pendings *all, const struct graph_action *actio
 /* Its result was due long ago: it is asked for anew. */
 static bool is_lost(const struct node *node, const struct pending *one, const struct graph_action *action)
 {
-    int64_t limit = action->op.timeout_ms + sched_graph(node->controller.plan)->cluster_delay_ms;
+    int64_t limit = action->op.timeout_ms + sched_graph(node->controller->plan)->cluster_delay_ms;
 
     return one->since > 0 && (node->wall - one->since) * 1000 > limit;
 }
 
 static void await(struct node *node, const struct pending *one)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
 
     transition_adopt(controller->walk, one->same->id, node->now);
     hf_grow(&controller->adopted, &controller->adopted_capacity, controller->n_adopted + 1,
@@ -159,18 +159,18 @@ static void place(struct node *node, const struct pendings *all, const struct gr
         if (is_next(one) && one->same == action) {
             await(node, one);
         } else if (!is_next(one) && one->interval_ms == 0 && strcmp(action->op.task, "notify") != 0) {
-            transition_hold(node->controller.walk, action->id);
-            node->controller.held = true;
+            transition_hold(node->controller->walk, action->id);
+            node->controller->held = true;
         }
     }
 }
 
 void underway_take_over(struct node *node)
 {
-    const struct sched_graph *graph = sched_graph(node->controller.plan);
+    const struct sched_graph *graph = sched_graph(node->controller->plan);
     struct pendings all = find_pending(node);
 
-    underway_forget(&node->controller);
+    underway_forget(node->controller);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
         compare(&all, &graph->actions[i]);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
@@ -188,7 +188,7 @@ void underway_forget(struct controller *controller)
 
 bool underway_action(const struct node *node, const char *key, int *action)
 {
-    const struct controller *controller = &node->controller;
+    const struct controller *controller = node->controller;
 
     for (size_t i = 0; controller->walk != NULL && i < controller->n_adopted; i++)
         if (strcmp(controller->adopted[i].key, key) == 0 &&
@@ -219,7 +219,7 @@ bool underway_is_known(const struct node *node)
     const struct graph_action *action;
     bool known = true;
 
-    for (int i = 0; known && (action = transition_under_way(node->controller.walk, i)) != NULL; i++)
+    for (int i = 0; known && (action = transition_under_way(node->controller->walk, i)) != NULL; i++)
         known = is_seen(node, &all, action);
     free(all.list);
     return known;
@@ -235,7 +235,7 @@ static bool is_pending(const struct pendings *all, const char *key)
 
 void underway_check(struct node *node)
 {
-    struct controller *controller = &node->controller;
+    struct controller *controller = node->controller;
     struct pendings all = {0};
     int action;
 

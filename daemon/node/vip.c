@@ -24,7 +24,7 @@
  * and their guards make VRRP priorities of it. */
 #include <stdio.h>
 
-#include "daemon/node/private.h"
+#include "daemon/node/coordinator.h"
 #include "daemon/sched/history.h"
 
 enum {
@@ -66,19 +66,6 @@ struct doubt {
     struct operation_result result;
 };
 
-/* A VIP that a node lost by itself, and that another may be about to take. */
-struct moving {
-    int64_t until;
-    char *resource;
-};
-
-/* What the coordinator has told a node. */
-struct told {
-    uint32_t node;
-    char *resource;
-    int priority, rank;
-};
-
 struct vips {
     bool expected; /* there is a guard to be heard */
     bool attached;
@@ -88,10 +75,6 @@ struct vips {
     size_t n, capacity;
     struct doubt *doubts;
     size_t n_doubts, doubts_capacity;
-    struct moving *moving;
-    size_t n_moving, moving_capacity;
-    struct told *told;
-    size_t n_told, told_capacity;
     char *attributes; /* of this node, as they were last; NULL: not known yet */
     bool quorum_given; /* the guard was told that this node is quorate */
 };
@@ -669,7 +652,7 @@ static bool is_vip(const struct sched_promotion *promotion)
 
 static void tell(struct node *node, const struct sched_promotion *promotion, int priority, int rank)
 {
-    struct vips *vips = node->vips;
+    struct controller *controller = node->controller;
     struct told *told = NULL;
     uint32_t to = node_id_by_name(node, promotion->node);
     struct node_message message = {.kind = NODE_MESSAGE_PRIORITY,
@@ -678,12 +661,13 @@ static void tell(struct node *node, const struct sched_promotion *promotion, int
                                    .rc = priority,
                                    .status = rank};
 
-    for (size_t i = 0; i < vips->n_told && told == NULL; i++)
-        if (vips->told[i].node == to && strcmp(vips->told[i].resource, promotion->resource) == 0)
-            told = &vips->told[i];
+    for (size_t i = 0; i < controller->n_told && told == NULL; i++)
+        if (controller->told[i].node == to && strcmp(controller->told[i].resource, promotion->resource) == 0)
+            told = &controller->told[i];
     if (told == NULL) {
-        hf_grow(&vips->told, &vips->told_capacity, vips->n_told + 1, sizeof(*vips->told));
-        told = &vips->told[vips->n_told++];
+        hf_grow(&controller->told, &controller->told_capacity, controller->n_told + 1,
+                sizeof(*controller->told));
+        told = &controller->told[controller->n_told++];
         *told = (struct told){.node = to, .resource = hf_strdup(promotion->resource), .priority = -1};
     }
     if (told->priority == priority && told->rank == rank)
@@ -710,13 +694,6 @@ void vip_distribute(struct node *node, const struct sched_output *plan)
             continue;
         tell(node, &list[i], list[i].score < 0 ? 0 : PRIORITY_BEST - place * PRIORITY_STEP, place);
     }
-}
-
-void vip_forget_told(struct node *node)
-{
-    for (size_t i = 0; i < node->vips->n_told; i++)
-        free(node->vips->told[i].resource);
-    node->vips->n_told = 0;
 }
 
 const char *vip_successor(const struct sched_output *plan, const char *resource, const char *from)
@@ -747,20 +724,21 @@ static bool is_promoted_somewhere(const struct node *node, const char *resource)
 
 void vip_move_seen(struct node *node, const char *resource, const xmlNode *op)
 {
-    struct vips *vips = node->vips;
+    struct controller *controller = node->controller;
     bool promoted = recorded(op) == RECORDED_PROMOTED;
 
-    for (size_t i = 0; i < vips->n_moving; i++) {
-        if (strcmp(vips->moving[i].resource, resource) != 0)
+    for (size_t i = 0; i < controller->n_moving; i++) {
+        if (strcmp(controller->moving[i].resource, resource) != 0)
             continue;
-        free(vips->moving[i].resource);
-        vips->moving[i] = vips->moving[--vips->n_moving];
+        free(controller->moving[i].resource);
+        controller->moving[i] = controller->moving[--controller->n_moving];
         break;
     }
     if (promoted || hf_xml_get(op, HISTORY_MOVED) == NULL || is_promoted_somewhere(node, resource))
         return;
-    hf_grow(&vips->moving, &vips->moving_capacity, vips->n_moving + 1, sizeof(*vips->moving));
-    vips->moving[vips->n_moving++] =
+    hf_grow(&controller->moving, &controller->moving_capacity, controller->n_moving + 1,
+            sizeof(*controller->moving));
+    controller->moving[controller->n_moving++] =
         (struct moving){.until = node->now + MOVE_LIMIT_MS, .resource = hf_strdup(resource)};
 }
 
@@ -768,9 +746,9 @@ int64_t vip_moving_until(const struct node *node)
 {
     int64_t until = 0;
 
-    for (size_t i = 0; i < node->vips->n_moving; i++)
-        if (node->vips->moving[i].until > until)
-            until = node->vips->moving[i].until;
+    for (size_t i = 0; i < node->controller->n_moving; i++)
+        if (node->controller->moving[i].until > until)
+            until = node->controller->moving[i].until;
     return until;
 }
 
@@ -910,13 +888,8 @@ void vip_free(struct node *node)
     }
     for (size_t i = 0; i < vips->n_doubts; i++)
         operation_result_clear(&vips->doubts[i].result);
-    for (size_t i = 0; i < vips->n_moving; i++)
-        free(vips->moving[i].resource);
-    vip_forget_told(node);
     free(vips->list);
     free(vips->doubts);
-    free(vips->moving);
-    free(vips->told);
     free(vips->attributes);
     free(vips);
 }

@@ -77,7 +77,7 @@ void vip_move_asked(struct node *node, uint32_t from, const struct node_message 
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     struct hf_buf update = {0};
 
-    if (!node->controller.active)
+    if (node->controller == NULL)
         return;
     if (message->key[0] != '\0')
         error = refuse(node, to, message->text);

@@ -145,7 +145,7 @@ static void look_at(struct node *node, const char *name)
     dampened->seen = true;
     values = values_everywhere(node, name, &ms);
     if (strcmp(values, dampened->values) != 0)
-        dampened->due = node->now + ms + (node->controller.active ? 0 : GRACE_MS);
+        dampened->due = node->now + ms + (node->controller != NULL ? 0 : GRACE_MS);
     free(dampened->values);
     dampened->values = values;
 }
@@ -187,7 +187,7 @@ static void let_go(struct node *node, const char *name)
         const char *value = value_of(node, id, HISTORY_DAMPENED, name);
         const char *blank = value == NULL ? NULL : strchr(value, ' ');
 
-        if (value == NULL || (!node->controller.active && strcmp(id, self) != 0))
+        if (value == NULL || (node->controller == NULL && strcmp(id, self) != 0))
             continue;
         cib_status_set_attribute(&update, id, name, blank == NULL ? NULL : blank + 1);
         put(&update, id, HISTORY_DAMPENED, name, NULL);

@@ -440,7 +440,41 @@ static void a_runner_comes_back_while_members_change(struct report *report)
     }
 }
 
+/* The fencing of n3 is given up in a transition that never ends, because a stop takes its time on n2.  Then
+ * n3 is back and n2 is lost, whose fencing fails for the first time. */
+static void a_fencing_that_was_given_up_does_not_count_for_the_next(struct report *report)
+{
+    static const char configuration[] = STORY_BEGIN("true") STORY_FENCING STORY_RESOURCE(STORY_PRIMITIVE(
+        "slow")) "<create into='options'><nvpair id='o2' name='stonith-max-attempts' value='3'/></create>"
+                 "<create into='constraints'><rsc_location id='l1' rsc='slow' node='n2' "
+                 "score='100'/></create>"
+                 "<create into='constraints'><rsc_location id='l2' rsc='power' node='n1' "
+                 "score='100'/></create>"
+                 "</change>";
+
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct cluster *cluster = make(report, 3, seed, configuration);
+
+        expect_settled(report, cluster);
+        cluster_break_fencing(cluster, true);
+        cluster_slow(cluster, 1, "slow", "stop", 18000);
+        expect_done(report, cluster, 0,
+                    "<attribute node='n2' name='standby' value='on' lifetime='forever'/>");
+        cluster_elapse(cluster, 500);
+        cluster_cut(cluster, (const unsigned[]){0, 0, 1});
+        cluster_elapse(cluster, 12000);
+        cluster_cut(cluster, (const unsigned[]){0, 1, 0});
+        cluster_elapse(cluster, 1800);
+        cluster_break_fencing(cluster, false);
+        cluster_elapse(cluster, 10000);
+        expect(report, cluster_shots(cluster, 1) == 1, "n2 is fenced at the next attempt");
+        expect(report, cluster_where(cluster, "slow") >= 0, "what ran there runs again");
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_fencing_that_was_given_up_does_not_count_for_the_next),
     STORY(a_runner_comes_back_while_members_change),
     STORY(all_machines_are_asked),
     STORY(who_never_heard_that_it_was_expelled_is_a_member_again),
