@@ -45,6 +45,15 @@ static inline struct cib_mark *cib_mark(const xmlNode *element)
     return element->_private;
 }
 
+static inline const char *cib_attribute_value(const xmlAttr *attribute)
+{
+    const xmlNode *text = attribute->children;
+
+    return text == NULL || text->content == NULL ? "" : (const char *)text->content;
+}
+
+/* Marks an element of the document's own making whose children are marked, and returns it. */
+xmlNode *cib_tree_mark(xmlNode *element);
 /* A marked copy of a foreign element, ready to be attached; comments and blanks are left out. HF_REFUSED for
  * text or namespaces. */
 struct hf_error *cib_tree_copy(struct cib_document *document, const xmlNode *foreign,

@@ -90,8 +90,7 @@ static void resize(xmlNode *element, size_t less, size_t more)
         cib_mark(element)->bytes = cib_mark(element)->bytes - less + more;
 }
 
-/* Marks an element whose children are marked. */
-static void mark_one(xmlNode *element)
+xmlNode *cib_tree_mark(xmlNode *element)
 {
     struct cib_mark *mark = hf_calloc(1, sizeof(*mark));
     const xmlNode *last = NULL;
@@ -99,7 +98,7 @@ static void mark_one(xmlNode *element)
     mark->own = 2 * strlen((const char *)element->name) + 5;
     for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
         const char *name = (const char *)attribute->name;
-        const char *value = hf_xml_get_or(element, name, "");
+        const char *value = cib_attribute_value(attribute);
 
         mark->attributes = cib_digest_add(mark->attributes, cib_digest_attribute(name, value));
         mark->own += attribute_size(name, value);
@@ -115,6 +114,7 @@ static void mark_one(xmlNode *element)
         mark->children = cib_digest_add(mark->children, cib_digest_pair(whole(last), (struct cib_digest){0}));
     mark->whole = cib_digest_element((const char *)element->name, mark->attributes, mark->children);
     element->_private = mark;
+    return element;
 }
 
 static bool is_blank(const xmlNode *text)
@@ -162,7 +162,7 @@ static struct hf_error *adopt(xmlNode *element)
         xmlFreeNode(child);
     }
     if (error == NULL)
-        mark_one(element);
+        cib_tree_mark(element);
     return error;
 }
 
@@ -205,7 +205,7 @@ xmlNode *cib_tree_new(struct cib_document *document, const char *name)
 
     if (element == NULL)
         abort();
-    mark_one(element);
+    cib_tree_mark(element);
     return element;
 }
 
@@ -689,6 +689,11 @@ struct cib_version cib_document_version(const struct cib_document *document)
 struct cib_digest cib_document_configuration_digest(const struct cib_document *document)
 {
     return cib_mark(document->configuration)->whole;
+}
+
+struct cib_digest cib_document_element_digest(const xmlNode *element)
+{
+    return whole(element);
 }
 
 struct cib_digest cib_document_status_digest(const struct cib_document *document)

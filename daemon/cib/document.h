@@ -68,6 +68,8 @@ struct cib_digest cib_document_status_digest(const struct cib_document *document
 /* Both, the slow way, for tests and verification: false if the maintained digests, sizes or indexes
  * disagree with the tree; said (may be NULL) gets which. */
 bool cib_document_verify(const struct cib_document *document, struct hf_buf *said);
+/* The digest that a document keeps of an element in its configuration or status; zero for NULL. */
+struct cib_digest cib_document_element_digest(const xmlNode *element);
 /* Bytes of <configuration> as text. */
 size_t cib_document_size(const struct cib_document *document);
 

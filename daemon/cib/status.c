@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <libxml/parser.h>
 #include <stdio.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "daemon/cib/document-private.h"
@@ -53,7 +54,7 @@ static void put_attributes(struct hf_buf *buf, const xmlNode *element)
         const char *name = (const char *)attribute->name;
 
         hf_put_string(buf, name);
-        hf_put_string(buf, hf_xml_get_or(element, name, ""));
+        hf_put_string(buf, cib_attribute_value(attribute));
     }
 }
 
@@ -254,7 +255,9 @@ static struct hf_error *read_element(struct cib_document *document, struct hf_re
     }
     if (error == NULL && hf_xml_get(made, "id") == NULL)
         error = malformed("an element without id");
-    return error != NULL ? error : cib_tree_copy(document, made, element);
+    if (error == NULL)
+        *element = cib_tree_mark(HF_STEAL(made));
+    return error;
 }
 
 /* The lrm_resource, made with all above it, its description brought up to date. */
@@ -502,8 +505,7 @@ struct hf_error *cib_document_status_update(struct cib_document *document, const
         return error;
     }
     cib_tree_commit(document);
-    document->version.num_updates++;
-    cib_document_show_version(document);
+    hf_xml_setf(document->root, "num_updates", "%" PRIu64, ++document->version.num_updates);
     return NULL;
 }
 
@@ -520,7 +522,7 @@ static xmlNode *read_entry(struct hf_reader *reader, const char *kind)
         HF_CLEANUP(hf_freep) char *value = hf_get_string(reader);
 
         if (!reader->failed)
-            hf_xml_set(entry, name, value);
+            xmlNewProp(entry, BAD_CAST name, BAD_CAST value);
     }
     return entry;
 }

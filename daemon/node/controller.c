@@ -212,7 +212,7 @@ void controller_run(struct node *node)
     if (controller->wanted && !controller->planning && controller->walk == NULL && !members_awaited(node) &&
         next_run(controller) <= node->now)
         planning_run(node);
-    if (controller_idle(node))
+    if (recovery_deadline(controller->recovery) <= node->now && controller_idle(node))
         planning_forget_failures(node);
     settle_answer(node);
     end_lock(node);
@@ -248,7 +248,7 @@ int64_t controller_deadline(const struct node *node)
     deadline = controller_earliest(deadline, vip_moving_until(node), node->now);
     if (quorum_grace(node) < deadline)
         deadline = quorum_grace(node);
-    if (controller_idle(node) && recovery_deadline(controller->recovery) < deadline)
+    if (recovery_deadline(controller->recovery) < deadline && controller_idle(node))
         deadline = recovery_deadline(controller->recovery);
     if (!controller->nodes_written)
         deadline = controller_earliest(deadline, controller->nodes_retry, node->now);

@@ -506,9 +506,13 @@ void executor_status_applied(struct node *node)
 {
     struct executor *executor = &node->executor;
     const xmlNode *state = own_state(node), *attributes = hf_xml_child(state, "transient_attributes");
+    struct cib_digest digest = cib_document_element_digest(attributes);
 
     if (!executor->published || strcmp(hf_xml_get_or(state, "join", ""), "member") != 0)
         return; /* what stands there is another's opinion */
+    if (executor->kept != NULL && cib_digest_equal(digest, executor->attributes_digest))
+        return;
+    executor->attributes_digest = digest;
     if (!node->farewell)
         keep(node, attributes);
     xmlFreeDoc(executor->attributes);

@@ -504,13 +504,14 @@ struct node_duty node_duty(const struct node *node)
     uint32_t term;
     bool late = quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
 
-    if (!leases->surveyed || !leases->was_quorate || !node->lock.configured || node_fencing_enabled(node) ||
-        strcmp(node_property(node, "no-quorum-policy", "stop"), "ignore") == 0)
+    if (!leases->surveyed || !leases->was_quorate || !node->lock.configured)
         return duty;
     for (const struct tenant *tenant = leases->tenants; tenant != NULL; tenant = tenant->next) {
         duty.needed = duty.needed || must_not_stay(tenant);
         late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
     }
+    duty.needed = duty.needed && !node_fencing_enabled(node) &&
+                  strcmp(node_property(node, "no-quorum-policy", "stop"), "ignore") != 0;
     duty.late = duty.needed && late;
     return duty;
 }

@@ -57,12 +57,11 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
 {
     char id[12];
 
-    for (size_t i = 0; is_waited_for(node) && i < node->n_names; i++) {
+    for (size_t i = 0; i < node->n_names; i++) {
         uint32_t number = node->names[i].id;
 
-        node_id_text(number, id);
-        if (node_is_member(node, number) || node_is_heard(node, number) ||
-            cib_document_node_state(cib_replica_document(node->replica), id) != NULL)
+        if (node_is_heard(node, number) || !is_waited_for(node) ||
+            cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id)) != NULL)
             continue;
         cib_status_set_node(update, id, "uname", node->names[i].name);
         cib_status_set_node(update, id, "in_ccm", "false");

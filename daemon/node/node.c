@@ -92,7 +92,13 @@ void node_reply(struct node *node, uint64_t client, struct hf_error *error, cons
 
 const char *node_id_text(uint32_t id, char text[12])
 {
-    snprintf(text, 12, "%" PRIu32, id);
+    size_t length = 1;
+
+    /* Every step looks members up by this, and printf() would cost more than the search. */
+    for (uint32_t rest = id / 10; rest > 0; rest /= 10)
+        length++;
+    for (text[length] = '\0'; length > 0; id /= 10)
+        text[--length] = (char)('0' + id % 10);
     return text;
 }
 

@@ -119,6 +119,7 @@ struct executor {
     size_t n_cancelling, cancelling_capacity;
     xmlDoc
         *attributes; /* this node's <transient_attributes> as they last were while it was a member; or NULL */
+    struct cib_digest attributes_digest;
     char *kept;      /* the text of the last NODE_REMEMBER; NULL: there was none */
 };
 
