@@ -5,10 +5,16 @@
 
 enum { USERDATA_VERSION = 3 };
 
+/* Source and target: the scheduler needs them in the history to see how far a migration has come. */
+static bool userdata_is_of_migration(const char *name)
+{
+    return strncmp(name, "CRM_meta_migrate_", strlen("CRM_meta_migrate_")) == 0;
+}
+
 bool userdata_keeps(const char *name)
 {
     return !operation_is_meta(name) || strcmp(name, "CRM_meta_requires") == 0 ||
-           strcmp(name, "CRM_meta_promoted_max") == 0;
+           strcmp(name, "CRM_meta_promoted_max") == 0 || userdata_is_of_migration(name);
 }
 
 void userdata_pack(struct operation *op)
@@ -18,6 +24,8 @@ void userdata_pack(struct operation *op)
 
     if (op->leased && op->interval_ms == 0)
         operation_copy_with(&kept, op, userdata_keeps);
+    else if (operation_param(op, "CRM_meta_migrate_target") != NULL)
+        operation_copy_with(&kept, op, userdata_is_of_migration);
     hf_put_u8(&out, USERDATA_VERSION);
     hf_put_string(&out, op->transition_key);
     hf_put_string(&out, op->digests.all);

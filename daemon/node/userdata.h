@@ -2,13 +2,13 @@
  *
  * The runner outlives the daemon, and may be older than it.  All that the next daemon needs to record a
  * result, or to stop a resource whose lock is lost, travels with the call as bytes: the transition key, the
- * digests, how the resource stands to its lock, and then its parameters. */
+ * digests, the ends of a migration, how the resource stands to a lock and, if it has one, its parameters. */
 #ifndef HF_NODE_USERDATA_H
 #define HF_NODE_USERDATA_H
 
 #include "daemon/operation/operation.h"
 
-/* Whether the parameter of this name comes back, where any do. */
+/* Whether the parameter of this name comes back from a resource with a lock. */
 bool userdata_keeps(const char *name);
 /* Fills the userdata of an operation that owns its texts. */
 void userdata_pack(struct operation *op);

@@ -1,0 +1,61 @@
+#!/bin/bash
+# migration.sh - a live migration goes on where it was when its transition is given up half-way.
+. "$(dirname "$0")/../stories.sh"
+
+# As with a virtual machine, it is on the target once migrate_to has ended: the test puts it there.
+agent() { # NODE
+    put "$1" /usr/lib/ocf/resource.d/lab/guest <<'AGENT'
+#!/bin/sh
+case $1 in
+meta-data)
+    echo '<resource-agent name="guest"><version>1.1</version><parameters/><actions>'
+    printf '<action name="%s" timeout="20s"/>' start stop monitor migrate_to migrate_from
+    echo '</actions></resource-agent>'
+    exit 0 ;;
+monitor) [ -e /run/guest ] || exit 7; exit 0 ;;
+esac
+echo "$1" >>/run/calls
+while [ -e "/run/slow-$1" ]; do sleep 0.1; done
+case $1 in
+start) touch /run/guest ;;
+stop | migrate_to) rm -f /run/guest ;;
+migrate_from) [ -e /run/guest ] ;;
+esac
+AGENT
+    on "$1" chmod 755 /usr/lib/ocf/resource.d/lab/guest
+}
+calls() { on "$1" cat /run/calls | xargs; } # NODE
+
+disturb() { # NODE TASK: the cluster decides anew while NODE does TASK
+    within 30 "$1 is at $2" on "$1" grep -qx "$2" /run/calls
+    check "something else changes" hf n1 node attribute n1 set disturbed "$1-$2"
+    sleep 2
+}
+
+migrate() { # FROM TO TASK: which is disturbed
+    story "from $1 to $2, with a new transition during $3"
+    on "$1" sh -c ': >/run/calls; touch /run/slow-migrate_to'
+    on "$2" sh -c ': >/run/calls; touch /run/guest /run/slow-migrate_from'
+    check "$2 may have it" hf n1 --wait=60 node online "$2"
+    check "$1 is to be emptied" hf n1 node standby "$1"
+    [ "$3" != migrate_to ] || disturb "$1" migrate_to
+    on "$1" rm /run/slow-migrate_to
+    [ "$3" != migrate_from ] || disturb "$2" migrate_from
+    on "$2" rm /run/slow-migrate_from
+    check "the cluster settles" settled n1
+    equal "$1 sent it once, and cleaned up" "migrate_to stop" "$(calls "$1")"
+    equal "$2 took it, without a restart" "migrate_from" "$(calls "$2")"
+    check "the cluster knows where it is" located n1 vm "$2"
+}
+
+story "a resource that can migrate"
+check "the lab is up" lab up --nodes 2
+agent n1
+agent n2
+check "there is no fencing" hf n1 configure property stonith-enabled=false
+check "it is configured" hf n1 --wait=60 configure primitive vm ocf:lab:guest meta allow-migrate=true resource-stickiness=1 \
+    op migrate_to timeout=120s op migrate_from timeout=120s
+check "it runs on n1" on n1 test -e /run/guest
+migrate n1 n2 migrate_to
+migrate n2 n1 migrate_from
+finish
