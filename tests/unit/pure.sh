@@ -25,7 +25,7 @@ allowed+='|xml(New|Add|Set|Get|Has|Copy|Free|Doc|Node|Str|Unlink|Unset|Buffer|Is
 symbols() { # FLAG ARCHIVE [!MEMBER | MEMBER...]: "member symbol" lines
     local flag=$1 archive=$2
     shift 2
-    nm "$flag" "$build/$archive" 2>/dev/null | awk -v wanted="$*" '
+    nm -g "$flag" "$build/$archive" 2>/dev/null | awk -v wanted="$*" '
         /^[^ ]+\.o:$/ { member = substr($1, 1, length($1) - 1); next }
         NF >= 2 && member != "" {
             n = split(wanted, names, " ")
@@ -39,9 +39,9 @@ symbols() { # FLAG ARCHIVE [!MEMBER | MEMBER...]: "member symbol" lines
 }
 
 defined=$({
-    for part in "${core[@]}"; do symbols -gU $part; done
-    symbols -gU libholdfast.a | grep -vE "^($impure_lib) "
-    symbols -gU libschema.a
+    for part in "${core[@]}"; do symbols --defined-only $part; done
+    symbols --defined-only libholdfast.a | grep -vE "^($impure_lib) "
+    symbols --defined-only libschema.a
 } | awk '{print $2}' | sort -u)
 
 # PART: what it needs that it may not.
@@ -63,7 +63,7 @@ done
 # ARCHIVE: its members, each before those that it calls; fails if they call each other in a circle.
 layers() {
     awk 'NR == FNR { home[$2] = $1; next } $2 in home { print $1, home[$2] }' \
-        <(symbols -gU "$1") <(symbols -u "$1") | tsort
+        <(symbols --defined-only "$1") <(symbols -u "$1") | tsort
 }
 
 story "the guard's files"
