@@ -20,7 +20,7 @@
 
 /* The compiled gate.bpf.c, made by module.am. */
 static const unsigned char object_bytes[] __attribute__((aligned(8))) = {
-#include "daemon/guard/gate_bpf.inc"
+#include "daemon/guardd/gate_bpf.inc"
 };
 
 #define BPFFS "/sys/fs/bpf"
