@@ -129,6 +129,7 @@ static struct hf_error *read_head(const char *bytes, size_t length, const char *
     size_t word = strlen(snapshot_word);
     char digest[CIB_DIGEST_TEXT] = "";
     const char *rest, *line;
+    HF_CLEANUP(hf_freep) char *first = NULL;
     struct cib_digest check;
 
     if (length < word || memcmp(bytes, snapshot_word, word) != 0)
@@ -141,8 +142,10 @@ static struct hf_error *read_head(const char *bytes, size_t length, const char *
         !cib_digest_equal(check, cib_digest_bytes(rest, length - (size_t)(rest - bytes))))
         return damaged(source, "the check sum does not fit");
     line = memchr(rest, '\n', length - (size_t)(rest - bytes));
+    if (line != NULL)
+        first = hf_strndup(rest, (size_t)(line - rest));
     if (line == NULL ||
-        sscanf(rest, "%" SCNu64 " %" SCNu64 " %zu %32s", &head->generation, &head->epoch, &head->length,
+        sscanf(first, "%" SCNu64 " %" SCNu64 " %zu %32s", &head->generation, &head->epoch, &head->length,
                digest) != 4 ||
         !cib_digest_parse(digest, &head->digest) || head->length != length - (size_t)(line + 1 - bytes))
         return damaged(source, "the first line is not of this format");

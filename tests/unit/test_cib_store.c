@@ -10,6 +10,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <signal.h>
@@ -611,6 +612,23 @@ static void test_every_byte_of_a_snapshot(void **state)
     }
 }
 
+/* No NUL need follow a snapshot: here it ends where the memory does. */
+static void test_nothing_behind_a_snapshot_is_read(void **state)
+{
+    struct fixture *fixture = *state;
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0}, header = {0};
+    size_t page = (size_t)sysconf(_SC_PAGESIZE);
+    char *pages = mmap(NULL, 2 * page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+
+    change(fixture, 1);
+    cib_log_put_snapshot(&bytes, fixture->saved.document, 5);
+    assert_true(pages != MAP_FAILED && bytes.length <= page);
+    assert_int_equal(mprotect(pages + page, page, PROT_NONE), 0);
+    memcpy(pages + page - bytes.length, bytes.data, bytes.length);
+    assert_null(cib_log_put_header(&header, 1, pages + page - bytes.length, bytes.length));
+    munmap(pages, 2 * page);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -618,6 +636,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_survives_reopening),
         TEST(test_one_process_at_a_time),
+        TEST(test_nothing_behind_a_snapshot_is_read),
         TEST(test_torn_tail),
         TEST(test_garbled_tail),
         TEST(test_damaged_log),
