@@ -279,11 +279,9 @@ static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, c
  * without one, clients are told that it is gone. */
 static void lifecycle_withdraw(struct guard *guard, struct vip *vip, struct vip *heir)
 {
-    bool goes_on = heir != NULL;
-
     family_route(guard, vip, false);
     for (unsigned i = 0; i < vip->config.address_count; i++) {
-        if (goes_on && i < heir->config.address_count &&
+        if (heir != NULL && i < heir->config.address_count &&
             guard_address_equal(&vip->config.addresses[i].address, &heir->config.addresses[i].address))
             heir->addresses[i] = vip->addresses[i];
         else
@@ -292,7 +290,7 @@ static void lifecycle_withdraw(struct guard *guard, struct vip *vip, struct vip 
     group_part(guard, vip);
     vrid_leave(guard, vip);
     sorted_remove(&guard->vips, vip);
-    vip->state.gone = !goes_on;
+    vip->state.gone = heir == NULL;
     if (vip->state.gone)
         update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
 }
@@ -300,29 +298,20 @@ static void lifecycle_withdraw(struct guard *guard, struct vip *vip, struct vip 
 void lifecycle_commit(struct guard *guard, struct vip *draft)
 {
     struct vip *old = sorted_find(&guard->vips, draft->config.id);
-    bool serves;
+    bool in_place = lifecycle_keeps_group(guard, old, &draft->config), serves;
 
-    guard->unsaved = true;
-    if (old == NULL) {
-        group_join(guard, draft);
-        lifecycle_begin(guard, draft, family_any_master(draft->group), NULL);
-        return;
-    }
-    draft->given_priority = old->given_priority;
-    draft->rank = old->rank;
-    if (lifecycle_keeps_group(guard, old, &draft->config)) {
-        draft->role = old->role;
-        group_join(guard, draft);
-        serves = family_any_master(draft->group);
-        lifecycle_withdraw(guard, old, draft);
-    } else {
-        draft->role = old->role == ROLE_PROMOTED ? ROLE_CANDIDATE : old->role;
-        lifecycle_withdraw(guard, old, NULL);
-        group_join(guard, draft);
-        serves = family_any_master(draft->group);
+    group_join(guard, draft);
+    serves = family_any_master(draft->group);
+    if (old != NULL) {
+        draft->role = old->role == ROLE_PROMOTED && !in_place ? ROLE_CANDIDATE : old->role;
+        draft->given_priority = old->given_priority;
+        draft->rank = old->rank;
+        lifecycle_withdraw(guard, old, in_place ? draft : NULL);
     }
     lifecycle_begin(guard, draft, serves, NULL);
-    lifecycle_discard(guard, old);
+    if (old != NULL)
+        lifecycle_discard(guard, old);
+    guard->unsaved = true;
 }
 
 /* The last guard's lease may have been longer: what the servers hold for the next bid must not end before a

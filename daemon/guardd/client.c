@@ -27,11 +27,8 @@ struct ownership {
     bool carried; /* an earlier life of the guard owned it: the lease goes on, and the next one takes it up */
 };
 
-/* A lock or VIP that was taken back before the guard was first reached: not adopted. */
-enum dropped_kind { DROPPED_LOCK, DROPPED_VIP };
-
+/* A lock that was taken back before the guard was first reached: not adopted. */
 struct dropped {
-    enum dropped_kind kind;
     char name[GUARD_NAME_MAX + 1];
 };
 
@@ -411,18 +408,6 @@ static void follow_vip(struct guard_client *client, const struct vip_state *vip,
         say_priority(client, priority);
 }
 
-static void follow_vips(struct guard_client *client)
-{
-    size_t count = client->status.vip_count;
-    struct vip_state *all = hf_calloc(count + 1, sizeof(*all)); /* hooks may change the list */
-
-    if (count > 0)
-        memcpy(all, client->status.vips, count * sizeof(*all));
-    for (size_t i = 0; i < count && client->synced; i++)
-        follow_vip(client, &all[i], false);
-    free(all);
-}
-
 static void keep_want(struct guard_client *client, const struct guard_want *want)
 {
     struct guard_want *known = find_want(client, want->lock);
@@ -434,20 +419,19 @@ static void keep_want(struct guard_client *client, const struct guard_want *want
     *known = *want;
 }
 
-static void drop(struct guard_client *client, enum dropped_kind kind, const char *name)
+static void drop(struct guard_client *client, const char *name)
 {
     if (client->ever_synced)
         return;
     client->dropped = hf_realloc(client->dropped, client->dropped_count + 1, sizeof(*client->dropped));
-    client->dropped[client->dropped_count] = (struct dropped){.kind = kind};
     guard_copy(client->dropped[client->dropped_count].name, GUARD_NAME_MAX + 1, name);
     client->dropped_count++;
 }
 
-static bool is_dropped(const struct guard_client *client, enum dropped_kind kind, const char *name)
+static bool is_dropped(const struct guard_client *client, const char *name)
 {
     for (size_t i = 0; i < client->dropped_count; i++)
-        if (client->dropped[i].kind == kind && strcmp(client->dropped[i].name, name) == 0)
+        if (strcmp(client->dropped[i].name, name) == 0)
             return true;
     return false;
 }
@@ -459,7 +443,7 @@ static void adopt(struct guard_client *client)
         const struct guard_lock *lock = &client->status.locks[i];
         struct guard_want *want = find_want(client, lock->want.lock);
 
-        if (!lock->wanted || is_dropped(client, DROPPED_LOCK, lock->want.lock))
+        if (!lock->wanted || is_dropped(client, lock->want.lock))
             continue;
         if (want == NULL)
             keep_want(client, &lock->want);
@@ -516,7 +500,8 @@ static void on_synced(struct guard_client *client)
     if (client->hooks->attached != NULL)
         client->hooks->attached(client->context, same);
     tell_ownership(client, change);
-    follow_vips(client);
+    for (size_t i = 0; i < client->status.vip_count; i++)
+        follow_vip(client, &client->status.vips[i], false);
 }
 
 /* --- frames from the guard --- */
@@ -735,7 +720,7 @@ void guard_client_unwant(struct guard_client *client, const char *lock)
         *want = client->wants[--client->want_count];
     if (owned != NULL)
         *owned = client->owned[--client->owned_count];
-    drop(client, DROPPED_LOCK, lock);
+    drop(client, lock);
     if (client->synced)
         say_unwant(client, lock);
 }
