@@ -60,6 +60,7 @@ static void locks_follow(struct guard *guard, const struct lease_update *decisio
         break;
     case LEASE_RECONNECT:
         update_add(guard, GUARD_DO_RECONNECT, UPDATE_SIZE(link.server))->link.server = decision->server;
+        COPY_TEXT(guard->servers[decision->server].why_down, "it does not answer, or has said goodbye");
         break;
     case LEASE_OPEN_GATE:
         lock = sorted_find(&guard->locks, decision->lock);

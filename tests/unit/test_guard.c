@@ -433,6 +433,16 @@ static void vips_of_a_group_move_together(void **state)
     did("shut b/1; release vip/gate to ''; remove route; " RESIGN "done; ");
 }
 
+static void a_silent_server_is_not_blamed_for_an_earlier_trouble(void **state)
+{
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_LINK_DOWN, .text = "the key is wrong"});
+    happen(GUARD_ON_LINK_UP);
+    assert_true(rig->told[GUARD_SERVER].server.up);
+    rig->cut = true;
+    rig_elapse(rig, SECOND);
+    says(rig->told[GUARD_SERVER].server.reason, "does not answer");
+}
+
 /* --- without a lock --- */
 
 /* The gate is open for as long as nobody else takes over: three silent intervals. */
@@ -987,6 +997,7 @@ int main(void)
         STORY(who_takes_over_does_not_ask),
         STORY(the_right_to_decide_is_left_while_holdfastd_is_away),
         STORY(a_new_serial_is_news),
+        STORY(a_silent_server_is_not_blamed_for_an_earlier_trouble),
         STORY(the_watchdog_is_fed_while_the_heartbeat_is_fresh),
         STORY(the_watchdog_starves_while_something_has_not_stopped),
         STORY(a_watchdog_that_cannot_be_stopped_is_fed_on),
