@@ -177,7 +177,9 @@ struct vip_state {
     char refusal[GUARD_TEXT_MAX + 1]; /* why the last one was refused, and from whom; "" */
     char reason[GUARD_TEXT_MAX + 1];  /* why the state is what it is */
     char fault[GUARD_TEXT_MAX + 1];   /* what is wrong, "" if nothing */
-    bool poor;                        /* said by a frame of its own (FITNESS), and no part of this one */
+    /* The rest is no part of the frame VIP_STATE. */
+    bool poor;  /* FITNESS says it */
+    bool taken; /* another node is known to be MASTER: holdfastd concludes it, with the news of the lock */
 };
 
 /* The interface of a VIP that was ordered without one, while no interface here is in its network. */

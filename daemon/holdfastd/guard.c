@@ -85,55 +85,31 @@ static void tell_own_locks(struct guard_side *side)
     side->step(side->context, &event);
 }
 
-static bool taken_by_another(const struct guard_status *status, const struct vip_state *router)
+static bool taken_by_another(const struct guard_status *status, const struct vip_state *vip)
 {
-    if (router->state == VRRP_MASTER)
+    if (vip->state == VRRP_MASTER)
         return false;
-    for (size_t i = 0; router->lock[0] != '\0' && i < status->lock_count; i++)
-        if (strcmp(status->locks[i].want.lock, router->lock) == 0)
+    for (size_t i = 0; vip->lock[0] != '\0' && i < status->lock_count; i++)
+        if (strcmp(status->locks[i].want.lock, vip->lock) == 0)
             return status->locks[i].holder[0] != '\0';
-    return router->master_heard;
+    return vip->master_heard;
 }
 
-static struct node_router router_of(const struct guard_status *status,
-                                    const struct vip_state *router)
-{
-    return (struct node_router){
-        .resource = router->id,
-        .promoted = router->state == VRRP_MASTER,
-        .taken = taken_by_another(status, router),
-        .token = router->state == VRRP_MASTER ? router->token : 0,
-        .promotions = router->became_master,
-        .contested = router->contested,
-        .vrid = router->vrid,
-        .priority = router->priority,
-        .has_right = router->has_right,
-        .overlap_ms = router->right == VRRP_RIGHT_QUORUM ? status->right.notice_ms : 0,
-        .state = vip_state_name(router->state),
-        .right = vip_right_name(router->right),
-        .interface = router->interface,
-        .fitness = router->state == VRRP_FAULT ? NODE_ROUTER_UNFIT
-                   : router->poor                ? NODE_ROUTER_POOR
-                                                 : NODE_ROUTER_SOUND,
-        .fault = router->fault,
-    };
-}
-
-static void tell_routers(struct guard_side *side)
+static void tell_vips(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
-    HF_CLEANUP(hf_freep) struct vip_state *copies = hf_calloc(status->vip_count, sizeof(*copies));
-    HF_CLEANUP(hf_freep) struct node_router *list = hf_calloc(status->vip_count, sizeof(*list));
-    struct node_event event = {.type = NODE_ROUTERS};
+    HF_CLEANUP(hf_freep) struct vip_state *list = hf_calloc(status->vip_count, sizeof(*list));
+    struct node_event event = {.type = NODE_VIPS};
 
     for (size_t i = 0; i < status->vip_count; i++) {
-        copies[i] = status->vips[i];
-        list[i] = router_of(status, &copies[i]);
+        list[i] = status->vips[i];
+        list[i].taken = taken_by_another(status, &list[i]);
     }
-    event.routers.expected = true;
-    event.routers.attached = status->attached;
-    event.routers.list = list;
-    event.routers.count = status->vip_count;
+    event.vips.expected = true;
+    event.vips.attached = status->attached;
+    event.vips.notice_ms = status->right.notice_ms;
+    event.vips.list = list;
+    event.vips.count = status->vip_count;
     side->step(side->context, &event);
 }
 
@@ -164,14 +140,14 @@ static void on_attached(void *context, bool same)
     side->silence = 0;
     tell_cluster_lock(side);
     tell_own_locks(side);
-    tell_routers(side);
+    tell_vips(side);
     beat(side);
 }
 
 static void on_detached(void *context, const char *why)
 {
     hf_warn("guard: the connection was lost: %s", why);
-    tell_routers(context);
+    tell_vips(context);
 }
 
 static void on_lock(void *context, const char *lock, uint64_t token)
@@ -188,7 +164,7 @@ static void on_changed(void *context)
 
     tell_own_locks(side);
     if (guard_client_status(side->client)->attached)
-        tell_routers(side);
+        tell_vips(side);
 }
 
 static void on_refused(void *context, const char *text)
@@ -385,10 +361,10 @@ struct guard_side *guard_side_open(qb_loop_t *loop, const char *path,
 
 void guard_side_start(struct guard_side *side)
 {
-    struct node_event event = {.type = NODE_ROUTERS};
+    struct node_event event = {.type = NODE_VIPS};
 
-    event.routers.expected = side->expected;
-    event.routers.missing = !side->configured;
+    event.vips.expected = side->expected;
+    event.vips.missing = !side->configured;
     side->step(side->context, &event);
     if (side->locks)
         qb_loop_timer_add(side->loop, QB_LOOP_MED, side->lease_ms * MS, side, on_silence, &side->silence);

@@ -12,7 +12,7 @@
 
 struct guard_side;
 
-/* config: the guard's file, which need not be there.  step gets NODE_LOCK, NODE_OWN_LOCKS and NODE_ROUTERS
+/* config: the guard's file, which need not be there.  step gets NODE_LOCK, NODE_OWN_LOCKS and NODE_VIPS
  * events from guard_side_start() on: the first at once, so that nobody takes a node with lock servers for one
  * without. */
 struct guard_side *guard_side_open(qb_loop_t *loop, const char *config,
@@ -44,7 +44,7 @@ void guard_side_close(struct guard_side *side);
 
 void guard_side_want(struct guard_side *side, const char *lock, uint32_t rank);
 void guard_side_unwant(struct guard_side *side, const char *lock);
-/* What node.h's effects NODE_ROUTER_PRIORITY, NODE_QUORATE and NODE_HINT say. */
+/* What node.h's effects NODE_VIP_PRIORITY, NODE_QUORATE and NODE_HINT say. */
 void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank);
 void guard_side_quorum(struct guard_side *side, bool quorate, uint32_t notice_ms);
 void guard_side_hint(struct guard_side *side, const char *node, bool fenced);

@@ -203,7 +203,7 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     case NODE_UNWANT_LOCK:
         guard_side_unwant(daemon->guard, effect->resource);
         break;
-    case NODE_ROUTER_PRIORITY:
+    case NODE_VIP_PRIORITY:
         guard_side_priority(daemon->guard, effect->resource, (unsigned)effect->level, effect->interval_ms);
         break;
     case NODE_QUORATE:

@@ -836,9 +836,9 @@ static void dispatch(struct node *node, const struct node_event *event)
         quorum_locks(node, event->own_locks.list, event->own_locks.count);
         leases_locks(node, event->own_locks.list, event->own_locks.count);
         break;
-    case NODE_ROUTERS:
-        node->guard_missing = event->routers.missing;
-        vip_routers(node, event);
+    case NODE_VIPS:
+        node->guard_missing = event->vips.missing;
+        vip_guard_news(node, event);
         break;
     case NODE_FENCED:
         fencing_result(node, event->fenced);

@@ -18,6 +18,7 @@
 #include <stdint.h>
 
 #include "daemon/cib/log.h"
+#include "daemon/guard/vip.h"
 #include "daemon/runner/protocol.h"
 #include "lib/error.h"
 
@@ -70,7 +71,7 @@ enum node_input {
     NODE_RESULT,         /* an agent's operation ended */
     NODE_LOCK,           /* what the guard says of the lock `cluster` changed */
     NODE_OWN_LOCKS,      /* what it says of all locks that it was told to get, and of who else has `cluster' */
-    NODE_ROUTERS,        /* what the guard says of VIPs changed, or the guard was reached or lost */
+    NODE_VIPS,           /* what the guard says of VIPs changed, or the guard was reached or lost */
     NODE_FENCED,         /* a fence agent ended */
     NODE_PLANNED,        /* a NODE_PLAN effect was carried out */
     NODE_SERVERS,        /* what the shell knows of lock servers that are nodes changed */
@@ -131,29 +132,6 @@ struct node_duty {
     bool known;  /* false: what runs here is not known yet, and nothing can be said */
     bool needed; /* something runs here that must not outlive a lock, and no fence device would see to it */
     bool late;   /* the lock is lost, or the quorum, and not all of that has stopped */
-};
-
-/* A VIP in the guard of this node (daemon/guard/vip.h). */
-enum node_router_fitness {
-    NODE_ROUTER_SOUND,
-    NODE_ROUTER_POOR,  /* it could serve, but badly: no carrier, something tracked is down */
-    NODE_ROUTER_UNFIT, /* it cannot be MASTER */
-};
-
-struct node_router {
-    const char *resource; /* whose address it is */
-    bool promoted;        /* MASTER */
-    bool taken;           /* another node is known to be it */
-    uint64_t token;       /* the term of its lock, while promoted; 0 without a lock */
-    uint64_t promotions;  /* how often it became MASTER since the guard began */
-    uint64_t contested;   /* adverts of others while it was MASTER, so far */
-    uint8_t vrid, priority;
-    bool has_right;
-    uint32_t overlap_ms; /* so long two nodes may be MASTER after a cut, or some times that; 0: never */
-    const char *state, *right; /* as vip_state_name() and vip_right_name() have them */
-    const char *interface;
-    enum node_router_fitness fitness;
-    const char *fault; /* "" for none */
 };
 
 /* A VIP in a node's transient attributes, for status: this and the resource's id are its name; its value is
@@ -237,9 +215,10 @@ struct node_event {
             bool expected; /* there is a guard, or is to be */
             bool missing;  /* there is no guard.conf, and no guard that had one */
             bool attached; /* it is reached, and the list is complete */
-            const struct node_router *list;
+            const struct vip_state *list;
             size_t count;
-        } routers;
+            uint32_t notice_ms; /* under quorum two nodes may be MASTER for so long, or some times that */
+        } vips;
     };
 };
 
@@ -269,7 +248,7 @@ enum node_effect_type {
     NODE_ACK,       /* ticket: results up to this sequence are safe */
     NODE_WANT_LOCK, /* take part in the lock called resource, with interval_ms as the rank: 0 bids first */
     NODE_UNWANT_LOCK,     /* give the lock called resource up: all that it was for has stopped */
-    NODE_ROUTER_PRIORITY, /* tell the guard: of VIP resource, level is the priority (0: never by itself),
+    NODE_VIP_PRIORITY,    /* tell the guard: of VIP resource, level is the priority (0: never by itself),
                              interval_ms the rank */
     NODE_QUORATE,      /* tell the guard: whether corosync counts this partition as quorate, level 1 or 0 */
     NODE_HINT,         /* tell the guard: node resource is not heard any more; level 1: it was fenced */

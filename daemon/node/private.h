@@ -591,7 +591,7 @@ bool vip_is(const char *class, const char *provider, const char *type);
 void vip_init(struct node *node);
 void vip_free(struct node *node);
 /* The guard's news; expected but not attached: it is being looked for, or was lost. */
-void vip_routers(struct node *node, const struct node_event *event);
+void vip_guard_news(struct node *node, const struct node_event *event);
 /* Whether this node's status had better wait for the guard. */
 bool vip_guard_awaited(const struct node *node);
 /* What corosync says of quorum, to the guard. */

@@ -296,30 +296,32 @@ static void compare(struct node *node)
 
 /* --- the guard's news --- */
 
-static void take_contested(struct vip *vip, const struct node_router *router, int64_t now)
+static void take_contested(struct vip *vip, const struct vip_state *state, int64_t now)
 {
-    if (vip->there && router->contested > vip->contested)
+    if (vip->there && state->contested > vip->contested)
         vip->contested_until = now + CONTESTED_MS;
-    vip->contested = router->contested;
+    vip->contested = state->contested;
 }
 
-static char *line_of(const struct node_router *router)
+static char *line_of(const struct vip_state *state, const struct node_event *event)
 {
-    HF_CLEANUP(hf_freep)
-    char *overlap = router->overlap_ms == 0 ? hf_strdup("") : hf_asprintf(" overlap=%" PRIu32, router->overlap_ms);
+    struct hf_buf line = {0};
 
-    return hf_asprintf("state=%s right=%s%s vrid=%u priority=%u term=%" PRIu64 "%s interface=%s fault=%s",
-                       router->state, router->right, router->has_right ? "" : "-missing", router->vrid,
-                       router->priority, router->token, overlap, router->interface, router->fault);
+    hf_buf_printf(&line, "state=%s right=%s%s vrid=%u priority=%u term=%" PRIu64, vip_state_name(state->state),
+                  vip_right_name(state->right), state->has_right ? "" : "-missing", state->vrid, state->priority,
+                  state->token);
+    if (state->right == VRRP_RIGHT_QUORUM && event->vips.notice_ms > 0)
+        hf_buf_printf(&line, " overlap=%" PRIu32, event->vips.notice_ms);
+    hf_buf_printf(&line, " interface=%s fault=%s", state->interface, state->fault);
+    return hf_buf_take(&line);
 }
 
 /* What the coordinator must know before it promotes it here. */
-static char *unfit_of(const struct node_router *router)
+static char *unfit_of(const struct vip_state *state)
 {
-    if (router->fitness == NODE_ROUTER_SOUND)
+    if (state->state != VRRP_FAULT && !state->poor)
         return NULL;
-    return hf_asprintf("%s %s", router->fitness == NODE_ROUTER_POOR ? HISTORY_UNFIT_POOR : HISTORY_UNFIT_NO,
-                       router->fault);
+    return hf_asprintf("%s %s", state->state == VRRP_FAULT ? HISTORY_UNFIT_NO : HISTORY_UNFIT_POOR, state->fault);
 }
 
 static void order_priority(struct node *node, const struct vip *vip)
@@ -328,55 +330,56 @@ static void order_priority(struct node *node, const struct vip *vip)
 
     if (vip->priority < 0 || !vip->there)
         return;
-    effect = node_effect_add(node, NODE_ROUTER_PRIORITY);
+    effect = node_effect_add(node, NODE_VIP_PRIORITY);
     effect->resource = hf_strdup(vip->resource);
     effect->level = vip->priority;
     effect->interval_ms = (uint32_t)vip->rank;
 }
 
-static void take_router(struct node *node, const struct node_router *router, bool again)
+static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
+                       bool again)
 {
-    struct vip *vip = ensure(node, router->resource);
-    bool was_there = vip->there;
+    struct vip *vip = ensure(node, state->id);
+    bool was_there = vip->there, master = state->state == VRRP_MASTER;
 
-    if (router->promoted && router->token > 0 && router->token < vip->token)
+    if (master && state->token > 0 && state->token < vip->token)
         return; /* of a lock that was lost since */
-    if (!router->promoted || !vip->promoted || router->promotions != vip->promotions)
+    if (!master || !vip->promoted || state->became_master != vip->promotions)
         vip->own_term = 0;
-    vip->promotions = router->promotions;
-    take_contested(vip, router, node->now);
+    vip->promotions = state->became_master;
+    take_contested(vip, state, node->now);
     vip->there = true;
-    vip->promoted = router->promoted;
-    vip->taken = router->taken;
-    if (router->promoted)
-        vip->token = router->token;
+    vip->promoted = master;
+    vip->taken = state->taken;
+    if (master)
+        vip->token = state->token;
     free(vip->line);
     free(vip->unfit);
-    vip->line = line_of(router);
-    vip->unfit = unfit_of(router);
+    vip->line = line_of(state, event);
+    vip->unfit = unfit_of(state);
     if (!was_there || again)
         order_priority(node, vip);
 }
 
-static bool is_listed(const struct node_router *list, size_t count, const char *resource)
+static bool is_listed(const struct vip_state *list, size_t count, const char *resource)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(list[i].resource, resource) == 0)
+        if (strcmp(list[i].id, resource) == 0)
             return true;
     return false;
 }
 
-void vip_routers(struct node *node, const struct node_event *event)
+void vip_guard_news(struct node *node, const struct node_event *event)
 {
     struct vips *vips = node->vips;
-    const struct node_router *list = event->routers.list;
-    size_t count = event->routers.count;
-    bool again = event->routers.attached && !vips->attached;
+    const struct vip_state *list = event->vips.list;
+    size_t count = event->vips.count;
+    bool again = event->vips.attached && !vips->attached;
 
-    if (event->routers.expected && !vips->expected)
+    if (event->vips.expected && !vips->expected)
         vips->wait_until = node->now + GUARD_LIMIT_MS;
-    vips->expected = event->routers.expected;
-    vips->attached = event->routers.attached;
+    vips->expected = event->vips.expected;
+    vips->attached = event->vips.attached;
     if (!vips->attached)
         return; /* what it said holds: who else takes a VIP has a newer lock */
     if (again)
@@ -392,7 +395,7 @@ void vip_routers(struct node *node, const struct node_event *event)
         vip->line = vip->unfit = NULL;
     }
     for (size_t i = 0; i < count; i++)
-        take_router(node, &list[i], again);
+        take_state(node, &list[i], event, again);
     vips->wait_until = 0;
     vips->look = true;
     executor_publish(node);

@@ -574,7 +574,7 @@ static void perform(struct process *process, const struct node_effect *effect)
     case NODE_FENCE:
         shoot(process, effect);
         break;
-    case NODE_ROUTER_PRIORITY:
+    case NODE_VIP_PRIORITY:
         if (cluster->vips != NULL)
             sim_vips_priority(cluster->vips, process->number, effect->resource, effect->level,
                               (int)effect->interval_ms);
@@ -790,7 +790,7 @@ static void *start(void *context, struct world *world, unsigned number, cib_memb
     event.names.cluster = "sim";
     step(process, &event);
     if (cluster->vips != NULL) {
-        event = (struct node_event){.type = NODE_ROUTERS, .routers = {.expected = true}};
+        event = (struct node_event){.type = NODE_VIPS, .vips = {.expected = true}};
         step(process, &event);
         process->routers_at = world_now(world) + 1 + (int64_t)world_random(world, NEWS_MS);
     }
@@ -957,34 +957,34 @@ static void look_at_lock(struct process *process)
 static void tell_routers(struct process *process)
 {
     struct sim_vips *vips = process->cluster->vips;
-    struct node_router list[8] = {{0}};
+    struct vip_state list[8];
     bool by_quorum = process->cluster->options.vips_by_quorum;
-    struct node_event event = {.type = NODE_ROUTERS};
+    struct node_event event = {.type = NODE_VIPS};
 
     for (unsigned i = 0; i < sim_vips_count(vips); i++) {
         struct sim_vip_view view = sim_vips_view(vips, process->number, i);
 
         if (!view.there)
             continue;
-        list[event.routers.count++] = (struct node_router){
-            .resource = view.id,
-            .promoted = view.promoted,
+        struct vip_state *state = &list[event.vips.count++];
+
+        *state = (struct vip_state){
             .taken = view.taken,
             .token = by_quorum ? 0 : view.token,
-            .promotions = view.promotions,
+            .became_master = view.promotions,
             .priority = (uint8_t)view.priority,
             .has_right = view.promoted,
-            .state = view.promoted ? "MASTER"
-                     : view.unfit  ? "FAULT"
-                                   : "BACKUP",
-            .fitness = view.unfit ? NODE_ROUTER_UNFIT : NODE_ROUTER_SOUND,
-            .right = by_quorum ? "quorum" : "lock",
+            .state = view.promoted ? VRRP_MASTER
+                     : view.unfit  ? VRRP_FAULT
+                                   : VRRP_BACKUP,
+            .right = by_quorum ? VRRP_RIGHT_QUORUM : VRRP_RIGHT_LOCK,
             .interface = "eth0",
-            .fault = view.unfit ? "eth0 is down" : "",
         };
+        strcpy(state->id, view.id);
+        strcpy(state->fault, view.unfit ? "eth0 is down" : "");
     }
-    event.routers.expected = event.routers.attached = true;
-    event.routers.list = list;
+    event.vips.expected = event.vips.attached = true;
+    event.vips.list = list;
     process->routers = sim_vips_version(vips, process->number);
     process->routers_at = 0;
     step(process, &event);
