@@ -12,7 +12,7 @@
 /* How a node stands to a VIP: what its guard said last. Each text is the caller's. */
 struct standing {
     const char *node;
-    char *contested, *state, *right, *vrid, *priority, *term, *interface, *fault, *overlap;
+    char *contested, *state, *right, *vrid, *priority, *term, *interface, *fault, *overlap, *failover, *lease;
 };
 
 static char *value_of(const char *line, const char *name)
@@ -42,6 +42,8 @@ static struct standing standing_of(const char *node, const char *line)
         .interface = value_of(line, "interface"),
         .fault = value_of(line, "fault"),
         .overlap = value_of(line, "overlap"),
+        .failover = value_of(line, "failover"),
+        .lease = value_of(line, "lease"),
     };
 }
 
@@ -49,7 +51,7 @@ static void standing_clear(struct standing *standing)
 {
     char *texts[] = {standing->contested, standing->state, standing->right,     standing->vrid,
                      standing->priority,  standing->term,  standing->interface, standing->fault,
-                     standing->overlap};
+                     standing->overlap,   standing->lease, standing->failover};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(texts); i++)
         free(texts[i]);
@@ -100,11 +102,13 @@ static void write_standing(struct hf_writer *writer, const struct standing *stan
     bool master = strcmp(standing->state, "MASTER") == 0, contested = strcmp(standing->contested, "yes") == 0;
     bool missing;
     char right[16];
-    int64_t priority = 0, term = 0;
+    int64_t priority = 0, term = 0, failover = 0, lease = 0;
 
     plain_right(standing, right, &missing);
     hf_parse_int64(standing->priority, &priority);
     hf_parse_int64(standing->term, &term);
+    hf_parse_int64(standing->failover, &failover);
+    hf_parse_int64(standing->lease, &lease);
     hf_write_object(writer, NULL);
     hf_write_string(writer, "node", NULL, standing->node);
     hf_write_string(writer, "state", NULL, standing->state);
@@ -115,6 +119,8 @@ static void write_standing(struct hf_writer *writer, const struct standing *stan
     hf_write_string(writer, "interface", NULL, standing->interface);
     hf_write_bool(writer, "contested", NULL, contested);
     hf_write_string(writer, "fault", NULL, standing->fault);
+    hf_write_int(writer, "failover-ms", NULL, failover);
+    hf_write_int(writer, "lease-ms", NULL, lease);
     hf_write_end(writer);
     hf_buf_printf(&line, "    * %s: %s on %s, priority %s", standing->node, standing->state,
                   strcmp(standing->interface, "?") == 0 ? "no interface" : standing->interface,
@@ -128,6 +134,9 @@ static void write_standing(struct hf_writer *writer, const struct standing *stan
     if (standing->fault[0] != '\0')
         hf_buf_printf(&line, ", FAULT: %s", standing->fault);
     hf_write_line(writer, "%s", hf_buf_text(&line));
+    if (master && failover > 0)
+        hf_write_line(writer, "      * took over %s ms after the former master's last advert%s%s%s", standing->failover,
+                      lease > 0 ? " (lease " : "", lease > 0 ? standing->lease : "", lease > 0 ? " ms)" : "");
 }
 
 /* The first line: whose it is, and by which right. */

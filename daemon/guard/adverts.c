@@ -96,7 +96,10 @@ static void adverts_hear(struct guard *guard, const struct family *family, const
     vip->state.master_priority = advert->priority;
     family_step(guard, vip->group, family,
                 (struct vrrp_event){.type = VRRP_HEARD, .advert = advert, .source = *from});
-    if (advert->priority == 0 || family_any_master(vip->group))
+    if (family_any_master(vip->group))
+        return;
+    vip->master_heard_at = guard->now;
+    if (advert->priority == 0)
         return;
     /* A promotion stands for as long as its agent waits. */
     promoting = answers_overtaken(guard, vip);

@@ -131,6 +131,7 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
     draft->state = old->state;
     draft->told = old->told;
     draft->claim = old->claim;
+    draft->master_heard_at = old->master_heard_at;
     draft->vrid_attempts = old->vrid_attempts;
     draft->warned_at = old->warned_at;
     COPY_TEXT(draft->warning, old->warning);

@@ -49,6 +49,15 @@ static const char *news_fault(const struct vip *vip)
     return fault;
 }
 
+/* Rounded up, since 0 says that there was no master. */
+static void news_time_failover(const struct guard *guard, struct vip *vip)
+{
+    int64_t ms = vip->master_heard_at == 0 ? 0 : (guard->now - vip->master_heard_at) / MS + 1;
+
+    vip->state.failover_ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
+    vip->master_heard_at = 0;
+}
+
 static void news_refresh_vip(const struct guard *guard, struct vip *vip)
 {
     const struct vrrp_router *vrrp = &vip->families[0].vrrp;
@@ -60,6 +69,8 @@ static void news_refresh_vip(const struct guard *guard, struct vip *vip)
     if (vip->told.id[0] != '\0' && state->state != vip->told.state) {
         state->since = guard->now;
         state->changes++;
+        if (state->state == VRRP_MASTER)
+            news_time_failover(guard, vip);
     }
     state->has_right = vrrp->has_right;
     state->promoted = vip->role == ROLE_PROMOTED;
@@ -91,10 +102,20 @@ static void news_tell_fitness(struct guard *guard, const uint64_t *client, const
     update_tell(guard, client, GUARD_FITNESS, &fitness, sizeof(fitness));
 }
 
+static void news_tell_failover(struct guard *guard, const uint64_t *client, const struct vip *vip)
+{
+    struct guard_failover failover = {.ms = vip->state.failover_ms};
+
+    COPY_TEXT(failover.id, vip->state.id);
+    update_tell(guard, client, GUARD_FAILOVER, &failover, sizeof(failover));
+}
+
 static void news_of_vip(struct guard *guard, struct vip *vip)
 {
     news_refresh_vip(guard, vip);
     if (!news_same_vip(&vip->state, &vip->told)) {
+        if (vip->state.failover_ms != vip->told.failover_ms)
+            news_tell_failover(guard, NULL, vip);
         update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
         if (vip->state.poor != vip->told.poor)
             news_tell_fitness(guard, NULL, vip);
@@ -279,6 +300,7 @@ void news_tell_all(struct guard *guard, uint64_t client)
 
         update_tell(guard, &client, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
         news_tell_fitness(guard, &client, vip);
+        news_tell_failover(guard, &client, vip);
         for (unsigned k = 0; k < vip->config.address_count; k++)
             update_tell(guard, &client, GUARD_ADDRESS, &vip->addresses[k]->state,
                         sizeof(struct guard_address));

@@ -79,7 +79,8 @@ struct vip {
     enum role role;
     int given_priority; /* holdfastd's; -1: it has said nothing */
     unsigned rank;
-    bool routed; /* its routes and rules are there */
+    bool routed;             /* its routes and rules are there */
+    int64_t master_heard_at; /* since it was MASTER itself; 0: none was heard */
     struct health health;
     struct claim claim;
     char warning[TEXT_SIZE]; /* what others do wrong, or what went wrong once */

@@ -68,11 +68,12 @@ enum guard_frame_type {
     GUARD_CLOCK = 75,     /* clock */
     GUARD_FITNESS = 76,   /* fitness: after each VIP_STATE that it changes with; to who hears it */
     GUARD_RIGHT = 77,     /* right; to who hears it */
+    GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
  */
-enum guard_hears { GUARD_HEARS_FITNESS = 1, GUARD_HEARS_RIGHT = 2 };
+enum guard_hears { GUARD_HEARS_FITNESS = 1, GUARD_HEARS_RIGHT = 2, GUARD_HEARS_FAILOVER = 4 };
 
 /* Who speaks, in a client's HELLO. The numbers are part of the protocol. */
 enum guard_client_kind { GUARD_OBSERVER, GUARD_OWNER, GUARD_AGENT };
@@ -179,6 +180,12 @@ struct guard_fitness {
     bool poor; /* it can serve, but not as it should: no carrier, or something tracked is down */
 };
 
+struct guard_failover {
+    char id[GUARD_NAME_MAX + 1];
+    uint32_t ms; /* from the former master's last advert until the VIP last became MASTER here; 0: there was
+                    none */
+};
+
 /* What a VIP with a lock needs to be MASTER.  A guard that says this takes lock servers up by SIGHUP, once
  * the nodes have arranged them (config.h). */
 struct guard_right {
@@ -223,6 +230,7 @@ struct guard_frame {
         struct vip_state vip_state;
         struct guard_answer answer;
         struct guard_fitness fitness;
+        struct guard_failover failover;
         struct guard_right right;
         char text[GUARD_TEXT_MAX + 1];
     };

@@ -178,7 +178,8 @@ struct vip_state {
     char reason[GUARD_TEXT_MAX + 1];  /* why the state is what it is */
     char fault[GUARD_TEXT_MAX + 1];   /* what is wrong, "" if nothing */
     /* The rest is no part of the frame VIP_STATE. */
-    bool poor;  /* FITNESS says it */
+    bool poor;            /* FITNESS says it */
+    uint32_t failover_ms; /* FAILOVER says it */
     bool taken; /* another node is known to be MASTER: holdfastd concludes it, with the news of the lock */
 };
 

@@ -139,7 +139,7 @@ static struct vip_state *status_vip(const struct guard_status *status, const cha
 static void status_set_vip(struct guard_status *status, const struct vip_state *vip)
 {
     struct vip_state *known = status_vip(status, vip->id);
-    bool poor;
+    struct vip_state next = *vip;
 
     if (vip->gone) {
         if (known != NULL)
@@ -149,11 +149,11 @@ static void status_set_vip(struct guard_status *status, const struct vip_state *
     if (known == NULL) {
         status->vips = hf_realloc(status->vips, status->vip_count + 1, sizeof(*status->vips));
         known = &status->vips[status->vip_count++];
-        known->poor = false;
+    } else {
+        next.poor = known->poor;
+        next.failover_ms = known->failover_ms;
     }
-    poor = known->poor;
-    *known = *vip;
-    known->poor = poor;
+    *known = next;
 }
 
 static void status_set_server(struct guard_status *status, const struct guard_server *server)
@@ -527,6 +527,11 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
         if (vip != NULL)
             vip->poor = frame->fitness.poor;
         return true;
+    case GUARD_FAILOVER:
+        vip = status_vip(status, frame->failover.id);
+        if (vip != NULL)
+            vip->failover_ms = frame->failover.ms;
+        return true;
     case GUARD_SERVER:
         status_set_server(status, &frame->server);
         return true;
@@ -564,6 +569,8 @@ static bool take_frame(struct guard_client *client, const struct guard_frame *fr
         status_set_times(client->synced ? &client->status : &client->incoming, frame);
         extend_owned(client, frame);
         return true;
+    case GUARD_FAILOVER:
+        return take_state(client, frame); /* a change together with the VIP_STATE that follows */
     case GUARD_REFUSED:
         if (client->hooks->refused != NULL)
             client->hooks->refused(client->context, frame->text);
@@ -615,7 +622,8 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
 static bool try_to_connect(struct guard_client *client)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
-                                      .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT,
+                                      .instance =
+                                          GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAILOVER,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;

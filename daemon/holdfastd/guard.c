@@ -108,6 +108,7 @@ static void tell_vips(struct guard_side *side)
     event.vips.expected = true;
     event.vips.attached = status->attached;
     event.vips.notice_ms = status->right.notice_ms;
+    event.vips.lease_ms = side->lease_ms;
     event.vips.list = list;
     event.vips.count = status->vip_count;
     side->step(side->context, &event);

@@ -218,6 +218,7 @@ struct node_event {
             const struct vip_state *list;
             size_t count;
             uint32_t notice_ms; /* under quorum two nodes may be MASTER for so long, or some times that */
+            uint32_t lease_ms;
         } vips;
     };
 };

@@ -312,6 +312,10 @@ static char *line_of(const struct vip_state *state, const struct node_event *eve
                   state->token);
     if (state->right == VRRP_RIGHT_QUORUM && event->vips.notice_ms > 0)
         hf_buf_printf(&line, " overlap=%" PRIu32, event->vips.notice_ms);
+    if (state->right == VRRP_RIGHT_LOCK)
+        hf_buf_printf(&line, " lease=%" PRIu32, event->vips.lease_ms);
+    if (state->failover_ms > 0)
+        hf_buf_printf(&line, " failover=%" PRIu32, state->failover_ms);
     hf_buf_printf(&line, " interface=%s fault=%s", state->interface, state->fault);
     return hf_buf_take(&line);
 }

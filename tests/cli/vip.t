@@ -103,6 +103,14 @@ VIPs:
 Not Running, or Not in Place:
   * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
   * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
+$ sed 's/term=7/& lease=300 failover=262/' lock.xml >took.xml; holdfast --file took.xml status | grep -A1 MASTER
+    * n1: MASTER on eth0, priority 250
+      * took over 262 ms after the former master's last advert (lease 300 ms)
+$ holdfast --file took.xml --json status | grep -oE '"(failover|lease)-ms": [0-9]+'
+"failover-ms": 262
+"lease-ms": 300
+"failover-ms": 0
+"lease-ms": 0
 $ holdfast --file none.xml status | sed -n '/^VIPs/,$p'
 VIPs:
   * vip (10.0.0.10/24): n1
@@ -133,7 +141,9 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
           "term": 0,
           "interface": "eth0",
           "contested": true,
-          "fault": ""
+          "fault": "",
+          "failover-ms": 0,
+          "lease-ms": 0
         },
         {
           "node": "n2",
@@ -144,7 +154,9 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
           "term": 0,
           "interface": "eth0",
           "contested": false,
-          "fault": "eth0 has no carrier"
+          "fault": "eth0 has no carrier",
+          "failover-ms": 0,
+          "lease-ms": 0
         }
       ]
     }

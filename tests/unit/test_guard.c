@@ -443,6 +443,18 @@ static void a_silent_server_is_not_blamed_for_an_earlier_trouble(void **state)
     says(rig->told[GUARD_SERVER].server.reason, "does not answer");
 }
 
+static void a_failover_is_timed_from_the_last_advert(void **state)
+{
+    make_backup_of_node2();
+    rig_elapse(rig, 262 * MS - 1);
+    rig_rival(rig, "vip/web", false);
+    assert_int_equal(rig->told[GUARD_FAILOVER].failover.ms, 262);
+    lose_the_lock();
+    rig->cut = false;
+    await(VRRP_MASTER); /* with no other master in between */
+    assert_int_equal(rig->told[GUARD_FAILOVER].failover.ms, 0);
+}
+
 /* --- without a lock --- */
 
 /* The gate is open for as long as nobody else takes over: three silent intervals. */
@@ -997,6 +1009,7 @@ int main(void)
         STORY(who_takes_over_does_not_ask),
         STORY(the_right_to_decide_is_left_while_holdfastd_is_away),
         STORY(a_new_serial_is_news),
+        STORY(a_failover_is_timed_from_the_last_advert),
         STORY(a_silent_server_is_not_blamed_for_an_earlier_trouble),
         STORY(the_watchdog_is_fed_while_the_heartbeat_is_fresh),
         STORY(the_watchdog_starves_while_something_has_not_stopped),

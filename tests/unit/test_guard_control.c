@@ -140,13 +140,16 @@ static void who_does_not_ask_for_news_of_later_hears_none(void **state)
 
     open_world(&w);
     before = connect_as(&w, GUARD_OBSERVER);
-    today = connect_hearing(&w, GUARD_OBSERVER, GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT);
+    today = connect_hearing(&w, GUARD_OBSERVER, GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAILOVER);
     control_tell(w.control, &(struct guard_frame){.type = GUARD_FITNESS, .fitness = {.id = "web"}});
     assert_int_equal(count_frames(before, GUARD_FITNESS), 0);
     assert_int_equal(count_frames(today, GUARD_FITNESS), 1);
     control_tell(w.control, &(struct guard_frame){.type = GUARD_RIGHT, .right = {.quorum = true}});
     assert_int_equal(count_frames(before, GUARD_RIGHT), 0);
     assert_int_equal(count_frames(today, GUARD_RIGHT), 1);
+    control_tell(w.control, &(struct guard_frame){.type = GUARD_FAILOVER, .failover = {.id = "web"}});
+    assert_int_equal(count_frames(before, GUARD_FAILOVER), 0);
+    assert_int_equal(count_frames(today, GUARD_FAILOVER), 1);
     close(before);
     close(today);
     close_world(&w);

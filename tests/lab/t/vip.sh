@@ -60,6 +60,7 @@ fault moved moves
 fault standby moves
 story "the owner"
 fault off moves
+within 10 "status says how long that took" eval 'hf n1 status | grep -E "took over [0-9]+ ms .*lease [0-9]+ ms"'
 fault stopped moves
 fault killed moves
 story "its daemons"
