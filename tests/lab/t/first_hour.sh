@@ -39,17 +39,20 @@ web() { # ADDRESS: a web server of somebody else's
 steps() { # README's, a line each: MACHINE COMMAND
     sed -n '/^## First steps/,/^## [^F]/s/^    \([abc]\)# \(.*\)/\1 \2/p' "$top/README.md" | sed 's/  *#.*//'
 }
-installed() { # what README's first line says for the three machines
+installed() { # COMMAND: README's first line, on the nodes; its comment has the arbiter's package
+    local n package
     [ -n "$packages" ] || return 0
-    install_on n1 "$packages" holdfast holdfast-arbiter holdfast-doc && install_on n2 "$packages" holdfast holdfast-arbiter holdfast-doc &&
-        install_on arb "$packages" holdfast-arbiter
+    for n in n1 n2 arb; do
+        for package in "$packages"/*.deb; do put $n "/root/${package##*/}" <"$package" || return 1; done
+    done
+    on n1 sh -c "cd; yes | $1" && on n2 sh -c "cd; yes | $1" && on arb sh -c 'cd; yes | apt install ./holdfast-arbiter_*.deb'
 }
 token() { grep -o "$1@.*" "$scratch/setup"; } # node|arbiter: as setup has printed it
 type_on() { # MACHINE COMMAND: with the lab's names and addresses in the place of README's
     local command=${2//192.0.2./10.77.0.}
     command=${command//c.example/arb}
     case $1-$command in
-    a-apt*) installed ;;
+    a-apt*) installed "$command" ;;
     a-*\ setup\ *) on n1 sh -c "$command" | tee "$scratch/setup" ;;
     a-*) on n1 sh -c "$command" ;;
     b-*) on n2 holdfast join "$(token node)" ;;

@@ -61,7 +61,8 @@ for n in n1 n2 arb; do
     contents $n >"$scratch/$n.before"
 done
 check "the arbiter has its package" install_on arb "$scratch/old" holdfast-arbiter
-for n in n1 n2; do check "$n has all" install_on $n "$scratch/old" holdfast holdfast-arbiter holdfast-doc; done
+check "n1 has the node's alone" install_on n1 "$scratch/old" holdfast
+check "n2 has all" install_on n2 "$scratch/old" holdfast holdfast-arbiter holdfast-doc
 for n in n1 n2 arb; do check "nothing runs on $n, nothing will at its next start" idle $n; done
 check "the arbiter has the command line" on arb holdfast --version
 
@@ -117,6 +118,14 @@ refute "and not on n2" has_vip n2
 for n in n1 n2; do equal "haproxy on $n ran on" "$(cat "$scratch/$n.identity")" "$(identity $n)"; done
 fetching_ended
 equal "no client has noticed anything" "0 failed, some fetched" "$missed failed, $([ "${fetched:-0}" -gt 0 ] && echo some || echo none) fetched"
+
+story "one of two packages with a lock server goes"
+check "the arbiter's, from n1" on n1 dpkg --purge holdfast-arbiter
+check "the arbiter gets the node's" install_on arb "$built" holdfast
+check "and loses it" on arb dpkg --purge holdfast
+check "its lock server starts at boot" on arb systemctl is-enabled holdfast-arbiterd
+for n in n1 arb; do check "$n can restart its lock server" on $n systemctl restart holdfast-arbiterd; done
+within 60 "all three answer" leased n1
 
 story "the packages are removed"
 purge() { on "$1" sh -c 'DEBIAN_FRONTEND=noninteractive apt-get purge -y "holdfast*"'; }
