@@ -87,42 +87,40 @@ static void write_state(struct hf_writer *writer, const struct setup_state *stat
     hf_write_end(writer);
 }
 
-struct hf_error *run_setup(struct session *session, int argc, char **argv)
+static struct hf_error *grant(struct session *session, const struct setup_wish *wish)
 {
-    struct setup_wish wish = {0};
     struct setup_state state = {0};
-    struct hf_error *error = read_wish(argc, argv, &wish);
+    struct hf_error *error = setup_begin(wish, &state);
 
-    if (error == NULL)
-        error = setup_begin(&wish, &state);
+    if (error == NULL && state.count == 0 && wish->rekeys)
+        hf_write_line(session->writer, "The nodes have new keys.");
     if (error == NULL)
         write_state(session->writer, &state);
     setup_state_free(&state);
     return error;
+}
+
+struct hf_error *run_setup(struct session *session, int argc, char **argv)
+{
+    struct setup_wish wish = {0};
+    struct hf_error *error = read_wish(argc, argv, &wish);
+
+    return error != NULL ? error : grant(session, &wish);
 }
 
 struct hf_error *run_replace(struct session *session, int argc, char **argv)
 {
-    const struct setup_wish wish = {.replaced = argv[1]};
-    struct setup_state state = {0};
-    struct hf_error *error = setup_begin(&wish, &state);
-
-    if (error == NULL)
-        write_state(session->writer, &state);
-    setup_state_free(&state);
-    return error;
+    return grant(session, &(struct setup_wish){.replaced = argv[1]});
 }
 
 struct hf_error *run_move_arbiter(struct session *session, int argc, char **argv)
 {
-    const struct setup_wish wish = {.moved_to = argv[1]};
-    struct setup_state state = {0};
-    struct hf_error *error = setup_begin(&wish, &state);
+    return grant(session, &(struct setup_wish){.moved_to = argv[1]});
+}
 
-    if (error == NULL)
-        write_state(session->writer, &state);
-    setup_state_free(&state);
-    return error;
+struct hf_error *run_rekey(struct session *session, int argc, char **argv)
+{
+    return grant(session, &(struct setup_wish){.rekeys = true});
 }
 
 struct hf_error *run_join(struct session *session, int argc, char **argv)
@@ -150,20 +148,6 @@ struct hf_error *run_join(struct session *session, int argc, char **argv)
         hf_write_line(session->writer, "%s", line);
     }
     program_result_free(&result);
-    return error;
-}
-
-struct hf_error *run_rekey(struct session *session, int argc, char **argv)
-{
-    const struct setup_wish wish = {.rekeys = true};
-    struct setup_state state = {0};
-    struct hf_error *error = setup_begin(&wish, &state);
-
-    if (error == NULL && state.count == 0)
-        hf_write_line(session->writer, "The nodes have new keys.");
-    if (error == NULL)
-        write_state(session->writer, &state);
-    setup_state_free(&state);
     return error;
 }
 

@@ -56,16 +56,15 @@ static struct hf_error *restart_with(const char *changed)
 
 struct hf_error *address_change(const char *address)
 {
-    HF_CLEANUP(hf_freep) char *conf = machine_conf(), *changed = NULL, *bytes = NULL, *question = NULL;
+    HF_CLEANUP(hf_freep) char *conf = NULL, *changed = NULL, *bytes = NULL, *question = NULL;
     struct plan_addresses own;
     struct guard_config guard;
-    struct hf_error *error = machine_check(true);
+    struct hf_error *error = machine_node_conf(&conf);
 
-    if (error != NULL || conf == NULL)
-        return error != NULL ? error : hf_error_new(HF_REFUSED, "this machine is in no cluster");
+    if (error != NULL)
+        return error;
     machine_addresses(&own);
-    guard_config_init(&guard);
-    error = guard_config_read(GUARD_CONF, &guard);
+    error = machine_guard(&guard);
     if (error == NULL)
         error = check(conf, guard.node, address);
     if (error == NULL)

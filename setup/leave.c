@@ -19,12 +19,6 @@
 
 enum { LOOKS = 2000, LOOK_US = 1000000, TRIES = 60 };
 
-static struct hf_error *read_guard(struct guard_config *guard)
-{
-    guard_config_init(guard);
-    return guard_config_read(GUARD_CONF, guard);
-}
-
 /* Whether the others can do without it. */
 static struct hf_error *check(const char *conf, const char *node, const char *arbiter, bool force)
 {
@@ -61,15 +55,13 @@ static struct hf_error *end_here(const struct guard_config *guard)
 
 struct hf_error *leave_cluster(bool force)
 {
-    HF_CLEANUP(hf_freep) char *conf = machine_conf();
+    HF_CLEANUP(hf_freep) char *conf = NULL;
     struct guard_config guard;
-    struct hf_error *error = machine_check(true);
+    struct hf_error *error = machine_node_conf(&conf);
 
-    if (error == NULL && conf == NULL)
-        error = hf_error_new(HF_REFUSED, "this machine is in no cluster");
     if (error != NULL)
         return error;
-    error = read_guard(&guard);
+    error = machine_guard(&guard);
     if (error == NULL && machine_serves_at_boot())
         error = check(conf, guard.node, guard.arbiter, force);
     if (error == NULL && machine_serves_at_boot() && plan_count(conf) > 1)
@@ -100,7 +92,7 @@ struct hf_error *leave_choose(const char *node, const char *option, const char *
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf();
     struct guard_config guard;
-    struct hf_error *error = read_guard(&guard);
+    struct hf_error *error = machine_guard(&guard);
 
     if (error == NULL && (conf == NULL || !plan_has(conf, node)))
         error = hf_error_new(HF_REFUSED, "there is no node '%s'", node);
@@ -193,15 +185,13 @@ struct hf_error *leave_forget(const char *node)
 
 struct hf_error *leave_for(const char *node, bool force)
 {
-    HF_CLEANUP(hf_freep) char *conf = machine_conf();
+    HF_CLEANUP(hf_freep) char *conf = NULL;
     struct guard_config guard;
-    struct hf_error *error = machine_check(true);
+    struct hf_error *error = machine_node_conf(&conf);
 
-    if (error == NULL && conf == NULL)
-        error = hf_error_new(HF_REFUSED, "this machine is in no cluster");
     if (error != NULL)
         return error;
-    error = read_guard(&guard);
+    error = machine_guard(&guard);
     if (error == NULL && strcmp(guard.node, node) == 0) {
         guard_config_free(&guard);
         return leave_cluster(force);

@@ -419,8 +419,7 @@ static struct hf_error *serve(struct question *question)
         error = check_token(question, &token);
     if (error != NULL || token == NULL)
         return error;
-    guard_config_init(&guard);
-    error = guard_config_read(GUARD_CONF, &guard);
+    error = machine_guard(&guard);
     if (error == NULL && token->role == SETUP_NODE) {
         error = take_node(question, &guard, token->replaced);
     } else if (error == NULL) {

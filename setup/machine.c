@@ -218,6 +218,20 @@ char *machine_conf(void)
     return conf;
 }
 
+struct hf_error *machine_node_conf(char **conf)
+{
+    struct hf_error *error = machine_check(true);
+
+    *conf = machine_conf();
+    return error != NULL || *conf != NULL ? error : hf_error_new(HF_REFUSED, "this machine is in no cluster");
+}
+
+struct hf_error *machine_guard(struct guard_config *guard)
+{
+    guard_config_init(guard);
+    return guard_config_read(GUARD_CONF, guard);
+}
+
 static struct hf_error *make_users(void)
 {
     struct hf_error *error = machine_run("systemd-sysusers", NULL);

@@ -4,6 +4,7 @@
 #define SETUP_MACHINE_H
 
 #include "arbiter/frame.h"
+#include "daemon/guardd/config.h"
 #include "setup/plan.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
@@ -21,6 +22,10 @@ struct hf_error *machine_run(const char *program, ...) __attribute__((sentinel))
 struct hf_error *machine_check(bool is_node) HF_MUST_CHECK;
 /* Its corosync.conf if it is of a cluster, the caller's; NULL for none, and for Debian's sample. */
 char *machine_conf(void);
+/* The same for a command that changes a node: HF_REFUSED as machine_check() has it, and without a cluster. */
+struct hf_error *machine_node_conf(char **conf) HF_MUST_CHECK;
+/* Its guard.conf; guard_config_free() follows, also after an error. */
+struct hf_error *machine_guard(struct guard_config *guard) HF_MUST_CHECK;
 /* Makes users and folders; has the units started now and at each boot.  afresh: corosync has another
  * configuration. */
 struct hf_error *machine_start_node(bool afresh) HF_MUST_CHECK;

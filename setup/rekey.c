@@ -176,8 +176,7 @@ struct hf_error *rekey_take_lock(void)
     new = hex_read(rest == NULL ? "" : rest, &length);
     if (length == 0)
         return hf_error_new(HF_REFUSED, "what came is no key");
-    guard_config_init(&guard);
-    error = guard_config_read(GUARD_CONF, &guard);
+    error = machine_guard(&guard);
     if (error == NULL && strncmp(word, "use@", 4) != 0)
         error = accept_key(guard.cluster, new, strcmp(word, "only") == 0);
     else if (error == NULL && strcmp(word + 4, guard.node) == 0)

@@ -28,10 +28,8 @@ enum { RUN_MS = 10000, SPARE_MS = 1000, LOOKS = 20, LOOK_US = 100000 };
 static struct hf_error *wait_for_leases(void)
 {
     struct guard_config guard;
-    struct hf_error *error;
+    struct hf_error *error = machine_guard(&guard);
 
-    guard_config_init(&guard);
-    error = guard_config_read(GUARD_CONF, &guard);
     if (error == NULL)
         usleep((2 * (guard.lease_ms + guard.drain_ms) + SPARE_MS) * 1000);
     guard_config_free(&guard);
@@ -185,18 +183,12 @@ struct hf_error *servers_begin_anew(const char *cluster)
     return error != NULL ? error : machine_run("systemctl", "start", "holdfast-arbiterd", NULL);
 }
 
-static struct hf_error *read_guard(struct guard_config *guard)
-{
-    guard_config_init(guard);
-    return guard_config_read(GUARD_CONF, guard);
-}
-
 struct hf_error *servers_blank(void)
 {
     HF_CLEANUP(hf_freep) char *address = members_question(), *conf = machine_conf(), *own = NULL;
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED);
     struct guard_config guard;
-    struct hf_error *error = read_guard(&guard);
+    struct hf_error *error = machine_guard(&guard);
 
     if (error == NULL && conf != NULL)
         own = plan_address_of(conf, guard.node);
@@ -242,7 +234,7 @@ struct hf_error *servers_take(void)
 {
     HF_CLEANUP(hf_freep) char *question = members_question(), *had = files_read(GUARD_ARRANGED), *text = NULL;
     struct guard_config guard;
-    struct hf_error *error = read_guard(&guard);
+    struct hf_error *error = machine_guard(&guard);
     char *rest = question;
     const char *node = strsep(&rest, " ");
     bool is_meant = error == NULL && strcmp(node, guard.node) == 0, is_read = guard_has_read(&guard);
