@@ -94,6 +94,8 @@ static struct hf_error *grant(struct session *session, const struct setup_wish *
 
     if (error == NULL && state.count == 0 && wish->rekeys)
         hf_write_line(session->writer, "The nodes have new keys.");
+    if (error == NULL && state.count == 0 && wish->replaced != NULL)
+        hf_write_line(session->writer, "%s had joined already, and is a lock server now.", wish->replaced);
     if (error == NULL)
         write_state(session->writer, &state);
     setup_state_free(&state);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "lib/alloc.h"
 #include "setup/machine.h"
@@ -19,6 +20,13 @@ void aside_file(const char *path)
 
     if (rename(path, beside) != 0 && errno != ENOENT)
         fprintf(stderr, "cannot rename %s: %s\n", path, strerror(errno));
+}
+
+bool aside_has(const char *path)
+{
+    HF_CLEANUP(hf_freep) char *beside = hf_asprintf("%s.left", path);
+
+    return access(path, F_OK) != 0 && access(beside, F_OK) == 0;
 }
 
 /* Moves all but the folder itself; the errno value of what failed, or 0. */

@@ -15,6 +15,7 @@
 #include "setup/machine.h"
 #include "setup/members.h"
 #include "setup/rekey.h"
+#include "setup/servers.h"
 #include "setup/succession.h"
 #include "setup/tokens.h"
 
@@ -300,7 +301,7 @@ static struct hf_error *check_move(const struct setup_wish *wish, const char *co
 static struct hf_error *rekey(const struct guard_config *guard, const char *conf, bool *done)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED), *new = NULL;
-    HF_CLEANUP(hf_freep) char *outsider = text == NULL ? NULL : succession_outsider(text, conf);
+    HF_CLEANUP(hf_freep) char *outsider = text == NULL ? NULL : succession_outsider(text, conf, NULL);
     struct hf_error *error;
 
     *done = outsider == NULL;
@@ -313,6 +314,13 @@ static struct hf_error *rekey(const struct guard_config *guard, const char *conf
     error = rekey_nodes(new);
     explicit_bzero(new, strlen(new));
     return error;
+}
+
+/* A new machine that has joined, and is no lock server yet, needs no token: the rest is done now. */
+static struct hf_error *replace(const char *conf, const char *node, bool *done)
+{
+    *done = machine_hears(node) && servers_have_vacancy(conf, node);
+    return *done ? servers_fill(conf, node) : down_check(node);
 }
 
 struct hf_error *setup_begin(const struct setup_wish *wish, struct setup_state *state)
@@ -330,7 +338,7 @@ struct hf_error *setup_begin(const struct setup_wish *wish, struct setup_state *
         (had == NULL || access(GUARD_CONF, F_OK) != 0))
         error = hf_error_new(HF_REFUSED, "this machine is in no cluster that 'holdfast setup' made");
     else if (wish->replaced != NULL)
-        error = down_check(wish->replaced);
+        error = replace(had, wish->replaced, &done);
     if (error != NULL)
         return error;
     state->made = had == NULL || access(GUARD_CONF, F_OK) != 0;

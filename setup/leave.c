@@ -35,6 +35,15 @@ static struct hf_error *check(const char *conf, const char *node, const char *ar
 
 /* --- the node that leaves --- */
 
+/* Corosync.conf goes last: said again, `leave' goes on while that is there. */
+static void put_files_aside(void)
+{
+    aside_file(GUARD_CONF);
+    aside_file(ARBITER_KEY);
+    aside_file(COROSYNC_KEY);
+    aside_file(COROSYNC_CONF);
+}
+
 static struct hf_error *end_here(const struct guard_config *guard)
 {
     struct hf_error *error = machine_end_daemon();
@@ -45,11 +54,9 @@ static struct hf_error *end_here(const struct guard_config *guard)
         return error;
     /* From here on the others do without it, whatever happens. */
     machine_stop_node(true);
-    aside_file(GUARD_CONF);
-    aside_file(ARBITER_KEY);
-    aside_file(COROSYNC_KEY);
     error = aside_state();
-    aside_file(COROSYNC_CONF); /* said again, `leave' goes on while this is there */
+    if (error == NULL)
+        put_files_aside();
     return error;
 }
 
@@ -61,6 +68,10 @@ struct hf_error *leave_cluster(bool force)
 
     if (error != NULL)
         return error;
+    if (aside_has(GUARD_CONF) && !machine_serves_at_boot()) {
+        put_files_aside();
+        return NULL;
+    }
     error = machine_guard(&guard);
     if (error == NULL && machine_serves_at_boot())
         error = check(conf, guard.node, guard.arbiter, force);

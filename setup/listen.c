@@ -293,13 +293,10 @@ static void undo(const struct change *change, const char *joiner)
 }
 
 /* The new machine is the lock server that the old one was; others wait for it meanwhile, and miss one. */
-static void move_server(const struct change *change, const char *name)
+static void move_server(const char *conf, const char *name)
 {
-    HF_CLEANUP(hf_freep)
-    char *old = plan_address_of(change->before, name), *new = plan_address_of(change->after, name);
-
-    for (int i = 0; i < SERVER_TRIES && old != NULL && new != NULL; i++) {
-        struct hf_error *error = servers_move(change->after, old, new);
+    for (int i = 0; i < SERVER_TRIES; i++) {
+        struct hf_error *error = servers_fill(conf, name);
 
         if (error == NULL)
             return;
@@ -351,7 +348,7 @@ static struct hf_error *take_node(struct question *question, const struct guard_
     if (error == NULL)
         error = join_in(question, guard, &change);
     if (error == NULL && *replaced != '\0')
-        move_server(&change, replaced);
+        move_server(change.after, replaced);
     change_free(&change);
     return error;
 }
@@ -392,7 +389,7 @@ static struct hf_error *take_arbiter(struct question *question, const struct gua
     if (error == NULL)
         error = hear(question, THERE_S);
     if (error == NULL && *host != '\0')
-        error = servers_move_arbiter(conf, host, key);
+        error = servers_move_arbiter(conf, guard->arbiter, host, key);
     if (error == NULL && *host != '\0')
         error = say_go(question);
     if (key != NULL)

@@ -67,7 +67,8 @@ struct hf_error *servers_rename(const char *conf, const char *old, const char *n
     return swap_all(conf, old, new);
 }
 
-struct hf_error *servers_move(const char *conf, const char *old, const char *new)
+/* One takes the place of another that has ended. */
+static struct hf_error *servers_move(const char *conf, const char *old, const char *new)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED);
     struct hf_error *error = NULL;
@@ -83,10 +84,10 @@ struct hf_error *servers_move(const char *conf, const char *old, const char *new
 
 /* The old arbiter grants what it is asked for, so that nobody may ask it when the new one begins: first all
  * nodes do without either. */
-struct hf_error *servers_move_arbiter(const char *conf, const char *new, const char *key)
+struct hf_error *servers_move_arbiter(const char *conf, const char *named, const char *new, const char *key)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED);
-    HF_CLEANUP(hf_freep) char *old = text == NULL ? NULL : succession_outsider(text, conf);
+    HF_CLEANUP(hf_freep) char *old = text == NULL ? NULL : succession_arbiter(text, conf, named, new);
     HF_CLEANUP(hf_freep)
     char *bytes = hex_write(key, strlen(key)), *question = hf_asprintf("%s %s", new, bytes);
     struct hf_error *error = old == NULL ? NULL : swap_all(conf, old, NOBODY);
@@ -100,6 +101,38 @@ struct hf_error *servers_move_arbiter(const char *conf, const char *new, const c
     explicit_bzero(bytes, strlen(bytes));
     explicit_bzero(question, strlen(question));
     return error;
+}
+
+/* The lock server whose machine is gone, if that node is none yet; the caller's. */
+static char *vacancy_for(const char *conf, const char *node)
+{
+    HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED), *own = plan_address_of(conf, node);
+    struct guard_config guard;
+    struct hf_error *error = machine_guard(&guard);
+    char *vacant = NULL;
+
+    if (error == NULL && text != NULL && own != NULL && !succession_has(text, own))
+        vacant = succession_outsider(text, conf, guard.arbiter);
+    hf_error_free(error);
+    guard_config_free(&guard);
+    return vacant;
+}
+
+bool servers_have_vacancy(const char *conf, const char *node)
+{
+    HF_CLEANUP(hf_freep) char *vacant = vacancy_for(conf, node);
+
+    return vacant != NULL;
+}
+
+/* After an attempt that was broken off another node may ask another server in that place: first all do
+ * without. */
+struct hf_error *servers_fill(const char *conf, const char *node)
+{
+    HF_CLEANUP(hf_freep) char *vacant = vacancy_for(conf, node), *own = plan_address_of(conf, node);
+    struct hf_error *error = vacant == NULL ? NULL : swap_all(conf, vacant, NOBODY);
+
+    return error != NULL || own == NULL ? error : servers_move(conf, NOBODY, own);
 }
 
 struct hf_error *servers_succeed(const char *conf, const char *gone)

@@ -8,18 +8,23 @@
 #ifndef SETUP_SERVERS_H
 #define SETUP_SERVERS_H
 
+#include <stdbool.h>
+
 #include "lib/error.h"
 
-/* Has one take the place of another that has ended: nodes' first addresses. */
-struct hf_error *servers_move(const char *conf, const char *old, const char *new) HF_MUST_CHECK;
+/* Whether a lock server is neither a node nor the arbiter any more, and that node could take its place. */
+bool servers_have_vacancy(const char *conf, const char *node);
+/* Has it take that place; without a vacancy, gives all nodes the lock servers of this one. */
+struct hf_error *servers_fill(const char *conf, const char *node) HF_MUST_CHECK;
 /* The same server has another address. */
 struct hf_error *servers_rename(const char *conf, const char *old, const char *new) HF_MUST_CHECK;
 /* Has a node that is none yet take the place of one that has ended; nothing if none can, or that was no
  * server. */
 struct hf_error *servers_succeed(const char *conf, const char *gone) HF_MUST_CHECK;
-/* Another arbiter, or the first.  The old one may go on, and is asked by nobody any more.
+/* Another arbiter, or the first.  The old one (named, or NULL) may go on, and is asked by nobody any more.
  */
-struct hf_error *servers_move_arbiter(const char *conf, const char *new, const char *key) HF_MUST_CHECK;
+struct hf_error *servers_move_arbiter(const char *conf, const char *named, const char *new,
+                                      const char *key) HF_MUST_CHECK;
 /* A node that is alone needs no lease, and has nobody to hold one. */
 struct hf_error *servers_forget(void) HF_MUST_CHECK;
 /* What each node runs when it is asked, with the question on standard input: forgets what its lock server

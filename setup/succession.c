@@ -66,7 +66,7 @@ char *succession_next(const char *text, const char *conf, const char *leaving)
     return NULL;
 }
 
-char *succession_outsider(const char *text, const char *conf)
+char *succession_outsider(const char *text, const char *conf, const char *except)
 {
     char *list[GUARD_SERVERS_MAX], *found = NULL;
     int count = read_servers(text, list), nodes = plan_count(conf);
@@ -79,11 +79,19 @@ char *succession_outsider(const char *text, const char *conf)
 
             is_node = is_node || (address != NULL && strcmp(address, list[i]) == 0);
         }
-        if (!is_node && found == NULL)
+        if (!is_node && found == NULL && (except == NULL || strcmp(list[i], except) != 0))
             found = hf_strdup(list[i]);
     }
     free_servers(list, count);
     return found;
+}
+
+char *succession_arbiter(const char *text, const char *conf, const char *named, const char *new)
+{
+    if (succession_has(text, new))
+        return hf_strdup(new);
+    return named != NULL && succession_has(text, named) ? hf_strdup(named)
+                                                        : succession_outsider(text, conf, NULL);
 }
 
 struct hf_error *succession_leave(const char *text, const char *conf, const char *leaving,

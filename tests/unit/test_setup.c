@@ -222,6 +222,23 @@ static void expect_reason(struct hf_error *error, const char *why)
     hf_error_free(error);
 }
 
+static void expect_place(char *found, const char *expected)
+{
+    assert_string_equal(found, expected);
+    free(found);
+}
+
+static void a_vacant_place_is_not_the_arbiters(void **state)
+{
+    char *conf = join(plan_conf("web", "a", &two), "b", "10.0.0.9/24", "10.0.0.9");
+
+    expect_place(succession_outsider(lockers, conf, "c.example"), "10.0.0.2");
+    expect_place(succession_arbiter(lockers, conf, "c.example", "d.example"), "c.example");
+    expect_place(succession_arbiter(lockers, conf, "old.example", "c.example"), "c.example");
+    expect_place(succession_arbiter(lockers, conf, NULL, "d.example"), "10.0.0.2");
+    free(conf);
+}
+
 static void another_lock_server_takes_the_place_of_one_that_leaves(void **state)
 {
     char *conf = plan_conf("web", "a", &two), *next, *changed, *twice;
@@ -294,6 +311,7 @@ int main(void)
         cmocka_unit_test(debians_sample_is_no_cluster),
         cmocka_unit_test(a_node_gets_another_address),
         cmocka_unit_test(either_of_two_nodes_may_go_on_alone),
+        cmocka_unit_test(a_vacant_place_is_not_the_arbiters),
         cmocka_unit_test(another_lock_server_takes_the_place_of_one_that_leaves),
         cmocka_unit_test(the_last_three_lock_servers_stay),
         cmocka_unit_test(nodes_agree_whatever_else_the_file_says),
