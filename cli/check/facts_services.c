@@ -146,7 +146,8 @@ static void look_at(struct hf_buf *facts, const xmlNode *primitive, const struct
         named = crm_attribute(primitive, "instance_attributes", service->other);
     path = named != NULL ? named : service->file;
     if (strcmp(path, service->file) == 0 && is_enabled(service->unit))
-        CHECK_FACT(facts, "unit", service->unit, id, "ocf");
+        CHECK_FACT(facts, "unit", service->unit, id,
+                   strcmp(hf_xml_get_or(primitive, "provider", ""), "holdfast") == 0 ? "holdfast" : "ocf");
     if (strchr(path, ' ') != NULL ||
         (named == NULL && access(path, F_OK) != 0 && strcmp(service->agent, "haproxy") != 0))
         return;

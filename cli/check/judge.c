@@ -286,6 +286,19 @@ static void judge_lock_servers(const struct check_input *input, struct check_fin
     }
 }
 
+/* kind: what starts it in the cluster: systemd, an agent of ours (holdfast), which makes room, or another
+ * (ocf). */
+static char *unit_harm(const char *unit, const char *resource, const char *kind)
+{
+    if (*resource == '\0')
+        return hf_asprintf("systemd starts %s at boot: if the cluster is to run it, it must be the only one",
+                           unit);
+    return hf_asprintf("systemd starts %s at boot, and so does the cluster (%s): %s", unit, resource,
+                       strcmp(kind, "holdfast") == 0
+                           ? "it runs unwatched until the cluster replaces it, also in standby"
+                           : "it may run twice, or where the cluster has stopped it");
+}
+
 static void judge_units(const struct check_input *input, struct check_findings *findings)
 {
     for (size_t i = 0; i < input->count; i++) {
@@ -299,13 +312,7 @@ static void judge_units(const struct check_input *input, struct check_findings *
                 continue;
 
             find(findings, "service", managed, input->machines[i].name,
-                 managed
-                     ? hf_asprintf("systemd starts %s at boot, and so does the cluster (%s): whoever comes "
-                                   "second fails",
-                                   unit, resource)
-                     : hf_asprintf(
-                           "systemd starts %s at boot: if the cluster is to run it, it must be the only one",
-                           unit),
+                 unit_harm(unit, resource, fact.field[2]),
                  hf_asprintf("systemctl disable %s%s", strcmp(fact.field[2], "systemd") == 0 ? "" : "--now ",
                              unit));
         }

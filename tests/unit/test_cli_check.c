@@ -174,8 +174,11 @@ static void test_services(void **state)
 {
     const struct check_machine machines[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tocf\n"},
                                              {.name = "b", .facts = "unit\thaproxy\tproxy\tocf\n"}},
-                               own[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tsystemd\n"}};
+                               own[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tsystemd\n"}},
+                               ours[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tholdfast\n"}};
 
+    FOUND(CIB("", ""), ours,
+          {"service", "a", "until the cluster replaces it", "systemctl disable --now haproxy"});
     FOUND(CIB("", ""), machines, {"service", "a, b", "(proxy)", "systemctl disable --now haproxy"});
     FOUND(CIB("", ""), own, {"service", "a", "(proxy)", "systemctl disable haproxy"});
 }
