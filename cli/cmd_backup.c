@@ -169,15 +169,16 @@ static struct hf_error *save_nodes(struct session *session, const char *folder)
 
 static struct hf_error *save_all(struct session *session, const char *folder)
 {
-    HF_CLEANUP(hf_freep) char *files = hf_asprintf("%s/files/etc", folder);
+    /* The lock server's files are in /etc whatever --sysconfdir was. */
+    static const char *const saved[] = {"/etc/corosync", "/etc/holdfast", (HF_SYSCONFDIR "/holdfast")};
+    HF_CLEANUP(hf_freep) char *files = hf_asprintf("%s/files", folder);
     struct hf_error *error = save_configuration(session, folder);
 
     if (error == NULL)
         error = CALL((char *)"mkdir", (char *)"-p", files);
-    if (error == NULL)
-        error = CALL((char *)"cp", (char *)"-a", (char *)"/etc/corosync", files);
-    if (error == NULL && access(HF_SYSCONFDIR "/holdfast", F_OK) == 0)
-        error = CALL((char *)"cp", (char *)"-a", (char *)HF_SYSCONFDIR "/holdfast", files);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(saved) && error == NULL; i++)
+        if (access(saved[i], F_OK) == 0)
+            error = CALL((char *)"cp", (char *)"-a", (char *)"--parents", (char *)saved[i], files);
     return error != NULL ? error : save_nodes(session, folder);
 }
 

@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "arbiter/config.h"
 #include "cli/events.h"
 #include "cli/secrets.h"
 #include "lib/secret.h"
@@ -80,7 +81,7 @@ static void add_file(struct hf_buf *out, const char *path)
 void machine_settings(struct hf_buf *out)
 {
     static const char *const files[] = {"/etc/corosync/corosync.conf", HF_SYSCONFDIR "/holdfast/guard.conf",
-                                        HF_SYSCONFDIR "/holdfast/arbiter.conf"};
+                                        ARBITER_CONFIG};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(files); i++) {
         HF_CLEANUP(hf_freep) char *text = NULL;
@@ -141,8 +142,7 @@ static void remove_secrets(struct session *session, struct hf_buf *text)
 void machine_report(struct session *session, struct hf_buf *out)
 {
     static const char *const files[] = {"/etc/os-release", "/proc/loadavg", "/etc/corosync/corosync.conf",
-                                        HF_SYSCONFDIR "/holdfast/guard.conf",
-                                        HF_SYSCONFDIR "/holdfast/arbiter.conf"};
+                                        HF_SYSCONFDIR "/holdfast/guard.conf", ARBITER_CONFIG};
 
     hf_buf_printf(out, "==> version <==\nholdfast %s\n", HF_VERSION);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(files); i++)

@@ -17,7 +17,6 @@
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define SETUP "'holdfast setup NAME' makes a cluster of this machine, 'holdfast join TOKEN' a node of one"
-#define ARBITER_CONF HF_SYSCONFDIR "/holdfast/arbiter.conf"
 
 enum { LINKS = 8, NODES = 64, NFT_MS = 10000, COROSYNC_PORT = 5405, PROTOCOL_VRRP = 112, LEAST_SERVERS = 3 };
 
@@ -152,7 +151,7 @@ static void add_firewall(struct hf_buf *facts, const struct link *links)
     } else {
         try_packet(facts, hf_buf_text(&rules), &links[0], "udp", COROSYNC_PORT,
                    "UDP 5405, by which the nodes hear each other");
-        if (access(ARBITER_CONF, F_OK) == 0 || links[0].nodes >= LEAST_SERVERS)
+        if (access(ARBITER_CONFIG, F_OK) == 0 || links[0].nodes >= LEAST_SERVERS)
             try_packet(facts, hf_buf_text(&rules), &links[0], "tcp", ARBITER_PORT,
                        "TCP 7433, where the lock server is asked");
         try_packet(facts, hf_buf_text(&rules), &links[0], "vrrp", 0,
@@ -164,7 +163,7 @@ static void add_firewall(struct hf_buf *facts, const struct link *links)
 /* A machine that only has a lock server is no node. */
 static bool is_arbiter(void)
 {
-    return access(ARBITER_CONF, F_OK) == 0 && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0;
+    return access(ARBITER_CONFIG, F_OK) == 0 && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0;
 }
 
 void check_facts_network(const xmlDoc *cib, struct hf_buf *facts)

@@ -464,10 +464,10 @@ static char *file_remedy(const char *from, const char *to, const char *path)
 {
     static const struct {
         const char *path, *then;
-    } files[] = {{"/etc/corosync/corosync.conf", " && holdfast corosync reload"},
-                 {"/etc/corosync/authkey", " && systemctl restart corosync holdfastd"},
-                 {HF_SYSCONFDIR "/holdfast/lock-keys/",
-                  " && systemctl try-reload-or-restart holdfast-guard holdfast-arbiterd"}};
+    } files[] = {
+        {"/etc/corosync/corosync.conf", " && holdfast corosync reload"},
+        {"/etc/corosync/authkey", " && systemctl restart corosync holdfastd"},
+        {"/etc/holdfast/lock-keys/", " && systemctl try-reload-or-restart holdfast-guard holdfast-arbiterd"}};
     const char *then = "";
 
     if (strcmp(path, HF_SYSCONFDIR "/holdfast/guard.conf") == 0)
