@@ -57,14 +57,14 @@ static int run(struct tool *tool, int argc, char **argv)
     static const struct {
         const char *name;
         int (*run)(struct tool *tool, int argc, char **argv);
-    } commands[] = {{"cibadmin", tool_cibadmin},
-                    {"crm_diff", tool_diff},
-                    {"crm_shadow", tool_shadow},
-                    {"crm_verify", tool_verify},
-                    {"crm_resource", tool_agents}};
+    } commands[] = {{"cibadmin", tool_cibadmin},          {"crm_diff", tool_diff},
+                    {"crm_shadow", tool_shadow},          {"crm_verify", tool_verify},
+                    {"crm_resource", tool_agents},        {"pacemaker-based", tool_daemon},
+                    {"pacemaker-controld", tool_daemon},  {"pacemaker-fenced", tool_daemon},
+                    {"pacemaker-schedulerd", tool_daemon}};
 
     if (argc == 2 && (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-$") == 0)) {
-        printf("Pacemaker 2.1.5 (Holdfast %s)\n", HF_VERSION);
+        puts("Pacemaker " TOOL_VERSION);
         return TOOL_OK;
     }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++)

@@ -8,6 +8,8 @@
 
 #include "cli/session.h"
 
+#define TOOL_VERSION "2.1.5 (Holdfast " HF_VERSION ")"
+
 /* Pacemaker's exit codes (crm_exit_t). */
 enum tool_exit {
     TOOL_OK = 0,
@@ -39,5 +41,6 @@ int tool_diff(struct tool *tool, int argc, char **argv);
 int tool_shadow(struct tool *tool, int argc, char **argv);
 int tool_verify(struct tool *tool, int argc, char **argv);
 int tool_agents(struct tool *tool, int argc, char **argv);
+int tool_daemon(struct tool *tool, int argc, char **argv);
 
 #endif
