@@ -126,6 +126,13 @@ static struct hf_error *ask_program(struct balancer *balancer, const char *state
     return error;
 }
 
+struct hf_error *balancer_try(const char *statement)
+{
+    HF_CLEANUP(balancer_clear) struct balancer balancer = {0};
+
+    return ask_program(&balancer, statement);
+}
+
 struct hf_error *balancer_read(struct balancer *balancer, int count, char *const *words)
 {
     struct hf_buf statement = {0};

@@ -24,6 +24,8 @@ struct balancer {
 
 /* Words as the shell has cut them: [id=NAME] and a statement. */
 struct hf_error *balancer_read(struct balancer *balancer, int count, char *const *words) HF_MUST_CHECK;
+/* HF_USAGE, with the reason, if the words of a statement are refused. */
+struct hf_error *balancer_try(const char *statement) HF_MUST_CHECK;
 void balancer_clear(struct balancer *balancer);
 /* A session_editor: makes or changes the resource, its clone, and has the VIP's resource look at it. */
 struct hf_error *balancer_edit(struct crm_edit *edit, void *balancer) HF_MUST_CHECK;

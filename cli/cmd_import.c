@@ -5,6 +5,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "cli/agents.h"
+#include "cli/balancers.h"
 #include "cli/command.h"
 #include "cli/import/report.h"
 #include "cli/resources.h"
@@ -24,11 +26,12 @@ static char **match_files(void *context, const char *pattern)
     glob_t found = {0};
     char **files;
 
-    if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
+    if (glob(pattern, GLOB_BRACE | GLOB_MARK, NULL, &found) != 0)
         found.gl_pathc = 0;
     files = hf_calloc(found.gl_pathc + 1, sizeof(*files));
-    for (size_t i = 0; i < found.gl_pathc; i++)
-        files[i] = hf_strdup(found.gl_pathv[i]);
+    for (size_t i = 0, count = 0; i < found.gl_pathc; i++)
+        if (*basename(found.gl_pathv[i]) != '\0') /* no folder */
+            files[count++] = hf_strdup(found.gl_pathv[i]);
     globfree(&found);
     return files;
 }
@@ -51,7 +54,26 @@ static const char *variable(void *context, const char *name)
     return getenv(name);
 }
 
-static const struct import_host host = {.match = match_files, .read = read_file, .variable = variable};
+static xmlDoc *metadata(void *context, const char *agent)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(agent);
+    struct agent_name name = agent_split(text);
+    xmlDoc *found = NULL;
+
+    hf_error_free(agent_metadata(&name, &found));
+    return found;
+}
+
+static struct hf_error *try_service(void *context, const char *statement)
+{
+    return balancer_try(statement);
+}
+
+static const struct import_host host = {.match = match_files,
+                                        .read = read_file,
+                                        .variable = variable,
+                                        .metadata = metadata,
+                                        .try_service = try_service};
 
 /* --- options --- */
 
@@ -119,13 +141,11 @@ static enum kind kind_of(const char *file, const char *text)
 
     if (statements_are_xml(text, strlen(text)))
         return KIND_XML;
+    if (strstr(slash == NULL ? file : slash + 1, "haresources") != NULL)
+        return KIND_HARESOURCES;
     if (import_is_commands(text))
         return KIND_COMMANDS;
-    if (strchr(text, '{') != NULL)
-        return KIND_KEEPALIVED;
-    return strstr(text, "::") != NULL || strncmp(slash == NULL ? file : slash + 1, "haresources", 11) == 0
-               ? KIND_HARESOURCES
-               : KIND_KEEPALIVED;
+    return import_is_haresources(text) ? KIND_HARESOURCES : KIND_KEEPALIVED;
 }
 
 /* The ha.cf beside a haresources, if there is one. */
@@ -234,6 +254,8 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
 
     if (error != NULL || options.file == NULL)
         return error;
+    if (strcmp(basename(options.file), "ha.cf") == 0)
+        return hf_error_new(HF_USAGE, "found ha.cf, expected the haresources beside it: both are read then");
     uname(&machine);
     id = hf_strndup(machine.nodename, strcspn(machine.nodename, "."));
     error = read_source(options.file, options.id != NULL ? options.id : id, &own, &input.own);

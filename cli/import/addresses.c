@@ -1,5 +1,6 @@
 /* addresses.c - vrrp_instance and vrrp_sync_group as resources of ocf:holdfast:VIP. */
 #include <arpa/inet.h>
+#include <net/if.h>
 #include <string.h>
 
 #include "cli/import/work.h"
@@ -23,6 +24,7 @@ struct vip {
     struct address *addresses;
     size_t count, capacity;
     long gap, interval;
+    bool elsewhere; /* keepalived's adverts were on another interface than nic */
 };
 
 /* --- addresses --- */
@@ -72,13 +74,47 @@ static bool has_address(const struct vip *vip, const char *text)
     return false;
 }
 
-/* What ip(8) would take behind an address: "dev X" is used, the rest is for show. */
-static const char *address_nic(struct import_item *item)
+static bool is_nic(const char *name)
 {
-    for (size_t i = 1; i + 1 < item->count; i++)
-        if (strcmp(item->words[i], "dev") == 0)
-            return item->words[i + 1];
-    return "";
+    return strlen(name) < IF_NAMESIZE && strpbrk(name, "/: @{$<") == NULL;
+}
+
+/* What ip(8) would take behind an address: "dev X" is returned, the rest is named. */
+static const char *take_address_words(struct import *import, struct import_item *item)
+{
+    static const struct {
+        const char *name;
+        size_t count;
+        enum import_fate fate;
+        const char *note;
+    } words[] = {
+        {"label", 2, IMPORT_MISSING, "the address has no label: 'ip address' shows it, ifconfig does not"},
+        {"peer", 2, IMPORT_MISSING, "the address has no peer: virtual_routes can lead there"},
+        {"brd", 2, IMPORT_NEEDLESS, "the prefix says it"},
+        {"broadcast", 2, IMPORT_NEEDLESS, "the prefix says it"},
+        {"scope", 2, IMPORT_NEEDLESS, "the address says it"},
+        {"preferred_lft", 2, IMPORT_NEEDLESS, "an IPv6 address that moves is no source address anyway"},
+        {"no_track", 1, IMPORT_NEEDLESS, "an address that somebody takes away is put back"},
+    };
+    const char *nic = "";
+
+    for (size_t i = 1; i < item->count;) {
+        size_t n = 0;
+
+        while (n < HF_ARRAY_LENGTH(words) && strcmp(words[n].name, item->words[i]) != 0)
+            n++;
+        if (strcmp(item->words[i], "dev") == 0 && is_nic(import_item_word(item, i + 1))) {
+            nic = import_item_word(item, i + 1);
+            i += 2;
+        } else if (n < HF_ARRAY_LENGTH(words)) {
+            import_is(import, import_part(import, item, i, words[n].count), words[n].fate, "%s",
+                      words[n].note);
+            i += words[n].count;
+        } else {
+            import_look(import, item, "'%s' behind the address is left out", item->words[i++]);
+        }
+    }
+    return nic;
 }
 
 /* An instance before this one that has the address, or NULL: two resources with one address are two owners.
@@ -94,7 +130,7 @@ static const struct import_item *earlier_owner(const struct vip *vip, const char
 
 static void take_address(struct vip *vip, struct import_item *item)
 {
-    const char *text = import_item_word(item, 0), *nic = address_nic(item), *slash = strchr(text, '/');
+    const char *text = import_item_word(item, 0), *slash = strchr(text, '/');
     const struct import_item *owner;
     unsigned char bytes[16];
     int family, first;
@@ -132,7 +168,8 @@ static void take_address(struct vip *vip, struct import_item *item)
             vip->import, item,
             "keepalived leaves out an address of another family than the first one's; here it moves with it");
     hf_grow(&vip->addresses, &vip->capacity, vip->count + 1, sizeof(*vip->addresses));
-    vip->addresses[vip->count++] = (struct address){.text = text, .nic = nic};
+    vip->addresses[vip->count++] =
+        (struct address){.text = text, .nic = take_address_words(vip->import, item)};
     import_is(vip->import, item, IMPORT_DONE, "an address of %s", vip->name);
     if (vip->twin != NULL && !import_has_address(vip->twin, text))
         import_look(vip->import, item,
@@ -282,43 +319,64 @@ static void look_at_state(struct vip *vip)
 
 /* --- parameters --- */
 
+/* Those of an interface from number *at on, as many as a resource takes; "" at the end. */
+static const char *next_addresses(const struct vip *vip, const char *nic, size_t *at)
+{
+    struct hf_buf list = {0};
+    const char *text;
+
+    for (size_t count = 0; *at < vip->count && count < ADDRESSES_MOST; (*at)++) {
+        const struct address *address = &vip->addresses[*at];
+
+        if (strcmp(*address->nic == '\0' ? vip->nic : address->nic, nic) != 0)
+            continue;
+        hf_buf_printf(&list, "%s%s", count++ > 0 ? " " : "", address->text);
+    }
+    text = hf_arena_strdup(vip->import->arena, hf_buf_text(&list));
+    hf_buf_free(&list);
+    return text;
+}
+
+/* Whether the list has it afterwards. */
+static bool add_peer(struct vip *vip, struct import_item *item, const char *word, struct hf_buf *peers)
+{
+    struct import *import = vip->import;
+    HF_CLEANUP(hf_freep) char *address = hf_strndup(word, strcspn(word, "/"));
+    HF_CLEANUP(hf_freep)
+    char *all = hf_asprintf(" %s ", hf_buf_text(peers)), *one = hf_asprintf(" %s ", address);
+
+    if (item->fate != IMPORT_OPEN || *address == '\0')
+        return false;
+    if (vip->elsewhere)
+        import_is(
+            import, item, IMPORT_MISSING,
+            "adverts go to all on %s; without multicast there, give unicast_peer the nodes' addresses on it",
+            vip->nic);
+    else if (strstr(all, one) != NULL ||
+             import_vip_add(import, item, next_addresses(vip, vip->nic, &(size_t){0}), "unicast_peer", peers,
+                            address))
+        import_is(import, item, IMPORT_DONE, "unicast_peer, the same list on all nodes");
+    return item->fate == IMPORT_DONE;
+}
+
 /* The addresses of all nodes, so that one list is right on each. */
 static void put_peers(struct vip *vip, struct hf_buf *parameters)
 {
     struct import *import = vip->import;
     struct import_item *of[] = {vip->instance, vip->twin};
-    struct hf_buf peers = {0};
-    struct vip all = {.import = import};
+    HF_CLEANUP(hf_buf_free) struct hf_buf peers = {0};
     bool any = false;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(of); i++) {
         struct import_item *own = import_find(import, of[i], "unicast_src_ip"),
                            *list = import_find(import, of[i], "unicast_peer");
-        unsigned char bytes[16];
-        int family;
 
-        for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL || own != NULL;) {
-            struct import_item *at = own != NULL ? own : item;
-            const char *text = import_item_word(at, own != NULL);
-
-            if (at->fate != IMPORT_OPEN) {
-                ;
-            } else if (!read_address(text, bytes, &family)) {
-                import_is(import, at, IMPORT_IGNORED, "'%s' is no address", text);
-                import_look(import, at, "'%s' is no address: left out", text);
-            } else {
-                if (!has_address(&all, text)) {
-                    hf_grow(&all.addresses, &all.capacity, all.count + 1, sizeof(*all.addresses));
-                    all.addresses[all.count++] = (struct address){.text = text, .nic = ""};
-                    hf_buf_printf(&peers, "%s%s", peers.length > 0 ? " " : "", text);
-                }
-                import_is(import, at, IMPORT_DONE, "unicast_peer, the same list on all nodes");
-                any = any || own == NULL;
-            }
-            if (own != NULL)
-                own = NULL;
-            else
-                item = item->next;
+        if (own != NULL)
+            add_peer(vip, own, import_item_word(own, 1), &peers);
+        for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL; item = item->next) {
+            any = add_peer(vip, item, import_item_word(item, 0), &peers) || any;
+            if (item->count > 1)
+                import_look(import, item, "'%s' behind the address is left out", item->words[1]);
         }
         import_is(import, list, IMPORT_DONE, "unicast_peer");
     }
@@ -327,8 +385,39 @@ static void put_peers(struct vip *vip, struct hf_buf *parameters)
     else
         import_is(import, import_find(import, vip->instance, "unicast_src_ip"), IMPORT_NEEDLESS,
                   "without peers adverts go to all in the network");
-    free(all.addresses);
-    hf_buf_free(&peers);
+}
+
+static const char *usual_word(const char *word)
+{
+    static const char *const same[][2] = {{"gw", "via"},
+                                          {"default6", "::/0"},
+                                          {"lookup", "table"},
+                                          {"preference", "priority"},
+                                          {"order", "priority"}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(same); i++)
+        if (strcmp(same[i][0], word) == 0)
+            return same[i][1];
+    return word;
+}
+
+/* As this machine's iproute2 has it; the name itself if it has none. */
+static const char *table_number(struct import *import, const char *name)
+{
+    const struct import_host *host = import->input->host;
+    HF_CLEANUP(hf_buf_free) struct hf_buf tables = {0};
+    char *rest, *line;
+
+    hf_error_free(host->read(host->context, "/etc/iproute2/rt_tables", IMPORT_LINE_LIMIT, &tables));
+    hf_buf_puts(&tables, "\n254 main");
+    for (rest = tables.data; (line = strsep(&rest, "\n")) != NULL;) {
+        unsigned long number = strtoul(line, &line, 0);
+
+        line += strspn(line, " \t");
+        if (number > 0 && strcmp(strsep(&line, " \t#"), name) == 0)
+            return hf_arena_printf(import->arena, "%lu", number);
+    }
+    return name;
 }
 
 /* Routes and rules: their lines with a ';' between them, in the words that the guard knows. */
@@ -347,7 +436,7 @@ static void put_lines(struct vip *vip, struct hf_buf *parameters, const char *bl
             continue;
         if (strcmp(block, "virtual_routes") == 0) {
             i = strcmp(item->words[0], "to") == 0;
-            hf_buf_puts(&line, import_item_word(item, i++));
+            hf_buf_puts(&line, usual_word(import_item_word(item, i++)));
             if (strcmp(hf_buf_text(&line), "src") == 0) { /* "src ADDRESS [to] NETWORK ..." */
                 size_t to = 2 + (strcmp(import_item_word(item, 2), "to") == 0);
 
@@ -357,13 +446,17 @@ static void put_lines(struct vip *vip, struct hf_buf *parameters, const char *bl
             }
         }
         for (; i < item->count; i += 2) {
-            const char *word = strcmp(item->words[i], "gw") == 0 ? "via" : item->words[i];
+            const char *word = usual_word(item->words[i]);
             bool used = false;
 
             for (size_t n = 0; known[n] != NULL; n++)
                 used = used || strcmp(known[n], word) == 0;
+            if (used && strcmp(import_item_word(item, i + 1), "all") == 0)
+                continue;
             if (used && i + 1 < item->count)
-                hf_buf_printf(&line, "%s%s %s", line.length > 0 ? " " : "", word, item->words[i + 1]);
+                hf_buf_printf(&line, "%s%s %s", line.length > 0 ? " " : "", word,
+                              strcmp(word, "table") == 0 ? table_number(import, item->words[i + 1])
+                                                         : item->words[i + 1]);
             else if (strcmp(word, "no_track") == 0 || strcmp(word, "scope") == 0)
                 i -= strcmp(word, "no_track") == 0;
             else
@@ -373,8 +466,7 @@ static void put_lines(struct vip *vip, struct hf_buf *parameters, const char *bl
             import_is(import, item, IMPORT_MISSING, "'%s' is not known to %s", odd, block);
             import_look(import, item, "'%s' is not known to %s: the line is left out", odd, block);
         } else {
-            hf_buf_printf(&lines, "%s%s", lines.length > 0 ? "; " : "", hf_buf_text(&line));
-            import_is(import, item, IMPORT_DONE, "%s", block);
+            import_vip_add(import, item, NULL, block, &lines, hf_buf_text(&line));
         }
         hf_buf_free(&line);
     }
@@ -400,6 +492,7 @@ static void put_announcements(struct vip *vip, struct hf_buf *parameters)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
         const char *general = hf_arena_printf(import->arena, "vrrp_%s", names[i].name);
         struct import_item *item = import_find(import, vip->instance, names[i].name);
+        HF_CLEANUP(hf_buf_free) struct hf_buf taken = {0};
         double value;
 
         if (item == NULL)
@@ -414,8 +507,8 @@ static void put_announcements(struct vip *vip, struct hf_buf *parameters)
             import_is(import, item, IMPORT_NEEDLESS, "0 is usual");
             continue;
         }
-        import_pair(parameters, names[i].name, import_item_word(item, 1));
-        import_is(import, item, IMPORT_DONE, "%s", names[i].name);
+        import_vip_add(import, item, NULL, names[i].name, &taken, import_item_word(item, 1));
+        import_pair(parameters, names[i].name, hf_buf_text(&taken));
     }
 }
 
@@ -505,24 +598,6 @@ static void put_services(struct vip *vip, struct hf_buf *parameters)
 
 /* --- the resources --- */
 
-/* Those of an interface from number *at on, as many as a resource takes; "" at the end. */
-static const char *next_addresses(const struct vip *vip, const char *nic, size_t *at)
-{
-    struct hf_buf list = {0};
-    const char *text;
-
-    for (size_t count = 0; *at < vip->count && count < ADDRESSES_MOST; (*at)++) {
-        const struct address *address = &vip->addresses[*at];
-
-        if (strcmp(*address->nic == '\0' ? vip->nic : address->nic, nic) != 0)
-            continue;
-        hf_buf_printf(&list, "%s%s", count++ > 0 ? " " : "", address->text);
-    }
-    text = hf_arena_strdup(vip->import->arena, hf_buf_text(&list));
-    hf_buf_free(&list);
-    return text;
-}
-
 /* The addresses of one interface as a resource.  Those of another one, or that are too many, are resources of
  * their own, and move together with the first. */
 static void write_resources(struct vip *vip, const char *id, const char *nic, const char *more)
@@ -571,8 +646,14 @@ static void write_commands(struct vip *vip, struct import_item *of, const char *
     struct import_item *item[HF_ARRAY_LENGTH(words)], *each = import_find(import, of, "notify");
     const char *start = "", *stop = "", *id;
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++) {
         item[i] = import_find(import, of, words[i]);
+        if (item[i] != NULL && item[i]->count > 2 && strcmp(item[i]->words[2], "root") != 0)
+            import_look(import, item[i],
+                        "keepalived takes '%s' for a user, not for an argument; here the command runs as "
+                        "root, without it",
+                        item[i]->words[2]);
+    }
     if (item[0] != NULL)
         start = import_item_word(item[0], 1);
     for (size_t i = 1; i < HF_ARRAY_LENGTH(words) && *stop == '\0'; i++)
@@ -709,7 +790,7 @@ static const char *common_nic(struct vip *vip)
     if (own == NULL)
         return "";
     nic = import_item_word(own, 1);
-    if (strlen(nic) > 15 || strpbrk(nic, "/: @") != NULL) {
+    if (!is_nic(nic)) {
         import_is(import, own, IMPORT_IGNORED, "'%s' cannot be the name of an interface", nic);
         import_look(import, own, "%s: a placeholder that was never filled in?", own->note);
         return "";
@@ -722,6 +803,29 @@ static const char *common_nic(struct vip *vip)
               "%s here, %s in %s: each node takes the interface that has the network", nic,
               import_item_word(other, 1), import->input->peer.file);
     return "";
+}
+
+/* Keepalived may speak VRRP on an interface that has none of the addresses; the guard speaks where they are.
+ */
+static void follow_addresses(struct vip *vip)
+{
+    struct import *import = vip->import;
+    struct import_item *own = import_find(import, vip->instance, "interface");
+
+    for (size_t i = 0; i < vip->count; i++)
+        if (*vip->addresses[i].nic == '\0' || strcmp(vip->addresses[i].nic, vip->nic) == 0)
+            return;
+    if (own != NULL && own->fate == IMPORT_NEEDLESS &&
+        strcmp(import_item_word(own, 1), vip->addresses[0].nic) == 0) {
+        for (size_t i = 0; i < vip->count; i++) /* the other machine calls it otherwise */
+            if (strcmp(vip->addresses[i].nic, import_item_word(own, 1)) == 0)
+                vip->addresses[i].nic = "";
+        return;
+    }
+    vip->elsewhere = *vip->nic != '\0';
+    vip->nic = vip->addresses[0].nic;
+    if (vip->elsewhere)
+        import_is(import, own, IMPORT_NEEDLESS, "adverts go out where the address is, on %s", vip->nic);
 }
 
 /* The first one of that name, if it is not this one. */
@@ -765,6 +869,7 @@ static void take_instance(struct import *import, struct import_item *instance)
         return;
     }
     vip.id = instance->id;
+    follow_addresses(&vip);
     find_team(&vip);
     if (vip.n_team > 1)
         vip.together = import_name(import, import_item_word(vip.group, 1));
@@ -808,6 +913,20 @@ static void tell_group(struct import *import, struct import_item *group)
               list == NULL ? "it has no members" : list->note);
 }
 
+/* What only the other machine's file has is not imported. */
+static void look_at_peer(struct import *import)
+{
+    for (const struct import_item *item = import->peer;
+         item != NULL && (item = import_item_next(item)) != NULL;) {
+        const struct import_word *list = item->parent->known;
+
+        if (list != NULL && item->count > 0 &&
+            strncmp(list->name, address_blocks[0], strlen(address_blocks[0])) == 0 &&
+            earlier_owner(&(struct vip){.import = import}, item->words[0]) == NULL)
+            import_look(import, item, "%s is only in this file: it is left out", item->words[0]);
+    }
+}
+
 void import_addresses(struct import *import)
 {
     const struct import_item *earlier;
@@ -825,6 +944,7 @@ void import_addresses(struct import *import)
     for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)
         if (item->fate != IMPORT_IGNORED)
             take_instance(import, item);
+    look_at_peer(import);
     for (struct import_item *item = NULL;
          (item = import_each(import->root, "vrrp_sync_group", item)) != NULL;)
         tell_group(import, item);

@@ -6,6 +6,7 @@
 struct writer {
     struct import *import;
     struct import_item *service, *server, *check;
+    struct import_item *target; /* says where the check connects to: mostly the check itself */
     struct hf_buf *text;
 };
 
@@ -35,7 +36,7 @@ static void put_pair(struct writer *writer, const char *name, const char *value)
 /* A word of the check, or what the server or service says for all checks. */
 static struct import_item *find_setting(struct writer *writer, const char *name)
 {
-    struct import_item *of[] = {writer->check, writer->server, writer->service}, *item = NULL;
+    struct import_item *of[] = {writer->target, writer->check, writer->server, writer->service}, *item = NULL;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(of) && item == NULL; i++)
         item = import_find(writer->import, of[i], name);
@@ -85,7 +86,7 @@ static void put_network(struct writer *writer)
                  {"fwmark", "fwmark"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
-        struct import_item *item = import_find(writer->import, writer->check, names[i].name);
+        struct import_item *item = import_find(writer->import, writer->target, names[i].name);
         const char *value = item == NULL ? "" : import_item_word(item, 1);
         long number;
 
@@ -116,7 +117,7 @@ static void put_port(struct writer *writer, size_t at)
     char *text = writer->text->data + at;
 
     if (strtol(ports[0], NULL, 10) > 0 || (!marked && strtol(ports[1], NULL, 10) > 0) ||
-        strncmp(text, "ping", 4) == 0 || import_find(writer->import, writer->check, "connect_port") != NULL)
+        strncmp(text, "ping", 4) == 0 || import_find(writer->import, writer->target, "connect_port") != NULL)
         return;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(usual); i++)
         if (strncmp(text, usual[i].kind, strlen(usual[i].kind)) == 0) {
@@ -153,18 +154,24 @@ static void put_one(struct writer *writer, struct import_item *parent, const cha
     import_is(writer->import, item, IMPORT_DONE, "%s of the check", as);
 }
 
+/* Several lines add up. */
 static void put_status(struct writer *writer, struct import_item *url)
 {
-    struct import_item *item = import_find(writer->import, url, "status_code");
-    const char *codes = item == NULL ? "" : import_item_rest(writer->import->arena, item, 1);
+    HF_CLEANUP(hf_buf_free) struct hf_buf all = {0};
 
-    if (*codes == '\0' || codes[strspn(codes, "0123456789- ")] != '\0') {
-        if (import_find(writer->import, url, "digest") == NULL)
-            put_pair(writer, "status", "200-299");
-        return;
+    for (struct import_item *item = NULL; (item = import_each(url, "status_code", item)) != NULL;) {
+        const char *codes = import_item_rest(writer->import->arena, item, 1);
+
+        if (*codes == '\0' || codes[strspn(codes, "0123456789- ")] != '\0') {
+            import_is(writer->import, item, IMPORT_IGNORED, "'%s' are no status codes", codes);
+            import_look(writer->import, item, "%s: left out", item->note);
+            continue;
+        }
+        hf_buf_printf(&all, "%s%s", all.length > 0 ? " " : "", codes);
+        import_is(writer->import, item, IMPORT_DONE, "status of the check");
     }
-    put_pair(writer, "status", codes);
-    import_is(writer->import, item, IMPORT_DONE, "status of the check");
+    if (all.length > 0 || import_find(writer->import, url, "digest") == NULL)
+        put_pair(writer, "status", all.length > 0 ? all.data : "200-299");
 }
 
 static void put_digest(struct writer *writer, struct import_item *url)
@@ -206,7 +213,10 @@ static bool write_http(struct writer *writer)
         return false;
     path = import_find(import, url, "path");
     put_pair(writer, tls ? "https" : "http",
-             path == NULL || *import_item_word(path, 1) != '/' ? "/" : import_item_word(path, 1));
+             path == NULL
+                 ? "/"
+                 : hf_arena_printf(import->arena, "%s%s", *import_item_word(path, 1) == '/' ? "" : "/",
+                                   import_item_word(path, 1)));
     import_is(import, path, IMPORT_DONE, "path of the check");
     host = import_find(import, url, "virtualhost");
     if (host == NULL)
@@ -237,9 +247,7 @@ static bool write_script(struct writer *writer)
     struct import_item *path = import_find(import, writer->check, "misc_path"),
                        *dynamic = import_find(import, writer->check, "misc_dynamic"),
                        *timeout = import_find(import, writer->check, "misc_timeout");
-    const char *command = path == NULL   ? ""
-                          : path->quoted ? import_item_word(path, 1)
-                                         : import_item_rest(import->arena, path, 1);
+    const char *command = import_command(path);
     double seconds;
 
     if (*command == '\0')
@@ -288,8 +296,15 @@ static bool write_dns(struct writer *writer)
     return true;
 }
 
+/* Older files say in `host' where it connects to. */
 static bool write_smtp(struct writer *writer)
 {
+    struct import_item *host = import_each(writer->check, "host", NULL);
+
+    writer->target = host != NULL ? host : writer->check;
+    import_is(writer->import, host, IMPORT_DONE, "where the check connects to");
+    while (host != NULL && (host = import_each(writer->check, "host", host)) != NULL)
+        import_is(writer->import, host, IMPORT_MISSING, "a check asks one question here");
     put_word(writer->text, "smtp");
     put_one(writer, writer->check, "helo_name", "helo");
     return true;
@@ -371,7 +386,7 @@ void import_check(struct import *import, struct import_item *service, struct imp
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++)
         for (struct import_item *item = NULL; (item = import_each(server, kinds[i].name, item)) != NULL;) {
-            writer.check = item;
+            writer.check = writer.target = item;
             if (!has_question(import, item, i)) {
                 leave_out(import, item, i);
                 continue;
@@ -380,8 +395,10 @@ void import_check(struct import *import, struct import_item *service, struct imp
                 used = write_check(&writer, i) ? kinds[i].name : NULL;
                 continue;
             }
+            struct import_item *port = import_find(import, item, "connect_port");
             bool covered =
-                strcmp(item->known->name, "TCP_CHECK") == 0 || strcmp(item->known->name, "PING_CHECK") == 0;
+                (port == NULL || strcmp(import_item_word(port, 1), import_item_word(server, 2)) == 0) &&
+                (strcmp(item->known->name, "TCP_CHECK") == 0 || strcmp(item->known->name, "PING_CHECK") == 0);
 
             import_is(import, item, covered ? IMPORT_NEEDLESS : IMPORT_MISSING, "%s",
                       covered ? "the server's other check shows that, too" : "a server has one check here");

@@ -7,10 +7,14 @@
  * Its addresses become one VIP.  haproxy and nginx run on all nodes; everything else is a group where the VIP
  * is. */
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
-#include "cli/crm/lex.h"
 #include "cli/import/work.h"
+#include "lib/xml.h"
+
+#define SCRIPTS "/etc/ha.d/resource.d/"
 
 enum { PARTS = 8 };
 
@@ -68,6 +72,8 @@ static const struct {
     {"watchdog", "the guard keeps the watchdog: holdfast-guard(8)", IMPORT_NEEDLESS},
     {"apiauth", "who may do what: doc/access.md", IMPORT_NEEDLESS},
     {"crm", "haresources says what runs", IMPORT_NEEDLESS},
+    {"pacemaker", "haresources says what runs", IMPORT_NEEDLESS},
+    {"udp", LINKS, IMPORT_NEEDLESS},
     {"respawn", "a unit of systemd's, or a resource, keeps a program running", IMPORT_MISSING},
     {"stonith", "'holdfast configure primitive ... stonith:fence_...': doc/fencing.md", IMPORT_MISSING},
     {"stonith_host", "'holdfast configure primitive ... stonith:fence_...': doc/fencing.md", IMPORT_MISSING},
@@ -78,6 +84,10 @@ static const struct {
 
 static void name_setting(struct import *import, struct import_item *item)
 {
+    if (strcmp(import_item_word(item, 0), "respawn") == 0 && strstr(item->text, "/ipfail") != NULL) {
+        import_is(import, item, IMPORT_NEEDLESS, "the address tracks the hosts of 'ping' itself");
+        return;
+    }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(settings); i++)
         if (strcmp(settings[i].name, import_item_word(item, 0)) == 0) {
             item->fate = settings[i].fate;
@@ -102,8 +112,9 @@ static struct import_item *setting(const struct import *import, const char *name
 /* Whether what runs goes back to its node when that is there again. */
 static bool goes_back(struct import *import)
 {
-    struct import_item *item = setting(import, "auto_failback");
-    bool stays = item != NULL && strcmp(import_item_word(item, 1), "off") == 0;
+    struct import_item *newer = setting(import, "auto_failback"),
+                       *item = newer != NULL ? newer : setting(import, "nice_failback");
+    bool on, stays = item != NULL && hf_parse_bool(import_item_word(item, 1), &on) && on != (item == newer);
 
     import_is(import, item, IMPORT_DONE, "%s",
               stays ? "resource-stickiness: what runs stays where it is"
@@ -148,20 +159,20 @@ static void read_lines(struct import *import, const char *file, const char *text
 
     for (int number = 1, first = 1; *text != '\0'; number++) {
         size_t length = strcspn(text, "\n"), used = strcspn(text, "#\n");
-        bool goes_on = used == length && length > 0 && text[length - 1] == '\\';
+        const char *slash = memrchr(text, '\\', used);
+        bool goes_on = slash != NULL && slash + 1 + strspn(slash + 1, " \t\r") == text + used;
+        bool is_comment = number > first && text[strspn(text, " \t")] == '#'; /* within a long line */
         const char *words[256];
         size_t count = 0;
         char *rest, *word;
 
-        hf_buf_add(&line, text, goes_on ? length - 1 : used);
+        hf_buf_add(&line, text, goes_on ? (size_t)(slash - text) : used);
         text += length + (text[length] == '\n');
-        if (goes_on && *text != '\0') {
+        if ((goes_on || is_comment) && line.length > 0 && *text != '\0') {
             hf_buf_putc(&line, ' ');
             continue;
         }
-        rest = hf_arena_strdup(import->arena, hf_buf_text(&line));
-        for (char *at = rest; !crm_is_text(hf_buf_text(&line)) && *at != '\0'; at++)
-            *at = (char)((unsigned char)*at >= 0x7f || (unsigned char)*at < '\t' ? '?' : *at);
+        rest = (char *)import_one_line(import->arena, hf_buf_text(&line));
         while ((word = strsep(&rest, " \t\r\v\f")) != NULL && count < HF_ARRAY_LENGTH(words))
             if (*word != '\0')
                 words[count++] = word;
@@ -214,40 +225,85 @@ static bool is_address(const char *text)
 }
 
 /* ADDRESS[/BITS[/NIC[:LABEL][/BROADCAST]]] of a bare word, IPaddr, IPaddr2 or IPv6addr; "" if it is none. */
-static const char *address_of(struct import *import, const char *word)
+static const char *address_of(const char *word)
 {
-    const char *parts[PARTS];
+    static const char *const before[] = {"", "IPaddr::", "IPaddr2::", "IPv6addr::"};
 
-    if (is_address(word))
-        return word;
-    if (cut(import, word, parts) < 2 ||
-        (strcmp(parts[0], "IPaddr") != 0 && strcmp(parts[0], "IPaddr2") != 0 &&
-         strcmp(parts[0], "IPv6addr") != 0))
-        return "";
-    return is_address(parts[1]) ? parts[1] : "";
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(before); i++)
+        if (strncasecmp(word, before[i], strlen(before[i])) == 0 && is_address(word + strlen(before[i])))
+            return word + strlen(before[i]);
+    return "";
 }
 
-static void take_addresses(struct line *line, struct hf_buf *parameters)
+struct address {
+    const char *text, *nic; /* text: with its prefix */
+};
+
+/* The prefix may be a netmask, or missing before the interface. */
+static struct address read_address(struct import *import, const struct import_item *item)
 {
-    struct import *import = line->import;
-    struct hf_buf list = {0};
-    const char *nic = "";
+    char *rest = hf_arena_strdup(import->arena, address_of(import_item_word(item, 0)));
+    struct address address = {.text = strsep(&rest, "/"), .nic = ""};
+    struct in_addr mask;
 
-    for (struct import_item *item = line->item->first; item != NULL; item = item->next) {
-        const char *address = address_of(import, import_item_word(item, 0)), *slash = strchr(address, '/'),
-                   *next = slash == NULL ? NULL : strchr(slash + 1, '/');
-        size_t length = next == NULL ? strlen(address) : (size_t)(next - address);
+    if (rest != NULL && isdigit((unsigned char)*rest)) {
+        const char *bits = strsep(&rest, "/");
 
-        if (*address == '\0')
+        if (inet_pton(AF_INET, bits, &mask) == 1)
+            bits = hf_arena_printf(import->arena, "%d", __builtin_popcount(mask.s_addr));
+        address.text = hf_arena_printf(import->arena, "%s/%s", address.text, bits);
+    }
+    if (rest != NULL && !isdigit((unsigned char)*rest))
+        address.nic = strsep(&rest, "/:");
+    return address;
+}
+
+/* The addresses that are on the interface of this one, from it on. */
+static void take_addresses(struct import *import, struct import_item *item, const char *id,
+                           struct hf_buf *parameters)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
+    const char *nic = read_address(import, item).nic;
+
+    for (; item != NULL; item = item->next) {
+        struct address address = read_address(import, item);
+
+        if (*address.text == '\0' || strcmp(address.nic, nic) != 0)
             continue;
-        hf_buf_printf(&list, "%s%.*s", list.length > 0 ? " " : "", (int)length, address);
-        if (next != NULL && *nic == '\0')
-            nic = hf_arena_strndup(import->arena, next + 1, strcspn(next + 1, "/:"));
-        import_is(import, item, IMPORT_DONE, "an address of %s", line->vip);
+        hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", address.text);
+        import_is(import, item, IMPORT_DONE, "an address of %s", id);
     }
     import_pair(parameters, "ip", hf_buf_text(&list));
     import_pair(parameters, "nic", nic);
-    hf_buf_free(&list);
+}
+
+static struct import_item *next_address(struct import_item *item)
+{
+    while (item != NULL && (item->fate != IMPORT_OPEN || *address_of(import_item_word(item, 0)) == '\0'))
+        item = item->next;
+    return item;
+}
+
+/* A VIP for each interface; they move together. */
+static void write_vips(struct line *line, bool back, bool pinged)
+{
+    struct import *import = line->import;
+    bool first = true;
+
+    for (struct import_item *item = line->item->first; (item = next_address(item)) != NULL; first = false) {
+        HF_CLEANUP(hf_buf_free) struct hf_buf parameters = {0};
+        const char *id = first ? line->vip : import_id(import, "vip");
+
+        take_addresses(import, item, id, &parameters);
+        import_pair(&parameters, "sync_group", !first || next_address(item) != NULL ? line->vip : "");
+        import_pair(&parameters, "track_attribute", first && pinged ? "pingd" : "");
+        import_write_vip(import, id, hf_buf_text(&parameters), 10,
+                         back ? " resource-stickiness=0" : " resource-stickiness=200");
+        if (!first)
+            hf_buf_printf(&import->constraints,
+                          "colocation %s-with-%s inf: %s-clone:Promoted %s-clone:Promoted\n", id, line->vip,
+                          id, line->vip);
+    }
 }
 
 /* --- what else there is --- */
@@ -261,6 +317,8 @@ static const struct {
     {"ldirectord", {"configfile"}},
     {"IPsrcaddr", {"ipaddress"}},
     {"Raid1", {"raidconf", "raiddev"}},
+    {"LVM", {"volgrpname"}},
+    {"portblock", {"protocol", "portno", "action"}},
     {"Xinetd", {"service"}},
     {"Delay", {"startdelay", "stopdelay", "mondelay"}},
 };
@@ -281,6 +339,8 @@ static bool write_agent(struct line *line, struct import_item *item, const char 
 
         if (strcmp(agents[i].name, parts[0]) != 0)
             continue;
+        if (strcmp(parts[0], "ldirectord") == 0 && *parts[1] != '\0' && *parts[1] != '/')
+            parts[1] = hf_arena_printf(import->arena, "/etc/ha.d/%s", parts[1]);
         id = import_id(import, parts[0]);
         hf_buf_printf(&import->resources, "primitive %s ocf:heartbeat:%s", id, parts[0]);
         hf_buf_puts(&import->resources, *parts[1] == '\0' ? "" : " params");
@@ -348,6 +408,29 @@ static bool exists(struct import *import, const char *format, const char *name)
     return any;
 }
 
+/* A script of heartbeat's own kind gets its arguments before the action. */
+static void write_script(struct line *line, struct import_item *item, const char *parts[PARTS], size_t count)
+{
+    struct import *import = line->import;
+    HF_CLEANUP(hf_buf_free) struct hf_buf command = {0};
+    const char *id = import_id(import, parts[0]);
+    const char *folder = !exists(import, SCRIPTS, parts[0]) && exists(import, "/etc/init.d/", parts[0])
+                             ? "/etc/init.d/"
+                             : SCRIPTS;
+
+    for (size_t i = 0; i < count; i++)
+        hf_buf_printf(&command, "%s%s", i == 0 ? folder : " ", parts[i]);
+    hf_buf_printf(&import->resources, "primitive %s ocf:holdfast:command params", id);
+    import_pair(&import->resources, "start",
+                hf_arena_printf(import->arena, "%s start", hf_buf_text(&command)));
+    import_pair(&import->resources, "stop", hf_arena_printf(import->arena, "%s stop", hf_buf_text(&command)));
+    hf_buf_puts(&import->resources,
+                " \\\n    op start interval=0s timeout=60s op stop interval=0s timeout=60s\n");
+    add_member(line, item, id);
+    import_look(import, item, "%s%s has to stay on every node; as under heartbeat, nothing watches it",
+                folder, parts[0]);
+}
+
 /* A name without more is a script of /etc/init.d, today a unit of systemd's. */
 static void write_service(struct line *line, struct import_item *item, const char *parts[PARTS], size_t count)
 {
@@ -363,19 +446,16 @@ static void write_service(struct line *line, struct import_item *item, const cha
         import_look(import, item, "%s", item->note);
         return;
     }
+    if (count > 1 || (!has_unit && !has_script && exists(import, SCRIPTS, name))) {
+        write_script(line, item, parts, count);
+        return;
+    }
     id = import_id(import, name);
     hf_buf_printf(&import->resources, "primitive %s %s:%s op monitor interval=20s timeout=40s\n", id,
                   !has_unit && has_script ? "lsb" : "systemd", name);
     add_member(line, item, id);
     if (!has_unit && !has_script)
-        import_look(import, item, "there is no service %s here: it has to be on every node%s", name,
-                    exists(import, "/etc/ha.d/resource.d/", name)
-                        ? "; /etc/ha.d/resource.d has a script of that name, which can "
-                          "go to /etc/init.d"
-                        : "");
-    if (count > 1)
-        import_look(import, item, "the arguments of %s have no place: a service is only started and stopped",
-                    name);
+        import_look(import, item, "there is no service %s here: it has to be on every node", name);
 }
 
 static void take_resource(struct line *line, struct import_item *item)
@@ -384,11 +464,15 @@ static void take_resource(struct line *line, struct import_item *item)
     const char *parts[PARTS];
     size_t count = cut(import, import_item_word(item, 0), parts);
 
-    if (strcmp(parts[0], "MailTo") == 0 && strchr(parts[1], '@') != NULL) {
+    if (strcmp(parts[0], "MailTo") == 0 && strchr(parts[1], '@') != NULL &&
+        strpbrk(parts[1], "\"\\") == NULL) {
         hf_buf_printf(&import->others, "alert %s smtp to \"%s\"\n", import_id(import, "mail"), parts[1]);
         import_is(import, item, IMPORT_DONE, "an alert by mail");
-    } else if (strcmp(parts[0], "drbddisk") == 0 && *parts[1] != '\0') {
-        write_drbd(line, item, parts[1]);
+    } else if (strcmp(parts[0], "drbddisk") == 0) {
+        if (*parts[1] == '\0')
+            import_look(import, item,
+                        "drbddisk alone means all of DRBD's resources: r0 is taken, name others");
+        write_drbd(line, item, *parts[1] == '\0' ? "r0" : parts[1]);
     } else if (strcmp(parts[0], "SendArp") == 0) {
         import_is(import, item, IMPORT_NEEDLESS, "the address is announced by itself");
     } else if (!write_proxy(line, item, parts[0]) && !write_agent(line, item, parts)) {
@@ -405,7 +489,7 @@ static bool needs_group(struct import *import, const struct import_item *item)
 
     for (const struct import_item *each = item->first; each != NULL; each = each->next) {
         const char *parts[PARTS];
-        bool other = *address_of(import, import_item_word(each, 0)) != '\0';
+        bool other = *address_of(import_item_word(each, 0)) != '\0';
 
         cut(import, import_item_word(each, 0), parts);
         for (size_t i = 0; i < HF_ARRAY_LENGTH(others); i++)
@@ -433,32 +517,34 @@ static void write_group(struct line *line, const char *node, bool back)
                       node);
 }
 
+/* Heartbeat refuses a line for a node that ha.cf has not. */
+static void look_at_node(struct import *import, const struct import_item *line)
+{
+    if (setting(import, "node") == NULL)
+        return;
+    for (const struct import_item *item = import->peer->first; item != NULL; item = item->next)
+        for (size_t i = 1; i < item->count && strcmp(item->words[0], "node") == 0; i++)
+            if (strcasecmp(item->words[i], line->words[0]) == 0)
+                return;
+    import_look(import, line, "ha.cf has no node %s", line->words[0]);
+}
+
 static void take_line(struct import *import, struct import_item *item, bool back, bool pinged)
 {
     struct line line = {.import = import, .item = item, .vip = "", .group = ""};
-    struct hf_buf parameters = {0};
     const char *node = import_name(import, import_item_word(item, 0));
     bool addressed = false;
 
     for (size_t i = 1; i < item->count; i++) {
-        struct import_item word = {.file = item->file,
-                                   .line = item->line,
-                                   .words = &item->words[i],
-                                   .count = 1,
-                                   .text = item->words[i]};
-
-        import_item_add(import->arena, item, &word);
-        addressed = addressed || *address_of(import, item->words[i]) != '\0';
+        import_part(import, item, i, 1);
+        addressed = addressed || *address_of(item->words[i]) != '\0';
     }
     if (addressed)
         line.vip = import_id(import, "vip");
     if (needs_group(import, item))
         line.group = import_id(import, "services");
     if (addressed) {
-        take_addresses(&line, &parameters);
-        import_pair(&parameters, "track_attribute", pinged ? "pingd" : "");
-        import_write_vip(import, line.vip, hf_buf_text(&parameters), 10,
-                         back ? " resource-stickiness=0" : " resource-stickiness=200");
+        write_vips(&line, back, pinged);
         hf_buf_printf(&import->constraints, "location %s-prefers %s-clone role=Promoted 100: %s\n", line.vip,
                       line.vip, node);
     }
@@ -468,12 +554,30 @@ static void take_line(struct import *import, struct import_item *item, bool back
     if (line.n_members > 0)
         write_group(&line, node, back);
     import_is(import, item, IMPORT_DONE, "what is preferred on node %s", node);
+    look_at_node(import, item);
     if (item->count == 1) {
         import_is(import, item, IMPORT_IGNORED, "nothing is behind the node's name");
         import_look(import, item, "%s", item->note);
     }
-    hf_buf_free(&parameters);
     hf_buf_free(&line.members);
+}
+
+bool import_is_haresources(const char *text)
+{
+    bool found = false;
+
+    for (size_t length; *(text += strspn(text, " \t\r\n")) != '\0'; text += length) {
+        length = strcspn(text, *text == '#' || *text == '!' ? "\n" : " \t\r\n");
+        if (*text == '#' || *text == '!')
+            continue;
+
+        HF_CLEANUP(hf_freep) char *word = hf_strndup(text, length);
+
+        if (strchr(word, '{') != NULL)
+            return false;
+        found = found || strstr(word, "::") != NULL || is_address(word);
+    }
+    return found;
 }
 
 struct hf_error *import_haresources(const struct import_input *input, struct import **import)

@@ -31,6 +31,7 @@ struct import; /* private */
 /* HF_REFUSED above a limit, or for an include that cannot be read; else *import is the caller's. */
 struct hf_error *import_keepalived(const struct import_input *input, struct import **import) HF_MUST_CHECK;
 /* The same of heartbeat's haresources; the peer's text is its ha.cf. */
+bool import_is_haresources(const char *text);
 struct hf_error *import_haresources(const struct import_input *input, struct import **import) HF_MUST_CHECK;
 /* A script of commands of crm and pcs. */
 bool import_is_commands(const char *text);

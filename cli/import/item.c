@@ -1,6 +1,7 @@
 /* item.c - see item.h. */
 #include "cli/import/item.h"
 
+#include "cli/crm/lex.h"
 #include "lib/buf.h"
 
 static const char *const no_words[] = {""};
@@ -58,4 +59,17 @@ struct import_item *import_item_next(const struct import_item *item)
     while (item != NULL && item->next == NULL)
         item = item->parent;
     return item == NULL ? NULL : item->next;
+}
+
+const char *import_one_line(struct hf_arena *arena, const char *text)
+{
+    char *copy = hf_arena_strdup(arena, text);
+    bool fine = crm_is_text(text);
+
+    for (char *at = copy; *at != '\0'; at++)
+        if (*at == '\n' || *at == '\r')
+            *at = ' ';
+        else if (!fine && ((unsigned char)*at >= 0x7f || ((unsigned char)*at < ' ' && *at != '\t')))
+            *at = '?';
+    return copy;
 }

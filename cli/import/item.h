@@ -44,6 +44,8 @@ struct import_item *import_item_add(struct hf_arena *arena, struct import_item *
 const char *import_item_word(const struct import_item *item, size_t at);
 /* The words from number at on, with blanks between them. */
 const char *import_item_rest(struct hf_arena *arena, const struct import_item *item, size_t at);
+/* A copy that can stand in a comment: '?' for bytes that are no text, blanks for line ends. */
+const char *import_one_line(struct hf_arena *arena, const char *text);
 /* The next one in the order of the file, NULL at the end; begin with the root. */
 struct import_item *import_item_next(const struct import_item *item);
 

@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "cli/crm/lex.h"
+#include "cli/import/repeat.h"
 
 enum { REPLACEMENTS_LIMIT = 1000 /* in one line: more is a definition that names itself */ };
 
@@ -21,7 +21,7 @@ struct reader {
     struct definition *definitions;
     struct definition *open; /* that goes on in the next line */
     size_t bytes;
-    int depth;
+    int depth, expansions; /* files, and definitions and repetitions, within each other */
     const char *file;
     int number;
     bool typographic; /* the line at hand */
@@ -41,18 +41,6 @@ static struct hf_error *count_bytes(struct reader *reader, size_t bytes)
                         reader->file, reader->number, IMPORT_TEXT_LIMIT);
 }
 
-/* Bytes that are no text (a comment is gone already) stand for themselves nowhere: '?' does. */
-static const char *plain_text(struct hf_arena *arena, const char *text)
-{
-    char *copy = hf_arena_strdup(arena, text);
-    bool fine = crm_is_text(text);
-
-    for (char *at = copy; !fine && *at != '\0'; at++)
-        if ((unsigned char)*at >= 0x7f || ((unsigned char)*at < ' ' && *at != '\t' && *at != '\n'))
-            *at = '?';
-    return copy;
-}
-
 static void put_line(struct reader *reader, const char *text, enum import_fate fate, const char *note)
 {
     struct import_lines *lines = reader->lines;
@@ -60,7 +48,7 @@ static void put_line(struct reader *reader, const char *text, enum import_fate f
     hf_grow(&lines->line, &lines->capacity, lines->count + 1, sizeof(*lines->line));
     lines->line[lines->count++] = (struct import_line){.file = reader->file,
                                                        .number = reader->number,
-                                                       .text = plain_text(reader->arena, text),
+                                                       .text = import_one_line(reader->arena, text),
                                                        .fate = fate,
                                                        .note = note,
                                                        .typographic = reader->typographic};
@@ -130,17 +118,6 @@ static char *strip(char *line)
     return line;
 }
 
-static size_t name_length(const char *text)
-{
-    size_t length = 0;
-
-    if (!isalpha((unsigned char)*text) && *text != '_')
-        return 0;
-    while (isalnum((unsigned char)text[length]) || text[length] == '_')
-        length++;
-    return length;
-}
-
 static const char *defined_value(struct reader *reader, const char *name, size_t length)
 {
     for (const struct definition *each = reader->definitions; each != NULL; each = each->next)
@@ -153,7 +130,7 @@ static const char *defined_value(struct reader *reader, const char *name, size_t
                              : hf_arena_strndup(reader->arena, reader->file, (size_t)(slash - reader->file));
     }
     if (length == 9 && strncmp(name, "_INSTANCE", 9) == 0)
-        return "";
+        return reader->id;
     if (length == 5 && strncmp(name, "_HASH", 5) == 0)
         return "#";
     return length == 5 && strncmp(name, "_BANG", 5) == 0 ? "!" : NULL;
@@ -164,14 +141,14 @@ static const char *reference(struct reader *reader, const char *text, const char
 {
     bool braces = text[1] == '{';
     const char *name = text + 1 + braces;
-    size_t length = name_length(name);
+    size_t length = expand_name_length(name);
 
     *end = name + length;
     if (length == 0)
         return NULL;
     if (braces && length == 4 && strncmp(name, "_ENV", 4) == 0 && **end == ' ') {
         const char *variable = *end + strspn(*end, " ");
-        size_t size = name_length(variable);
+        size_t size = expand_name_length(variable);
         HF_CLEANUP(hf_freep) char *copy = hf_strndup(variable, size);
         const char *value = size == 0 ? NULL : reader->host->variable(reader->host->context, copy);
 
@@ -183,7 +160,8 @@ static const char *reference(struct reader *reader, const char *text, const char
     return **end == '\0' || strchr(" \t,)\n", **end) != NULL ? defined_value(reader, name, length) : NULL;
 }
 
-/* Replaces what is defined, also in what was put in its place. */
+/* Replaces what is defined, also in what was put in its place; but only up to a definition of several lines,
+ * which may define more. */
 static struct hf_error *replace(struct reader *reader, const char *line, const char **replaced)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
@@ -209,16 +187,32 @@ static struct hf_error *replace(struct reader *reader, const char *line, const c
         hf_buf_puts(&next, end);
         hf_buf_free(&text);
         text = next;
-        from = at;
+        from = strchr(value, '\n') != NULL ? text.length : at;
     }
+    if (count == 0)
+        return NULL;
     *replaced = hf_arena_strdup(reader->arena, text.data);
-    return count == 0 ? NULL : count_bytes(reader, text.length);
+    return count_bytes(reader, text.length);
+}
+
+static struct definition *define(struct reader *reader, const char *name)
+{
+    struct definition *definition = reader->definitions;
+
+    while (definition != NULL && strcmp(definition->name, name) != 0)
+        definition = definition->next;
+    if (definition == NULL) {
+        definition = HF_ARENA_NEW(reader->arena, struct definition);
+        *definition = (struct definition){.name = name, .next = reader->definitions};
+        reader->definitions = definition;
+    }
+    return definition;
 }
 
 /* "$NAME=VALUE".  One that ends with '\' goes on in the next lines. */
 static bool take_definition(struct reader *reader, const char *line)
 {
-    size_t length = *line == '$' ? name_length(line + 1) : 0;
+    size_t length = *line == '$' ? expand_name_length(line + 1) : 0;
     const char *value = line + 1 + length;
     struct definition *definition;
     size_t size;
@@ -228,10 +222,7 @@ static bool take_definition(struct reader *reader, const char *line)
     value++;
     value += strspn(value, " \t");
     size = strlen(value);
-    definition = HF_ARENA_NEW(reader->arena, struct definition);
-    definition->name = hf_arena_strndup(reader->arena, line + 1, length);
-    definition->next = reader->definitions;
-    reader->definitions = definition;
+    definition = define(reader, hf_arena_strndup(reader->arena, line + 1, length));
     reader->open = size > 0 && value[size - 1] == '\\' ? definition : NULL;
     definition->value = hf_arena_strndup(reader->arena, value, reader->open != NULL ? size - 1 : size);
     put_line(reader, line, IMPORT_DONE, "a definition: it is where it is named");
@@ -317,19 +308,63 @@ static struct hf_error *include(struct reader *reader, const char *line, const c
     if (reader->depth == IMPORT_INCLUDES_LIMIT)
         return refuse(reader, "files include each other more than 16 deep: one that includes itself?");
     files = reader->host->match(reader->host->context, path);
-    put_line(
-        reader, line, *files != NULL ? IMPORT_DONE : IMPORT_IGNORED,
-        *files != NULL
-            ? "what it names is read here"
-            : plain_text(reader->arena,
-                         hf_arena_printf(reader->arena,
-                                         "there is no file '%s'; keepalived says nothing of that", path)));
+    put_line(reader, line, *files != NULL ? IMPORT_DONE : IMPORT_IGNORED,
+             *files != NULL
+                 ? "what it names is read here"
+                 : import_one_line(reader->arena,
+                                   hf_arena_printf(reader->arena,
+                                                   "there is no file '%s'; keepalived says nothing of that",
+                                                   path)));
     for (char **each = files; *each != NULL; each++) {
         if (error == NULL)
             error = read_file(reader, *each);
         free(*each);
     }
     free(files);
+    return error;
+}
+
+static struct hf_error *take_line(struct reader *reader, const char *line);
+
+/* What a definition or a repetition has made: one line or several. */
+static struct hf_error *take_expanded(struct reader *reader, const char *text)
+{
+    struct hf_error *error = count_bytes(reader, strlen(text) + 1);
+
+    if (++reader->expansions > IMPORT_INCLUDES_LIMIT && error == NULL)
+        error = refuse(reader, "definitions are more than 16 deep: one that names itself?");
+    while (error == NULL && *(text += strspn(text, " \t\n")) != '\0') {
+        size_t length = strcspn(text, "\n");
+        HF_CLEANUP(hf_freep) char *line = hf_strndup(text, length);
+
+        text += length;
+        while (length > 0 && is_blank(line[length - 1]))
+            line[--length] = '\0';
+        error = take_line(reader, line);
+    }
+    reader->expansions--;
+    return error;
+}
+
+static struct hf_error *take_repetition(struct reader *reader, const char *line)
+{
+    const char *rest = strchrnul(line, ')'), *head;
+    struct import_repeat repeat;
+    struct hf_error *error;
+
+    rest += *rest == ')';
+    error = replace(reader, hf_arena_strndup(reader->arena, line, (size_t)(rest - line)), &head);
+    if (error != NULL)
+        return error;
+    if (!import_repeat_read(reader->arena, head, &repeat))
+        return refuse(
+            reader,
+            "expected ~SEQ(NAME, [FIRST, [STEP,]] LAST) or ~LST(NAME, VALUE...), of at most 4096 rounds");
+    for (size_t i = 0; i < repeat.values.count && error == NULL; i += repeat.names.count) {
+        for (size_t n = 0; n < repeat.names.count; n++)
+            define(reader, repeat.names.word[n])->value = repeat.values.word[i + n];
+        error = take_expanded(reader, rest);
+    }
     return error;
 }
 
@@ -345,32 +380,19 @@ static struct hf_error *take_line(struct reader *reader, const char *line)
         take_condition(reader, line, &line);
     if (line == NULL || *line == '\0' || take_definition(reader, line))
         return NULL;
-    if (strncmp(line, "~SEQ", 4) == 0 || strncmp(line, "~LST", 4) == 0) {
-        put_line(reader, line, IMPORT_MISSING, "repetitions are not read here: write the lines out");
-        return NULL;
-    }
+    if (strncmp(line, "~SEQ", 4) == 0 || strncmp(line, "~LST", 4) == 0)
+        return take_repetition(reader, line);
     error = replace(reader, line, &replaced);
-    if (error != NULL || replaced == line) {
-        if (error == NULL && included(line) != NULL)
-            return include(reader, line, included(line));
-        if (error == NULL)
-            put_line(reader, line, IMPORT_OPEN, "");
-        return error;
-    }
-    while (error == NULL && *replaced != '\0') {
-        size_t length = strcspn(replaced, "\n");
-        HF_CLEANUP(hf_freep) char *part = hf_strndup(replaced, length);
-        const char *plain = strip(part);
-
-        while (plain != NULL && *plain == '@')
-            take_condition(reader, plain, &plain);
-        if (plain != NULL && included(plain) != NULL)
-            error = include(reader, plain, included(plain));
-        else if (plain != NULL && *plain != '\0')
-            put_line(reader, plain, IMPORT_OPEN, "");
-        replaced += length + (replaced[length] == '\n');
-    }
-    return error;
+    if (error != NULL || replaced != line)
+        return error != NULL ? error : take_expanded(reader, replaced);
+    if (included(line) != NULL)
+        return include(reader, line, included(line));
+    if (strncmp(line, "{%", 2) == 0 || (strncmp(line, "<%", 2) == 0 && line[2] != '='))
+        put_line(reader, line, IMPORT_MISSING,
+                 "this is a template, and all its branches are read: import the file that is made of it");
+    else
+        put_line(reader, line, IMPORT_OPEN, "");
+    return NULL;
 }
 
 static struct hf_error *read_text(struct reader *reader, const char *file, const char *text)
@@ -397,8 +419,6 @@ static struct hf_error *read_text(struct reader *reader, const char *file, const
             error = refuse(reader, "more than 65536 bytes");
         else if (*plain != '\0')
             error = take_line(reader, plain);
-        else
-            reader->open = NULL;
         text += length + (text[length] == '\n');
     }
     reader->depth--;

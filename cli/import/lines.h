@@ -5,6 +5,8 @@
 #ifndef HF_CLI_IMPORT_LINES_H
 #define HF_CLI_IMPORT_LINES_H
 
+#include <libxml/tree.h>
+
 #include "cli/import/item.h"
 #include "lib/buf.h"
 #include "lib/error.h"
@@ -25,6 +27,10 @@ struct import_host {
     struct hf_error *(*read)(void *context, const char *path, size_t limit, struct hf_buf *text);
     /* A variable of the environment, or NULL. */
     const char *(*variable)(void *context, const char *name);
+    /* The meta-data of ocf:PROVIDER:TYPE, the caller's; NULL if it is not installed.  May be NULL itself. */
+    xmlDoc *(*metadata)(void *context, const char *agent);
+    /* HF_USAGE if ocf:holdfast:IPVS would refuse this statement.  May be NULL itself. */
+    struct hf_error *(*try_service)(void *context, const char *statement);
 };
 
 struct import_line {

@@ -14,6 +14,7 @@ struct service {
     const char *method;          /* "nat", "dr", "tun" */
     struct hf_buf reached;       /* the parameter `service' */
     struct hf_buf options;
+    struct hf_buf phrases;        /* its servers as a statement has them */
     struct import_item **servers; /* of both files */
     size_t count, capacity;
 };
@@ -202,6 +203,8 @@ static const char *method_of(struct import *import, struct import_item *parent)
                : strcmp(type, "gue") == 0
                    ? hf_arena_printf(import->arena, "gue %s", *port == '\0' ? "6080" : port)
                    : "tun";
+    if (strcasecmp(name, "FNAT") == 0 || strcasecmp(name, "FULLNAT") == 0)
+        return "fullnat";
     if (strcasecmp(name, "NAT") != 0)
         import_look(import, item, "'%s' is none of NAT, DR and TUN: NAT is taken", name);
     return "nat";
@@ -244,6 +247,11 @@ static void put_persistence(struct service *service)
     if (timeout != NULL && (timeout->count < 2 || import_number(import, timeout, 1, 86400, &seconds))) {
         put_option(service, "persist", hf_arena_printf(import->arena, "%lds", seconds));
         import_is(import, timeout, IMPORT_DONE, "persist %lds", seconds);
+    } else if (engine != NULL || mask != NULL ||
+               (*service->address != '\0' && strtol(service->port, NULL, 10) == 0)) {
+        put_option(service, "persist", "360s");
+        import_look(import, service->item,
+                    "such a service needs persistence, and has no persistence_timeout: it is 360 s");
     }
     if (mask != NULL && inet_pton(AF_INET, import_item_word(mask, 1), &bits) == 1 && bits.s_addr != 0) {
         long length = 32 - __builtin_ctz(ntohl(bits.s_addr));
@@ -440,14 +448,13 @@ static void put_server(struct service *service, struct hf_buf *text, struct impo
     bool same_port =
         *service->port == '\0' || *port == '\0' || strcmp(port, "0") == 0 || strcmp(port, service->port) == 0;
 
-    if (strcmp(*method == '\0' ? service->method : method, "nat") != 0 && !same_port) {
+    if (strstr(*method == '\0' ? service->method : method, "nat") == NULL && !same_port) {
         import_look(
             import, server,
             "a packet keeps its port on the way to a server by %s: the server gets it at %s, not at %s",
             *method == '\0' ? service->method : method, service->port, port);
         port = service->port;
     }
-    hf_buf_puts(text, text->length > 0 ? ", " : "");
     put_endpoint(text, import_item_word(server, 1), port);
     put_number(service, text, server, "weight", "weight", 65535);
     put_number(service, text, server, "uthreshold", "most", INT32_MAX);
@@ -491,8 +498,13 @@ static void put_servers(struct service *service, struct hf_buf *text, struct hf_
         hf_buf_free(&check);
         same = same && strcmp(checks[i], checks[0]) == 0;
     }
-    for (size_t i = 0; i < service->count; i++)
-        put_server(service, text, service->servers[i], same ? NULL : checks[i]);
+    for (size_t i = 0; i < service->count; i++) {
+        HF_CLEANUP(hf_buf_free) struct hf_buf server = {0};
+
+        put_server(service, &server, service->servers[i], same ? NULL : checks[i]);
+        hf_buf_printf(text, "%s%s", i > 0 ? ", " : "", hf_buf_text(&server));
+        hf_buf_printf(&service->phrases, " to %s", hf_buf_text(&server));
+    }
     if (same)
         hf_buf_puts(common, checks[0]);
     free(checks);
@@ -536,6 +548,24 @@ static void tell_address(struct service *service, const char *attribute)
                     service->address);
 }
 
+/* Words that are good each may not fit together: what the agent would say of them is said now. */
+static void look_at_whole(struct service *service, const char *scheduler, const char *check,
+                          const char *sorry)
+{
+    HF_CLEANUP(hf_freep)
+    char *statement =
+        hf_asprintf("%s %s %s %s%s%s%s%s%s", hf_buf_text(&service->reached), scheduler, service->method,
+                    hf_buf_text(&service->options), *sorry == '\0' ? "" : " sorry ", sorry,
+                    hf_buf_text(&service->phrases), *check == '\0' ? "" : " check ", check);
+    const struct import_host *host = service->import->input->host;
+    struct hf_error *error = host->try_service == NULL ? NULL : host->try_service(host->context, statement);
+
+    if (hf_error_kind(error) == HF_USAGE)
+        import_look(service->import, service->item, "the service will not start like this: %s",
+                    hf_error_text(error));
+    hf_error_free(error);
+}
+
 static void write_service(struct service *service)
 {
     struct import *import = service->import;
@@ -551,6 +581,7 @@ static void write_service(struct service *service)
     put_option(service, "attribute", attribute);
     put_servers(service, &servers, &check);
     put_sorry(service, &sorry);
+    look_at_whole(service, scheduler, hf_buf_text(&check), hf_buf_text(&sorry));
     hf_buf_printf(text, "primitive %s ocf:holdfast:IPVS \\\n    params", service->id);
     import_pair(text, "service", hf_buf_text(&service->reached));
     import_pair(text, "scheduler", scheduler);
@@ -603,6 +634,7 @@ static void take_service(struct import *import, struct import_item *item)
     }
     hf_buf_free(&service.reached);
     hf_buf_free(&service.options);
+    hf_buf_free(&service.phrases);
     free(service.servers);
 }
 

@@ -24,8 +24,10 @@ static void take_weight(struct tracker *tracker, struct import_item *item, long 
     for (size_t i = 1; i < item->count; i++) {
         if (strcmp(item->words[i], "weight") == 0)
             text = import_item_word(item, ++i);
-        else if (strcmp(item->words[i], "reverse") == 0)
-            import_look(tracker->import, item, "'reverse' is not here: the weight counts as without it");
+        else if (strcmp(item->words[i], "reverse") != 0 && strcmp(item->words[i], "noreverse") != 0)
+            import_look(tracker->import, item,
+                        "'%s' is in one line with '%s': it is not tracked, as with keepalived",
+                        item->words[i], item->words[0]);
     }
     if (text == NULL)
         return;
@@ -36,6 +38,15 @@ static void take_weight(struct tracker *tracker, struct import_item *item, long 
         *weight = number;
     else
         import_look(tracker->import, item, "'%s' is no weight from -253 to 253: none is taken", text);
+}
+
+/* Whether up counts as down: the line that tracks says so, else the weight (NULL) of what is tracked. */
+static bool is_reversed(const struct import_item *item, const struct import_item *weight)
+{
+    const char *last = import_item_word(item, item->count - 1);
+
+    return strcmp(last, "reverse") == 0 || (strcmp(last, "noreverse") != 0 && weight != NULL &&
+                                            strcmp(import_item_word(weight, 2), "reverse") == 0);
 }
 
 /* A weight that can never make the other machine's priority the better one, and other weights without effect.
@@ -122,24 +133,20 @@ static void look_at_file(struct import *import, const struct import_item *item, 
     hf_error_free(error);
 }
 
-static void put_count(struct tracker *tracker, struct import_item *script, const char *name, long most)
+static void put_count(struct tracker *tracker, struct import_item *script, const char *name, const char *as,
+                      long most)
 {
     struct import_item *item = import_find(tracker->import, script, name);
     long count;
 
-    if (item == NULL || !import_number(tracker->import, item, 1, most, &count))
+    if (item == NULL || !import_number(tracker->import, item, 1, INT32_MAX, &count))
         return;
-    hf_buf_printf(&tracker->scripts, "%s=%ld ", name, count);
-    import_is(tracker->import, item, IMPORT_DONE, "%s=%ld in track_script", name, count);
-}
-
-static void put_command(struct tracker *tracker, const char *command, long weight)
-{
-    hf_buf_puts(&tracker->scripts, tracker->scripts.length > 0 ? "; " : "");
-    if (weight != 0)
-        hf_buf_printf(&tracker->scripts, "weight=%ld ", weight);
-    if (command != NULL)
-        hf_buf_puts(&tracker->scripts, command);
+    if (count > most) {
+        import_look(tracker->import, item, "%s is at most %ld here", name, most);
+        count = most;
+    }
+    hf_buf_printf(&tracker->scripts, "%s=%ld ", as, count);
+    import_is(tracker->import, item, IMPORT_DONE, "%s=%ld in track_script", as, count);
 }
 
 static void take_interval(struct tracker *tracker, struct import_item *script)
@@ -157,13 +164,40 @@ static void take_interval(struct tracker *tracker, struct import_item *script)
         tracker->interval = whole;
 }
 
+/* Adds the command that looks at what a block describes, and an item tracks.  weight: if neither says one. */
+static void put_command(struct tracker *tracker, struct import_item *item, struct import_item *block,
+                        const char *command, long weight)
+{
+    struct import *import = tracker->import;
+    struct import_item *own = import_find(import, block, "weight");
+    bool reversed = is_reversed(item, own);
+    long number;
+
+    if (import_number(import, own, -WEIGHT_MOST - 1, WEIGHT_MOST + 1, &number)) {
+        weight = labs(number) > WEIGHT_MOST ? 0 : number; /* 254 outweighs any priority */
+        import_is(import, own, IMPORT_DONE, "weight=%ld in track_script", weight);
+    }
+    take_weight(tracker, item, &weight);
+    look_at_weight(tracker, item, import_item_word(item, 0), weight);
+    if (block->known->opens == BLOCK_FILE && weight <= 0) /* its value is multiplied by the weight */
+        reversed = !reversed;
+    hf_buf_puts(&tracker->scripts, tracker->scripts.length > 0 ? "; " : "");
+    if (weight != 0)
+        hf_buf_printf(&tracker->scripts, "weight=%ld ", weight);
+    put_count(tracker, block, "fall", reversed ? "rise" : "fall", 1000);
+    put_count(tracker, block, "rise", reversed ? "fall" : "rise", 1000);
+    put_count(tracker, block, "timeout", "timeout", 15);
+    hf_buf_printf(&tracker->scripts, reversed ? "! (%s)" : "%s", command);
+    take_interval(tracker, block);
+    import_is(import, block, IMPORT_DONE, "track_script of the address");
+    import_is(import, item, IMPORT_DONE, "track_script");
+}
+
 /* The command, or NULL if there is none that could be tracked. */
 static const char *script_command(struct tracker *tracker, struct import_item *script)
 {
     struct import_item *item = import_find(tracker->import, script, "script");
-    const char *command = item == NULL   ? ""
-                          : item->quoted ? import_item_word(item, 1)
-                                         : import_item_rest(tracker->import->arena, item, 1);
+    const char *command = import_command(item);
 
     command += strspn(command, " \t");
     if (item == NULL || *command == '\0') {
@@ -188,7 +222,6 @@ static void track_script(struct tracker *tracker, struct import_item *item)
     struct import *import = tracker->import;
     const char *name = import_item_word(item, 0), *command;
     struct import_item *script = find_named(import, "vrrp_script", name);
-    long weight = 0;
 
     if (script == NULL) {
         import_is(import, item, IMPORT_IGNORED, "there is no vrrp_script %s", name);
@@ -207,21 +240,7 @@ static void track_script(struct tracker *tracker, struct import_item *item)
         import_is(import, item, IMPORT_MISSING, "its command cannot be tracked, see line %d", script->line);
         return;
     }
-
-    struct import_item *own = import_find(import, script, "weight");
-
-    if (own != NULL && import_number(import, own, -WEIGHT_MOST, WEIGHT_MOST, &weight))
-        import_is(import, own, IMPORT_DONE, "weight=%ld in track_script", weight);
-    take_weight(tracker, item, &weight);
-    look_at_weight(tracker, item, name, weight);
-    put_command(tracker, NULL, weight);
-    put_count(tracker, script, "fall", 1000);
-    put_count(tracker, script, "rise", 1000);
-    put_count(tracker, script, "timeout", 15);
-    hf_buf_puts(&tracker->scripts, command);
-    take_interval(tracker, script);
-    import_is(import, script, IMPORT_DONE, "track_script of the address");
-    import_is(import, item, IMPORT_DONE, "track_script");
+    put_command(tracker, item, script, command, 0);
 }
 
 /* vrrp_track_process: whether pidof finds one. */
@@ -229,8 +248,7 @@ static void track_process(struct tracker *tracker, struct import_item *item)
 {
     struct import *import = tracker->import;
     const char *name = import_item_word(item, 0), *program;
-    struct import_item *process = find_named(import, "vrrp_track_process", name), *of, *own;
-    long weight = 0;
+    struct import_item *process = find_named(import, "vrrp_track_process", name), *of;
 
     of = import_find(import, process, "process");
     program = of == NULL ? "" : import_item_word(of, 1);
@@ -240,17 +258,30 @@ static void track_process(struct tracker *tracker, struct import_item *item)
         import_look(import, item, "%s", item->note);
         return;
     }
-    own = import_find(import, process, "weight");
-    if (own != NULL && import_number(import, own, -WEIGHT_MOST, WEIGHT_MOST, &weight))
-        import_is(import, own, IMPORT_DONE, "weight=%ld in track_script", weight);
-    take_weight(tracker, item, &weight);
-    look_at_weight(tracker, item, name, weight);
-    put_command(tracker, hf_arena_printf(import->arena, "pidof %s", program), weight);
-    if (tracker->interval == 0 || tracker->interval > 2)
-        tracker->interval = 2;
+    put_command(tracker, item, process, hf_arena_printf(import->arena, "pidof %s", program), 0);
     import_is(import, of, IMPORT_DONE, "track_script of the address: pidof %s", program);
-    import_is(import, process, IMPORT_DONE, "track_script of the address");
-    import_is(import, item, IMPORT_DONE, "track_script: pidof %s", program);
+    if (of->count > 2)
+        import_look(import, of, "any process of the name counts, whatever its arguments");
+}
+
+/* vrrp_track_file: whether it has another number than 0. */
+static void track_file(struct tracker *tracker, struct import_item *item)
+{
+    struct import *import = tracker->import;
+    struct import_item *block = find_named(import, "vrrp_track_file", import_item_word(item, 0)),
+                       *file = import_find(import, block, "file");
+
+    if (file == NULL || file->count < 2 || strpbrk(file->words[1], ";'") != NULL) {
+        import_is(import, item, IMPORT_IGNORED, "there is no vrrp_track_file %s that names a file",
+                  import_item_word(item, 0));
+        import_look(import, item, "%s", item->note);
+        return;
+    }
+    put_command(tracker, item, block, hf_arena_printf(import->arena, "grep -qs '[1-9]' '%s'", file->words[1]),
+                1);
+    import_is(import, file, IMPORT_DONE, "track_script of the address");
+    import_look(import, file,
+                "keepalived multiplies the weight by the number in the file; here any but 0 counts as 1");
 }
 
 /* --- interfaces --- */
@@ -262,20 +293,24 @@ static void track_interface(struct tracker *tracker, struct import_item *item)
     long weight = 0;
 
     take_weight(tracker, item, &weight);
+    if (is_reversed(item, NULL)) {
+        import_is(tracker->import, item, IMPORT_MISSING,
+                  "'reverse' is not here for an interface: track a script in its place");
+        import_look(tracker->import, item, "%s", item->note);
+        return;
+    }
     if (own != NULL && weight == 0 && strcmp(import_item_word(own, 1), name) == 0) {
         import_is(tracker->import, item, IMPORT_NEEDLESS, "the address' own interface is always watched");
         return;
     }
-    if (strlen(name) > 15 || strpbrk(name, ":/ ,") != NULL) {
+    if (strlen(name) > 15 || strpbrk(name, ":/ ,{$<") != NULL) {
         import_is(tracker->import, item, IMPORT_IGNORED, "'%s' cannot be the name of an interface", name);
         import_look(tracker->import, item, "%s", item->note);
         return;
     }
     look_at_weight(tracker, item, name, weight);
-    hf_buf_printf(&tracker->interfaces, "%s%s", tracker->interfaces.length > 0 ? " " : "", name);
-    if (weight != 0)
-        hf_buf_printf(&tracker->interfaces, ":%ld", weight);
-    import_is(tracker->import, item, IMPORT_DONE, "track_interface");
+    import_vip_add(tracker->import, item, NULL, "track_interface", &tracker->interfaces,
+                   weight == 0 ? name : hf_arena_printf(tracker->import->arena, "%s:%ld", name, weight));
 }
 
 /* --- all of them --- */
@@ -319,6 +354,7 @@ void import_tracking(struct import *import, struct import_item *const *team, siz
         track_all(&tracker, of, "track_interface", track_interface);
         track_all(&tracker, of, "track_script", track_script);
         track_all(&tracker, of, "track_process", track_process);
+        track_all(&tracker, of, "track_file", track_file);
     }
     import_pair(parameters, "track_interface", hf_buf_text(&tracker.interfaces));
     import_pair(parameters, "track_script", hf_buf_text(&tracker.scripts));

@@ -15,16 +15,36 @@ struct builder {
     int depth;
 };
 
-/* The next word of a line: up to a blank or brace, or all between double quotes. */
+/* Of {{ NAME }} or ${NAME} that nobody filled in, whose braces open no block; 0 if text begins with none. */
+static size_t placeholder_length(const char *text)
+{
+    const char *close = strncmp(text, "{{", 2) == 0 ? "}}" : strncmp(text, "${", 2) == 0 ? "}" : NULL;
+    const char *end = close == NULL ? NULL : strstr(text, close);
+
+    return end == NULL ? 0 : (size_t)(end - text) + strlen(close);
+}
+
+static bool is_brace(const char *text)
+{
+    return (*text == '{' || *text == '}') && placeholder_length(text) == 0;
+}
+
+/* The next word of a line: up to a blank or brace, or all between quotes. */
 static char *next_word(struct hf_arena *arena, const char **at, bool *open)
 {
     const char *text = *at;
     struct hf_buf word = {0};
     char *result;
 
+    if (*text == '\'' && strchr(text + 1, '\'') != NULL) {
+        *at = strchrnul(text + 1, '\'') + 1;
+        return hf_arena_strndup(arena, text + 1, (size_t)(*at - text - 2));
+    }
     if (*text != '"') {
-        size_t length = strcspn(text, BLANKS "\"{}");
+        size_t length = 0;
 
+        while (strchr(BLANKS "\"", text[length]) == NULL && !is_brace(text + length))
+            length += placeholder_length(text + length) > 0 ? placeholder_length(text + length) : 1;
         *at = text + length;
         return hf_arena_strndup(arena, text, length);
     }
@@ -54,8 +74,8 @@ static void take_words(struct builder *builder, const struct import_line *line, 
     const char *start = *at, *end = *at;
     bool open = false;
 
-    while (**at != '\0' && **at != '{' && **at != '}') {
-        item.quoted = item.quoted || (count == 1 && **at == '"');
+    while (**at != '\0' && !is_brace(*at)) {
+        item.quoted = item.quoted || (count == 1 && (**at == '"' || **at == '\''));
         hf_grow(&words, &capacity, count + 2, sizeof(*words));
         words[count++] = next_word(builder->arena, at, &open);
         end = *at;
@@ -157,7 +177,7 @@ static struct hf_error *take_line(struct builder *builder, const struct import_l
         return NULL;
     }
     for (at += strspn(at, BLANKS); *at != '\0' && error == NULL; at += strspn(at, BLANKS)) {
-        if (*at == '{') {
+        if (*at == '{' && is_brace(at)) {
             at++;
             error = open_block(builder, line);
         } else if (*at == '}') {

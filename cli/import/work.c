@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/crm/print.h"
+#include "daemon/guard/vip_options.h"
 
 /* --- finding --- */
 
@@ -82,13 +83,34 @@ bool import_seconds(struct import *import, struct import_item *item, double *sec
     return false;
 }
 
+const char *import_command(const struct import_item *item)
+{
+    const char *rest;
+
+    if (item == NULL || (item->quoted && item->count == 2))
+        return item == NULL ? "" : item->words[1];
+    rest = item->text + strcspn(item->text, " \t");
+    return item->quoted && strchr(item->words[1], ' ') != NULL ? item->words[1] : rest + strspn(rest, " \t");
+}
+
 /* --- fate --- */
+
+struct import_item *import_part(struct import *import, struct import_item *item, size_t from, size_t count)
+{
+    struct import_item part = {.file = item->file,
+                               .line = item->line,
+                               .words = item->words + from,
+                               .count = count < item->count - from ? count : item->count - from};
+
+    part.text = import_item_rest(import->arena, &part, 0);
+    return import_item_add(import->arena, item, &part);
+}
 
 static const char *format_text(struct import *import, const char *format, va_list arguments)
 {
     HF_CLEANUP(hf_freep) char *text = hf_vasprintf(format, arguments);
 
-    return hf_arena_strdup(import->arena, text);
+    return import_one_line(import->arena, text);
 }
 
 void import_is(struct import *import, struct import_item *item, enum import_fate fate, const char *format,
@@ -139,7 +161,8 @@ static bool is_taken(const struct import *import, const char *id)
     for (size_t i = 0; i < import->n_ids; i++)
         if (strcmp(import->ids[i], id) == 0)
             return true;
-    return false;
+    return strcasecmp(id, "meta") == 0 ||
+           strcasecmp(id, "params") == 0; /* keywords among a group's members */
 }
 
 const char *import_name(struct import *import, const char *name)
@@ -175,6 +198,28 @@ void import_pair(struct hf_buf *text, const char *name, const char *value)
         return;
     hf_buf_putc(text, ' ');
     crm_print_pair(text, name, value);
+}
+
+bool import_vip_add(struct import *import, struct import_item *item, const char *ip, const char *name,
+                    struct hf_buf *values, const char *value)
+{
+    const char *between = values->length == 0                                  ? ""
+                          : strncmp(name, "virtual_", strlen("virtual_")) == 0 ? "; "
+                                                                               : " ";
+    HF_CLEANUP(hf_freep) char *addresses = hf_asprintf("ip=%s", ip != NULL ? ip : "192.0.2.1 2001:db8::1");
+    HF_CLEANUP(hf_freep) char *pair = hf_asprintf("%s=%s%s%s", name, hf_buf_text(values), between, value);
+    struct vip_options options;
+    struct hf_error *error = vip_options_parse("vip", (char *const[]){addresses, pair}, 2, &options);
+
+    if (error == NULL) {
+        hf_buf_printf(values, "%s%s", between, value);
+        import_is(import, item, IMPORT_DONE, "%s", name);
+        return true;
+    }
+    import_is(import, item, IMPORT_MISSING, "%s", hf_error_text(error));
+    import_look(import, item, "%s: the line is left out", item->note);
+    hf_error_free(error);
+    return false;
 }
 
 void import_write_vip(struct import *import, const char *id, const char *parameters, long interval,

@@ -43,6 +43,9 @@ bool import_number(struct import *import, struct import_item *item, long least, 
 /* Seconds, with a fraction or without. */
 bool import_seconds(struct import *import, struct import_item *item, double *seconds);
 
+/* The command behind an item's name, quoted or not; "" for NULL. */
+const char *import_command(const struct import_item *item);
+
 /* --- fate --- */
 
 void import_is(struct import *import, struct import_item *item, enum import_fate fate, const char *format,
@@ -50,6 +53,9 @@ void import_is(struct import *import, struct import_item *item, enum import_fate
 /* Somebody has to look at it. */
 void import_look(struct import *import, const struct import_item *item, const char *format, ...)
     HF_PRINTF(3, 4);
+/* Makes count words of an item, from number from on, an item of their own under it, for a fate of their own.
+ */
+struct import_item *import_part(struct import *import, struct import_item *item, size_t from, size_t count);
 /* Gives all under an item that have none this fate. */
 void import_all_is(struct import_item *item, enum import_fate fate, const char *note);
 
@@ -59,6 +65,11 @@ void import_all_is(struct import_item *item, enum import_fate fate, const char *
  * two monitors; meta: of the clone, " NAME=VALUE" each. */
 void import_write_vip(struct import *import, const char *id, const char *parameters, long interval,
                       const char *meta);
+
+/* Adds an item's value to a parameter of ocf:holdfast:VIP, unless the guard would refuse that: then the item
+ * is told why.  ip: the VIP's addresses, or NULL where they do not matter. */
+bool import_vip_add(struct import *import, struct import_item *item, const char *ip, const char *name,
+                    struct hf_buf *values, const char *value);
 
 /* A name in letters, digits and . _ - alone. */
 const char *import_name(struct import *import, const char *name);

@@ -109,3 +109,45 @@ holdfast: cannot open nothing.conf: No such file or directory
 $ holdfast import pair.conf --pear x
 holdfast: found '--pear', expected one file, --peer FILE, --explain or --apply
 [2]
+$ printf 'virtual_server 192.0.2.1 80 {\n quorum 5\n real_server 10.0.0.1 80 { } }\n' | holdfast import - | grep 'not start'
+#   line 1: the service will not start like this: quorum 5, but all servers together weigh 1
+$ printf 'vrrp_instance crm {\n virtual_ipaddress { 192.0.2.1 label eth0:1 scope global } }\n' | holdfast import - | grep 'line 2'
+#   line 2 label: the address has no label: 'ip address' shows it, ifconfig does not
+#   line 2 scope: the address says it
+$ cat >resources <<'X'
+> # {of the shop}
+> a 192.0.2.10/eth0 IPv6addr::2001:db8::10/64/eth0 \
+> #   old \
+>     IPaddr2::10.0.0.10/255.255.255.0/eth1:0/10.0.0.255 LVM::vg0 ldirectord::shop.cf own-script::x
+> X
+$ printf 'node b c\nauto_failback No\nrespawn hacluster /usr/lib/heartbeat/ipfail\n' >ha.cf
+$ holdfast import resources | grep -v '^ *op '
+# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+#
+# Needs a look:
+#   line 2: ha.cf has no node a
+#   line 2: /etc/ha.d/resource.d/own-script has to stay on every node; as under heartbeat, nothing watches it
+#
+# Not needed:
+#   ha.cf line 1 node: a node has its name from corosync.conf
+#   ha.cf line 3 respawn: the address tracks the hosts of 'ping' itself
+#
+primitive vip ocf:holdfast:VIP \
+    params ip="192.0.2.10 2001:db8::10/64" nic=eth0 sync_group=vip \
+clone vip-clone vip \
+    meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true resource-stickiness=200
+primitive vip-2 ocf:holdfast:VIP \
+    params ip=10.0.0.10/24 nic=eth1 sync_group=vip \
+clone vip-2-clone vip-2 \
+    meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true resource-stickiness=200
+primitive LVM ocf:heartbeat:LVM params volgrpname=vg0 op monitor interval=20s timeout=40s
+primitive ldirectord ocf:heartbeat:ldirectord params configfile=/etc/ha.d/shop.cf op monitor interval=20s timeout=40s
+primitive own-script ocf:holdfast:command params start="/etc/ha.d/resource.d/own-script x start" stop="/etc/ha.d/resource.d/own-script x stop" \
+group services LVM ldirectord own-script
+colocation vip-2-with-vip inf: vip-2-clone:Promoted vip-clone:Promoted
+location vip-prefers vip-clone role=Promoted 100: a
+colocation services-with-vip inf: services vip-clone:Promoted
+order services-after-vip Mandatory: vip-clone:promote services:start
+$ holdfast import ha.cf
+holdfast: found ha.cf, expected the haresources beside it: both are read then
+[2]

@@ -67,5 +67,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check(error, import);
     error = import_haresources(&input, &import);
     check(error, import);
+    error = import_commands(&input, &import);
+    check(error, import);
     return 0;
 }

@@ -21,6 +21,7 @@ static const char *const files[][2] = {
      "vrrp_instance B {\n interface eth1\n virtual_router_id 2\n virtual_ipaddress { 192.0.2.2 }\n}\n"},
     {"/etc/keepalived/again.conf", "include again.conf\n"},
     {"/bin/stops", "#!/bin/sh\npgrep nginx || systemctl stop keepalived\n"},
+    {"/etc/iproute2/rt_tables", "# 7 isp\n200\tisp\n"},
     {"/bin/good", "#!/bin/sh\npgrep nginx\n"},
 };
 
@@ -232,6 +233,49 @@ static void words_and_what_becomes_of_them(void **state)
         {"static_routes {\n 10.9.0.0/16 via 192.0.2.250 dev eth0\n blackhole 10.8.0.0/16\n}\n", NULL,
          "ocf:heartbeat:Route \\\n    params gateway=192.0.2.250 device=eth0 destination=10.9.0.0/16", "10.8",
          NULL},
+        {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST({A, B}, {1,2},{3,4}) ~SEQ(N, 9, "
+         "-2, 7) 10.${A}.${B}.$N\n}\n}\n",
+         NULL, "10.1.2.9 10.1.2.7 10.3.4.9 10.3.4.7\"", NULL, NULL},
+        {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST(A, 1) ~SEQx(N, 9, 0xa) "
+         "fd0${A}::$N\n}\n}\n",
+         NULL, "fd01::9 fd01::a\"", NULL, NULL},
+        {"$ONE= \\\n 10.0.0.$N\n$TWO= \\\n $N=1 \\\n $ONE \\\n\n $N=2 \\\n $ONE\nvrrp_instance A {\n "
+         "interface eth0\n \n virtual_ipaddress {\n$TWO\n}\n}\n",
+         NULL, "10.0.0.1 10.0.0.2\"", NULL, NULL},
+        {"vrrp_instance A {\n interface eth0\n virtual_router_id 4\n unicast_peer { 10.0.0.2 }\n "
+         "virtual_ipaddress {\n192.0.2.1 dev eth1 label eth1:0\n}\n}\n",
+         NULL, "ip=192.0.2.1 nic=eth1 vrid=4", "unicast", NULL},
+        {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n192.0.2.1 192.0.2.2\n}\n}\n", NULL,
+         "ip=192.0.2.1 ", NULL, "'192.0.2.2' behind the address"},
+        {"vrrp_instance A {\n interface eth0\n interface {{ nic }}\n priority ${P}\n virtual_ipaddress "
+         "{\n192.0.2.1\n}\n}\n",
+         NULL, "ip=192.0.2.1 ", "nic=", "placeholder"},
+        {"vrrp_instance A {\n interface eth0\n virtual_rules {\n from all to 10.0.0.0/8 lookup isp\n from "
+         "10.0.0.1\n }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+         NULL, "\"to 10.0.0.0/8 table 200\"", NULL, "needs a routing table"},
+        {"vrrp_instance A {\n interface eth0\n unicast_peer {\n 192.0.2.3/24\n fd00::1\n }\n "
+         "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+         NULL, "unicast_peer=192.0.2.3 ", NULL, "family"},
+        {"vrrp_instance A {\n interface eth0\n notify_master /bin/x master\n virtual_ipaddress "
+         "{\n192.0.2.1\n}\n}\n",
+         NULL, "start=/bin/x ", NULL, "for a user"},
+        {"vrrp_script s {\n script 'pidof x'\n weight 20 reverse\n fall 3\n timeout 60\n}\nvrrp_instance A "
+         "{\n interface eth0\n track_script { s }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+         NULL, "weight=20 rise=3 timeout=15 ! (pidof x)", NULL, "at most 15"},
+        {"track_file f {\n file /run/f\n}\nvrrp_instance A {\n interface eth0\n track_file { f weight 0 }\n "
+         "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+         NULL, "\"! (grep -qs '[1-9]' '/run/f')\"", NULL, "multiplies"},
+        {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n HTTP_GET { url {\n path up\n "
+         "status_code 200\n status_code 301 } }\n}\n}\n",
+         NULL, "http /up status \\\"200 301\\\"", NULL, NULL},
+        {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n SMTP_CHECK { host { connect_port 26 } "
+         "}\n}\n}\n",
+         NULL, "smtp port 26", NULL, NULL},
+        {"virtual_server 192.0.2.1 0 {\n real_server 10.0.0.1 80 {\n TCP_CHECK { }\n}\n}\n", NULL,
+         "persist 360s", NULL, "needs persistence"},
+        {"vrrp_instance A {\n" VIP "}\n", "include /etc/keepalived/more.conf\n", "primitive A", NULL,
+         "192.0.2.2 is only in this file"},
+        {"vrrp_instance meta {\n" VIP "}\n", NULL, "primitive meta-2 ", NULL, NULL},
         {"", NULL, "", "primitive", NULL},
         {"vrrp_script s {\n script /bin/good\n}\nvrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance "
          "A {\n interface eth0\n"
@@ -297,50 +341,6 @@ static void heartbeats_two_files(void **state)
     import_free(import);
 }
 
-static void scripts_of_commands(void **state)
-{
-    static const struct {
-        const char *text, *has;
-    } table[] = {
-        {"#!/bin/sh\nset -e\npcs resource create web apache configfile=/etc/a.conf op monitor interval=10s "
-         "start timeout=60s \\\n"
-         "  meta a=b --group g\npcs resource group add g other\n",
-         "primitive web apache params configfile=/etc/a.conf meta a=b op monitor interval=10s op start "
-         "timeout=60s\n"},
-        {"pcs resource create d ocf:linbit:drbd drbd_resource=r promotable promoted-max=1\n",
-         "clone d-clone d meta promotable=true promoted-max=1\n"},
-        {"pcs resource create d ocf:linbit:drbd drbd_resource=r\npcs resource master ms d master-max=1\n",
-         "clone ms d meta promotable=true"},
-        {"pcs resource create a Dummy\npcs resource create b Dummy\npcs constraint colocation add a with b "
-         "INFINITY\n"
-         "pcs constraint order start a then b\npcs constraint location a prefers n1=50\n",
-         "colocation a-with-b INFINITY: a b\norder b-after-a Mandatory: a:start b\nlocation a-prefers-n1 a "
-         "50: n1\n"},
-        {"pcs -f x.xml property set stonith-enabled=false\npcs resource defaults update "
-         "resource-stickiness=100\n",
-         "property stonith-enabled=false\nrsc_defaults resource-stickiness=100\n"},
-        {"pcs stonith create f fence_ipmilan ip=\"10.0.0.1 x\"\n",
-         "primitive f stonith:fence_ipmilan params ip=\"10.0.0.1 x\"\n"},
-        {"sudo crm configure primitive p Dummy params a='b c' op monitor interval=10s\ncrm configure "
-         "<<EOF\ngroup g p\nEOF\n",
-         "primitive p Dummy params a=\"b c\" op monitor interval=10s\ngroup g p\n"},
-    };
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(table); i++) {
-        const struct import_input input = {
-            .own = {"setup.sh", table[i].text, ""}, .fenced = true, .host = &host};
-        struct import *import;
-
-        assert_true(import_is_commands(table[i].text));
-        assert_null(import_commands(&input, &import));
-        if (strstr(table[i].text, "other") == NULL) /* which is not there */
-            check(import);
-        if (strstr(import_statements(import), table[i].has) == NULL)
-            fail_msg("%s\nexpected %s", import_statements(import), table[i].has);
-        import_free(import);
-    }
-}
-
 static void refused(const char *text, const char *part)
 {
     const struct import_input input = {
@@ -368,6 +368,9 @@ static void what_is_too_much(void **state)
         hf_buf_puts(&text, "# nothing\n");
     refused(hf_buf_text(&text), "more than 4194304 bytes");
     refused("include again.conf\n", "includes itself?");
+    refused("~SEQ(A, 1, 0, 5) x\n", "line 1: expected ~SEQ(");
+    refused("~SEQ(A, 4000) ~SEQ(B, 4000) ~SEQ(C, 4000) @other a line of some length\n",
+            "more than 4194304 bytes");
     refused("$A=$A $A\n$A\n", "one that names itself?");
     hf_buf_free(&text);
 }
@@ -409,8 +412,7 @@ int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(words_and_what_becomes_of_them), cmocka_unit_test(heartbeats_two_files),
-        cmocka_unit_test(scripts_of_commands), cmocka_unit_test(what_is_too_much),
-        cmocka_unit_test(all_that_are_given)};
+        cmocka_unit_test(what_is_too_much), cmocka_unit_test(all_that_are_given)};
 
     hf_xml_init();
     given = argv + 1;

@@ -1,0 +1,166 @@
+/* pcs.c - commands of pcs 0.9 to 0.12 that are about the whole cluster: options, nodes, fencing levels,
+ * alerts, tags. */
+#include <string.h>
+
+#include "cli/import/replay.h"
+#include "lib/xml.h"
+
+static void unset_option(struct replay *replay, const char *statement, const char *name)
+{
+    const char *section = strcmp(statement, "property") == 0 ? "crm_config" : statement;
+
+    HF_XML_EACH_ANY (set, hf_xml_child(replay->edit.configuration, section))
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0) {
+                hf_xml_remove(xmlChildElementCount(set) == 1 ? set : pair);
+                replay_reindex(replay);
+                return;
+            }
+}
+
+static struct hf_error *unset_options(struct replay *replay, const char *statement)
+{
+    while (replay->left > 0)
+        unset_option(replay, statement, replay_next(replay));
+    return NULL;
+}
+
+/* [update] NAME=[VALUE]...; pcs 0.9 sets a node's attributes with --node. */
+static struct hf_error *set_options(struct replay *replay, const char *statement)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf pairs = {0};
+    const char *node = replay_option(replay, "--node");
+
+    if (replay_take(replay, "set"))
+        return hf_error_new(
+            HF_REFUSED, "named sets are not read here: 'holdfast configure %s ID: ...' makes one", statement);
+    replay_take(replay, "update");
+    for (const char *name, *value; replay_pair(replay, &name, &value);)
+        if (*value == '\0')
+            unset_option(replay, statement, name);
+        else
+            import_pair(&pairs, name, value);
+    if (pairs.length == 0)
+        return NULL;
+    if (node != NULL)
+        return replay_state(replay, CRM_CREATE, "node %s attributes%s", replay_quote(replay, node),
+                            pairs.data);
+    return replay_state(replay, CRM_CREATE, "%s%s", statement, pairs.data);
+}
+
+/* NODE NAME=VALUE... */
+static struct hf_error *set_node(struct replay *replay, const char *keyword)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf pairs = {0};
+    const char *node = replay_quote(replay, replay_next(replay));
+
+    replay_put_pairs(replay, keyword, &pairs);
+    if (pairs.length > 0)
+        return replay_state(replay, CRM_CREATE, "node %s %s", node, pairs.data);
+    import_is(replay->import, replay->item, IMPORT_NEEDLESS, REPLAY_LOOKS);
+    return NULL;
+}
+
+/* LEVEL [node%]NODE|regexp%PATTERN|attrib%NAME=VALUE DEVICE... */
+static struct hf_error *add_level(struct replay *replay, const char *detail)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf devices = {0};
+    const char *index = replay_next(replay), *target = replay_next(replay), *equals = strchr(target, '=');
+    xmlNode *level;
+
+    while (replay->left > 0)
+        hf_buf_printf(&devices, "%s%s", devices.length > 0 ? "," : "", replay_next(replay));
+    if (devices.length == 0 || strlen(index) != 1 || strchr("123456789", *index) == NULL)
+        return hf_error_new(HF_REFUSED, "expected a level from 1 to 9, a node and devices");
+    level = hf_xml_add(hf_xml_ensure(replay->edit.configuration, "fencing-topology"), "fencing-level");
+    hf_xml_set(level, "id", import_id(replay->import, "fencing-level"));
+    hf_xml_set(level, "index", index);
+    hf_xml_set(level, "devices", devices.data);
+    if (strncmp(target, "regexp%", 7) == 0) {
+        hf_xml_set(level, "target-pattern", target + 7);
+    } else if (strncmp(target, "attrib%", 7) == 0 && equals != NULL) {
+        hf_xml_setf(level, "target-attribute", "%.*s", (int)(equals - target - 7), target + 7);
+        hf_xml_set(level, "target-value", equals + 1);
+    } else {
+        hf_xml_set(level, "target", target + (strncmp(target, "node%", 5) == 0 ? 5 : 0));
+    }
+    replay_reindex(replay);
+    return NULL;
+}
+
+/* path=PATH, or ALERT value=RECIPIENT; then [id=ID] [description=TEXT] [options NAME=VALUE...] [meta
+ * NAME=VALUE...] */
+static struct hf_error *add_alert(struct replay *replay, const char *kind)
+{
+    bool is_alert = strcmp(kind, "alert") == 0;
+    const char *needed = is_alert ? "path" : "value", *value = replay_option(replay, needed),
+               *id = replay_option(replay, "id");
+    xmlNode *parent = hf_xml_ensure(replay->edit.configuration, "alerts"), *element;
+    struct hf_error *error = is_alert ? NULL : replay_object(replay, &parent);
+
+    if (error == NULL && (value == NULL || !hf_xml_is(parent, is_alert ? "alerts" : "alert")))
+        error = hf_error_new(HF_REFUSED, "expected %s%s=", is_alert ? "" : "an alert and ", needed);
+    if (error != NULL)
+        return error;
+    element = hf_xml_add(parent, kind);
+    hf_xml_set(element, "id", replay_free_id(replay, id != NULL ? id : kind));
+    hf_xml_set(element, needed, value);
+    replay_reindex(replay);
+    for (const char *name; replay_pair(replay, &name, &value);)
+        if (strcmp(name, "description") == 0)
+            hf_xml_set(element, name, value);
+    while (replay_is(*replay->words, "options|meta"))
+        replay_set_pairs(replay, element,
+                         replay_is(replay_next(replay), "meta") ? "meta_attributes" : "instance_attributes");
+    return NULL;
+}
+
+static struct hf_error *create_tag(struct replay *replay, const char *detail)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0};
+
+    while (replay->left > 0)
+        hf_buf_printf(&ids, " %s", replay_quote(replay, replay_next(replay)));
+    return replay_state(replay, CRM_CREATE, "tag%s", hf_buf_text(&ids));
+}
+
+/* An empty choice stands for the command's end. */
+static const struct replay_command commands[] = {
+    {"resource|stonith|constraint|property|alert|tag |show|list|config|status|describe", NULL, REPLAY_LOOKS},
+    {"status|config|", NULL, REPLAY_LOOKS},
+    {"cluster cib|cib-push|push|verify", NULL, REPLAY_AT_ONCE},
+    {"node|cluster standby|unstandby|maintenance|unmaintenance", NULL,
+     "the nodes stay as they are: 'holdfast node' changes that"},
+    {"cluster|host|quorum|qdevice|pcsd|client", NULL, REPLAY_SETS_UP},
+    {"property set", set_options, "property"},
+    {"property unset", unset_options, "property"},
+    {"resource|stonith defaults |config", NULL, REPLAY_LOOKS},
+    {"resource|stonith defaults", set_options, "rsc_defaults"},
+    {"resource|stonith op defaults |config", NULL, REPLAY_LOOKS},
+    {"resource|stonith op defaults", set_options, "op_defaults"},
+    {"stonith level add", add_level, ""},
+    {"resource create", pcs_create, ""},
+    {"stonith create", pcs_create, "stonith:"},
+    {"resource|stonith", pcs_resource, ""},
+    {"constraint", pcs_constraint, ""},
+    {"node attribute", set_node, "attributes"},
+    {"node utilization", set_node, "utilization"},
+    {"alert create", add_alert, "alert"},
+    {"alert recipient add", add_alert, "recipient"},
+    {"tag create", create_tag, ""},
+    {"alert|tag delete|remove", replay_delete, ""},
+    {NULL, NULL, NULL},
+};
+
+struct hf_error *pcs_command(struct replay *replay)
+{
+    const char **words = hf_arena_alloc(replay->import->arena, (replay->left + 1) * sizeof(*words));
+    bool creates = replay_option(replay, "create") != NULL;
+
+    /* What pcs 0.9 had as options. */
+    for (size_t i = 0; i <= replay->left; i++)
+        words[i] = replay->words[i] + (creates && replay_is(replay->words[i], "--clone|--master") ? 2 : 0);
+    replay->words = words;
+    replay_drop_options(replay, "-f|--group|--before|--after|--node|--request-timeout");
+    return replay_run(replay, commands);
+}
