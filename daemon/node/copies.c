@@ -247,6 +247,8 @@ static void keep_open(struct node *node, uint32_t term)
     struct copies *copies = node->copies;
     bool needed = is_needed(node);
 
+    if (copies->again_at <= node->now)
+        copies->again_at = 0; /* also if there is nothing to try again any more */
     if (copies->state == COPY_OPEN && !needed && copies->whole != 0 && copies->kept >= copies->whole) {
         copies->has = lineage_here(node);
         copies->brought_at = node->now;
