@@ -28,13 +28,17 @@ static void step(struct node *node, struct fence_event *event)
 
 /* --- what the machine must know --- */
 
+/* A coordinator that is the target has the first of the others run the agent.  That is to be its successor, which
+ * then knows that it need not fence again. */
 static void tell_members(struct node *node)
 {
     HF_CLEANUP(hf_freep) const char **names = hf_calloc(node->n_members, sizeof(*names));
     struct fence_event event = {.type = FENCE_MEMBERS, .members = names, .n_members = node->n_members};
+    size_t count;
+    const cib_member *senior = cib_replica_members(node->replica, &count);
 
     for (size_t i = 0; i < node->n_members; i++)
-        names[i] = node_name(node, node->members[i].id);
+        names[i] = node_name(node, count == node->n_members ? cib_member_node(senior[i]) : node->members[i].id);
     step(node, &event);
 }
 
