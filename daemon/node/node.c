@@ -258,10 +258,11 @@ static void applied(struct node *node, const struct cib_update *update)
 {
     controller_applied(node, update);
     alerts_applied(node, update);
-    if (update->configuration)
+    if (update->configuration) {
         node->fencing_configured = false;
-    if (update->configuration)
+        started_configured(node);
         controller_want(node, "the configuration changed");
+    }
     if (update->configuration || update->status)
         vip_applied(node);
     if (update->status && update->bytes.length > 0)

@@ -421,6 +421,8 @@ bool started_has_orphans(const struct node *node);
 void started_forgotten(struct node *node, const char *resource);
 /* Whether something is being searched for: what comes of it is not known yet. */
 bool started_searching(const struct node *node);
+/* The configuration changed: what has left it and is in no history is looked for. */
+void started_configured(struct node *node);
 void started_tick(struct node *node);
 int64_t started_deadline(const struct node *node);
 void started_free(struct node *node);

@@ -544,6 +544,13 @@ static bool is_given_up(const struct node *node, const char *resource)
            hf_parse_int64(hf_xml_get(last, "rc-code"), &rc) && rc == RUNNER_OCF_NOT_INSTALLED;
 }
 
+void started_configured(struct node *node)
+{
+    for (const struct started *started = node->started; started != NULL; started = started->next)
+        if (!is_configured(node, started->start.resource) && is_given_up(node, started->start.resource))
+            node->search_at = node->now;
+}
+
 void started_tick(struct node *node)
 {
     if (node->search_at == 0 || node->search_at > node->now)
