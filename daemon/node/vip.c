@@ -430,6 +430,8 @@ void vip_quorum(struct node *node)
 {
     bool may = is_quorum_right(node);
 
+    if (node->machines == 0 && !servers_are_taken(node))
+        return; /* corosync is about to speak: until then the guard goes by what the last daemon said */
     if (may && !node->vips->quorum_given && !have_all_spoken(node))
         return; /* a guard that has it keeps it meanwhile */
     node->vips->quorum_given = may;
