@@ -252,7 +252,7 @@ int64_t controller_deadline(const struct node *node)
         deadline = recovery_deadline(controller->recovery);
     if (!controller->nodes_written)
         deadline = controller_earliest(deadline, controller->nodes_retry, node->now);
-    if (controller->recheck_at != 0) {
+    if (controller->recheck_at != 0 && controller->walk == NULL) {
         int64_t recheck = node->now + (controller->recheck_at - node->wall) * 1000;
 
         if (recheck < deadline)
