@@ -229,6 +229,9 @@ void quorum_drained(struct node *node)
     node_log(node, LOG_NOTICE,
              "giving up the lock 'cluster': corosync has no quorum here, others may have it");
     node->lock_wanted = false;
+    node->lock.owned = false; /* what is given up is not reported as lost */
+    node->lock.token = 0;
+    quorum_say(node);
     node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
 }
 
