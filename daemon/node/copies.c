@@ -304,11 +304,13 @@ static void opened(struct node *node, struct cib_saved *saved)
     node->copies->state = COPY_OPEN;
     node->copies->learned = true;
     node->copies->accepts_loss = false;
-    if (saved->document != NULL && saved->generation > cib_replica_generation(node->replica))
+    if (saved->document != NULL && saved->generation > cib_replica_generation(node->replica)) {
+        node->lost_outdated = true;
         node_log(node, LOG_NOTICE,
                  "the lock servers keep a newer configuration, revision %" PRIu64 " (here: %" PRIu64
                  "): taking it over",
                  cib_document_version(saved->document).epoch, epoch);
+    }
     node_replica_step(node, &learn);
     node_quorum_changed(node);
 }

@@ -37,38 +37,60 @@ static bool is_waited_for(const struct node *node)
     return !node_fencing_enabled(node) && !node->lock.drains;
 }
 
-void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+/* unknown: anything may run there, whatever its history says. */
+static void put_mark(struct node *node, uint32_t number, const xmlNode *state, bool unknown,
+                     struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     int64_t watchdog_ms = 0;
     char id[12];
 
-    if (!is_waited_for(node) || members_left_well(node, number))
-        return;
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
     text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
                        node->wall - (node->now - lost_since(node, number)) / 1000,
                        node->notice_ms + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS, watchdog_ms,
-                       state == NULL ? " " HISTORY_LOST_UNKNOWN : "");
+                       unknown ? " " HISTORY_LOST_UNKNOWN : "");
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
+}
+
+void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+{
+    if (is_waited_for(node) && !members_left_well(node, number))
+        put_mark(node, number, state, false, update);
+}
+
+/* The lock was on the other side of the partition meanwhile.  That the machine had stopped everything, had
+ * left or was fenced says nothing of today: it is waited for, or fenced, anew. */
+static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+{
+    if (executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
+        return;
+    cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
+    if (is_waited_for(node))
+        put_mark(node, number, state, true, update);
 }
 
 void lost_mark_unknown(struct node *node, struct hf_buf *update)
 {
-    char id[12];
-
     for (size_t i = 0; i < node->n_names; i++) {
         uint32_t number = node->names[i].id;
+        const xmlNode *state;
+        char id[12];
 
-        if (node_is_heard(node, number) || !is_waited_for(node) ||
-            cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id)) != NULL)
+        if (node_is_heard(node, number))
+            continue;
+        state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
+        if (state != NULL && node->lost_outdated)
+            mark_anew(node, number, state, update);
+        if (state != NULL || !is_waited_for(node))
             continue;
         cib_status_set_node(update, id, "uname", node->names[i].name);
         cib_status_set_node(update, id, "in_ccm", "false");
         cib_status_set_node(update, id, "crmd", "offline");
         cib_status_set_node(update, id, "join", "down");
-        lost_mark(node, number, NULL, update);
+        put_mark(node, number, NULL, true, update);
     }
+    node->lost_outdated = false;
 }
 
 /* The states of lost nodes on which something may run still: the first, or the one after state. */

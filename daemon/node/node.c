@@ -288,8 +288,10 @@ static void in_sync(struct node *node, struct cib_update *update)
     node_log(node, LOG_NOTICE, "in sync with the group%s",
              update->replaced ? ": took over another member's state" : "");
     show_coordinator(node);
-    if (update->replaced)
+    if (update->replaced) {
         controller_replaced(node);
+        node->n_lost = 0; /* those who made this state may have heard them until just now */
+    }
     givenup_replaced(node, update);
     alerts_in_sync(node);
     node->executor.published = node->executor.known = false;

@@ -183,6 +183,7 @@ struct node {
     int64_t notice_ms; /* in which all have noticed that one is lost */
     struct lost_machine *lost;
     size_t n_lost, lost_capacity;
+    bool lost_outdated; /* others have decided since the status said what the lost machines run */
 
     struct cib_replica *replica;
     bool stepping; /* the replica: what comes up meanwhile waits in waiting */
