@@ -130,7 +130,7 @@ struct cib_update {
     uint64_t client;            /* ANSWER */
     struct hf_error *error;     /* ANSWER: owned by the update */
     struct cib_version version; /* ANSWER */
-    bool configuration, status; /* APPLIED */
+    bool configuration, status; /* APPLIED; the first also ANSWER */
     bool replaced;              /* IN_SYNC */
     bool quorate;               /* QUORUM */
     bool act;                   /* UNRESPONSIVE */

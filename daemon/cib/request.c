@@ -91,6 +91,7 @@ void cib_request_answer(struct cib_replica *replica, struct request *request, st
     update->client = request->client;
     update->error = error;
     update->version = request->version;
+    update->configuration = request->kind == CIB_REQUEST_CHANGE;
     request->client = 0;
 }
 

@@ -215,6 +215,9 @@ static void answer(struct node *node, struct cib_update *update)
         node_effect_add(node, NODE_ACK)->ticket = update->client & ~TICKET_RESULT;
         return;
     }
+    if (update->error == NULL && update->configuration && quorum_is_blind(node))
+        update->error = hf_error_new(HF_TIMED_OUT, "most nodes left while this was on its way, and may go on "
+                                                   "without it: the outcome is unknown");
     if (update->error == NULL)
         attribute = hf_asprintf("version=\"%s\"", cib_version_text(update->version, version));
     node_reply(node, update->client, HF_STEAL(update->error), attribute, NULL);
