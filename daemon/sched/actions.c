@@ -314,6 +314,14 @@ static enum quorum_policy effective_policy(struct run *run, struct resource *rsc
     return QUORUM_IGNORE;
 }
 
+static bool is_on_unclean_node(const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->active.n; i++)
+        if (rsc->active.at[i]->unclean)
+            return true;
+    return false;
+}
+
 static void check_quorum(struct run *run, struct action *action)
 {
     struct resource *rsc = action->rsc;
@@ -324,7 +332,8 @@ static void check_quorum(struct run *run, struct action *action)
         sc_reason(run, action, "no quorum", true);
         break;
     case QUORUM_FREEZE:
-        if (!sc_active(rsc, true) || rsc->next_role > rsc->orig_role) {
+        if (!sc_active(rsc, true) || rsc->next_role > rsc->orig_role ||
+            (run->input->frozen && is_on_unclean_node(rsc))) {
             action->flags &= ~(unsigned)ACT_RUNNABLE;
             sc_reason(run, action, "quorum freeze", true);
         }
