@@ -39,7 +39,7 @@ struct guard_side {
     uint32_t limit_ms;     /* 0: there are no locks, and no heartbeat */
     struct node_duty duty; /* the last that was said */
     struct guard_alive said;
-    qb_loop_timer_handle beat, silence;
+    qb_loop_timer_handle beat, silence, absence;
 };
 
 /* --- what the guard says --- */
@@ -145,10 +145,22 @@ static void on_attached(void *context, bool same)
     beat(side);
 }
 
+static void tell_absence(void *data)
+{
+    struct guard_side *side = data;
+
+    side->absence = 0;
+    tell_vips(side);
+}
+
+/* Also called when an order cannot be sent: amid the node's effects, which another step would free. */
 static void on_detached(void *context, const char *why)
 {
+    struct guard_side *side = context;
+
     hf_warn("guard: the connection was lost: %s", why);
-    tell_vips(context);
+    if (side->absence == 0)
+        qb_loop_timer_add(side->loop, QB_LOOP_HIGH, 0, side, tell_absence, &side->absence);
 }
 
 static void on_lock(void *context, const char *lock, uint64_t token)
@@ -426,6 +438,8 @@ void guard_side_close(struct guard_side *side)
         qb_loop_timer_del(side->loop, side->beat);
     if (side->silence != 0)
         qb_loop_timer_del(side->loop, side->silence);
+    if (side->absence != 0)
+        qb_loop_timer_del(side->loop, side->absence);
     guard_client_free(side->client);
     free(side->node);
     free(side->cluster);
