@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-enum { COPYDISKS = 5 };
+enum { COPYDISKS = 9 };
 
 /* Empties all. */
 void copydisks_reset(void);

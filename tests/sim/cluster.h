@@ -1,37 +1,39 @@
-/* cluster.h - whole nodes in a simulated world: the real node (daemon/node), simulated agents and power.
+/* cluster.h - whole machines in the simulated world, as stories see them; doc/simulation.md.
  *
- * The program does what holdfastd's shell does around a node.  Machines' agents outlive their daemons and
- * die with their machines.  What must always be true is checked after every event: with fencing, no resource
- * is active on two machines at any time. */
+ * Each node runs the real node, guard, lock server and agent runner.  Agents outlive their daemon and die
+ * with their machine.  What must always be true (judge.h) is checked as things happen.  One cluster at a
+ * time. */
 #ifndef SIM_CLUSTER_H
 #define SIM_CLUSTER_H
 
-#include "tests/sim/agents.h"
-#include "tests/sim/arranged.h"
-#include "tests/sim/vips.h"
 #include "tests/sim/world.h"
 
 struct cluster;
 
 /* The password of fence devices in these stories: it must not be in messages that order fencing. */
 #define SIM_SECRET "not-for-the-wire"
+/* The parameter by which an agent finds its service. */
+#define SIM_PARAMETER "colour"
 
 struct cluster_options {
     unsigned nodes;
     uint64_t seed;
     const char *configuration;    /* text of a <change> that is made once the cluster is up; or NULL */
     const char *const *resources; /* ids that may be active on one machine only, NULL at the end */
+    bool always;                  /* ... which is judged at every moment */
+    bool unprotected;             /* ... but for a machine that is cut off and unable to stop them */
     const char *const *vips;      /* ids of VIPs, NULL at the end; or NULL: none */
-    bool vips_by_quorum;          /* their guards have no lock whose term they could tell */
-    bool always;                  /* ... at every moment; else only when settled */
-    bool locks;                   /* corosync counts any part as quorate, and who has the lock decides */
-    bool old_servers;             /* ... and they keep no copy of the configuration */
-    bool majority;                /* ... but only a part with most of the machines */
-    bool arranges;                /* the nodes may become lock servers for each other; corosync counts machines */
-    uint32_t lease_ms, drain_ms;  /* node.h; lock servers hold a resource's lock for so long, too */
-    uint32_t watchdog_ms;         /* 0: there is none */
-    int64_t plan_ms;              /* how long each run of the scheduler takes; 0: as it happens */
-    bool print;                   /* what the nodes log */
+    bool vips_may_overlap;        /* where quorum is the right to them */
+    bool locks;         /* guard.conf names the nodes as lock servers, and an arbiter if they are even */
+    bool old_servers;   /* ... which keep no copy of the configuration */
+    bool arranges;      /* it leaves that to the nodes; with neither it asks for quorum as the right */
+    bool first_release; /* ... whose guards cannot do that before cluster_upgrade() */
+    bool majority;      /* corosync needs most machines; else any with locks, or half with the witness */
+    uint32_t lease_ms, drain_ms; /* of guard.conf; 0: 300 ms, and none */
+    uint32_t watchdog_ms;        /* 0: there is none */
+    int64_t token_ms;            /* see world_token() */
+    int64_t plan_ms;             /* how long each run of the scheduler takes; 0: as it happens */
+    bool print;                  /* what the machines log */
 };
 
 struct cluster *cluster_new(const struct cluster_options *options);
@@ -52,46 +54,51 @@ void cluster_runner(struct cluster *cluster, unsigned node);
 void cluster_break_fencing(struct cluster *cluster, bool broken);
 /* The scheduler of the node loses its copy of the CIB. */
 void cluster_spoil_planner(struct cluster *cluster, unsigned node);
-/* As world_cut() and world_heal(). */
+/* As world_cut() and world_heal(), for all traffic.  The arbiter stays with cluster_decider(). */
 void cluster_cut(struct cluster *cluster, const unsigned *side);
 void cluster_heal(struct cluster *cluster);
+/* The arbiter, or without locks the witness, is on the side of this node from now on. */
+void cluster_favour(struct cluster *cluster, unsigned node);
+/* SIGSTOP to its guard, or SIGCONT. */
+void cluster_stop_guard(struct cluster *cluster, unsigned node, bool stopped);
+/* Its guard is today's from now on. */
+void cluster_upgrade(struct cluster *cluster, unsigned node);
+/* A machine that is off loses all that it has of lock servers. */
+void cluster_forget_servers(struct cluster *cluster, unsigned node);
 /* What a client of the node would ask; the reply's status as enum hf_error_kind once it came, within ms. */
 enum hf_error_kind cluster_request(struct cluster *cluster, unsigned node, const char *request, int64_t ms);
 /* The last reply that a client got, whole. */
 const char *cluster_reply(const struct cluster *cluster);
-/* Whether the guard of node reaches the lock servers. */
-void cluster_reach(struct cluster *cluster, unsigned node, bool reaches);
 /* The interface of node's VIPs. */
 void cluster_link(struct cluster *cluster, unsigned node, bool up);
+/* The service ends by itself; its next monitor says so. */
 void cluster_break(struct cluster *cluster, unsigned node, const char *resource);
-/* As sim_agents_sicken(). */
+/* Its monitors fail, though it runs, until it is stopped or demoted. */
 void cluster_sicken(struct cluster *cluster, unsigned node, const char *resource);
-/* As sim_agents_slow(). */
+/* From now on this operation of the resource takes so long; 0: as usual.  One at a time. */
 void cluster_slow(struct cluster *cluster, unsigned node, const char *resource, const char *operation,
                   int64_t ms);
 void cluster_failures(struct cluster *cluster, unsigned start_percent, unsigned stop_percent);
-/* The lock servers grant the lock of this resource to the node no more; what it has is lost. */
-void cluster_bar(struct cluster *cluster, unsigned node, const char *resource, bool barred);
-/* Runs for ms: the world, its fence agents and the restarts of daemons. */
+/* What the node asks about this lock does not reach the servers, so that its lease runs out.  One at a time.
+ */
+void cluster_bar(struct cluster *cluster, unsigned node, const char *lock, bool barred);
 void cluster_elapse(struct cluster *cluster, int64_t ms);
 /* Until nothing is left to do anywhere, at most ms; false if it did not come to that. */
 bool cluster_settle(struct cluster *cluster, int64_t ms);
 
 /* --- for those who watch --- */
 
-/* The number of the machine on which the resource is active; -1 for none, -2 for several. */
+bool cluster_is_settled(const struct cluster *cluster);
+/* The number of the machine on which the resource is active, or that answers for the VIP; -1 for none, -2 for
+ * several. */
 int cluster_where(const struct cluster *cluster, const char *resource);
 /* The same of its promoted instance. */
 int cluster_promoted(const struct cluster *cluster, const char *resource);
-/* The parameter that the resource runs with on node, see sim_agents_runs_with(). */
+/* The SIM_PARAMETER that the resource was started with on node, "" for none; NULL: it was not, or was
+ * stopped. */
 const char *cluster_runs_with(const struct cluster *cluster, unsigned node, const char *resource);
-/* The guards and locks of the VIPs. */
-const struct sim_vips *cluster_vips(const struct cluster *cluster);
-/* Whether the CIB of some member says of a VIP what the guards say; adds to wrong what does not agree, and
- * any failure that was counted of it. */
-void cluster_check_vips(struct cluster *cluster);
-/* With options.arranges. */
-struct sim_arranged *cluster_arranged(struct cluster *cluster);
+/* Whether its guard goes by leases. */
+bool cluster_has_leases(const struct cluster *cluster, unsigned node);
 /* How many operations of this name agents were asked for so far; "hurry": how often to look at once. */
 unsigned cluster_count(const struct cluster *cluster, const char *operation);
 /* How often alerts were told with this text, "n1: ..." for those of a node. */
@@ -100,8 +107,10 @@ unsigned cluster_alerts(const struct cluster *cluster, const char *text);
 unsigned cluster_transitions(const struct cluster *cluster);
 /* How many daemons ended because they were told to. */
 unsigned cluster_exits(const struct cluster *cluster);
-/* Who holds the lock of this resource; -1: nobody. */
-int cluster_holder(struct cluster *cluster, const char *resource);
+/* Whose guard owns this lock; -1: nobody's. */
+int cluster_holder(const struct cluster *cluster, const char *name);
+/* The owner of the lock `cluster', or else the witness. */
+unsigned cluster_decider(const struct cluster *cluster);
 /* How often a watchdog reset a machine. */
 unsigned cluster_resets(const struct cluster *cluster);
 /* What the last fence agent that does something to a machine read on its standard input; "" if none ran. */
@@ -112,7 +121,8 @@ unsigned cluster_shots(const struct cluster *cluster, unsigned node);
 int64_t cluster_shot_at(const struct cluster *cluster);
 /* The CIB as a node that is on has it; NULL if it is off. */
 const xmlNode *cluster_cib(const struct cluster *cluster, unsigned node);
-/* The last configuration that the node kept because the others went on without it, a snapshot; "" for none. */
+/* The last configuration that the node kept because the others went on without it, a snapshot; "" for none.
+ */
 const char *cluster_given_up(const struct cluster *cluster, unsigned node);
 /* What should not have happened, one line each; "" if nothing. */
 const char *cluster_wrong(const struct cluster *cluster);

@@ -380,7 +380,7 @@ static void who_never_heard_that_it_was_expelled_is_a_member_again(struct report
     for (uint64_t seed = 1; seed <= 6; seed++) {
         struct cluster *cluster = make(report, 2, seed, without_fencing);
         struct world *world = cluster_world(cluster);
-        unsigned there = world_witness(world), before;
+        unsigned there = cluster_decider(cluster), before;
 
         expect_settled(report, cluster);
         world_freeze(world, !there);

@@ -155,7 +155,7 @@ static void move_locks(struct cluster *cluster)
     struct world *world = cluster_world(cluster);
 
     if (world_size(world) == 2)
-        world_move_witness(world, (unsigned)world_random(world, 2));
+        cluster_favour(cluster, (unsigned)world_random(world, 2));
 }
 
 static void fail_somehow(struct cluster *cluster, const char *change)

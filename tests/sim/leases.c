@@ -1,11 +1,14 @@
 /* leases.c - three and more nodes become lock servers for each other (daemon/node/servers.c): all at once,
  * and with never a moment at which one may have an address by quorum and another by lease.  That is looked at
- * all the time (cluster.c). */
+ * all the time (owners.c). */
 #include "tests/sim/story.h"
 
 static const char *const exclusive[] = {"r", NULL};
 
-static const char configuration[] = STORY_BEGIN("false") STORY_RESOURCE(STORY_PRIMITIVE("r")) "</change>";
+static const char *const vips[] = {"vip", NULL};
+
+static const char configuration[] =
+    STORY_BEGIN("false") STORY_RESOURCE(STORY_PRIMITIVE("r")) STORY_VIP "</change>";
 
 enum {
     RUNS = 60,
@@ -21,7 +24,9 @@ static struct cluster *make(const struct report *report, unsigned nodes, uint64_
                                       .resources = exclusive,
                                       .always = true,
                                       .arranges = true,
-                                      .old_servers = true,
+                                      .first_release = true,
+                                      .vips = vips,
+                                      .vips_may_overlap = true,
                                       .lease_ms = 300,
                                       .print = report->print};
 
@@ -31,23 +36,28 @@ static struct cluster *make(const struct report *report, unsigned nodes, uint64_
 static void upgrade_all(struct cluster *cluster)
 {
     for (unsigned i = 0; i < world_size(cluster_world(cluster)); i++)
-        sim_arranged_upgrade(cluster_arranged(cluster), i);
+        cluster_upgrade(cluster, i);
+}
+
+static bool grants(const struct cluster *cluster)
+{
+    return cluster_holder(cluster, "cluster") >= 0;
 }
 
 static bool all_use(struct cluster *cluster)
 {
     for (unsigned i = 0; i < world_size(cluster_world(cluster)); i++)
-        if (!sim_arranged_uses(cluster_arranged(cluster), i))
+        if (!cluster_has_leases(cluster, i))
             return false;
-    return sim_arranged_grants(cluster_arranged(cluster));
+    return grants(cluster);
 }
 
 static bool none_uses(struct cluster *cluster)
 {
     for (unsigned i = 0; i < world_size(cluster_world(cluster)); i++)
-        if (sim_arranged_uses(cluster_arranged(cluster), i))
+        if (cluster_has_leases(cluster, i))
             return false;
-    return !sim_arranged_grants(cluster_arranged(cluster));
+    return !grants(cluster);
 }
 
 static void all_become_servers(struct report *report)
@@ -85,7 +95,7 @@ static void none_before_the_last_is_upgraded(struct report *report)
     for (unsigned i = 0; i < 3; i++) {
         cluster_elapse(cluster, LONG);
         expect(report, none_uses(cluster), "quorum is the right while one is of the first release");
-        sim_arranged_upgrade(cluster_arranged(cluster), i);
+        cluster_upgrade(cluster, i);
     }
     cluster_elapse(cluster, 1000);
     expect(report, all_use(cluster), "with the last one all have leases");
@@ -142,8 +152,7 @@ static void it_is_broken_off_and_goes_on(struct report *report)
         cluster_elapse(cluster, 300 * run / RUNS);
         strike(cluster, trouble, node);
         cluster_elapse(cluster, LONG);
-        expect(report, none_uses(cluster) || sim_arranged_grants(cluster_arranged(cluster)),
-               "the others have one right or the other");
+        expect(report, none_uses(cluster) || grants(cluster), "the others have one right or the other");
         mend(cluster, trouble, node);
         cluster_elapse(cluster, 5000);
         expect(report, all_use(cluster), "in the end all have leases");
@@ -160,7 +169,7 @@ static void who_lost_its_disk_hears_it_again(struct report *report)
         upgrade_all(cluster);
         cluster_elapse(cluster, 1000);
         cluster_power_off(cluster, node);
-        sim_arranged_wipe(cluster_arranged(cluster), node);
+        cluster_forget_servers(cluster, node);
         cluster_elapse(cluster, 3000);
         cluster_power_on(cluster, node);
         cluster_elapse(cluster, 5000);

@@ -42,8 +42,8 @@ static void cut_off(struct cluster *cluster, unsigned node)
 
     side[node] = 1;
     cluster_cut(cluster, side);
-    if (world_witness(cluster_world(cluster)) == node)
-        world_move_witness(cluster_world(cluster), node == 0 ? 1 : 0);
+    if (cluster_decider(cluster) == node)
+        cluster_favour(cluster, node == 0 ? 1 : 0);
 }
 
 static void expect_all_but_on(struct report *report, const struct cluster *cluster, int node)
@@ -89,8 +89,8 @@ static void a_confirmed_death_is_not_waited_for(struct report *report)
         expect_settled(report, cluster);
         where = cluster_where(cluster, "slow");
         cluster_power_off(cluster, (unsigned)where);
-        if (world_witness(cluster_world(cluster)) == (unsigned)where)
-            world_move_witness(cluster_world(cluster), (unsigned)(1 - where));
+        if (cluster_decider(cluster) == (unsigned)where)
+            cluster_favour(cluster, (unsigned)(1 - where));
         cluster_elapse(cluster, 4000);
         expect(report, cluster_where(cluster, "slow") < 0, "it may still run there");
         snprintf(request, sizeof(request), "<confirm-off node='n%d'/>", where + 1);
@@ -113,8 +113,8 @@ static void who_begins_anew_waits_for_what_may_run(struct report *report)
     where = cluster_where(cluster, "slow");
     other = (unsigned)(1 - where);
     cluster_power_off(cluster, (unsigned)where);
-    if (world_witness(cluster_world(cluster)) == (unsigned)where)
-        world_move_witness(cluster_world(cluster), other);
+    if (cluster_decider(cluster) == (unsigned)where)
+        cluster_favour(cluster, other);
     expect_settled(report, cluster);
     expect_all_but_on(report, cluster, where);
     cluster_crash(cluster, other, 200);

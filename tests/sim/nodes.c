@@ -1,17 +1,11 @@
-/* nodes.c - stories and random runs of whole clusters in the simulated world (cluster.h).
- *
- *     nodes [--seed N] [--runs N] [--story NAME] [--print]
- *
- * Without --seed: the stories (or one), then so many random runs.  A failing run prints its seed, and the
- * command that repeats it.  Each run is made twice, and must leave the same trace. */
-#include <getopt.h>
+/* nodes.c - stories of whole clusters: resources, failures, locks, VIPs and fencing. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/xml.h"
-#include "tests/sim/cluster.h"
+#include "tests/sim/story.h"
 
 static const char *const exclusive[] = {"r1", "r2", "r3", "a", "b", NULL};
 
@@ -58,7 +52,8 @@ static const char with_vip[] =
     "<nvpair id='o1' name='stonith-enabled' value='false'/></cluster_property_set></create>"
     "<create into='resources'><clone id='vip-clone'><meta_attributes id='vm'>"
     "<nvpair id='vm1' name='promotable' value='true'/></meta_attributes>"
-    "<primitive id='vip' class='ocf' provider='holdfast' type='VIP'><operations>"
+    "<primitive id='vip' class='ocf' provider='holdfast' type='VIP'><instance_attributes id='va'>"
+    "<nvpair id='va1' name='advert_int' value='0.1'/></instance_attributes><operations>"
     "<op id='vip-p' name='monitor' interval='100ms' timeout='20s' role='Promoted'/>"
     "<op id='vip-u' name='monitor' interval='110ms' timeout='20s' role='Unpromoted'/>"
     "<op id='vip-g' name='promote' interval='0' timeout='60s'/></operations></primitive></clone></create>"
@@ -68,24 +63,6 @@ static const char with_vip[] =
     "<create into='constraints'><rsc_location id='go' rsc='vip-clone' role='Promoted' score='0' "
     "node='n1'/></create>"
     "</change>";
-
-static bool print;
-
-/* --- telling what is wrong --- */
-
-struct report {
-    unsigned passed, failed;
-    const char *story;
-    bool bad;
-};
-
-static void expect(struct report *report, bool holds, const char *what)
-{
-    if (holds)
-        return;
-    printf("%s: expected that %s\n", report->story, what);
-    report->bad = true;
-}
 
 static void expect_one_each(struct report *report, struct cluster *cluster)
 {
@@ -98,16 +75,7 @@ static void expect_one_each(struct report *report, struct cluster *cluster)
     }
 }
 
-static void expect_settled(struct report *report, struct cluster *cluster)
-{
-    expect(report, cluster_settle(cluster, 120000), "the cluster comes to rest");
-    if (cluster_wrong(cluster)[0] != '\0') {
-        printf("%s: %s", report->story, cluster_wrong(cluster));
-        report->bad = true;
-    }
-}
-
-static struct cluster *make(unsigned nodes, uint64_t seed, bool fencing)
+static struct cluster *make(const struct report *report, unsigned nodes, uint64_t seed, bool fencing)
 {
     struct cluster_options options = {
         .nodes = nodes,
@@ -115,14 +83,14 @@ static struct cluster *make(unsigned nodes, uint64_t seed, bool fencing)
         .configuration = fencing ? with_fencing : without_fencing,
         .resources = exclusive,
         .always = fencing,
-        .print = print,
+        .print = report->print,
     };
 
     return cluster_new(&options);
 }
 
 /* Two nodes and a lock, no fencing. */
-static struct cluster *make_with_lock(uint64_t seed)
+static struct cluster *make_with_lock(const struct report *report, uint64_t seed)
 {
     struct cluster_options options = {
         .nodes = 2,
@@ -134,7 +102,7 @@ static struct cluster *make_with_lock(uint64_t seed)
         .lease_ms = 300,
         .drain_ms = 3000,
         .plan_ms = seed % 3 == 0 ? 40 : 1,
-        .print = print,
+        .print = report->print,
     };
 
     return cluster_new(&options);
@@ -144,7 +112,7 @@ static struct cluster *make_with_lock(uint64_t seed)
 
 static void everything_starts_once(struct report *report)
 {
-    struct cluster *cluster = make(3, 1, false);
+    struct cluster *cluster = make(report, 3, 1, false);
 
     expect_settled(report, cluster);
     expect_one_each(report, cluster);
@@ -156,7 +124,7 @@ static void everything_starts_once(struct report *report)
 static void a_daemon_that_crashes_moves_nothing(struct report *report)
 {
     for (unsigned node = 0; node < 2; node++) {
-        struct cluster *cluster = make(2, 2, false);
+        struct cluster *cluster = make(report, 2, 2, false);
 
         expect_settled(report, cluster);
 
@@ -173,7 +141,7 @@ static void a_daemon_that_crashes_moves_nothing(struct report *report)
 
 static void both_daemons_that_crash_move_nothing(struct report *report)
 {
-    struct cluster *cluster = make(2, 3, false);
+    struct cluster *cluster = make(report, 2, 3, false);
 
     expect_settled(report, cluster);
 
@@ -190,7 +158,7 @@ static void both_daemons_that_crash_move_nothing(struct report *report)
 static void a_dead_machine_is_replaced(struct report *report)
 {
     for (unsigned node = 0; node < 3; node++) {
-        struct cluster *cluster = make(3, 4 + node, false);
+        struct cluster *cluster = make(report, 3, 4 + node, false);
 
         expect_settled(report, cluster);
         cluster_power_off(cluster, node);
@@ -205,7 +173,7 @@ static void a_dead_machine_is_replaced(struct report *report)
 
 static void a_failed_resource_is_restarted_where_it_was(struct report *report)
 {
-    struct cluster *cluster = make(2, 7, false);
+    struct cluster *cluster = make(report, 2, 7, false);
 
     expect_settled(report, cluster);
 
@@ -241,7 +209,7 @@ static void a_failure_is_forgotten_after_its_time(struct report *report)
         "<change><create into='rsc_defaults'><meta_attributes id='forget'>"
         "<nvpair id='forget-1' name='migration-threshold' value='1'/><nvpair id='forget-2' "
         "name='failure-timeout' value='40s'/></meta_attributes></create></change>";
-    struct cluster *cluster = make(2, 9, false);
+    struct cluster *cluster = make(report, 2, 9, false);
 
     expect_settled(report, cluster);
     expect(report, cluster_request(cluster, 0, change, 5000) == HF_OK, "the change is accepted");
@@ -263,7 +231,7 @@ static void a_failure_is_forgotten_after_its_time(struct report *report)
 
 static void standby_empties_a_node(struct report *report)
 {
-    struct cluster *cluster = make(2, 8, false);
+    struct cluster *cluster = make(report, 2, 8, false);
 
     expect_settled(report, cluster);
     expect(report,
@@ -295,7 +263,7 @@ static void expect_empty(struct report *report, struct cluster *cluster, unsigne
 /* A cluster at rest in which a failed monitor of r1 is followed by what on_fail says. */
 static struct cluster *make_on_fail(struct report *report, uint64_t seed, const char *on_fail, bool fencing)
 {
-    struct cluster *cluster = make(3, seed, fencing);
+    struct cluster *cluster = make(report, 3, seed, fencing);
     HF_CLEANUP(hf_freep)
     char *change =
         hf_asprintf("<change><set id='r1-m'><attr name='on-fail' value='%s'/></set></change>", on_fail);
@@ -568,7 +536,7 @@ static void on_fail_demote_stops_nothing(struct report *report)
         "node='n2'/></create></change>";
 
     for (uint64_t seed = 650; seed < 656; seed++) {
-        struct cluster *cluster = make(3, seed, seed % 2 == 0);
+        struct cluster *cluster = make(report, 3, seed, seed % 2 == 0);
         unsigned stops, starts, demotes, promotes;
 
         expect_settled(report, cluster);
@@ -595,7 +563,7 @@ static void on_fail_demote_stops_nothing(struct report *report)
  * found was stopped. */
 static void what_was_found_running_and_stopped_stays_stopped(struct report *report)
 {
-    struct cluster *cluster = make(2, 31, false);
+    struct cluster *cluster = make(report, 2, 31, false);
     unsigned starts, stops;
 
     expect_settled(report, cluster);
@@ -619,7 +587,7 @@ static void what_was_found_running_and_stopped_stays_stopped(struct report *repo
 static void a_node_that_leaves_is_drained_first(struct report *report)
 {
     for (unsigned node = 0; node < 2; node++) {
-        struct cluster *cluster = make(2, 9 + node, false);
+        struct cluster *cluster = make(report, 2, 9 + node, false);
         char request[64];
 
         expect_settled(report, cluster);
@@ -641,7 +609,7 @@ static void a_node_that_leaves_is_drained_first(struct report *report)
 static void a_machine_that_dies_after_its_daemon_is_replaced(struct report *report)
 {
     for (int64_t between = 500; between < 30000; between += 14000) {
-        struct cluster *cluster = make(3, 20 + (uint64_t)between, false);
+        struct cluster *cluster = make(report, 3, 20 + (uint64_t)between, false);
         int where;
 
         expect_settled(report, cluster);
@@ -658,13 +626,13 @@ static void a_machine_that_dies_after_its_daemon_is_replaced(struct report *repo
 
 static void one_node_starts_alone(struct report *report)
 {
-    struct cluster *cluster = make(2, 11, false);
+    struct cluster *cluster = make(report, 2, 11, false);
 
     expect_settled(report, cluster);
     cluster_power_off(cluster, 0);
     cluster_power_off(cluster, 1);
     world_elapse(cluster_world(cluster), 1000);
-    world_move_witness(cluster_world(cluster), 1);
+    cluster_favour(cluster, 1);
     cluster_power_on(cluster, 1);
     expect_settled(report, cluster);
     expect_one_each(report, cluster);
@@ -673,7 +641,7 @@ static void one_node_starts_alone(struct report *report)
 
 static void a_minority_is_fenced_before_anything_moves(struct report *report)
 {
-    struct cluster *cluster = make(3, 12, true);
+    struct cluster *cluster = make(report, 3, 12, true);
     static const unsigned side[] = {0, 1, 1};
 
     expect_settled(report, cluster);
@@ -690,7 +658,7 @@ static void a_minority_is_fenced_before_anything_moves(struct report *report)
 static void a_coordinator_may_die_at_any_moment(struct report *report)
 {
     for (int64_t delay = 0; delay < 200; delay += 7) {
-        struct cluster *cluster = make(3, 100 + (uint64_t)delay, true);
+        struct cluster *cluster = make(report, 3, 100 + (uint64_t)delay, true);
 
         cluster_elapse(cluster, delay);
         cluster_power_off(cluster, 0);
@@ -703,7 +671,7 @@ static void a_coordinator_may_die_at_any_moment(struct report *report)
 static void failing_agents_come_to_rest(struct report *report)
 {
     for (uint64_t seed = 200; seed < 210; seed++) {
-        struct cluster *cluster = make(3, seed, true);
+        struct cluster *cluster = make(report, 3, seed, true);
 
         expect_settled(report, cluster);
         cluster_failures(cluster, 30, 10);
@@ -733,14 +701,14 @@ static void a_lost_node_has_time_to_stop(struct report *report)
     static const unsigned side[] = {0, 1};
 
     for (uint64_t seed = 300; seed < 320; seed++) {
-        struct cluster *cluster = make_with_lock(seed);
+        struct cluster *cluster = make_with_lock(report, seed);
 
         expect_settled(report, cluster);
         expect_one_each(report, cluster);
         cluster_cut(cluster, side);
         cluster_elapse(cluster, 10000);
         for (size_t i = 0; exclusive[i] != NULL; i++)
-            expect(report, cluster_where(cluster, exclusive[i]) == (int)world_witness(cluster_world(cluster)),
+            expect(report, cluster_where(cluster, exclusive[i]) == (int)cluster_decider(cluster),
                    "everything is where the lock is");
         cluster_heal(cluster);
         expect_settled(report, cluster);
@@ -764,15 +732,15 @@ static void a_lock_that_is_of_no_use_is_given_up(struct report *report)
             .majority = true,
             .lease_ms = 300,
             .drain_ms = 3000,
-            .print = print,
+            .print = report->print,
         };
         struct cluster *cluster = cluster_new(&options);
-        unsigned owner = world_witness(cluster_world(cluster)), side[WORLD_NODES] = {0};
+        unsigned owner = cluster_decider(cluster), side[WORLD_NODES] = {0};
 
         expect_settled(report, cluster);
         expect_one_each(report, cluster);
         side[owner] = 1;
-        cluster_cut(cluster, side);
+        world_cut(cluster_world(cluster), side); /* corosync alone: it reaches the lock servers still */
         cluster_elapse(cluster, 20000);
         for (size_t i = 0; exclusive[i] != NULL; i++)
             expect(report,
@@ -790,8 +758,8 @@ static void a_lock_that_is_of_no_use_is_given_up(struct report *report)
 static void who_is_left_goes_on(struct report *report)
 {
     for (uint64_t seed = 3200; seed < 3300; seed++) {
-        struct cluster *cluster = make_with_lock(seed);
-        unsigned owner = world_witness(cluster_world(cluster)), stops;
+        struct cluster *cluster = make_with_lock(report, seed);
+        unsigned owner = cluster_decider(cluster), stops;
         char request[96];
 
         snprintf(request, sizeof(request),
@@ -802,7 +770,7 @@ static void who_is_left_goes_on(struct report *report)
         if (seed % 2 == 0) {
             cluster_power_off(cluster, owner);
             cluster_elapse(cluster, 5 * (int64_t)(seed - 3200));
-            world_move_witness(cluster_world(cluster), !owner);
+            cluster_favour(cluster, !owner);
         } else { /* its daemon leaves, and gives the lock up */
             cluster_request(cluster, owner, "<shutdown/>", 5000);
         }
@@ -817,7 +785,7 @@ static void who_is_left_goes_on(struct report *report)
 /* Its resources were left alone while it was gone, and no longer. */
 static void a_daemon_that_comes_back_late_is_used_again(struct report *report)
 {
-    struct cluster *cluster = make(3, 13, false);
+    struct cluster *cluster = make(report, 3, 13, false);
 
     expect_settled(report, cluster);
     cluster_crash(cluster, 0, 15000);
@@ -858,7 +826,7 @@ static const char with_lease[] =
 
 static const char *const leased[] = {"r1", NULL};
 
-static struct cluster *make_leased(uint64_t seed)
+static struct cluster *make_leased(const struct report *report, uint64_t seed)
 {
     struct cluster_options options = {
         .nodes = 2,
@@ -870,7 +838,7 @@ static struct cluster *make_leased(uint64_t seed)
         .lease_ms = 300,
         .drain_ms = 3000,
         .watchdog_ms = 1500,
-        .print = print,
+        .print = report->print,
     };
 
     return cluster_new(&options);
@@ -883,7 +851,7 @@ static void expect_leased(struct report *report, struct cluster *cluster)
     expect_settled(report, cluster);
     where = cluster_where(cluster, "r1");
     expect(report, where >= 0, "it runs");
-    expect(report, where == cluster_holder(cluster, "r1"), "it runs where its lock is");
+    expect(report, where == cluster_holder(cluster, "rsc/r1"), "it runs where its lock is");
 }
 
 /* Whether a text is somewhere in the status that the node has. */
@@ -897,16 +865,18 @@ static bool status_has(struct cluster *cluster, unsigned node, const char *text)
 static void a_lost_lock_stops_its_resource_at_once(struct report *report)
 {
     for (uint64_t seed = 400; seed < 410; seed++) {
-        struct cluster *cluster = make_leased(seed);
+        struct cluster *cluster = make_leased(report, seed);
 
         expect_leased(report, cluster);
 
         unsigned where = (unsigned)cluster_where(cluster, "r1");
 
-        cluster_bar(cluster, where, "r1", true);
+        cluster_bar(cluster, where, "rsc/r1", true);
+        for (int ms = 0; ms < 300 && cluster_holder(cluster, "rsc/r1") == (int)where; ms++)
+            cluster_elapse(cluster, 1);
         cluster_elapse(cluster, 50);
         expect(report, cluster_where(cluster, "r1") == -1, "it has stopped 50 ms later");
-        cluster_bar(cluster, where, "r1", false);
+        cluster_bar(cluster, where, "rsc/r1", false);
         expect_leased(report, cluster);
         expect(report, cluster_resets(cluster) == 0, "no machine was reset");
         cluster_free(cluster);
@@ -917,7 +887,7 @@ static void a_lost_lock_stops_its_resource_at_once(struct report *report)
 static void a_lock_lost_during_a_monitor_holds_up_nothing(struct report *report)
 {
     for (uint64_t seed = 410; seed < 420; seed++) {
-        struct cluster *cluster = make_leased(seed);
+        struct cluster *cluster = make_leased(report, seed);
         unsigned starts = 0;
         int where;
 
@@ -931,10 +901,10 @@ static void a_lock_lost_during_a_monitor_holds_up_nothing(struct report *report)
         if (where < 0)
             return;
         starts = cluster_count(cluster, "start");
-        cluster_bar(cluster, (unsigned)where, "r1", true);
+        cluster_bar(cluster, (unsigned)where, "rsc/r1", true);
         cluster_elapse(cluster, 500);
         expect(report, cluster_where(cluster, "r1") != where, "it has stopped");
-        cluster_bar(cluster, (unsigned)where, "r1", false);
+        cluster_bar(cluster, (unsigned)where, "rsc/r1", false);
         cluster_elapse(cluster, 8000);
         expect(report, cluster_where(cluster, "r1") >= 0, "it runs again before that monitor ends");
         expect(report, cluster_count(cluster, "start") == starts + 1, "it was started once");
@@ -945,17 +915,17 @@ static void a_lock_lost_during_a_monitor_holds_up_nothing(struct report *report)
 static void a_lock_that_is_not_granted_fails_the_start(struct report *report)
 {
     static const char why[] = "does not own the lock rsc/r1: it was not granted within";
-    struct cluster *cluster = make_leased(420);
+    struct cluster *cluster = make_leased(report, 420);
 
     expect_leased(report, cluster);
-    cluster_bar(cluster, 0, "r1", true);
-    cluster_bar(cluster, 1, "r1", true);
+    cluster_bar(cluster, 0, "rsc/r1", true);
+    cluster_bar(cluster, 1, "rsc/r1", true);
     for (int i = 0; i < 120 && !status_has(cluster, 0, why); i++) /* until it is tried again */
         cluster_elapse(cluster, 100);
     expect(report, cluster_where(cluster, "r1") == -1, "it runs nowhere");
     expect(report, status_has(cluster, 0, why), "the status says why");
-    cluster_bar(cluster, 0, "r1", false);
-    cluster_bar(cluster, 1, "r1", false);
+    cluster_bar(cluster, 0, "rsc/r1", false);
+    cluster_bar(cluster, 1, "rsc/r1", false);
     expect(report, cluster_request(cluster, 0, "<cleanup/>", 5000) == HF_OK, "cleanup is accepted");
     expect_leased(report, cluster);
     cluster_free(cluster);
@@ -966,7 +936,7 @@ static void a_lock_that_is_not_granted_fails_the_start(struct report *report)
 static void what_was_given_up_is_waited_for(struct report *report)
 {
     for (uint64_t seed = 440; seed < 480; seed++) {
-        struct cluster *cluster = make_leased(seed);
+        struct cluster *cluster = make_leased(report, seed);
 
         expect_leased(report, cluster);
         cluster_break(cluster, (unsigned)cluster_where(cluster, "r1"), "r1");
@@ -980,7 +950,7 @@ static void what_was_given_up_is_waited_for(struct report *report)
 static void a_restarted_daemon_keeps_the_lock(struct report *report)
 {
     for (uint64_t seed = 430; seed < 440; seed++) {
-        struct cluster *cluster = make_leased(seed);
+        struct cluster *cluster = make_leased(report, seed);
 
         expect_leased(report, cluster);
 
@@ -994,10 +964,10 @@ static void a_restarted_daemon_keeps_the_lock(struct report *report)
         expect(report, cluster_resets(cluster) == 0, "no machine was reset");
 
         cluster_crash(cluster, where, 700); /* the lock is lost while no daemon is there */
-        cluster_bar(cluster, where, "r1", true);
+        cluster_bar(cluster, where, "rsc/r1", true);
         cluster_elapse(cluster, 1400);
         expect(report, cluster_where(cluster, "r1") != (int)where, "what lost it meanwhile has stopped");
-        cluster_bar(cluster, where, "r1", false);
+        cluster_bar(cluster, where, "rsc/r1", false);
         expect_leased(report, cluster);
         cluster_free(cluster);
     }
@@ -1005,7 +975,7 @@ static void a_restarted_daemon_keeps_the_lock(struct report *report)
 
 static void a_move_takes_the_lock_along(struct report *report)
 {
-    struct cluster *cluster = make_leased(450);
+    struct cluster *cluster = make_leased(report, 450);
 
     expect_leased(report, cluster);
     for (unsigned round = 0; round < 4; round++) {
@@ -1032,22 +1002,22 @@ static void what_cannot_stop_is_reset(struct report *report)
     static const unsigned side[] = {0, 1};
 
     for (uint64_t seed = 460; seed < 470; seed++) {
-        struct cluster *cluster = make_leased(seed);
+        struct cluster *cluster = make_leased(report, seed);
 
         expect_leased(report, cluster);
         cluster_failures(cluster, 0, 100);
 
         int where = cluster_where(cluster, "r1");
 
-        if (where == (int)world_witness(cluster_world(cluster)))
-            cluster_bar(cluster, (unsigned)where, "r1", true);
+        if (where == (int)cluster_decider(cluster))
+            cluster_bar(cluster, (unsigned)where, "rsc/r1", true);
         else
             cluster_cut(cluster, side);
         cluster_elapse(cluster, 2500);
         expect(report, cluster_resets(cluster) == 1, "the machine was reset");
         expect(report, cluster_where(cluster, "r1") != where, "it does not run there any more");
         cluster_failures(cluster, 0, 0);
-        cluster_bar(cluster, (unsigned)where, "r1", false);
+        cluster_bar(cluster, (unsigned)where, "rsc/r1", false);
         cluster_heal(cluster);
         cluster_power_on(cluster, (unsigned)where);
         expect_leased(report, cluster);
@@ -1060,7 +1030,7 @@ static void what_cannot_stop_is_reset(struct report *report)
 /* A daemon that hangs or does not come back, where something must not outlive a lock. */
 static void a_dead_daemon_costs_the_machine(struct report *report)
 {
-    struct cluster *cluster = make_leased(470);
+    struct cluster *cluster = make_leased(report, 470);
 
     expect_leased(report, cluster);
 
@@ -1078,8 +1048,8 @@ static void a_dead_daemon_costs_the_machine(struct report *report)
 static void a_node_that_starts_is_not_reset(struct report *report)
 {
     static const unsigned side[] = {0, 1};
-    struct cluster *cluster = make_leased(480);
-    unsigned alone = !world_witness(cluster_world(cluster));
+    struct cluster *cluster = make_leased(report, 480);
+    unsigned alone = !cluster_decider(cluster);
 
     expect_leased(report, cluster);
     cluster_power_off(cluster, alone);
@@ -1104,21 +1074,57 @@ static struct cluster *make_vip(struct report *report, unsigned nodes, uint64_t 
         .configuration = with_vip,
         .resources = vips + 1, /* none */
         .vips = vips,
-        .vips_by_quorum = seed % 2 != 0,
-        .print = print,
+        .locks = seed % 2 == 0,
+        .majority = seed % 2 == 0 && nodes > 2,
+        .vips_may_overlap = true,
+        .print = report->print,
     };
     struct cluster *cluster = cluster_new(&options);
 
     expect_settled(report, cluster);
-    expect(report, sim_vips_where(cluster_vips(cluster), "vip") >= 0, "the VIP is on one node at first");
+    expect(report, cluster_where(cluster, "vip") >= 0, "the VIP is on one node at first");
     return cluster;
 }
 
 static unsigned vip_owner(struct cluster *cluster)
 {
-    int where = sim_vips_where(cluster_vips(cluster), "vip");
+    int where = cluster_where(cluster, "vip");
 
     return where < 0 ? 0 : (unsigned)where;
+}
+
+/* The node loses the VIP by itself, or may have it again: its lease is not renewed, or without one its guard
+ * hangs and sends no adverts. */
+static void may_serve(struct cluster *cluster, unsigned node, bool may)
+{
+    if (cluster_has_leases(cluster, node))
+        cluster_bar(cluster, node, "vip/vip", !may);
+    else
+        cluster_stop_guard(cluster, node, !may);
+}
+
+/* The CIB says of the VIP what the machine does, watches that role alone, and has counted no failure. */
+static void expect_recorded(struct report *report, struct cluster *cluster, unsigned node)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%u", node + 1);
+    const xmlNode *status = hf_xml_child(cluster_cib(cluster, node), "status");
+    const xmlNode *state = hf_xml_child_by_id(status, "node_state", id);
+    const xmlNode *list = hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources");
+    const xmlNode *entry = hf_xml_child_by_id(list, "lrm_resource", "vip");
+    const xmlNode *last = entry == NULL ? NULL : hf_xml_child_by_id(entry, "lrm_rsc_op", "vip_last_0");
+    HF_CLEANUP(hf_freep) char *text = hf_xml_text(state, false);
+    bool promoted = strcmp(hf_xml_get_or(last, "operation", ""), "promote") == 0 &&
+                    strcmp(hf_xml_get_or(last, "rc-code", ""), "0") == 0;
+    unsigned monitors = 0;
+
+    expect(report, promoted == (cluster_where(cluster, "vip") == (int)node), "the CIB says where the VIP is");
+    HF_XML_EACH (op, entry, "lrm_rsc_op") {
+        if (strcmp(hf_xml_get_or(op, "interval", "0"), "0") == 0)
+            continue;
+        expect(report, ++monitors == 1 && strcmp(hf_xml_get_or(op, "rc-code", ""), promoted ? "8" : "0") == 0,
+               "one monitor watches the role that it has");
+    }
+    expect(report, strstr(text, "fail-count-vip") == NULL, "no failure is counted");
 }
 
 static void expect_followed(struct report *report, struct cluster *cluster)
@@ -1126,8 +1132,10 @@ static void expect_followed(struct report *report, struct cluster *cluster)
     cluster_settle(cluster, 120000);
     cluster_elapse(cluster, 300); /* what a node is not sure of yet */
     expect(report, cluster_settle(cluster, 120000), "the cluster comes to rest");
-    expect(report, sim_vips_where(cluster_vips(cluster), "vip") >= 0, "the VIP is on one node");
-    cluster_check_vips(cluster);
+    expect(report, cluster_where(cluster, "vip") >= 0, "the VIP is on one node");
+    for (unsigned i = 0; i < world_size(cluster_world(cluster)); i++)
+        if (cluster_cib(cluster, i) != NULL)
+            expect_recorded(report, cluster, i);
     expect_settled(report, cluster);
 }
 
@@ -1139,9 +1147,9 @@ static void a_vip_is_there_before_the_cluster_acts(struct report *report)
         unsigned promotes = cluster_count(cluster, "promote"), owner = vip_owner(cluster), next;
 
         cluster_power_off(cluster, owner);
-        cluster_elapse(cluster, 350);
+        cluster_elapse(cluster, seed % 2 == 0 ? 350 : 500); /* a lease; VRRP's time, and corosync's */
         next = vip_owner(cluster);
-        expect(report, sim_vips_where(cluster_vips(cluster), "vip") >= 0 && next != owner,
+        expect(report, cluster_where(cluster, "vip") >= 0 && next != owner,
                "another guard has it within a lease");
         expect_followed(report, cluster);
         expect(report, vip_owner(cluster) == next, "it stays where it went");
@@ -1161,11 +1169,11 @@ static void a_vip_leaves_an_owner_that_lives(struct report *report)
         unsigned promotes = cluster_count(cluster, "promote"), demotes = cluster_count(cluster, "demote");
         unsigned owner = vip_owner(cluster), next;
 
-        cluster_reach(cluster, owner, false);
+        may_serve(cluster, owner, false);
         cluster_elapse(cluster, 500);
         next = vip_owner(cluster);
         expect(report, next != owner, "another guard has it");
-        cluster_reach(cluster, owner, true);
+        may_serve(cluster, owner, true);
         expect_followed(report, cluster);
         expect(report, vip_owner(cluster) == next, "it stays where it went");
         expect(report, cluster_count(cluster, "promote") == promotes, "nothing is promoted");
@@ -1184,12 +1192,13 @@ static void a_vip_moves_while_daemons_are_away(struct report *report)
         for (unsigned i = 0; i < 3; i++)
             if (seed % 2 == 0 || i == seed % 3)
                 cluster_crash(cluster, i, 700 + 100 * (int64_t)i);
-        cluster_reach(cluster, owner, false);
+        may_serve(cluster, owner, false);
         cluster_elapse(cluster, 500);
         next = vip_owner(cluster);
         expect(report, next != owner, "another guard has it");
-        expect_followed(report, cluster);
-        cluster_reach(cluster, owner, true);
+        if (cluster_has_leases(cluster, owner)) /* a guard that hangs for long fails its monitors */
+            expect_followed(report, cluster);
+        may_serve(cluster, owner, true);
         expect_followed(report, cluster);
         expect(report, vip_owner(cluster) == next, "it stays where it went");
         expect(report, cluster_count(cluster, "promote") == promotes, "nothing is promoted");
@@ -1208,21 +1217,21 @@ static void an_old_promotion_is_not_believed(struct report *report)
         unsigned first = vip_owner(cluster), second, third;
 
         cluster_crash(cluster, first, 40000);
-        cluster_reach(cluster, first, false);
+        cluster_link(cluster, first, false);
         cluster_elapse(cluster, 500);
         second = vip_owner(cluster);
         expect(report, second != first, "another guard has it");
         if (seed % 4 < 2) {
             cluster_elapse(cluster, 2000);
-            cluster_reach(cluster, second, false);
+            may_serve(cluster, second, false);
             cluster_elapse(cluster, 500);
-            cluster_reach(cluster, second, true);
+            may_serve(cluster, second, true);
         }
         third = vip_owner(cluster);
         expect(report, third != first, "the first cannot have it");
         cluster_elapse(cluster, 25000);
         expect(report, vip_owner(cluster) == third, "it is left where it is");
-        cluster_reach(cluster, first, true);
+        cluster_link(cluster, first, true);
         cluster_elapse(cluster, 20000);
         expect_followed(report, cluster);
         expect(report, vip_owner(cluster) == third, "also when the first is back");
@@ -1247,7 +1256,7 @@ static void a_vip_is_moved_by_the_coordinator(struct report *report)
                  to + 1);
         expect(report, cluster_request(cluster, 0, request, 5000) == HF_OK, "the constraint is accepted");
         for (int i = 0; i < 2000; i++) {
-            int where = sim_vips_where(cluster_vips(cluster), "vip");
+            int where = cluster_where(cluster, "vip");
 
             hops += where >= 0 && (unsigned)where != last;
             last = where >= 0 ? (unsigned)where : last;
@@ -1300,7 +1309,7 @@ static unsigned count_hops(struct cluster *cluster, unsigned from, int ms)
     unsigned hops = 0, last = from;
 
     for (int i = 0; i < ms; i++) {
-        int where = sim_vips_where(cluster_vips(cluster), "vip");
+        int where = cluster_where(cluster, "vip");
 
         hops += where >= 0 && (unsigned)where != last;
         last = where >= 0 ? (unsigned)where : last;
@@ -1347,7 +1356,7 @@ static void a_vip_stays_where_an_operator_placed_it(struct report *report)
         if (seed % 4 == 0)
             cluster_power_off(cluster, to);
         else if (seed % 4 == 1)
-            cluster_reach(cluster, to, false);
+            may_serve(cluster, to, false);
         else if (seed % 4 == 2)
             cluster_link(cluster, to, false);
         else
@@ -1355,7 +1364,7 @@ static void a_vip_stays_where_an_operator_placed_it(struct report *report)
         cluster_elapse(cluster, 3000);
         if (seed % 4 == 0)
             cluster_power_on(cluster, to);
-        cluster_reach(cluster, to, true);
+        may_serve(cluster, to, true);
         cluster_link(cluster, to, true);
         cluster_elapse(cluster, 3000);
         expect_followed(report, cluster);
@@ -1391,9 +1400,9 @@ static void changed_parameters_reach_every_instance(struct report *report)
                      "<attribute node='n%u' name='noise' value='%u' lifetime='reboot'/>", of + 1, change);
             expect(report, cluster_request(cluster, 0, request, 5000) == HF_OK, "the attribute is set");
             if (world_random(world, 2) == 0) {
-                cluster_reach(cluster, owner, false);
+                may_serve(cluster, owner, false);
                 cluster_elapse(cluster, (int64_t)world_random(world, 800));
-                cluster_reach(cluster, owner, true);
+                may_serve(cluster, owner, true);
             }
             if (world_random(world, 2) == 0)
                 expect_followed(report, cluster);
@@ -1446,8 +1455,8 @@ static void what_is_stopped_is_gone(struct report *report)
         "<change><delete id='r1'/><create into='resources'>" PRIMITIVE("other") "</create></change>",
     };
 
-    for (uint64_t seed = 700; seed < 860; seed++) {
-        struct cluster *cluster = make(1 + (unsigned)(seed % 3), seed, false);
+    for (uint64_t seed = 700; seed < 860 && !report->bad; seed++) {
+        struct cluster *cluster = make(report, 1 + (unsigned)(seed % 3), seed, false);
         unsigned end = (unsigned)(seed / 3 % HF_ARRAY_LENGTH(ends));
         char request[256];
 
@@ -1637,62 +1646,6 @@ static void a_daemon_that_was_restarted_knows_its_attributes(struct report *repo
     }
 }
 
-static void disturb_vip(struct cluster *cluster)
-{
-    struct world *world = cluster_world(cluster);
-    unsigned nodes = world_size(world), node = (unsigned)world_random(world, nodes);
-    char request[256];
-
-    switch (world_random(world, 7)) {
-    case 0:
-        cluster_power_off(cluster, node);
-        break;
-    case 1:
-        cluster_power_on(cluster, node);
-        break;
-    case 2:
-        if (world_is_on(world, node))
-            cluster_crash(cluster, node, (int64_t)world_random(world, 2000));
-        break;
-    case 3:
-    case 4:
-        cluster_reach(cluster, vip_owner(cluster), false);
-        break;
-    case 5:
-        for (unsigned i = 0; i < nodes; i++)
-            cluster_reach(cluster, i, true);
-        break;
-    case 6:
-        snprintf(request, sizeof(request),
-                 "<change><set id='go'><attr name='node' value='n%u'/><attr name='score' "
-                 "value='100'/></set></change>",
-                 node + 1);
-        cluster_request(cluster, (unsigned)world_random(world, nodes), request, 100);
-        break;
-    }
-}
-
-static struct cib_digest random_vip_run(struct report *report, uint64_t seed)
-{
-    struct cluster *cluster = make_vip(report, 2 + (unsigned)(seed % 3), seed);
-    struct world *world = cluster_world(cluster);
-
-    for (int i = 0; i < 10; i++) {
-        disturb_vip(cluster);
-        cluster_elapse(cluster, (int64_t)world_random(world, 1500));
-    }
-    for (unsigned i = 0; i < world_size(world); i++) {
-        cluster_reach(cluster, i, true);
-        cluster_power_on(cluster, i);
-    }
-    expect_followed(report, cluster);
-
-    struct cib_digest trace = world_trace(world);
-
-    cluster_free(cluster);
-    return trace;
-}
-
 /* Machines whose daemons do not run count for corosync, and know nothing of a change. */
 static void a_minority_of_daemons_changes_nothing(struct report *report)
 {
@@ -1703,7 +1656,7 @@ static void a_minority_of_daemons_changes_nothing(struct report *report)
                  {3, 0, 1, HF_OK}, {3, 1, 1, HF_NO_QUORUM}, {4, 2, 0, HF_NO_QUORUM}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
-        struct cluster *cluster = make(cases[i].nodes, 600 + i, false);
+        struct cluster *cluster = make(report, cases[i].nodes, 600 + i, false);
 
         expect_settled(report, cluster);
         for (unsigned node = 0; node < cases[i].crashed; node++)
@@ -1730,7 +1683,7 @@ static void a_minority_of_daemons_changes_nothing(struct report *report)
 
 /* --- a scheduler that takes its time --- */
 
-static struct cluster *make_slow(uint64_t seed, int64_t plan_ms)
+static struct cluster *make_slow(const struct report *report, uint64_t seed, int64_t plan_ms)
 {
     struct cluster_options options = {
         .nodes = 3,
@@ -1738,7 +1691,7 @@ static struct cluster *make_slow(uint64_t seed, int64_t plan_ms)
         .configuration = without_fencing,
         .resources = exclusive,
         .plan_ms = plan_ms,
-        .print = print,
+        .print = report->print,
     };
 
     return cluster_new(&options);
@@ -1747,7 +1700,7 @@ static struct cluster *make_slow(uint64_t seed, int64_t plan_ms)
 /* Acknowledging does not wait for it, nobody counts as failed, and what it finds is still done. */
 static void changes_go_on_while_the_scheduler_runs(struct report *report)
 {
-    struct cluster *cluster = make_slow(500, 4000);
+    struct cluster *cluster = make_slow(report, 500, 4000);
 
     expect_settled(report, cluster);
     expect_one_each(report, cluster);
@@ -1769,7 +1722,7 @@ static void changes_go_on_while_the_scheduler_runs(struct report *report)
 /* Every plan is outdated before it is there: all the same the cluster acts. */
 static void endless_changes_do_not_stop_the_cluster(struct report *report)
 {
-    struct cluster *cluster = make_slow(501, 1000);
+    struct cluster *cluster = make_slow(report, 501, 1000);
     int where;
 
     expect_settled(report, cluster);
@@ -1790,7 +1743,7 @@ static void endless_changes_do_not_stop_the_cluster(struct report *report)
 
 static void a_scheduler_without_its_copy_gets_another(struct report *report)
 {
-    struct cluster *cluster = make_slow(502, 0);
+    struct cluster *cluster = make_slow(report, 502, 0);
 
     expect_settled(report, cluster);
     for (unsigned i = 0; i < 3; i++)
@@ -1824,7 +1777,7 @@ static bool shot(const struct cluster *cluster, const char *line)
  * holds on the node that runs the agent. */
 static void an_agent_is_told_what_is_configured(struct report *report)
 {
-    struct cluster *cluster = make(3, 400, true);
+    struct cluster *cluster = make(report, 3, 400, true);
     static const char change[] =
         "<change><create into='options'><nvpair id='o3' name='stonith-action' value='off'/></create>"
         "<create into='power'><instance_attributes id='pr1' score='10'><rule id='rule1' boolean-op='and'>"
@@ -1850,7 +1803,7 @@ static void an_agent_is_told_what_is_configured(struct report *report)
 /* A configuration that was written elsewhere need not know all the nodes that are here. */
 static void who_is_here_stays_in_the_configuration(struct report *report)
 {
-    struct cluster *cluster = make(3, 405, false);
+    struct cluster *cluster = make(report, 3, 405, false);
     const xmlNode *configuration;
 
     expect_settled(report, cluster);
@@ -1870,7 +1823,7 @@ static void the_less_important_side_waits(struct report *report)
     static const unsigned side[] = {0, 1};
 
     for (unsigned important = 0; important < 2; important++) {
-        struct cluster *cluster = make(2, 410 + important, true);
+        struct cluster *cluster = make(report, 2, 410 + important, true);
         HF_CLEANUP(hf_freep)
         char *change = hf_asprintf(
             "<change><create into='options'><nvpair id='o3' name='priority-fencing-delay' value='5'/>"
@@ -1884,7 +1837,7 @@ static void the_less_important_side_waits(struct report *report)
         expect(report, cluster_request(cluster, 0, change, 5000) == HF_OK, "the change is accepted");
         expect_settled(report, cluster);
         cut = world_now(cluster_world(cluster));
-        world_move_witness(cluster_world(cluster), !important);
+        cluster_favour(cluster, !important);
         cluster_cut(cluster, side);
         cluster_elapse(cluster, 4000);
         expect(report, cluster_shot_at(cluster) < cut, "the side that runs less waits");
@@ -1896,7 +1849,7 @@ static void the_less_important_side_waits(struct report *report)
 
 static void what_was_fenced_is_known_everywhere(struct report *report)
 {
-    struct cluster *cluster = make(3, 420, true);
+    struct cluster *cluster = make(report, 3, 420, true);
 
     expect_settled(report, cluster);
     expect(report, cluster_request(cluster, 1, "<fence node='n3' action='off'/>", 5000) == HF_OK,
@@ -1925,7 +1878,7 @@ static void what_was_fenced_is_known_everywhere(struct report *report)
  * never granted. */
 static void a_ticket_lets_its_resource_run(struct report *report)
 {
-    struct cluster *cluster = make(3, 421, true);
+    struct cluster *cluster = make(report, 3, 421, true);
     static const struct {
         const char *request;
         enum hf_error_kind kind;
@@ -1962,10 +1915,10 @@ static void a_ticket_lets_its_resource_run(struct report *report)
 static void a_coordinator_is_fenced_once(struct report *report)
 {
     for (uint64_t seed = 440; seed < 460; seed++) {
-        struct cluster *cluster = make(seed % 2 == 0 ? 2 : 3, seed, true);
+        struct cluster *cluster = make(report, seed % 2 == 0 ? 2 : 3, seed, true);
 
         expect_settled(report, cluster);
-        world_move_witness(cluster_world(cluster), 1);
+        cluster_favour(cluster, 1);
         cluster_request(cluster, 1, "<fence node='n1' action='off'/>", 3000);
         expect_settled(report, cluster);
         expect(report, cluster_shots(cluster, 0) == 1, "n1 is fenced once");
@@ -1979,7 +1932,7 @@ static void a_coordinator_is_fenced_once(struct report *report)
 static void a_fencing_whose_coordinator_dies_has_an_end(struct report *report)
 {
     for (int64_t delay = 1; delay < 40; delay += 3) {
-        struct cluster *cluster = make(3, 430 + (uint64_t)delay, true);
+        struct cluster *cluster = make(report, 3, 430 + (uint64_t)delay, true);
 
         expect_settled(report, cluster);
         cluster_power_off(cluster, 2);
@@ -2016,7 +1969,7 @@ static void fencing_that_fails_is_given_up_for_a_while(struct report *report)
         "<change><create into='options'><nvpair id='o3' name='stonith-max-attempts' value='3'/></create>"
         "<create into='options'><nvpair id='o4' name='cluster-recheck-interval' "
         "value='60s'/></create></change>";
-    struct cluster *cluster = make(3, 480, true);
+    struct cluster *cluster = make(report, 3, 480, true);
 
     expect_settled(report, cluster);
     expect(report, cluster_request(cluster, 0, change, 5000) == HF_OK, "the change is accepted");
@@ -2044,7 +1997,7 @@ static void fencing_that_fails_is_given_up_for_a_while(struct report *report)
 static void nothing_else_waits_for_fencing_that_failed(struct report *report)
 {
     for (uint64_t seed = 490; seed < 495; seed++) {
-        struct cluster *cluster = make(3, seed, true);
+        struct cluster *cluster = make(report, 3, seed, true);
         int waited = 0, at = 0;
 
         expect_settled(report, cluster);
@@ -2072,7 +2025,7 @@ static void nothing_else_waits_for_fencing_that_failed(struct report *report)
 /* Its daemon is gone, its machine is there, and what it ran runs on. */
 static void a_node_that_is_heard_is_not_confirmed_down(struct report *report)
 {
-    struct cluster *cluster = make(3, 470, true);
+    struct cluster *cluster = make(report, 3, 470, true);
 
     expect_settled(report, cluster);
     cluster_crash(cluster, 2, 60000);
@@ -2092,7 +2045,7 @@ static void a_node_that_is_heard_is_not_confirmed_down(struct report *report)
 /* The agents' trouble is over, and nobody tells the cluster. */
 static void what_failed_everywhere_is_tried_again(struct report *report)
 {
-    struct cluster *cluster = make(2, 71, false);
+    struct cluster *cluster = make(report, 2, 71, false);
 
     expect_settled(report, cluster);
     cluster_failures(cluster, 100, 0);
@@ -2115,7 +2068,7 @@ static void a_changed_configuration_is_tried_at_once(struct report *report)
 {
     static const char change[] = "<change><create into='rsc_defaults'><meta_attributes id='cure'><nvpair "
                                  "id='cure-1' name='priority' value='1'/></meta_attributes></create></change>";
-    struct cluster *cluster = make(2, 73, false);
+    struct cluster *cluster = make(report, 2, 73, false);
 
     expect_settled(report, cluster);
     cluster_failures(cluster, 100, 0);
@@ -2136,7 +2089,7 @@ static void an_old_failure_does_not_bar_the_last_node(struct report *report)
     static const char change[] = "<change><create into='rsc_defaults'><meta_attributes id='once'><nvpair "
                                  "id='once-1' name='migration-threshold' value='1'/></meta_attributes>"
                                  "</create></change>";
-    struct cluster *cluster = make(2, 72, false);
+    struct cluster *cluster = make(report, 2, 72, false);
     int where;
 
     expect_settled(report, cluster);
@@ -2156,241 +2109,78 @@ static void an_old_failure_does_not_bar_the_last_node(struct report *report)
     cluster_free(cluster);
 }
 
-/* --- random runs --- */
-
-static void disturb(struct cluster *cluster)
-{
-    struct world *world = cluster_world(cluster);
-    unsigned nodes = world_size(world), node = (unsigned)world_random(world, nodes);
-    unsigned side[WORLD_NODES];
-
-    switch (world_random(world, 8)) {
-    case 0:
-        cluster_power_off(cluster, node);
-        break;
-    case 1:
-    case 2:
-        cluster_power_on(cluster, node);
-        break;
-    case 3:
-        if (world_is_on(world, node))
-            cluster_crash(cluster, node, (int64_t)world_random(world, 3000));
-        break;
-    case 4:
-        for (unsigned i = 0; i < nodes; i++)
-            side[i] = (unsigned)world_random(world, 2);
-        cluster_cut(cluster, side);
-        break;
-    case 5:
-        cluster_heal(cluster);
-        break;
-    case 6:
-        cluster_break(cluster, node, exclusive[world_random(world, 5)]);
-        break;
-    case 7:
-        cluster_request(cluster, node, "<cleanup refresh='true'/>", 100);
-        break;
-    }
-}
-
-static struct cib_digest random_run(struct report *report, uint64_t seed)
-{
-    struct cluster *cluster = make(2 + (unsigned)(seed % 4), seed, true);
-    struct world *world = cluster_world(cluster);
-
-    for (int i = 0; i < 12; i++) {
-        disturb(cluster);
-        cluster_elapse(cluster, (int64_t)world_random(world, 2000));
-    }
-    cluster_heal(cluster);
-    for (int round = 0; round < 3; round++) {
-        for (unsigned i = 0; i < world_size(world); i++)
-            cluster_power_on(cluster, i);
-        expect_settled(report, cluster);
-    }
-    expect_one_each(report, cluster);
-
-    struct cib_digest trace = world_trace(world);
-
-    cluster_free(cluster);
-    return trace;
-}
-
-/* A resource with a lock, lock servers, no fence device but the watchdog. */
-static struct cib_digest random_leased_run(struct report *report, uint64_t seed)
-{
-    struct cluster *cluster = make_leased(seed);
-    struct world *world = cluster_world(cluster);
-
-    for (int i = 0; i < 16; i++) {
-        unsigned node = (unsigned)world_random(world, 2);
-
-        if (world_chance(world, 40))
-            cluster_bar(cluster, node, "r1", world_chance(world, 50));
-        else if (world_chance(world, 10))
-            cluster_failures(cluster, 10, (unsigned)world_random(world, 2) * 30);
-        else
-            disturb(cluster);
-        cluster_elapse(cluster, (int64_t)world_random(world, 2500));
-    }
-    cluster_heal(cluster);
-    cluster_failures(cluster, 0, 0);
-    for (unsigned i = 0; i < 2; i++)
-        cluster_bar(cluster, i, "r1", false);
-    for (int round = 0; round < 4; round++) { /* what could not be stopped may be reset late */
-        for (unsigned i = 0; i < world_size(world); i++)
-            cluster_power_on(cluster, i);
-        cluster_elapse(cluster, 4000);
-        if (round > 0)
-            cluster_request(cluster, 0, "<cleanup/>", 5000);
-    }
-    expect_leased(report, cluster);
-
-    struct cib_digest trace = world_trace(world);
-
-    cluster_free(cluster);
-    return trace;
-}
-
-/* The seeds of runs with a VIP begin here. */
-enum { VIP_SEEDS = 100000 };
-
-/* Seeds of even thousands are runs with leases. */
-static struct cib_digest run_once(struct report *report, uint64_t seed)
-{
-    if (seed >= VIP_SEEDS)
-        return random_vip_run(report, seed);
-    return seed / 1000 % 2 == 0 ? random_leased_run(report, seed) : random_run(report, seed);
-}
-
-static void run_seed(struct report *report, uint64_t seed)
-{
-    char name[96];
-
-    snprintf(name, sizeof(name), "seed %" PRIu64 " (repeat: tests/sim/nodes --seed %" PRIu64 " --print)",
-             seed, seed);
-    report->story = name;
-    report->bad = false;
-
-    struct cib_digest one = run_once(report, seed), two = print ? one : run_once(report, seed);
-
-    expect(report, memcmp(&one, &two, sizeof(one)) == 0, "the same seed gives the same run");
-    report->failed += report->bad;
-    report->passed += !report->bad;
-}
-
-static void tell(struct report *report, const char *name, const char *only,
-                 void (*story)(struct report *report))
-{
-    if (only != NULL && strcmp(name, only) != 0)
-        return;
-    report->story = name;
-    report->bad = false;
-    story(report);
-    printf("%s %s\n", report->bad ? "FAIL" : "ok  ", name);
-    fflush(stdout);
-    report->failed += report->bad;
-    report->passed += !report->bad;
-}
-
-#define TELL(story) tell(&report, #story, only, story)
+static const struct story stories[] = {
+    STORY(everything_starts_once),
+    STORY(a_daemon_that_crashes_moves_nothing),
+    STORY(what_was_found_running_and_stopped_stays_stopped),
+    STORY(both_daemons_that_crash_move_nothing),
+    STORY(a_dead_machine_is_replaced),
+    STORY(a_failed_resource_is_restarted_where_it_was),
+    STORY(a_failure_is_forgotten_after_its_time),
+    STORY(standby_empties_a_node),
+    STORY(on_fail_standby_empties_the_node),
+    STORY(on_fail_standby_ends_with_the_failure),
+    STORY(on_fail_stop_leaves_it_stopped),
+    STORY(cleanup_takes_what_is_in_it),
+    STORY(what_is_dampened_moves_nothing_while_it_changes),
+    STORY(private_attributes_are_nobody_elses),
+    STORY(settled_means_what_was_asked_before_is_done),
+    STORY(on_fail_ignore_changes_nothing),
+    STORY(on_fail_fence_takes_the_machine),
+    STORY(on_fail_demote_stops_nothing),
+    STORY(a_node_that_leaves_is_drained_first),
+    STORY(a_machine_that_dies_after_its_daemon_is_replaced),
+    STORY(one_node_starts_alone),
+    STORY(a_minority_is_fenced_before_anything_moves),
+    STORY(a_coordinator_may_die_at_any_moment),
+    STORY(failing_agents_come_to_rest),
+    STORY(a_lost_node_has_time_to_stop),
+    STORY(a_lock_that_is_of_no_use_is_given_up),
+    STORY(who_is_left_goes_on),
+    STORY(a_daemon_that_comes_back_late_is_used_again),
+    STORY(a_lost_lock_stops_its_resource_at_once),
+    STORY(a_lock_lost_during_a_monitor_holds_up_nothing),
+    STORY(a_lock_that_is_not_granted_fails_the_start),
+    STORY(what_was_given_up_is_waited_for),
+    STORY(a_restarted_daemon_keeps_the_lock),
+    STORY(a_move_takes_the_lock_along),
+    STORY(what_cannot_stop_is_reset),
+    STORY(a_dead_daemon_costs_the_machine),
+    STORY(a_node_that_starts_is_not_reset),
+    STORY(a_vip_is_there_before_the_cluster_acts),
+    STORY(a_vip_leaves_an_owner_that_lives),
+    STORY(a_vip_moves_while_daemons_are_away),
+    STORY(an_old_promotion_is_not_believed),
+    STORY(a_vip_is_moved_by_the_coordinator),
+    STORY(a_vip_is_not_called_to_a_node_without_a_link),
+    STORY(a_vip_stays_where_an_operator_placed_it),
+    STORY(changed_parameters_reach_every_instance),
+    STORY(what_is_stopped_is_gone),
+    STORY(a_node_that_was_cut_off_keeps_its_attributes),
+    STORY(what_is_said_again_changes_nothing),
+    STORY(a_changed_attribute_is_looked_at_at_once),
+    STORY(a_daemon_that_was_restarted_knows_its_attributes),
+    STORY(a_minority_of_daemons_changes_nothing),
+    STORY(changes_go_on_while_the_scheduler_runs),
+    STORY(endless_changes_do_not_stop_the_cluster),
+    STORY(a_scheduler_without_its_copy_gets_another),
+    STORY(an_agent_is_told_what_is_configured),
+    STORY(who_is_here_stays_in_the_configuration),
+    STORY(the_less_important_side_waits),
+    STORY(what_was_fenced_is_known_everywhere),
+    STORY(a_ticket_lets_its_resource_run),
+    STORY(a_coordinator_is_fenced_once),
+    STORY(a_fencing_whose_coordinator_dies_has_an_end),
+    STORY(fencing_that_fails_is_given_up_for_a_while),
+    STORY(nothing_else_waits_for_fencing_that_failed),
+    STORY(a_node_that_is_heard_is_not_confirmed_down),
+    STORY(what_failed_everywhere_is_tried_again),
+    STORY(a_changed_configuration_is_tried_at_once),
+    STORY(an_old_failure_does_not_bar_the_last_node),
+    {NULL, NULL},
+};
 
 int main(int argc, char **argv)
 {
-    static const struct option known[] = {{"seed", required_argument, NULL, 's'},
-                                          {"runs", required_argument, NULL, 'r'},
-                                          {"story", required_argument, NULL, 't'},
-                                          {"print", no_argument, NULL, 'p'},
-                                          {NULL, 0, NULL, 0}};
-    struct report report = {0};
-    int64_t seed = -1, runs = 40;
-    const char *only = NULL;
-    int option;
-
-    while ((option = getopt_long(argc, argv, "s:r:t:p", known, NULL)) != -1) {
-        if (option == 'p')
-            print = true;
-        else if (option == 't')
-            only = optarg;
-        else if ((option != 's' && option != 'r') || !hf_parse_int64(optarg, option == 's' ? &seed : &runs))
-            return 2;
-    }
-    hf_xml_init();
-    if (seed >= 0) {
-        run_seed(&report, (uint64_t)seed);
-    } else {
-        TELL(everything_starts_once);
-        TELL(a_daemon_that_crashes_moves_nothing);
-        TELL(what_was_found_running_and_stopped_stays_stopped);
-        TELL(both_daemons_that_crash_move_nothing);
-        TELL(a_dead_machine_is_replaced);
-        TELL(a_failed_resource_is_restarted_where_it_was);
-        TELL(a_failure_is_forgotten_after_its_time);
-        TELL(standby_empties_a_node);
-        TELL(on_fail_standby_empties_the_node);
-        TELL(on_fail_standby_ends_with_the_failure);
-        TELL(on_fail_stop_leaves_it_stopped);
-        TELL(cleanup_takes_what_is_in_it);
-        TELL(what_is_dampened_moves_nothing_while_it_changes);
-        TELL(private_attributes_are_nobody_elses);
-        TELL(settled_means_what_was_asked_before_is_done);
-        TELL(on_fail_ignore_changes_nothing);
-        TELL(on_fail_fence_takes_the_machine);
-        TELL(on_fail_demote_stops_nothing);
-        TELL(a_node_that_leaves_is_drained_first);
-        TELL(a_machine_that_dies_after_its_daemon_is_replaced);
-        TELL(one_node_starts_alone);
-        TELL(a_minority_is_fenced_before_anything_moves);
-        TELL(a_coordinator_may_die_at_any_moment);
-        TELL(failing_agents_come_to_rest);
-        TELL(a_lost_node_has_time_to_stop);
-        TELL(a_lock_that_is_of_no_use_is_given_up);
-        TELL(who_is_left_goes_on);
-        TELL(a_daemon_that_comes_back_late_is_used_again);
-        TELL(a_lost_lock_stops_its_resource_at_once);
-        TELL(a_lock_lost_during_a_monitor_holds_up_nothing);
-        TELL(a_lock_that_is_not_granted_fails_the_start);
-        TELL(what_was_given_up_is_waited_for);
-        TELL(a_restarted_daemon_keeps_the_lock);
-        TELL(a_move_takes_the_lock_along);
-        TELL(what_cannot_stop_is_reset);
-        TELL(a_dead_daemon_costs_the_machine);
-        TELL(a_node_that_starts_is_not_reset);
-        TELL(a_vip_is_there_before_the_cluster_acts);
-        TELL(a_vip_leaves_an_owner_that_lives);
-        TELL(a_vip_moves_while_daemons_are_away);
-        TELL(an_old_promotion_is_not_believed);
-        TELL(a_vip_is_moved_by_the_coordinator);
-        TELL(a_vip_is_not_called_to_a_node_without_a_link);
-        TELL(a_vip_stays_where_an_operator_placed_it);
-        TELL(changed_parameters_reach_every_instance);
-        TELL(what_is_stopped_is_gone);
-        TELL(a_node_that_was_cut_off_keeps_its_attributes);
-        TELL(what_is_said_again_changes_nothing);
-        TELL(a_changed_attribute_is_looked_at_at_once);
-        TELL(a_daemon_that_was_restarted_knows_its_attributes);
-        TELL(a_minority_of_daemons_changes_nothing);
-        TELL(changes_go_on_while_the_scheduler_runs);
-        TELL(endless_changes_do_not_stop_the_cluster);
-        TELL(a_scheduler_without_its_copy_gets_another);
-        TELL(an_agent_is_told_what_is_configured);
-        TELL(who_is_here_stays_in_the_configuration);
-        TELL(the_less_important_side_waits);
-        TELL(what_was_fenced_is_known_everywhere);
-        TELL(a_ticket_lets_its_resource_run);
-        TELL(a_coordinator_is_fenced_once);
-        TELL(a_fencing_whose_coordinator_dies_has_an_end);
-        TELL(fencing_that_fails_is_given_up_for_a_while);
-        TELL(nothing_else_waits_for_fencing_that_failed);
-        TELL(a_node_that_is_heard_is_not_confirmed_down);
-        TELL(what_failed_everywhere_is_tried_again);
-        TELL(a_changed_configuration_is_tried_at_once);
-        TELL(an_old_failure_does_not_bar_the_last_node);
-        for (int64_t i = 0; i < runs && only == NULL; i++)
-            run_seed(&report, (i % 2 == 0 ? 1001 : 2000) + (uint64_t)(i / 2 % 1000 + i / 2000 * 2000));
-        for (int64_t i = 0; i < runs && only == NULL; i++)
-            run_seed(&report, VIP_SEEDS + (uint64_t)i);
-    }
-    printf("%u passed, %u failed\n", report.passed, report.failed);
-    return report.failed > 0;
+    return story_main(stories, argc, argv);
 }

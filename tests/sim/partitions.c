@@ -34,7 +34,7 @@ static void leave_alone(struct cluster *cluster, unsigned node)
 
     side[node] = 1;
     cluster_cut(cluster, side);
-    world_move_witness(cluster_world(cluster), node);
+    cluster_favour(cluster, node);
 }
 
 static bool has(const struct cluster *cluster, unsigned node, const char *id)
@@ -80,7 +80,7 @@ static void who_comes_back_alone_goes_on(struct report *report)
 
         expect_settled(report, cluster);
         cluster_power_off(cluster, 1);
-        world_move_witness(cluster_world(cluster), 0);
+        cluster_favour(cluster, 0);
         cluster_elapse(cluster, 1500);
         for (int i = 0; i < 20; i++)
             expect_done(report, cluster, 0,
@@ -90,7 +90,7 @@ static void who_comes_back_alone_goes_on(struct report *report)
                     "name='target-role' value='Stopped'/></meta_attributes></create></change>");
         expect_settled(report, cluster);
         cluster_power_off(cluster, 0);
-        world_move_witness(cluster_world(cluster), 1);
+        cluster_favour(cluster, 1);
         cluster_power_on(cluster, 1);
         expect_settled(report, cluster);
         expect(report, cluster_where(cluster, "r") == -1, "what was stopped is not started");
@@ -127,12 +127,12 @@ static void a_part_hands_over_to_another(struct report *report)
         expect_settled(report, cluster);
         cluster_power_off(cluster, 2);
         cluster_power_off(cluster, 3);
-        world_move_witness(cluster_world(cluster), (unsigned)seed % 2);
+        cluster_favour(cluster, (unsigned)seed % 2);
         cluster_elapse(cluster, 1500);
         expect_done(report, cluster, 0, TAG("first"));
         cluster_power_off(cluster, 0);
         cluster_power_off(cluster, 1);
-        world_move_witness(cluster_world(cluster), 2 + (unsigned)seed / 2 % 2);
+        cluster_favour(cluster, 2 + (unsigned)seed / 2 % 2);
         cluster_power_on(cluster, 2);
         cluster_power_on(cluster, 3);
         expect_settled(report, cluster);

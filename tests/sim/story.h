@@ -32,6 +32,14 @@ struct story {
     "<change><create into='crm_config'><cluster_property_set id='options'>"                                  \
     "<nvpair id='o1' name='stonith-enabled' value='" fencing "'/></cluster_property_set></create>"
 #define STORY_RESOURCE(xml) "<create into='resources'>" xml "</create>"
+/* A VIP, called so, that any node may have. */
+#define STORY_VIP                                                                                            \
+    STORY_RESOURCE("<clone id='vip-clone'><meta_attributes id='vm'>"                                         \
+                   "<nvpair id='vm1' name='promotable' value='true'/></meta_attributes>"                     \
+                   "<primitive id='vip' class='ocf' provider='holdfast' type='VIP'/></clone>")               \
+    "<create into='constraints'><rsc_location id='may' rsc='vip-clone'>"                                     \
+    "<rule id='may-rule' role='Promoted' score='10'>"                                                        \
+    "<expression id='may-e' attribute='#uname' operation='defined'/></rule></rsc_location></create>"
 /* A device that fences n1 to n5. */
 #define STORY_FENCING                                                                                        \
     STORY_RESOURCE("<primitive id='power' class='stonith' type='fence_sim'><instance_attributes id='pi'>"    \

@@ -49,10 +49,7 @@ static void leave_alone(struct cluster *cluster, unsigned node)
 
     side[node] = 1;
     cluster_cut(cluster, side);
-    if (world_witness(cluster_world(cluster)) == node)
-        return;
-    cluster_elapse(cluster, LEASE_MS);
-    world_move_witness(cluster_world(cluster), node);
+    cluster_favour(cluster, node);
 }
 
 /* The node that runs it; it is given the time to run somewhere. */
@@ -89,11 +86,11 @@ static void a_start_that_never_got_its_lock_is_no_obstacle(struct report *report
 
         expect_settled(report, cluster);
         expect(report, cluster_where(cluster, "r") == 1, "it runs where it is wanted");
-        cluster_bar(cluster, 1, "r", true);
+        cluster_bar(cluster, 1, "rsc/r", true);
         cluster_elapse(cluster, 1000 + (int64_t)seed * 100); /* started there again, it waits */
         leave_alone(cluster, 0);
         cluster_elapse(cluster, 8000);
-        cluster_bar(cluster, 1, "r", false);
+        cluster_bar(cluster, 1, "rsc/r", false);
         cluster_heal(cluster);
         expect_settled(report, cluster);
         expect_takeover(report, cluster);
@@ -110,8 +107,10 @@ static void a_daemon_that_is_away_costs_no_other_node(struct report *report)
         unsigned stops;
 
         expect_settled(report, cluster);
-        world_move_witness(cluster_world(cluster), 0);
+        cluster_bar(cluster, 1, "cluster", true);
         cluster_elapse(cluster, 1000);
+        cluster_bar(cluster, 1, "cluster", false);
+        expect(report, cluster_holder(cluster, "cluster") == 0, "n1 has the lock");
         expect_settled(report, cluster);
         stops = cluster_count(cluster, "stop");
         cluster_crash(cluster, 0, 1000 + (int64_t)seed * 700);
@@ -132,9 +131,9 @@ static void disturb(struct cluster *cluster)
 
     switch (world_random(world, 7)) {
     case 0:
-        cluster_bar(cluster, node, "r", true);
+        cluster_bar(cluster, node, "rsc/r", true);
         cluster_elapse(cluster, ms);
-        cluster_bar(cluster, node, "r", false);
+        cluster_bar(cluster, node, "rsc/r", false);
         break;
     case 1:
         cluster_crash(cluster, node, ms / 4);

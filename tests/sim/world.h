@@ -17,13 +17,22 @@
 
 #include "daemon/cib/digest.h"
 #include "daemon/cib/replica.h"
+#include "tests/sim/events.h"
 
 enum { WORLD_NODES = 16 };
 
 struct world;
 
+/* Of machines: bit i is the one with number i. */
+typedef uint32_t world_set;
+
+static inline bool world_has(world_set set, unsigned node)
+{
+    return (set >> node & 1) != 0;
+}
+
 enum world_event_type {
-    WORLD_VIEW,         /* members, n_members, ring, quorum, term */
+    WORLD_VIEW,         /* members, n_members, ring, sequence, heard, stayed, alone, quorum, term */
     WORLD_QUORUM,       /* quorum, term */
     WORLD_MESSAGE,      /* sender, bytes, length */
     WORLD_WRITTEN,      /* ticket, low */
@@ -36,8 +45,12 @@ struct world_event {
     int64_t now; /* ms */
     const cib_member *members;
     size_t n_members;
-    uint64_t ring;
-    enum cib_quorum quorum;
+    uint64_t ring;          /* a name that no other view has */
+    uint64_t sequence;      /* corosync's number of the ring: both halves of a split may have the same */
+    world_set heard;        /* the machines of the ring, whether or not the program runs on them */
+    world_set stayed;       /* a member that left one of these ended; any other was lost with its machine */
+    bool alone;             /* corosync does not run here */
+    enum cib_quorum quorum; /* of the members, as world_quorate() has it */
     uint32_t term;
     cib_member sender;
     const void *bytes;
@@ -53,7 +66,7 @@ struct world_program {
     /* The process is gone: frees it. */
     void (*stop)(void *process);
     void (*event)(void *process, const struct world_event *event);
-    /* When WORLD_TICK must come, ms; INT64_MAX: not needed. */
+    /* When WORLD_TICK must come, ms; INT64_MAX: not needed.  NULL: the program has alarms of its own. */
     int64_t (*deadline)(const void *process);
 };
 
@@ -70,6 +83,7 @@ bool world_chance(struct world *world, unsigned percent);
 struct cib_digest world_trace(const struct world *world);
 /* Adds to the trace. */
 void world_note(struct world *world, uint64_t what);
+void world_note_bytes(struct world *world, const void *bytes, size_t length);
 
 /* --- verbs --- */
 
@@ -88,6 +102,12 @@ void world_thaw(struct world *world, unsigned node);
 /* side[i] says on which side of the partition node i is. */
 void world_cut(struct world *world, const unsigned *side);
 void world_heal(struct world *world);
+/* Any partition: cut[i] are the machines that node i does not hear. */
+void world_cables(struct world *world, const world_set *cut);
+/* Corosync dies, and the program is a group of one as holdfastd makes it; or it is back. */
+void world_corosync(struct world *world, unsigned node, bool runs);
+/* Corosync's token timeout, ms; without this a loss is noticed within 20 to 300 ms. */
+void world_token(struct world *world, int64_t ms);
 /* Runs for so many ms. */
 void world_elapse(struct world *world, int64_t ms);
 /* Runs until the condition holds, at most so many ms; whether it does. */
@@ -104,6 +124,11 @@ void world_move_witness(struct world *world, unsigned node);
 
 /* --- for programs --- */
 
+struct events *world_events(struct world *world);
+/* Where the program of the node runs: for events of its own. */
+struct process *world_place(struct world *world, unsigned node);
+/* As corosync_notice_ms(). */
+int64_t world_notice_ms(const struct world *world);
 /* Sends to the group as this process. */
 void world_multicast(struct world *world, unsigned node, const void *bytes, size_t length);
 /* Writes records, or a snapshot; WORLD_WRITTEN follows. */
@@ -115,7 +140,6 @@ struct hf_error *world_disk_load(struct world *world, unsigned node, struct cib_
 /* --- for those who watch --- */
 
 bool world_is_on(const struct world *world, unsigned node);
-bool world_is_frozen(const struct world *world, unsigned node);
 /* The process, or NULL. */
 void *world_process(const struct world *world, unsigned node);
 /* Whether so many of these nodes may decide together. */

@@ -1,0 +1,187 @@
+/* faults.c - makes a cluster as its plan has it at one moment.
+ *
+ * The state follows from all faults that last, so that they overlap freely and any one can be left out.  What
+ * no fault keeps down is started again, as a BIOS or systemd would. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "tests/locksim/copydisk.h"
+#include "tests/sim/judge.h"
+#include "tests/sim/run.h"
+
+#define BOOT_TIME (3000 * SIM_MS) /* at least, after a fence device or a watchdog has reset the machine */
+
+/* The size of each kind of fault on one machine, or 1 if it has none; 0: the machine does not have it. */
+typedef int64_t fault_sizes[FAULTS];
+
+int64_t faults_next(const struct plan *plan, int64_t now)
+{
+    int64_t next = INT64_MAX;
+
+    for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
+        int64_t at = fault->at > now ? fault->at : fault->at + fault->lasts;
+
+        next = at > now && at < next ? at : next;
+    }
+    return next;
+}
+
+/* --- what happens once --- */
+
+char *faults_request(const struct fault *fault, bool begins)
+{
+    if (fault->kind != FAULT_STANDBY && fault->kind != FAULT_MAINTENANCE)
+        return NULL;
+    return hf_asprintf("<attribute node='n%" PRId64 "' name='%s' value='%s' lifetime='forever'/>", fault->on,
+                       fault->kind == FAULT_STANDBY ? "standby" : "maintenance", begins ? "on" : "off");
+}
+
+/* One loss at a time is what the lock protocol promises to stand. */
+static void faults_lose_disk(struct machine *machine)
+{
+    for (unsigned i = 0; i < machine->cluster->n_servers; i++)
+        if (!copydisk_knows((int)i) || machine->cluster->machines[i].records.length == 0)
+            return;
+    sim_server_lose_disk(machine);
+}
+
+static void faults_strike(struct cluster *cluster, const struct fault *fault, bool begins)
+{
+    struct machine *machine = &cluster->machines[fault->on - 1];
+    HF_CLEANUP(hf_freep) char *request = faults_request(fault, begins);
+
+    if (request != NULL)
+        daemon_request(&cluster->machines[fault->other - 1], ++cluster->requests, request);
+    if (fault->kind == FAULT_MAINTENANCE && !begins)
+        machine->abandoned = machine->daemon == NULL || !daemon_knows_all(machine);
+    if (!begins)
+        return;
+    if (fault->kind == FAULT_WRITE)
+        ledger_write(machine);
+    else if (fault->kind == FAULT_LOST_DISK)
+        faults_lose_disk(machine);
+    else if (fault->kind == FAULT_LEAVE)
+        daemon_sigterm(machine);
+    else if (fault->kind == FAULT_CRASH)
+        for (const struct service *service = machine->services; service != NULL; service = service->next)
+            cluster_break(cluster, machine->number, service->id);
+}
+
+/* --- what lasts --- */
+
+/* Corosync takes a link that works one way for dead. */
+static void faults_lay_cables(struct cluster *cluster, fault_sizes *has)
+{
+    world_set cut[SIM_MACHINES] = {0};
+
+    for (unsigned from = 0; from < cluster->n_machines; from++)
+        for (unsigned to = 0; to < cluster->n_machines; to++) {
+            struct cable *cable = &cluster->cables[from][to];
+            int64_t garble = has[from][FAULT_GARBLE] + has[to][FAULT_GARBLE];
+
+            cable->cut = from != to && (cable->cut || has[from][FAULT_ISOLATE] || has[to][FAULT_ISOLATE]);
+            cable->garbles = from != to && garble > 0;
+            cable->lag_ms = from == to ? 0 : has[from][FAULT_LAG_OUT] + has[to][FAULT_LAG_IN] + garble;
+            if (cable->cut || has[from][FAULT_RING]) {
+                cut[from] |= 1U << to;
+                cut[to] |= 1U << from;
+            }
+        }
+    world_cables(cluster->world, cut);
+}
+
+static void faults_ail(struct machine *machine, const int64_t *has)
+{
+    struct cluster *cluster = machine->cluster;
+
+    if (machine->number < cluster->options.nodes) {
+        if (machine->ailments.server_disk_full != (has[FAULT_FULL_DISK] != 0))
+            world_disk_full(cluster->world, machine->number, has[FAULT_FULL_DISK] != 0);
+        world_disk_slow(cluster->world, machine->number, has[FAULT_SLOW_DISK]);
+        cluster_link(cluster, machine->number, !has[FAULT_LINK]);
+    }
+    machine->ailments = (struct ailments){
+        .server_disk_ms = has[FAULT_SLOW_DISK],
+        .server_disk_full = has[FAULT_FULL_DISK] != 0,
+        .gates_stuck = has[FAULT_STUCK_GATES] != 0,
+        .start_percent = (unsigned)has[FAULT_BAD_STARTS],
+        .stop_percent = (unsigned)has[FAULT_BAD_STOPS],
+        .lie_percent = (unsigned)has[FAULT_LIES],
+        .agent_ms = has[FAULT_SLOW_AGENTS],
+    };
+    if (machine->clock.ppm != has[FAULT_DRIFT])
+        machine_drift(machine, has[FAULT_DRIFT]);
+    machine->clock.wall_step = has[FAULT_SET_CLOCK];
+    cluster->fencing_broken |= has[FAULT_BAD_FENCE] != 0;
+}
+
+static void faults_power(struct machine *machine, bool off)
+{
+    if (off) {
+        machine_halt(machine);
+        machine->halted_at = 0;
+    } else if (!machine->kernel.runs && machine->cluster->events->now >= machine->halted_at + BOOT_TIME) {
+        cluster_power_on(machine->cluster, machine->number);
+    }
+}
+
+static void faults_run_programs(struct machine *machine, const int64_t *has)
+{
+    struct world *world = machine->cluster->world;
+
+    (has[FAULT_KILL_SERVER] ? sim_server_kill : sim_server_start)(machine);
+    process_stop(&machine->server_process, has[FAULT_STOP_SERVER] != 0);
+    if (machine->number >= machine->cluster->options.nodes)
+        return;
+    (has[FAULT_KILL_GUARD] ? sim_guard_kill : sim_guard_start)(machine);
+    process_stop(&machine->guard_process, has[FAULT_STOP_GUARD] != 0);
+    (has[FAULT_KILL_RUNNER] ? sim_runner_kill : sim_runner_start)(machine);
+    world_corosync(world, machine->number, !has[FAULT_COROSYNC]);
+    if (has[FAULT_KILL_DAEMON]) {
+        world_exit(world, machine->number);
+        alarm_set(&machine->restart, SIM_NEVER);
+    } else if (!has[FAULT_LEAVE]) {
+        world_start(world, machine->number);
+    }
+    process_stop(world_place(world, machine->number), has[FAULT_STOP_DAEMON] != 0);
+}
+
+/* A machine whose programs are dead, or whose agents overrun their timeouts, stops nothing in time. */
+static void faults_note_hindrance(struct machine *machine, const int64_t *has)
+{
+    if (machine->hindered_at != SIM_NEVER &&
+        (has[FAULT_KILL_DAEMON] || has[FAULT_STOP_DAEMON] || has[FAULT_KILL_RUNNER] ||
+         has[FAULT_SLOW_AGENTS] >= PLAN_TIMEOUT_MS))
+        machine->hindered_at = machine->cluster->events->now;
+}
+
+void faults_apply(struct cluster *cluster, const struct plan *plan)
+{
+    int64_t now = world_now(cluster->world);
+    fault_sizes has[SIM_MACHINES] = {{0}};
+
+    memset(cluster->cables, 0, sizeof(cluster->cables));
+    cluster->fencing_broken = false;
+    for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
+        if (now == fault->at && cluster->options.print)
+            plan_print_fault(plan, fault, stdout);
+        if (now == fault->at || now == fault->at + fault->lasts)
+            faults_strike(cluster, fault, now == fault->at);
+        if (now < fault->at || now >= fault->at + fault->lasts)
+            continue;
+        has[fault->on - 1][fault->kind] = fault->size != 0 ? fault->size : 1;
+        cluster->cables[fault->on - 1][fault->other - 1].cut |=
+            fault->kind == FAULT_CUT || fault->kind == FAULT_MUTE;
+        cluster->cables[fault->other - 1][fault->on - 1].cut |= fault->kind == FAULT_CUT;
+        cluster->was_split |= fault->kind <= FAULT_COROSYNC;
+    }
+    faults_lay_cables(cluster, has);
+    for (struct machine *machine = cluster->machines; machine < cluster->machines + cluster->n_machines;
+         machine++) {
+        faults_ail(machine, has[machine->number]);
+        faults_power(machine, has[machine->number][FAULT_POWER] != 0);
+        if (machine->kernel.runs)
+            faults_run_programs(machine, has[machine->number]);
+        faults_note_hindrance(machine, has[machine->number]);
+    }
+}

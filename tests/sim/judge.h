@@ -1,0 +1,51 @@
+/* judge.h - what must always be true.  The shells tell the judges what their programs do, as they do it.
+ *
+ * A judge goes by what machines do and what is on wires and disks, not by what a program believes. */
+#ifndef SIM_JUDGE_H
+#define SIM_JUDGE_H
+
+#include "arbiter/table.h"
+#include "tests/sim/machine.h"
+
+/* rule: a few words that are the same whenever it is broken; static. */
+void judge_fail(struct cluster *cluster, const char *rule, const char *format, ...) HF_PRINTF(3, 4);
+
+/* --- owners.c: one owner --- */
+
+/* An agent begins to start or to promote. */
+void owners_claim(struct machine *machine, const struct operation *operation, enum service_state claim);
+/* The gate or the address of a VIP has changed. */
+void owners_vip(struct machine *machine, unsigned vip);
+bool owners_answers(const struct machine *machine, unsigned vip);
+/* A guard sends a frame to a lock server; an advert of priority 0. */
+void owners_request(struct machine *machine, const void *bytes, size_t length);
+void owners_resign(struct machine *machine, unsigned vip);
+
+/* --- promises.c: lock servers keep their word, and holders count on no more --- */
+
+struct promises *promises_new(void);
+/* A frame of locks reaches the server, or leaves it. */
+void promises_frame(const struct connection *connection, const void *bytes, size_t length);
+/* A message about the copy and its answer, without their heads. */
+void promises_copy(const struct connection *connection, const void *message, const void *answer);
+void promises_restored(struct machine *server, const struct table *table);
+void promises_written(struct machine *server);
+void promises_disk_lost(struct machine *server);
+/* A guard tells of its locks. */
+void promises_news(struct machine *machine, const struct guard_frame *frame);
+/* The token with which the node owned the lock last; 0: it never did. */
+uint64_t promises_token(const struct machine *machine, const char *lock);
+
+/* --- ledger.c: nothing acknowledged is lost --- */
+
+/* Clients of holdfastd from this number on are the ledger's. */
+#define LEDGER_CLIENTS (UINT64_C(1) << 32)
+
+/* A client of this node adds something to the configuration. */
+void ledger_write(struct machine *machine);
+void ledger_answer(struct machine *machine, uint64_t client, enum hf_error_kind answer);
+/* The node may decide with the configuration that it has.  at_rest: and nothing newer can be anywhere. */
+void ledger_check(struct machine *machine, bool at_rest);
+unsigned ledger_acknowledged(const struct cluster *cluster);
+
+#endif

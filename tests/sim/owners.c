@@ -1,0 +1,112 @@
+/* owners.c - one owner for each VIP and each exclusive resource.
+ *
+ * A second owner can only come about when a gate opens, an address is assigned or an agent begins to start or
+ * promote: judging each of these is judging every moment. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "tests/locksim/gate.h"
+#include "tests/sim/judge.h"
+
+#define HINDRANCE_LASTS (30000 * SIM_MS) /* until a machine that can act again has stopped what it must */
+
+/* --- resources --- */
+
+static bool owners_is_exclusive(const struct cluster *cluster, const char *resource, enum service_state claim)
+{
+    for (const char *const *id = cluster->options.resources; *id != NULL; id++)
+        if (strcmp(*id, resource) == 0)
+            return true;
+    return claim == SERVICE_PROMOTED;
+}
+
+/* What a user gives up who has neither fence device nor watchdog: a machine has to stop things by itself
+ * after a partition.  As long as the others hear it they know better. */
+static bool owners_is_excused(const struct machine *machine)
+{
+    if (machine->cluster->options.unprotected && machine->abandoned)
+        return true;
+    return machine->cluster->options.unprotected && machine->cluster->was_split &&
+           machine->hindered_at != 0 &&
+           machine->hindered_at > machine->cluster->events->now - HINDRANCE_LASTS;
+}
+
+static void owners_check_token(struct machine *machine, const struct operation *operation)
+{
+    HF_CLEANUP(hf_freep) char *lock = hf_asprintf("rsc/%s", operation->resource);
+    uint64_t token = strtoull(agent_param(operation, "CRM_meta_lease_token"), NULL, 10);
+
+    if (token == 0 || token > promises_token(machine, lock))
+        judge_fail(machine->cluster, "no start without its lock",
+                   "%s starts %s with token %" PRIu64 ", which it never had", machine->name,
+                   operation->resource, token);
+}
+
+void owners_claim(struct machine *machine, const struct operation *operation, enum service_state claim)
+{
+    struct cluster *cluster = machine->cluster;
+
+    if (!cluster->options.always || !owners_is_exclusive(cluster, operation->resource, claim))
+        return;
+    if (strcmp(agent_param(operation, "CRM_meta_requires"), "lease") == 0)
+        owners_check_token(machine, operation);
+    for (const struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
+         other++) {
+        const struct service *service = service_find(other, operation->resource);
+
+        if (other != machine && service != NULL && service->claim >= claim && !owners_is_excused(other) &&
+            !owners_is_excused(machine))
+            judge_fail(cluster, "no start before stop or fence", "%s begins to %s %s, which %s has still",
+                       machine->name, operation->task, operation->resource, other->name);
+    }
+}
+
+/* --- VIPs --- */
+
+static bool owners_gate_is_open(const struct machine *machine, unsigned vip)
+{
+    return machine->gates[vip].until != 0 && locksim_answers(machine_now(machine), machine->gates[vip].until);
+}
+
+bool owners_answers(const struct machine *machine, unsigned vip)
+{
+    return machine->gates[vip].assigned && !machine->link_down && owners_gate_is_open(machine, vip);
+}
+
+void owners_vip(struct machine *machine, unsigned vip)
+{
+    struct cluster *cluster = machine->cluster;
+
+    for (const struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
+         other++)
+        if (other != machine && owners_answers(other, vip) && owners_answers(machine, vip) &&
+            (!cluster->options.vips_may_overlap || sim_guard_has_servers(machine) ||
+             sim_guard_has_servers(other)))
+            judge_fail(cluster, "one owner for a VIP", "%s and %s answer for %s", other->name, machine->name,
+                       cluster->options.vips[vip]);
+}
+
+/* The guard's updates are performed in their order: what is open now was not shut earlier in the list. */
+void owners_request(struct machine *machine, const void *bytes, size_t length)
+{
+    struct cluster *cluster = machine->cluster;
+    struct frame frame;
+    struct frame_item items[FRAME_ITEMS_MAX];
+
+    if (frame_decode(bytes, length, &frame, items) != NULL)
+        abort();
+    for (const struct frame_item *item = items; item < items + frame.items; item++)
+        for (unsigned vip = 0; item->op == FRAME_RELEASE && vip < SIM_VIPS; vip++)
+            if (strcmp(cluster->vip_locks[vip], item->lock) == 0 && owners_gate_is_open(machine, vip) &&
+                item->term >= promises_token(machine, item->lock))
+                judge_fail(cluster, "shut before release", "%s releases %s while the gate of %s is open",
+                           machine->name, item->lock, cluster->options.vips[vip]);
+}
+
+void owners_resign(struct machine *machine, unsigned vip)
+{
+    if (owners_gate_is_open(machine, vip))
+        judge_fail(machine->cluster, "shut before resign",
+                   "%s advertises priority 0 while the gate of %s is open", machine->name,
+                   machine->cluster->options.vips[vip]);
+}

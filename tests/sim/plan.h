@@ -1,0 +1,90 @@
+/* plan.h - all that makes one random run: the kind of cluster, and which fault strikes when.
+ *
+ * A plan can be printed as a story and read back; doc/simulation.md has an example. */
+#ifndef SIM_PLAN_H
+#define SIM_PLAN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include "lib/error.h"
+
+/* Its name in a story, and what it means: @ is the machine it is on, & the other one, # its size. */
+#define FAULT_KINDS(X)                                                                                       \
+    X(FAULT_CUT, "cut", "the cable between @ and & is cut")                                                  \
+    X(FAULT_MUTE, "mute", "nothing gets from @ to &")                                                        \
+    X(FAULT_ISOLATE, "isolate", "all cables of @ are cut")                                                   \
+    X(FAULT_RING, "ring", "corosync alone does not get through to @")                                        \
+    X(FAULT_COROSYNC, "corosync", "corosync is dead on @")                                                   \
+    X(FAULT_LAG_OUT, "lag-out", "what @ says of locks takes up to # ms")                                     \
+    X(FAULT_LAG_IN, "lag-in", "what @ hears of locks takes up to # ms")                                      \
+    X(FAULT_GARBLE, "garble", "frames of @ are lost, repeated, and up to # ms late")                         \
+    X(FAULT_LINK, "link", "the interface of the VIPs is down on @")                                          \
+    X(FAULT_POWER, "power", "@ is off")                                                                      \
+    X(FAULT_KILL_DAEMON, "kill-daemon", "holdfastd is dead on @")                                            \
+    X(FAULT_STOP_DAEMON, "stop-daemon", "holdfastd hangs on @")                                              \
+    X(FAULT_KILL_GUARD, "kill-guard", "the guard is dead on @")                                              \
+    X(FAULT_STOP_GUARD, "stop-guard", "the guard hangs on @")                                                \
+    X(FAULT_KILL_RUNNER, "kill-runner", "the agent runner is dead on @")                                     \
+    X(FAULT_KILL_SERVER, "kill-server", "the lock server is dead on @")                                      \
+    X(FAULT_STOP_SERVER, "stop-server", "the lock server hangs on @")                                        \
+    X(FAULT_SLOW_DISK, "slow-disk", "a write on @ takes up to # ms")                                         \
+    X(FAULT_FULL_DISK, "full-disk", "the disk of @ is full")                                                 \
+    X(FAULT_LOST_DISK, "lost-disk", "the lock server on @ loses its disk, if the others have theirs")        \
+    X(FAULT_STUCK_GATES, "stuck-gates", "the kernel of @ neither opens nor shuts a gate")                    \
+    X(FAULT_DRIFT, "drift", "the clock of @ gains # ppm")                                                    \
+    X(FAULT_SET_CLOCK, "set-clock", "the wall clock of @ is # s off")                                        \
+    X(FAULT_SLOW_AGENTS, "slow-agents", "agents on @ take up to # ms")                                       \
+    X(FAULT_BAD_STARTS, "bad-starts", "# % of the starts on @ fail")                                         \
+    X(FAULT_BAD_STOPS, "bad-stops", "# % of the stops on @ fail")                                            \
+    X(FAULT_LIES, "lies", "# % of the starts and monitors on @ lie")                                         \
+    X(FAULT_CRASH, "crash", "the services on @ crash")                                                       \
+    X(FAULT_BAD_FENCE, "bad-fence", "the fence device does not answer")                                      \
+    X(FAULT_WRITE, "write", "a client of @ changes the configuration")                                       \
+    X(FAULT_STANDBY, "standby", "an operator on & has @ in standby")                                         \
+    X(FAULT_MAINTENANCE, "maintenance", "an operator on & has @ in maintenance")                             \
+    X(FAULT_LEAVE, "leave", "an operator has stopped holdfastd on @")
+
+enum fault_kind {
+#define FAULT_ENUM(kind, name, meaning) kind,
+    FAULT_KINDS(FAULT_ENUM)
+#undef FAULT_ENUM
+        FAULTS
+};
+
+/* Members are of one type, for the table that reads and prints them. */
+struct fault {
+    int64_t at, lasts; /* ms */
+    int64_t kind;
+    int64_t on, other; /* machines, from 1; the arbiter comes after the nodes */
+    int64_t size;
+};
+
+enum plan_right { RIGHT_SERVERS, RIGHT_ARRANGED, RIGHT_QUORUM };
+enum plan_protection { PROTECTION_FENCE, PROTECTION_WATCHDOG, PROTECTION_NONE };
+/* What is configured; each is 0 or 1. */
+enum plan_load { LOAD_VIP, LOAD_VIP_PAIR, LOAD_PLAIN, LOAD_LEASED, LOAD_GROUP, LOAD_PROMOTABLE, LOADS };
+
+enum {
+    PLAN_FAULTS_MAX = 160,
+    PLAN_BEGIN_MS = 10000, /* no fault before: the cluster is being set up */
+    PLAN_END_MS = 60000,
+    PLAN_TIMEOUT_MS = 5000, /* of starts, stops, promotions and demotions */
+};
+
+struct plan {
+    int64_t seed; /* of all that is not said here */
+    int64_t nodes, right, protection, lease_ms, token_ms;
+    int64_t load[LOADS];
+    struct fault faults[PLAN_FAULTS_MAX];
+    size_t count;
+};
+
+void plan_print(const struct plan *plan, FILE *to);
+void plan_print_fault(const struct plan *plan, const struct fault *fault, FILE *to);
+/* Whether these words could be among those of its first line. */
+bool plan_is(const struct plan *plan, const char *words);
+struct hf_error *plan_read(const char *path, struct plan *plan) HF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,294 @@
+/* plots.c - where faults come from.
+ *
+ * Each run has some kinds of fault and lacks the others, which finds more than a little of everything: few
+ * things go wrong in a cluster that is down all the time.  Faults come alone, or in plots: a few that belong
+ * together, at random distances.  Most are aimed at a node that owns something. */
+#include "tests/sim/machine.h"
+#include "tests/sim/run.h"
+
+/* A plot that is being drawn. */
+struct scene {
+    struct plotter *plotter;
+    struct plan *plan;
+    int64_t at;
+    int64_t victim, peer; /* two nodes */
+    int64_t third;        /* a machine that is neither */
+};
+
+static int64_t between(struct plotter *plotter, int64_t least, int64_t most)
+{
+    return least + (int64_t)sim_random(&plotter->random, (uint64_t)(most - least + 1));
+}
+
+static bool one_in(struct plotter *plotter, int64_t count)
+{
+    return between(plotter, 1, count) == 1;
+}
+
+/* One of the bits that are set. */
+static unsigned one_of(struct plotter *plotter, uint64_t bits)
+{
+    for (int64_t skip = between(plotter, 1, __builtin_popcountll(bits)); skip > 1; skip--)
+        bits &= bits - 1;
+    return (unsigned)__builtin_ctzll(bits);
+}
+
+/* A time that is of the order of a lease, of corosync's timeouts, or of the coordinator's. */
+static int64_t a_while(struct scene *scene)
+{
+    const int64_t scales[] = {scene->plan->lease_ms / 2, 3 * scene->plan->lease_ms, 4 * scene->plan->token_ms,
+                              25000};
+
+    return between(scene->plotter, 1, scales[between(scene->plotter, 0, 3)]);
+}
+
+static int64_t size_of(struct scene *scene, enum fault_kind kind)
+{
+    switch (kind) {
+    case FAULT_LAG_OUT:
+    case FAULT_LAG_IN:
+    case FAULT_GARBLE:
+        return between(scene->plotter, 1, 3 * scene->plan->lease_ms);
+    case FAULT_SLOW_DISK:
+        return between(scene->plotter, 1, one_in(scene->plotter, 3) ? 4000 : scene->plan->lease_ms);
+    case FAULT_DRIFT:
+        return one_in(scene->plotter, 2) ? SIM_DRIFT_PPM : -SIM_DRIFT_PPM;
+    case FAULT_SET_CLOCK:
+        return between(scene->plotter, -3600, 3600);
+    case FAULT_SLOW_AGENTS:
+        return one_in(scene->plotter, 5) ? 2 * PLAN_TIMEOUT_MS
+                                         : between(scene->plotter, 500, PLAN_TIMEOUT_MS * 9 / 10);
+    case FAULT_BAD_STARTS:
+    case FAULT_BAD_STOPS:
+    case FAULT_LIES:
+        return between(scene->plotter, 30, 100);
+    default:
+        return 0;
+    }
+}
+
+/* The plan stays in the order of time. */
+static void add(struct scene *scene, enum fault_kind kind, int64_t on, int64_t lasts)
+{
+    struct plan *plan = scene->plan;
+    struct fault fault = {
+        scene->at, lasts, kind, on, on == scene->victim ? scene->peer : scene->victim, size_of(scene, kind)};
+    size_t place = plan->count;
+
+    if (plan->count == PLAN_FAULTS_MAX || fault.at >= PLAN_END_MS)
+        return;
+    if (kind == FAULT_WRITE || kind == FAULT_CRASH || kind == FAULT_LOST_DISK)
+        fault.lasts = 0;
+    if (fault.at + fault.lasts > PLAN_END_MS)
+        fault.lasts = PLAN_END_MS - fault.at;
+    for (plan->count++; place > 0 && plan->faults[place - 1].at > fault.at; place--)
+        plan->faults[place] = plan->faults[place - 1];
+    plan->faults[place] = fault;
+}
+
+static void later(struct scene *scene, int64_t least, int64_t most)
+{
+    scene->at += between(scene->plotter, least, most);
+}
+
+/* --- plots --- */
+
+/* Any one, and often a client just then. */
+static void plot_single(struct scene *scene)
+{
+    enum fault_kind kind = one_of(scene->plotter, scene->plotter->kinds);
+    bool anywhere = kind <= FAULT_ISOLATE || kind == FAULT_POWER || kind == FAULT_DRIFT ||
+                    (kind >= FAULT_KILL_SERVER && kind <= FAULT_LOST_DISK);
+
+    if (one_in(scene->plotter, 2))
+        add(scene, FAULT_WRITE, between(scene->plotter, 1, scene->plan->nodes), 0);
+    later(scene, 0, 5);
+    add(scene, kind, anywhere && one_in(scene->plotter, 3) ? scene->third : scene->victim, a_while(scene));
+}
+
+/* One node is away while another changes something; then the other way round, and a third has a fault. */
+static void plot_turns(struct scene *scene)
+{
+    static const enum fault_kind away[] = {FAULT_ISOLATE, FAULT_ISOLATE, FAULT_POWER, FAULT_KILL_DAEMON};
+    int64_t turn = 3 * scene->plan->token_ms + between(scene->plotter, 1000, 5000), begin = scene->at;
+
+    add(scene, away[between(scene->plotter, 0, 3)], scene->victim, turn);
+    later(scene, turn - 1000, turn);
+    add(scene, FAULT_WRITE, scene->peer, 0);
+    scene->at = begin + turn;
+    add(scene, away[between(scene->plotter, 0, 3)], scene->peer, turn);
+    add(scene, FAULT_WRITE, scene->peer, 0);
+    if (one_in(scene->plotter, 2))
+        add(scene, scene->third > scene->plan->nodes ? FAULT_LOST_DISK : FAULT_KILL_DAEMON, scene->third,
+            turn);
+    later(scene, turn - 1000, turn);
+    add(scene, FAULT_WRITE, scene->victim, 0);
+}
+
+/* Something happens while agents are at work. */
+static void plot_busy(struct scene *scene)
+{
+    static const enum fault_kind blows[] = {FAULT_STOP_GUARD, FAULT_POWER, FAULT_ISOLATE, FAULT_KILL_DAEMON,
+                                            FAULT_KILL_RUNNER};
+    enum fault_kind blow = blows[between(scene->plotter, 0, HF_ARRAY_LENGTH(blows) - 1)];
+
+    add(scene, FAULT_SLOW_AGENTS, scene->victim, 15000);
+    add(scene, one_in(scene->plotter, 2) ? FAULT_CRASH : FAULT_STANDBY, scene->victim, 10000);
+    later(scene, 0, one_in(scene->plotter, 2) ? 1000 : 8000);
+    add(scene, blow, blow == FAULT_POWER ? scene->peer : scene->victim,
+        scene->plan->lease_ms + a_while(scene));
+}
+
+/* An owner's requests are late, so that others bid, at a server whose disk ails and which then dies. */
+static void plot_contest(struct scene *scene)
+{
+    int64_t lease = scene->plan->lease_ms;
+
+    add(scene, one_in(scene->plotter, 2) ? FAULT_LAG_OUT : FAULT_GARBLE, scene->victim, 6 * lease);
+    add(scene, one_in(scene->plotter, 2) ? FAULT_SLOW_DISK : FAULT_FULL_DISK, scene->third, 6 * lease);
+    later(scene, lease, 3 * lease);
+    add(scene, one_in(scene->plotter, 4) ? FAULT_LOST_DISK : FAULT_KILL_SERVER, scene->third,
+        between(scene->plotter, 1, 50));
+}
+
+/* Leases are lost again while the cluster is at work on their last loss. */
+static void plot_flutter(struct scene *scene)
+{
+    add(scene, FAULT_SLOW_AGENTS, scene->victim, 20000);
+    for (int64_t times = between(scene->plotter, 2, 3); times > 0; times--) {
+        add(scene, FAULT_STOP_GUARD, scene->victim, scene->plan->lease_ms * 3 / 2);
+        later(scene, 2 * scene->plan->lease_ms, 6000);
+    }
+}
+
+/* Machines that corosync counts have no daemon. */
+static void plot_few(struct scene *scene)
+{
+    add(scene, FAULT_KILL_DAEMON, scene->victim, between(scene->plotter, 5000, 30000));
+    if (one_in(scene->plotter, 2))
+        add(scene, one_in(scene->plotter, 2) ? FAULT_KILL_DAEMON : FAULT_ISOLATE, scene->third, 10000);
+    later(scene, 0, 10000);
+    add(scene, FAULT_WRITE, scene->peer, 0);
+}
+
+/* A node's programs are upgraded while its services run. */
+static void plot_upgrade(struct scene *scene)
+{
+    add(scene, FAULT_MAINTENANCE, scene->victim, 30000);
+    later(scene, 100, 2000);
+    add(scene, FAULT_LEAVE, scene->victim, 25000);
+    later(scene, 1000, 2000);
+    add(scene, FAULT_COROSYNC, scene->victim, 22000);
+}
+
+/* A node is away for longer than the others wait for it, and has trouble of its own. */
+static void plot_exile(struct scene *scene)
+{
+    static const enum fault_kind troubles[] = {FAULT_SLOW_AGENTS, FAULT_SLOW_AGENTS, FAULT_STOP_DAEMON,
+                                               FAULT_BAD_STOPS, FAULT_MAINTENANCE};
+    static const enum fault_kind away[] = {FAULT_ISOLATE, FAULT_ISOLATE, FAULT_CUT, FAULT_RING,
+                                           FAULT_KILL_DAEMON};
+
+    add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim, 30000);
+    later(scene, 0, 1000);
+    add(scene, away[between(scene->plotter, 0, HF_ARRAY_LENGTH(away) - 1)], scene->victim,
+        between(scene->plotter, 12000, 30000));
+    later(scene, 0, 15000);
+}
+
+/* An owner has to give way, with gates that do not shut or answers that come late. */
+static void plot_handover(struct scene *scene)
+{
+    static const enum fault_kind troubles[] = {FAULT_STUCK_GATES, FAULT_STUCK_GATES, FAULT_LAG_IN,
+                                               FAULT_GARBLE};
+
+    add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim,
+        3 * scene->plan->lease_ms);
+    later(scene, 0, scene->plan->lease_ms / 2);
+    add(scene, one_in(scene->plotter, 2) ? FAULT_STANDBY : FAULT_LINK, scene->victim, a_while(scene));
+}
+
+/* A node misses a change; of the two that have it, one loses its disk and the other then its power. */
+static void plot_amnesia(struct scene *scene)
+{
+    int64_t turn = 3 * scene->plan->token_ms + 2000, pause = between(scene->plotter, 1000, 6000);
+
+    add(scene, FAULT_POWER, scene->victim, turn);
+    add(scene, FAULT_KILL_DAEMON, scene->victim, turn + pause);
+    scene->at += turn - 200;
+    add(scene, FAULT_WRITE, scene->peer, 0);
+    later(scene, 0, 200);
+    add(scene, FAULT_KILL_DAEMON, scene->peer, pause + turn);
+    add(scene, FAULT_LOST_DISK, scene->third, 0);
+    scene->at += pause;
+    add(scene, FAULT_POWER, scene->peer, turn);
+    later(scene, 0, turn);
+}
+
+static void plot_blackout(struct scene *scene)
+{
+    add(scene, FAULT_WRITE, scene->victim, 0);
+    later(scene, 0, 8);
+    for (int64_t node = 1; node <= scene->plan->nodes; node++)
+        add(scene, FAULT_POWER, node, a_while(scene));
+}
+
+static void (*const plots[])(struct scene *) = {plot_single,   plot_turns,   plot_busy,    plot_contest,
+                                                plot_flutter,  plot_few,     plot_upgrade, plot_exile,
+                                                plot_handover, plot_amnesia, plot_blackout};
+
+/* --- drawing --- */
+
+static int64_t aim(struct plotter *plotter, const struct cluster *cluster)
+{
+    const int owners[] = {cluster_holder(cluster, NODE_CLUSTER_LOCK), cluster_where(cluster, "vip"),
+                          cluster_where(cluster, "leased"), cluster_where(cluster, "plain")};
+    int owner = owners[between(plotter, 0, HF_ARRAY_LENGTH(owners) - 1)];
+
+    return owner >= 0 ? owner + 1 : between(plotter, 1, cluster->options.nodes);
+}
+
+int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct cluster *cluster)
+{
+    struct scene scene = {.plotter = plotter,
+                          .plan = plan,
+                          .at = world_now(cluster->world) + 1,
+                          .victim = aim(plotter, cluster)};
+
+    scene.peer = (scene.victim + between(plotter, 0, plan->nodes - 2)) % plan->nodes + 1;
+    do
+        scene.third = between(plotter, 1, cluster->n_machines);
+    while (scene.third == scene.victim || scene.third == scene.peer);
+    plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
+    return --plotter->draws == 0 ? INT64_MAX : scene.at + between(plotter, 1, plotter->pause_ms);
+}
+
+struct plotter plots_begin(int64_t seed, struct plan *plan)
+{
+    static const int64_t sizes[] = {2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, 7};
+    static const int64_t leases[] = {100, 300, 300, 300, 1000, 1000, 1000, 1000, 1000, 1000};
+    struct plotter plotter = {.random = ~(uint64_t)seed, .kinds = UINT64_C(1) << FAULT_WRITE};
+
+    *plan = (struct plan){.seed = seed, .nodes = sizes[between(&plotter, 0, HF_ARRAY_LENGTH(sizes) - 1)]};
+    plan->right = plan->nodes == 2 ? RIGHT_SERVERS : between(&plotter, RIGHT_SERVERS, RIGHT_QUORUM);
+    plan->protection = between(&plotter, PROTECTION_FENCE, PROTECTION_NONE);
+    if (plan->right == RIGHT_QUORUM && plan->protection == PROTECTION_WATCHDOG)
+        plan->protection = PROTECTION_NONE; /* it guards locks */
+    plan->lease_ms = leases[between(&plotter, 0, HF_ARRAY_LENGTH(leases) - 1)];
+    if (plan->nodes > 3 && plan->lease_ms == 100)
+        plan->lease_ms = 300; /* renewals would take most of the time of all runs */
+    plan->token_ms = one_in(&plotter, 3) ? 3000 : 1000;
+    plan->load[LOAD_VIP] = !one_in(&plotter, 3);
+    plan->load[LOAD_VIP_PAIR] = one_in(&plotter, 10);
+    plan->load[LOAD_LEASED] = plan->right == RIGHT_SERVERS && one_in(&plotter, 2);
+    plan->load[LOAD_PLAIN] = !plan->load[LOAD_LEASED];
+    plan->load[LOAD_GROUP] = one_in(&plotter, 6);
+    plan->load[LOAD_PROMOTABLE] = one_in(&plotter, 6);
+    for (unsigned kind = 0; kind < FAULTS; kind++)
+        plotter.kinds |= (uint64_t)one_in(&plotter, 4) << kind;
+    for (int i = 0; i < 3; i++)
+        plotter.plots |= UINT64_C(1) << between(&plotter, 0, HF_ARRAY_LENGTH(plots) - 1);
+    plotter.pause_ms = between(&plotter, 2000, 15000);
+    plotter.draws = one_in(&plotter, 3) ? between(&plotter, 1, 3) : INT64_MAX;
+    return plotter;
+}

@@ -1,0 +1,223 @@
+/* promises.c - lock servers keep their word, and holders count on no more than they were promised.
+ *
+ * Two owners take a broken promise on a majority of servers at the wrong moment.  Judging each promise by
+ * itself, from the frames on the wire, shows a fault of the protocol without that coincidence. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "arbiter/copywire.h"
+#include "tests/sim/judge.h"
+
+enum { LOCKS = 8 };
+
+/* What one server said last of one lock. */
+struct promise {
+    const struct machine *holder;
+    uint64_t term;
+    int64_t until; /* true time, had the server the fastest clock that is allowed */
+};
+
+struct judged_lock {
+    char name[FRAME_NAME_MAX + 1];
+    struct promise promises[GUARD_SERVERS_MAX];
+    char on_disk[GUARD_SERVERS_MAX][FRAME_NAME_MAX + 1]; /* the holder, to a server that started now */
+    uint64_t tokens[WORLD_NODES], top;
+    const struct machine *owner; /* of the top token */
+    int64_t until;
+};
+
+struct promises {
+    struct judged_lock locks[LOCKS];
+    struct {
+        uint64_t opening;
+        const struct connection *writer;
+    } copies[GUARD_SERVERS_MAX];
+};
+
+struct promises *promises_new(void)
+{
+    return hf_calloc(1, sizeof(struct promises));
+}
+
+static struct judged_lock *promises_lock(const struct cluster *cluster, const char *name)
+{
+    for (struct judged_lock *lock = cluster->promises->locks; lock < cluster->promises->locks + LOCKS;
+         lock++) {
+        if (lock->name[0] == '\0')
+            guard_copy(lock->name, sizeof(lock->name), name);
+        if (strcmp(lock->name, name) == 0)
+            return lock;
+    }
+    abort();
+}
+
+/* --- servers --- */
+
+static void promises_grant(const struct connection *connection, const struct frame_item *item,
+                           struct promise *promise)
+{
+    struct cluster *cluster = connection->node->cluster;
+    bool another = promise->holder != NULL && promise->holder != connection->node;
+    int64_t now = cluster->events->now;
+    const char *on_disk = promises_lock(cluster, item->lock)->on_disk[connection->server->number];
+
+    if (strcmp(on_disk, connection->node->name) != 0)
+        judge_fail(cluster, "a lock server keeps its word", "%s promises %s to %s, and its disk says '%s'",
+                   connection->server->name, item->lock, connection->node->name, on_disk);
+    if (promise->term == 0 && now < promise->until)
+        judge_fail(cluster, "a lock server keeps its word",
+                   "%s grants %s during a lease that it has forgotten", connection->server->name, item->lock);
+    if (another && now < promise->until)
+        judge_fail(cluster, "a lock server keeps its word",
+                   "%s grants %s to %s, %" PRId64 " ms before the lease of %s ends", connection->server->name,
+                   item->lock, connection->node->name, (promise->until - now) / SIM_MS,
+                   promise->holder->name);
+    if (item->term < promise->term + another)
+        judge_fail(cluster, "terms rise", "%s grants %s at term %" PRIu64 " after %" PRIu64,
+                   connection->server->name, item->lock, item->term, promise->term);
+    *promise = (struct promise){connection->node, item->term,
+                                now + item->lease_ms * SIM_MS * 1000000 / (1000000 + SIM_DRIFT_PPM) - SIM_US};
+}
+
+void promises_frame(const struct connection *connection, const void *bytes, size_t length)
+{
+    struct frame frame;
+    struct frame_item items[FRAME_ITEMS_MAX];
+
+    if (frame_decode(bytes, length, &frame, items) != NULL)
+        abort(); /* no cable changes a byte */
+    for (const struct frame_item *item = items; item < items + frame.items; item++) {
+        bool grants = frame.type == FRAME_REPLY && (item->op == FRAME_GRANTED || item->op == FRAME_RENEWED);
+        struct promise *promise;
+
+        if (!grants && (frame.type != FRAME_REQUEST || item->op != FRAME_RELEASE))
+            continue;
+        promise = &promises_lock(connection->node->cluster, item->lock)->promises[connection->server->number];
+        if (grants)
+            promises_grant(connection, item, promise);
+        else if (promise->holder == connection->node && item->term >= promise->term)
+            promise->until = 0;
+    }
+}
+
+static void promises_check_restored(void *context, const struct table_lock_status *status)
+{
+    struct machine *server = context;
+    const struct promise *promise = &promises_lock(server->cluster, status->lock)->promises[server->number];
+
+    if (server->cluster->events->now < promise->until && strcmp(status->holder, promise->holder->name) != 0)
+        judge_fail(server->cluster, "a lock server keeps its word",
+                   "%s starts, and does not know that %s holds %s", server->name, promise->holder->name,
+                   status->lock);
+}
+
+void promises_restored(struct machine *server, const struct table *table)
+{
+    table_walk(table, machine_now(server), NULL, promises_check_restored, server);
+}
+
+static void promises_record(void *context, const struct record *record)
+{
+    const struct machine *server = context;
+
+    if (record->kind == RECORD_LOCK)
+        guard_copy(promises_lock(server->cluster, record->lock)->on_disk[server->number], FRAME_NAME_MAX + 1,
+                   record->node);
+}
+
+void promises_written(struct machine *server)
+{
+    struct record_file file;
+
+    hf_error_free(record_read(server->records.data, server->records.length, promises_record, server, &file));
+}
+
+/* Its leases hold all the same. */
+void promises_disk_lost(struct machine *server)
+{
+    struct promises *promises = server->cluster->promises;
+
+    for (size_t i = 0; i < LOCKS; i++)
+        promises->locks[i].promises[server->number].term = 0;
+    promises->copies[server->number].opening = 0;
+}
+
+void promises_copy(const struct connection *connection, const void *message, const void *answer)
+{
+    struct cluster *cluster = connection->node->cluster;
+    struct hf_reader reader = hf_reader(message, 1 + sizeof(uint64_t));
+    bool opens = hf_get_u8(&reader) == COPY_OPEN;
+    uint64_t number = hf_get_u64(&reader);
+    enum copy_answer said = ((const uint8_t *)answer)[1];
+    unsigned server = connection->server->number;
+
+    if (said != COPY_DONE && said != COPY_BLANK)
+        return;
+    if (opens ? number < cluster->promises->copies[server].opening
+              : connection != cluster->promises->copies[server].writer)
+        judge_fail(cluster, "a copy has one writer", "%s lets %s %s it after a later opening",
+                   connection->server->name, connection->node->name, opens ? "open" : "write");
+    if (opens) {
+        cluster->promises->copies[server].opening = number;
+        cluster->promises->copies[server].writer = connection;
+    }
+}
+
+/* --- holders --- */
+
+static void promises_counted_on(struct machine *machine, struct judged_lock *lock, int64_t local)
+{
+    struct cluster *cluster = machine->cluster;
+    int64_t until = machine_when(machine, local);
+    unsigned covering = 0;
+
+    if (until <= cluster->events->now)
+        return;
+    lock->until = until;
+    for (unsigned i = 0; i < cluster->n_servers; i++)
+        covering += lock->promises[i].holder == machine && lock->promises[i].until >= until;
+    if (covering <= cluster->n_servers / 2)
+        judge_fail(cluster, "a lease is a majority's",
+                   "%s counts on %s for longer than %u of %u servers keep it", machine->name, lock->name,
+                   cluster->n_servers - covering, cluster->n_servers);
+}
+
+static void promises_lock_news(struct machine *machine, const struct guard_lock *news)
+{
+    struct judged_lock *lock = promises_lock(machine->cluster, news->want.lock);
+
+    if (news->state != LEASE_OWNING) {
+        if (lock->owner == machine)
+            lock->until = 0;
+        return;
+    }
+    if (news->until <= machine_now(machine))
+        return;
+    if (news->token < lock->top + (lock->owner != machine || lock->until == 0))
+        judge_fail(machine->cluster, "terms rise", "%s owns %s with token %" PRIu64 " after %" PRIu64,
+                   machine->name, lock->name, news->token, lock->top);
+    lock->top = lock->tokens[machine->number] = news->token;
+    lock->owner = machine;
+    promises_counted_on(machine, lock, news->until);
+}
+
+void promises_news(struct machine *machine, const struct guard_frame *frame)
+{
+    if (frame->type == GUARD_LOCK)
+        promises_lock_news(machine, &frame->lock);
+    for (unsigned i = 0; frame->type == GUARD_TIMES && i < frame->times.count; i++)
+        promises_counted_on(machine, promises_lock(machine->cluster, frame->times.items[i].lock),
+                            frame->times.items[i].until);
+}
+
+uint64_t promises_token(const struct machine *machine, const char *lock)
+{
+    return promises_lock(machine->cluster, lock)->tokens[machine->number];
+}
+
+int cluster_holder(const struct cluster *cluster, const char *name)
+{
+    const struct judged_lock *lock = promises_lock(cluster, name);
+
+    return lock->owner != NULL && lock->until > cluster->events->now ? (int)lock->owner->number : -1;
+}

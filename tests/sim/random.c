@@ -1,0 +1,141 @@
+/* random.c - random runs of whole clusters from the command line; doc/simulation.md. */
+#include <inttypes.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lib/program.h"
+#include "lib/xml.h"
+#include "tests/sim/run.h"
+
+enum { REPLAY_EVERY = 20, SKIP_MOST = 100000 }; /* seeds */
+
+static const char usage_text[] =
+    "usage: random [--seed N] [--runs N] [--only WORDS] [--first] [--no-shrink] [--print] [STORY...]\n"
+    "  --seed N     begin with this seed [1, or the story's]\n"
+    "  --runs N     so many seeds [1]\n"
+    "  --only WORDS only the seeds of such clusters, as a story's first line has it: 'nodes=2 vip=1'\n"
+    "  --first      end with the first run that fails\n"
+    "  --no-shrink  name a failing seed, and do not tell its story\n"
+    "  --print      the logs of all machines\n"
+    "  STORY        a file with what a failing run printed: these faults, in place of random ones\n";
+
+struct campaign {
+    int64_t seed, runs; /* seed 0: not given */
+    const char *only;
+    bool first, no_shrink, print;
+    uint64_t passed, failed, replayed, faults, acknowledged;
+    int64_t slowest_ms;
+};
+
+static bool random_goes_on(const struct campaign *campaign, int64_t done)
+{
+    return done < campaign->runs && !(campaign->first && campaign->failed > 0);
+}
+
+static void random_judge(struct campaign *campaign, struct plan *plan, struct verdict verdict)
+{
+    if (verdict.rule == NULL && plan->seed % REPLAY_EVERY == 0) {
+        campaign->replayed++;
+        if (!cib_digest_equal(run_plan(plan, false).trace, verdict.trace))
+            verdict = (struct verdict){.rule = "seeds replay", .text = "two runs of it differ"};
+    }
+    campaign->faults += plan->count;
+    campaign->acknowledged += verdict.acknowledged;
+    if (verdict.rule == NULL) {
+        campaign->passed++;
+        if (verdict.well_after_ms > campaign->slowest_ms)
+            campaign->slowest_ms = verdict.well_after_ms;
+        return;
+    }
+    campaign->failed++;
+    printf("FAIL seed %" PRId64 ", %zu faults: %s\n", plan->seed, plan->count, verdict.text);
+    if (!campaign->no_shrink && !campaign->print) {
+        verdict = shrink(plan, verdict);
+        plan_print(plan, stdout);
+        printf("# %s\n\n", verdict.text);
+    }
+    fflush(stdout);
+}
+
+static bool random_is_wanted(const struct campaign *campaign, int64_t seed)
+{
+    struct plan plan;
+
+    plots_begin(seed, &plan);
+    return plan_is(&plan, campaign->only);
+}
+
+static struct hf_error *random_seeds(struct campaign *campaign)
+{
+    int64_t seed = campaign->seed != 0 ? campaign->seed : 1;
+    struct plan plan;
+
+    for (int64_t i = 0; random_goes_on(campaign, i); i++, seed++) {
+        for (int skipped = 0; !random_is_wanted(campaign, seed); skipped++, seed++)
+            if (skipped == SKIP_MOST)
+                return hf_error_new(HF_USAGE, "--only: no cluster has '%s'", campaign->only);
+        random_judge(campaign, &plan, run_seed(seed, &plan, campaign->print));
+    }
+    return NULL;
+}
+
+static struct hf_error *random_story(struct campaign *campaign, const char *path)
+{
+    struct plan story;
+    struct hf_error *error = plan_read(path, &story);
+
+    printf("%s\n", path);
+    for (int64_t i = 0; error == NULL && random_goes_on(campaign, i); i++) {
+        struct plan plan = story;
+
+        plan.seed = (campaign->seed != 0 ? campaign->seed : story.seed) + i;
+        random_judge(campaign, &plan, run_plan(&plan, campaign->print));
+    }
+    return error;
+}
+
+static void random_report(const struct campaign *campaign)
+{
+    double ms = (double)clock() * 1000 / CLOCKS_PER_SEC;
+
+    printf("%" PRIu64 " faults, %" PRIu64
+           " changes acknowledged, well again within %.1f s; %.1f ms of processor time a run\n",
+           campaign->faults, campaign->acknowledged, (double)campaign->slowest_ms / 1000,
+           ms / (double)(campaign->passed + campaign->failed + campaign->replayed));
+    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", campaign->passed, campaign->failed);
+}
+
+int main(int argc, char **argv)
+{
+    struct campaign campaign = {.only = ""};
+    const char *seed = "0", *runs = "1";
+    const struct hf_option known[] = {
+        {.name = "seed", .text = &seed},
+        {.name = "runs", .text = &runs},
+        {.name = "only", .text = &campaign.only},
+        {.name = "first", .flag = &campaign.first},
+        {.name = "no-shrink", .flag = &campaign.no_shrink},
+        {.name = "print", .flag = &campaign.print},
+    };
+    const struct hf_program program = {.name = "random",
+                                       .usage = usage_text,
+                                       .options = known,
+                                       .option_count = HF_ARRAY_LENGTH(known),
+                                       .words = HF_WORDS_AMONG};
+    int status = hf_program_options(&program, argc, argv);
+    struct hf_error *error = NULL;
+
+    if (status >= 0)
+        return status;
+    hf_xml_init();
+    if (!hf_parse_int64(seed, &campaign.seed) || !hf_parse_int64(runs, &campaign.runs) || campaign.runs < 1)
+        error = hf_error_new(HF_USAGE, "--seed and --runs: expected numbers from 1 on");
+    else if (optind == argc)
+        error = random_seeds(&campaign);
+    for (int i = optind; error == NULL && i < argc; i++)
+        error = random_story(&campaign, argv[i]);
+    if (error != NULL)
+        return hf_program_fail(program.name, error);
+    random_report(&campaign);
+    return campaign.failed > 0;
+}

@@ -1,0 +1,157 @@
+/* run.c - see run.h. */
+#include "tests/sim/run.h"
+
+#include <string.h>
+
+#include "lib/xml.h"
+#include "tests/sim/judge.h"
+
+enum {
+    LOOK_MS = 500,
+    WELL_WITHIN_MS = 90000,
+    WELL_FOR_MS = 2000,
+    WATCHDOG_MS = 2000,
+    OPERATOR_MS = 20000, /* after the faults, until a person looks at a stop that failed */
+};
+
+static struct cluster *run_set_up(const struct plan *plan, bool print)
+{
+    HF_CLEANUP(hf_freep) char *configuration = load_configuration(plan);
+
+    return cluster_new(&(struct cluster_options){
+        .nodes = (unsigned)plan->nodes,
+        .seed = (uint64_t)plan->seed,
+        .configuration = configuration,
+        .resources = load_exclusive,
+        .vips = load_vips,
+        .always = true,
+        .unprotected = plan->protection == PROTECTION_NONE,
+        .vips_may_overlap = plan->right == RIGHT_QUORUM,
+        .locks = plan->right == RIGHT_SERVERS,
+        .arranges = plan->right == RIGHT_ARRANGED,
+        .majority = plan->nodes > 2,
+        .lease_ms = (uint32_t)plan->lease_ms,
+        .watchdog_ms = plan->protection == PROTECTION_WATCHDOG ? WATCHDOG_MS : 0,
+        .token_ms = plan->token_ms,
+        .print = print,
+    });
+}
+
+/* Drawing does not touch the cluster: the run is the same without it. */
+static void run_faults(struct cluster *cluster, struct plan *plan, struct plotter *plotter)
+{
+    int64_t draw_at = plotter == NULL ? INT64_MAX : PLAN_BEGIN_MS;
+
+    for (int64_t now; (now = world_now(cluster->world)) < PLAN_END_MS && cluster->rule == NULL;) {
+        int64_t next = faults_next(plan, now), look_at = now - now % LOOK_MS + LOOK_MS;
+
+        next = look_at < next ? look_at : next;
+        if (draw_at < next) {
+            cluster_elapse(cluster, draw_at > now ? draw_at - now : 0);
+            draw_at = plots_draw(plotter, plan, cluster);
+        } else {
+            cluster_elapse(cluster, next - now);
+            faults_apply(cluster, plan);
+        }
+    }
+}
+
+/* --- getting well --- */
+
+static bool run_agree(const struct node *one, const struct node *other)
+{
+    const struct cib_document *a = cib_replica_document(node_replica(one)),
+                              *b = cib_replica_document(node_replica(other));
+
+    return cib_digest_equal(cib_document_configuration_digest(a), cib_document_configuration_digest(b)) &&
+           cib_digest_equal(cib_document_status_digest(a), cib_document_status_digest(b));
+}
+
+/* The rule that is broken if it stays so, and by what; NULL: all is well. */
+static const char *run_ailment(const struct cluster *cluster, const struct plan *plan, const char **what)
+{
+    for (const struct machine *machine = cluster->machines; machine < cluster->machines + plan->nodes;
+         machine++) {
+        *what = machine->name;
+        if (daemon_node(machine) == NULL || !daemon_knows_all(machine) ||
+            !cib_replica_open(node_replica(daemon_node(machine))))
+            return "all are members with quorum again";
+        if (!run_agree(daemon_node(machine), daemon_node(cluster->machines)))
+            return "digests are equal again";
+    }
+    *what = load_missing(cluster, plan);
+    if (*what != NULL)
+        return "everything runs again, once";
+    *what = "the coordinator";
+    return cluster_is_settled(cluster) ? NULL : "the cluster comes to rest";
+}
+
+/* An operator ends each standby and maintenance, until that is acknowledged; from which fault on it is not.
+ */
+static size_t run_take_back(struct cluster *cluster, const struct plan *plan, size_t from)
+{
+    for (; from < plan->count; from++) {
+        HF_CLEANUP(hf_freep) char *request = faults_request(&plan->faults[from], false);
+
+        if (request != NULL && cluster_request(cluster, 0, request, LOOK_MS) != HF_OK)
+            break;
+    }
+    return from;
+}
+
+static int64_t run_recovery(struct cluster *cluster, const struct plan *plan)
+{
+    const char *rule = NULL, *what = "";
+    int64_t ill_at = 0, since = 0;
+    size_t taken_back = 0;
+
+    while (cluster->rule == NULL && since < ill_at + WELL_FOR_MS) {
+        taken_back = run_take_back(cluster, plan, taken_back);
+        if (since >= OPERATOR_MS && cluster->failed_stops > 0 &&
+            cluster_request(cluster, 0, "<cleanup/>", LOOK_MS) == HF_OK)
+            cluster->failed_stops = 0;
+        cluster_elapse(cluster, LOOK_MS);
+        faults_apply(cluster, plan);
+        since = world_now(cluster->world) - PLAN_END_MS;
+        rule = run_ailment(cluster, plan, &what);
+        ill_at = rule != NULL ? since : ill_at;
+        if (ill_at >= WELL_WITHIN_MS)
+            judge_fail(cluster, rule, "not %s, %d s after the last fault", what, WELL_WITHIN_MS / 1000);
+    }
+    if (cluster->rule == NULL)
+        ledger_check(cluster->machines, true);
+    return ill_at;
+}
+
+static struct verdict run(struct plan *plan, struct plotter *plotter, bool print)
+{
+    struct cluster *cluster = run_set_up(plan, print);
+    struct verdict verdict = {0};
+
+    run_faults(cluster, plan, plotter);
+    verdict.well_after_ms = run_recovery(cluster, plan);
+    verdict.rule = cluster->rule;
+    verdict.trace = world_trace(cluster->world);
+    verdict.acknowledged = ledger_acknowledged(cluster);
+    snprintf(verdict.text, sizeof(verdict.text), "%.*s", (int)strcspn(cluster_wrong(cluster), "\n"),
+             cluster_wrong(cluster));
+    if (print && verdict.rule != NULL && cluster_cib(cluster, 0) != NULL) {
+        HF_CLEANUP(hf_freep) char *cib = hf_xml_text(cluster_cib(cluster, 0), true);
+
+        puts(cib);
+    }
+    cluster_free(cluster);
+    return verdict;
+}
+
+struct verdict run_seed(int64_t seed, struct plan *plan, bool print)
+{
+    struct plotter plotter = plots_begin(seed, plan);
+
+    return run(plan, &plotter, print);
+}
+
+struct verdict run_plan(struct plan *plan, bool print)
+{
+    return run(plan, NULL, print);
+}

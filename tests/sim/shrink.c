@@ -1,0 +1,62 @@
+/* shrink.c - the fewest faults that break the same rule.
+ *
+ * Without one fault every later delay is drawn otherwise, and a race may go the other way although that fault
+ * had no part in it.  So a smaller plan is given a few seeds. */
+#include <string.h>
+
+#include "tests/sim/run.h"
+
+enum { SEEDS = 3 };
+
+/* The smaller plan takes the place of the other if it fails in the same way. */
+static bool shrink_try(struct plan *plan, struct plan *smaller, int seeds, struct verdict *verdict)
+{
+    for (; seeds > 0; seeds--, smaller->seed++) {
+        struct verdict again = run_plan(smaller, false);
+
+        if (again.rule != NULL && strcmp(again.rule, verdict->rule) == 0) {
+            *plan = *smaller;
+            *verdict = again;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Tries without each stretch of so many faults, the last first; whether any went. */
+static bool shrink_faults(struct plan *plan, size_t stretch, struct verdict *verdict)
+{
+    bool shrunk = false;
+
+    for (size_t end = plan->count; end >= stretch; end -= stretch) {
+        struct plan smaller = *plan;
+
+        memmove(&smaller.faults[end - stretch], &smaller.faults[end],
+                (smaller.count - end) * sizeof(struct fault));
+        smaller.count -= stretch;
+        shrunk |= shrink_try(plan, &smaller, stretch == 1 ? SEEDS : 1, verdict);
+    }
+    return shrunk;
+}
+
+static bool shrink_load(struct plan *plan, struct verdict *verdict)
+{
+    bool shrunk = false;
+
+    for (size_t load = 0; load < LOADS; load++) {
+        struct plan smaller = *plan;
+
+        smaller.load[load] = 0;
+        shrunk |= plan->load[load] != 0 && shrink_try(plan, &smaller, SEEDS, verdict);
+    }
+    return shrunk;
+}
+
+struct verdict shrink(struct plan *plan, struct verdict verdict)
+{
+    for (size_t stretch = plan->count / 2; stretch > 1; stretch /= 2)
+        shrink_faults(plan, stretch, &verdict);
+    while (shrink_load(plan, &verdict) || shrink_faults(plan, 1, &verdict))
+        continue;
+    return verdict;
+}
