@@ -478,10 +478,12 @@ static void search(struct node *node, const struct started *started, bool silent
     node->looking->silent = silent;
 }
 
+/* A silent search of an earlier daemon does not count: nobody acts on what it found. */
 static bool is_among(const struct operation_result *entries, size_t count, const char *resource)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(entries[i].op.resource, resource) == 0)
+        if (strcmp(entries[i].op.resource, resource) == 0 &&
+            (executor_records(&entries[i]) || has_no_agent(&entries[i])))
             return true;
     return false;
 }
