@@ -126,7 +126,7 @@ static void lose_power(struct world *world, struct disk *disk)
     if (disk->in_progress > 0 && !disk->writes[0].snapshot && !disk->gap && !disk->full) {
         encode_batch(disk, &batch);
         batch.length = world_random(world, batch.length + 1);
-        for (size_t i = 0; i < batch.length; i++)
+        for (size_t i = 0; batch.data != NULL && i < batch.length; i++)
             if (world_chance(world, 1))
                 batch.data[i] = (char)world_random(world, 256);
         hf_buf_add(&disk->log, batch.data, batch.length);
