@@ -5,11 +5,12 @@ share=${HOLDFAST_LAB_DIR:-/tmp/holdfast-lab}/$LAB/share
 
 vip_lab() { # LAB-UP-OPTION...: the lab, with the VIP owned by one
     lab up --nodes 2 --arbiter "$@" || return 1
-    order_vip n1 && order_vip n2 && on n1 holdfast-vip promote web && await 20 healthy
+    order_vip n1 && order_vip n2 && await 20 healthy
 }
 
 order_vip() { # NODE, which may be booting still
-    await 30 on "$1" holdfast-vip start web nic=eth0 "ip=$vip/24" >/dev/null
+    await 30 on "$1" holdfast-vip start web nic=eth0 "ip=$vip/24" >/dev/null || return 1
+    on "$1" holdfast-vip --timeout 1 promote web 2>/dev/null || : # refused while the other has it; it stays in the queue
 }
 
 guard_says() { on "$1" holdfast-guard --status 2>/dev/null; }
