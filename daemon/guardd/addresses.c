@@ -246,7 +246,7 @@ static int64_t entry_announce_at(const struct entry *entry)
 {
     size_t done = HF_ARRAY_LENGTH(announce_after) - entry->announcements_left;
 
-    return entry->announcements_left == 0 ? NEVER : entry->put_back_at + announce_after[done] * MS;
+    return done >= HF_ARRAY_LENGTH(announce_after) ? NEVER : entry->put_back_at + announce_after[done] * MS;
 }
 
 /* --- updates --- */

@@ -1,6 +1,7 @@
 /* link.c - see link.h. */
 #include "daemon/guardd/link.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -257,6 +258,7 @@ static bool take_frames(struct link *link, int64_t now)
     uint64_t generation = link->generation;
     size_t at = 0;
 
+    assert(link->input != NULL);
     for (;;) {
         int size = frame_size(link->input + at, link->input_length - at);
 
@@ -277,8 +279,6 @@ static bool take_frames(struct link *link, int64_t now)
             return false;
         at += (size_t)size;
     }
-    if (at == 0)
-        return true;
     link->input_length -= at;
     memmove(link->input, link->input + at, link->input_length);
     return true;
