@@ -131,6 +131,7 @@ void planning_run(struct node *node)
         .utc_offset = node->utc_offset,
         .transition_id = ++node->transition,
         .under_way = true,
+        .probes_first = true,
         .frozen = quorum_is_blind(node),
         .steady = recovery_trying(controller->recovery),
     };

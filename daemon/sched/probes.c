@@ -71,6 +71,10 @@ static bool probe_primitive(struct run *run, struct resource *rsc, struct node *
     ordering.flags = AR_ORDERED;
     ordering.then_task = TASK_RELOAD;
     sc_ordering(run, ordering);
+    /* Not of a remote node: its connection may itself wait for the promotion. */
+    ordering.then_task = TASK_PROMOTE;
+    if (run->input->probes_first && (then->flags & RSC_PROMOTABLE) && !node->remote)
+        sc_ordering(run, ordering);
     return true;
 }
 
