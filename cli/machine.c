@@ -142,7 +142,7 @@ static void remove_secrets(struct session *session, struct hf_buf *text)
 void machine_report(struct session *session, struct hf_buf *out)
 {
     static const char *const files[] = {"/etc/os-release", "/proc/loadavg", "/etc/corosync/corosync.conf",
-                                        HF_SYSCONFDIR "/holdfast/guard.conf", ARBITER_CONFIG};
+                                        (HF_SYSCONFDIR "/holdfast/guard.conf"), ARBITER_CONFIG};
 
     hf_buf_printf(out, "==> version <==\nholdfast %s\n", HF_VERSION);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(files); i++)

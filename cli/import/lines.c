@@ -216,6 +216,7 @@ static bool take_definition(struct reader *reader, const char *line)
     const char *value = line + 1 + length;
     struct definition *definition;
     size_t size;
+    bool more;
 
     if (length == 0 || *value != '=')
         return false;
@@ -223,8 +224,9 @@ static bool take_definition(struct reader *reader, const char *line)
     value += strspn(value, " \t");
     size = strlen(value);
     definition = define(reader, hf_arena_strndup(reader->arena, line + 1, length));
-    reader->open = size > 0 && value[size - 1] == '\\' ? definition : NULL;
-    definition->value = hf_arena_strndup(reader->arena, value, reader->open != NULL ? size - 1 : size);
+    more = size > 0 && value[size - 1] == '\\';
+    reader->open = more ? definition : NULL;
+    definition->value = hf_arena_strndup(reader->arena, value, more ? size - 1 : size);
     put_line(reader, line, IMPORT_DONE, "a definition: it is where it is named");
     return true;
 }
