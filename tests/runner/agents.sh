@@ -104,6 +104,7 @@ check "stop" call "lsb:$dir/script" stop
 equal "a service that is only a script is that script" 7 "$(call "service:$dir/script" monitor | field rc)"
 
 story "a runner that is killed while an agent runs"
+mkdir -p /run/holdfast # where a runner notes its agents; one with the usual socket makes it
 mkdir -p "$dir/ocf/resource.d/heartbeat"
 cat >"$dir/ocf/resource.d/heartbeat/Dummy" <<EOS
 #!/bin/sh
