@@ -1,10 +1,12 @@
 /* report.c - see report.h. */
 #include "daemon/guardd/report.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <qb/qbloop.h>
 #include <stdio.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "lib/writer.h"
 
@@ -54,7 +56,7 @@ static void status_copy(struct guard_status *copy, const struct guard_status *st
         copy->addresses[i] = status->addresses[i];
 }
 
-struct hf_error *guard_ask(const char *socket, int timeout_ms, struct guard_status *status)
+static struct hf_error *report_ask(const char *socket, int timeout_ms, struct guard_status *status)
 {
     static const struct guard_client_hooks hooks = {.attached = on_attached};
     const struct guard_client_settings settings = {.socket = socket, .observer = true};
@@ -77,6 +79,15 @@ struct hf_error *guard_ask(const char *socket, int timeout_ms, struct guard_stat
                         "holdfast-guard did not answer at %s within %d ms: is it running (systemctl status "
                         "holdfast-guard), and are you root?",
                         socket == NULL ? GUARD_SOCKET : socket, timeout_ms);
+}
+
+struct hf_error *guard_ask(const char *socket, int timeout_ms, struct guard_status *status)
+{
+    bool barred = access(socket == NULL ? GUARD_SOCKET : socket, W_OK) != 0 && errno == EACCES;
+
+    *status = (struct guard_status){0};
+    return barred ? hf_error_new(HF_FAILED, "only root may ask holdfast-guard")
+                  : report_ask(socket, timeout_ms, status);
 }
 
 /* --- telling --- */
