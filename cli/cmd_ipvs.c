@@ -12,6 +12,7 @@
 #include "cli/balancers.h"
 #include "cli/command.h"
 #include "cli/hosts.h"
+#include "cli/resources.h"
 #include "daemon/sched/history.h"
 #include "lib/balancer.h"
 #include "lib/xml.h"
@@ -283,16 +284,34 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
 
 /* --- status --- */
 
+static bool shows_service(void *cib, const char *id)
+{
+    const xmlNode *service = resource_in(cib, id);
+
+    return *balancer_parameter(service, "service") != '\0' &&
+           *balancer_parameter(service, "real_servers") != '\0';
+}
+
+/* holdfast-checkd knows nothing of ACLs. */
+static struct hf_error *write_status(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = geteuid() == 0 ? NULL : session_fresh(session, &cib);
+
+    return error != NULL ? error
+                         : ipvs_write_status(session->writer, cib != NULL ? shows_service : NULL, cib);
+}
+
 static struct hf_error *run_status(struct session *session, int argc, char **argv)
 {
     struct hf_error *error;
 
     if (argc == 1)
-        return ipvs_write_status(session->writer);
+        return write_status(session);
     if (strcmp(argv[1], "--watch") != 0)
         return hf_error_new(HF_USAGE, "found '%s', expected --watch or nothing", argv[1]);
     do {
-        error = ipvs_write_status(session->writer);
+        error = write_status(session);
         if (error == NULL && session->interactive)
             fputs("\033[H\033[2J", stdout);
         if (error == NULL)

@@ -66,6 +66,7 @@ struct director {
     char *refused;
     char *offered; /* by the kernel: offer.h */
     struct repairs repairs;
+    int64_t plans;
 };
 
 static int64_t now_ms(void)
@@ -138,6 +139,7 @@ static void plan(struct director *director, struct served *served)
 
     if (!director->known)
         return;
+    director->plans++;
     served->pool->epoch = epoch_ms() - now;
     pool_plan(served->pool, is, now, &wanted);
     make(director, &wanted);
@@ -548,7 +550,7 @@ struct hf_error *director_load(struct director *director)
         serve(director, &statements);
         remove_old(director);
         remember(director);
-        for (size_t i = 0; i < director->count; i++)
+        for (size_t i = 0; i < statements.count; i++)
             if (!statements.at[i].unchanged)
                 plan(director, &director->served[i]);
         kernel_read(director->kernel); /* all are planned with what that finds */
@@ -610,6 +612,11 @@ static void put_server(struct hf_buf *out, const struct pool *pool, const struct
     hf_buf_puts(out, "reason='");
     hf_buf_xml(out, member_reason(member));
     hf_buf_puts(out, "'/>");
+}
+
+int64_t director_plans(const struct director *director)
+{
+    return director->plans;
 }
 
 bool director_is_idle(const struct director *director)

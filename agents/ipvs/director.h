@@ -23,6 +23,8 @@ struct hf_error *director_load(struct director *director) HF_MUST_CHECK;
 /* Calls ready once the kernel has what is wanted: NULL, or what it refused.  One at a time. */
 void director_settle(struct director *director, void (*ready)(void *context, const char *refused),
                      void *context);
+/* How often a service was planned: while that stays, no server has another state or weight. */
+int64_t director_plans(const struct director *director);
 /* There is no statement: nothing to do. */
 bool director_is_idle(const struct director *director);
 /* Somebody is being told of what changed. */

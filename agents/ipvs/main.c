@@ -114,6 +114,21 @@ static void on_counted(void *context)
     daemon->asking_count = 0;
 }
 
+/* For holdfast-webd, which asks many times a second: the kernel is not read, and nothing is said twice. */
+static void answer_if_changed(struct daemon *daemon, uint64_t client, const char *after)
+{
+    HF_CLEANUP(hf_freep) char *status = NULL, *content = NULL;
+    int64_t plans = director_plans(daemon->director), known;
+
+    if (hf_parse_int64(after, &known) && known == plans) {
+        answer(daemon, client, HF_OK, "", "<unchanged/>");
+        return;
+    }
+    status = director_status(daemon->director, NULL);
+    content = hf_asprintf("<plan number='%lld'/>%s", (long long)plans, status);
+    answer(daemon, client, HF_OK, "", content);
+}
+
 static void on_request(void *context, uint64_t client, const char *user, const char *request, size_t length)
 {
     struct daemon *daemon = context;
@@ -128,6 +143,8 @@ static void on_request(void *context, uint64_t client, const char *user, const c
         HF_CLEANUP(hf_freep) char *status = director_status(daemon->director, hf_xml_get(root, "resource"));
 
         answer(daemon, client, HF_OK, "", status);
+    } else if (root != NULL && hf_xml_is(root, "status") && hf_xml_get(root, "after") != NULL) {
+        answer_if_changed(daemon, client, hf_xml_get(root, "after"));
     } else if (root != NULL && hf_xml_is(root, "status")) {
         hf_grow(&daemon->asking, &daemon->asking_capacity, daemon->asking_count + 1, sizeof(*daemon->asking));
         daemon->asking[daemon->asking_count++] = client;
@@ -214,7 +231,7 @@ static void show(struct hf_writer *writer)
 static struct hf_error *run_status(bool json)
 {
     struct hf_writer *writer = hf_writer_new(json ? HF_WRITER_JSON : HF_WRITER_TEXT);
-    struct hf_error *error = ipvs_write_status(writer);
+    struct hf_error *error = ipvs_write_status(writer, NULL, NULL);
 
     if (error == NULL)
         show(writer);
