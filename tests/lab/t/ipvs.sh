@@ -4,31 +4,11 @@
 #
 # What the kernel does with clients is in tests/ipvs; this kernel may have no IPVS, so its table is kept by a stand-in.
 . "$(dirname "$0")/../stories.sh"
-kernel=$HOLDFAST_SHARED/balancer/fakeipvs.c
-[ -e "$kernel" ] || { skip "a balanced service in a cluster" "needs balancer/fakeipvs.c in $HOLDFAST_SHARED"; finish; }
+. "$top/tests/lab/balancer.sh"
 
-# A descriptor that is closed is no netlink socket any more.
-gcc -w -O2 -shared -fPIC -o "$scratch/kernel.so" -x c - -ldl <<C || { fail "the stand-in is built"; finish; }
-#include "$kernel"
-int close(int fd)
-{
-    static int (*real_close)(int);
-    if (!real_close) real_close = dlsym(RTLD_NEXT, "close");
-    if (fd >= 0 && fd < MAX_FD) other_end[fd] = 0;
-    return real_close(fd);
-}
-C
 node_of() { # NODE: its balancer talks to the stand-in, and alerts go into a file
-    put "$1" /var/lib/kernel.so <"$scratch/kernel.so"
-    on "$1" sh -s <<'SH'
+    stand_in_for_ipvs "$1" && on "$1" sh -s <<'SH'
 program() { cat >"$1" && chmod 755 "$1"; }
-program /usr/local/sbin/holdfast-checkd <<'X'
-#!/bin/sh
-LD_PRELOAD=/var/lib/kernel.so exec /usr/sbin/holdfast-checkd "$@"
-X
-program /usr/local/sbin/modprobe <<'X'
-#!/bin/sh
-X
 mkdir -p /var/lib/alerts /var/log/alerts
 chown hacluster /var/log/alerts
 program /var/lib/alerts/told <<'X'
@@ -43,15 +23,12 @@ state() { # NODE SERVER STATE
 }
 told() { for n in n1 n2; do on $n cat /var/log/alerts/told 2>/dev/null; done | grep -cE "$1"; }
 told_of() { [ "$(told "$1")" -gt 0 ]; }
-one=10.77.0.221 two=10.77.0.222
 
 story "two nodes, two servers, and three lines"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
 for n in n1 n2; do check "a stand-in for the kernel on $n" node_of $n; done
-put client /root/traffic.py <"$top/tests/ipvs/traffic.py"
-on client sh -c "ip address add $one/24 dev eth0; ip address add $two/24 dev eth0; mkdir -p /root/dead; cd /root
-    setsid python3 traffic.py serve $one $two </dev/null >/dev/null 2>&1 &"
+real_servers
 check "no fencing here" hf n1 configure property stonith-enabled=false
 check "an alert" hf n1 configure alert told /var/lib/alerts/told
 check "the VIP" hf n1 --wait=60 configure vip $vip/24
