@@ -44,6 +44,7 @@ include agents/ipvs/module.am
 include fence/module.am
 include cli/module.am
 include setup/module.am
+include web/module.am
 include debian/module.am
 include doc/module.am
 include tests/module.am
@@ -55,5 +56,5 @@ dist-hook:
 
 # For programs that read the sources as the compiler does (tests/lint).
 compile-flags:
-	@printf '%s\n' $(DEFS) $(DEFAULT_INCLUDES) $(AM_CPPFLAGS) $(CPPFLAGS) $(SYSTEMD_CFLAGS) $(NL_CFLAGS) -std=gnu11
+	@printf '%s\n' $(DEFS) $(DEFAULT_INCLUDES) $(AM_CPPFLAGS) $(CPPFLAGS) $(SYSTEMD_CFLAGS) $(NL_CFLAGS) $(WEB_CPPFLAGS) -std=gnu11
 .PHONY: compile-flags

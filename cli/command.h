@@ -54,7 +54,7 @@ struct command_area {
 
 extern const struct command_area area_main, area_configure, area_resource, area_node, area_cluster, area_ra,
     area_fence, area_arbiter, area_lock_key, area_cib, area_history, area_corosync, area_site,
-    area_maintenance, area_ipvs, area_haproxy;
+    area_maintenance, area_ipvs, area_haproxy, area_web;
 
 /* All areas, area_main first. */
 const struct command_area *const *command_areas(size_t *count);
@@ -94,6 +94,7 @@ command_function run_import_foreign; /* cmd_import.c */
 command_function run_export;         /* cmd_export.c */
 command_function run_tools;          /* cmd_tools.c */
 command_function run_setup, run_join, run_leave, run_replace, run_move_arbiter, run_address, run_rekey; /* cmd_setup.c */
+command_function run_endpoints;  /* cmd_web.c */
 command_function run_metrics;    /* cmd_metrics.c */
 command_function run_backup, run_restore; /* cmd_backup.c */
 command_function run_load_files;     /* `resource reload', cmd_haproxy.c */

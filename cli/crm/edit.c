@@ -915,6 +915,11 @@ struct hf_error *crm_edit_delete(struct crm_edit *edit, char *const *ids, size_t
     return NULL;
 }
 
+void crm_edit_remove(struct crm_edit *edit, xmlNode *element)
+{
+    drop(edit, element);
+}
+
 /* --- rename --- */
 
 static void rename_device(xmlNode *level, const char *from, const char *to)

@@ -43,6 +43,8 @@ struct hf_error *crm_edit_apply_all(struct crm_edit *edit, struct crm_statements
                                     enum crm_mode mode) HF_MUST_CHECK;
 /* Deletes objects by id (nodes also by name), in any order.  A container's members stay. */
 struct hf_error *crm_edit_delete(struct crm_edit *edit, char *const *ids, size_t count) HF_MUST_CHECK;
+/* Takes out any element, with what is in it, whatever refers to that. */
+void crm_edit_remove(struct crm_edit *edit, xmlNode *element);
 struct hf_error *crm_edit_rename(struct crm_edit *edit, const char *from, const char *to) HF_MUST_CHECK;
 /* Resolves $id-ref= and checks that every reference of the edit leads somewhere.  To be called once at the
  * end. */

@@ -35,6 +35,16 @@ table() {
 2 json replace n1
 2 json address 192.0.2.1
 2 json rekey
+2 json endpoints
+2 json web on
+2 json web off
+2 json web status
+0 json web token deploy operate --for 90d
+2 json web token deploy king
+0 json web tokens
+3 json web revoke deploy
+0 none web zone east 10.0.1.0/24 fd00:1::/64
+2 json web zone east 10.0.1.0/33
 2 json metrics --listen nowhere
 0 json status --brief
 0 json history info
@@ -272,7 +282,7 @@ done < <(table)
 
 # Whether each command has its line.
 table | sed 's/^[0-9]* [a-z]* //; s/^--force //' >commands
-for area in "" configure resource node cluster cib history corosync site maintenance fence ra arbiter lock-key; do
+for area in "" configure resource node cluster cib history corosync site maintenance fence ra arbiter lock-key web; do
     for name in $("$program" help $area --json | sed -n 's/^ *"name": "\(.*\)",$/\1/p'); do
         grep -qE -- "^${area:+$area }$name( |\$)" commands && continue
         # Without an area, areas are listed too.

@@ -1,0 +1,58 @@
+/* http.h - libmicrohttpd on libqb's loop: whole requests in, answers now or later, and the limits of both. */
+#ifndef WEB_HTTP_H
+#define WEB_HTTP_H
+
+#include <microhttpd.h>
+#include <netinet/in.h>
+#include <qb/qbloop.h>
+
+#include "lib/buf.h"
+#include "web/core/json.h"
+
+#define HTTP_HTML "text/html; charset=utf-8"
+#define HTTP_JSON "application/json"
+
+/* Lives until it is answered, also if its client goes meanwhile. */
+struct request {
+    const char *method, *path;
+    struct in6_addr from;
+    json_t *parameters; /* of the query and the body */
+};
+
+struct http_spec {
+    qb_loop_t *loop;
+    int listener;
+    const char *certificate, *key; /* PEM; NULL: no TLS */
+    void (*handle)(void *context, struct request *request);
+    void *context;
+};
+
+struct http;
+
+struct hf_error *http_start(const struct http_spec *spec, struct http **http) HF_MUST_CHECK;
+/* Once a second: ends connections that bring no whole request. */
+void http_tick(struct http *http, int64_t now);
+
+/* NULL if there is none. */
+const char *request_header(const struct request *request, const char *name);
+const char *request_cookie(const struct request *request, const char *name);
+/* Whether the client has hung up; it still has to be answered. */
+bool request_is_abandoned(const struct request *request);
+
+/* The caller's, to add headers to and to answer any number of requests with. */
+struct MHD_Response *response_new(const char *type, const char *body);
+struct MHD_Response *response_json(const json_t *value);
+/* The body is an error as `holdfast --json' prints it; takes error. */
+struct MHD_Response *response_error(struct hf_error *error);
+
+void request_share(struct request *request, unsigned status, struct MHD_Response *response);
+/* The same; takes response. */
+void request_answer(struct request *request, unsigned status, struct MHD_Response *response);
+
+/* Answers with server-sent events; the request lives until gone is called. */
+void request_stream(struct request *request, void (*gone)(void *context), void *context);
+/* Sends one event, data without a line end.  False, and nothing is sent, while the client has not taken the
+ * last one. */
+bool request_event(struct request *request, const char *event, const char *data);
+
+#endif

@@ -1,0 +1,113 @@
+// page.js - keeps the overview live, and shows the pages behind its links above it.  All markup is the server's, which
+// has escaped it; without this script the same pages are simply loaded.  Types are checked by tests/lint.
+
+const SILENT_MS = 4000; // the server speaks each second
+
+/** @param {string} selector */
+const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
+const main = find("main");
+const link = find("#link");
+const dialog = document.body.appendChild(document.createElement("dialog"));
+
+/**
+ * Makes the children of `old` like those of `wanted`, and touches only what differs: focus, selection and scrolling stay.
+ * @param {Node} old
+ * @param {Node} wanted
+ */
+function patch(old, wanted) {
+  const children = Array.from(wanted.childNodes);
+  children.forEach((child, at) => {
+    const there = old.childNodes[at];
+    if (there === undefined) old.appendChild(child);
+    else if (!there.cloneNode().isEqualNode(child.cloneNode())) there.replaceWith(child);
+    else if (!there.isEqualNode(child)) patch(there, child);
+  });
+  while (old.childNodes.length > children.length) old.lastChild?.remove();
+}
+
+/** @param {string} markup */
+function show(markup) {
+  const template = document.createElement("template");
+  const cell = document.activeElement?.closest("td, th");
+  template.innerHTML = markup;
+  patch(main, template.content);
+  if (document.activeElement === document.body) cell?.querySelector("a")?.focus(); // "drain" has become "ready"
+  document.title = `${find("#verdict h1").textContent} · Holdfast`;
+}
+
+// --- the stream ---
+
+let heard = new Date();
+
+/** @param {boolean} live */
+function tell(live) {
+  const text = live ? "live" : `no word from this node since ${heard.toLocaleTimeString()}: try another`;
+  if (live) heard = new Date();
+  if (link.textContent !== text) link.textContent = text;
+  link.className = live ? "state ok" : "state bad";
+  document.body.classList.toggle("stale", !live);
+}
+
+// A node that loses its power closes no connection: silence is the sign.
+function follow() {
+  const events = new EventSource("/events");
+  const giveUp = () => {
+    events.close();
+    tell(false);
+    follow();
+  };
+  let timer = setTimeout(giveUp, 2 * SILENT_MS);
+  const hear = () => {
+    clearTimeout(timer);
+    timer = setTimeout(giveUp, SILENT_MS);
+    tell(true);
+  };
+  events.addEventListener("alive", hear);
+  events.addEventListener("page", (event) => {
+    show(event.data);
+    hear();
+  });
+  events.addEventListener("login", () => {
+    events.close();
+    location.assign("/");
+  });
+}
+
+// --- dialogs ---
+
+/** @param {Promise<Response>} asked */
+async function present(asked) {
+  try {
+    const response = await asked;
+    if (response.type === "opaqueredirect") return dialog.close(); // done: the overview shows what comes of it
+    const content = new DOMParser().parseFromString(await response.text(), "text/html").querySelector("main");
+    dialog.replaceChildren(...(content?.childNodes ?? [`The node answers: ${response.status} ${response.statusText}`]));
+  } catch {
+    dialog.replaceChildren("This node does not answer. Whether it has done anything is unknown.");
+  }
+  dialog.setAttribute("aria-label", dialog.querySelector("h1")?.textContent ?? "Problem");
+  dialog.close();
+  dialog.showModal();
+}
+
+document.addEventListener("click", (event) => {
+  const anchor = event.target instanceof Element ? event.target.closest("a") : null;
+  if (event.target === dialog && dialog.querySelector("a") === null) dialog.close();
+  if (anchor === null || anchor.closest("header") !== null || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  if (anchor.pathname === "/") dialog.close();
+  else present(fetch(anchor.href));
+});
+
+// A login is left to the browser: it changes the whole page.
+dialog.addEventListener("submit", (event) => {
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  if (!new URL(form.action).pathname.startsWith("/do/")) return;
+  const body = new URLSearchParams(Array.from(new FormData(form), ([name, value]) => [name, String(value)]));
+  event.preventDefault();
+  form.querySelector("button")?.setAttribute("disabled", "");
+  present(fetch(form.action, { method: "POST", body, redirect: "manual" }));
+});
+
+follow();
+export {};
