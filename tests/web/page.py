@@ -123,7 +123,7 @@ def power_off():
     within(30, "a dead server has its reason", text("#servers"), "Connection refused")
     within(30, "the story has it", text("#story"), f"{owner} left")
     check("without a reload", script("return window.sameDocument"))
-    screen(1600, 1080)
+    screen(1600, 1160)
     script("document.activeElement.blur()")
     picture("trouble")
     server_refuses(TWO, False)

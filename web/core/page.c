@@ -47,6 +47,8 @@ static void page_troubles(struct hf_buf *out, const json_t *troubles)
             html(out, " <code>%s</code>", js_text(each, "remedy"));
         if (strstr(js_text(each, "remedy"), "VALUE") != NULL)
             html(out, "<small>with the right value for VALUE</small>");
+        else if (strstr(js_text(each, "remedy"), "fence confirm") != NULL)
+            html(out, "<small>only if you have seen that it is off</small>");
         else if (strncmp(js_text(each, "remedy"), "holdfast resource cleanup",
                          strlen("holdfast resource cleanup")) == 0)
             html(out, "<small>once the cause is mended</small>");

@@ -62,7 +62,8 @@ static void troubles_of_resources(struct troubles *found, const json_t *status)
 
     JS_EACH (why, whys) {
         const char *is = js_text(why, "is"), *node = js_text(why, "node");
-        bool down = strcmp(is, "stopped") == 0 || strcmp(is, "promoted nowhere") == 0;
+        bool down =
+            strcmp(is, "stopped") == 0 || strcmp(is, "waiting") == 0 || strcmp(is, "promoted nowhere") == 0;
         bool wanted = strncmp(js_text(why, "cause"), "it is to be", strlen("it is to be")) == 0;
         HF_CLEANUP(hf_freep)
         char *cause = hf_asprintf("%s%s%s", node, *node != '\0' ? ": " : "", js_text(why, "cause"));

@@ -13,7 +13,10 @@
 enum {
     CONNECTIONS_MOST = 16384,
     SPARE_DESCRIPTORS = 512, /* for jobs and DNS */
-    HEAD_MOST = 10240, /* all the memory of a connection, for the head of its request and of its answer */
+    /* All the memory of a connection, for the heads of its request and answer.  TLS takes 10 KB besides; to
+       localhost a browser brings the cookies of every other program there. */
+    HEAD_MOST = 8192,
+    LOCAL_HEAD_MOST = 16384,
     BODY_MOST = 8192,
     REQUEST_MS = 15000, /* from the last answer, or the connection's begin, to the end of a request */
     STALLED_S = 30,     /* in which a client takes nothing of its answer */
@@ -395,7 +398,7 @@ struct hf_error *http_start(const struct http_spec *spec, struct http **result)
         {MHD_OPTION_LISTEN_SOCKET, spec->listener, NULL},
         {MHD_OPTION_CONNECTION_LIMIT, room, NULL},
         {MHD_OPTION_PER_IP_CONNECTION_LIMIT, room / 4 * 3, NULL}, /* many clients may be behind one address */
-        {MHD_OPTION_CONNECTION_MEMORY_LIMIT, HEAD_MOST, NULL},
+        {MHD_OPTION_CONNECTION_MEMORY_LIMIT, spec->key != NULL ? HEAD_MOST : LOCAL_HEAD_MOST, NULL},
         {MHD_OPTION_CONNECTION_TIMEOUT, STALLED_S, NULL},
         {MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL},
         {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)http_on_connection, http},
