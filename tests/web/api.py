@@ -123,6 +123,7 @@ equal("a cookie does nothing at the API", 401, ask(STANDBY, method="POST", Cooki
 equal("another site's name for this address", 421, ask("/api/v1/status", Host="elsewhere.example:7480").status)
 ask("/logout", body={"proof": form["proof"]}, Cookie=anna)
 check("a session that was ended", "session has ended" in ask("/do/node/standby", body=form, Cookie=anna).text)
+equal("its stream of events says so, and ends", "event: login\ndata: \n\n", ask("/events", Cookie=anna).text[:21])
 check("none of them did anything", not in_standby())
 
 story("ACLs")

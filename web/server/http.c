@@ -38,7 +38,7 @@ struct connection {
     int64_t since;
     struct hf_buf bytes; /* the request's body; then what of a stream is to be sent */
     size_t sent;
-    bool answered, suspended;
+    bool answered, suspended, ending;
     void (*gone)(void *context);
     void *context;
 };
@@ -143,6 +143,8 @@ static ssize_t stream_read(void *context, uint64_t position, char *to, size_t ro
     size_t length = connection->bytes.length - connection->sent;
 
     length = length < room ? length : room;
+    if (length == 0 && connection->ending)
+        return MHD_CONTENT_READER_END_OF_STREAM;
     if (length == 0)
         connection_suspend(connection);
     memcpy(to, hf_buf_text(&connection->bytes) + connection->sent, length);
@@ -173,6 +175,12 @@ bool request_event(struct request *request, const char *event, const char *data)
     hf_buf_printf(&connection->bytes, "event: %s\ndata: %s\n\n", event, data);
     connection_resume(connection);
     return true;
+}
+
+void request_end_stream(struct request *request)
+{
+    connection_of(request)->ending = true;
+    connection_resume(connection_of(request));
 }
 
 /* --- requests --- */
@@ -320,7 +328,7 @@ static void http_on_completed(void *context, struct MHD_Connection *mhd, void **
     json_decref(HF_STEAL(connection->request.parameters));
     hf_buf_free(&connection->bytes);
     connection->sent = 0;
-    connection->answered = false;
+    connection->answered = connection->ending = false;
     connection_expect(connection);
 }
 

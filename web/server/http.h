@@ -54,5 +54,7 @@ void request_stream(struct request *request, void (*gone)(void *context), void *
 /* Sends one event, data without a line end.  False, and nothing is sent, while the client has not taken the
  * last one. */
 bool request_event(struct request *request, const char *event, const char *data);
+/* After the event that is on its way. */
+void request_end_stream(struct request *request);
 
 #endif

@@ -118,6 +118,7 @@ static void view_show(struct view *view, int64_t now)
             viewer_free(viewer);
         } else if (js_flag(status->line, "login")) {
             request_event(viewer->request, "login", "");
+            request_end_stream(viewer->request); /* strangers keep no view from others */
         } else if (viewer->edition != view->edition) {
             if (request_event(viewer->request, "page", view->content))
                 viewer->edition = view->edition;
