@@ -27,9 +27,9 @@ struct started {
 struct looking {
     struct looking *next;
     uint64_t call_id;
-    struct operation *action;   /* as it was asked for */
-    bool recorded;              /* it looks for what a record says, and that is something else */
-    bool search, silent;        /* nobody asked for it but this file; nor does the CIB hear of it */
+    struct operation *action; /* as it was asked for */
+    bool recorded;            /* it looks for what a record says, and that is something else */
+    bool search, silent;      /* nobody asked for it but this file; nor does the CIB hear of it */
 };
 
 static struct started *find(const struct node *node, const char *resource)
