@@ -311,14 +311,36 @@ static void note_candidate(struct run *run, const struct resource *instance)
     SC_PUSH(run, &run->promotions, promotion);
 }
 
-static void set_role(struct run *run, struct resource *instance, int *promoted)
+/* Neither its demotion nor the stop after it succeeded, and nobody fences.  The history has only the last failure;
+ * the failcount tells of the one before.  A VIP is silenced by its gate. */
+static bool may_be_promoted_still(struct run *run, struct resource *rsc)
+{
+    struct node *node = sc_current(rsc);
+
+    for (int i = 0; i < rsc->children.n; i++)
+        if (may_be_promoted_still(run, rsc->children.at[i]))
+            return true;
+    if (rsc->children.n > 0 || node == NULL || !(rsc->flags & RSC_BLOCKED) || !(rsc->flags & RSC_FAILED) ||
+        (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")) ||
+        sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) == 0)
+        return false;
+    for (int i = 0; i < node->failcounts.n; i++)
+        if (sc_eq(node->failcounts.at[i].operation, "demote_0") &&
+            sc_eq(node->failcounts.at[i].resource, (rsc->flags & RSC_UNIQUE) ? rsc->id : rsc->xml_id))
+            return true;
+    return false;
+}
+
+/* doubtful: so many instances may be promoted still.  They stand against a promotion, and demote nobody. */
+static void set_role(struct run *run, struct resource *instance, int doubtful, int *promoted)
 {
     struct resource *top = sc_top(instance);
+    int taken = *promoted + (sc_role(instance, true) == ROLE_PROMOTED ? 0 : doubtful);
     struct placement *chosen = NULL;
 
     sc_note_promotion(run, instance, sc_location(instance, LOC_ASSIGNED));
     if (instance->promotion_priority >= 0 &&
-        (*promoted < top->clone->promoted_max || !(top->flags & RSC_MANAGED)))
+        (taken < top->clone->promoted_max || !(top->flags & RSC_MANAGED)))
         chosen = promotable_on(run, instance);
     if (chosen == NULL ||
         (instance->orig_role < ROLE_PROMOTED && !run->quorate && run->no_quorum_policy == QUORUM_FREEZE)) {
@@ -332,15 +354,18 @@ static void set_role(struct run *run, struct resource *instance, int *promoted)
 
 void sc_set_instance_roles(struct run *run, struct resource *rsc)
 {
-    int promoted = 0;
+    int promoted = 0, doubtful = 0;
 
+    for (int i = 0; i < rsc->children.n; i++)
+        doubtful += sc_role(rsc->children.at[i], true) != ROLE_PROMOTED &&
+                    may_be_promoted_still(run, rsc->children.at[i]);
     for (int i = 0; i < rsc->allowed.n; i++)
         rsc->allowed.at[i].count = 0;
     for (int i = 0; i < rsc->children.n; i++)
         set_priority(run, rsc->children.at[i], rsc);
     sort_instances(run, rsc);
     for (int i = 0; i < rsc->children.n; i++)
-        set_role(run, rsc->children.at[i], &promoted);
+        set_role(run, rsc->children.at[i], doubtful, &promoted);
     for (int i = 0; i < rsc->children.n; i++)
         note_candidate(run, rsc->children.at[i]);
 }
