@@ -296,6 +296,18 @@ static bool awaiting_takeover(const struct node *node)
            quorum_now(node, &term) == CIB_QUORUM_YES && is_missing_any(node);
 }
 
+/* A daemon may have started something and died before the others heard of it.  With fencing that is soon
+ * certain: it comes back and tells, or is fenced. */
+static bool awaiting_last_word(const struct node *node, const struct away *away)
+{
+    char id[12];
+    const xmlNode *state =
+        cib_document_node_state(cib_replica_document(node->replica), node_id_text(away->id, id));
+
+    return away->deadline > node->now && node_fencing_enabled(node) && cib_replica_quorate(node->replica) &&
+           strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0 && !members_left_well(node, away->id);
+}
+
 /* Whether nothing may be decided yet: the group has not agreed on quorum, a member's state is not known, a
  * daemon is expected back, a lost machine may still run what it ran, the lock is on its way to a member, or a
  * node is not configured that must be. */
@@ -310,7 +322,7 @@ bool members_awaited(const struct node *node)
         awaiting_takeover(node) || vip_moving_until(node) > node->now || quorum_grace(node) != INT64_MAX)
         return true;
     for (size_t i = 0; i < node->absences.n_away; i++)
-        if (node->absences.away[i].awaited > node->now)
+        if (node->absences.away[i].awaited > node->now || awaiting_last_word(node, &node->absences.away[i]))
             return true;
     return false;
 }
