@@ -753,7 +753,7 @@ void executor_perform(struct node *node, const struct operation *action)
         return;
     }
     if (!node->executor.attached) {
-        executor_fail(node, action, "the agent runner is not there");
+        executor_fail(node, action, NODE_NO_RUNNER);
         return;
     }
     if (strcmp(action->task, "cancel") == 0) {
