@@ -1,5 +1,5 @@
 /* kept.h - what this node must still know after a power cut, and nobody else may read: with which parameters
- * the resources here were started (NODE_KEEP).
+ * the resources here were started, and which other nodes may run some (NODE_KEEP).
  *
  * Shell.  One file of the state directory, for root alone, written whole by a thread.  An agent that is
  * started leaves things on the machine that only its parameters can undo, so its call waits here until the

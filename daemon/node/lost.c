@@ -37,8 +37,8 @@ static bool is_waited_for(const struct node *node)
     return !node_fencing_enabled(node) && !node->lock.drains;
 }
 
-/* unknown: anything may run there, whatever its history says. */
-static void put_mark(struct node *node, uint32_t number, const xmlNode *state, bool unknown,
+/* words: what stands behind the times (history.h). */
+static void put_mark(struct node *node, uint32_t number, const xmlNode *state, const char *words,
                      struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
@@ -48,15 +48,14 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, b
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
     text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
                        node->wall - (node->now - lost_since(node, number)) / 1000,
-                       node->notice_ms + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS, watchdog_ms,
-                       unknown ? " " HISTORY_LOST_UNKNOWN : "");
+                       node->notice_ms + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS, watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
 }
 
 void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
     if (is_waited_for(node) && !members_left_well(node, number))
-        put_mark(node, number, state, false, update);
+        put_mark(node, number, state, "", update);
 }
 
 /* The lock was on the other side of the partition meanwhile.  That the machine had stopped everything, had
@@ -67,7 +66,32 @@ static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, 
         return;
     cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
     if (is_waited_for(node))
-        put_mark(node, number, state, true, update);
+        put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+}
+
+static bool is_marked(const xmlNode *state, const char *word)
+{
+    const xmlNode *mark = executor_attribute(hf_xml_child(state, "transient_attributes"), HISTORY_LOST);
+
+    return strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0 &&
+           strstr(hf_xml_get_or(mark, "value", ""), word) != NULL;
+}
+
+/* A machine without a daemon stops nothing, however long the others wait.  If a member knows what runs there,
+ * only that is left alone (members.c). */
+static void mark_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
+                            struct hf_buf *update)
+{
+    char id[12];
+
+    if (node_is_member(node, peer->id) || !peers_has(node, peer->id) || node_fencing_enabled(node))
+        return;
+    if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || is_marked(state, HISTORY_LOST_HEARD)))
+        return;
+    node_log(node, LOG_NOTICE, "%s is heard without its daemon: what may run there is started nowhere else",
+             peer->name);
+    cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
+    put_mark(node, peer->id, state, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
 }
 
 void lost_mark_unknown(struct node *node, struct hf_buf *update)
@@ -77,9 +101,15 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         const xmlNode *state;
         char id[12];
 
-        if (node_is_heard(node, number))
-            continue;
         state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
+        if (node_is_heard(node, number)) {
+            mark_unattended(node, &node->names[i], state, update);
+            continue;
+        }
+        if (is_marked(state, HISTORY_LOST_HEARD)) {
+            lost_note(node, number);
+            put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+        }
         if (state != NULL && node->lost_outdated)
             mark_anew(node, number, state, update);
         if (state != NULL || !is_waited_for(node))
@@ -88,7 +118,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         cib_status_set_node(update, id, "in_ccm", "false");
         cib_status_set_node(update, id, "crmd", "offline");
         cib_status_set_node(update, id, "join", "down");
-        put_mark(node, number, NULL, true, update);
+        put_mark(node, number, NULL, " " HISTORY_LOST_UNKNOWN, update);
     }
     node->lost_outdated = false;
 }

@@ -273,6 +273,7 @@ static void applied(struct node *node, const struct cib_update *update)
     if (update->status) {
         withheld_applied(node, update->bytes.data, update->bytes.length);
         executor_status_applied(node);
+        peers_status_applied(node);
         contradict(node, &update->bytes);
     }
 }
@@ -937,6 +938,7 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
     node->replica = cib_replica_new(&options, saved);
     node->self = config->self;
     started_load(node, config->kept, config->n_kept);
+    peers_load(node, config->kept, config->n_kept);
     node->config.kept = NULL;
     node->leases = leases_new();
     node->alerts = alerts_new();
@@ -970,6 +972,7 @@ void node_free(struct node *node)
     free(node->effects);
     controller_free(node->controller);
     free(node->absences.away);
+    hf_buf_free(&node->peers);
     executor_free(node);
     metadata_free(node);
     started_free(node);

@@ -203,6 +203,7 @@ struct node {
     struct controller *controller; /* NULL unless this node coordinates */
     int transition;                /* the last one's number: this daemon gives none twice */
     struct absences absences;
+    struct hf_buf peers; /* the record of peers.c, as it is on disk */
     struct executor executor;
     struct started *started; /* what the resources here were started with */
     struct looking *looking; /* probes that are under way */
@@ -433,6 +434,13 @@ void started_free(struct node *node);
 bool executor_records(const struct operation_result *result);
 /* Asks the runner for its history, unless that is on its way. */
 void executor_ask_history(struct node *node);
+
+/* --- peers.c --- */
+
+void peers_load(struct node *node, const struct node_kept *kept, size_t count);
+/* Whether something may run on that node, for all that this daemon and earlier ones have seen. */
+bool peers_has(const struct node *node, uint32_t id);
+void peers_status_applied(struct node *node);
 
 /* --- audit.c --- */
 

@@ -107,6 +107,15 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
     where = held->held_by->name;
     reason->rank = SCHED_RANK_FENCING;
     reason->node = where;
+    if (held->held_by->lost.heard) {
+        reason->cause =
+            hf_arena_printf(run->arena,
+                            "%s may run on %s, whose daemon (holdfastd) is gone: without fencing no "
+                            "other node starts it until that is back, or the machine is off",
+                            what, where);
+        reason->remedy = hf_arena_printf(run->arena, "ssh root@%s systemctl start holdfastd", where);
+        return true;
+    }
     if (held->held_by->maintenance) {
         reason->cause =
             hf_arena_printf(run->arena,

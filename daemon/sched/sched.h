@@ -167,7 +167,7 @@ const struct sched_barred *sched_barred(struct sched_output *output, int *count)
 enum sched_hold {
     SCHED_HOLD_NONE,
     SCHED_HOLD_AWAITED, /* until it must have stopped there */
-    SCHED_HOLD_LEFT,    /* until the node is back: it is in maintenance */
+    SCHED_HOLD_LEFT,    /* until the node is back: it is in maintenance, or has no daemon */
 };
 
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */

@@ -5,7 +5,7 @@
  * follows from what is configured: the timeouts of its stop and of what has to stop before it; or, where the
  * machine has a watchdog, the time after which that resets it.  What may run on several nodes at a time, and
  * addresses, which the kernel takes away from a machine whose lease has ended, are waited for by nobody.
- * What is on a node in maintenance stays its own: there nothing is stopped. */
+ * What is on a node in maintenance, or without its daemon, stays its own: there nothing is stopped. */
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
 
@@ -36,6 +36,7 @@ void sc_unpack_lost(struct run *run, struct node *node)
     node->lost.notice_ms = sc_number(end, &end);
     node->lost.limit_ms = sc_number(end, &end);
     node->lost.unknown = strstr(end, HISTORY_LOST_UNKNOWN) != NULL;
+    node->lost.heard = strstr(end, HISTORY_LOST_HEARD) != NULL;
     node->lost.for_ms = lost_for(run, node, since);
 }
 
@@ -178,7 +179,7 @@ static void look_at(struct run *run, struct node *node, struct resource *rsc, bo
     if (rsc == NULL || !is_exclusive(rsc, promoted) || rsc->active.n > 0 ||
         (promoted && is_promoted_elsewhere(rsc)))
         return;
-    if (node->maintenance) {
+    if (node->maintenance || node->lost.heard) {
         hold(run, node, rsc, promoted, 0); /* nobody stops anything there */
         return;
     }
@@ -240,5 +241,5 @@ enum sched_hold sched_holds(const struct sched_output *output, const char *node)
 
     if (lost == NULL || !lost->lost.is || lost->running.n == 0)
         return SCHED_HOLD_NONE;
-    return lost->maintenance ? SCHED_HOLD_LEFT : SCHED_HOLD_AWAITED;
+    return lost->maintenance || lost->lost.heard ? SCHED_HOLD_LEFT : SCHED_HOLD_AWAITED;
 }

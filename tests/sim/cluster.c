@@ -338,6 +338,8 @@ struct cluster *cluster_new(const struct cluster_options *options)
         if (options->locks)
             sim_server_introduce(&cluster->machines[i], true, 0);
     }
+    if (options->last_is_late)
+        cluster_crash(cluster, options->nodes - 1, 3600000);
     world_token(cluster->world, options->token_ms);
     if (!cluster_settle(cluster, 60000))
         judge_fail(cluster, "a new cluster comes up", "it does not come to rest");

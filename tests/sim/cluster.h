@@ -28,6 +28,7 @@ struct cluster_options {
     bool old_servers;   /* ... which keep no copy of the configuration */
     bool arranges;      /* it leaves that to the nodes; with neither it asks for quorum as the right */
     bool first_release; /* ... whose guards cannot do that before cluster_upgrade() */
+    bool last_is_late;  /* the last node has no daemon for its first hour */
     bool majority;      /* corosync needs most machines; else any with locks, or half with the witness */
     uint32_t lease_ms, drain_ms; /* of guard.conf; 0: 300 ms, and none */
     uint32_t watchdog_ms;        /* 0: there is none */

@@ -2,6 +2,9 @@
 #include "tests/sim/story.h"
 
 #include <stdio.h>
+#include <string.h>
+
+#include "daemon/sched/sched.h"
 
 static const char *const exclusive[] = {"slow", "after", "quick", NULL};
 
@@ -182,10 +185,130 @@ static void who_is_there_is_not_called_lost(struct report *report)
     }
 }
 
+/* --- a machine that is heard without its daemon --- */
+
+enum { FOR_GOOD_MS = 3600 * 1000 };
+
+static void reboot(struct cluster *cluster, unsigned node)
+{
+    cluster_power_off(cluster, node);
+    cluster_power_on(cluster, node);
+}
+
+static void leave(struct cluster *cluster, unsigned node)
+{
+    cluster_request(cluster, node, "<shutdown/>", 5000);
+    cluster_elapse(cluster, 30000);
+}
+
+static bool status_advises(const struct cluster *cluster, unsigned node, const char *remedy)
+{
+    struct sched_output *output = NULL;
+    const struct sched_trouble *troubles = NULL;
+    bool found = false;
+    int count = 0;
+
+    hf_error_free(sched_run(cluster_cib(cluster, node)->doc, &(struct sched_input){.now = 1}, &output));
+    if (output != NULL)
+        troubles = sched_troubles(output, &count);
+    for (int i = 0; i < count; i++)
+        found |= troubles[i].reason.remedy != NULL && strstr(troubles[i].reason.remedy, remedy) != NULL;
+    sched_output_free(output);
+    return found;
+}
+
+static void a_dead_daemon_is_remembered_until_its_machine_is_off(struct report *report)
+{
+    for (uint64_t seed = 60; seed < 66; seed++) {
+        struct cluster *cluster = make(report, 2, seed, true);
+        unsigned owner;
+
+        expect_settled(report, cluster);
+        owner = cluster_where(cluster, "slow") == 1;
+        cluster_crash(cluster, owner, FOR_GOOD_MS);
+        cluster_elapse(cluster, 15000);
+        if (seed % 3 == 1)
+            leave(cluster, !owner);
+        if (seed % 3 == 2) /* it boots into a ring of its own */
+            cut_off(cluster, owner);
+        reboot(cluster, !owner);
+        cluster_elapse(cluster, 1000);
+        cluster_heal(cluster);
+        cluster_elapse(cluster, 90000);
+        expect(report, cluster_where(cluster, "slow") == (int)owner, "it is left to its machine");
+        expect(report, status_advises(cluster, !owner, "systemctl start holdfastd"),
+               "status says what mends it");
+        cluster_power_off(cluster, owner);
+        cluster_elapse(cluster, 8000);
+        expect(report, cluster_where(cluster, "slow") < 0, "the wait for a lost machine begins only now");
+        expect_settled(report, cluster);
+        expect_all_but_on(report, cluster, (int)owner);
+        cluster_free(cluster);
+    }
+}
+
+static void a_node_that_left_is_not_waited_for(struct report *report)
+{
+    for (uint64_t seed = 70; seed < 74; seed++) {
+        struct cluster *cluster = make(report, 2, seed, true);
+
+        expect_settled(report, cluster);
+        if (seed % 2 == 0) /* and so does not see it */
+            leave(cluster, 0);
+        leave(cluster, 1);
+        reboot(cluster, 0);
+        cluster_elapse(cluster, 6000);
+        expect_all_but_on(report, cluster, 1);
+        cluster_free(cluster);
+    }
+}
+
+static void a_node_that_never_was_a_member_is_not_waited_for(struct report *report)
+{
+    struct cluster *cluster = cluster_new(&(struct cluster_options){
+        .nodes = 2, .seed = 80, .last_is_late = true, .locks = true, .print = report->print});
+
+    expect_done(report, cluster, 0, configuration);
+    reboot(cluster, 0);
+    cluster_elapse(cluster, 6000);
+    expect_all_but_on(report, cluster, 1);
+    cluster_free(cluster);
+}
+
+static void a_vip_moves_though_its_service_is_left_alone(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    static const char both[] = STORY_BEGIN("false") STORY_VIP STOPS(
+        "quick",
+        "2s") "<create into='constraints'><rsc_colocation id='with' rsc='quick' with-rsc='vip-clone' "
+              "with-rsc-role='Promoted' score='INFINITY'/></create></change>";
+    struct cluster_options options = {
+        .nodes = 2, .seed = 90, .configuration = both, .vips = vips, .locks = true, .print = report->print};
+    struct cluster *cluster = cluster_new(&options);
+    int owner;
+
+    expect_settled(report, cluster);
+    owner = cluster_where(cluster, "quick") == 1;
+    cluster_crash(cluster, (unsigned)owner, FOR_GOOD_MS);
+    reboot(cluster, !owner);
+    cluster_link(cluster, (unsigned)owner, false);
+    cluster_elapse(cluster, 30000);
+    expect(report, cluster_where(cluster, "vip") == !owner, "the other node answers");
+    expect(report, cluster_where(cluster, "quick") == owner, "the service runs once");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
-    STORY(who_is_there_is_not_called_lost),        STORY(maintenance_outlives_the_others),
-    STORY(what_stops_slowly_is_waited_for),        STORY(a_confirmed_death_is_not_waited_for),
-    STORY(who_begins_anew_waits_for_what_may_run), {NULL, NULL},
+    STORY(a_vip_moves_though_its_service_is_left_alone),
+    STORY(a_dead_daemon_is_remembered_until_its_machine_is_off),
+    STORY(a_node_that_left_is_not_waited_for),
+    STORY(a_node_that_never_was_a_member_is_not_waited_for),
+    STORY(who_is_there_is_not_called_lost),
+    STORY(maintenance_outlives_the_others),
+    STORY(what_stops_slowly_is_waited_for),
+    STORY(a_confirmed_death_is_not_waited_for),
+    STORY(who_begins_anew_waits_for_what_may_run),
+    {NULL, NULL},
 };
 
 int main(int argc, char **argv)
