@@ -267,7 +267,8 @@ static void put_guard(const struct guard_status *guard, int64_t now, struct hf_b
 
         guard_address_text(&guard->addresses[i].address, address);
         number(out, "holdfast_address_open",
-               LABELS({"address", address}, {"resource", guard->addresses[i].id}), guard->addresses[i].until > now);
+               LABELS({"address", address}, {"resource", guard->addresses[i].id}),
+               guard->addresses[i].until > now);
     }
     head(out, "holdfast_gate_kernel", "gauge",
          "Whether the kernel itself silences an owner whose lease has run out");
