@@ -91,6 +91,7 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     node_log(node, LOG_NOTICE, "%s is heard without its daemon: what may run there is started nowhere else",
              peer->name);
     cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
+    cib_status_set_node(update, id, "join", "down"); /* a daemon that joins meanwhile contradicts this */
     put_mark(node, peer->id, state, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
 }
 

@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
+#include "lib/xml.h"
 
 static const char *const exclusive[] = {"slow", "after", "quick", NULL};
 
@@ -181,6 +183,10 @@ static void who_is_there_is_not_called_lost(struct report *report)
         cluster_elapse(cluster, 10 + i % 30); /* it says so after some 24 ms */
         cluster_heal(cluster);
         expect_settled(report, cluster);
+
+        HF_CLEANUP(hf_freep) char *cib = hf_xml_text(cluster_cib(cluster, 0), false);
+
+        expect(report, strstr(cib, HISTORY_LOST) == NULL, "no member keeps the mark");
         cluster_free(cluster);
     }
 }
