@@ -558,6 +558,8 @@ static void put_record(struct node *node, const struct fence_record *record)
         HF_CLEANUP(hf_freep) char *attempts = hf_asprintf("%" PRId64, known->attempts);
 
         hf_xml_set(event, "attempts", attempts);
+        if (record->outcome == FENCE_PENDING) /* what to mend is known also while it is tried again */
+            hf_xml_set(event, "last-reason", hf_xml_get(failed_before(node, record), "reason"));
     }
     cib_status_put_fencing(&update, event);
     xmlFreeNode(event);

@@ -7,15 +7,16 @@
 
 enum { LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
 
-/* The last attempt that ended, if it failed; one that is under way says nothing yet. */
+/* The last attempt that ended, if it failed; or the one under way that has taken its place. */
 static const xmlNode *failed_fencing(const struct run *run, const struct node *node)
 {
     const xmlNode *last = NULL;
 
     HF_XML_EACH (event, hf_xml_child(run->status, "fence-history"), "fence-event")
-        if (sc_eq(hf_xml_get(event, "target"), node->name) && !sc_eq(hf_xml_get(event, "state"), "pending"))
+        if (sc_eq(hf_xml_get(event, "target"), node->name) &&
+            (!sc_eq(hf_xml_get(event, "state"), "pending") || hf_xml_get(event, "last-reason") != NULL))
             last = event;
-    return last != NULL && sc_eq(hf_xml_get(last, "state"), "failed") ? last : NULL;
+    return last != NULL && !sc_eq(hf_xml_get(last, "state"), "success") ? last : NULL;
 }
 
 /* What the reason ("DEVICE: failed on n1: ...; DEVICE: ...") says of the device, or NULL. */
@@ -97,7 +98,8 @@ static const char *remedy_of(struct run *run, const xmlNode *event, const char *
 void sc_fencing_words(struct run *run, const struct node *node, struct sched_reason *reason)
 {
     const xmlNode *event = failed_fencing(run, node);
-    const char *said = event == NULL ? "" : hf_xml_get_or(event, "reason", "");
+    const char *said =
+        event == NULL ? "" : hf_xml_get_or(event, "reason", hf_xml_get_or(event, "last-reason", ""));
 
     reason->cause = "the node's state is not known: it must be fenced first";
     if (*said != '\0')

@@ -201,6 +201,8 @@ CRM
 within 60 "the resource is on n2" q_runs n2
 lab off n2 >/dev/null
 within 30 "it is named" because q 'must be fenced.*power: timed out on n1'
+confirms() { for _ in {1..10}; do first q; sleep 0.4; done | grep -c 'fence confirm'; }
+equal "the advice stays while it is tried again" 0 "$(confirms)"
 within 10 "it gets more time" typed q
 within 60 "the resource runs" q_runs n1
 within 60 "n2 was switched on" online n1 n1 n2
