@@ -1,6 +1,6 @@
 /* takeover.c - what a lost machine ran, where no device fences it.
  *
- It may be there still, cut off: it has to notice that, and its agents have to stop what runs.  Until they
+ * It may be there still, cut off: it has to notice that, and its agents have to stop what runs.  Until they
  * have had their time, each resource counts as running there, and nobody else starts it.  How long that is
  * follows from what is configured: the timeouts of its stop and of what has to stop before it; or, where the
  * machine has a watchdog, the time after which that resets it.  What may run on several nodes at a time, and
@@ -42,16 +42,23 @@ void sc_unpack_lost(struct run *run, struct node *node)
 
 /* --- what its history says --- */
 
+static const struct past_op *last_change(const struct history *history)
+{
+    const struct past_op *last = NULL;
+
+    for (int i = 0; history != NULL && i < history->n; i++)
+        if (history->ops[i].interval_ms == 0 && !sc_eq(sc_op_says(&history->ops[i], OP_TASK), "notify"))
+            last = &history->ops[i];
+    return last;
+}
+
 /* Whether the resource runs there, or may; a failed operation leaves that open. */
 static bool is_running(const struct history *history, bool *promoted)
 {
-    const struct past_op *last = NULL;
+    const struct past_op *last = last_change(history);
     const char *task;
     int64_t rc = -1;
 
-    for (int i = 0; i < history->n; i++)
-        if (history->ops[i].interval_ms == 0 && !sc_eq(sc_op_says(&history->ops[i], OP_TASK), "notify"))
-            last = &history->ops[i];
     if (last == NULL)
         return false;
     task = sc_op_says(last, OP_TASK);
@@ -95,6 +102,18 @@ static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
     return ms;
 }
 
+/* A stop waits for the start or promotion that is under way. */
+static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
+{
+    const struct past_op *last = last_change(history_of(run, node, rsc));
+
+    if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        return 0;
+    if (sc_eq(sc_op_says(last, OP_TASK), "start"))
+        return timeout_of(run, rsc, TASK_START);
+    return sc_eq(sc_op_says(last, OP_TASK), "promote") ? timeout_of(run, rsc, TASK_PROMOTE) : 0;
+}
+
 static bool is_end(enum task task)
 {
     return task == TASK_STOP || task == TASK_DEMOTE;
@@ -130,7 +149,8 @@ static int64_t ends_after(struct run *run, const struct node *node, struct resou
     for (int i = 0; i < rsc->children.n; i++)
         before = later(before, ends_after(run, node, rsc->children.at[i]));
     if (rsc->kind == KIND_PRIMITIVE && may_run(run, node, rsc, &promoted))
-        before += timeout_of(run, rsc, TASK_STOP) + (promoted ? timeout_of(run, rsc, TASK_DEMOTE) : 0);
+        before = later(before, busy_for(run, node, rsc)) + timeout_of(run, rsc, TASK_STOP) +
+                 (promoted ? timeout_of(run, rsc, TASK_DEMOTE) : 0);
     rsc->ends_ms = before;
     return before;
 }
