@@ -205,7 +205,8 @@ void controller_run(struct node *node)
     members_mark_lost(node);
     members_watch_joining(node);
     configured_write_nodes(node);
-    if (controller->recheck_at != 0 && controller->recheck_at <= node->wall && controller->walk == NULL) {
+    if (controller->recheck_at != 0 && controller->walk == NULL &&
+        (controller->recheck_at <= node->wall || controller->recheck_by <= node->now)) {
         controller->recheck_at = 0;
         controller_want(node, "time has come for a change");
     }
@@ -255,6 +256,8 @@ int64_t controller_deadline(const struct node *node)
     if (controller->recheck_at != 0 && controller->walk == NULL) {
         int64_t recheck = node->now + (controller->recheck_at - node->wall) * 1000;
 
+        if (controller->recheck_by < recheck)
+            recheck = controller->recheck_by;
         if (recheck < deadline)
             deadline = recheck;
     }

@@ -46,6 +46,7 @@ struct controller {
     int64_t not_before;        /* ms: after a fencing that failed, unless something else happens */
     int64_t last_run;          /* ms */
     int64_t recheck_at;        /* epoch seconds, 0: none */
+    int64_t recheck_by;        /* ms: the same, should the clock be set back */
     struct recovery *recovery; /* what failed, and when it is tried again */
 
     /* Its run */
@@ -128,6 +129,8 @@ void lost_tell(struct node *node, struct sched_input *input);
 void lost_planned(struct node *node, const struct sched_output *plan);
 /* Whether something is not started yet because it may run on one of them. */
 bool lost_awaited(const struct node *node);
+/* Whether this node_state is of a machine that is heard, and of which nobody knows what it runs. */
+bool lost_is_unattended(const xmlNode *state);
 
 /* --- configured.c --- */
 

@@ -88,6 +88,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     }
     log_warnings(node);
     controller->recheck_at = next_recheck(node);
+    controller->recheck_by = node->now + (controller->recheck_at - node->wall) * 1000;
     node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->transition,
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "of an abort" : controller->why);
