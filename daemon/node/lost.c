@@ -8,6 +8,15 @@
 
 enum { DECIDE_MS = 1000 }; /* in which a part that has lost its quorum begins to stop things */
 
+/* Where one cable of several is cut, corosync tries for some rounds to keep everybody: who is left out hears
+ * of it long after the others. */
+enum { PARTIAL_ROUNDS = 3 };
+
+static int64_t lost_notice_ms(const struct node *node)
+{
+    return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
+}
+
 void lost_note(struct node *node, uint32_t id)
 {
     lost_forget(node, id);
@@ -46,9 +55,9 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, c
     char id[12];
 
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
-    text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
-                       node->wall - (node->now - lost_since(node, number)) / 1000,
-                       node->notice_ms + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS, watchdog_ms, words);
+    text = hf_asprintf(
+        "%" PRId64 " %" PRId64 " %" PRId64 "%s", node->wall - (node->now - lost_since(node, number)) / 1000,
+        lost_notice_ms(node) + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS, watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
 }
 
@@ -77,6 +86,11 @@ static bool is_marked(const xmlNode *state, const char *word)
            strstr(hf_xml_get_or(mark, "value", ""), word) != NULL;
 }
 
+bool lost_is_unattended(const xmlNode *state)
+{
+    return is_marked(state, HISTORY_LOST_HEARD);
+}
+
 /* A machine without a daemon stops nothing, however long the others wait.  If a member knows what runs there,
  * only that is left alone (members.c). */
 static void mark_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
@@ -84,9 +98,11 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
 {
     char id[12];
 
-    if (node_is_member(node, peer->id) || !peers_has(node, peer->id) || node_fencing_enabled(node))
+    if (node_is_member(node, peer->id) || node_fencing_enabled(node))
         return;
-    if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || is_marked(state, HISTORY_LOST_HEARD)))
+    if (!peers_has(node, peer->id) && !(node->lost_outdated && node->n_names == 2))
+        return; /* of two nodes, who has decided since is the other one */
+    if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
         return;
     node_log(node, LOG_NOTICE, "%s is heard without its daemon: what may run there is started nowhere else",
              peer->name);
@@ -107,7 +123,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
             mark_unattended(node, &node->names[i], state, update);
             continue;
         }
-        if (is_marked(state, HISTORY_LOST_HEARD)) {
+        if (lost_is_unattended(state)) {
             lost_note(node, number);
             put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
         }

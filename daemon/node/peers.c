@@ -45,10 +45,12 @@ static bool peers_may_run(const struct node *node, uint32_t id)
 
     if (members_left_well(node, id))
         return executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL;
-    /* This node will not see the others leave, and must be able to start a stopped cluster without them. */
-    if (node->farewell && node_is_member(node, id))
+    /* The whole cluster is stopped: this node will not see the last of the others leave. */
+    if (node->farewell && node_is_member(node, id) &&
+        executor_attribute(hf_xml_child(state, "transient_attributes"), "shutdown") != NULL)
         return peers_in_maintenance(cib, text);
-    return strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 || peers_has(node, id);
+    return strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 || lost_is_unattended(state) ||
+           peers_has(node, id);
 }
 
 void peers_status_applied(struct node *node)
