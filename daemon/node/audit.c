@@ -104,7 +104,7 @@ static bool waits_in_vain(const struct node *node, const xmlNode *history,
         const char *id = hf_xml_get_or(resource, "id", "");
 
         HF_XML_EACH (op, resource, "lrm_rsc_op")
-            if (is_pending(op) && !leases_waits(node, id) &&
+            if (is_pending(op) && !leases_waits(node, id) && !witness_holds(node, id) &&
                 !is_under_way(entries, count, id, (uint64_t)number(op, "call-id")))
                 return true;
     }

@@ -740,6 +740,14 @@ void executor_fail(struct node *node, const struct operation *action, const char
     operation_free(call);
 }
 
+void executor_begin(struct node *node, const struct operation *action)
+{
+    if (leases_take(node, action))
+        return;
+    executor_run(node, action);
+    leases_settle(node);
+}
+
 void executor_perform(struct node *node, const struct operation *action)
 {
     if (strcmp(action->task, "lrm_delete") == 0 || strcmp(action->task, "delete") == 0) {
@@ -764,10 +772,8 @@ void executor_perform(struct node *node, const struct operation *action)
         metadata_reload(node, action);
         return;
     }
-    if (leases_take(node, action))
-        return;
-    executor_run(node, action);
-    leases_settle(node);
+    if (!witness_take(node, action))
+        executor_begin(node, action);
 }
 
 void executor_free(struct node *node)

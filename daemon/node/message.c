@@ -109,6 +109,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         hf_put_u32(out, (uint32_t)(message->status == 0 ? 0 : 1 | message->servers << FLAGS_SHIFT));
         break;
     case NODE_MESSAGE_CAUGHT_UP:
+    case NODE_MESSAGE_WITNESSED:
         hf_put_u64(out, message->ticket);
         hf_put_u32(out, (uint32_t)message->rc);
         hf_put_u32(out, (uint32_t)message->status);
@@ -145,6 +146,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         hf_put_string(out, message->text);
         break;
     case NODE_MESSAGE_SETTLE:
+    case NODE_MESSAGE_WITNESS:
         hf_put_u64(out, message->ticket);
         break;
     case NODE_MESSAGE_SETTLED:
@@ -206,6 +208,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         message->text = hf_get_string(in);
         break;
     case NODE_MESSAGE_CAUGHT_UP:
+    case NODE_MESSAGE_WITNESSED:
         message->ticket = hf_get_u64(in);
         message->rc = (int32_t)hf_get_u32(in);
         message->status = (int32_t)hf_get_u32(in);
@@ -236,6 +239,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         message->text = hf_get_string(in);
         break;
     case NODE_MESSAGE_SETTLE:
+    case NODE_MESSAGE_WITNESS:
         message->ticket = hf_get_u64(in);
         break;
     case NODE_MESSAGE_SETTLED:

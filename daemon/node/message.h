@@ -39,6 +39,8 @@ enum node_message_kind {
     NODE_MESSAGE_PAST = 21,      /* everybody: did this change lead to the configuration; its answer (givenup.c) */
     NODE_MESSAGE_ASK = 22,       /* everybody: something about the members' machines (ask.c) */
     NODE_MESSAGE_TOLD = 23,      /* the answer, to who asked */
+    NODE_MESSAGE_WITNESS = 24,   /* everybody: confirm what the sender has recorded so far (witness.c) */
+    NODE_MESSAGE_WITNESSED = 25, /* everybody: the sender has all that came before this question */
 };
 
 /* How a member stands to such lock servers.  It says so with LOCK, where a member of the first release hears nothing. */
@@ -73,7 +75,7 @@ struct node_message {
      * SETTLED: rc is an enum hf_error_kind, text why.  CONFIRM: text is the node's name.
      * SHOOT: text is the node's name, rc an enum fence_action.
      * MOVE: text is the VIP, key the node's name or "".
-     * CAUGHT_UP: rc is the asker's node, ticket its number.
+     * CAUGHT_UP, WITNESSED: rc is the asker's node, ticket its number.
      * ASK: text is the question, ticket the asker's number.  TOLD: text is the answer, ticket the same number.
      * PAST: ticket is the change's number, text its digest, rc an enum cib_past_verdict.
      * LOCK: rc 1 if it is held, status 1 if lock servers are configured, ticket the token; servers are flags.
@@ -87,7 +89,7 @@ struct node_message {
     char *text;
     bool refresh;    /* CLEANUP: forget the whole history, not only failures */
     uint8_t servers; /* LOCK: enum node_servers_flag */
-    uint64_t ticket; /* SETTLE, SETTLED, CONFIRM, SHOOT, MOVE: the asker's number; FENCE, FENCED: the run's */
+    uint64_t ticket; /* SETTLE, SETTLED, CONFIRM, SHOOT, MOVE, WITNESS: the asker's number; FENCE, FENCED: the run's */
 };
 
 /* Appends the message. */

@@ -590,6 +590,7 @@ static void take_view(struct node *node, const struct node_event *event)
     node_replica_step(node, &view);
     quorum_view(node);
     servers_view(node);
+    witness_view(node, event->view.n_left > 0);
     request_ask_again(node);
 }
 
@@ -602,6 +603,17 @@ void node_quorum_changed(struct node *node)
     event.spare = quorum_spare(node);
     copies_quorum(node, &event);
     node_replica_step(node, &event);
+}
+
+/* What a coordinator sent while it was cut off is delivered in the next view, however much later, before that
+ * has a coordinator.  This one decides anew, but would not repeat a notification. */
+static void take_action(struct node *node, cib_member sender, const struct operation *action)
+{
+    if (sender == cib_replica_dc(node->replica) || strcmp(action->task, "notify") == 0)
+        executor_perform(node, action);
+    else
+        node_log(node, LOG_NOTICE, "%s of %s is not begun: %s ordered it before the members changed",
+                 action->task, action->resource, node_name(node, cib_member_node(sender)));
 }
 
 static void take_message(struct node *node, const struct node_event *event)
@@ -630,7 +642,7 @@ static void take_message(struct node *node, const struct node_event *event)
     if (message.to == 0 || message.to == node->self) {
         switch (message.kind) {
         case NODE_MESSAGE_ACTION:
-            executor_perform(node, &message.action);
+            take_action(node, cib_member_make(event->message.from, event->message.pid), &message.action);
             break;
         case NODE_MESSAGE_CLEANUP:
             node_cleanup(node, message.text, message.refresh);
@@ -664,6 +676,12 @@ static void take_message(struct node *node, const struct node_event *event)
             break;
         case NODE_MESSAGE_TOLD:
             ask_answered(node, event->message.from, &message);
+            break;
+        case NODE_MESSAGE_WITNESS:
+            witness_asked(node, event->message.from, &message);
+            break;
+        case NODE_MESSAGE_WITNESSED:
+            witness_answered(node, event->message.from, &message);
             break;
         case NODE_MESSAGE_DRAINED:
             quorum_drained(node);
@@ -885,6 +903,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     copies_settle(node);
     givenup_settle(node);
     ask_settle(node);
+    witness_settle(node);
     quorum_look(node);
     vip_run(node);
     troubles_publish(node);
@@ -911,6 +930,7 @@ int64_t node_deadline(const struct node *node)
                         servers_deadline(node),
                         givenup_deadline(node),
                         ask_deadline(node),
+                        witness_deadline(node),
                         node->leaving ? node->leave_by : INT64_MAX};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(others); i++)
@@ -943,6 +963,7 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
     node->leases = leases_new();
     node->alerts = alerts_new();
     node->withheld = withheld_new();
+    node->witness = witness_new();
     vip_init(node);
     vip_move_init(node);
     node->fencing = fencing_new(config->name, (uint64_t)config->self << 32 | config->pid);
@@ -984,6 +1005,7 @@ void node_free(struct node *node)
     measures_free(&node->measures);
     alerts_free(node->alerts);
     withheld_free(node->withheld);
+    witness_free(node->witness);
     vip_move_free(node);
     cib_replica_free(node->replica);
     for (size_t i = 0; i < node->n_names; i++)

@@ -214,6 +214,7 @@ struct node {
     struct vips *vips;
     struct alerts *alerts;
     struct withheld *withheld;
+    struct witness *witness;
     struct placements *placements;
     struct troubles *troubles;
     struct copies *copies;
@@ -348,6 +349,8 @@ void executor_status_applied(struct node *node);
 void executor_history(struct node *node, const struct operation_result *entries, size_t count);
 void executor_perform(struct node *node, const struct operation *action);
 void executor_result(struct node *node, const struct operation_result *result);
+/* Runs an action, or has it wait for its lock. */
+void executor_begin(struct node *node, const struct operation *action);
 /* Hands an action to the runner. */
 void executor_run(struct node *node, const struct operation *action);
 /* Says in the CIB that an action is under way. */
@@ -377,6 +380,20 @@ void executor_free(struct node *node);
 
 /* Tells the coordinator how an action ended that leaves no trace in the CIB. */
 void executor_done(struct node *node, const char *key, int rc, int status, const char *reason);
+
+/* --- witness.c --- */
+
+struct witness *witness_new(void);
+void witness_free(struct witness *witness);
+/* True if the action must not begin yet: executor_begin() gets it later, or the coordinator a refusal. */
+bool witness_take(struct node *node, const struct operation *action);
+bool witness_holds(const struct node *node, const char *resource);
+void witness_view(struct node *node, bool shrunk);
+void witness_asked(struct node *node, uint32_t from, const struct node_message *message);
+void witness_answered(struct node *node, uint32_t from, const struct node_message *message);
+/* At the end of each step. */
+void witness_settle(struct node *node);
+int64_t witness_deadline(const struct node *node);
 
 /* --- cleanup.c --- */
 

@@ -1,0 +1,259 @@
+/* witness.c - without fencing, a start is known to the others before it begins.
+ *
+ * Those who go on without a node wait for the stop of what the status says that it ran (lost.c).  A node that
+ * is cut off does not notice for seconds, and a daemon may die at any moment.  So a start or promotion is
+ * first recorded as pending, and its agent is called when so many members have confirmed the record that
+ * every majority has one of them.
+ *
+ * Messages are delivered in one order, so an answer confirms all that was asked before, by whomever.  A
+ * member has at most one question and one answer under way, however much is started. */
+#include "daemon/node/private.h"
+
+struct question_id {
+    uint32_t asker;
+    uint64_t ticket;
+};
+
+struct witness {
+    struct operation *held; /* in the order of their records */
+    size_t n_held, held_capacity;
+    size_t n_recorded; /* the first so many are in the status here, */
+    size_t n_asked;    /* and the open question is about so many */
+
+    uint32_t questions;        /* so far; the last is the open one */
+    struct question_id *since; /* that one, once it is delivered, and all after it */
+    size_t n_since, since_capacity;
+    uint32_t *confirmed; /* members */
+    size_t n_confirmed, confirmed_capacity;
+    int64_t overdue_at; /* ms; 0: not counting */
+    bool overdue;
+
+    struct question_id owed; /* the last question of another member; asker 0: it is answered */
+    bool answering;
+};
+
+static void witness_close_question(struct witness *witness)
+{
+    witness->n_asked = witness->n_since = witness->n_confirmed = 0;
+    witness->overdue_at = 0;
+    witness->overdue = false;
+}
+
+/* --- holding and dropping --- */
+
+static void witness_refuse(struct node *node, const struct operation *action)
+{
+    node_log(node, LOG_NOTICE, "%s of %s is not begun: the other nodes may not know of it", action->task,
+             action->resource);
+    executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
+                  "the other nodes may not know of it");
+}
+
+/* This node's state is written anew without the records, upon which the coordinator decides again. */
+static void witness_drop(struct node *node)
+{
+    struct witness *witness = node->witness;
+
+    if (witness->n_held == 0)
+        return;
+    for (size_t i = 0; i < witness->n_held; i++) {
+        witness_refuse(node, &witness->held[i]);
+        operation_clear(&witness->held[i]);
+    }
+    witness->n_held = witness->n_recorded = 0;
+    witness_close_question(witness);
+    node->executor.published = false;
+    executor_publish(node);
+}
+
+static bool witness_is_needed(const struct node *node, struct operation action)
+{
+    if (action.no_record || strcmp(action.class, "stonith") == 0 ||
+        vip_is(action.class, action.provider, action.type))
+        return false;
+    leases_classify(&action);
+    return !action.everywhere && strcmp(action.task, action.promotable ? "promote" : "start") == 0 &&
+           !node_fencing_enabled(node) && !cib_replica_first_release(node->replica);
+}
+
+bool witness_holds(const struct node *node, const char *resource)
+{
+    for (size_t i = 0; i < node->witness->n_held; i++)
+        if (strcmp(node->witness->held[i].resource, resource) == 0)
+            return true;
+    return false;
+}
+
+bool witness_take(struct node *node, const struct operation *action)
+{
+    struct witness *witness = node->witness;
+
+    if (action->interval_ms > 0 || strcmp(action->task, "notify") == 0)
+        return false;
+    if (witness_holds(node, action->resource)) /* an order does not overtake an earlier one */
+        witness_drop(node);
+    if (!witness_is_needed(node, *action))
+        return false;
+    hf_grow(&witness->held, &witness->held_capacity, witness->n_held + 1, sizeof(*witness->held));
+    operation_copy(&witness->held[witness->n_held++], action);
+    executor_announce(node, action);
+    return true;
+}
+
+void witness_view(struct node *node, bool shrunk)
+{
+    struct witness *witness = node->witness;
+
+    witness_close_question(witness);
+    witness->answering = false;
+    if (shrunk)
+        witness_drop(node);
+}
+
+/* --- asking --- */
+
+static uint64_t witness_ticket(const struct node *node)
+{
+    return (uint64_t)node->config.pid << 32 | node->witness->questions;
+}
+
+static void witness_ask(struct node *node)
+{
+    node->witness->questions++;
+    node->witness->n_since = 0;
+    node_send(node, &(struct node_message){.kind = NODE_MESSAGE_WITNESS, .ticket = witness_ticket(node)});
+}
+
+static bool witness_is_recorded(const struct node *node, const struct operation *action)
+{
+    char id[12];
+    const xmlNode *state =
+        cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
+
+    HF_XML_EACH (op, history_resource(state, action->resource), "lrm_rsc_op")
+        if (strcmp(hf_xml_get_or(op, "transition-key", ""), action->transition_key) == 0)
+            return true;
+    return false;
+}
+
+void witness_asked(struct node *node, uint32_t from, const struct node_message *message)
+{
+    struct witness *witness = node->witness;
+    struct question_id question = {from, message->ticket};
+    bool is_open = witness->n_asked > 0 && from == node->self && message->ticket == witness_ticket(node);
+
+    if (from != node->self)
+        witness->owed = question;
+    if (is_open)
+        witness->overdue_at = node->now + node->notice_ms;
+    if (is_open || witness->n_since > 0) {
+        hf_grow(&witness->since, &witness->since_capacity, witness->n_since + 1, sizeof(*witness->since));
+        witness->since[witness->n_since++] = question;
+    }
+}
+
+static void witness_confirm(struct witness *witness, uint32_t member)
+{
+    for (size_t i = 0; i < witness->n_confirmed; i++)
+        if (witness->confirmed[i] == member)
+            return;
+    hf_grow(&witness->confirmed, &witness->confirmed_capacity, witness->n_confirmed + 1,
+            sizeof(*witness->confirmed));
+    witness->confirmed[witness->n_confirmed++] = member;
+}
+
+void witness_answered(struct node *node, uint32_t from, const struct node_message *message)
+{
+    struct witness *witness = node->witness;
+
+    if (from == node->self) {
+        witness->answering = false;
+        return;
+    }
+    for (size_t i = 0; i < witness->n_since; i++)
+        if (witness->since[i].asker == (uint32_t)message->rc && witness->since[i].ticket == message->ticket)
+            witness_confirm(witness, from);
+}
+
+/* A daemon that hangs answers nothing.  But if a question comes round in the same view after the time in
+ * which corosync notices a loss, the record has reached that daemon's machine. */
+static bool witness_is_confirmed(const struct node *node)
+{
+    const struct witness *witness = node->witness;
+
+    return witness->n_since > 0 &&
+           (witness->overdue || 1 + witness->n_confirmed + quorum_spare(node) >= node->n_members);
+}
+
+static void witness_release(struct node *node)
+{
+    struct witness *witness = node->witness;
+    size_t count = witness->n_asked;
+
+    for (size_t i = 0; i < count; i++) {
+        executor_begin(node, &witness->held[i]);
+        operation_clear(&witness->held[i]);
+    }
+    witness->n_held -= count;
+    witness->n_recorded -= count;
+    memmove(witness->held, witness->held + count, witness->n_held * sizeof(*witness->held));
+    witness_close_question(witness);
+}
+
+static void witness_advance(struct node *node)
+{
+    struct witness *witness = node->witness;
+    const struct executor *executor = &node->executor;
+
+    while (witness->n_recorded < witness->n_held &&
+           witness_is_recorded(node, &witness->held[witness->n_recorded]))
+        witness->n_recorded++;
+    if (!executor->attached || !executor->published || !executor->known ||
+        (witness->n_recorded < witness->n_held && cib_replica_spoke(node->replica)))
+        witness_drop(node);
+    if (witness_is_confirmed(node))
+        witness_release(node);
+    if (witness->n_asked == 0 && witness->n_recorded > 0) {
+        witness->n_asked = witness->n_recorded;
+        witness_ask(node);
+    } else if (witness_deadline(node) <= node->now) {
+        witness->overdue = true;
+        witness->overdue_at = 0;
+        witness_ask(node);
+    }
+}
+
+void witness_settle(struct node *node)
+{
+    struct witness *witness = node->witness;
+
+    if (witness->n_held > 0)
+        witness_advance(node);
+    if (witness->owed.asker == 0 || witness->answering || !cib_replica_in_sync(node->replica))
+        return;
+    node_send(node, &(struct node_message){.kind = NODE_MESSAGE_WITNESSED,
+                                           .rc = (int32_t)witness->owed.asker,
+                                           .ticket = witness->owed.ticket});
+    witness->owed.asker = 0;
+    witness->answering = true;
+}
+
+int64_t witness_deadline(const struct node *node)
+{
+    return node->witness->overdue_at == 0 ? INT64_MAX : node->witness->overdue_at;
+}
+
+struct witness *witness_new(void)
+{
+    return hf_calloc(1, sizeof(struct witness));
+}
+
+void witness_free(struct witness *witness)
+{
+    for (size_t i = 0; i < witness->n_held; i++)
+        operation_clear(&witness->held[i]);
+    free(witness->held);
+    free(witness->since);
+    free(witness->confirmed);
+    free(witness);
+}
