@@ -53,7 +53,7 @@ static void faults_strike(struct cluster *cluster, const struct fault *fault, bo
     if (request != NULL)
         daemon_request(&cluster->machines[fault->other - 1], ++cluster->requests, request);
     if (fault->kind == FAULT_MAINTENANCE && !begins)
-        machine->abandoned = machine->daemon == NULL || !daemon_knows_all(machine);
+        machine->abandoned = machine->daemon == NULL || !daemon_knows_all(machine) || cluster->is_split;
     if (!begins)
         return;
     if (fault->kind == FAULT_WRITE)
@@ -161,7 +161,11 @@ void faults_apply(struct cluster *cluster, const struct plan *plan)
     fault_sizes has[SIM_MACHINES] = {{0}};
 
     memset(cluster->cables, 0, sizeof(cluster->cables));
-    cluster->fencing_broken = false;
+    cluster->fencing_broken = cluster->is_split = false;
+    for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++)
+        cluster->is_split |=
+            fault->kind <= FAULT_COROSYNC && now >= fault->at && now <= fault->at + fault->lasts;
+    cluster->was_split |= cluster->is_split;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
         if (now == fault->at && cluster->options.print)
             plan_print_fault(plan, fault, stdout);
@@ -173,7 +177,6 @@ void faults_apply(struct cluster *cluster, const struct plan *plan)
         cluster->cables[fault->on - 1][fault->other - 1].cut |=
             fault->kind == FAULT_CUT || fault->kind == FAULT_MUTE;
         cluster->cables[fault->other - 1][fault->on - 1].cut |= fault->kind == FAULT_CUT;
-        cluster->was_split |= fault->kind <= FAULT_COROSYNC;
     }
     faults_lay_cables(cluster, has);
     for (struct machine *machine = cluster->machines; machine < cluster->machines + cluster->n_machines;

@@ -7,6 +7,7 @@
 #include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
+#include "tests/sim/machine.h"
 
 static const char *const exclusive[] = {"slow", "after", "quick", NULL};
 
@@ -80,6 +81,22 @@ static void what_stops_slowly_is_waited_for(struct report *report)
         expect_settled(report, cluster);
         cluster_free(cluster);
     }
+}
+
+static void a_clock_set_back_delays_no_takeover(struct report *report)
+{
+    struct cluster *cluster = make(report, 3, 13, false);
+    int where;
+
+    expect_settled(report, cluster);
+    where = cluster_where(cluster, "slow");
+    cluster_power_off(cluster, (unsigned)where);
+    cluster_elapse(cluster, 5000);
+    for (unsigned node = 0; node < 3; node++)
+        cluster->machines[node].clock.wall_step = -3600;
+    cluster_elapse(cluster, 25000);
+    expect_all_but_on(report, cluster, where);
+    cluster_free(cluster);
 }
 
 /* A person knows that the machine is off. */
@@ -191,6 +208,43 @@ static void who_is_there_is_not_called_lost(struct report *report)
     }
 }
 
+static void put_on_standby(struct report *report, struct cluster *cluster, unsigned node)
+{
+    HF_CLEANUP(hf_freep)
+    char *request =
+        hf_asprintf("<attribute node='n%u' name='standby' value='on' lifetime='forever'/>", node + 1);
+
+    expect_done(report, cluster, node, request);
+}
+
+/* The node is cut off before, as or after it begins a start of 15 s, behind which its stop has to wait. */
+static void a_start_under_way_is_waited_for(struct report *report)
+{
+    static const char one[] = STORY_BEGIN("false") STOPS("quick", "2s") "</change>";
+
+    for (unsigned i = 0; i < 120; i++) {
+        struct cluster *cluster = cluster_new(&(struct cluster_options){.nodes = 3,
+                                                                        .seed = 100 + i,
+                                                                        .configuration = one,
+                                                                        .resources = exclusive + 2,
+                                                                        .always = true,
+                                                                        .print = report->print});
+        unsigned owner;
+
+        expect_settled(report, cluster);
+        owner = (unsigned)cluster_where(cluster, "quick");
+        cluster_slow(cluster, owner == 0, "quick", "start", 15000);
+        put_on_standby(report, cluster, owner);
+        cluster_elapse(cluster, i);
+        cut_off(cluster, owner == 0);
+        cluster_elapse(cluster, 40000);
+        expect(report, cluster_where(cluster, "quick") == (owner == 2 ? 1 : 2), "the third node runs it");
+        cluster_heal(cluster);
+        expect_settled(report, cluster);
+        cluster_free(cluster);
+    }
+}
+
 /* --- a machine that is heard without its daemon --- */
 
 enum { FOR_GOOD_MS = 3600 * 1000 };
@@ -210,7 +264,7 @@ static void leave(struct cluster *cluster, unsigned node)
 static bool status_advises(const struct cluster *cluster, unsigned node, const char *remedy)
 {
     struct sched_output *output = NULL;
-    const struct sched_trouble *troubles = NULL;
+    HF_CLEANUP(hf_freep) struct sched_trouble *troubles = NULL;
     bool found = false;
     int count = 0;
 
@@ -259,14 +313,35 @@ static void a_node_that_left_is_not_waited_for(struct report *report)
         struct cluster *cluster = make(report, 2, seed, true);
 
         expect_settled(report, cluster);
-        if (seed % 2 == 0) /* and so does not see it */
-            leave(cluster, 0);
+        if (seed % 2 == 0) /* together with it */
+            cluster_request(cluster, 0, "<shutdown/>", 5000);
         leave(cluster, 1);
         reboot(cluster, 0);
         cluster_elapse(cluster, 6000);
         expect_all_but_on(report, cluster, 1);
         cluster_free(cluster);
     }
+}
+
+/* The copy at the lock servers shows that it has decided since. */
+static void a_node_that_left_may_have_come_back(struct report *report)
+{
+    struct cluster *cluster = make(report, 2, 75, true);
+
+    expect_settled(report, cluster);
+    leave(cluster, 1);
+    cluster_power_off(cluster, 0);
+    reboot(cluster, 1);
+    cluster_elapse(cluster, 40000);
+    expect_all_but_on(report, cluster, 0);
+    cluster_crash(cluster, 1, FOR_GOOD_MS);
+    cluster_power_on(cluster, 0);
+    for (int i = 0; i < 2; i++) {
+        cluster_elapse(cluster, 60000);
+        expect_all_but_on(report, cluster, 0);
+        reboot(cluster, 0);
+    }
+    cluster_free(cluster);
 }
 
 static void a_node_that_never_was_a_member_is_not_waited_for(struct report *report)
@@ -309,6 +384,9 @@ static const struct story stories[] = {
     STORY(a_dead_daemon_is_remembered_until_its_machine_is_off),
     STORY(a_node_that_left_is_not_waited_for),
     STORY(a_node_that_never_was_a_member_is_not_waited_for),
+    STORY(a_node_that_left_may_have_come_back),
+    STORY(a_start_under_way_is_waited_for),
+    STORY(a_clock_set_back_delays_no_takeover),
     STORY(who_is_there_is_not_called_lost),
     STORY(maintenance_outlives_the_others),
     STORY(what_stops_slowly_is_waited_for),

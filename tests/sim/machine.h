@@ -105,7 +105,7 @@ struct cluster {
     struct hf_buf calls; /* a line for each call to an agent, its operation */
     unsigned transitions, exits, resets, failed_stops;
     bool fencing_broken;
-    bool was_split; /* corosync has had a fault */
+    bool is_split, was_split; /* corosync has had a fault */
     char *last_shot;
     int64_t last_shot_at;
     uint64_t requests; /* by cluster_request(); the last one's reply: */
