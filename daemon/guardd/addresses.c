@@ -17,14 +17,17 @@ struct interface {
     char name[GUARD_INTERFACE_MAX + 1]; /* the key */
     unsigned users;
     struct network_interface found; /* ifindex 0: there is none */
+    uint64_t version;               /* network_version() at the last check; 0: to be looked at anyway */
     bool attached;
+    bool polling; /* an errand is under way */
     char fault[GUARD_TEXT_MAX + 1];
 };
 
 struct entry {
     struct guard_address state; /* begins with the key; as the handler heard it last */
     struct interface *interface;
-    bool assigned; /* the address may be on the interface */
+    bool assigned;    /* the address may be on the interface */
+    uint64_t version; /* of the interface, when a check last saw to the address */
     int64_t put_back_at;
     size_t announcements_left;
     char fault[GUARD_TEXT_MAX + 1];
@@ -33,6 +36,7 @@ struct entry {
 struct addresses {
     struct gate *gate;
     struct network *network;
+    struct errands *errands;
     addresses_handler *handler;
     void *context;
     struct sorted entries, interfaces;
@@ -81,7 +85,7 @@ static void interface_leave(struct addresses *addresses, struct interface *inter
                 network_unassign(addresses->network, ifindex, &entry->state.address, entry->state.prefix));
         entry->assigned = false;
     }
-    interface->attached = false;
+    interface->attached = interface->polling = false;
     if (!renamed)
         return;
     hf_warn("%s is called %s now", interface->name, name);
@@ -110,6 +114,7 @@ static void interface_attach(struct gate *gate, struct interface *interface)
 static void interface_check(struct addresses *addresses, struct interface *interface)
 {
     struct network_interface found;
+    uint64_t before = interface->version;
 
     if (!network_find(addresses->network, interface->name, &found))
         found.ifindex = 0;
@@ -118,11 +123,13 @@ static void interface_check(struct addresses *addresses, struct interface *inter
     if (found.ifindex != interface->found.ifindex && found.ifindex != 0)
         network_keep_neighbours(addresses->network, found.ifindex);
     interface->found = found;
+    interface->version =
+        found.ifindex == 0 ? 0 : network_version(addresses->network, interface->name, found.ifindex);
     if (found.ifindex == 0)
         interface_set_fault(interface, "there is no such network interface");
     else if (gate_mode(addresses->gate) == GATE_USER_SPACE)
         interface_set_fault(interface, "");
-    else
+    else if (!interface->attached || interface->version != before)
         interface_attach(addresses->gate, interface);
 }
 
@@ -249,6 +256,50 @@ static int64_t entry_announce_at(const struct entry *entry)
     return done >= HF_ARRAY_LENGTH(announce_after) ? NEVER : entry->put_back_at + announce_after[done] * MS;
 }
 
+/* Whether the address was put there, and nothing has happened to its interface since. */
+static bool entry_is_settled(const struct entry *entry)
+{
+    return entry->assigned && entry->fault[0] == '\0' && entry->version == entry->interface->version;
+}
+
+/* --- whether the gate still comes first --- */
+
+static void poll_run(struct errand *errand)
+{
+    gate_poll(errand->subject, errand->results);
+}
+
+/* What the thread saw may be over by now: it is only a reason to look. */
+static void poll_done(const struct errand *errand)
+{
+    struct addresses *addresses = errand->context;
+    bool first = gate_owns(addresses->gate, errand->results);
+
+    for (size_t i = 0; i < addresses->interfaces.count; i++) {
+        struct interface *interface = addresses->interfaces.items[i];
+
+        if (interface->found.ifindex != errand->subject)
+            continue;
+        interface->polling = false;
+        if (first)
+            continue;
+        interface->version = 0;
+        interface_check(addresses, interface);
+    }
+}
+
+static void poll_start(struct addresses *addresses, struct interface *interface)
+{
+    const struct errand errand = {
+        .run = poll_run, .done = poll_done, .context = addresses, .subject = interface->found.ifindex};
+
+    if (!interface->attached || interface->polling || !gate_needs_polling(addresses->gate))
+        return;
+    interface->polling = errands_add(addresses->errands, &errand);
+    if (!interface->polling)
+        interface_attach(addresses->gate, interface);
+}
+
 /* --- updates --- */
 
 void addresses_protect(struct addresses *addresses, const struct guard_address *address, bool inherited)
@@ -266,6 +317,7 @@ void addresses_protect(struct addresses *addresses, const struct guard_address *
     }
     entry->state = *address;
     entry->assigned = inherited;
+    entry->version = 0;
     entry_note(entry, entry_arm(addresses->gate, entry));
     entry->interface = interface_use(addresses, address->interface);
     if (before != NULL)
@@ -332,17 +384,20 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
 {
     struct hf_error *error = NULL;
 
-    for (size_t i = 0; i < addresses->interfaces.count; i++)
+    for (size_t i = 0; i < addresses->interfaces.count; i++) {
         interface_check(addresses, addresses->interfaces.items[i]);
+        poll_start(addresses, addresses->interfaces.items[i]);
+    }
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];
 
         if (!entry_check_gate(addresses->gate, entry) && error == NULL)
             error = entry_error(entry);
-        if (now < entry->state.until)
-            entry_assign(addresses, entry, now);
-        else
+        if (now >= entry->state.until)
             entry_unassign(addresses, entry);
+        else if (!entry_is_settled(entry))
+            entry_assign(addresses, entry, now);
+        entry->version = entry->interface->version;
         entry_report(addresses, entry);
     }
     return error;
@@ -393,13 +448,14 @@ void addresses_log_stale(const struct addresses *addresses)
     }
 }
 
-struct addresses *addresses_new(struct gate *gate, struct network *network, addresses_handler *handler,
-                                void *context)
+struct addresses *addresses_new(struct gate *gate, struct network *network, struct errands *errands,
+                                addresses_handler *handler, void *context)
 {
     struct addresses *addresses = hf_calloc(1, sizeof(*addresses));
 
     *addresses = (struct addresses){.gate = gate,
                                     .network = network,
+                                    .errands = errands,
                                     .handler = handler,
                                     .context = context,
                                     .entries.key_size = sizeof(struct gate_address),

@@ -5,6 +5,7 @@
 #define GUARDD_ADDRESSES_H
 
 #include "daemon/guard/guard.h"
+#include "daemon/guardd/errands.h"
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/network.h"
 
@@ -13,9 +14,9 @@ struct addresses;
 /* `protected' or `fault' of one has changed. */
 typedef void addresses_handler(void *context, const struct guard_address *address);
 
-/* gate and network outlive it. */
-struct addresses *addresses_new(struct gate *gate, struct network *network, addresses_handler *handler,
-                                void *context);
+/* gate, network and errands outlive it. */
+struct addresses *addresses_new(struct gate *gate, struct network *network, struct errands *errands,
+                                addresses_handler *handler, void *context);
 /* Leaves gates and addresses as they are.  NULL is fine. */
 void addresses_free(struct addresses *addresses);
 
@@ -35,7 +36,8 @@ void addresses_announce(struct addresses *addresses, const struct gate_address *
 /* The name of the interface that it is on; NULL if it is not protected.  Borrowed. */
 const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key);
 
-/* Mends what is not as ordered; an error if a gate stays so. */
+/* Mends what is not as ordered; an error if a gate stays so.  Waits for rtnl only where something has
+ * changed. */
 struct hf_error *addresses_check(struct addresses *addresses, int64_t now) HF_MUST_CHECK;
 /* An address that was put back is announced a few times: when that is due, and doing it. */
 int64_t addresses_deadline(const struct addresses *addresses);

@@ -33,6 +33,7 @@ static void on_order(void *context, uint64_t client, const struct guard_frame *f
     else if (frame->type == GUARD_VIP_PROMOTE)
         vip = guard_vip(guardd->guard, frame->vip_order.id);
     if (vip != NULL) {
+        network_forget(guardd->network, survey_interface(&survey, vip->interface)->ifindex);
         survey_vip(&survey, vip);
         event.network = &survey.seen;
     }
@@ -68,7 +69,7 @@ static void on_claim(void *context, int ifindex, const struct gate_address *addr
     char name[IF_NAMESIZE];
 
     if (addresses_interface(guardd->addresses, address) == NULL ||
-        if_indextoname((unsigned)ifindex, name) == NULL || network_is_own_mac(mac))
+        if_indextoname((unsigned)ifindex, name) == NULL || network_is_own_mac(guardd->network, mac))
         return;
     guardd_step(guardd, (struct guard_event){
                             .type = GUARD_ON_CLAIM, .interface = name, .claimed = address, .mac = mac});
@@ -250,6 +251,8 @@ struct hf_error *guardd_open(struct guardd *guardd)
     if (error == NULL)
         error = control_new(guardd->loop, config->socket, &hooks, guardd, &guardd->control);
     if (error == NULL)
+        error = errands_new(guardd->loop, &guardd->errands);
+    if (error == NULL)
         error = network_new(&guardd->network);
     if (error == NULL)
         error = guard_config_resolve(config, NAMES_S);
@@ -263,10 +266,10 @@ struct hf_error *guardd_open(struct guardd *guardd)
     guardd->gate = gate_open(config->pins);
     if (gate_mode(guardd->gate) == GATE_USER_SPACE)
         hf_warn("gate: user space only: %s", gate_reason(guardd->gate));
-    guardd->addresses = addresses_new(guardd->gate, guardd->network, on_address, guardd);
+    guardd->addresses = addresses_new(guardd->gate, guardd->network, guardd->errands, on_address, guardd);
     guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
     guardd->sockets = sockets_new(guardd->loop, on_packet, guardd);
-    guardd->probe = probe_new(guardd->loop, on_claim, guardd);
+    guardd->probe = probe_new(guardd->loop, guardd->errands, on_claim, guardd);
     loop_watch(guardd->loop, guardd->signals, EPOLLIN, on_signal, guardd);
     loop_watch(guardd->loop, network_fd(guardd->network), EPOLLIN, on_network, guardd);
     start_guard(guardd);
@@ -287,6 +290,7 @@ void guardd_close(struct guardd *guardd)
     network_free(guardd->network);
     sockets_free(guardd->sockets);
     probe_free(guardd->probe);
+    errands_free(guardd->errands);
     loop_free(guardd->loop);
 }
 

@@ -533,6 +533,24 @@ bool gate_attached(const struct gate *gate, int ifindex, char before[GATE_NAME_M
            is_first(gate, ifindex, false, before);
 }
 
+bool gate_needs_polling(const struct gate *gate)
+{
+    return gate->tcx;
+}
+
+void gate_poll(int ifindex, uint32_t first[2])
+{
+    struct tcx_list list;
+
+    for (int in = 0; in < 2; in++)
+        first[in] = tcx_look(ifindex, in, &list) == 0 && list.count > 0 ? list.ids[0] : 0;
+}
+
+bool gate_owns(const struct gate *gate, const uint32_t programs[2])
+{
+    return is_own(gate, programs[OUT]) && is_own(gate, programs[IN]);
+}
+
 struct hf_error *gate_detach(struct gate *gate, int ifindex)
 {
     struct tcx_list list;

@@ -64,7 +64,14 @@ struct hf_error *gate_attach(struct gate *gate, int ifindex, unsigned link_type)
 /* Whether the gate is on it, both ways, in front of all others.  If somebody came before it, his name is in
  * before; "" otherwise. */
 bool gate_attached(const struct gate *gate, int ifindex, char before[GATE_NAME_MAX + 1]);
-/* Takes them away, also those of an earlier guard; and the clsact qdisc, if the gate put it there and
+/* Whether its place can be taken without an event by rtnetlink, as with tcx. */
+bool gate_needs_polling(const struct gate *gate);
+/* Then: the programs that come first on an interface, out and in; 0 for none.  Waits for rtnl; for any
+ * thread. */
+void gate_poll(int ifindex, uint32_t first[2]);
+/* Whether both are this gate's. */
+bool gate_owns(const struct gate *gate, const uint32_t programs[2]);
+/* Takes the programs away, also those of an earlier guard; and the clsact qdisc, if the gate put it there and
  * nobody else uses it.  An interface that is gone is fine. */
 struct hf_error *gate_detach(struct gate *gate, int ifindex) HF_MUST_CHECK;
 /* The same for every interface of this network namespace. */

@@ -23,6 +23,7 @@ struct guardd {
     bool performing;
     bool sockets_stale; /* VRRP is heard where no VIP is, or the other way round */
     struct loop *loop;
+    struct errands *errands;
     struct gate *gate;
     struct network *network;
     struct addresses *addresses;

@@ -114,7 +114,7 @@ static void keep_stacks_small(void)
     pthread_attr_init(&attributes);
     if (pthread_attr_setstacksize(&attributes, LOG_STACK_BYTES) != 0 ||
         pthread_setattr_default_np(&attributes) != 0)
-        hf_warn("the thread that writes log lines gets a stack of the usual size");
+        hf_warn("the guard's threads get stacks of the usual size");
     pthread_attr_destroy(&attributes);
 }
 

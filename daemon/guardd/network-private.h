@@ -1,13 +1,18 @@
 /* network-private.h - what the parts of network.h share; nobody else includes it.
  *
  * network.c          interfaces, routes, rules, announcements; requests to rtnetlink
- * network_address.c  addresses on and off */
+ * network_address.c  addresses on and off
+ * network_cache.c    what is known of interfaces, and the events that outdate it */
 #ifndef GUARDD_NETWORK_PRIVATE_H
 #define GUARDD_NETWORK_PRIVATE_H
 
 #include <linux/rtnetlink.h>
 
 #include "daemon/guardd/network.h"
+
+enum {
+    PROTOCOL_GUARD = 72
+}; /* IFA_PROTO of our addresses, and rtm_protocol of the routes to their networks */
 
 /* An address as the kernel had it when it was last asked. */
 struct held_address {
@@ -25,6 +30,9 @@ struct network {
     uint32_t sequence;
     struct held_address *held; /* until the kernel says that something changed; NULL: not asked */
     size_t held_count, held_capacity;
+    struct cached_interface *cached;
+    struct ifaddrs *listing; /* until any interface changes; NULL: not asked */
+    uint64_t last_version;
 };
 
 /* A netlink request, built from front to back. */
@@ -42,5 +50,8 @@ void network_put_address(struct network_request *request, unsigned short type,
 int network_ask(struct network *network, struct network_request *request);
 
 void network_forget_held(struct network *network);
+/* Of the events about routes, of which a router has thousands, only that one of the guard's went gets
+ * through. */
+bool network_filter_events(int fd);
 
 #endif

@@ -2,7 +2,6 @@
 #include "daemon/guardd/network-private.h"
 
 #include <errno.h>
-#include <ifaddrs.h>
 #include <linux/fib_rules.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
@@ -35,11 +34,12 @@ struct hf_error *network_new(struct network **result)
     struct network *network = hf_calloc(1, sizeof(*network));
     const struct timeval limit = {.tv_sec = 1};
 
-    network->events =
-        open_netlink(RTMGRP_LINK | RTMGRP_TC | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR, SOCK_NONBLOCK);
+    network->events = open_netlink(
+        RTMGRP_LINK | RTMGRP_TC | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE, SOCK_NONBLOCK);
     network->request = open_netlink(0, 0);
     network->packet = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (network->events < 0 || network->request < 0 || network->packet < 0) {
+    if (network->events < 0 || network->request < 0 || network->packet < 0 ||
+        !network_filter_events(network->events)) {
         struct hf_error *error =
             hf_error_errno(errno, "cannot speak with the kernel about network interfaces");
 
@@ -62,23 +62,13 @@ void network_free(struct network *network)
     if (network->packet >= 0)
         close(network->packet);
     network_forget_held(network);
+    network_forget(network, 0);
     free(network);
 }
 
 int network_fd(const struct network *network)
 {
     return network->events;
-}
-
-void network_drain(struct network *network)
-{
-    char bytes[16384];
-
-    network_forget_held(network);
-    for (int i = 0; i < 1000; i++)
-        if (recv(network->events, bytes, sizeof(bytes), MSG_DONTWAIT) < 0 && errno != ENOBUFS &&
-            errno != EINTR)
-            return;
 }
 
 bool network_find(struct network *network, const char *name, struct network_interface *interface)
@@ -161,49 +151,6 @@ int network_ask(struct network *network, struct network_request *request)
         return -((const struct nlmsgerr *)NLMSG_DATA(answer))->error;
     }
     return EIO;
-}
-
-size_t network_addresses(const char *name, struct gate_address *addresses, size_t max)
-{
-    struct ifaddrs *all = NULL;
-    size_t count = 0;
-
-    if (getifaddrs(&all) != 0)
-        return 0;
-    for (const struct ifaddrs *one = all; one != NULL && count < max; one = one->ifa_next) {
-        struct gate_address *address = &addresses[count];
-
-        if (one->ifa_addr == NULL || strcmp(one->ifa_name, name) != 0)
-            continue;
-        if (one->ifa_addr->sa_family == AF_INET) {
-            *address = (struct gate_address){.bytes = {[10] = 0xff, [11] = 0xff}};
-            memcpy(&address->bytes[12], &((const struct sockaddr_in *)(const void *)one->ifa_addr)->sin_addr,
-                   4);
-            count++;
-        } else if (one->ifa_addr->sa_family == AF_INET6) {
-            memcpy(address->bytes, &((const struct sockaddr_in6 *)(const void *)one->ifa_addr)->sin6_addr,
-                   16);
-            count++;
-        }
-    }
-    freeifaddrs(all);
-    return count;
-}
-
-bool network_is_own_mac(const uint8_t mac[6])
-{
-    struct ifaddrs *all = NULL;
-    bool own = false;
-
-    if (getifaddrs(&all) != 0)
-        return false;
-    for (const struct ifaddrs *one = all; one != NULL && !own; one = one->ifa_next) {
-        const struct sockaddr_ll *link = (const void *)one->ifa_addr;
-
-        own = link != NULL && link->sll_family == AF_PACKET && memcmp(link->sll_addr, mac, 6) == 0;
-    }
-    freeifaddrs(all);
-    return own;
 }
 
 /* --- routes and rules --- */

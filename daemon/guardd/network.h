@@ -1,5 +1,5 @@
 /* network.h - interfaces, addresses and announcements by rtnetlink: what the guard does to the network beside
- * its gate.  Everything here is a system call that returns at once: no name service, no waiting. */
+ * its gate.  What changes something waits for rtnl; questions do so only the first time after a change. */
 #ifndef GUARDD_NETWORK_H
 #define GUARDD_NETWORK_H
 
@@ -25,19 +25,25 @@ struct hf_error *network_new(struct network **network) HF_MUST_CHECK;
 /* Leaves addresses, routes, rules and interfaces as they are. NULL is fine. */
 void network_free(struct network *network);
 
-/* Readable when an interface, its addresses, qdiscs or filters changed. */
+/* Readable when an interface, its addresses, qdiscs or filters changed, or a route to a VIP's network went.
+ */
 int network_fd(const struct network *network);
 /* Reads all that is there. */
 void network_drain(struct network *network);
+/* As if the kernel had told of a change to this interface; to all, unless ifindex is positive. */
+void network_forget(struct network *network, int ifindex);
+/* Stays the same until such a change has been read; never 0. */
+uint64_t network_version(struct network *network, const char *name, int ifindex);
 
 /* False if there is no interface of this name. */
 bool network_find(struct network *network, const char *name, struct network_interface *interface);
 
 /* Whether an interface of this machine has it. */
-bool network_is_own_mac(const uint8_t mac[6]);
+bool network_is_own_mac(struct network *network, const uint8_t mac[6]);
 
-/* The addresses that an interface has, at most max of them into addresses; returns how many. */
-size_t network_addresses(const char *name, struct gate_address *addresses, size_t max);
+/* How many addresses an interface has.  *addresses is borrowed until the next call of anything here. */
+size_t network_addresses(struct network *network, const char *name, int ifindex,
+                         const struct gate_address **addresses);
 
 /* An IPv4 address that is taken off the interface, by whomever, leaves the others of its network there
  * (promote_secondaries). */

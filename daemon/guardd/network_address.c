@@ -19,8 +19,7 @@
 #include "daemon/guardd/network-private.h"
 
 enum {
-    PROTOCOL_GUARD = 72,   /* IFA_PROTO of our addresses, and rtm_protocol of the routes to their networks */
-    ROUTE_METRIC = 100000, /* of those: behind all others */
+    ROUTE_METRIC = 100000, /* of the routes to our addresses' networks: behind all others */
 };
 
 /* --- what there is --- */
@@ -179,6 +178,8 @@ static int remove_address(struct network *network, int ifindex, const struct gat
     int result = change_address(network, RTM_DELADDR, 0, ifindex, address, prefix);
     struct held_address *held = find_held(network, ifindex, address, prefix);
 
+    if (result == 0)
+        network_forget(network, ifindex);
     if (result == 0 && held != NULL)
         memmove(held, held + 1, (size_t)(network->held + --network->held_count - held) * sizeof(*held));
     return result;

@@ -43,6 +43,7 @@ struct port {
 
 struct probe {
     struct loop *loop;
+    struct errands *errands;
     probe_handler *handler;
     void *context;
     struct port *ports; /* open until the timer says that the last answer is too late */
@@ -190,7 +191,7 @@ static void close_ports(struct probe *probe)
 
         probe->ports = port->next;
         loop_unwatch(probe->loop, port->fd);
-        close(port->fd);
+        errands_close(probe->errands, port->fd); /* that takes an RCU grace period */
         free(port);
     }
 }
@@ -204,11 +205,11 @@ static void on_timer(void *context, uint32_t events)
         close_ports(probe);
 }
 
-struct probe *probe_new(struct loop *loop, probe_handler *handler, void *context)
+struct probe *probe_new(struct loop *loop, struct errands *errands, probe_handler *handler, void *context)
 {
     struct probe *probe = hf_calloc(1, sizeof(*probe));
 
-    *probe = (struct probe){.loop = loop, .handler = handler, .context = context};
+    *probe = (struct probe){.loop = loop, .errands = errands, .handler = handler, .context = context};
     probe->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
     if (probe->timer >= 0)
         loop_watch(loop, probe->timer, EPOLLIN, on_timer, probe);

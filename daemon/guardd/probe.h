@@ -6,7 +6,7 @@
 #ifndef GUARDD_PROBE_H
 #define GUARDD_PROBE_H
 
-#include "daemon/guardd/loop.h"
+#include "daemon/guardd/errands.h"
 #include "daemon/guardd/network.h"
 
 enum { PROBE_ANSWER_MAX = 128 /* bytes of a frame that matter */ };
@@ -17,8 +17,8 @@ struct probe;
 typedef void probe_handler(void *context, int ifindex, const struct gate_address *address,
                            const uint8_t mac[6]);
 
-/* loop is borrowed, and outlives it. */
-struct probe *probe_new(struct loop *loop, probe_handler *handler, void *context);
+/* loop and errands are borrowed, and outlive it. */
+struct probe *probe_new(struct loop *loop, struct errands *errands, probe_handler *handler, void *context);
 /* NULL is fine. */
 void probe_free(struct probe *probe);
 

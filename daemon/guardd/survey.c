@@ -3,9 +3,6 @@
 
 #include <string.h>
 
-/* The VIPs on an interface may come before the machine's own addresses. */
-enum { SURVEY_ADDRESSES_MAX = GATE_VIPS_MAX + 128 };
-
 struct guard_interface *survey_interface(struct survey *survey, const char *name)
 {
     struct guard_interface *interface;
@@ -29,10 +26,12 @@ void survey_vip(struct survey *survey, const struct vip_config *config)
     struct guard_interface *interface = survey_interface(survey, config->interface);
 
     if (interface->ifindex != 0 && interface->addresses == NULL) {
-        struct gate_address addresses[SURVEY_ADDRESSES_MAX];
+        const struct gate_address *addresses;
 
-        interface->address_count = network_addresses(interface->name, addresses, SURVEY_ADDRESSES_MAX);
-        interface->addresses = hf_memdup(addresses, interface->address_count * sizeof(*addresses));
+        interface->address_count =
+            network_addresses(survey->network, interface->name, interface->ifindex, &addresses);
+        if (interface->address_count > 0)
+            interface->addresses = hf_memdup(addresses, interface->address_count * sizeof(*addresses));
     }
     for (unsigned i = 0; i < config->track_count; i++)
         if (config->tracks[i].kind == VIP_TRACK_INTERFACE)

@@ -593,6 +593,32 @@ static bool is_hot(const char *call)
     return false;
 }
 
+/* The thread that renews leases waits neither for rtnl nor for an RCU grace period, also while other
+ * interfaces and routes come and go.  Seven seconds have a whole probe in them. */
+static void test_no_waiting_at_rest(void **state)
+{
+    spin(&holdfastd, 2500); /* link-local addresses are tentative for up to two seconds */
+    netlab_run("timeout 7 strace -qq -yy -o %s/rest -p %d & sleep 1; "
+               "ip link add other0 up type veth peer name other1 && ip addr add 192.0.2.1/24 dev other0 && "
+               "sleep 1 && ip link del other0 && wait",
+               work, (int)guard);
+    spin(&holdfastd, 50);
+    assert_true(netlab_try("grep -q BPF_MAP_UPDATE_ELEM %s/rest", work));
+    assert_true(netlab_try("grep -q '^socket(AF_PACKET' %s/rest", work));
+    assert_false(netlab_try("grep -E 'BPF_PROG_QUERY|^send.*nlmsg_type|^close.*PACKET' %s/rest >&2", work));
+}
+
+static void test_route_comes_back(void **state)
+{
+    netlab_run("./holdfast-vip start far nic=v0 ip=198.51.100.7/24 && ./holdfast-vip promote far");
+    spin(&holdfastd, 200);
+    netlab_run("ip route del 198.51.100.0/24");
+    spin(&holdfastd, 500);
+    assert_true(netlab_try("ip route show 198.51.100.0/24 | grep -q v0"));
+    netlab_run("./holdfast-vip stop far");
+    spin(&holdfastd, 200);
+}
+
 /* No fork and no disk, whatever happens to the lock: as the kernel sees it. */
 static void test_no_fork_no_disk(void **state)
 {
@@ -881,6 +907,8 @@ int main(void)
         cmocka_unit_test(test_guard_stopped),
         cmocka_unit_test(test_servers_stopped),
         cmocka_unit_test(test_no_fork_no_disk),
+        cmocka_unit_test(test_no_waiting_at_rest),
+        cmocka_unit_test(test_route_comes_back),
         cmocka_unit_test(test_interface_comes_back),
         cmocka_unit_test(test_user_space_only),
         cmocka_unit_test(test_wrong_key),
