@@ -45,6 +45,7 @@ struct guard_client {
     uint32_t retry_ms;
     qb_loop_timer_handle retry, lapse;
     bool retry_set, lapse_set;
+    bool unsettled, changed; /* by frames that the hooks have not heard of yet */
     /* what is ordered */
     struct guard_want *wants;
     size_t want_count;
@@ -304,7 +305,35 @@ static void extend_owned(struct guard_client *client, const struct guard_frame *
         owned->until = frame->times.items[i].until;
     }
     if (missing)
+        client->unsettled = true;
+}
+
+/* Whether a lease only seems to have run out: frames that waited while this daemon was busy are old, and
+ * the renewals may be behind them.  Not if the guard has said that a lock is lost. */
+static bool is_behind(const struct guard_client *client)
+{
+    int64_t now = boottime();
+    bool behind = false;
+
+    for (size_t i = 0; i < client->owned_count; i++)
+        behind = behind || now >= client->owned[i].until;
+    for (size_t i = 0; i < client->owned_count && behind; i++) {
+        const struct guard_lock *lock = status_lock(&client->status, client->owned[i].lock);
+
+        behind = lock != NULL && lock->state == LEASE_OWNING;
+    }
+    return behind;
+}
+
+static void tell_changes(struct guard_client *client)
+{
+    bool unsettled = client->unsettled, changed = client->changed;
+
+    client->unsettled = client->changed = false;
+    if (unsettled)
         settle_ownership(client, false);
+    if (changed && client->hooks->changed != NULL)
+        client->hooks->changed(client->context);
 }
 
 static void lapse(void *data)
@@ -584,11 +613,10 @@ static bool take_frame(struct guard_client *client, const struct guard_frame *fr
         return false;
     if (client->synced) {
         if (frame->type == GUARD_LOCK)
-            settle_ownership(client, false);
+            client->unsettled = true;
         if (frame->type == GUARD_VIP_STATE)
             follow_vip(client, &frame->vip_state, known);
-        if (client->hooks->changed != NULL)
-            client->hooks->changed(client->context);
+        client->changed = true;
     }
     return true;
 }
@@ -597,16 +625,17 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
 {
     struct guard_client *client = data;
     uint8_t bytes[GUARD_FRAME_MAX + 1];
+    bool behind = false;
 
-    for (int i = 0; i < READS_AT_ONCE && client->fd == fd; i++) {
+    for (int i = 0; (i < READS_AT_ONCE || behind) && client->fd == fd; i++) {
         ssize_t length = recv(fd, bytes, sizeof(bytes), MSG_DONTWAIT);
         struct guard_frame frame;
 
         if (length < 0 && (errno == EAGAIN || errno == EINTR))
-            return 0;
+            break;
         if (length <= 0) {
             disconnect(client, length == 0 ? "the guard closed the connection" : strerror(errno));
-            return 0;
+            break;
         }
 
         struct hf_error *error HF_CLEANUP(hf_error_freep) = guard_decode(bytes, (size_t)length, &frame);
@@ -615,7 +644,11 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
             disconnect(client, hf_error_text(error));
         else if (!take_frame(client, &frame))
             disconnect(client, "what answers on the guard's socket is not a guard");
+        behind = is_behind(client);
+        if (!behind)
+            tell_changes(client);
     }
+    tell_changes(client);
     return 0;
 }
 

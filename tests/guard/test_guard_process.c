@@ -412,6 +412,20 @@ static void restart_holdfastd(bool orders)
     check_no_gap();
 }
 
+/* News of another lock, in front of the renewals that wait to be read. */
+static void test_news_in_backlog(void **state)
+{
+    unsigned lost = holdfastd.lost;
+
+    assert_null(guard_client_want(holdfastd.client, &(struct guard_want){.lock = "rsc/other"}));
+    netlab_sleep(900);
+    spin(&holdfastd, 50);
+    assert_true(guard_client_owns(holdfastd.client, "rsc/other", NULL));
+    guard_client_unwant(holdfastd.client, "rsc/other");
+    spin(&holdfastd, 200);
+    assert_int_equal(holdfastd.lost, lost);
+}
+
 static void test_holdfastd_restarts(void **state)
 {
     restart_holdfastd(false);
@@ -901,6 +915,7 @@ int main(void)
         cmocka_unit_test(test_own),
         cmocka_unit_test(test_keep),
         cmocka_unit_test(test_holdfastd_busy),
+        cmocka_unit_test(test_news_in_backlog),
         cmocka_unit_test(test_holdfastd_restarts),
         cmocka_unit_test(test_guard_restarts),
         cmocka_unit_test(test_shorter_lease),
