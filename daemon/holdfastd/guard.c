@@ -16,6 +16,7 @@ enum {
     LIMIT_WATCHED_MS = 5000, /* with a watchdog, and nothing said of how long others wait */
     LIMIT_MAX_MS = 10000,
     BEATS_IN_LIMIT = 3,
+    ANSWER_MIN_MS = 300, /* for the first answer of the guard, however short the lease */
 };
 
 struct guard_side {
@@ -219,6 +220,15 @@ static void on_silence(void *data)
     tell_own_locks(side);
 }
 
+/* From the first turn of the loop, in which the guard is asked: starting may take longer than a lease. */
+static void await_answer(void *data)
+{
+    struct guard_side *side = data;
+    uint32_t wait_ms = side->lease_ms > ANSWER_MIN_MS ? side->lease_ms : ANSWER_MIN_MS;
+
+    qb_loop_timer_add(side->loop, QB_LOOP_MED, wait_ms * MS, side, on_silence, &side->silence);
+}
+
 /* --- orders --- */
 
 void guard_side_want(struct guard_side *side, const char *lock, uint32_t rank)
@@ -380,7 +390,7 @@ void guard_side_start(struct guard_side *side)
     event.vips.missing = !side->configured;
     side->step(side->context, &event);
     if (side->locks)
-        qb_loop_timer_add(side->loop, QB_LOOP_MED, side->lease_ms * MS, side, on_silence, &side->silence);
+        qb_loop_timer_add(side->loop, QB_LOOP_MED, 0, side, await_answer, &side->silence);
     if (side->limit_ms != 0)
         on_beat(side);
     tell_cluster_lock(side);

@@ -25,6 +25,7 @@
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/gate_tcx.h"
 #include "daemon/guardd/report.h"
+#include "daemon/holdfastd/guard.h"
 #include "tests/guard/netlab.h"
 
 #define MS INT64_C(1000000)
@@ -903,6 +904,34 @@ static void test_clear(void **state)
     assert_true(answered_within(3000));
 }
 
+static void on_node_event(void *context, struct node_event *event)
+{
+    struct news *news = context;
+
+    if (event->type != NODE_OWN_LOCKS)
+        return;
+    news->lost++;
+    news->lost_at = netlab_now();
+}
+
+/* A holdfastd that was slow to start gives the guard its time to answer all the same; none runs here. */
+static void test_slow_start(void **state)
+{
+    struct news news = {.loop = qb_loop_create()};
+    struct guard_side *side;
+    int64_t asked_at;
+
+    netlab_run("sed s/300ms/100ms/ %s/guard.conf >%s/brief.conf", work, work);
+    side = guard_side_open(news.loop, in_work("brief.conf"), on_node_event, &news);
+    guard_side_start(side);
+    netlab_sleep(400);
+    asked_at = netlab_now();
+    spin_until(&news, &news.lost, 1, 2000);
+    assert_true(news.lost_at - asked_at >= 300 * MS - TOLERANCE);
+    guard_side_close(side);
+    qb_loop_destroy(news.loop);
+}
+
 /* No process complained of what a sanitizer finds. */
 static void test_logs(void **state)
 {
@@ -933,6 +962,7 @@ int main(void)
         cmocka_unit_test(test_unwant_and_want),
         cmocka_unit_test(test_unwant),
         cmocka_unit_test(test_clear),
+        cmocka_unit_test(test_slow_start),
         cmocka_unit_test(test_logs),
     };
 
