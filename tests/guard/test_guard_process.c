@@ -612,15 +612,18 @@ static bool is_hot(const char *call)
  * interfaces and routes come and go.  Seven seconds have a whole probe in them. */
 static void test_no_waiting_at_rest(void **state)
 {
+    /* There is no rest if the tracer or the lock servers have to wait for a processor. */
+    for (int i = 0; i < SERVERS; i++)
+        netlab_run("chrt -r -p 5 %d", (int)servers[i]);
     spin(&holdfastd, 2500); /* link-local addresses are tentative for up to two seconds */
-    netlab_run("timeout 7 strace -qq -yy -o %s/rest -p %d & sleep 1; "
+    netlab_run("timeout 7 chrt -r 5 strace -qq -e trace=bpf,socket,sendto,close -o %s/rest -p %d & sleep 1; "
                "ip link add other0 up type veth peer name other1 && ip addr add 192.0.2.1/24 dev other0 && "
                "sleep 1 && ip link del other0 && wait",
                work, (int)guard);
     spin(&holdfastd, 50);
     assert_true(netlab_try("grep -q BPF_MAP_UPDATE_ELEM %s/rest", work));
     assert_true(netlab_try("grep -q '^socket(AF_PACKET' %s/rest", work));
-    assert_false(netlab_try("grep -E 'BPF_PROG_QUERY|^send.*nlmsg_type|^close.*PACKET' %s/rest >&2", work));
+    assert_false(netlab_try("grep -E 'BPF_PROG_QUERY|^send.*nlmsg_type|^close' %s/rest >&2", work));
 }
 
 static void test_route_comes_back(void **state)
