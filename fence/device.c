@@ -546,6 +546,16 @@ void fence_device_input(const struct fence_device *device, enum fence_action act
         put_line(input, parameter, port_of(device, node));
 }
 
+const char *fence_reference_name(const char *value)
+{
+    static const char *const prefixes[] = {("@" FENCE_SECRETS_DIRECTORY), "@credential:"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++)
+        if (strncmp(value, prefixes[i], strlen(prefixes[i])) == 0)
+            return value + strlen(prefixes[i]);
+    return NULL;
+}
+
 int64_t fence_device_delay(const struct fence_device *device, const char *node, uint64_t random)
 {
     int64_t base = device->delay_base_ms, span;

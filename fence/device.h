@@ -13,6 +13,8 @@
 #include "lib/buf.h"
 #include "lib/error.h"
 
+#define FENCE_SECRETS_DIRECTORY "/etc/holdfast/secrets/"
+
 enum fence_action {
     FENCE_OFF,
     FENCE_ON,
@@ -113,6 +115,10 @@ const char *fence_device_target_parameter(const struct fence_device *device);
  * not know the agent's metadata: parameter is fence_device_target_parameter() of somebody who does. */
 void fence_device_input(const struct fence_device *device, enum fence_action action, const char *node,
                         const char *parameter, struct hf_buf *input);
+
+/* The NAME of a value that refers to a secret, "@" FENCE_SECRETS_DIRECTORY "NAME" or "@credential:NAME".
+ * NULL for any other value: a password may begin with '@'. */
+const char *fence_reference_name(const char *value);
 
 /* ms before the device may be used against node; random: any number (it picks between base and max). */
 int64_t fence_device_delay(const struct fence_device *device, const char *node, uint64_t random);

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "fence/device.h"
+#include "fence/secrets.h"
 #include "lib/buf.h"
 #include "lib/child.h"
-#include "lib/secret.h"
 
 enum {
     READS_AT_ONCE = 16, /* an agent that prints without end must not starve the others */
@@ -29,7 +29,7 @@ struct agent {
     bool output_open, errors_open, ended_open, timer_on;
     qb_loop_timer_handle timer;
     struct hf_buf output, errors;
-    char *input; /* what it was given, to keep its secrets out of what it says */
+    struct fence_input_text input; /* what it was given, to keep its secrets out of what it says */
     struct agent *next;
 };
 
@@ -73,53 +73,19 @@ static void free_agent(struct agent *agent)
     close_stream(agent, &agent->child.pidfd, &agent->ended_open);
     hf_buf_free(&agent->output);
     hf_buf_free(&agent->errors);
-    free(agent->input);
+    fence_secrets_clear(&agent->input);
     free(agent);
-}
-
-/* The last line that is not blank, with an end. */
-static const char *last_line(struct hf_buf *errors)
-{
-    char *text = errors->data;
-
-    if (text == NULL)
-        return "";
-    while (errors->length > 0 && strchr(" \t\r\n", text[errors->length - 1]) != NULL)
-        text[--errors->length] = '\0';
-    for (size_t i = errors->length; i > 0; i--)
-        if (text[i - 1] == '\n' || text[i - 1] == '\r')
-            return text + i;
-    return text;
-}
-
-/* The agent's input is NAME=VALUE lines; it is cut up. */
-static void erase_secrets(struct agent *agent)
-{
-    char *rest = agent->input, *line;
-
-    while ((line = strsep(&rest, "\n")) != NULL) {
-        char *value = strchr(line, '=');
-
-        if (value == NULL)
-            continue;
-        *value++ = '\0';
-        if (hf_secret_name(line))
-            hf_secret_erase(agent->errors.data, value);
-    }
 }
 
 /* Tells the result and frees the agent. */
 static void report(struct agent *agent, int exit_status)
 {
     struct fence_runner *runner = agent->runner;
-
-    erase_secrets(agent);
-
     const struct fence_end end = {.run = agent->run,
                                   .exit_status = exit_status,
                                   .timed_out = agent->timed_out,
                                   .output = hf_buf_text(&agent->output),
-                                  .reason = last_line(&agent->errors)};
+                                  .reason = fence_secrets_reason(&agent->input, &agent->errors)};
 
     if (!agent->forgotten)
         runner->done(runner->context, &end);
@@ -279,14 +245,18 @@ void fence_runner_run(struct fence_runner *runner, uint64_t run, const char *nam
                       int64_t timeout_ms)
 {
     struct agent *agent = hf_calloc(1, sizeof *agent);
+    struct hf_error *error = fence_secrets_resolve(input, &agent->input);
 
     agent->runner = runner;
     agent->run = run;
-    agent->input = hf_strdup(input);
     agent->child = (struct hf_child){.pid = -1, .pidfd = -1, .output = -1, .errors = -1};
     agent->next = runner->agents;
     runner->agents = agent;
-    agent->started = start(agent, name, input) == 0;
+    if (error != NULL)
+        hf_buf_puts(&agent->errors, hf_error_text(error));
+    else
+        agent->started = start(agent, name, hf_buf_text(&agent->input.lines)) == 0;
+    hf_error_free(error);
     if (!agent->started) {
         start_timer(agent, 0, report_failure);
         return;

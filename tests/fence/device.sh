@@ -37,6 +37,42 @@ expect 7 "a stopped device" "$device" monitor "$name"
 expect 5 "an agent that is not there" "$device" start fence_not_there
 expect 3 "an operation that there is none of" "$device" dance "$name"
 
+# Secrets by reference, with an agent that repeats what it is told.
+cat >"$work/${name}_loud" <<'AGENT'
+#!/bin/sh
+cat >"$ASKED"
+grep -qx 'login=sesäme 1' "$ASKED" || { printf '%s\n' "refused $(grep ^login "$ASKED")" "Please use '-h' for usage" >&2; exit 1; }
+AGENT
+chmod +x "$work/${name}_loud"
+login() { # VALUE
+    PATH="${HOLDFAST_BUILD:-$PWD}:$PATH" CREDENTIALS_DIRECTORY=$work OCF_RESKEY_login=$1 "$device" start "${name}_loud"
+}
+refused() { # VALUE WORDS
+    expect 1 "$2" login "$1"
+    grep -qF "$2" "$work/out" || { echo "FAIL expected '$2': $(cat "$work/out")"; failed=1; }
+}
+for saved in 'sesäme 1' 'sesäme 1\n\n' '\0357\0273\0277sesäme 1\r\n'; do
+    printf %b "$saved" >"$work/ipmi"
+    expect 0 "a secret saved as $saved" login @credential:ipmi
+done
+printf 'sesäme 1\r\n' | iconv -f UTF-8 -t UTF-16 >"$work/ipmi"
+expect 0 "a secret in UTF-16" login @credential:ipmi
+refused "@$work/ipmi" "refused login=@$work/ipmi"
+refused @literal "refused login=@literal"
+refused "@/etc/holdfast/secrets/../../..$work/ipmi" "without '/'"
+refused "@credential:../${work##*/}/ipmi" "without '/'"
+refused "@/etc/holdfast/secrets/$name" "/etc/holdfast/secrets/$name: "
+echo outdated >"$work/ipmi"
+refused @credential:ipmi 'refused login=********'
+echo apc >"$work/ipmi"
+refused @credential:ipmi 'refused login=***'
+printf 'one\naction=off\n' >"$work/ipmi"
+refused @credential:ipmi "expected one line"
+echo >"$work/ipmi"
+refused @credential:ipmi "is empty"
+mkfifo "$work/fifo"
+refused @credential:fifo "expected a regular file"
+
 # Plugins of cluster-glue, by its program: here one that does as it is told.
 cat >"$work/stonith" <<'GLUE'
 #!/bin/sh
