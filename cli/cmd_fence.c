@@ -72,6 +72,8 @@ static const struct command commands[] = {
     {"node", "NODE [reboot|off|on]", "Fence a node now", run_fence, 1, 2, COMMAND_CLUSTER, COMPLETE_NODES},
     {"confirm", "NODE", "Vouch that a node which is not heard is down", run_confirm, 1, 1, COMMAND_CLUSTER,
      COMPLETE_NODES},
+    {"test", "[DEVICE|NODE] | --really NODE", "Find out whether nodes could be fenced now", run_fence_test, 0, 2,
+     COMMAND_CLUSTER, COMPLETE_NODES},
     {"clear", "[NODE]", "Forget what was fenced", run_clear, 0, 1, COMMAND_CLUSTER, COMPLETE_NODES},
 };
 

@@ -108,6 +108,7 @@ void write_upgraded(struct hf_writer *writer, const char *lines);
 command_function run_tickets, run_all_failcounts; /* `site list`, and what `status failcounts` adds */
 /* `fence node` and `fence confirm`, which are `node fence` and `node clearstate` too. */
 command_function run_fence, run_confirm;
+command_function run_fence_test; /* cmd_fence_test.c */
 
 /* Whether a constraint names a resource. */
 bool constraint_names(const xmlNode *constraint, const char *id);

@@ -126,6 +126,15 @@ void status_write_model(struct hf_writer *writer, const struct status_model *mod
 
 /* --- what is wrong with machines --- */
 
+/* The node that a trouble is about: the coordinator has those with fencing any node. */
+static const char *troubled_node(const xmlNode *state, const xmlNode *pair)
+{
+    static const char prefix[] = NODE_TROUBLE_ATTRIBUTE NODE_FENCE_TROUBLE;
+    const char *name = hf_xml_get_or(pair, "name", "");
+
+    return strncmp(name, prefix, strlen(prefix)) == 0 ? name + strlen(prefix) : hf_xml_get_or(state, "uname", "?");
+}
+
 void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const char *node, const char *text),
                          void *context)
 {
@@ -134,7 +143,7 @@ void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const c
             HF_XML_EACH (pair, set, "nvpair")
                 if (strncmp(hf_xml_get_or(pair, "name", ""), NODE_TROUBLE_ATTRIBUTE,
                             strlen(NODE_TROUBLE_ATTRIBUTE)) == 0)
-                    visit(context, hf_xml_get_or(state, "uname", "?"), hf_xml_get_or(pair, "value", ""));
+                    visit(context, troubled_node(state, pair), hf_xml_get_or(pair, "value", ""));
         }
     }
 }

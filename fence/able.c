@@ -271,29 +271,16 @@ void fencing_free_plan(struct operation *operation)
     operation->n_levels = 0;
 }
 
-/* How closely a level names its targets: by name, by pattern, by attribute. */
-static int closeness(const struct fence_level *level)
-{
-    return level->target != NULL ? 3 : level->pattern != NULL ? 2 : 1;
-}
-
-/* The levels that name the target most closely; levels of two kinds are not mixed. */
 static void plan_topology(struct fencing *fencing, struct operation *operation)
 {
-    const struct fence_config *config = fencing->config;
-    const char *target = operation->record->target;
-    int closest = 0, last = 0;
+    HF_CLEANUP(hf_freep)
+    const struct fence_level **levels = fence_config_levels(fencing->config, operation->record->target);
+    int last = 0;
 
-    for (size_t i = 0; i < config->n_levels; i++)
-        if (closeness(&config->levels[i]) > closest &&
-            fence_level_matches(config, &config->levels[i], target))
-            closest = closeness(&config->levels[i]);
-    for (size_t i = 0; i < config->n_levels; i++) {
-        const struct fence_level *level = &config->levels[i];
+    for (size_t i = 0; levels[i] != NULL; i++) {
+        const struct fence_level *level = levels[i];
         struct plan_level *planned;
 
-        if (closeness(level) != closest || !fence_level_matches(config, level, target))
-            continue;
         planned =
             level->index == last ? &operation->levels[operation->n_levels - 1] : add_level(operation, false);
         last = level->index;

@@ -1,6 +1,7 @@
 /* config.c - see config.h. */
 #include "fence/config.h"
 
+#include <inttypes.h>
 #include <regex.h>
 #include <string.h>
 #include <strings.h>
@@ -225,7 +226,8 @@ static void add_level(struct reader *reader, const xmlNode *element)
     config->levels[at] = level;
     config->n_levels++;
     for (size_t i = 0; i < level.n_devices; i++)
-        if (fence_config_device(config, level.devices[i]) == NULL)
+        if (fence_config_device(config, level.devices[i]) == NULL &&
+            (strcmp(level.devices[i], FENCE_WATCHDOG) != 0 || config->watchdog_timeout_ms == 0))
             problem(reader, hf_error_new(HF_REFUSED, "fencing-level '%s': there is no fence device '%s'",
                                          level.id, level.devices[i]));
 }
@@ -387,4 +389,57 @@ bool fence_level_matches(const struct fence_config *config, const struct fence_l
         return matches_pattern(level->pattern, node);
     return level->attribute != NULL && level->value != NULL &&
            has_attribute(config, node, level->attribute, level->value);
+}
+
+/* How closely a level names its targets: by name, by pattern, by attribute.  Kinds are not mixed. */
+static int closeness(const struct fence_level *level)
+{
+    return level->target != NULL ? 3 : level->pattern != NULL ? 2 : 1;
+}
+
+const struct fence_level **fence_config_levels(const struct fence_config *config, const char *node)
+{
+    const struct fence_level **levels = hf_calloc(config->n_levels + 1, sizeof(struct fence_level *));
+    size_t count = 0;
+
+    for (int wanted = 3; wanted > 0 && count == 0; wanted--)
+        for (size_t i = 0; i < config->n_levels; i++)
+            if (closeness(&config->levels[i]) == wanted && fence_level_matches(config, &config->levels[i], node))
+                levels[count++] = &config->levels[i];
+    return levels;
+}
+
+bool fence_config_tries(const struct fence_config *config, const struct fence_device *device, const char *node)
+{
+    HF_CLEANUP(hf_freep) const struct fence_level **levels = NULL;
+
+    if (fence_device_check(device, false) == FENCE_CHECK_STATIC && !fence_device_lists(device, node))
+        return false;
+    levels = fence_config_levels(config, node);
+    for (size_t i = 0; levels[i] != NULL; i++)
+        for (size_t j = 0; j < levels[i]->n_devices; j++)
+            if (strcmp(levels[i]->devices[j], device->id) == 0)
+                return true;
+    return levels[0] == NULL;
+}
+
+void fence_config_describe(const struct fence_config *config, struct hf_buf *text)
+{
+    hf_buf_printf(text, "%d %" PRId64 " %" PRId64 "\n", config->enabled, config->timeout_ms,
+                  config->watchdog_timeout_ms);
+    for (size_t i = 0; i < config->n_devices; i++) {
+        const struct fence_device *device = config->devices[i];
+
+        hf_buf_printf(text, "device %s %s\n", device->id, device->agent);
+        for (size_t j = 0; j < device->n_pairs; j++)
+            hf_buf_printf(text, " %s=%s\n", device->pairs[j].name, device->pairs[j].value);
+    }
+    for (size_t i = 0; i < config->n_nodes; i++) {
+        HF_CLEANUP(hf_freep) const struct fence_level **levels = fence_config_levels(config, config->nodes[i].name);
+
+        hf_buf_printf(text, "node %s\n", config->nodes[i].name);
+        for (size_t j = 0; levels[j] != NULL; j++)
+            for (size_t k = 0; k < levels[j]->n_devices; k++)
+                hf_buf_printf(text, " %d %s\n", levels[j]->index, levels[j]->devices[k]);
+    }
 }

@@ -11,6 +11,9 @@
 
 enum { FENCE_LEVEL_MAX = 9 };
 
+/* The pseudo device for nodes that their own watchdog resets. */
+#define FENCE_WATCHDOG "watchdog"
+
 /* <fencing-level>: all devices together make one attempt. */
 struct fence_level {
     char *id;
@@ -57,5 +60,12 @@ struct fence_device *fence_config_device(const struct fence_config *config, cons
 /* True if the level is for this node. */
 bool fence_level_matches(const struct fence_config *config, const struct fence_level *level,
                          const char *node);
+/* The levels that name the node most closely, by index, NULL behind the last; the array is the caller's. */
+const struct fence_level **fence_config_levels(const struct fence_config *config, const char *node)
+    __attribute__((returns_nonnull));
+/* False if the topology or a configured list of hosts rules the device out for the node. */
+bool fence_config_tries(const struct fence_config *config, const struct fence_device *device, const char *node);
+/* Appends a text that changes if the way to fence some node does.  It contains the passwords. */
+void fence_config_describe(const struct fence_config *config, struct hf_buf *text);
 
 #endif

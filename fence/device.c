@@ -460,8 +460,7 @@ bool fence_device_lists(const struct fence_device *device, const char *node)
     return false;
 }
 
-/* What the device calls the node. */
-static const char *port_of(const struct fence_device *device, const char *node)
+const char *fence_device_port(const struct fence_device *device, const char *node)
 {
     for (size_t i = 0; i < device->n_hosts; i++)
         if (device->hosts[i].value != NULL && strcasecmp(device->hosts[i].name, node) == 0)
@@ -471,7 +470,7 @@ static const char *port_of(const struct fence_device *device, const char *node)
 
 bool fence_device_listed(const struct fence_device *device, const char *node, const char *output)
 {
-    const char *port = port_of(device, node);
+    const char *port = fence_device_port(device, node);
 
     while (output != NULL && *(output += strspn(output, separators)) != '\0') {
         size_t length = strcspn(output, separators);
@@ -501,6 +500,13 @@ const char *fence_device_target_parameter(const struct fence_device *device)
     return device->abilities.has_plug ? "plug" : NULL;
 }
 
+const char *fence_device_fixed_port(const struct fence_device *device, const char *parameter)
+{
+    const char *configured = parameter != NULL ? get(device, parameter) : NULL;
+
+    return configured != NULL && strcmp(configured, "dynamic") != 0 ? configured : NULL;
+}
+
 /* Parameters that are for the cluster, or that it decides itself. */
 static bool is_ours(const struct fence_device *device, const char *name)
 {
@@ -523,9 +529,7 @@ static void put_line(struct hf_buf *input, const char *name, const char *value)
 void fence_device_input(const struct fence_device *device, enum fence_action action, const char *node,
                         const char *parameter, struct hf_buf *input)
 {
-    const char *configured = parameter != NULL ? get(device, parameter) : NULL;
-    bool fill =
-        node != NULL && parameter != NULL && (configured == NULL || strcmp(configured, "dynamic") == 0);
+    bool fill = node != NULL && parameter != NULL && fence_device_fixed_port(device, parameter) == NULL;
 
     put_line(input, "action", device->commands[action].name);
     if (action == FENCE_METADATA)
@@ -539,11 +543,11 @@ void fence_device_input(const struct fence_device *device, enum fence_action act
     if (node == NULL)
         return;
     if (device->glue) /* fence-glue's word: the plugins have their own for ports and nodes */
-        put_line(input, "target-host", port_of(device, node));
+        put_line(input, "target-host", fence_device_port(device, node));
     else
         put_line(input, "nodename", node);
     if (fill)
-        put_line(input, parameter, port_of(device, node));
+        put_line(input, parameter, fence_device_port(device, node));
 }
 
 const char *fence_reference_name(const char *value)
@@ -554,6 +558,14 @@ const char *fence_reference_name(const char *value)
         if (strncmp(value, prefixes[i], strlen(prefixes[i])) == 0)
             return value + strlen(prefixes[i]);
     return NULL;
+}
+
+bool fence_device_has_references(const struct fence_device *device)
+{
+    for (size_t i = 0; i < device->n_pairs; i++)
+        if (fence_reference_name(device->pairs[i].value) != NULL)
+            return true;
+    return false;
 }
 
 int64_t fence_device_delay(const struct fence_device *device, const char *node, uint64_t random)

@@ -24,6 +24,7 @@ enum fence_action {
     FENCE_MONITOR,
     FENCE_METADATA,
     FENCE_N_ACTIONS,
+    FENCE_READ_SECRETS = 100, /* in an order: no agent runs, the member only reads the device's secrets */
 };
 
 /* "off", "on", ... */
@@ -110,6 +111,10 @@ enum fence_action fence_device_effective(const struct fence_device *device, enum
 
 /* The agent's parameter that names the target: configured, or what the metadata has; NULL for none. */
 const char *fence_device_target_parameter(const struct fence_device *device);
+/* What the device calls the node: its port in pcmk_host_map, or its name. */
+const char *fence_device_port(const struct fence_device *device, const char *node);
+/* The configured value of that parameter (may be NULL), which then stands for any target; or NULL. */
+const char *fence_device_fixed_port(const struct fence_device *device, const char *parameter);
 /* Appends what the agent reads: configured parameters, action, and the target (node; NULL: for none) as
  * nodename and, where there is a parameter for it, as the port that pcmk_host_map says. Who writes this need
  * not know the agent's metadata: parameter is fence_device_target_parameter() of somebody who does. */
@@ -119,6 +124,7 @@ void fence_device_input(const struct fence_device *device, enum fence_action act
 /* The NAME of a value that refers to a secret, "@" FENCE_SECRETS_DIRECTORY "NAME" or "@credential:NAME".
  * NULL for any other value: a password may begin with '@'. */
 const char *fence_reference_name(const char *value);
+bool fence_device_has_references(const struct fence_device *device);
 
 /* ms before the device may be used against node; random: any number (it picks between base and max). */
 int64_t fence_device_delay(const struct fence_device *device, const char *node, uint64_t random);

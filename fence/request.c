@@ -825,3 +825,8 @@ int64_t fencing_deadline(const struct fencing *fencing)
     }
     return deadline;
 }
+
+bool fencing_is_busy(const struct fencing *fencing)
+{
+    return fencing->n_operations > 0;
+}

@@ -127,6 +127,8 @@ void fencing_free(struct fencing *fencing);
 struct fence_updates fencing_step(struct fencing *fencing, const struct fence_event *event) HF_MUST_CHECK;
 /* When fencing_step() must be called with FENCE_TICK, monotonic ms; INT64_MAX for never. */
 int64_t fencing_deadline(const struct fencing *fencing);
+/* Whether an operation is under way. */
+bool fencing_is_busy(const struct fencing *fencing);
 
 /* Operations under way and past ones, newest first; index 0 to fencing_history_count() - 1. */
 size_t fencing_history_count(const struct fencing *fencing);

@@ -185,12 +185,12 @@ static void time_is_over(void *data)
 }
 
 /* It never ran: told from the loop, not from within fence_runner_run(). */
-static void report_failure(void *data)
+static void report_unstarted(void *data)
 {
     struct agent *agent = data;
 
     agent->timer_on = false;
-    report(agent, NOT_RUN);
+    report(agent, agent->errors.length > 0 ? NOT_RUN : 0);
 }
 
 /* --- starting --- */
@@ -254,11 +254,11 @@ void fence_runner_run(struct fence_runner *runner, uint64_t run, const char *nam
     runner->agents = agent;
     if (error != NULL)
         hf_buf_puts(&agent->errors, hf_error_text(error));
-    else
+    else if (name != NULL)
         agent->started = start(agent, name, hf_buf_text(&agent->input.lines)) == 0;
     hf_error_free(error);
     if (!agent->started) {
-        start_timer(agent, 0, report_failure);
+        start_timer(agent, 0, report_unstarted);
         return;
     }
     watch(agent);

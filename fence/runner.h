@@ -31,7 +31,8 @@ struct fence_runner *fence_runner_new(qb_loop_t *loop, const char *directory, fe
 /* Ends what runs. NULL is fine. */
 void fence_runner_free(struct fence_runner *runner);
 
-/* agent: fence_NAME, or a plugin of cluster-glue; input: from fence_device_input(). */
+/* agent: fence_NAME, or a plugin of cluster-glue; NULL only reads the secrets that input refers to.
+ * input: from fence_device_input(). */
 void fence_runner_run(struct fence_runner *runner, uint64_t run, const char *agent, const char *input,
                       int64_t timeout_ms);
 /* Ends the run, if it is still there, without a result. */

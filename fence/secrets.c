@@ -124,6 +124,15 @@ static void erase(char *text, const char *secret)
             memset(at, '*', length);
 }
 
+/* fence-agents log "2026-01-31 04:00:00,123 ERROR: cause". */
+static const char *without_stamp(const char *line)
+{
+    static const char level[] = "ERROR: ";
+    const char *rest = line + strspn(line, "0123456789-:, ");
+
+    return strncmp(rest, level, strlen(level)) == 0 ? rest + strlen(level) : line;
+}
+
 const char *fence_secrets_reason(const struct fence_input_text *text, struct hf_buf *errors)
 {
     const char *reason = "";
@@ -138,7 +147,7 @@ const char *fence_secrets_reason(const struct fence_input_text *text, struct hf_
         for (size_t length = strlen(line); length > 0 && isblank((unsigned char)line[length - 1]);)
             line[--length] = '\0';
         if (*line != '\0' && strstr(line, "'-h' for usage") == NULL) /* fence-agents add that to a cause */
-            reason = line;
+            reason = without_stamp(line);
     }
     return reason;
 }

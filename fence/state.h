@@ -12,9 +12,6 @@ enum {
     HISTORY_MAX = 500,      /* ended operations that are kept */
 };
 
-/* The pseudo device for nodes that their own watchdog resets. */
-#define FENCE_WATCHDOG "watchdog"
-
 /* What is known of a device beyond its configuration. */
 struct device_state {
     struct fence_device *device; /* the configuration's */

@@ -180,6 +180,10 @@ void controller_confirm(struct node *node, uint32_t from, const struct node_mess
 
 void controller_shoot(struct node *node, uint32_t from, const struct node_message *message)
 {
-    if (node->controller != NULL)
+    if (node->controller == NULL)
+        return;
+    if (message->rc == FENCE_STATUS)
+        fence_tests_asked(node, from, message);
+    else
         fencing_shoot(node, from, message);
 }

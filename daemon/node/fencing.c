@@ -22,6 +22,8 @@ static void step(struct node *node, struct fence_event *event)
 
     struct fence_updates updates = fencing_step(node->fencing, event);
 
+    if (fencing_is_busy(node->fencing))
+        fence_tests_yield(node);
     perform(node, &updates);
     fence_updates_free(&updates);
 }
@@ -60,8 +62,7 @@ static bool set_applies(void *context, const xmlNode *set)
     return rules->run != NULL && sched_set_applies(rules->run, set, node_name(node, node->self));
 }
 
-/* What this node's copy of the CIB says now, for an agent that runs here. */
-static struct fence_config *read_config(struct node *node, struct hf_buf *problems)
+struct fence_config *fencing_read_config(struct node *node, struct hf_buf *problems)
 {
     struct rules rules = {.node = node};
     struct fence_config *config = fence_config_read(
@@ -85,7 +86,7 @@ void fencing_refresh(struct node *node)
     }
     node->fencing_configured = true;
     node->fencing_ruled = false;
-    configure.config = read_config(node, &problems);
+    configure.config = fencing_read_config(node, &problems);
     if (problems.length > 0)
         node_log(node, LOG_WARNING, "fencing: %s", hf_buf_text(&problems));
     hf_buf_free(&problems);
@@ -273,6 +274,7 @@ void fencing_result(struct node *node, const struct node_fence_result *result)
 {
     struct fence_event event = {
         .type = FENCE_RESULT,
+        .now = node->now,
         .run = result->run,
         .exit_status = result->exit_status,
         .timed_out = result->timed_out,
@@ -294,7 +296,8 @@ void fencing_result(struct node *node, const struct node_fence_result *result)
         node_send(node, &message);
         return;
     }
-    step(node, &event);
+    if (!fence_tests_result(node, &event))
+        step(node, &event);
 }
 
 void fencing_remote_result(struct node *node, const struct node_message *message)
@@ -328,21 +331,23 @@ static void cannot_run(struct node *node, uint32_t requester, const struct node_
 
 static void run_here(struct node *node, uint32_t requester, const struct node_message *order)
 {
-    struct fence_config *config = read_config(node, NULL);
+    struct fence_config *config = fencing_read_config(node, NULL);
     const struct fence_device *device = fence_config_device(config, order->fencing.device);
     const char *target = order->fencing.target, *parameter = order->fencing.parameter;
+    bool secrets_only = order->fencing.action == FENCE_READ_SECRETS;
+    enum fence_action action = secrets_only ? FENCE_MONITOR : (enum fence_action)order->fencing.action;
     struct hf_buf input = {0};
     struct node_effect *effect;
 
-    if (device == NULL || order->fencing.action >= FENCE_N_ACTIONS) {
+    if (device == NULL || action >= FENCE_N_ACTIONS) {
         cannot_run(node, requester, order);
     } else {
-        fence_device_input(device, (enum fence_action)order->fencing.action, *target == '\0' ? NULL : target,
+        fence_device_input(device, action, *target == '\0' ? NULL : target,
                            *parameter == '\0' ? NULL : parameter, &input);
         effect = node_effect_add(node, NODE_FENCE);
         effect->ticket = order->ticket;
         effect->client = requester;
-        effect->resource = hf_strdup(device->agent);
+        effect->resource = secrets_only ? NULL : hf_strdup(device->agent);
         effect->interval_ms = order->fencing.timeout_ms;
         effect->length = input.length;
         effect->bytes = hf_buf_take(&input);
@@ -369,7 +374,7 @@ void fencing_run_for(struct node *node, uint32_t requester, const struct node_me
 
 /* --- what the machine wants --- */
 
-static void run_agent(struct node *node, const struct fence_update *update)
+void fencing_order(struct node *node, const struct fence_update *update)
 {
     bool forget = update->order == FENCE_FORGET;
     struct node_message message = {
@@ -575,6 +580,7 @@ void fencing_take_over(struct node *node)
 {
     struct hf_buf update = {0};
 
+    fence_tests_take_over(node);
     HF_XML_EACH (event, fence_history(node), "fence-event") {
         HF_CLEANUP(hf_xml_node_freep) xmlNode *copy = NULL;
 
@@ -596,7 +602,7 @@ static void perform(struct node *node, const struct fence_updates *updates)
         switch (update->order) {
         case FENCE_RUN:
         case FENCE_FORGET:
-            run_agent(node, update);
+            fencing_order(node, update);
             break;
         case FENCE_VERDICT:
             verdict(node, update);
@@ -621,6 +627,7 @@ void fencing_tick(struct node *node)
 
 void fencing_end(struct node *node)
 {
+    fence_tests_free(node->fence_tests);
     fencing_free(node->fencing);
     for (size_t i = 0; i < node->n_records; i++)
         free(node->records[i].id);

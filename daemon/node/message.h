@@ -73,7 +73,8 @@ struct node_message {
     struct node_fencing fencing; /* FENCE */
     /* DONE: transition key, exit code, execution status, exit reason.  CLEANUP: text is the resource or "".  HURRY: text is the resource.
      * SETTLED: rc is an enum hf_error_kind, text why.  CONFIRM: text is the node's name.
-     * SHOOT: text is the node's name, rc an enum fence_action.
+     * SHOOT: text is the node's name, rc an enum fence_action.  FENCE_STATUS asks for a test of the node or
+     * device in text, or of all; the text of SETTLED is its report.
      * MOVE: text is the VIP, key the node's name or "".
      * CAUGHT_UP, WITNESSED: rc is the asker's node, ticket its number.
      * ASK: text is the question, ticket the asker's number.  TOLD: text is the answer, ticket the same number.

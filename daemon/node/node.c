@@ -166,7 +166,7 @@ static void take_names(struct node *node, const struct node_event *event)
     struct known_node *names = hf_calloc((size_t)event->names.count, sizeof(*names));
 
     for (int i = 0; i < event->names.count; i++)
-        names[i] = (struct known_node){event->names.names[i].id, hf_strdup(event->names.names[i].name)};
+        names[i] = (struct known_node){event->names.names[i].id, hf_strdup(event->names.names[i].name), 0};
     for (size_t i = 0; i < node->n_names; i++)
         free(node->names[i].name);
     free(node->names);
@@ -263,6 +263,7 @@ static void applied(struct node *node, const struct cib_update *update)
     alerts_applied(node, update);
     if (update->configuration) {
         node->fencing_configured = false;
+        fence_tests_configured(node);
         started_configured(node);
         controller_want(node, "the configuration changed");
     }
@@ -560,6 +561,13 @@ static void take_machines(struct node *node, const struct node_event *event)
     node->lock_votes = event->view.lock_votes;
 }
 
+static void count_departures(struct node *node, const struct node_event *event)
+{
+    for (int i = 0; i < event->view.n_left; i++)
+        for (size_t k = 0; k < node->n_names; k++)
+            node->names[k].departures += node->names[k].id == event->view.left[i].id;
+}
+
 static void take_view(struct node *node, const struct node_event *event)
 {
     HF_CLEANUP(hf_freep) cib_member *members = hf_calloc((size_t)event->view.n_members, sizeof(*members));
@@ -577,6 +585,7 @@ static void take_view(struct node *node, const struct node_event *event)
     node->n_members = (size_t)event->view.n_members;
     forget_expelled(node, members, view.n_members);
     drop_expelled(node);
+    count_departures(node, event);
     node->accepts_loss = false;
     take_machines(node, event);
     node->fencing_configured = false;
@@ -906,6 +915,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     witness_settle(node);
     quorum_look(node);
     vip_run(node);
+    fence_tests_settle(node);
     troubles_publish(node);
     request_catch_up(node);
     controller_run(node);
@@ -921,6 +931,7 @@ int64_t node_deadline(const struct node *node)
     int64_t others[] = {controller_deadline(node),
                         request_deadline(node),
                         fencing_deadline(node->fencing),
+                        fence_tests_deadline(node),
                         leases_deadline(node),
                         vip_deadline(node),
                         withheld_deadline(node),
@@ -966,6 +977,7 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
     node->witness = witness_new();
     vip_init(node);
     vip_move_init(node);
+    node->fence_tests = fence_tests_new();
     node->fencing = fencing_new(config->name, (uint64_t)config->self << 32 | config->pid);
     return node;
 }

@@ -139,6 +139,8 @@ struct node_duty {
 #define NODE_VIP_ATTRIBUTE "holdfast-vip-"
 /* The same for what is wrong with a node's machine (trouble.c): its value is a sentence. */
 #define NODE_TROUBLE_ATTRIBUTE "holdfast-trouble-"
+/* The name of a trouble that the coordinator has with fencing a node; that node's name follows. */
+#define NODE_FENCE_TROUBLE "fencing-"
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */
 struct node_fence_result {

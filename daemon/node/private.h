@@ -43,6 +43,7 @@ enum own_ticket { OWN_NODES = 1, OWN_FAREWELL = 2, OWN_MARK = 3, OWN_STATE = 4 }
 struct known_node {
     uint32_t id;
     char *name;
+    unsigned departures; /* from the group, as seen here */
 };
 
 struct waiter {
@@ -225,6 +226,7 @@ struct node {
     size_t n_questions, questions_capacity;
     struct waiter *settles; /* the coordinator was asked for these: it is to hear that this node is done */
     size_t n_settles, settles_capacity;
+    struct fence_tests *fence_tests;
     struct fencing *fencing;
     bool fencing_configured;  /* the machine has the present configuration */
     bool fencing_ruled;       /* that depends on rules, hence on the time and on attributes */
@@ -512,8 +514,30 @@ int64_t controller_deadline(const struct node *node);
 /* NULL is fine. */
 void controller_free(struct controller *controller);
 
+/* --- fence_tests.c --- */
+
+struct fence_tests *fence_tests_new(void);
+void fence_tests_free(struct fence_tests *tests);
+/* To the coordinator: an operator on node from wants a test. */
+void fence_tests_asked(struct node *node, uint32_t from, const struct node_message *message);
+/* The configuration changed. */
+void fence_tests_configured(struct node *node);
+/* This node coordinates a new set of members. */
+void fence_tests_take_over(struct node *node);
+/* A fencing needs the devices. */
+void fence_tests_yield(struct node *node);
+/* False if the agent did not run for a test. */
+bool fence_tests_result(struct node *node, const struct fence_event *result);
+/* At the end of each step. */
+void fence_tests_settle(struct node *node);
+int64_t fence_tests_deadline(const struct node *node);
+
 /* --- fencing.c --- */
 
+/* What this node's copy of the CIB says now, for an agent that runs here.  problems may be NULL. */
+struct fence_config *fencing_read_config(struct node *node, struct hf_buf *problems);
+/* Carries out FENCE_RUN or FENCE_FORGET, here or by a message. */
+void fencing_order(struct node *node, const struct fence_update *update);
 /* Tells the machine about configuration, members and the right to fence, as they are now. */
 void fencing_refresh(struct node *node);
 void fencing_request(struct node *node, const struct graph_action *action, uint64_t request);
@@ -662,6 +686,11 @@ struct troubles *troubles_new(void);
 void troubles_free(struct troubles *troubles);
 /* text NULL: it is over. */
 void troubles_take(struct node *node, const char *name, const char *text);
+/* The same without a line in the log. */
+void troubles_set(struct node *node, const char *name, const char *text);
+/* Of those whose names begin so. */
+bool troubles_any(const struct node *node, const char *prefix);
+void troubles_end_all(struct node *node, const char *prefix);
 void troubles_publish(struct node *node);
 /* What the CIB says of this node was replaced. */
 void troubles_publish_again(struct node *node);

@@ -59,6 +59,9 @@ static void query_node(struct node *node, uint64_t client)
 
         hf_buf_printf(&text, "<member id=\"%" PRIu32 "\" name=\"", id);
         hf_buf_xml(&text, node_name(node, id));
+        for (size_t k = 0; k < node->n_names; k++)
+            if (node->names[k].id == id)
+                hf_buf_printf(&text, "\" departures=\"%u", node->names[k].departures);
         hf_buf_printf(&text, "\" uptime-order=\"%zu\" joined=\"%s\"/>", i + 1,
                       cib_replica_member_in_sync(node->replica, members[i]) ? "true" : "false");
     }
@@ -464,6 +467,34 @@ static void handle_fence(struct node *node, uint64_t client, const xmlNode *requ
                      timeout);
 }
 
+/* A test logs in to devices and shows their answers: it takes the right to fence the nodes concerned. */
+static void handle_fence_test(struct node *node, uint64_t client, const xmlNode *request, const char *text,
+                              size_t length)
+{
+    const char *subject = hf_xml_get_or(request, "subject", "");
+    uint32_t only = node_id_by_name(node, subject);
+    int64_t timeout;
+    struct hf_error *error = read_timeout(request, FENCE_MS, &timeout);
+
+    for (size_t i = 0; i < node->n_names && error == NULL; i++)
+        if (only == 0 || only == node->names[i].id)
+            error = access_node(node, "test the fencing of", node->names[i].name);
+    if (error != NULL)
+        node_reply(node, client, error, NULL, NULL);
+    else
+        add_question(node,
+                     &(struct question){.kind = NODE_MESSAGE_SHOOT,
+                                        .client = client,
+                                        .target = hf_strdup(subject),
+                                        .action = FENCE_STATUS},
+                     timeout);
+}
+
+static bool is_fence_test(const struct question *question)
+{
+    return question->kind == NODE_MESSAGE_SHOOT && question->action == FENCE_STATUS;
+}
+
 /* The VIP that id names: itself, or the clone around it; NULL if it is none. */
 static const char *find_vip(const struct node *node, const char *id)
 {
@@ -599,7 +630,7 @@ void request_ask_again(struct node *node)
     for (size_t i = node->n_questions; i-- > 0;) {
         struct question *question = &node->questions[i];
 
-        if (question->kind != NODE_MESSAGE_SHOOT || question->asked == 0)
+        if (question->kind != NODE_MESSAGE_SHOOT || is_fence_test(question) || question->asked == 0)
             ask(node, question);
         else if (dc != 0 && question->asked != dc)
             answer_unknown(node, i);
@@ -611,11 +642,17 @@ void request_answered(struct node *node, const struct node_message *message)
     for (size_t i = 0; i < node->n_questions; i++) {
         if (node->questions[i].client != message->ticket)
             continue;
+
+        bool tested = is_fence_test(&node->questions[i]);
+        const char *text = message->text;
+
         drop_question(node, i);
-        node_reply(node, message->ticket,
-                   message->rc == HF_OK ? NULL
-                                        : hf_error_new((enum hf_error_kind)message->rc, "%s", message->text),
-                   NULL, NULL);
+        if (tested && message->rc == HF_FAILED) /* it took the question for a malformed fencing */
+            text = "the coordinator is of an earlier version, which cannot test fencing: upgrade it first";
+        if (message->rc == HF_OK)
+            node_reply(node, message->ticket, NULL, NULL, tested ? text : NULL);
+        else
+            node_reply(node, message->ticket, hf_error_new((enum hf_error_kind)message->rc, "%s", text), NULL, NULL);
         return;
     }
 }
@@ -625,6 +662,7 @@ void request_tick(struct node *node)
     for (size_t i = 0; i < node->n_questions;) {
         uint64_t client = node->questions[i].client;
         enum node_message_kind kind = node->questions[i].kind;
+        bool tested = is_fence_test(&node->questions[i]);
 
         if (node->questions[i].deadline > node->now) {
             i++;
@@ -637,6 +675,7 @@ void request_tick(struct node *node)
                                 : kind == NODE_MESSAGE_MOVE
                                     ? "the coordinator did not answer; one of an earlier version moves a VIP "
                                       "by a location constraint alone"
+                                : tested ? "the test goes on: 'holdfast status' will show what fails"
                                 : kind == NODE_MESSAGE_SHOOT ? "the fencing goes on: the outcome is unknown"
                                                              : "the cluster still has work to do"),
                    NULL, NULL);
@@ -680,6 +719,7 @@ static const struct request requests[] = {
     {"confirm-off", "node", false, handle_confirm},
     {"accept-loss", "", false, handle_accept_loss},
     {"fence", "node action timeout", false, handle_fence},
+    {"fence-test", "subject timeout", false, handle_fence_test},
     {"forget-fencing", "node", false, handle_forget_fencing},
     {"place", "resource node", false, handle_place},
     {"ticket", "id granted standby forget", false, handle_ticket},
@@ -730,7 +770,7 @@ void request_handle(struct node *node, uint64_t client, const char *text, size_t
     if (request == NULL)
         error = hf_error_new(HF_USAGE,
                              "unknown request <%s>, expected query, ask, change, cleanup, hurry, attribute, settle, "
-                             "shutdown, confirm-off, fence, forget-fencing, place or ticket",
+                             "shutdown, confirm-off, fence, fence-test, forget-fencing, place or ticket",
                              root->name);
     else
         error = check(request, root);

@@ -34,7 +34,7 @@ void troubles_free(struct troubles *troubles)
     free(troubles);
 }
 
-void troubles_take(struct node *node, const char *name, const char *text)
+static struct trouble *trouble_named(struct node *node, const char *name)
 {
     struct trouble *trouble = node->troubles->list;
 
@@ -46,13 +46,42 @@ void troubles_take(struct node *node, const char *name, const char *text)
         trouble->next = node->troubles->list;
         node->troubles->list = trouble;
     }
+    return trouble;
+}
+
+void troubles_take(struct node *node, const char *name, const char *text)
+{
+    const struct trouble *trouble = trouble_named(node, name);
+
     if (text != NULL)
         node_log(node, LOG_ERR, "this node has a trouble: %s", text);
     else if (trouble->text != NULL)
         node_log(node, LOG_NOTICE, "this trouble is over: %s", trouble->text);
+    troubles_set(node, name, text);
+}
+
+void troubles_set(struct node *node, const char *name, const char *text)
+{
+    struct trouble *trouble = trouble_named(node, name);
+
     free(trouble->text);
     trouble->text = text == NULL ? NULL : hf_strdup(text);
     node->troubles->compare = true;
+}
+
+bool troubles_any(const struct node *node, const char *prefix)
+{
+    for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next)
+        if (trouble->text != NULL && strncmp(trouble->name, prefix, strlen(prefix)) == 0)
+            return true;
+    return false;
+}
+
+void troubles_end_all(struct node *node, const char *prefix)
+{
+    for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next)
+        if (strncmp(trouble->name, prefix, strlen(prefix)) == 0)
+            troubles_set(node, trouble->name, NULL);
 }
 
 void troubles_publish_again(struct node *node)

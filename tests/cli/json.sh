@@ -233,6 +233,7 @@ table() {
 2 json fence node n1
 2 json fence confirm n1
 2 json fence clear
+2 json fence test
 0 json ra classes
 0 json ra list ocf heartbeat
 0 json ra providers Dummy

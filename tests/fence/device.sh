@@ -41,7 +41,7 @@ expect 3 "an operation that there is none of" "$device" dance "$name"
 cat >"$work/${name}_loud" <<'AGENT'
 #!/bin/sh
 cat >"$ASKED"
-grep -qx 'login=sesäme 1' "$ASKED" || { printf '%s\n' "refused $(grep ^login "$ASKED")" "Please use '-h' for usage" >&2; exit 1; }
+grep -qx 'login=sesäme 1' "$ASKED" || { printf '%s\n' "2026-01-31 04:00:00,123 ERROR: refused $(grep ^login "$ASKED")" "Please use '-h' for usage" >&2; exit 1; }
 AGENT
 chmod +x "$work/${name}_loud"
 login() { # VALUE
@@ -58,7 +58,7 @@ done
 printf 'sesäme 1\r\n' | iconv -f UTF-8 -t UTF-16 >"$work/ipmi"
 expect 0 "a secret in UTF-16" login @credential:ipmi
 refused "@$work/ipmi" "refused login=@$work/ipmi"
-refused @literal "refused login=@literal"
+refused @literal "_loud: refused login=@literal"
 refused "@/etc/holdfast/secrets/../../..$work/ipmi" "without '/'"
 refused "@credential:../${work##*/}/ipmi" "without '/'"
 refused "@/etc/holdfast/secrets/$name" "/etc/holdfast/secrets/$name: "

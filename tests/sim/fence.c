@@ -35,6 +35,8 @@ static struct machine *fence_target(struct cluster *cluster, const char *input)
 
 static void fence_switch(struct machine *target, const struct shot *shot)
 {
+    if (strstr(shot->input, "action=status") != NULL)
+        return;
     free(target->cluster->last_shot);
     target->cluster->last_shot = hf_strdup(shot->input);
     target->cluster->last_shot_at = shot->ordered_ms;
