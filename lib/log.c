@@ -2,12 +2,23 @@
 #include "lib/log.h"
 
 #include <errno.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <sys/stat.h>
 #include <syslog.h>
+#include <time.h>
 
 #include "lib/secret.h"
 
 /* What nobody takes is not even written: the loudest of the targets. -1: there is none. */
 static int loudest = -1;
+
+static struct {
+    pthread_mutex_t mutex;
+    char *path; /* NULL: there is none */
+    int target;
+} file = {.mutex = PTHREAD_MUTEX_INITIALIZER};
 
 static void select_all(int target, bool verbose)
 {
@@ -35,9 +46,59 @@ bool hf_log_to_file(const char *path, bool verbose)
         errno = -target;
         return false;
     }
+    file.path = hf_strdup(path);
+    file.target = target;
     select_all(target, verbose);
     qb_log_format_set(target, "%T %N[%P] %p: %b");
     qb_log_ctl(target, QB_LOG_CONF_ENABLED, QB_TRUE);
+    return true;
+}
+
+/* A file that somebody else has moved away is made anew, too. */
+static void rotate(void)
+{
+    HF_CLEANUP(hf_freep) char *old = NULL;
+    struct stat now;
+
+    if (lstat(file.path, &now) == 0) {
+        if (!S_ISREG(now.st_mode) || now.st_size < HF_LOG_FILE_SIZE)
+            return;
+        old = hf_asprintf("%s.1", file.path);
+        if (rename(file.path, old) != 0)
+            return;
+    }
+    qb_log_file_reopen(file.target, NULL);
+}
+
+static void write_line(uint8_t priority, const char *text)
+{
+    if (file.path != NULL) {
+        pthread_mutex_lock(&file.mutex);
+        rotate();
+    }
+    qb_log_from_external_source(__func__, __FILE__, "%s", priority, __LINE__, 0, text);
+    if (file.path != NULL)
+        pthread_mutex_unlock(&file.mutex);
+}
+
+/* The system's log is not ours to rotate, so routine must not fill it. */
+static bool is_too_much(void)
+{
+    enum { SAY_EVERY_S = 3600 };
+    static _Atomic time_t paid_until, say_at;
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    if (paid_until < now.tv_sec)
+        paid_until = now.tv_sec;
+    if (paid_until - now.tv_sec < HF_LOG_BURST * HF_LOG_PACE_S) {
+        paid_until += HF_LOG_PACE_S;
+        return false;
+    }
+    if (say_at <= now.tv_sec) {
+        say_at = now.tv_sec + SAY_EVERY_S;
+        write_line(LOG_NOTICE, "so much is logged that most lines of the level info are left out");
+    }
     return true;
 }
 
@@ -47,17 +108,18 @@ void hf_log(uint8_t priority, const char *format, ...)
     HF_CLEANUP(hf_freep) char *masked = NULL;
     va_list arguments;
 
-    if (priority > loudest)
+    if (priority > loudest || (priority == LOG_INFO && loudest == LOG_INFO && is_too_much()))
         return;
     va_start(arguments, format);
     text = hf_vasprintf(format, arguments);
     va_end(arguments);
     masked = hf_secret_masked(text);
-    qb_log_from_external_source(__func__, __FILE__, "%s", priority, __LINE__, 0, masked);
+    write_line(priority, masked);
 }
 
 void hf_log_close(void)
 {
     loudest = -1;
+    free(HF_STEAL(file.path));
     qb_log_fini();
 }

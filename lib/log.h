@@ -9,6 +9,12 @@
 
 #include "lib/alloc.h"
 
+enum {
+    HF_LOG_FILE_SIZE = 8 << 20, /* bytes, after which a file becomes FILE.1 */
+    HF_LOG_BURST = 20000,       /* lines of LOG_INFO at once, */
+    HF_LOG_PACE_S = 2,          /* and one more for each so many seconds; unless verbose */
+};
+
 /* name: the program's, for syslog.  foreground: to standard error instead of syslog.  verbose: debug messages
  * too. */
 void hf_log_open(const char *name, bool foreground, bool verbose);
