@@ -155,6 +155,23 @@ static void reap_failed(pid_t pid)
         continue;
 }
 
+/* vfork() does not copy a large daemon's page tables for each monitor.  No handler may run in the memory that both
+ * share, and setuid() would reach for the daemon's threads. */
+static pid_t __attribute__((noinline))
+spawn(const struct hf_child_spec *spec, int input, int output, int errors, int report)
+{
+    sigset_t all, before;
+    pid_t pid;
+
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    pid = spec->user == NULL ? vfork() : fork();
+    if (pid == 0)
+        become(spec, input, output, errors, report);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return pid;
+}
+
 /* Forks and executes; the descriptors stay the caller's. */
 static int launch(const struct hf_child_spec *spec, int input, int output, int errors, pid_t *pid, int *pidfd)
 {
@@ -163,9 +180,7 @@ static int launch(const struct hf_child_spec *spec, int input, int output, int e
 
     if (error != 0)
         return error;
-    *pid = fork();
-    if (*pid == 0)
-        become(spec, input, output, errors, report[1]);
+    *pid = spawn(spec, input, output, errors, report[1]);
     if (*pid < 0)
         error = errno;
     close_one(&report[1]);
