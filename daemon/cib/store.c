@@ -20,6 +20,7 @@
 enum {
     FILE_LIMIT = 512 << 20, /* bytes of a file that is read */
     OLD_PAIRS = 16,         /* pairs kept before the current one at most */
+    OLD_BYTES = 48 << 20,   /* of those together, unless it is one */
     NAME_SIZE = 64,
 };
 
@@ -394,6 +395,21 @@ struct hf_error *cib_store_append(struct cib_store *store, const void *bytes, si
     return NULL;
 }
 
+/* Of the pairs from this one on, without the current. */
+static off_t old_bytes(const struct cib_store *store, size_t from)
+{
+    static const char *const kinds[] = {"cib", "log"};
+    char name[NAME_SIZE];
+    struct stat file;
+    off_t sum = 0;
+
+    for (size_t i = from; i + 1 < store->n_pairs; i++)
+        for (size_t k = 0; k < HF_ARRAY_LENGTH(kinds); k++)
+            if (fstatat(store->directory_fd, name_of(name, kinds[k], store->pairs[i].serial), &file, 0) == 0)
+                sum += file.st_size;
+    return sum;
+}
+
 /* Removes the pairs that no revision needs; the one before the current is always kept. */
 static void prune(struct cib_store *store)
 {
@@ -402,7 +418,8 @@ static void prune(struct cib_store *store)
     size_t drop = 0;
 
     while (store->n_pairs - drop > 2 &&
-           (store->n_pairs - drop > OLD_PAIRS || store->pairs[drop + 1].epoch + store->revisions <= newest))
+           (store->n_pairs - drop > OLD_PAIRS || store->pairs[drop + 1].epoch + store->revisions <= newest ||
+            old_bytes(store, drop) > OLD_BYTES))
         drop++;
     for (size_t i = 0; i < drop; i++) {
         unlinkat(store->directory_fd, name_of(name, "cib", store->pairs[i].serial), 0);

@@ -564,6 +564,22 @@ static void test_revisions_are_bounded(void **state)
     expect_epoch(fixture, 450);
 }
 
+static void test_large_revisions_are_bounded_by_size(void **state)
+{
+    struct fixture *fixture = *state;
+    HF_CLEANUP(hf_buf_free) struct hf_buf unwritten = {0};
+
+    make_change(fixture, 1, 7 << 20, &unwritten);
+    for (unsigned i = 2; i <= 10; i++) {
+        snapshot(fixture);
+        change(fixture, i);
+    }
+    assert_false(exists(fixture, "cib.3"));
+    assert_true(exists(fixture, "cib.5"));
+    reopen(fixture);
+    expect_epoch(fixture, 10);
+}
+
 /* Another partition's state was taken over: its revisions count, not those that were here before. */
 static void test_revisions_after_a_takeover(void **state)
 {
@@ -652,6 +668,7 @@ int main(void)
         TEST(test_stop_while_full),
         TEST(test_revisions),
         TEST(test_revisions_are_bounded),
+        TEST(test_large_revisions_are_bounded_by_size),
         TEST(test_revisions_after_a_takeover),
         TEST(test_every_byte_of_a_snapshot),
     };
