@@ -74,6 +74,8 @@ struct hf_error *cib_tree_set(struct cib_document *document, xmlNode *element, c
                               const char *value) HF_MUST_CHECK;
 /* The child with this name (and id, unless NULL), made at the end if there is none (status only). */
 xmlNode *cib_tree_ensure(struct cib_document *document, xmlNode *parent, const char *name, const char *id);
+/* The same for one that is known not to be there. */
+xmlNode *cib_tree_append(struct cib_document *document, xmlNode *parent, const char *name, const char *id);
 
 /* Ends a change: forgets how to undo it, or undoes it. */
 void cib_tree_commit(struct cib_document *document);

@@ -236,10 +236,9 @@ static void index_history(struct cib_document *document, xmlNode *element, const
     if (hf_xml_is(element, "lrm_resource")) {
         const xmlChar *resource = (const xmlChar *)hf_xml_get_or(element, "id", "");
 
-        if (enter)
-            xmlHashUpdateEntry2(document->history, (const xmlChar *)node_id, resource, element, NULL);
-        else
-            xmlHashRemoveEntry2(document->history, (const xmlChar *)node_id, resource, NULL);
+        xmlHashRemoveEntry2(document->history, (const xmlChar *)node_id, resource, NULL);
+        if (enter) /* by xmlHashUpdateEntry2() the table would never grow */
+            xmlHashAddEntry2(document->history, (const xmlChar *)node_id, resource, element);
         return;
     }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(holders); i++)
@@ -367,9 +366,13 @@ xmlNode *cib_tree_ensure(struct cib_document *document, xmlNode *parent, const c
 {
     xmlNode *element = id == NULL ? hf_xml_child(parent, name) : hf_xml_child_by_id(parent, name, id);
 
-    if (element != NULL)
-        return element;
-    element = cib_tree_new(document, name);
+    return element != NULL ? element : cib_tree_append(document, parent, name, id);
+}
+
+xmlNode *cib_tree_append(struct cib_document *document, xmlNode *parent, const char *name, const char *id)
+{
+    xmlNode *element = cib_tree_new(document, name);
+
     if (id != NULL)
         set_marked(element, "id", id);
     if (cib_tree_attach(document, element, parent, NULL) != NULL)
@@ -452,7 +455,7 @@ static struct cib_document *make(const struct cib_schema *schema)
 
     document->schema = schema;
     document->xml = xmlNewDoc((const xmlChar *)"1.0");
-    document->history = xmlHashCreate(64);
+    document->history = xmlHashCreate(32);
     document->index = cib_index_new();
     if (document->xml == NULL || document->history == NULL)
         abort();
@@ -679,6 +682,11 @@ const xmlNode *cib_document_find(const struct cib_document *document, const char
 const xmlNode *cib_document_node_state(const struct cib_document *document, const char *node_id)
 {
     return hf_xml_child_by_id(document->status, "node_state", node_id);
+}
+
+const xmlNode *cib_document_history(const struct cib_document *document, const char *node_id, const char *resource)
+{
+    return xmlHashLookup2(document->history, BAD_CAST node_id, BAD_CAST resource);
 }
 
 struct cib_version cib_document_version(const struct cib_document *document)

@@ -62,6 +62,8 @@ const xmlNode *cib_document_status(const struct cib_document *document);        
 const xmlNode *cib_document_find(const struct cib_document *document, const char *id);
 /* The <node_state> with this id, or NULL. */
 const xmlNode *cib_document_node_state(const struct cib_document *document, const char *node_id);
+/* Its <lrm_resource> of that resource, or NULL; by an index. */
+const xmlNode *cib_document_history(const struct cib_document *document, const char *node_id, const char *resource);
 struct cib_version cib_document_version(const struct cib_document *document);
 struct cib_digest cib_document_configuration_digest(const struct cib_document *document);
 struct cib_digest cib_document_status_digest(const struct cib_document *document);
@@ -122,6 +124,8 @@ typedef void cib_status_visitor(void *context, const struct cib_status_seen *see
 /* Tells the operations of an update that was applied, in their order, so that who reacts to changes need
  * not look through the whole status, nor takes what a later update made of it for what this one did. */
 void cib_status_update_each(const void *bytes, size_t length, cib_status_visitor *visitor, void *context);
+/* Whether the update only records operations, and none of an agent of the type but_of. */
+bool cib_status_is_results(const void *bytes, size_t length, const char *but_of);
 
 /* Operations of a status update, appended to buf in order. */
 

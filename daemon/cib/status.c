@@ -275,7 +275,7 @@ static struct hf_error *ensure_resource(struct cib_document *document, xmlNode *
         xmlNode *lrm = cib_tree_ensure(document, state, "lrm", NULL);
 
         error = set_optional(document, lrm, "id", node_id);
-        *resource = cib_tree_ensure(document, cib_tree_ensure(document, lrm, "lrm_resources", NULL),
+        *resource = cib_tree_append(document, cib_tree_ensure(document, lrm, "lrm_resources", NULL),
                                     "lrm_resource", fields[0]);
     }
     for (size_t i = 1; error == NULL && i < HF_ARRAY_LENGTH(names); i++)
@@ -561,6 +561,35 @@ static void read_seen(struct hf_reader *reader, unsigned operation, struct cib_s
     seen->resource = *resource;
     seen->name = *name;
     seen->entry = *entry;
+}
+
+/* Passes over a string; whether it is this one. */
+static bool passes(struct hf_reader *reader, const char *text)
+{
+    size_t length;
+    const char *bytes = hf_get_bytes(reader, &length);
+
+    return !reader->failed && length == strlen(text) && memcmp(bytes, text, length) == 0;
+}
+
+bool cib_status_is_results(const void *bytes, size_t length, const char *but_of)
+{
+    struct hf_reader reader = hf_reader(bytes, length);
+
+    if (hf_get_u8(&reader) != STATUS_FORMAT)
+        return false;
+    while (reader.left > 0 && !reader.failed) {
+        if (hf_get_u8(&reader) != OP_PUT_HISTORY)
+            return false;
+        passes(&reader, ""); /* node */
+        passes(&reader, ""); /* resource */
+        for (int i = 0; i < 4; i++) /* class, provider, type, container */
+            if (hf_get_u8(&reader) != 0 && passes(&reader, but_of) && i == 2)
+                return false;
+        for (unsigned strings = 2U * hf_get_u16(&reader); strings > 0; strings--)
+            passes(&reader, "");
+    }
+    return !reader.failed;
 }
 
 void cib_status_update_each(const void *bytes, size_t length, cib_status_visitor *visitor, void *context)
