@@ -28,6 +28,7 @@ AC_SUBST([HF_CFLAGS])
 
 PKG_CHECK_MODULES([QB], [libqb >= 2.0])
 PKG_CHECK_MODULES([XML], [libxml-2.0 >= 2.9.10])
+AC_SEARCH_LIBS([uncompress], [z], [], [AC_MSG_ERROR([zlib is needed (Debian: zlib1g-dev)])])
 PKG_CHECK_MODULES([COROSYNC], [libcpg >= 3.1 libquorum >= 3.1 libcmap >= 3.1 libcfg >= 3.1 libvotequorum >= 3.1])
 PKG_CHECK_MODULES([EDIT], [libedit])
 PKG_CHECK_MODULES([MD], [libmd >= 1.0])

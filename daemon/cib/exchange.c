@@ -6,6 +6,7 @@
  */
 #include <stdio.h>
 #include <string.h>
+#include <zlib.h>
 
 #include "daemon/cib/replica-private.h"
 #include "lib/xml.h"
@@ -79,7 +80,7 @@ static void drop_peer(struct cib_replica *replica, struct peer *peer)
         memset(&replica->peers[replica->n_peers], 0, sizeof(*peer));
 }
 
-static void say_hello(struct cib_replica *replica)
+void cib_say_hello(struct cib_replica *replica)
 {
     struct cib_message message = {.type = CIB_HELLO, .tag = replica->tag};
     struct cib_hello *hello = &message.hello;
@@ -99,6 +100,7 @@ static void say_hello(struct cib_replica *replica)
     if ((replica->broken & CIB_FIRST_RELEASE) == 0)
         list_add(&hello->seniority, CIB_TAKES_ABSENT);
     hello->expelled = replica->gone;
+    replica->hello_flying = true;
     cib_multicast(replica, &message);
 }
 
@@ -129,7 +131,7 @@ static void begin(struct cib_replica *replica, uint64_t tag)
     if (replica->told_dc != 0)
         cib_tell(replica, CIB_UPDATE_DC)->member = 0;
     replica->told_dc = 0;
-    say_hello(replica);
+    cib_say_hello(replica);
 }
 
 static int compare_members(const void *one, const void *other)
@@ -275,7 +277,8 @@ static void order_seniority(struct cib_replica *replica, const struct cib_member
 
 /* --- the state as bytes --- */
 
-enum { STATE_FORMAT = 1 };
+enum { STATE_FORMAT = 1, STATE_DEFLATED = 2 };
+enum { DEFLATE_FROM = 4 << 20 }; /* bytes that all members together would be sent */
 
 static void put_state(struct hf_buf *buf, const struct cib_replica *replica)
 {
@@ -292,6 +295,38 @@ static void put_state(struct hf_buf *buf, const struct cib_replica *replica)
         hf_put_u64(buf, replica->senders[i].last[CIB_REQUEST_STATUS]);
     }
     hf_put_string(buf, text);
+}
+
+/* Every member is sent all of a state, though one needs it; the status shrinks to a twentieth. */
+static void deflate_state(struct hf_buf *state)
+{
+    uLongf length = compressBound(state->length);
+    HF_CLEANUP(hf_freep) Bytef *bytes = hf_calloc(length, 1);
+    uint32_t whole = (uint32_t)state->length;
+
+    if (compress2(bytes, &length, (const Bytef *)state->data, whole, Z_BEST_SPEED) != Z_OK)
+        return;
+    hf_buf_free(state);
+    hf_put_u8(state, STATE_DEFLATED);
+    hf_put_u32(state, whole);
+    hf_buf_add(state, bytes, length);
+}
+
+/* What is not deflated, or not rightly, stays as it is. */
+static void inflate_state(struct hf_buf *state)
+{
+    struct hf_reader reader = hf_reader(state->data, state->length);
+    unsigned format = hf_get_u8(&reader);
+    uLongf length = hf_get_u32(&reader);
+    HF_CLEANUP(hf_freep) Bytef *bytes = NULL;
+
+    if (format != STATE_DEFLATED || length == 0 || length > CIB_STATE_LIMIT)
+        return;
+    bytes = hf_calloc(length, 1);
+    if (uncompress(bytes, &length, (const Bytef *)reader.at, reader.left) != Z_OK)
+        return;
+    hf_buf_reset(state);
+    hf_buf_add(state, bytes, length);
 }
 
 static void get_senders(struct hf_reader *reader, struct cib_replica *replica)
@@ -479,8 +514,10 @@ void cib_exchange_state(struct cib_replica *replica, cib_member sender, const st
         return;
     }
     hf_buf_add(&replica->state, message->bytes, message->length);
-    if (replica->state.length == message->total)
-        install(replica);
+    if (replica->state.length != message->total)
+        return;
+    inflate_state(&replica->state);
+    install(replica);
 }
 
 void cib_exchange_delay(struct cib_replica *replica, cib_member sender, const void *bytes, size_t length)
@@ -591,6 +628,7 @@ static void decide(struct cib_replica *replica)
         joiners |= !peer->in_sync;
     }
     order_seniority(replica, &best.seniority);
+    cib_watch_scale(replica);
     replica->phase = PHASE_ACTIVE;
     if (cib_peer(replica, replica->self)->in_sync)
         win(replica);
@@ -603,6 +641,8 @@ static void decide(struct cib_replica *replica)
             cib_tell(replica, CIB_UPDATE_MEMBER)->member = replica->peers[i].member;
     if (joiners && replica->told_dc == replica->self) {
         put_state(&replica->state, replica);
+        if (replica->state.length * replica->n_peers > DEFLATE_FROM && !cib_replica_first_release(replica))
+            deflate_state(&replica->state);
         send_state(replica);
     }
 }
@@ -623,6 +663,8 @@ void cib_exchange_hello(struct cib_replica *replica, cib_member sender, const st
 {
     struct peer *peer = cib_peer(replica, sender);
 
+    if (sender == replica->self)
+        replica->hello_flying = false;
     if (replica->phase != PHASE_EXCHANGE || peer == NULL || peer->heard)
         return;
     peer->heard = true;

@@ -11,6 +11,8 @@
 #include "daemon/cib/message.h"
 
 enum {
+    SMALL_GROUP = 8,       /* members */
+    PAUSE_PER_MEMBER = 3,  /* ms, in a larger one */
     SEND_WINDOW = 2,       /* own request messages on their way at a time */
     STATE_WINDOW = 4,      /* own chunks on their way at a time */
     DIGEST_WINDOW = 4096,  /* entries whose digests are remembered */
@@ -83,6 +85,9 @@ struct cib_replica {
     cib_member self;
     char *node_name;
     int64_t ack_limit;
+    bool hello_flying;   /* this member's last one has not come back */
+    int64_t quiet_until; /* ms; 0: this member may speak */
+    int64_t least_limit; /* what that is in a small group */
     size_t snapshot_after;
     unsigned broken;
     unsigned applied_changes; /* for CIB_BROKEN_APPLY */
@@ -163,6 +168,7 @@ void cib_protocol_error(struct cib_replica *replica, cib_member sender, const ch
 
 /* exchange.c */
 void cib_exchange_view(struct cib_replica *replica, const struct cib_event *event);
+void cib_say_hello(struct cib_replica *replica);
 void cib_exchange_hello(struct cib_replica *replica, cib_member sender, const struct cib_hello *hello);
 void cib_exchange_expel(struct cib_replica *replica, cib_member sender, cib_member member);
 void cib_exchange_resync(struct cib_replica *replica, cib_member sender, cib_member member);
@@ -216,6 +222,8 @@ void cib_watch_update(struct cib_replica *replica);
 void cib_watch_stalled(struct cib_replica *replica, int64_t deadline);
 /* Nobody's silence counts until now. */
 void cib_watch_renew(struct cib_replica *replica);
+/* The members are known. */
+void cib_watch_scale(struct cib_replica *replica);
 void cib_watch_tick(struct cib_replica *replica);
 int64_t cib_watch_deadline(const struct cib_replica *replica);
 /* When the last acknowledgement is to be repeated, to be heard of. */

@@ -58,6 +58,7 @@ struct cib_replica *cib_replica_new(const struct cib_replica_options *options, s
     replica->self = options->self;
     replica->node_name = hf_strdup(options->node_name);
     replica->ack_limit = options->ack_limit > 0 ? options->ack_limit : DEFAULT_ACK_LIMIT;
+    replica->least_limit = replica->ack_limit;
     replica->snapshot_after = options->snapshot_after > 0 ? options->snapshot_after : DEFAULT_SNAPSHOT_AFTER;
     replica->broken = options->broken;
     replica->index = 1; /* so that what is before an entry always has a number */
@@ -198,6 +199,8 @@ int64_t cib_replica_deadline(const struct cib_replica *replica)
         deadline = disk;
     if (watch < deadline)
         deadline = watch;
+    if (replica->quiet_until != 0 && replica->quiet_until < deadline)
+        deadline = replica->quiet_until;
     if (replica->resync_at != 0 && replica->resync_at < deadline)
         deadline = replica->resync_at;
     return deadline;
@@ -254,6 +257,24 @@ static void handle(struct cib_replica *replica, const struct cib_event *event)
     }
 }
 
+/* What one says all read, and acknowledge.  In a large group a member pauses after it has spoken, so that what comes
+ * meanwhile goes out together. */
+static void speak(struct cib_replica *replica)
+{
+    unsigned flying = replica->window + replica->ack_flying;
+
+    if (replica->now < replica->quiet_until && replica->now < cib_watch_ping_at(replica)) {
+        cib_disk_flush(replica);
+        return;
+    }
+    cib_request_send(replica);
+    cib_disk_flush(replica);
+    cib_say_ack(replica);
+    replica->quiet_until = 0;
+    if (replica->n_peers > SMALL_GROUP && replica->window + replica->ack_flying > flying)
+        replica->quiet_until = replica->now + PAUSE_PER_MEMBER * (int64_t)replica->n_peers;
+}
+
 void cib_replica_step(struct cib_replica *replica, const struct cib_event *event, struct cib_updates *updates)
 {
     replica->now = event->now;
@@ -264,9 +285,7 @@ void cib_replica_step(struct cib_replica *replica, const struct cib_event *event
         tick(replica);
     cib_say_quorum(replica);
     cib_request_settle(replica);
-    cib_request_send(replica);
-    cib_disk_flush(replica);
-    cib_say_ack(replica);
+    speak(replica);
     cib_watch_update(replica);
     replica->out = NULL;
 }

@@ -452,10 +452,12 @@ static int64_t earliest(const struct cib_replica *replica, const struct request_
                         int64_t deadline)
 {
     for (size_t i = list->head; i < list->count; i++) {
+        if (list->list[i].client == 0 || list->list[i].lasting)
+            continue;
+
         int64_t due = due_at(replica, &list->list[i]);
 
-        if (list->list[i].client != 0 && !list->list[i].lasting)
-            return due < deadline ? due : deadline;
+        return due < deadline ? due : deadline;
     }
     return deadline;
 }

@@ -12,6 +12,15 @@
 /* So many limits pass before a member is expelled. */
 enum { PATIENCE = 2, PATIENCE_WITH_THE_BUSY = 10 };
 
+/* All hear each one's repeated ACK: the limit grows with the members, as corosync's token does, so
+ * that a member's work at rest does not.  The first release knows one limit. */
+void cib_watch_scale(struct cib_replica *replica)
+{
+    size_t more = cib_replica_first_release(replica) ? 0 : (replica->n_peers - 1) / SMALL_GROUP;
+
+    replica->ack_limit = replica->least_limit * (int64_t)(1 + more);
+}
+
 static int64_t ping_interval(const struct cib_replica *replica)
 {
     return replica->ack_limit / 2;
@@ -106,7 +115,7 @@ static bool hears_itself(struct cib_replica *replica)
     if (self == NULL)
         return false;
     if (replica->phase == PHASE_EXCHANGE)
-        return self->heard;
+        return !replica->hello_flying;
     return replica->now - self->spoke < replica->ack_limit;
 }
 
@@ -157,7 +166,7 @@ static bool must_act(const struct cib_replica *replica, const struct peer *peer,
 
 void cib_watch_tick(struct cib_replica *replica)
 {
-    bool most = most_are_silent(replica);
+    bool most = most_are_silent(replica), reported = false;
 
     for (size_t i = 0; i < replica->n_peers; i++) {
         struct peer *peer = &replica->peers[i];
@@ -173,5 +182,9 @@ void cib_watch_tick(struct cib_replica *replica)
         update->member = peer->member;
         peer->reported++;
         update->act = must_act(replica, peer, most);
+        reported = true;
     }
+    /* Nobody minds a second HELLO, and it shows whether the ring has stood still since the first. */
+    if (reported && replica->phase == PHASE_EXCHANGE)
+        cib_say_hello(replica);
 }

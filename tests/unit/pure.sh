@@ -16,13 +16,13 @@ impure_lib='(child|log|control_client|control_server)\.o'
 # Functions of the C library that compute and nothing else.
 allowed='^(str[a-z_]+|mem[a-z]+|__(str|mem|v?sn?printf|v?asprintf)[a-z]*_chk|v?snprintf|v?asprintf|sscanf|__isoc99_sscanf|free|qsort|bsearch'
 allowed+='|abort|__assert_fail|__stack_chk_fail|__errno_location|__ctype_[a-z]+_loc|_GLOBAL_OFFSET_TABLE_|__popcountdi2'
-allowed+='|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|MD5Data'
+allowed+='|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|MD5Data|compress2|compressBound|uncompress'
 # Jansson's values and ldns' packets, not their files or resolvers.
 allowed+='|json_(array|object|string|integer|true|pack|copy|equal|delete)[a-z_]*|ldns_(pkt|rr|rdf2|wire2|hexdigit)[a-z0-9_]*|SHA256Data'
 # Sanitizers' own.
 allowed+='|__(asan|ubsan|lsan|sanitizer)_[a-z0-9_]+'
 # libxml2's trees, not its files.
-allowed+='|xml(New|Add|Set|Get|Has|Copy|Free|Doc|Node|Str|Unlink|Unset|Buffer|Is|Last|Next|First|Previous|Parent|Child|Remove|Replace|Encode|XPath|Dict|Split|Build|CheckUTF8|ValidateN)[A-Za-z0-9]*)$'
+allowed+='|xml(New|Add|Set|Get|Has|Copy|Free|Doc|Node|Str|Unlink|Unset|Buffer|Is|Last|Next|First|Previous|Parent|Child|Remove|Replace|Encode|XPath|Dict|Hash|Split|Build|CheckUTF8|ValidateN)[A-Za-z0-9]*)$'
 
 symbols() { # FLAG ARCHIVE [!MEMBER | MEMBER...]: "member symbol" lines
     local flag=$1 archive=$2

@@ -247,6 +247,27 @@ static void test_silent_in_an_exchange(void **state)
     end(story);
 }
 
+/* The ring stands still for long, after all but one have said HELLO. */
+static void test_a_stalled_exchange_blames_nobody(void **state)
+{
+    struct story *story = tell(6, 0);
+
+    start_all(story);
+    world_token(story->world, 10000);
+    FREEZE(3);
+    world_exit(story->world, 4);
+    ELAPSE(500);
+    KILL(5);
+    THAW(3);
+    ELAPSE(9000);
+    START(4);
+    START(5);
+    ELAPSE(30000);
+    settle(story);
+    assert_int_equal(story->ledger.expelled, 0);
+    end(story);
+}
+
 /* Nothing happens at all, and still it is noticed that somebody is gone. */
 static void test_silence_at_rest(void **state)
 {
@@ -680,6 +701,7 @@ static void test_silent_in_the_exchange(void **state)
     assert_true(told(&more, CIB_UPDATE_UNRESPONSIVE));
     assert_int_equal(more.list[0].member, cib_member_make(2, 1));
     assert_false(more.list[0].act);
+    cib_replica_step(replica, &hello, &more); /* it has said that again */
     cib_updates_clear(&more);
     cib_replica_step(replica, &(struct cib_event){.type = CIB_EVENT_TICK, .now = 6001}, &more);
     assert_true(told(&more, CIB_UPDATE_UNRESPONSIVE));
@@ -756,6 +778,7 @@ int main(void)
         cmocka_unit_test(test_silent_member_is_unknown_not_done),
         cmocka_unit_test(test_silent_coordinator),
         cmocka_unit_test(test_silent_in_an_exchange),
+        cmocka_unit_test(test_a_stalled_exchange_blames_nobody),
         cmocka_unit_test(test_silence_at_rest),
         cmocka_unit_test(test_stopped_process_blames_nobody),
         cmocka_unit_test(test_minority_refuses_and_never_wins),
