@@ -12,6 +12,7 @@ struct item {
     int64_t deadline;
     const int *dependents; /* indices of those that have this one as an input */
     int n_dependents;
+    int lane; /* of a probe that was dispatched, from 1 on; else 0 */
 };
 
 struct indices {
@@ -19,12 +20,21 @@ struct indices {
     int n, capacity;
 };
 
+/* The probes of one node. */
+struct lane {
+    const char *node;
+    int executing;
+    struct indices ready; /* a heap of those that wait for their turn */
+};
+
 struct transition {
     const struct sched_graph *graph;
     struct item *items;
     int *dependents;      /* storage of all items[].dependents */
     struct indices ready; /* a heap, the smallest index first */
-    struct indices held;  /* ready, but a limit or the abort keeps them */
+    struct indices held;  /* ready, but the migration limit keeps them */
+    struct lane *lanes;
+    int n_lanes, probe_limit;
     struct indices executing;
     struct graph_by_id {
         int id, index;
@@ -146,6 +156,9 @@ void transition_free(struct transition *t)
     free(t->dependents);
     free(t->ready.at);
     free(t->held.at);
+    for (int i = 0; i < t->n_lanes; i++)
+        free(t->lanes[i].ready.at);
+    free(t->lanes);
     free(t->executing.at);
     free(t->by_id);
     free(t->dispatch);
@@ -168,6 +181,53 @@ void transition_hold(struct transition *t, int action)
 
     if (index >= 0)
         t->items[index].waiting++; /* for what never comes */
+}
+
+/* --- probes --- */
+
+void transition_limit_probes(struct transition *t, int limit)
+{
+    t->probe_limit = limit;
+}
+
+static struct lane *lane_of(struct transition *t, const char *node)
+{
+    for (int i = 0; i < t->n_lanes; i++)
+        if (strcmp(t->lanes[i].node, node) == 0)
+            return &t->lanes[i];
+    t->lanes = hf_realloc(t->lanes, (size_t)t->n_lanes + 1, sizeof(*t->lanes));
+    t->lanes[t->n_lanes] = (struct lane){.node = node};
+    return &t->lanes[t->n_lanes++];
+}
+
+/* False if the action is a probe that has to wait for its turn. */
+static bool enter_lane(struct transition *t, int index)
+{
+    const struct graph_action *action = &t->graph->actions[index];
+
+    if (t->probe_limit == 0 || action->kind != GRAPH_RSC_OP || action->no_wait || action->op.interval_ms > 0 ||
+        strcmp(action->op.task, "monitor") != 0)
+        return true;
+    struct lane *lane = lane_of(t, action->node_name);
+    if (lane->executing >= t->probe_limit) {
+        heap_push(&lane->ready, index);
+        return false;
+    }
+    lane->executing++;
+    t->items[index].lane = (int)(lane - t->lanes) + 1;
+    return true;
+}
+
+static void end_execution(struct transition *t, int index)
+{
+    remove_value(&t->executing, index);
+    t->counts.executing--;
+    if (t->items[index].lane == 0)
+        return;
+    struct lane *lane = &t->lanes[t->items[index].lane - 1];
+    lane->executing--;
+    if (lane->ready.n > 0)
+        heap_push(&t->ready, heap_pop(&lane->ready));
 }
 
 /* --- what happens to actions --- */
@@ -193,12 +253,10 @@ static void confirm(struct transition *t, int index)
 {
     struct item *item = &t->items[index];
 
-    if (item->state == TRANSITION_EXECUTING) {
-        remove_value(&t->executing, index);
-        t->counts.executing--;
-    } else {
+    if (item->state == TRANSITION_EXECUTING)
+        end_execution(t, index);
+    else
         t->counts.waiting--;
-    }
     item->state = TRANSITION_CONFIRMED;
     t->counts.confirmed++;
     for (int i = 0; i < item->n_dependents; i++)
@@ -210,8 +268,7 @@ static void fail(struct transition *t, int index, int abort_priority, const char
 {
     struct item *item = &t->items[index];
 
-    remove_value(&t->executing, index);
-    t->counts.executing--;
+    end_execution(t, index);
     t->counts.failed++;
     item->state = TRANSITION_FAILED;
     t->failed[t->n_failed++] = &t->graph->actions[index];
@@ -301,7 +358,9 @@ static void dispatch_ready(struct transition *t, int64_t now)
         int index = heap_pop(&t->ready);
         const struct graph_action *action = &t->graph->actions[index];
         bool pseudo = action->kind == GRAPH_PSEUDO;
-        if ((!pseudo && action->priority < t->abort_priority) || !within_migration_limit(t, action)) {
+        if ((!pseudo && action->priority < t->abort_priority) || !enter_lane(t, index))
+            continue;
+        if (!within_migration_limit(t, action)) {
             push(&t->held, index);
             continue;
         }
