@@ -74,12 +74,11 @@ static bool is_mine(const struct node *node, const char *text, struct node_key *
            transition_state(controller->walk, key->action) == TRANSITION_EXECUTING;
 }
 
-/* A stop that no agent was asked for blocks, or has the node fenced, while it is in the history.  The node
+/* What no agent was asked for has its consequences while it is in the history.  The node
  * writes that anew when its runner is back; a failcount would stay until a person clears it. */
-static bool is_untried_stop(const xmlNode *op)
+static bool is_untried(const xmlNode *op)
 {
-    return strcmp(hf_xml_get_or(op, "operation", ""), "stop") == 0 &&
-           strcmp(hf_xml_get_or(op, "exit-reason", ""), NODE_NO_RUNNER) == 0;
+    return strcmp(hf_xml_get_or(op, "exit-reason", ""), NODE_NO_RUNNER) == 0;
 }
 
 static void operation_seen(struct node *node, const char *node_id, const char *resource, const xmlNode *op)
@@ -92,7 +91,7 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
         !hf_parse_int64(hf_xml_get(op, "op-status"), &status) || status == RUNNER_PENDING)
         return;
     vip_move_seen(node, resource, op);
-    if ((status > 0 || rc != key.target_rc) && !is_untried_stop(op))
+    if ((status > 0 || rc != key.target_rc) && !is_untried(op))
         count_failure(node, node_id, resource, op);
     if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {
         controller_want(node, "the result of an operation that is not of the present transition");
