@@ -381,6 +381,14 @@ void alerts_applied(struct node *node, const struct cib_update *update)
         cib_status_update_each(update->bytes.data, update->bytes.length, look, node);
 }
 
+void alerts_results(struct node *node, const struct cib_update *update)
+{
+    if (alert_wanted(configured(node), ALERT_RESOURCE, NULL))
+        alerts_applied(node, update);
+    else
+        node->alerts->began = node->wall;
+}
+
 void alerts_in_sync(struct node *node)
 {
     if (node->alerts->began == 0)

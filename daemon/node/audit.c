@@ -2,8 +2,8 @@
  *
  * Results reach the CIB one by one, and should one be lost on the way, by whatever fault, the cluster would
  * wait for it, or believe in a resource that does not run.  So a node looks by itself: soon when an operation
- * is under way for long or an update was not taken, now and then otherwise.  What differs twice in a row is
- * written anew, as a whole.  (Once may be news that is on its way.) */
+ * is under way for long or an update was not taken, now and then otherwise.  If the same call differs twice
+ * in a row, all is written anew, as a whole.  (Once may be news that is on its way.) */
 #include "daemon/node/private.h"
 
 enum {
@@ -11,6 +11,8 @@ enum {
     ALWAYS_MS = 60000, /* the runner is asked after this time in any case */
     AGAIN_MS = 1000,   /* after a first difference */
 };
+
+#define NO_CALL UINT64_MAX
 
 static const xmlNode *own_history(const struct node *node)
 {
@@ -27,6 +29,11 @@ static int64_t number(const xmlNode *op, const char *name)
 
     hf_parse_int64(hf_xml_get(op, name), &value);
     return value;
+}
+
+static uint64_t call_of(const xmlNode *op)
+{
+    return (uint64_t)number(op, "call-id");
 }
 
 static bool is_pending(const xmlNode *op)
@@ -48,7 +55,7 @@ static bool has_pending(const xmlNode *history)
 
 static bool says_the_same(const xmlNode *op, const struct operation_result *entry)
 {
-    if (number(op, "call-id") != (int64_t)entry->op.call_id)
+    if (call_of(op) != entry->op.call_id)
         return false;
     return entry->status == RUNNER_PENDING ? is_pending(op)
                                            : !is_pending(op) && number(op, "rc-code") == entry->rc;
@@ -72,9 +79,9 @@ static bool is_in_its_place(const xmlNode *op, const struct operation_result *en
                                       : failed && entry->status != RUNNER_PENDING && is_last_failure(op);
 }
 
-static bool is_missing(const xmlNode *history, const struct operation_result *entry)
+static bool is_missing(const struct node *node, const struct operation_result *entry)
 {
-    const xmlNode *resource = hf_xml_child_by_id(history, "lrm_resource", entry->op.resource);
+    const xmlNode *resource = executor_history_of(node, entry->op.resource);
 
     if (entry->history == RUNNER_FAILURE || vip_is(entry->op.class, entry->op.provider, entry->op.type))
         return false; /* of a VIP the guard's doing is recorded, too */
@@ -97,45 +104,50 @@ static bool is_under_way(const struct operation_result *entries, size_t count, c
     return false;
 }
 
-static bool waits_in_vain(const struct node *node, const xmlNode *history,
-                          const struct operation_result *entries, size_t count)
+static uint64_t waits_in_vain(const struct node *node, const xmlNode *history,
+                              const struct operation_result *entries, size_t count)
 {
+    uint64_t oldest = NO_CALL;
+
     HF_XML_EACH (resource, history, "lrm_resource") {
         const char *id = hf_xml_get_or(resource, "id", "");
 
         HF_XML_EACH (op, resource, "lrm_rsc_op")
-            if (is_pending(op) && !leases_waits(node, id) && !witness_holds(node, id) &&
-                !is_under_way(entries, count, id, (uint64_t)number(op, "call-id")))
-                return true;
+            if (is_pending(op) && call_of(op) < oldest && !leases_waits(node, id) &&
+                !witness_holds(node, id) && !is_under_way(entries, count, id, call_of(op)))
+                oldest = call_of(op);
     }
-    return false;
+    return oldest;
 }
 
-static bool differs(const struct node *node, const struct operation_result *entries, size_t count)
+/* The oldest call of which the two do not say the same. */
+static uint64_t difference(const struct node *node, const struct operation_result *entries, size_t count)
 {
-    const xmlNode *history = own_history(node);
+    uint64_t oldest = waits_in_vain(node, own_history(node), entries, count);
 
     for (size_t i = 0; i < count; i++)
-        if (executor_records(&entries[i]) && is_missing(history, &entries[i]))
-            return true;
-    return waits_in_vain(node, history, entries, count);
+        if (entries[i].op.call_id < oldest && executor_records(&entries[i]) && is_missing(node, &entries[i]))
+            oldest = entries[i].op.call_id;
+    return oldest;
 }
 
 bool audit_differs(struct node *node, const struct operation_result *entries, size_t count)
 {
     struct audit *audit = &node->audit;
-    bool before = audit->differed;
+    uint64_t before = audit->differed ? audit->call : NO_CALL;
 
     if (!audit->asked)
         return false;
     audit->asked = false;
     audit->last = node->now;
     audit->at = node->now + LOOK_MS;
-    audit->differed = !cib_replica_spoke(node->replica) || differs(node, entries, count);
+    audit->call = difference(node, entries, count);
+    audit->differed = audit->call != NO_CALL;
     if (!audit->differed)
         return false;
-    audit->at = node->now + AGAIN_MS;
-    if (!before || !cib_replica_spoke(node->replica))
+    if (before == NO_CALL)
+        audit->at = node->now + AGAIN_MS;
+    if (before != audit->call || !cib_replica_spoke(node->replica))
         return false;
     audit->differed = false;
     audit->at = node->now + LOOK_MS;
@@ -149,6 +161,7 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
 void audit_doubt(struct node *node)
 {
     node->audit.differed = true;
+    node->audit.call = NO_CALL;
     node->audit.at = node->now + AGAIN_MS;
 }
 

@@ -10,6 +10,7 @@
 enum {
     GAP_MS = 30,            /* between two runs, so that a burst of changes costs one */
     LAST_MS = 300,          /* a transition that was given up waits so long for what is under way */
+    EACH_MS = 20,           /* longer for each further operation: its result would outdate the next plan */
     UNKNOWN_MS = 10 * 1000, /* and so long if the CIB does not say so */
 };
 
@@ -120,6 +121,13 @@ static bool must_tell(const struct transition *walk)
     return false;
 }
 
+static int64_t patient_until(const struct controller *controller)
+{
+    int64_t ms = LAST_MS + (int64_t)EACH_MS * (transition_counts(controller->walk).executing - 1);
+
+    return controller->stale_since + (ms < UNKNOWN_MS ? ms : UNKNOWN_MS);
+}
+
 /* What was given up need not wait for a slow agent: the next transition knows what is under way. */
 static void leave_behind(struct node *node)
 {
@@ -131,7 +139,7 @@ static void leave_behind(struct node *node)
         return;
     if (controller->stale_since == 0)
         controller->stale_since = node->now;
-    if (node->now < controller->stale_since + LAST_MS || must_tell(controller->walk) ||
+    if (node->now < patient_until(controller) || must_tell(controller->walk) ||
         (node->now < controller->stale_since + UNKNOWN_MS && !underway_is_known(node)))
         return;
     counts = transition_counts(controller->walk);
@@ -236,7 +244,7 @@ int64_t controller_deadline(const struct node *node)
         deadline = transition_deadline(controller->walk);
         if (controller->stale_since != 0)
             deadline = controller_earliest(
-                controller_earliest(deadline, controller->stale_since + LAST_MS, node->now),
+                controller_earliest(deadline, patient_until(controller), node->now),
                 controller->stale_since + UNKNOWN_MS, node->now);
     } else if (controller->wanted && !controller->planning && !members_awaited(node))
         deadline = next_run(controller);
@@ -270,7 +278,6 @@ void controller_free(struct controller *controller)
         return;
     planning_drop(controller);
     recovery_free(controller->recovery);
-    hf_buf_free(&controller->journal);
     free(controller->adopted);
     free(controller->why);
     free(controller->warned);

@@ -50,12 +50,10 @@ struct controller {
     struct recovery *recovery; /* what failed, and when it is tried again */
 
     /* Its run */
-    bool planning;         /* it runs, for node->transition */
-    bool outdated;         /* something happened since that began */
-    int discarded;         /* plans in a row that were outdated */
-    bool mirrored;         /* the planner's copy is the CIB as it was when the journal began */
-    struct hf_buf journal; /* what happened to the CIB since the last run (planner.h) */
-    char *warned;          /* its warnings that were logged last */
+    bool planning; /* it runs, for node->transition */
+    bool outdated; /* something happened since that began */
+    int discarded; /* plans in a row that were outdated */
+    char *warned;  /* its warnings that were logged last */
 
     /* The plan in hand: planning_drop() empties these */
     struct sched_output *plan;

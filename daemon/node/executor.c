@@ -18,6 +18,13 @@ static const xmlNode *own_state(const struct node *node)
     return cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
 }
 
+const xmlNode *executor_history_of(const struct node *node, const char *resource)
+{
+    char id[12];
+
+    return cib_document_history(cib_replica_document(node->replica), node_id_text(node->self, id), resource);
+}
+
 /* --- digests --- */
 
 static void set_digest(const char **member, const struct operation *of, const char *list, bool keep)
@@ -56,7 +63,7 @@ static void add_restart_digest(struct node *node, struct operation *op, const st
 static void add_digests(struct node *node, struct operation *op, const struct operation *of)
 {
     bool changes_role = strcmp(op->task, "promote") == 0 || strcmp(op->task, "demote") == 0;
-    const xmlNode *last = changes_role ? history_last(history_resource(own_state(node), op->resource)) : NULL;
+    const xmlNode *last = changes_role ? history_last(executor_history_of(node, op->resource)) : NULL;
 
     if (hf_xml_get(last, "op-digest") != NULL) {
         keep_digests(op, last);
@@ -86,7 +93,7 @@ static xmlDoc *scratch_new(void)
 static int64_t failed_at(const struct node *node, const struct operation_result *result)
 {
     const struct operation *op = &result->op;
-    const xmlNode *entry = history_resource(own_state(node), op->resource);
+    const xmlNode *entry = executor_history_of(node, op->resource);
     HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s_%s_%" PRIu32, op->resource, op->task, op->interval_ms);
     int64_t before = 0;
 
@@ -286,10 +293,19 @@ static void end_unrecorded(struct node *node, const struct operation_result *res
         node_effect_add(node, NODE_ACK)->ticket = result->sequence;
 }
 
+/* It would take the place of a start that is pending behind it, and say that nothing runs here. */
+static bool is_overtaken(const struct node *node, const struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+
+    return op->interval_ms == 0 && result->status == RUNNER_DONE && result->rc == op->target_rc &&
+           !vip_is(op->class, op->provider, op->type) && leases_gains_after(node, op);
+}
+
 static void end_result(struct node *node, const struct operation_result *result)
 {
     log_result(node, result);
-    if (!executor_records(result)) {
+    if (!executor_records(result) || is_overtaken(node, result)) {
         end_unrecorded(node, result, result->rc, result->status);
         return;
     }

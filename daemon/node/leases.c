@@ -22,9 +22,12 @@ enum {
 /* A resource that was seen here. */
 struct tenant {
     struct tenant *next;
+    struct tenant *next_leased;
+    bool is_listed, is_counted; /* in leased, in n_bound */
     struct operation last; /* that was done once: how it stands to its lock, and what a stop needs */
     uint64_t ordered_id; /* the last call that the runner got */
     uint64_t state_id;   /* the last of those that say or change whether it is active */
+    uint64_t gain_id;    /* the last start or promotion among them */
     bool active;         /* it runs here, or may */
     bool using;                  /* what its lock is for runs here, or may */
     bool ordered;                /* the guard was told to get the lock */
@@ -41,6 +44,9 @@ struct own_lock {
 
 struct leases {
     struct tenant *tenants;
+    xmlHashTable *by_name;
+    struct tenant *leased; /* those that have, or had, a lock */
+    size_t n_bound;        /* of those that must_not_stay() */
     struct own_lock *locks; /* as the guard said last */
     size_t n_locks;
     bool known;       /* the guard has spoken, or what it owned has run out since */
@@ -50,10 +56,7 @@ struct leases {
 
 static struct tenant *find(const struct node *node, const char *resource)
 {
-    for (struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
-        if (strcmp(tenant->last.resource, resource) == 0)
-            return tenant;
-    return NULL;
+    return xmlHashLookup(node->leases->by_name, BAD_CAST resource);
 }
 
 static struct tenant *get(struct node *node, const struct operation *op)
@@ -69,6 +72,7 @@ static struct tenant *get(struct node *node, const struct operation *op)
                                                       .type = op->type});
     tenant->next = node->leases->tenants;
     node->leases->tenants = tenant;
+    xmlHashAddEntry(node->leases->by_name, BAD_CAST op->resource, tenant);
     return tenant;
 }
 
@@ -146,6 +150,8 @@ static bool changes_state(const char *operation, uint32_t interval_ms)
 
 static void note_order(struct tenant *tenant, const char *operation)
 {
+    if (starts(operation) || strcmp(operation, "promote") == 0)
+        tenant->gain_id = tenant->state_id;
     tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0;
     tenant->using = tenant->using || gains(&tenant->last, operation);
 }
@@ -189,6 +195,27 @@ static void note(struct tenant *tenant, const struct operation_result *result)
     note_end(tenant, result);
 }
 
+/* An address that the guard's gate shuts by itself may stay; so may what runs on all nodes. */
+static bool must_not_stay(const struct tenant *tenant)
+{
+    bool gated = vip_is(tenant->last.class, tenant->last.provider, tenant->last.type);
+
+    return tenant->active && !tenant->last.everywhere && !gated && strcmp(tenant->last.class, "stonith") != 0;
+}
+
+/* After each change of a tenant, so that no step has to look at all of them. */
+static void file(struct leases *leases, struct tenant *tenant)
+{
+    leases->n_bound -= tenant->is_counted;
+    tenant->is_counted = must_not_stay(tenant);
+    leases->n_bound += tenant->is_counted;
+    if (tenant->is_listed || !tenant->last.leased)
+        return;
+    tenant->is_listed = true;
+    tenant->next_leased = leases->leased;
+    leases->leased = tenant;
+}
+
 void leases_result(struct node *node, const struct operation_result *result)
 {
     struct tenant *tenant = find(node, result->op.resource);
@@ -197,6 +224,7 @@ void leases_result(struct node *node, const struct operation_result *result)
         return; /* it never ran */
     learn(tenant, &result->op);
     note(tenant, result);
+    file(node->leases, tenant);
     leases_settle(node);
 }
 
@@ -208,6 +236,7 @@ void leases_history(struct node *node, const struct operation_result *entry)
         tenant->ordered_id = entry->op.call_id;
     learn(tenant, &entry->op);
     note(tenant, entry);
+    file(node->leases, tenant);
 }
 
 void leases_surveyed(struct node *node)
@@ -234,6 +263,7 @@ void leases_ran(struct node *node, const struct operation *call)
         tenant->state_id = call->call_id;
         note_order(tenant, call->task);
     }
+    file(node->leases, tenant);
 }
 
 /* --- waiting for a lock --- */
@@ -319,11 +349,19 @@ bool leases_take(struct node *node, const struct operation *action)
     if (owns(node, tenant))
         return false;
     learn(tenant, &op);
+    file(node->leases, tenant);
     tenant->waiting = operation_dup(action);
     tenant->wait_until = action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms;
     executor_announce(node, action);
     leases_settle(node);
     return true;
+}
+
+bool leases_gains_after(const struct node *node, const struct operation *op)
+{
+    const struct tenant *tenant = find(node, op->resource);
+
+    return tenant != NULL && tenant->gain_id > op->call_id;
 }
 
 bool leases_waits(const struct node *node, const char *resource)
@@ -442,7 +480,7 @@ void leases_settle(struct node *node)
     uint32_t term;
 
     node->leases->was_quorate |= quorum_now(node, &term) == CIB_QUORUM_YES;
-    for (struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
+    for (struct tenant *tenant = node->leases->leased; tenant != NULL; tenant = tenant->next_leased)
         settle_tenant(node, tenant);
     for (size_t i = 0; i < node->leases->n_locks; i++)
         dismiss(node, &node->leases->locks[i]);
@@ -481,21 +519,13 @@ int64_t leases_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
 
-    for (const struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
+    for (const struct tenant *tenant = node->leases->leased; tenant != NULL; tenant = tenant->next_leased)
         if (tenant->waiting != NULL && tenant->wait_until < deadline)
             deadline = tenant->wait_until;
     return deadline;
 }
 
 /* --- what must not outlive a lock --- */
-
-/* An address that the guard's gate shuts by itself may stay; so may what runs on all nodes. */
-static bool must_not_stay(const struct tenant *tenant)
-{
-    bool gated = vip_is(tenant->last.class, tenant->last.provider, tenant->last.type);
-
-    return tenant->active && !tenant->last.everywhere && !gated && strcmp(tenant->last.class, "stonith") != 0;
-}
 
 struct node_duty node_duty(const struct node *node)
 {
@@ -506,11 +536,9 @@ struct node_duty node_duty(const struct node *node)
 
     if (!leases->surveyed || !leases->was_quorate || !node->lock.configured)
         return duty;
-    for (const struct tenant *tenant = leases->tenants; tenant != NULL; tenant = tenant->next) {
-        duty.needed = duty.needed || must_not_stay(tenant);
+    for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
         late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
-    }
-    duty.needed = duty.needed && !node_fencing_enabled(node) &&
+    duty.needed = leases->n_bound > 0 && !node_fencing_enabled(node) &&
                   strcmp(node_property(node, "no-quorum-policy", "stop"), "ignore") != 0;
     duty.late = duty.needed && late;
     return duty;
@@ -520,7 +548,10 @@ struct node_duty node_duty(const struct node *node)
 
 struct leases *leases_new(void)
 {
-    return hf_calloc(1, sizeof(struct leases));
+    struct leases *leases = hf_calloc(1, sizeof(*leases));
+
+    leases->by_name = xmlHashCreate(32);
+    return leases;
 }
 
 void leases_free(struct leases *leases)
@@ -532,5 +563,6 @@ void leases_free(struct leases *leases)
         free(tenant);
     }
     forget_locks(leases);
+    xmlHashFree(leases->by_name, NULL);
     free(leases);
 }

@@ -76,7 +76,7 @@ void node_message_replica_head(struct hf_buf *out)
 void node_message_encode(const struct node_message *message, struct hf_buf *out)
 {
     put_head(out, message->kind);
-    if (message->kind == NODE_MESSAGE_REPLICA) {
+    if (message->kind == NODE_MESSAGE_REPLICA || message->kind == NODE_MESSAGE_BUNDLE) {
         hf_buf_add(out, message->bytes, message->length);
         return;
     }
@@ -155,6 +155,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         hf_put_string(out, message->text);
         break;
     case NODE_MESSAGE_REPLICA:
+    case NODE_MESSAGE_BUNDLE:
     case NODE_MESSAGE_EXIT:
     case NODE_MESSAGE_DRAINED:
         break;
@@ -267,7 +268,7 @@ struct hf_error *node_message_decode(const void *bytes, size_t length, struct no
     *message = (struct node_message){.kind = (enum node_message_kind)hf_get_u8(&in)};
     if (in.failed || version != FORMAT)
         return hf_error_new(HF_REFUSED, "a group message of version %u, expected %d", version, FORMAT);
-    if (message->kind == NODE_MESSAGE_REPLICA) {
+    if (message->kind == NODE_MESSAGE_REPLICA || message->kind == NODE_MESSAGE_BUNDLE) {
         message->bytes = in.at;
         message->length = in.left;
         return NULL;
@@ -278,6 +279,12 @@ struct hf_error *node_message_decode(const void *bytes, size_t length, struct no
     if (error != NULL)
         node_message_clear(message);
     return error;
+}
+
+bool node_message_is_bundle(const void *bytes, size_t length, struct hf_reader *in)
+{
+    *in = hf_reader(bytes, length);
+    return hf_get_u8(in) == FORMAT && hf_get_u8(in) == NODE_MESSAGE_BUNDLE;
 }
 
 void node_message_clear(struct node_message *message)

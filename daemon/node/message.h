@@ -41,6 +41,7 @@ enum node_message_kind {
     NODE_MESSAGE_TOLD = 23,      /* the answer, to who asked */
     NODE_MESSAGE_WITNESS = 24,   /* everybody: confirm what the sender has recorded so far (witness.c) */
     NODE_MESSAGE_WITNESSED = 25, /* everybody: the sender has all that came before this question */
+    NODE_MESSAGE_BUNDLE = 30,    /* bytes are messages, each for one node: u32 node, u32 length, the message */
 };
 
 /* How a member stands to such lock servers.  It says so with LOCK, where a member of the first release hears nothing. */
@@ -66,7 +67,7 @@ struct node_fencing {
 struct node_message {
     enum node_message_kind kind;
     uint32_t to; /* node id, 0 for everybody */
-    /* REPLICA: borrowed from the decoded bytes */
+    /* REPLICA, BUNDLE: borrowed from the decoded bytes */
     const void *bytes;
     size_t length;
     struct operation action;     /* ACTION */
@@ -100,6 +101,8 @@ void node_message_replica_head(struct hf_buf *out);
 /* HF_REFUSED if it is no message of this version. What *message owns goes with node_message_clear(). */
 struct hf_error *node_message_decode(const void *bytes, size_t length,
                                      struct node_message *message) HF_MUST_CHECK;
+/* If it is one, *in reads its bytes. */
+bool node_message_is_bundle(const void *bytes, size_t length, struct hf_reader *in);
 void node_message_clear(struct node_message *message);
 
 /* The parts of a transition key. False if it is none. */

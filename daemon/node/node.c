@@ -52,12 +52,36 @@ void node_log(struct node *node, int level, const char *format, ...)
     effect->level = level;
 }
 
+static void send_bundle(struct node *node)
+{
+    if (node->bundle.length > 0)
+        effect_take(node_effect_add(node, NODE_SEND), &node->bundle);
+}
+
+static void send_bytes(struct node *node, struct hf_buf *bytes)
+{
+    send_bundle(node);
+    effect_take(node_effect_add(node, NODE_SEND), bytes);
+}
+
+/* Each message wakes all members, and a coordinator has thousands of orders that concern one: these go together. */
 void node_send(struct node *node, const struct node_message *message)
 {
     struct hf_buf bytes = {0};
 
     node_message_encode(message, &bytes);
-    effect_take(node_effect_add(node, NODE_SEND), &bytes);
+    if ((message->kind != NODE_MESSAGE_ACTION && message->kind != NODE_MESSAGE_PRIORITY) ||
+        cib_replica_first_release(node->replica)) {
+        send_bytes(node, &bytes);
+        return;
+    }
+    if (node->bundle.length + bytes.length > CIB_MESSAGE_LIMIT)
+        send_bundle(node);
+    if (node->bundle.length == 0)
+        node_message_encode(&(struct node_message){.kind = NODE_MESSAGE_BUNDLE, .bytes = ""}, &node->bundle);
+    hf_put_u32(&node->bundle, message->to);
+    hf_put_bytes(&node->bundle, bytes.data, bytes.length);
+    hf_buf_free(&bytes);
 }
 
 void node_reply(struct node *node, uint64_t client, struct hf_error *error, const char *attributes,
@@ -260,6 +284,12 @@ static void contradict(struct node *node, const struct hf_buf *bytes)
 static void applied(struct node *node, const struct cib_update *update)
 {
     controller_applied(node, update);
+    if (update->status && cib_status_is_results(update->bytes.data, update->bytes.length, "VIP")) {
+        /* Nearly all updates are such, and each member gets those of all nodes. */
+        alerts_results(node, update);
+        controller_status_applied(node, update->bytes.data, update->bytes.length);
+        return;
+    }
     alerts_applied(node, update);
     if (update->configuration) {
         node->fencing_configured = false;
@@ -407,7 +437,7 @@ static void perform_update(struct node *node, struct cib_update *update)
     case CIB_UPDATE_MULTICAST:
         node_message_replica_head(&head);
         hf_buf_add(&head, update->bytes.data, update->bytes.length);
-        effect_take(node_effect_add(node, NODE_SEND), &head);
+        send_bytes(node, &head);
         break;
     case CIB_UPDATE_PERSIST: {
         struct node_effect *effect = node_effect_add(node, NODE_STORE);
@@ -723,10 +753,29 @@ static void take_message(struct node *node, const struct node_event *event)
             controller_caught_up(node, event->message.from, &message);
             break;
         case NODE_MESSAGE_REPLICA:
+        case NODE_MESSAGE_BUNDLE:
             break;
         }
     }
     node_message_clear(&message);
+}
+
+static void take_messages(struct node *node, const struct node_event *event)
+{
+    struct node_event one = *event;
+    struct hf_reader in;
+
+    if (!node_message_is_bundle(event->message.bytes, event->message.length, &in)) {
+        take_message(node, event);
+        return;
+    }
+    while (in.left > 0 && !in.failed) {
+        uint32_t to = hf_get_u32(&in);
+
+        one.message.bytes = hf_get_bytes(&in, &one.message.length);
+        if (!in.failed && (to == 0 || to == node->self))
+            take_message(node, &one);
+    }
 }
 
 void node_farewell(struct node *node)
@@ -843,7 +892,7 @@ static void dispatch(struct node *node, const struct node_event *event)
         take_names(node, event);
         break;
     case NODE_MESSAGE:
-        take_message(node, event);
+        take_messages(node, event);
         break;
     case NODE_REQUEST:
         take_request(node, event);
@@ -921,6 +970,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     controller_run(node);
     if (node->measures.lost_at != 0)
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);
+    send_bundle(node);
     *count = node->n_effects;
     return node->effects;
 }
@@ -1005,6 +1055,7 @@ void node_free(struct node *node)
     free(node->effects);
     controller_free(node->controller);
     free(node->absences.away);
+    hf_buf_free(&node->journal);
     hf_buf_free(&node->peers);
     executor_free(node);
     metadata_free(node);

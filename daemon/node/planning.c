@@ -4,7 +4,8 @@
 #include "daemon/node/rename.h"
 
 enum {
-    PATIENCE = 3, /* plans in a row that were outdated when they came */
+    PATIENCE = 3,    /* plans in a row that were outdated when they came */
+    PROBES_MAX = 48, /* under way on one node: each is a process */
     JOURNAL_MAX = 4 * 1024 * 1024,
     RECHECK_MS = 15 * 60 * 1000, /* cluster-recheck-interval */
 };
@@ -96,6 +97,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     lost_planned(node, controller->plan);
     vip_distribute(node, controller->plan);
     controller->walk = transition_new(sched_graph(controller->plan));
+    transition_limit_probes(controller->walk, PROBES_MAX);
     underway_take_over(node);
     controller_walk(node, &start);
 }
@@ -107,19 +109,19 @@ static void order_plan(struct node *node, const struct sched_input *input)
     struct planner_job *job = hf_calloc(1, sizeof(*job));
     const struct cib_document *document = cib_replica_document(node->replica);
 
-    if (controller->mirrored)
-        planner_journal_root(&controller->journal, node_cib(node));
+    if (node->mirrored)
+        planner_journal_root(&node->journal, node_cib(node));
     else
-        planner_journal_whole(&controller->journal, node_cib(node));
-    controller->mirrored = true;
+        planner_journal_whole(&node->journal, node_cib(node));
+    node->mirrored = true;
     controller->planning = true;
     controller->outdated = false;
     job->number = (uint64_t)node->transition;
     job->input = *input;
     job->configuration = cib_document_configuration_digest(document);
     job->status = cib_document_status_digest(document);
-    job->journal = controller->journal;
-    controller->journal = (struct hf_buf){0};
+    job->journal = node->journal;
+    node->journal = (struct hf_buf){0};
     node_effect_add(node, NODE_PLAN)->job = job;
 }
 
@@ -161,7 +163,7 @@ void controller_planned(struct node *node, struct planner_result *result)
     controller->planning = false;
     if (result->lost) {
         node_log(node, LOG_ERR, "the scheduler's copy of the CIB was wrong: it gets a new one");
-        controller->mirrored = false;
+        node->mirrored = false;
         controller_want(node, "the scheduler had no copy of the CIB");
     } else if (controller->outdated || members_awaited(node)) {
         planner_result_clear(result);
@@ -172,10 +174,23 @@ void controller_planned(struct node *node, struct planner_result *result)
     }
 }
 
+static void planning_journal(struct node *node, const struct cib_update *update)
+{
+    if (!node->mirrored)
+        return;
+    if (update->configuration)
+        planner_journal_change(&node->journal, update->bytes.data, update->bytes.length);
+    else
+        planner_journal_status(&node->journal, update->bytes.data, update->bytes.length);
+    if (node->journal.length > JOURNAL_MAX)
+        controller_replaced(node);
+}
+
 void controller_applied(struct node *node, const struct cib_update *update)
 {
     struct controller *controller = node->controller;
 
+    planning_journal(node, update);
     if (controller == NULL)
         return;
     if (update->configuration &&
@@ -185,20 +200,10 @@ void controller_applied(struct node *node, const struct cib_update *update)
         controller->nodes_written = false;
     if (update->configuration)
         recovery_changed(controller->recovery, node->now);
-    if (!controller->mirrored)
-        return;
-    if (update->configuration)
-        planner_journal_change(&controller->journal, update->bytes.data, update->bytes.length);
-    else
-        planner_journal_status(&controller->journal, update->bytes.data, update->bytes.length);
-    if (controller->journal.length > JOURNAL_MAX)
-        controller_replaced(node);
 }
 
 void controller_replaced(struct node *node)
 {
-    if (node->controller == NULL)
-        return;
-    node->controller->mirrored = false;
-    hf_buf_reset(&node->controller->journal);
+    node->mirrored = false;
+    hf_buf_free(&node->journal);
 }

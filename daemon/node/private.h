@@ -6,6 +6,7 @@
 #define HF_NODE_PRIVATE_H
 
 #include <inttypes.h>
+#include <libxml/hash.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -131,7 +132,8 @@ struct audit {
     int64_t at;    /* ms; 0: the daemon has just begun */
     int64_t last;  /* ms: when that was done last */
     bool asked;    /* the history that comes is for that */
-    bool differed; /* the last one did: the next that does is believed */
+    bool differed; /* the last one did, */
+    uint64_t call; /* in this call: the next that does so is believed */
 };
 
 struct vips;
@@ -156,6 +158,7 @@ struct node {
     int utc_offset;
     struct node_effect *effects;
     size_t n_effects, effects_capacity;
+    struct hf_buf bundle; /* orders of this step that are not among them yet */
 
     uint32_t self;
     struct known_node *names;
@@ -203,10 +206,13 @@ struct node {
     struct measures measures;
     struct controller *controller; /* NULL unless this node coordinates */
     int transition;                /* the last one's number: this daemon gives none twice */
+    bool mirrored;         /* the planner's copy is the CIB as it was when the journal began */
+    struct hf_buf journal; /* what happened to the CIB since the last run (planner.h) */
     struct absences absences;
     struct hf_buf peers; /* the record of peers.c, as it is on disk */
     struct executor executor;
     struct started *started; /* what the resources here were started with */
+    xmlHashTable *started_by_name;
     struct looking *looking; /* probes that are under way */
     int64_t search_at;       /* ms: for what is not configured any more; 0: nothing of that is left */
     struct reload *reloads;  /* that wait for their agents' meta-data */
@@ -343,6 +349,8 @@ void executor_attached(struct node *node);
 void executor_detached(struct node *node);
 /* Sees to it that this node's whole status gets into the CIB, as soon as that is possible. */
 void executor_publish(struct node *node);
+/* What the status has of this resource on this node, or NULL. */
+const xmlNode *executor_history_of(const struct node *node, const char *resource);
 /* The nvpair with this name among <transient_attributes>, or NULL. */
 const xmlNode *executor_attribute(const xmlNode *attributes, const char *name);
 /* The status has changed. */
@@ -615,6 +623,8 @@ void leases_locks(struct node *node, const struct node_own_lock *locks, size_t c
 void leases_settle(struct node *node);
 /* Whether an operation of this resource is announced, and waits for the lock. */
 bool leases_waits(const struct node *node, const char *resource);
+/* Whether the runner got a start or promotion of the resource after op. */
+bool leases_gains_after(const struct node *node, const struct operation *op);
 int64_t leases_deadline(const struct node *node);
 
 /* --- access.c --- */
@@ -635,6 +645,8 @@ struct alerts *alerts_new(void);
 void alerts_free(struct alerts *alerts);
 /* A change or status update was applied to the CIB. */
 void alerts_applied(struct node *node, const struct cib_update *update);
+/* The same for an update that only records operations. */
+void alerts_results(struct node *node, const struct cib_update *update);
 /* The CIB is that of the group. */
 void alerts_in_sync(struct node *node);
 

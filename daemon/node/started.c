@@ -18,9 +18,9 @@
 enum { RECORD_VERSION = 1, SEARCH_TIMEOUT_MS = 60000, SEARCH_AGAIN_MS = 30000 };
 
 struct started {
-    struct started *next;
-    struct operation start;  /* on disk: its resource, agent, call id and parameters */
-    struct operation reload; /* that is under way, if it has parameters; only these are on disk */
+    struct started *next, **link; /* link: what points to this one */
+    struct operation start;       /* on disk: its resource, agent, call id and parameters */
+    struct operation reload;      /* that is under way, if it has parameters; only these are on disk */
 };
 
 /* A probe that is under way. */
@@ -34,10 +34,17 @@ struct looking {
 
 static struct started *find(const struct node *node, const char *resource)
 {
-    for (struct started *started = node->started; started != NULL; started = started->next)
-        if (strcmp(started->start.resource, resource) == 0)
-            return started;
-    return NULL;
+    return xmlHashLookup(node->started_by_name, BAD_CAST resource);
+}
+
+static void attach(struct node *node, struct started *started)
+{
+    started->next = node->started;
+    started->link = &node->started;
+    if (started->next != NULL)
+        started->next->link = &started->next;
+    node->started = started;
+    xmlHashAddEntry(node->started_by_name, BAD_CAST started->start.resource, started);
 }
 
 /* --- keeping --- */
@@ -95,15 +102,15 @@ static void keep(struct node *node, const struct started *started)
 
 static struct started *detach(struct node *node, const char *resource)
 {
-    for (struct started **link = &node->started; *link != NULL; link = &(*link)->next) {
-        struct started *started = *link;
+    struct started *started = find(node, resource);
 
-        if (strcmp(started->start.resource, resource) != 0)
-            continue;
-        *link = started->next;
-        return started;
-    }
-    return NULL;
+    if (started == NULL)
+        return NULL;
+    *started->link = started->next;
+    if (started->next != NULL)
+        started->next->link = started->link;
+    xmlHashRemoveEntry(node->started_by_name, BAD_CAST resource, NULL);
+    return started;
 }
 
 /* Nothing of it is on the machine any more. */
@@ -119,13 +126,13 @@ static void drop(struct node *node, const char *resource)
 
 void started_load(struct node *node, const struct node_kept *kept, size_t count)
 {
+    node->started_by_name = xmlHashCreate(32);
     for (size_t i = 0; i < count; i++) {
         struct started *started = get_record(&kept[i]);
 
         if (started == NULL)
             continue;
-        started->next = node->started;
-        node->started = started;
+        attach(node, started);
         /* Calls are numbered on, so that what is older than a start can be told from what is newer. */
         if (started->start.call_id > node->executor.calls)
             node->executor.calls = started->start.call_id;
@@ -244,8 +251,7 @@ static void note_start(struct node *node, const struct operation *action, uint64
     free_record(detach(node, action->resource));
     operation_copy_with(&started->start, action, is_of_start);
     started->start.call_id = call_id;
-    started->next = node->started;
-    node->started = started;
+    attach(node, started);
     keep(node, started);
 }
 
@@ -534,10 +540,7 @@ void started_forgotten(struct node *node, const char *resource)
  * speaks of it. */
 static bool is_given_up(const struct node *node, const char *resource)
 {
-    const struct cib_document *cib = cib_replica_document(node->replica);
-    char id[12];
-    const xmlNode *state = cib_document_node_state(cib, node_id_text(node->self, id));
-    const xmlNode *last = history_last(history_resource(state, resource));
+    const xmlNode *last = history_last(executor_history_of(node, resource));
     int64_t rc = 0;
 
     if (last == NULL)
@@ -574,6 +577,7 @@ int64_t started_deadline(const struct node *node)
 
 void started_free(struct node *node)
 {
+    xmlHashFree(node->started_by_name, NULL);
     for (struct started *started; (started = node->started) != NULL;) {
         node->started = started->next;
         free_record(started);

@@ -168,7 +168,7 @@ static void place(struct node *node, const struct pendings *all, const struct gr
 void underway_take_over(struct node *node)
 {
     const struct sched_graph *graph = sched_graph(node->controller->plan);
-    struct pendings all = find_pending(node);
+    struct pendings all = graph->n_actions > 0 ? find_pending(node) : (struct pendings){0};
 
     underway_forget(node->controller);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
@@ -200,28 +200,30 @@ bool underway_action(const struct node *node, const char *key, int *action)
 }
 
 /* Whether the next plan will know of it: what leaves no trace in the CIB had better end first. */
-static bool is_seen(const struct node *node, const struct pendings *all, const struct graph_action *action)
+static bool is_seen(const struct node *node, const struct graph_action *action)
 {
     int64_t id = 0;
 
     if (action->kind != GRAPH_RSC_OP || action->op.interval_ms > 0 || !hf_parse_int64(action->node_id, &id) ||
         !node_is_member(node, (uint32_t)id))
         return true;
-    for (struct pending *one = find_first(all, action); one != NULL; one = next_of(all, one))
-        if (one->interval_ms == 0 && strcmp(one->task, action->op.task) == 0)
+    HF_XML_EACH (
+        op, cib_document_history(cib_replica_document(node->replica), action->node_id, action->op.resource),
+        "lrm_rsc_op")
+        if (strcmp(hf_xml_get_or(op, "op-status", ""), "-1") == 0 &&
+            strcmp(hf_xml_get_or(op, "interval", "0"), "0") == 0 &&
+            strcmp(hf_xml_get_or(op, "operation", ""), action->op.task) == 0)
             return true;
     return false;
 }
 
 bool underway_is_known(const struct node *node)
 {
-    struct pendings all = find_pending(node);
     const struct graph_action *action;
     bool known = true;
 
     for (int i = 0; known && (action = transition_under_way(node->controller->walk, i)) != NULL; i++)
-        known = is_seen(node, &all, action);
-    free(all.list);
+        known = is_seen(node, action);
     return known;
 }
 

@@ -126,11 +126,7 @@ static void witness_ask(struct node *node)
 
 static bool witness_is_recorded(const struct node *node, const struct operation *action)
 {
-    char id[12];
-    const xmlNode *state =
-        cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
-
-    HF_XML_EACH (op, history_resource(state, action->resource), "lrm_rsc_op")
+    HF_XML_EACH (op, executor_history_of(node, action->resource), "lrm_rsc_op")
         if (strcmp(hf_xml_get_or(op, "transition-key", ""), action->transition_key) == 0)
             return true;
     return false;

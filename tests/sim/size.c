@@ -1,0 +1,103 @@
+/* size.c - many nodes and many resources. */
+#include "tests/sim/story.h"
+
+#include <string.h>
+
+#include "lib/xml.h"
+
+static const char *const exclusive[] = {"r0", NULL};
+
+static struct cluster *make(struct report *report, unsigned nodes, unsigned resources, uint32_t lease_ms)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf change = {0};
+    struct cluster *cluster = cluster_new(&(struct cluster_options){.nodes = nodes,
+                                                                    .seed = 1,
+                                                                    .resources = exclusive,
+                                                                    .always = true,
+                                                                    .locks = lease_ms > 0,
+                                                                    .lease_ms = lease_ms,
+                                                                    .print = report->print});
+
+    expect_settled(report, cluster);
+    hf_buf_puts(&change, STORY_BEGIN("false"));
+    for (unsigned i = 0; i < resources; i++)
+        hf_buf_printf(&change,
+                      STORY_RESOURCE("<primitive id='r%u' class='ocf' provider='heartbeat' type='Dummy'/>"),
+                      i);
+    hf_buf_puts(&change, "</change>");
+    expect_done(report, cluster, 0, hf_buf_text(&change));
+    return cluster;
+}
+
+static unsigned count_pending_probes(const struct cluster *cluster)
+{
+    const xmlNode *state = hf_xml_child(hf_xml_child(cluster_cib(cluster, 0), "status"), "node_state");
+    unsigned count = 0;
+
+    HF_XML_EACH (resource, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
+        HF_XML_EACH (op, resource, "lrm_rsc_op")
+            count += strcmp(hf_xml_get_or(op, "op-status", ""), "-1") == 0 &&
+                     strcmp(hf_xml_get_or(op, "operation", ""), "monitor") == 0;
+    return count;
+}
+
+static void a_node_is_not_flooded_with_probes(struct report *report)
+{
+    struct cluster *cluster = make(report, 2, 300, 0);
+    unsigned most = 0;
+
+    for (int i = 0; i < 500; i++) {
+        unsigned now = count_pending_probes(cluster);
+
+        most = now > most ? now : most;
+        cluster_elapse(cluster, 2);
+    }
+    expect(report, most > 10 && most <= 48, "some dozen are under way at a time");
+    expect_settled(report, cluster);
+    expect(report, cluster_count(cluster, "monitor") == 600, "each resource is probed once on each node");
+    expect(report, cluster_count(cluster, "start") == 300, "and started once");
+    cluster_free(cluster);
+}
+
+/* In a group of this size members pause between their messages, and a joiner's state is deflated. */
+static void sixteen_nodes_start_and_take_a_joiner(struct report *report)
+{
+    struct cluster *cluster = make(report, 16, 64, 0);
+
+    expect_settled(report, cluster);
+    cluster_crash(cluster, 9, 200);
+    cluster_elapse(cluster, 30000);
+    expect_settled(report, cluster);
+    expect(report,
+           cib_digest_equal(cib_digest_tree(hf_xml_child(cluster_cib(cluster, 9), "status")),
+                            cib_digest_tree(hf_xml_child(cluster_cib(cluster, 0), "status"))),
+           "the joiner has the status");
+    expect(report, cluster_count(cluster, "start") == 64, "everything was started once");
+    expect(report, cluster_exits(cluster) == 0, "nobody was expelled");
+    cluster_free(cluster);
+}
+
+static void a_new_view_does_not_wait_for_the_lock_that_it_has(struct report *report)
+{
+    struct cluster *cluster = make(report, 3, 1, 3000);
+    unsigned before;
+
+    expect_settled(report, cluster);
+    before = cluster_transitions(cluster);
+    cluster_crash(cluster, cluster_decider(cluster) == 2 ? 1 : 2, 200);
+    cluster_elapse(cluster, 2000);
+    expect(report, cluster_transitions(cluster) > before, "the coordinator decides within less than a lease");
+    cluster_free(cluster);
+}
+
+static const struct story stories[] = {
+    STORY(a_node_is_not_flooded_with_probes),
+    STORY(sixteen_nodes_start_and_take_a_joiner),
+    STORY(a_new_view_does_not_wait_for_the_lock_that_it_has),
+    {NULL, NULL},
+};
+
+int main(int argc, char **argv)
+{
+    return story_main(stories, argc, argv);
+}
