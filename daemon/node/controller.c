@@ -47,6 +47,7 @@ void controller_activate(struct node *node)
     } else if (node->controller == NULL) {
         node->controller = hf_calloc(1, sizeof(*node->controller));
         node->controller->recovery = recovery_new();
+        members_note_joiners(node);
         fencing_take_over(node);
         controller_want(node, "a new coordinator");
     }
@@ -253,6 +254,7 @@ int64_t controller_deadline(const struct node *node)
             controller_earliest(controller_earliest(deadline, node->absences.away[i].awaited, node->now),
                                 node->absences.away[i].deadline, node->now);
     deadline = controller_earliest(deadline, controller->join_by, node->now);
+    deadline = controller_earliest(deadline, controller->joiners_by, node->now);
     deadline = controller_earliest(deadline, node->absences.takeover_at, node->now);
     deadline = controller_earliest(deadline, vip_moving_until(node), node->now);
     if (quorum_grace(node) < deadline)
@@ -278,6 +280,7 @@ void controller_free(struct controller *controller)
         return;
     planning_drop(controller);
     recovery_free(controller->recovery);
+    free(controller->joiners);
     free(controller->adopted);
     free(controller->why);
     free(controller->warned);

@@ -72,7 +72,10 @@ struct controller {
     bool check; /* what was adopted may have ended without a result */
 
     /* Members */
-    int64_t join_by;     /* ms: until then they may be late with their state; 0: none is */
+    int64_t join_by;   /* ms: until then they may be late with their state; 0: none is */
+    uint32_t *joiners; /* of whom the status may have what their former daemon said */
+    size_t n_joiners;
+    int64_t joiners_by;  /* ms: they are waited for until then */
     bool marking;        /* lost ones are being marked: not applied yet */
     bool nodes_written;  /* <nodes> has them all, or is about to */
     int64_t nodes_retry; /* ms: after that was refused */
@@ -105,6 +108,9 @@ int64_t controller_earliest(int64_t deadline, int64_t at, int64_t now);
 bool members_left_well(const struct node *node, uint32_t id);
 /* Brings the status of nodes that are not members in line with what the group sees. */
 void members_mark_lost(struct node *node);
+/* Who gets the CIB only now writes its state anew, which members_renewed() hears of. */
+void members_note_joiners(struct node *node);
+void members_renewed(struct node *node, const char *id);
 /* Whether all members have put their state into the CIB. */
 bool members_published(const struct node *node);
 /* Members get some time to do that; then the others go on without knowing. */

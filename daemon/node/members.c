@@ -276,6 +276,28 @@ bool members_published(const struct node *node)
     return true;
 }
 
+void members_note_joiners(struct node *node)
+{
+    struct controller *controller = node->controller;
+
+    controller->joiners = hf_calloc(node->n_members + 1, sizeof(*controller->joiners));
+    controller->joiners_by = node->now + AWAY_HOLD_MS;
+    for (size_t i = 0; i < node->n_members; i++)
+        if (!cib_replica_member_in_sync(node->replica,
+                                        cib_member_make(node->members[i].id, node->members[i].pid)))
+            controller->joiners[controller->n_joiners++] = node->members[i].id;
+}
+
+void members_renewed(struct node *node, const char *id)
+{
+    struct controller *controller = node->controller;
+    char text[12];
+
+    for (size_t i = controller->n_joiners; i-- > 0;)
+        if (strcmp(node_id_text(controller->joiners[i], text), id) == 0)
+            controller->joiners[i] = controller->joiners[--controller->n_joiners];
+}
+
 /* Members get so long to do that; then the others go on without knowing. */
 void members_watch_joining(struct node *node)
 {
@@ -317,6 +339,8 @@ bool members_awaited(const struct node *node)
 
     if (cib_replica_quorate(node->replica) &&
         configured_lacks_nodes(node)) /* without quorum nothing can be written */
+        return true;
+    if (controller->n_joiners > 0 && controller->joiners_by > node->now)
         return true;
     if (!cib_replica_agreed(node->replica) || controller->marking || controller->join_by > node->now ||
         awaiting_takeover(node) || vip_moving_until(node) > node->now || quorum_grace(node) != INT64_MAX)

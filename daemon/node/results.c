@@ -134,6 +134,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             controller_want(node, "the history of a resource was removed");
         break;
     case CIB_STATUS_NODE:
+        if (seen->name == NULL)
+            members_renewed(node, seen->node_id);
         controller_want(node, "the state of a node changed");
         node->controller->check = true;
         break;
