@@ -5,8 +5,7 @@
  *   SLEEPING --due--> WAITING --its turn--> RUNNING --ended--> SLEEPING (recurring) or gone
  *                                              |--late or cancelled--> STOPPING --ended--> the same
  *
- * Resources are few hundreds on a node, so they are a sorted array and the next deadline is found by
- * looking at each. */
+ * Resources are in an array sorted by id, and those with a deadline in another, sorted by that. */
 #include "daemon/runner/queue.h"
 
 #include <string.h>
@@ -37,11 +36,16 @@ struct resource {
     struct operation_result *history; /* one per operation and interval */
     size_t history_count, history_capacity;
     struct operation_result failure; /* resource NULL: none */
+    int64_t due;                     /* its place in the agenda; INT64_MAX: it has none */
 };
 
 struct runner_queue {
     struct resource **resources; /* sorted by id */
     size_t resource_count, resource_capacity;
+    struct resource **agenda; /* the next deadline last */
+    size_t agenda_count, agenda_capacity;
+    struct resource **busy; /* those of which an agent runs */
+    size_t busy_count, busy_capacity;
     struct operation_result *outbox; /* by sequence */
     size_t outbox_count, outbox_capacity;
     uint64_t last_sequence, last_run;
@@ -85,11 +89,54 @@ void runner_queue_free(struct runner_queue *queue)
     for (size_t i = 0; i < queue->resource_count; i++)
         resource_free(queue->resources[i]);
     free(queue->resources);
+    free(queue->agenda);
+    free(queue->busy);
     for (size_t i = 0; i < queue->outbox_count; i++)
         operation_result_clear(&queue->outbox[i]);
     free(queue->outbox);
     free(queue->todo);
     free(queue);
+}
+
+/* --- the agenda --- */
+
+static size_t agenda_index(const struct runner_queue *queue, const struct resource *resource)
+{
+    size_t low = 0, high = queue->agenda_count;
+
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        const struct resource *other = queue->agenda[middle];
+
+        if (other->due != resource->due ? other->due > resource->due : strcmp(other->id, resource->id) > 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* After each change of the resource's jobs. */
+static void agenda_update(struct runner_queue *queue, struct resource *resource)
+{
+    size_t index;
+
+    if (resource->due != INT64_MAX) {
+        index = agenda_index(queue, resource);
+        memmove(queue->agenda + index, queue->agenda + index + 1,
+                (--queue->agenda_count - index) * sizeof(*queue->agenda));
+    }
+    resource->due = INT64_MAX;
+    for (size_t i = 0; i < resource->job_count; i++)
+        if (resource->jobs[i]->state != WAITING && resource->jobs[i]->due < resource->due)
+            resource->due = resource->jobs[i]->due;
+    if (resource->due == INT64_MAX)
+        return;
+    hf_grow(&queue->agenda, &queue->agenda_capacity, queue->agenda_count + 1, sizeof(*queue->agenda));
+    index = agenda_index(queue, resource);
+    memmove(queue->agenda + index + 1, queue->agenda + index,
+            (queue->agenda_count++ - index) * sizeof(*queue->agenda));
+    queue->agenda[index] = resource;
 }
 
 /* --- finding --- */
@@ -138,6 +185,7 @@ static struct resource *resource_ensure(struct runner_queue *queue, const char *
     queue->resource_count++;
     queue->resources[index] = hf_calloc(1, sizeof(struct resource));
     queue->resources[index]->id = hf_strdup(id);
+    queue->resources[index]->due = INT64_MAX;
     return queue->resources[index];
 }
 
@@ -373,6 +421,8 @@ static void begin_next(struct runner_queue *queue, struct resource *resource,
     next->started_at = event->now;
     next->wall_start = event->wall;
     next->due = next->call.timeout_ms == 0 ? INT64_MAX : event->now + next->call.timeout_ms;
+    hf_grow(&queue->busy, &queue->busy_capacity, queue->busy_count + 1, sizeof(*queue->busy));
+    queue->busy[queue->busy_count++] = resource;
     todo_add(queue, RUNNER_START, next);
 }
 
@@ -473,6 +523,7 @@ static void asked(struct runner_queue *queue, const struct runner_event *event)
         job_append(resource, job);
     }
     begin_next(queue, resource, event);
+    agenda_update(queue, resource);
 }
 
 static void unasked(struct runner_queue *queue, const struct runner_event *event)
@@ -488,6 +539,7 @@ static void unasked(struct runner_queue *queue, const struct runner_event *event
                       "it is running, and only recurring operations are interrupted");
     } else {
         cancel(queue, resource, job, false, event);
+        agenda_update(queue, resource);
         resource_drop_if_empty(queue, resource);
     }
 }
@@ -502,6 +554,7 @@ static void forgotten(struct runner_queue *queue, const struct runner_event *eve
     while (resource->history_count > 0)
         operation_result_clear(&resource->history[--resource->history_count]);
     operation_result_clear(&resource->failure);
+    agenda_update(queue, resource);
     resource_drop_if_empty(queue, resource);
 }
 
@@ -572,14 +625,16 @@ static void after_run(struct runner_queue *queue, struct resource *resource, str
     job_append(resource, job);
 }
 
-static bool find_run(struct runner_queue *queue, uint64_t run, struct resource **resource, struct job **job)
+static bool take_run(struct runner_queue *queue, uint64_t run, struct resource **resource, struct job **job)
 {
-    for (size_t i = 0; i < queue->resource_count; i++) {
-        *resource = queue->resources[i];
+    for (size_t i = 0; i < queue->busy_count; i++) {
+        *resource = queue->busy[i];
         for (size_t j = 0; j < (*resource)->job_count; j++) {
             *job = (*resource)->jobs[j];
-            if (job_active(*job) && (*job)->run == run)
-                return true;
+            if (!job_active(*job) || (*job)->run != run)
+                continue;
+            queue->busy[i] = queue->busy[--queue->busy_count];
+            return true;
         }
     }
     return false;
@@ -590,7 +645,7 @@ static void ended(struct runner_queue *queue, const struct runner_event *event)
     struct resource *resource;
     struct job *job;
 
-    if (!find_run(queue, event->run, &resource, &job))
+    if (!take_run(queue, event->run, &resource, &job))
         return;
 
     struct operation_result result = result_of_run(job, event);
@@ -603,6 +658,7 @@ static void ended(struct runner_queue *queue, const struct runner_event *event)
     operation_result_clear(&result);
     after_run(queue, resource, job, event->now);
     begin_next(queue, resource, event);
+    agenda_update(queue, resource);
     resource_drop_if_empty(queue, resource);
 }
 
@@ -633,8 +689,8 @@ static void tick_operation(struct runner_queue *queue, struct resource *resource
 
 static void tick(struct runner_queue *queue, const struct runner_event *event)
 {
-    for (size_t i = 0; i < queue->resource_count; i++) {
-        struct resource *resource = queue->resources[i];
+    while (queue->agenda_count > 0 && runner_queue_deadline(queue) <= event->now) {
+        struct resource *resource = queue->agenda[queue->agenda_count - 1];
         /* One that becomes due moves to the end of the array: look at as many as there are, once each. */
         size_t index = 0;
 
@@ -646,6 +702,7 @@ static void tick(struct runner_queue *queue, const struct runner_event *event)
                 index++;
         }
         begin_next(queue, resource, event);
+        agenda_update(queue, resource);
     }
 }
 
@@ -653,7 +710,7 @@ static void tick(struct runner_queue *queue, const struct runner_event *event)
  * have looked before the change. */
 static void hurried(struct runner_queue *queue, const struct runner_event *event)
 {
-    const struct resource *resource = resource_find(queue, event->resource);
+    struct resource *resource = resource_find(queue, event->resource);
 
     for (size_t i = 0; resource != NULL && i < resource->job_count; i++) {
         struct job *job = resource->jobs[i];
@@ -664,6 +721,8 @@ static void hurried(struct runner_queue *queue, const struct runner_event *event
         if (job->state == SLEEPING && job->reported)
             job->due = event->now;
     }
+    if (resource != NULL)
+        agenda_update(queue, resource);
     tick(queue, event);
 }
 
@@ -686,6 +745,7 @@ static void begin_shutdown(struct runner_queue *queue, const struct runner_event
                 job_free(job);
             }
         }
+        agenda_update(queue, resource);
     }
 }
 
@@ -723,26 +783,10 @@ struct runner_update runner_queue_step(struct runner_queue *queue, const struct 
 
 int64_t runner_queue_deadline(const struct runner_queue *queue)
 {
-    int64_t deadline = INT64_MAX;
-
-    for (size_t i = 0; i < queue->resource_count; i++) {
-        const struct resource *resource = queue->resources[i];
-
-        for (size_t j = 0; j < resource->job_count; j++) {
-            const struct job *job = resource->jobs[j];
-
-            if (job->state != WAITING && job->due < deadline)
-                deadline = job->due;
-        }
-    }
-    return deadline;
+    return queue->agenda_count == 0 ? INT64_MAX : queue->agenda[queue->agenda_count - 1]->due;
 }
 
 bool runner_queue_idle(const struct runner_queue *queue)
 {
-    for (size_t i = 0; i < queue->resource_count; i++)
-        for (size_t j = 0; j < queue->resources[i]->job_count; j++)
-            if (job_active(queue->resources[i]->jobs[j]))
-                return false;
-    return true;
+    return queue->busy_count == 0;
 }
