@@ -9,6 +9,7 @@
 enum {
     LOOK_MS = 5000,    /* between two looks whether something is under way */
     ALWAYS_MS = 60000, /* the runner is asked after this time in any case */
+    BUSY_CALLS = 50,   /* since the last look: then something is always under way */
     AGAIN_MS = 1000,   /* after a first difference */
 };
 
@@ -168,14 +169,16 @@ void audit_doubt(struct node *node)
 void audit_tick(struct node *node)
 {
     struct audit *audit = &node->audit;
+    bool busy = node->executor.calls - audit->calls > BUSY_CALLS;
 
     if (audit->at > node->now)
         return;
+    audit->calls = node->executor.calls;
     audit->at = node->now + LOOK_MS;
     if (!node->executor.published || !cib_replica_in_sync(node->replica) || node->farewell)
         return;
-    if (!audit->differed && node->now - audit->last < ALWAYS_MS && !has_pending(own_history(node)) &&
-        !started_has_orphans(node))
+    if (!audit->differed && node->now - audit->last < ALWAYS_MS &&
+        (busy || (!has_pending(own_history(node)) && !started_has_orphans(node))))
         return;
     audit->asked = true;
     executor_ask_history(node);

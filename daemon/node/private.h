@@ -131,6 +131,7 @@ struct executor {
 struct audit {
     int64_t at;    /* ms; 0: the daemon has just begun */
     int64_t last;  /* ms: when that was done last */
+    uint64_t calls; /* the last call id at the last look */
     bool asked;    /* the history that comes is for that */
     bool differed; /* the last one did, */
     uint64_t call; /* in this call: the next that does so is believed */
