@@ -136,7 +136,7 @@ static void leave_behind(struct node *node)
     struct transition_counts counts;
 
     if (controller->walk == NULL || transition_then(controller->walk) != TRANSITION_RESTART ||
-        (!controller->wanted && !must_run_again(controller, TRANSITION_RESTART)))
+        (!controller->wanted && (controller->gave_up || !must_run_again(controller, TRANSITION_RESTART))))
         return;
     if (controller->stale_since == 0)
         controller->stale_since = node->now;
