@@ -72,16 +72,28 @@ struct fence_config *fencing_read_config(struct node *node, struct hf_buf *probl
     return config;
 }
 
+static void tell_right(struct node *node)
+{
+    bool right = node->is_dc && cib_replica_agreed(node->replica) && cib_replica_quorate(node->replica);
+
+    step(node, &(struct fence_event){.type = FENCE_RIGHT, .right = right});
+}
+
+void fencing_settle(struct node *node)
+{
+    if (!fencing_is_busy(node->fencing))
+        return;
+    tell_right(node);
+    tell_members(node);
+}
+
 void fencing_refresh(struct node *node)
 {
-    struct fence_event right = {.type = FENCE_RIGHT,
-                                .right =
-                                    cib_replica_agreed(node->replica) && cib_replica_quorate(node->replica)};
     struct fence_event configure = {.type = FENCE_CONFIGURE};
     struct hf_buf problems = {0};
 
     if (node->fencing_configured && !node->fencing_ruled) {
-        step(node, &right);
+        tell_right(node);
         return;
     }
     node->fencing_configured = true;
@@ -92,7 +104,7 @@ void fencing_refresh(struct node *node)
     hf_buf_free(&problems);
     step(node, &configure);
     tell_members(node);
-    step(node, &right);
+    tell_right(node);
 }
 
 /* --- requests --- */
@@ -315,16 +327,14 @@ void fencing_remote_result(struct node *node, const struct node_message *message
 }
 
 /* The result of an agent that could not even be called. */
-static void cannot_run(struct node *node, uint32_t requester, const struct node_message *order)
+static void cannot_run(struct node *node, uint32_t requester, const struct node_message *order, const char *why)
 {
-    HF_CLEANUP(hf_freep)
-    char *why = hf_asprintf("there is no fence device '%s' that can be used here", order->fencing.device);
     struct node_message message = {.kind = NODE_MESSAGE_FENCED,
                                    .to = requester,
                                    .ticket = order->ticket,
                                    .rc = 1,
                                    .text = "",
-                                   .key = why};
+                                   .key = (char *)why};
 
     node_send(node, &message);
 }
@@ -340,7 +350,10 @@ static void run_here(struct node *node, uint32_t requester, const struct node_me
     struct node_effect *effect;
 
     if (device == NULL || action >= FENCE_N_ACTIONS) {
-        cannot_run(node, requester, order);
+        HF_CLEANUP(hf_freep)
+        char *why = hf_asprintf("there is no fence device '%s' that can be used here", order->fencing.device);
+
+        cannot_run(node, requester, order, why);
     } else {
         fence_device_input(device, action, *target == '\0' ? NULL : target,
                            *parameter == '\0' ? NULL : parameter, &input);
@@ -356,7 +369,7 @@ static void run_here(struct node *node, uint32_t requester, const struct node_me
     fence_config_free(config);
 }
 
-void fencing_run_for(struct node *node, uint32_t requester, const struct node_message *order)
+static void run_for(struct node *node, uint32_t requester, const struct node_message *order)
 {
     struct node_effect *effect;
     struct foreign_run run;
@@ -370,6 +383,15 @@ void fencing_run_for(struct node *node, uint32_t requester, const struct node_me
     effect = node_effect_add(node, NODE_FENCE_FORGET);
     effect->ticket = order->ticket;
     effect->client = requester;
+}
+
+/* What a coordinator sent while it was cut off is delivered in the next view, however much later. */
+void fencing_ordered(struct node *node, cib_member sender, const struct node_message *order)
+{
+    if (order->fencing.forget || sender == cib_replica_dc(node->replica))
+        run_for(node, cib_member_node(sender), order);
+    else
+        cannot_run(node, cib_member_node(sender), order, "it was ordered before the members changed");
 }
 
 /* --- what the machine wants --- */
@@ -391,7 +413,7 @@ void fencing_order(struct node *node, const struct fence_update *update)
     };
 
     if (message.to == node->self)
-        fencing_run_for(node, node->self, &message);
+        run_for(node, node->self, &message);
     else
         node_send(node, &message);
 }

@@ -693,7 +693,7 @@ static void take_message(struct node *node, const struct node_event *event)
             request_answered(node, &message);
             break;
         case NODE_MESSAGE_FENCE:
-            fencing_run_for(node, event->message.from, &message);
+            fencing_ordered(node, cib_member_make(event->message.from, event->message.pid), &message);
             break;
         case NODE_MESSAGE_FENCED:
             fencing_remote_result(node, &message);
@@ -964,6 +964,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     witness_settle(node);
     quorum_look(node);
     vip_run(node);
+    fencing_settle(node);
     fence_tests_settle(node);
     troubles_publish(node);
     request_catch_up(node);

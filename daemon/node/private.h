@@ -558,8 +558,10 @@ void fencing_shoot(struct node *node, uint32_t from, const struct node_message *
 void fencing_take_over(struct node *node);
 void fencing_result(struct node *node, const struct node_fence_result *result);
 void fencing_remote_result(struct node *node, const struct node_message *message);
-/* Runs an agent here (or forgets it), for requester. */
-void fencing_run_for(struct node *node, uint32_t requester, const struct node_message *message);
+/* Runs an agent here (or forgets it), if sender still coordinates. */
+void fencing_ordered(struct node *node, cib_member sender, const struct node_message *order);
+/* At the end of each step: an operation under way hears of members and of the right to fence. */
+void fencing_settle(struct node *node);
 void fencing_tick(struct node *node);
 /* Frees what the node has about fencing. */
 void fencing_end(struct node *node);
