@@ -151,8 +151,10 @@ static void answer(struct fencing *fencing, struct operation *operation, bool do
 {
     const struct fence_record *record = operation->record;
 
-    for (size_t i = 0; i < operation->n_requests && !operation->answered; i++)
+    for (size_t i = 0; i < operation->n_requests && !operation->answered; i++) {
         emit_verdict(fencing, operation->requests[i], record->target, record->action, done, reason, record);
+        fencing->updates[fencing->n_updates - 1].outdated = operation->rejoined && record->action != FENCE_ON;
+    }
     operation->answered = true;
 }
 
@@ -409,6 +411,8 @@ static enum going run_agent(struct fencing *fencing, struct operation *operation
         note_failure(operation, state->device->id, "has to run on the node itself, which is not there");
         return end_device(fencing, operation, false, state->device->id, NULL);
     }
+    if (operation->done == 0)
+        operation->rejoined = false;
     operation->run = fencing_order_run(fencing, RUN_ACTION, state, action, operation, node,
                                        operation->until - fencing->now);
     fencing->updates[fencing->n_updates - 1].decides =
@@ -572,10 +576,19 @@ static void give_up_run(struct fencing *fencing, size_t index, const struct fenc
     run_ended(fencing, index, instead);
 }
 
+static void note_joiner(struct fencing *fencing, const char *node)
+{
+    for (size_t i = 0; i < fencing->n_operations; i++)
+        if (is_target(fencing->operations[i], node) && !fencing_is_member(fencing, node))
+            fencing->operations[i]->rejoined = true;
+}
+
 static void handle_members(struct fencing *fencing, const struct fence_event *event)
 {
     const struct fence_event lost = {.exit_status = 1, .reason = "the node left while the agent ran"};
 
+    for (size_t i = 0; i < event->n_members; i++)
+        note_joiner(fencing, event->members[i]);
     for (size_t i = 0; i < fencing->n_members; i++)
         free(fencing->members[i]);
     fencing->members = hf_realloc(fencing->members, event->n_members + 1, sizeof(char *));
@@ -667,6 +680,7 @@ static void handle_confirm(struct fencing *fencing, const struct fence_event *ev
             continue;
         }
         pending = true;
+        operation->rejoined = false;
         finish(fencing, operation, true, "manual", event->origin, "confirmed by hand");
     }
     if (reason == NULL && !pending)

@@ -90,6 +90,7 @@ struct fence_update {
     /* VERDICT: action and target too; ANSWER: done, reason and target */
     uint64_t request;
     bool done;
+    bool outdated;      /* the target joined while the agent ran: it may have been reset, and be running again */
     const char *reason; /* why not; or how, if done */
     const struct fence_record *record;
 };

@@ -73,6 +73,7 @@ struct operation {
     bool turning_on;  /* second half of a remapped reboot */
     bool answered;    /* the requests have their verdict */
     bool announced;   /* its beginning has been told */
+    bool rejoined;    /* the target became a member after the level began to act */
     bool delayed;     /* the delay has been served */
     int attempt;      /* of the current device, from 0 */
     int64_t ready_at; /* not to be run before */

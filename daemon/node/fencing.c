@@ -81,6 +81,13 @@ static void tell_right(struct node *node)
 
 void fencing_settle(struct node *node)
 {
+    for (size_t i = 0; i < node->n_foreign; i++) {
+        struct foreign_run *run = &node->foreign[i];
+        bool member = node_is_member(node, node_id_by_name(node, run->target));
+
+        run->rejoined = run->rejoined || (run->left && member);
+        run->left = run->left || !member;
+    }
     if (!fencing_is_busy(node->fencing))
         return;
     tell_right(node);
@@ -275,6 +282,7 @@ static void settle_foreign(struct node *node, const struct node_fence_result *re
         node_log(node, LOG_NOTICE, "fencing %s (%s) for %s: %s", run.target, fence_action_name(run.action),
                  origin, done ? "done" : "failed");
         put_record(node, &record);
+        done = done && (!run.rejoined || run.action == FENCE_ON); /* see fence_update.outdated */
         if (done)
             mark_fenced(node, run.target, run.action);
         release_held(node, run.target, done);
@@ -462,13 +470,14 @@ static void answer_shooter(struct node *node, const struct fence_update *update)
 
 static void verdict(struct node *node, const struct fence_update *update)
 {
-    if (update->done)
+    bool counts = update->done && !update->outdated;
+
+    if (counts)
         mark_fenced(node, update->target, update->action);
     if ((update->request & OPERATOR) != 0)
         answer_shooter(node, update);
     else
-        controller_fenced(node, update->request, update->done,
-                          fencing_failures(node->fencing, update->target));
+        controller_fenced(node, update->request, counts, fencing_failures(node->fencing, update->target));
 }
 
 static void answer(struct node *node, const struct fence_update *update)

@@ -75,6 +75,7 @@ struct foreign_run {
     uint32_t requester;
     uint64_t ticket;
     char *target, *device;
+    bool left, rejoined; /* the target, since the agent began */
     enum fence_action action;
 };
 
