@@ -37,9 +37,19 @@ struct cluster_options {
     bool print;                  /* what the machines log */
 };
 
+/* The power switch behind all fence devices: how it behaves, and what it was asked. */
+struct sim_switch {
+    int64_t acts_ms, tells_ms; /* on top of the usual, before it switches and after */
+    world_set cut_off;         /* machines that do not reach it */
+    const char *silent;        /* an agent with this in its input never ends; or NULL */
+    unsigned orders, logins;   /* agents that were to fence, to monitor */
+    unsigned ended;            /* agents whose result was not wanted any more */
+};
+
 struct cluster *cluster_new(const struct cluster_options *options);
 void cluster_free(struct cluster *cluster);
 struct world *cluster_world(struct cluster *cluster);
+struct sim_switch *cluster_switch(struct cluster *cluster);
 
 /* --- verbs; world.h has those that are not here --- */
 

@@ -257,6 +257,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         sim_fence(machine, effect);
         break;
     case NODE_FENCE_FORGET: /* the switch may have its order already */
+        machine->cluster->power.ended++;
         break;
     case NODE_PLAN:
         daemon_plan(machine, effect->job);

@@ -10,7 +10,7 @@
 static const char fence_metadata[] =
     "<resource-agent name='fence_sim'><parameters><parameter name='port'/></parameters><actions>"
     "<action name='off'/><action name='reboot'/><action name='on'/><action name='status'/>"
-    "<action name='monitor'/></actions></resource-agent>";
+    "<action name='monitor'/><action name='list'/></actions></resource-agent>";
 
 struct shot {
     struct node_fence_result result;
@@ -33,14 +33,22 @@ static struct machine *fence_target(struct cluster *cluster, const char *input)
     return number == 0 || number > cluster->options.nodes ? NULL : &cluster->machines[number - 1];
 }
 
+static bool shot_has(const struct shot *shot, const char *text)
+{
+    return text != NULL && strstr(shot->input, text) != NULL;
+}
+
+static bool shot_fences(const struct shot *shot)
+{
+    return shot_has(shot, "action=off") || shot_has(shot, "action=reboot");
+}
+
 static void fence_switch(struct machine *target, const struct shot *shot)
 {
-    if (strstr(shot->input, "action=status") != NULL)
-        return;
     free(target->cluster->last_shot);
     target->cluster->last_shot = hf_strdup(shot->input);
     target->cluster->last_shot_at = shot->ordered_ms;
-    if (strstr(shot->input, "action=off") == NULL && strstr(shot->input, "action=reboot") == NULL)
+    if (!shot_fences(shot))
         return;
     target->shots++;
     machine_halt(target);
@@ -52,15 +60,24 @@ static void fence_act(void *context, const void *bytes, size_t length)
     struct machine *machine = context, *target = fence_target(machine->cluster, shot->input);
     struct process *daemon = world_place(machine->cluster->world, machine->number);
     struct node_fence_result result = shot->result;
+    const struct sim_switch *power = &machine->cluster->power;
     int64_t delay = 0;
 
-    if (strstr(shot->input, "action=metadata") != NULL) {
+    if (shot_has(shot, power->silent))
+        return;
+    if (shot_has(shot, "action=metadata")) {
         result.output = fence_metadata;
-    } else if (target != NULL && machine->cluster->fencing_broken) {
+    } else if (machine->cluster->fencing_broken || world_has(power->cut_off, machine->number)) {
         result.exit_status = 1;
+        result.reason = "no route to the switch";
+    } else if (shot_has(shot, "action=list")) {
+        result.output = "n1 n2 n3 n4 n5";
+    } else if (shot_has(shot, "action=status")) {
+        result.exit_status = shot_has(shot, "port=empty") ? 2 : 0;
     } else if (target != NULL) {
         fence_switch(target, shot);
-        delay = machine_random(machine, machine_chance(machine, 30) ? FENCE_TELLS_LATE : SIM_MS);
+        delay = power->tells_ms * SIM_MS +
+                machine_random(machine, machine_chance(machine, 30) ? FENCE_TELLS_LATE : SIM_MS);
     }
     if (daemon->life == shot->life)
         process_post(daemon, delay, fence_tell, machine, &result, sizeof(result));
@@ -73,8 +90,19 @@ void sim_fence(struct machine *machine, const struct node_effect *effect)
         .life = world_place(machine->cluster->world, machine->number)->life,
         .ordered_ms = world_now(machine->cluster->world),
     };
+    struct sim_switch *power = &machine->cluster->power;
+    int64_t delay = SIM_MS + machine_random(machine, FENCE_ACTS);
 
     guard_copy(shot.input, sizeof(shot.input), effect->bytes);
-    process_post(&machine->kernel, SIM_MS + machine_random(machine, FENCE_ACTS), fence_act, machine, &shot,
-                 sizeof(shot));
+    power->logins += shot_has(&shot, "action=monitor");
+    if (shot_fences(&shot)) {
+        power->orders++;
+        delay += power->acts_ms * SIM_MS;
+    }
+    process_post(&machine->kernel, delay, fence_act, machine, &shot, sizeof(shot));
+}
+
+struct sim_switch *cluster_switch(struct cluster *cluster)
+{
+    return &cluster->power;
 }

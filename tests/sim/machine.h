@@ -105,6 +105,7 @@ struct cluster {
     struct hf_buf calls; /* a line for each call to an agent, its operation */
     unsigned transitions, exits, resets, failed_stops;
     bool fencing_broken;
+    struct sim_switch power;
     bool is_split, was_split; /* corosync has had a fault */
     char *last_shot;
     int64_t last_shot_at;
