@@ -31,6 +31,7 @@ static struct hf_error *status_part(const char *word, command_function **part)
         command_function *part;
     } parts[] = {{"-1", NULL},
                  {"inactive", NULL},
+                 {"protection", NULL},
                  {"full", run_operations},
                  {"detail", run_operations},
                  {"verbose", run_operations},
@@ -46,8 +47,8 @@ static struct hf_error *status_part(const char *word, command_function **part)
         }
     return hf_error_new(
         HF_USAGE,
-        "found '%s', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets "
-        "(--json for programs, 'node show' and 'resource status' for parts)",
+        "found '%s', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, "
+        "protection (--json for programs, 'node show' and 'resource status' for parts)",
         word);
 }
 
@@ -90,17 +91,21 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     command_function *parts[3] = {NULL};
+    enum protection_names names = session->file == NULL ? PROTECTION_FEW : PROTECTION_NO_TEXT;
     bool done = false;
     struct hf_error *error = status_option(session, argc, argv, &done);
 
     if (done)
         return error;
-    for (int i = 1; i < argc && error == NULL; i++)
+    for (int i = 1; i < argc && error == NULL; i++) {
         error = status_part(argv[i], &parts[i - 1]);
+        if (strcmp(argv[i], "protection") == 0)
+            names = PROTECTION_ALL;
+    }
     if (error == NULL)
         error = session_cib(session, &cib);
     if (error == NULL)
-        error = status_write(session->writer, cib);
+        error = status_write(session->writer, cib, names);
     if (error == NULL)
         error = why_write(session->writer, cib, session->file == NULL);
     if (error == NULL) {
@@ -440,7 +445,7 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"status", "[--brief|--watch[=SECONDS]|full|inactive|ops|failcounts|tickets ...]",
+    {"status", "[--brief|--watch[=SECONDS]|full|inactive|ops|failcounts|tickets|protection ...]",
      "Print the state of the cluster: all of it, in a few lines, or live on one screen", run_status, 0, 3, 0, COMPLETE_NOTHING},
     {"check", "", "Say what is not ready on this machine and in its cluster, and what mends it: exit status 1 if something is not",
      run_check, 0, 0, 0, COMPLETE_NOTHING},

@@ -344,7 +344,7 @@ struct hf_error *status_write_fencing(struct hf_writer *writer, const xmlDoc *ci
                  : hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", target);
 }
 
-struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib)
+struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, enum protection_names names)
 {
     struct sched_output *output;
     struct hf_error *error = read_status(cib, &output);
@@ -360,6 +360,7 @@ struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib)
                            &text);
         write_sections(writer, hf_buf_text(&text));
     }
+    protection_write(writer, cib, sched_status(output), names);
     write_troubles(writer, cib);
     write_fencing_section(writer, cib);
     vip_status_write(writer, cib);

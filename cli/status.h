@@ -6,6 +6,7 @@
 
 #include <libxml/tree.h>
 
+#include "cli/protection.h"
 #include "daemon/sched/status.h"
 #include "lib/error.h"
 #include "lib/writer.h"
@@ -15,7 +16,7 @@ void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const c
                          void *context);
 
 /* Cluster summary, nodes, resources, failed actions. */
-struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib) HF_MUST_CHECK;
+struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, enum protection_names names) HF_MUST_CHECK;
 /* Only the resources; id: only that one and what is in it (HF_REFUSED if there is none), or NULL. */
 struct hf_error *status_write_resources(struct hf_writer *writer, const xmlDoc *cib,
                                         const char *id) HF_MUST_CHECK;

@@ -229,3 +229,10 @@ void vip_status_write(struct hf_writer *writer, const xmlDoc *cib)
     if (any)
         hf_write_end(writer);
 }
+
+bool vip_status_is_leased(const xmlNode *state, const char *id)
+{
+    HF_CLEANUP(hf_freep) char *right = value_of(line_of(state, id), "right");
+
+    return strncmp(right, "lock", strlen("lock")) == 0;
+}

@@ -9,5 +9,7 @@
 /* Each VIP that is configured: where it is, by which right, and how each node stands.  Nothing is written if
  * there is none. */
 void vip_status_write(struct hf_writer *writer, const xmlDoc *cib);
+/* Whether the guard of the node with this <node_state> needs a lease for the VIP. */
+bool vip_status_is_leased(const xmlNode *state, const char *id);
 
 #endif

@@ -11,7 +11,8 @@
 
 #include "fence/request.h"
 
-/* How the trouble of a node begins that nothing can fence. */
+/* How the trouble of a node begins that no device can fence. */
+#define FENCE_TEST_WATCHDOG_ONLY "can be fenced only by its watchdog: "
 #define FENCE_TEST_UNFENCEABLE "cannot be fenced: "
 
 struct fence_test;

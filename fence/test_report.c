@@ -12,6 +12,7 @@ struct finding {
     const struct fence_test *test;
     size_t target;
     xmlNode *element;
+    bool by_device; /* one works, the watchdog apart */
     struct hf_buf problems;
 };
 
@@ -145,6 +146,7 @@ static bool report_device(struct finding *finding, const struct tested_device *t
     if (port->kind == ANSWER_GOOD || port->kind == ANSWER_OFF)
         hf_xml_set(element, "power", port->kind == ANSWER_GOOD ? "on" : "off");
     problem = port_problem(finding, tested);
+    finding->by_device = finding->by_device || problem == NULL;
     return conclude(finding, element, problem == NULL, problem != NULL ? problem : unreached);
 }
 
@@ -245,7 +247,9 @@ static bool report_node(const struct fence_test *test, size_t target, xmlNode *r
         hf_xml_setf(finding.element, "trouble", FENCE_TEST_UNFENCEABLE "%s",
                     *problems != '\0' ? problems : "no fence device reaches it");
     else if (*problems != '\0')
-        hf_xml_setf(finding.element, "trouble", "can be fenced, but not in every way: %s", problems);
+        hf_xml_setf(finding.element, "trouble", "%s%s",
+                    finding.by_device ? "can be fenced, but not in every way: " : FENCE_TEST_WATCHDOG_ONLY,
+                    problems);
     return fenceable && *problems == '\0';
 }
 

@@ -141,6 +141,8 @@ struct node_duty {
 #define NODE_TROUBLE_ATTRIBUTE "holdfast-trouble-"
 /* The name of a trouble that the coordinator has with fencing a node; that node's name follows. */
 #define NODE_FENCE_TROUBLE "fencing-"
+/* An attribute of a node's state: after how many ms without quorum its watchdog has reset the machine. */
+#define NODE_WATCHDOG "watchdog-ms"
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */
 struct node_fence_result {

@@ -36,8 +36,6 @@ enum own_ticket { OWN_NODES = 1, OWN_FAREWELL = 2, OWN_MARK = 3, OWN_STATE = 4 }
 #define NODE_LEFT_ALONE HISTORY_LEFT_ALONE
 /* The exit reason of an operation for which no agent could be called. */
 #define NODE_NO_RUNNER "the agent runner is not there"
-/* An attribute of a node's state: after how many ms without quorum its watchdog has reset the machine. */
-#define NODE_WATCHDOG "watchdog-ms"
 
 #define NODE_FEATURE_SET "3.19.0"
 

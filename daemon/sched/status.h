@@ -48,6 +48,7 @@ struct status_resource {
     enum status_resource_kind kind;
     enum status_role role;   /* strongest of all its instances for a collective */
     const char *target_role; /* as configured, NULL if not */
+    const char *required;    /* the same of `requires' */
     bool active;
     bool failed;
     bool blocked;

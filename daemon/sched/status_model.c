@@ -164,6 +164,7 @@ static void fill_common(struct run *run, struct status_resource *out, const stru
     out->target_role = sc_attr(&rsc->meta, "target-role");
     if (out->target_role == NULL && rsc->kind == KIND_CLONE && rsc->children.n > 0)
         out->target_role = sc_attr(&rsc->children.at[0]->meta, "target-role"); /* any instance will do */
+    out->required = sc_attr(&rsc->meta, "requires");
     out->active = sc_active(rsc, true);
     out->partly_active = sc_active(rsc, false);
     out->failed = rsc->flags & RSC_FAILED;

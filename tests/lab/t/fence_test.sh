@@ -48,6 +48,7 @@ primitive d1 ocf:pacemaker:Dummy
 location d1-here d1 10: n3
 CRM
 within 30 "status names the node that was forgotten, unasked" prints 'n3: cannot be fenced: no fence device' hf n2 status
+check "and what runs there unprotected" prints 'none: \[ d1 \]' hf n2 status
 check "the test fails" exits 1 hf n2 fence test
 check "but not that of another node" hf n2 fence test n1
 check "nor that of the device" hf n2 fence test pdu
@@ -58,6 +59,7 @@ check "a wrong port" says 'FAILED: port n7: fence_lab: ' hf n2 fence test n3
 set_param pcmk_host_map 'n1:n1;n2:n2;n3:n3'
 check "all is well" hf n2 fence test
 refute "and status has no complaint" prints 'be fenced' hf n2 status
+check "d1 is protected" json_has 'j["protection"] == [{"resource": "d1", "node": "n3", "by": ["fence device"]}]' status
 check "JSON says who reaches it" json_has \
     'sorted(l["node"] for l in j["nodes"][0]["devices"][0]["logins"]) == ["n1", "n2"]' fence test n3
 
