@@ -106,10 +106,29 @@ static void userdata_that_is_cut_short_says_nothing(void **state)
     }
 }
 
+static void a_bundle_and_a_witness_keep_their_bytes(void **state)
+{
+    static const uint8_t bundle[] = {1, 30, 0, 0, 0, 2, 0, 0, 0, 14, 1, 24,
+                                     0, 0,  0, 0, 0, 0, 0, 9, 0, 0,  0, 5};
+    struct node_message message;
+    struct hf_reader in;
+    const void *inner;
+    size_t length;
+
+    assert_true(node_message_is_bundle(bundle, sizeof(bundle), &in));
+    assert_int_equal(hf_get_u32(&in), 2);
+    inner = hf_get_bytes(&in, &length);
+    assert_null(node_message_decode(inner, length, &message));
+    assert_int_equal(message.kind, NODE_MESSAGE_WITNESS);
+    assert_int_equal(message.ticket, UINT64_C(9) << 32 | 5);
+    assert_false(node_message_is_bundle(inner, length, &in));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_action_goes_to_a_node),
+        cmocka_unit_test(a_bundle_and_a_witness_keep_their_bytes),
         cmocka_unit_test(a_call_goes_to_the_runner),
         cmocka_unit_test(a_result_brings_its_operation_back),
         cmocka_unit_test(userdata_that_is_cut_short_says_nothing),
