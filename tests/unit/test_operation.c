@@ -108,7 +108,7 @@ static void userdata_that_is_cut_short_says_nothing(void **state)
 
 static void a_bundle_and_a_witness_keep_their_bytes(void **state)
 {
-    static const uint8_t bundle[] = {1, 30, 0, 0, 0, 2, 0, 0, 0, 14, 1, 24,
+    static const uint8_t bundle[] = {2, 30, 0, 0, 0, 2, 0, 0, 0, 14, 2, 24,
                                      0, 0,  0, 0, 0, 0, 0, 9, 0, 0,  0, 5};
     struct node_message message;
     struct hf_reader in;
