@@ -542,6 +542,9 @@ void fence_device_input(const struct fence_device *device, enum fence_action act
     }
     if (node == NULL)
         return;
+    /* It has to sit out the disk's msgwait, often two minutes, and would give up after 30 s. */
+    if (strcmp(device->agent, "fence_sbd") == 0 && get(device, "disable_timeout") == NULL)
+        put_line(input, "disable_timeout", "true");
     if (device->glue) /* fence-glue's word: the plugins have their own for ports and nodes */
         put_line(input, "target-host", fence_device_port(device, node));
     else

@@ -52,6 +52,19 @@ static void assert_input(const struct fence_device *device, enum fence_action ac
     hf_buf_free(&input);
 }
 
+static void sbd_may_outwait_its_own_timeout(void **state)
+{
+    const struct fence_pair own = {"disable_timeout", "false"};
+    struct fence_device *device;
+
+    assert_null(fence_device_new("d", "fence_sbd", &own, 0, &device));
+    assert_input(device, FENCE_OFF, "n1", "action=off\ndisable_timeout=true\nnodename=n1\nport=n1\n");
+    fence_device_free(device);
+    assert_null(fence_device_new("d", "fence_sbd", &own, 1, &device));
+    assert_input(device, FENCE_OFF, "n1", "action=off\ndisable_timeout=false\nnodename=n1\nport=n1\n");
+    fence_device_free(device);
+}
+
 static void times_are_read_in_all_spellings(void **state)
 {
     static const struct {
@@ -326,6 +339,7 @@ static void levels_match_by_name_pattern_and_attribute(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(sbd_may_outwait_its_own_timeout),
         cmocka_unit_test(times_are_read_in_all_spellings),
         cmocka_unit_test(bad_parameters_are_refused_with_what_is_expected),
         cmocka_unit_test(only_names_of_fence_agents_are_run),
