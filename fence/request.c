@@ -302,8 +302,7 @@ static enum going make_ready(struct fencing *fencing, struct operation *operatio
                              const struct fence_device *device)
 {
     operation->ready_at = fencing->now + delay_of(fencing, operation, device);
-    if (device == NULL)
-        operation->ready_at += fencing->config->watchdog_timeout_ms;
+    operation->watch = WATCH_NOT_YET;
     operation->delayed = true;
     operation->attempt = 0;
     operation->until = 0;
@@ -421,18 +420,59 @@ static enum going run_agent(struct fencing *fencing, struct operation *operation
     return STAYS;
 }
 
+static enum going watchdog_failed(struct fencing *fencing, struct operation *operation, const char *why)
+{
+    note_failure(operation, FENCE_WATCHDOG, why);
+    return end_device(fencing, operation, false, FENCE_WATCHDOG, NULL);
+}
+
+static void order_reset(struct fencing *fencing, const struct fence_record *record)
+{
+    struct fence_update *update = fencing_emit(fencing, FENCE_RESET);
+
+    update->node = update->target = keep(fencing, record->target);
+    update->device = FENCE_WATCHDOG;
+    update->action = record->action;
+}
+
+/* The target has fenced itself when it has been away, and the right has been here, for the whole time.  A
+ * member is told to, and has as long again to go. */
+static enum going watch_target(struct fencing *fencing, struct operation *operation, bool right_is_new)
+{
+    enum watch seen = fencing_is_member(fencing, operation->record->target) ? WATCH_MEMBER : WATCH_AWAY;
+    int64_t timeout_ms = fencing->config->watchdog_timeout_ms;
+
+    if (operation->reset_ms < 0)
+        return watchdog_failed(fencing, operation,
+                               "the node has none: expected lock servers, and 'watchdog' in its guard.conf");
+    if (seen == WATCH_MEMBER && operation->watch == WATCH_AWAY)
+        return watchdog_failed(fencing, operation, "the node was back before the time was over");
+    if (seen == WATCH_MEMBER && operation->watch == WATCH_NOT_YET)
+        order_reset(fencing, operation->record);
+    if (seen != operation->watch || right_is_new)
+        operation->ready_at =
+            fencing->now + (operation->reset_ms > timeout_ms ? operation->reset_ms : timeout_ms);
+    operation->watch = seen;
+    if (fencing->now < operation->ready_at)
+        return STAYS;
+    if (seen == WATCH_MEMBER)
+        return watchdog_failed(fencing, operation, "the node was told to reset itself, and is still there");
+    return end_device(fencing, operation, true, FENCE_WATCHDOG, operation->record->target);
+}
+
 static enum going go_ahead(struct fencing *fencing, struct operation *operation)
 {
     const char *device = current_device(operation);
     struct device_state *state = fencing_device(fencing, device);
+    bool right_is_new = operation->right_by != 0;
 
     if (!fencing->right && !operation->turning_on)
         return wait_for_right(fencing, operation);
     operation->right_by = 0;
-    if (fencing->now < operation->ready_at)
+    if (fencing->now < operation->ready_at && operation->watch == WATCH_NOT_YET)
         return STAYS;
-    if (strcmp(device, FENCE_WATCHDOG) == 0 && state == NULL)
-        return end_device(fencing, operation, true, device, operation->record->target);
+    if (strcmp(device, FENCE_WATCHDOG) == 0 && fencing->config->watchdog_timeout_ms > 0)
+        return watch_target(fencing, operation, right_is_new);
     if (state == NULL) {
         note_failure(operation, device, "is not configured any more");
         return end_device(fencing, operation, false, device, NULL);
@@ -651,6 +691,7 @@ static void handle_request(struct fencing *fencing, const struct fence_event *ev
         operation->record = fencing_record(fencing, event->target, event->action, event->origin);
         operation->timeout_ms = event->timeout_ms;
         operation->delay_ms = event->delay_ms;
+        operation->reset_ms = event->reset_ms;
         fencing->operations =
             hf_realloc(fencing->operations, fencing->n_operations + 1, sizeof(struct operation *));
         fencing->operations[fencing->n_operations++] = operation;

@@ -22,6 +22,9 @@
 #include "fence/config.h"
 #include "lib/arena.h"
 
+/* The pseudo device for nodes that their own watchdog resets. */
+#define FENCE_WATCHDOG "watchdog"
+
 struct fencing;
 
 enum fence_input {
@@ -54,6 +57,7 @@ struct fence_event {
     int64_t delay_ms;         /* before anything is done (priority-fencing-delay); -1: no delays at all */
     int64_t timeout_ms;       /* of each device; 0: the configuration's */
     int64_t tolerance_ms;     /* satisfied if the same was done so shortly before */
+    int64_t reset_ms;         /* how long the target's watchdog may take once it is away; -1: it has none */
 
     /* RESULT */
     uint64_t run;       /* of the FENCE_RUN */
@@ -67,6 +71,7 @@ enum fence_order {
     FENCE_RUN,     /* run an agent */
     FENCE_FORGET,  /* the result of this run is no longer wanted: end it if it still runs. Every run
                     * ends by RESULT or FORGET */
+    FENCE_RESET,   /* tell the target, a member, to let its watchdog run out; no result comes */
     FENCE_VERDICT, /* a request has been decided */
     FENCE_ANSWER,  /* to a CONFIRM: believed or not */
     FENCE_RECORD,  /* an operation began or ended: for status and history on all nodes */

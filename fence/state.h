@@ -59,13 +59,18 @@ enum operation_phase {
     PHASE_RUNNING,  /* its agent runs */
 };
 
+/* Where the target was when an operation that waits for its watchdog looked last. */
+enum watch { WATCH_NOT_YET, WATCH_MEMBER, WATCH_AWAY };
+
 struct operation {
     struct fence_record *record; /* the history's; holds id, target, action */
     uint64_t *requests;
     size_t n_requests;
     int64_t timeout_ms;
     int64_t delay_ms; /* -1: none at all */
+    int64_t reset_ms; /* of its first request */
     enum operation_phase phase;
+    enum watch watch;
     struct plan_level *levels;
     size_t n_levels, level;
     size_t step;      /* device in the level */

@@ -155,7 +155,7 @@ static bool report_watchdog(struct finding *finding, int level)
     bool has_one = finding->test->nodes[finding->target].watchdog;
 
     return conclude(finding, add_device(finding, FENCE_WATCHDOG, level), has_one,
-                    has_one ? NULL : "the node has none in guard.conf, and have-watchdog is not set");
+                    has_one ? NULL : "the node has none in guard.conf");
 }
 
 /* --- one node --- */

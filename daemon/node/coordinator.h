@@ -120,6 +120,8 @@ bool members_awaited(const struct node *node);
 
 /* --- lost.c --- */
 
+/* From when a machine is missed here until it must know that it has no quorum. */
+int64_t lost_reaction_ms(const struct node *node);
 /* Its machine is not heard, from now on. */
 void lost_note(struct node *node, uint32_t id);
 void lost_forget(struct node *node, uint32_t id);

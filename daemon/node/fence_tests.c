@@ -125,18 +125,10 @@ static void look(struct node *node)
 
 static struct fence_test_node describe_node(struct node *node, uint32_t id)
 {
-    char text[12];
-    const xmlNode *state =
-        cib_document_node_state(cib_replica_document(node->replica), node_id_text(id, text));
-    bool member = node_is_member(node, id), by_sbd = false;
-    bool would_tell = member && !cib_replica_first_release(node->replica);
-
-    hf_parse_bool(node_property(node, "have-watchdog", NULL), &by_sbd);
     return (struct fence_test_node){.name = node_name(node, id),
-                                    .member = member,
+                                    .member = node_is_member(node, id),
                                     .running = node_is_heard(node, id),
-                                    .watchdog =
-                                        by_sbd || !would_tell || hf_xml_get(state, NODE_WATCHDOG) != NULL};
+                                    .watchdog = selffence_reset_ms(node, id) >= 0};
 }
 
 static void begin(struct node *node, const char *subject)

@@ -19,6 +19,8 @@ static void step(struct node *node, struct fence_event *event)
 {
     event->now = node->now;
     event->wall = node->wall;
+    if (event->type == FENCE_REQUEST)
+        event->reset_ms = selffence_reset_ms(node, node_id_by_name(node, or_empty(event->target)));
 
     struct fence_updates updates = fencing_step(node->fencing, event);
 
@@ -382,6 +384,10 @@ static void run_for(struct node *node, uint32_t requester, const struct node_mes
     struct node_effect *effect;
     struct foreign_run run;
 
+    if (order->ticket == 0 && strcmp(order->fencing.device, FENCE_WATCHDOG) == 0) {
+        selffence_ordered(node, requester);
+        return;
+    }
     if (!order->fencing.forget) {
         run_here(node, requester, order);
         return;
@@ -633,6 +639,7 @@ static void perform(struct node *node, const struct fence_updates *updates)
         switch (update->order) {
         case FENCE_RUN:
         case FENCE_FORGET:
+        case FENCE_RESET:
             fencing_order(node, update);
             break;
         case FENCE_VERDICT:

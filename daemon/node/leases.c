@@ -24,6 +24,7 @@ struct tenant {
     struct tenant *next;
     struct tenant *next_leased;
     bool is_listed, is_counted; /* in leased, in n_bound */
+    bool is_ungated; /* in n_ungated */
     struct operation last; /* that was done once: how it stands to its lock, and what a stop needs */
     uint64_t ordered_id; /* the last call that the runner got */
     uint64_t state_id;   /* the last of those that say or change whether it is active */
@@ -47,6 +48,7 @@ struct leases {
     xmlHashTable *by_name;
     struct tenant *leased; /* those that have, or had, a lock */
     size_t n_bound;        /* of those that must_not_stay() */
+    size_t n_ungated;      /* of those that runs_ungated() */
     struct own_lock *locks; /* as the guard said last */
     size_t n_locks;
     bool known;       /* the guard has spoken, or what it owned has run out since */
@@ -195,12 +197,18 @@ static void note(struct tenant *tenant, const struct operation_result *result)
     note_end(tenant, result);
 }
 
-/* An address that the guard's gate shuts by itself may stay; so may what runs on all nodes. */
-static bool must_not_stay(const struct tenant *tenant)
+/* An address that the guard's gate shuts by itself may stay. */
+static bool runs_ungated(const struct tenant *tenant)
 {
     bool gated = vip_is(tenant->last.class, tenant->last.provider, tenant->last.type);
 
-    return tenant->active && !tenant->last.everywhere && !gated && strcmp(tenant->last.class, "stonith") != 0;
+    return tenant->active && !gated && strcmp(tenant->last.class, "stonith") != 0;
+}
+
+/* So may what runs on all nodes, unless the others are going to take this one for fenced. */
+static bool must_not_stay(const struct tenant *tenant)
+{
+    return runs_ungated(tenant) && !tenant->last.everywhere;
 }
 
 /* After each change of a tenant, so that no step has to look at all of them. */
@@ -209,6 +217,9 @@ static void file(struct leases *leases, struct tenant *tenant)
     leases->n_bound -= tenant->is_counted;
     tenant->is_counted = must_not_stay(tenant);
     leases->n_bound += tenant->is_counted;
+    leases->n_ungated -= tenant->is_ungated;
+    tenant->is_ungated = runs_ungated(tenant);
+    leases->n_ungated += tenant->is_ungated;
     if (tenant->is_listed || !tenant->last.leased)
         return;
     tenant->is_listed = true;
@@ -533,13 +544,18 @@ struct node_duty node_duty(const struct node *node)
     struct node_duty duty = {.known = leases->surveyed};
     uint32_t term;
     bool late = quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
+    bool self_fencing = node->lock.watchdog_ms > 0 && selffence_is_relied_on(node);
 
-    if (!leases->surveyed || !leases->was_quorate || !node->lock.configured)
+    if (node->must_reset)
+        return (struct node_duty){.known = true, .needed = true, .late = true};
+    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !node->lock.configured)
         return duty;
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
         late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
     duty.needed = leases->n_bound > 0 && !node_fencing_enabled(node) &&
                   strcmp(node_property(node, "no-quorum-policy", "stop"), "ignore") != 0;
+    if (self_fencing)
+        duty.needed = leases->n_ungated > 0;
     duty.late = duty.needed && late;
     return duty;
 }

@@ -17,6 +17,11 @@ static int64_t lost_notice_ms(const struct node *node)
     return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
 }
 
+int64_t lost_reaction_ms(const struct node *node)
+{
+    return lost_notice_ms(node) + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS;
+}
+
 void lost_note(struct node *node, uint32_t id)
 {
     lost_forget(node, id);
@@ -55,9 +60,9 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, c
     char id[12];
 
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
-    text = hf_asprintf(
-        "%" PRId64 " %" PRId64 " %" PRId64 "%s", node->wall - (node->now - lost_since(node, number)) / 1000,
-        lost_notice_ms(node) + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS, watchdog_ms, words);
+    text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
+                       node->wall - (node->now - lost_since(node, number)) / 1000, lost_reaction_ms(node),
+                       watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
 }
 

@@ -234,6 +234,7 @@ struct node {
     size_t n_settles, settles_capacity;
     struct fence_tests *fence_tests;
     struct fencing *fencing;
+    bool must_reset;          /* this node was told to fence itself */
     bool fencing_configured;  /* the machine has the present configuration */
     bool fencing_ruled;       /* that depends on rules, hence on the time and on attributes */
     struct waiter confirming; /* who is to be told whether a confirmation was believed */
@@ -390,6 +391,14 @@ void executor_free(struct node *node);
 
 /* Tells the coordinator how an action ended that leaves no trace in the CIB. */
 void executor_done(struct node *node, const char *key, int rc, int status, const char *reason);
+
+/* --- selffence.c --- */
+
+/* Whether the others count on this node's watchdog to fence it. */
+bool selffence_is_relied_on(const struct node *node);
+/* From when target is missed here until its watchdog must have reset it; -1: it has none. */
+int64_t selffence_reset_ms(const struct node *node, uint32_t target);
+void selffence_ordered(struct node *node, uint32_t by);
 
 /* --- witness.c --- */
 

@@ -60,6 +60,9 @@ static void put_order(struct story *story, const struct fence_update *update)
     case FENCE_FORGET:
         hf_buf_printf(out, "forget %s\n", update->device);
         break;
+    case FENCE_RESET:
+        hf_buf_printf(out, "reset %s\n", update->node);
+        break;
     case FENCE_VERDICT:
         hf_buf_printf(out, "verdict %" PRIu64 " %s%s%s\n", update->request, update->done ? "done" : "failed",
                       update->reason != NULL ? ": " : "", update->reason != NULL ? update->reason : "");
