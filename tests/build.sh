@@ -34,6 +34,8 @@ install_packages() {
     # shellcheck disable=SC2086
     { apt-get -q update && apt-get -qy install --no-install-recommends $missing; } >"$log_dir/packages.log" 2>&1 </dev/null ||
         give_up "the packages could not be installed:" "$log_dir/packages.log"
+    # sbd ties itself to corosync, and could reset this machine after its next boot.
+    [[ " $missing " != *" sbd "* ]] || systemctl disable sbd sbd_remote >>"$log_dir/packages.log" 2>&1
     if [ "$(trap -p EXIT)" = "trap -- 'rm -f /usr/sbin/policy-rc.d' EXIT" ]; then
         rm -f $policy
         trap - EXIT
