@@ -9,13 +9,10 @@
 need sbd fence_sbd
 msgwait=35 # more than the 30 s after which fence_sbd gives up by itself
 
-set_up() { # NODE, before its kernel boots
-    on "$1" sh -e <<'SCRIPT'
-printf 'SBD_DEVICE=/dev/ubda\nSBD_WATCHDOG_DEV=/dev/watchdog1\n' >>/etc/default/sbd
-printf 'SBD_PACEMAKER=no\nSBD_SYNC_RESOURCE_STARTUP=no\n' >>/etc/default/sbd
-systemctl -q enable sbd
-systemctl -q add-requires holdfastd.service sbd.service
-SCRIPT
+set_up() { # NODE
+    on "$1" sh -c 'printf "%s\n" "$@" >>/etc/default/sbd' sh SBD_DEVICE=/dev/ubda SBD_WATCHDOG_DEV=/dev/watchdog1 \
+        SBD_PACEMAKER=no SBD_SYNC_RESOURCE_STARTUP=no &&
+        on "$1" systemctl enable sbd && on "$1" systemctl add-requires holdfastd.service sbd.service
 }
 
 has_failed() { on "$1" systemctl is-failed "$2"; } # NODE UNIT
@@ -42,7 +39,7 @@ is_fenced() {
 
 story "a node whose sbd does not watch would ignore its slot: it stays out of the cluster"
 check "the lab is up" kernels_lab
-for n in n1 n2; do check "sbd is set up on $n" set_up $n; done
+check "sbd is set up on n1, before its kernel boots" set_up n1
 on n1 sh -c 'echo "SBD_OPTS=\"-s 5\"" >>/etc/default/sbd'
 power_on n1
 within 90 "sbd fails, since the disk has no slots" has_failed n1 sbd
@@ -52,6 +49,11 @@ on n1 sed -i '/^SBD_OPTS/d' /etc/default/sbd
 power_on n2
 check "now it starts" on n1 systemctl start holdfastd
 within 90 "both are members" both_there
+
+story "sbd comes to a node that runs"
+check "it is set up on n2" set_up n2
+check "corosync is restarted" on n2 systemctl restart corosync
+within 90 "both are members again" both_there
 check "a resource that a node keeps when it is cut off, and the disk" configure n1 <<'CRM'
 property stonith-enabled=true no-quorum-policy=freeze stonith-timeout=150s
 op_defaults timeout=120s
@@ -71,4 +73,11 @@ freeze n2
 lab cut n2 all
 is_fenced
 check "by the watchdog" grep 'Software Watchdog Timer expired' <(lab log n2 kernel)
+
+begin "a member is fenced by hand, and may be back before msgwait is over"
+check "the command succeeds" hf n1 --force --wait=180 fence node n2
+within 90 "both are members" both_there
+within 90 "n2 has the resource" marked n2
+check "it never ran twice" never_two
+check "n2 was reset once" were_reset n2
 finish
