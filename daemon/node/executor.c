@@ -743,7 +743,8 @@ void executor_run(struct node *node, const struct operation *action)
     started_ran(node, action, call->call_id);
     node_effect_add(node, NODE_RUN)->call = call;
     leases_ran(node, call);
-    record_pending(node, call);
+    if (!started_probes_in_bulk(node, call->call_id))
+        record_pending(node, call);
 }
 
 void executor_fail(struct node *node, const struct operation *action, const char *reason)

@@ -494,6 +494,18 @@ static bool is_among(const struct operation_result *entries, size_t count, const
     return false;
 }
 
+bool started_probes_in_bulk(const struct node *node, uint64_t call_id)
+{
+    enum { FEW = 12 };
+    const struct looking *looking = node->looking;
+
+    if (looking == NULL || looking->call_id != call_id)
+        return false;
+    for (int i = 0; i < FEW && looking != NULL; i++)
+        looking = looking->next;
+    return looking != NULL;
+}
+
 bool started_searching(const struct node *node)
 {
     for (const struct looking *looking = node->looking; looking != NULL; looking = looking->next)
