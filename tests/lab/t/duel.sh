@@ -64,15 +64,15 @@ done
 [ "$failed" = 0 ] || finish
 sort -nk2 "$scratch/deaths" | awk '{ died[$1]++; ms[NR] = $2 } END {
     printf "        n1 died %d times, n2 %d; from cut to death: median %d ms, worst %d ms\n", died["n1"], died["n2"], ms[int((NR + 1) / 2)], ms[NR] }'
-lab down
 
 story "the control: two_node, and no locks"
-check "the lab is up" arm
-[ "$failed" = 0 ] || finish
-# On a busy machine one may be a second ahead, and survive.
+# On a busy machine one may be a second ahead, and survive.  Each cut has a new lab: without locks, the node that boots first
+# fences the other.
 for ((i = 0, both = 0; i < control_rounds || (both == 0 && i < 10); i++)); do
-    ((i == 0)) || revive >/dev/null || break
-    duel n1 n2 || break
+    lab down
+    check "the lab is up" arm
+    check "cut $((i + 1)): a node dies" duel n1 n2
+    [ "$failed" = 0 ] || finish
     [ -n "$(living)" ] || both=$((both + 1))
 done
 check "both die: in $both of $i cuts" test $both -gt 0
