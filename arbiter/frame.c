@@ -119,6 +119,9 @@ size_t frame_encode(const struct frame *frame, uint8_t bytes[FRAME_MAX])
 
     put_header(&cursor, frame->type, frame->session, frame->seq);
     switch (frame->type) {
+    case FRAME_REVOKE:
+        put_name(&cursor, frame->node);
+        /* fall through */
     case FRAME_HELLO:
         for (size_t i = 0; i < FRAME_BOOT_BYTES; i++)
             put(&cursor, frame->boot[i], 1);
@@ -251,6 +254,9 @@ static bool get_body(struct hf_reader *reader, struct frame *frame, struct frame
     uint8_t flags;
 
     switch (frame->type) {
+    case FRAME_REVOKE:
+        get_name(reader, frame->node, false);
+        /* fall through */
     case FRAME_HELLO:
         for (size_t i = 0; i < FRAME_BOOT_BYTES; i++)
             frame->boot[i] = hf_get_u8(reader);

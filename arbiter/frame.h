@@ -33,10 +33,25 @@ enum frame_type {
     FRAME_HELLO = 1,     /* node: who I am in this boot, and the session that begins */
     FRAME_REQUEST = 2,   /* node: items; none is a heartbeat */
     FRAME_TEACH = 3,     /* node: the term that a server without its record has to start from */
+    FRAME_REVOKE = 4,    /* node: this boot of another node was fenced */
     FRAME_WELCOME = 129, /* server: answers HELLO and TEACH */
     FRAME_REPLY = 130,   /* server: items that answer the request with this seq; seq 0 is unasked */
     FRAME_GOODBYE = 131, /* server: why this connection ends */
 };
+
+/* A server that knows the types above TEACH has this in the upper 24 bits of its incarnation, where a node of the
+ * first release expects nothing. */
+#define FRAME_EXTENDED UINT64_C(0x484632)
+
+static inline uint64_t frame_extended_incarnation(uint64_t random)
+{
+    return FRAME_EXTENDED << 40 | random >> 24;
+}
+
+static inline bool frame_is_extended(uint64_t incarnation)
+{
+    return incarnation >> 40 == FRAME_EXTENDED;
+}
 
 /* What an item of a REQUEST asks. */
 enum frame_op {
@@ -85,7 +100,8 @@ struct frame {
     enum frame_type type;
     uint32_t seq;
     uint64_t session;
-    uint8_t boot[FRAME_BOOT_BYTES]; /* HELLO */
+    uint8_t boot[FRAME_BOOT_BYTES]; /* HELLO, REVOKE */
+    char node[FRAME_NAME_MAX + 1];  /* REVOKE */
     uint64_t incarnation;           /* WELCOME, TEACH: one life of the server's process */
     uint64_t top;                   /* WELCOME: the highest term of any lock; TEACH: the floor */
     uint32_t ready_ms;              /* WELCOME: it grants nothing for so long */

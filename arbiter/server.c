@@ -243,6 +243,7 @@ static void make_table(struct server *server)
 
     if (getrandom(&table.incarnation, sizeof(table.incarnation), 0) != sizeof(table.incarnation))
         abort();
+    table.incarnation = frame_extended_incarnation(table.incarnation);
     server->started = table.now = server_now();
     server->table = table_new(&table);
 }

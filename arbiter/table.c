@@ -42,6 +42,7 @@ struct lock {
     uint8_t boot[FRAME_BOOT_BYTES];
     uint32_t lease_ms, drain_ms;
     int64_t expiry;
+    bool revoked; /* the expiry was brought forward */
     struct pending pending;
     uint64_t waiting; /* a bit for each node */
     int reserved;     /* the successor that a RELEASE named, or NOBODY */
@@ -538,6 +539,7 @@ static void grant(struct lock *lock, int64_t now)
 
     if (expiry > lock->expiry)
         lock->expiry = expiry;
+    lock->revoked = false;
     lock->reserved = NOBODY;
 }
 
@@ -721,6 +723,42 @@ static void release(struct table *table, struct lock *lock, int node, const stru
     wake_waiters(table, lock, now, answers->updates);
 }
 
+/* --- fenced nodes --- */
+
+/* The holds of one boot of a node end soon.  Its connection is closed: if it lives after all, it comes back at once. */
+static void revoke_boot(struct table *table, struct cluster *cluster, const struct frame *frame, int64_t now,
+                        struct table_updates *updates)
+{
+    int64_t end = now + (HF_MUTANT(MUTANT_REVOKE_AT_ONCE) ? 0 : TABLE_OBJECTION_MS * NS_PER_MS);
+    int index = find_node(cluster, frame->node);
+    struct node *node;
+
+    if (index == NOBODY)
+        return;
+    for (struct lock *lock = cluster->locks; lock != NULL; lock = lock->next) {
+        if (lock->holder != index || lock->expiry <= end ||
+            (memcmp(lock->boot, frame->boot, FRAME_BOOT_BYTES) != 0 && !HF_MUTANT(MUTANT_REVOKE_ANY_BOOT)))
+            continue;
+        lock->expiry = end;
+        lock->revoked = true;
+        wake_waiters(table, lock, now, updates);
+    }
+    node = &cluster->nodes[index];
+    if (node->conn == NO_CONN || memcmp(node->boot, frame->boot, FRAME_BOOT_BYTES) != 0)
+        return;
+    table->conns[node->conn].cluster = NULL;
+    drop(updates, (uint32_t)node->conn, node->session, FRAME_BYE_REPLACED);
+    node->conn = NO_CONN;
+}
+
+/* The fence device was wrong.  A lock that drains is not renewed, and needs its time, too. */
+static void reinstate(struct cluster *cluster, int node, int64_t now)
+{
+    for (struct lock *lock = cluster->locks; lock != NULL; lock = lock->next)
+        if (lock->revoked && is_own(lock, node) && !lock->pending.active)
+            grant(lock, now);
+}
+
 /* --- frames --- */
 
 static void send_welcome(const struct table *table, const struct cluster *cluster, uint32_t conn,
@@ -769,6 +807,7 @@ static void hello(struct table *table, const struct table_event *event, const st
     memcpy(node->boot, frame->boot, FRAME_BOOT_BYTES);
     conn->cluster = cluster;
     conn->node = index;
+    reinstate(cluster, index, event->now);
     send_welcome(table, cluster, event->conn, frame->session, frame->seq, event->now, updates);
 }
 
@@ -867,6 +906,8 @@ static void take_frame(struct table *table, const struct table_event *event, str
         request(table, event, &frame, updates);
     else if (frame.type == FRAME_TEACH)
         teach(table, event, &frame, updates);
+    else if (frame.type == FRAME_REVOKE)
+        revoke_boot(table, conn->cluster, &frame, event->now, updates);
     else
         drop(updates, event->conn, frame.session, FRAME_BYE_BAD_FRAME);
 }

@@ -7,8 +7,8 @@
  * - A grant is answered only after the shell reported its record as durable.  RENEW touches no disk.
  * - ACQUIRE is granted iff nobody else holds the lock and the term is above the lock's (or is the lock's,
  *   held by the same node in the same boot).
- * - A lock is free again when lease + drain passed, or by RELEASE at the same term.  Nothing else frees it:
- *   not a closed connection, not a new session, not a restart.
+ * - A lock is free again when lease + drain passed, by RELEASE at the same term, or TABLE_OBJECTION_MS after
+ *   REVOKE named its holder's boot.  Nothing else frees it: not a closed connection, not a new session, not a restart.
  * - After a start with the record its holders are taken to hold for a full lease + drain.  A cluster
  *   without a record gets no grant until the longest hold passed and the term was taught by a node that
  *   read it from a majority of the other servers, or by the operator.
@@ -20,6 +20,9 @@
 #include "lib/buf.h"
 
 struct table;
+
+/* A node that is said to be fenced has so long to show that it lives. */
+enum { TABLE_OBJECTION_MS = 250 };
 
 struct table_config {
     uint64_t incarnation;       /* random, another for every start of the server */

@@ -308,4 +308,5 @@ void news_tell_all(struct guard *guard, uint64_t client)
     update_tell(guard, &client, GUARD_WATCHDOG, &guard->watchdog, sizeof(guard->watchdog));
     update_tell(guard, &client, GUARD_CLOCK, &guard->clock, sizeof(guard->clock));
     update_tell(guard, &client, GUARD_RIGHT, &guard->right, sizeof(guard->right));
+    update_tell(guard, &client, GUARD_BOOT, guard->settings.lease.boot, FRAME_BOOT_BYTES);
 }

@@ -38,6 +38,14 @@ static void owner_unwant(struct guard *guard, const char *name)
     locks_unwant(guard, lock);
 }
 
+static void owner_revoke(struct guard *guard, const struct guard_revoke *order)
+{
+    if (guard->lease == NULL)
+        return;
+    update_log(guard, LOG_NOTICE, "%s was fenced: revoking its locks", order->node);
+    locks_step(guard, (struct lease_event){.type = LEASE_REVOKE, .node = order->node, .boot = order->boot});
+}
+
 void owner_inherit(struct guard *guard, const struct orders *orders)
 {
     for (size_t i = 0; i < orders->want_count; i++) {
@@ -163,6 +171,9 @@ void owner_order(struct guard *guard, const struct guard_event *event)
         break;
     case GUARD_QUORUM:
         owner_quorum(guard, &frame->quorum);
+        break;
+    case GUARD_REVOKE:
+        owner_revoke(guard, &frame->revoke);
         break;
     case GUARD_HINT:
         owner_hint(guard, &frame->hint);

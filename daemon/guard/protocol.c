@@ -95,6 +95,8 @@ static const char *vip_frame_fault(const struct guard_frame *frame)
         if (frame->vip_priority.priority > 254 || frame->vip_priority.rank > 31)
             return "a VIP's priority is 0 to 254, its rank 0 to 31";
         return NULL;
+    case GUARD_REVOKE:
+        return guard_name_ok(frame->revoke.node) ? NULL : "a node's name has to be " GUARD_NAME_RULE;
     case GUARD_HINT:
         return guard_name_ok(frame->hint.node) ? NULL : "a node's name has to be " GUARD_NAME_RULE;
     case GUARD_VIP_STOP:
@@ -284,6 +286,13 @@ static void put_body(struct hf_buf *buf, const struct guard_frame *frame)
     case GUARD_UNWANT:
         hf_put_string(buf, frame->want.lock);
         break;
+    case GUARD_REVOKE:
+        hf_put_string(buf, frame->revoke.node);
+        hf_buf_add(buf, frame->revoke.boot, FRAME_BOOT_BYTES);
+        break;
+    case GUARD_BOOT:
+        hf_buf_add(buf, frame->boot, FRAME_BOOT_BYTES);
+        break;
     case GUARD_ALIVE:
         hf_put_u8(buf, frame->alive.needed);
         hf_put_u32(buf, frame->alive.limit_ms);
@@ -316,6 +325,12 @@ static void get_want(struct hf_reader *reader, struct guard_want *want)
     want->rank = hf_get_u32(reader);
     want->drain_ms = hf_get_u32(reader);
     want->serial = hf_get_u32(reader);
+}
+
+static void get_boot(struct hf_reader *reader, uint8_t boot[FRAME_BOOT_BYTES])
+{
+    for (size_t i = 0; i < FRAME_BOOT_BYTES; i++)
+        boot[i] = hf_get_u8(reader);
 }
 
 static void get_gated(struct hf_reader *reader, struct guard_address *gated)
@@ -473,6 +488,13 @@ static bool get_body(struct hf_reader *reader, struct guard_frame *frame)
         return true;
     case GUARD_UNWANT:
         guard_get_text(reader, frame->want.lock, sizeof(frame->want.lock));
+        return true;
+    case GUARD_REVOKE:
+        guard_get_text(reader, frame->revoke.node, sizeof(frame->revoke.node));
+        get_boot(reader, frame->revoke.boot);
+        return true;
+    case GUARD_BOOT:
+        get_boot(reader, frame->boot);
         return true;
     case GUARD_ALIVE:
         frame->alive.needed = guard_get_bool(reader);

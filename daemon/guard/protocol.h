@@ -55,6 +55,7 @@ enum guard_frame_type {
     GUARD_VIP_PRIORITY = 13, /* vip_priority */
     GUARD_QUORUM = 14,       /* quorum */
     GUARD_HINT = 15,         /* hint */
+    GUARD_REVOKE = 16,       /* revoke; to a guard that has said BOOT */
     GUARD_LOCK = 65,         /* from the guard: lock */
     GUARD_TIMES = 66,        /* times: leases that were extended */
     GUARD_ADDRESS = 67,      /* address; gone if it is no longer known */
@@ -69,11 +70,17 @@ enum guard_frame_type {
     GUARD_FITNESS = 76,   /* fitness: after each VIP_STATE that it changes with; to who hears it */
     GUARD_RIGHT = 77,     /* right; to who hears it */
     GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
+    GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
  */
-enum guard_hears { GUARD_HEARS_FITNESS = 1, GUARD_HEARS_RIGHT = 2, GUARD_HEARS_FAILOVER = 4 };
+enum guard_hears {
+    GUARD_HEARS_FITNESS = 1,
+    GUARD_HEARS_RIGHT = 2,
+    GUARD_HEARS_FAILOVER = 4,
+    GUARD_HEARS_BOOT = 8,
+};
 
 /* Who speaks, in a client's HELLO. The numbers are part of the protocol. */
 enum guard_client_kind { GUARD_OBSERVER, GUARD_OWNER, GUARD_AGENT };
@@ -194,6 +201,12 @@ struct guard_right {
     uint32_t notice_ms; /* the longest time until a node notices that it lost quorum, as far as it is known */
 };
 
+/* An order: this boot of a node was fenced, and the lock servers are to end its holds. */
+struct guard_revoke {
+    char node[GUARD_NAME_MAX + 1];
+    uint8_t boot[FRAME_BOOT_BYTES];
+};
+
 /* What became of an agent's order. */
 struct guard_answer {
     uint32_t serial;
@@ -227,6 +240,8 @@ struct guard_frame {
         struct vip_priority vip_priority;
         struct guard_quorum quorum;
         struct guard_hint hint;
+        struct guard_revoke revoke;
+        uint8_t boot[FRAME_BOOT_BYTES];
         struct vip_state vip_state;
         struct guard_answer answer;
         struct guard_fitness fitness;

@@ -573,6 +573,10 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
     case GUARD_CLOCK:
         status->clock = frame->clock;
         return true;
+    case GUARD_BOOT:
+        memcpy(status->boot, frame->boot, sizeof(status->boot));
+        status->boot_known = true;
+        return true;
     case GUARD_RIGHT:
         status->right = frame->right;
         status->right_known = true;
@@ -655,8 +659,8 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
 static bool try_to_connect(struct guard_client *client)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
-                                      .instance =
-                                          GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAILOVER,
+                                      .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT |
+                                                  GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;
@@ -812,6 +816,16 @@ void guard_client_hint(struct guard_client *client, const char *node, bool fence
 
     guard_copy(frame.hint.node, sizeof(frame.hint.node), node);
     if (client->synced)
+        say(client, &frame);
+}
+
+void guard_client_revoke(struct guard_client *client, const char *node, const uint8_t boot[FRAME_BOOT_BYTES])
+{
+    struct guard_frame frame = {.type = GUARD_REVOKE};
+
+    guard_copy(frame.revoke.node, sizeof(frame.revoke.node), node);
+    memcpy(frame.revoke.boot, boot, sizeof(frame.revoke.boot));
+    if (client->synced && client->status.boot_known)
         say(client, &frame);
 }
 

@@ -34,6 +34,8 @@ struct guard_status {
     struct guard_watchdog watchdog;
     struct guard_clock clock;
     struct guard_right right;
+    uint8_t boot[FRAME_BOOT_BYTES];
+    bool boot_known; /* a guard of the first release does not say it */
     bool right_known; /* a guard of the first release says nothing of it */
 };
 
@@ -84,6 +86,8 @@ struct hf_error *guard_client_priority(struct guard_client *client,
 void guard_client_quorum(struct guard_client *client, const struct guard_quorum *quorum);
 /* A node left (fenced: and is certainly off): its VIPs may be free.  Not kept. */
 void guard_client_hint(struct guard_client *client, const char *node, bool fenced);
+/* This boot of a node was fenced.  Said once, if the guard is there and can do it: else its locks run out. */
+void guard_client_revoke(struct guard_client *client, const char *node, const uint8_t boot[FRAME_BOOT_BYTES]);
 
 /* Borrowed, valid until the loop runs again. */
 const struct guard_status *guard_client_status(const struct guard_client *client);

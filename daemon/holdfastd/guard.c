@@ -59,6 +59,8 @@ static void tell_cluster_lock(struct guard_side *side)
     if (!side->locks)
         return;
     lock.owned = guard_client_owns(side->client, NODE_CLUSTER_LOCK, &lock.token);
+    lock.boot.known = guard_client_status(side->client)->boot_known;
+    memcpy(lock.boot.id, guard_client_status(side->client)->boot, sizeof(lock.boot.id));
     event.lock = &lock;
     side->step(side->context, &event);
 }
@@ -279,6 +281,12 @@ void guard_side_hint(struct guard_side *side, const char *node, bool fenced)
 {
     if (side != NULL)
         guard_client_hint(side->client, node, fenced);
+}
+
+void guard_side_revoke(struct guard_side *side, const char *node, const struct node_boot *boot)
+{
+    if (side != NULL)
+        guard_client_revoke(side->client, node, boot->id);
 }
 
 /* --- the heartbeat --- */

@@ -209,6 +209,9 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     case NODE_QUORATE:
         guard_side_quorum(daemon->guard, effect->level != 0, corosync_notice_ms(daemon->corosync));
         break;
+    case NODE_REVOKE:
+        guard_side_revoke(daemon->guard, effect->resource, &effect->boot);
+        break;
     case NODE_HINT:
         guard_side_hint(daemon->guard, effect->resource, effect->level != 0);
         break;

@@ -948,6 +948,18 @@ static void take_wish(const struct step *step, const struct lease_event *event)
         gate_closed(step, lock);
 }
 
+static void revoke_boot(const struct step *step, const struct lease_event *event)
+{
+    struct frame frame = {.type = FRAME_REVOKE};
+
+    assert(frame_name_ok(event->node));
+    strcpy(frame.node, event->node);
+    memcpy(frame.boot, event->boot, FRAME_BOOT_BYTES);
+    for (unsigned i = 0; i < step->lease->config.servers; i++)
+        if (step->lease->servers[i].welcomed && frame_is_extended(step->lease->servers[i].incarnation))
+            send_simple(step, i, &frame);
+}
+
 /* --- the surface --- */
 
 struct lease *lease_new(const struct lease_config *config)
@@ -1015,6 +1027,9 @@ void lease_step(struct lease *lease, const struct lease_event *event, struct lea
     case LEASE_URGE:
     case LEASE_GATE_CLOSED:
         take_wish(&step, event);
+        break;
+    case LEASE_REVOKE:
+        revoke_boot(&step, event);
         break;
     }
     for (struct lock *lock = lease->locks; lock != NULL; lock = lock->next)

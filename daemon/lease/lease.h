@@ -45,6 +45,7 @@ enum lease_input {
     LEASE_HANDOVER,    /* give the lock to successor, and wait for the next turn */
     LEASE_URGE,        /* nobody seems to have it: a hold-down after a loss no longer counts */
     LEASE_GATE_CLOSED, /* after CLOSE_GATE with verify: everything this lock covers has stopped */
+    LEASE_REVOKE,      /* a boot of another node was fenced: the servers that are reached now are told */
 };
 
 struct lease_event {
@@ -58,6 +59,8 @@ struct lease_event {
     uint32_t drain_ms;     /* WANT: this lock's drain, or LEASE_DRAIN_DEFAULT; a new one holds from the next
                             * bid on, since it is for a term that the servers know it */
     const char *successor; /* HANDOVER: a node's name, or NULL for whoever comes */
+    const char *node;      /* REVOKE */
+    const uint8_t *boot;   /* REVOKE: FRAME_BOOT_BYTES */
 };
 
 enum lease_action {

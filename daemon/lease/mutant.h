@@ -23,6 +23,8 @@ enum hf_mutant {
     MUTANT_MINORITY,            /* holder: one grant is enough */
     MUTANT_RENEW_WHILE_WRITING, /* server: renews while another's grant is on its way to the disk */
     MUTANT_RENEW_AFTER_FAILURE, /* server: and after its write failed, though it may be there all the same */
+    MUTANT_REVOKE_ANY_BOOT,     /* server: REVOKE does not look at the boot */
+    MUTANT_REVOKE_AT_ONCE,      /* server: REVOKE leaves no time to object */
     /* Of the copies of the configuration. */
     MUTANT_COPY_OLD_WRITER,    /* server: who opened a copy before writes on */
     MUTANT_COPY_ANY_OPENING,   /* server: takes an opening with a lower number than the last */

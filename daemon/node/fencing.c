@@ -553,7 +553,7 @@ static struct fencing_record *begin_record(struct node *node, const struct fence
 
     hf_grow(&node->records, &node->records_capacity, node->n_records + 1, sizeof(*node->records));
     known = &node->records[node->n_records++];
-    *known = (struct fencing_record){.number = record->id};
+    *known = (struct fencing_record){.number = record->id, .boot = quorum_boot_of(node, record->target)};
     if (before != NULL) {
         known->id = hf_strdup(hf_xml_get_or(before, "id", ""));
         hf_parse_int64(hf_xml_get_or(before, "attempts", "1"), &known->attempts);
@@ -609,6 +609,10 @@ static void put_record(struct node *node, const struct fence_record *record)
     if (record->outcome == FENCE_PENDING)
         return;
     known = find_record(node, record->id); /* the list may have been moved */
+    /* A device that unfences cuts storage off, and leaves the machine running. */
+    if (record->outcome == FENCE_SUCCESS && record->action != FENCE_ON &&
+        !fencing_unfences(node->fencing, record->target))
+        quorum_revoke(node, record->target, &known->boot);
     free(known->id);
     *known = node->records[--node->n_records];
 }

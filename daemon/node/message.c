@@ -137,6 +137,9 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         hf_put_string(out, message->text);
         hf_put_string(out, message->key);
         break;
+    case NODE_MESSAGE_BOOT:
+        hf_buf_add(out, message->boot, sizeof(message->boot));
+        break;
     case NODE_MESSAGE_CLEANUP:
         hf_put_string(out, message->text);
         hf_put_u8(out, message->refresh);
@@ -230,6 +233,10 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         message->ticket = hf_get_u64(in);
         message->text = hf_get_string(in);
         message->key = hf_get_string(in);
+        break;
+    case NODE_MESSAGE_BOOT:
+        for (size_t i = 0; i < sizeof(message->boot); i++)
+            message->boot[i] = hf_get_u8(in);
         break;
     case NODE_MESSAGE_CLEANUP:
         message->text = hf_get_string(in);

@@ -42,6 +42,7 @@ enum node_message_kind {
     NODE_MESSAGE_WITNESS = 24,   /* everybody: confirm what the sender has recorded so far (witness.c) */
     NODE_MESSAGE_WITNESSED = 25, /* everybody: the sender has all that came before this question */
     NODE_MESSAGE_BUNDLE = 30,    /* bytes are messages, each for one node: u32 node, u32 length, the message */
+    NODE_MESSAGE_BOOT = 32,      /* everybody: the boot id of the sender's machine (quorum.c) */
 };
 
 /* How a member stands to such lock servers.  It says so with LOCK, where a member of the first release hears nothing. */
@@ -89,6 +90,7 @@ struct node_message {
     char *key;
     int32_t rc, status;
     char *text;
+    uint8_t boot[16]; /* BOOT */
     bool refresh;    /* CLEANUP: forget the whole history, not only failures */
     uint8_t servers; /* LOCK: enum node_servers_flag */
     uint64_t ticket; /* SETTLE, SETTLED, CONFIRM, SHOOT, MOVE, WITNESS: the asker's number; FENCE, FENCED: the run's */

@@ -701,6 +701,9 @@ static void take_message(struct node *node, const struct node_event *event)
         case NODE_MESSAGE_LOCK:
             quorum_heard(node, event->message.from, &message);
             break;
+        case NODE_MESSAGE_BOOT:
+            quorum_boot_heard(node, event->message.from, &message);
+            break;
         case NODE_MESSAGE_KEY:
             copies_key(node, message.text);
             break;

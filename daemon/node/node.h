@@ -53,6 +53,12 @@ struct node_member {
     bool machine_lost; /* of those that left: the machine went, not only its daemon */
 };
 
+/* One life of a machine, as the lock servers know it. */
+struct node_boot {
+    bool known;
+    uint8_t id[16];
+};
+
 struct node_name {
     uint32_t id;
     const char *name;
@@ -84,6 +90,7 @@ enum node_input {
 
 /* The lock `cluster`, as the guard of this node sees it. */
 struct node_lock {
+    struct node_boot boot; /* of this machine */
     bool configured; /* there are lock servers */
     bool is_arranged; /* ... which are the nodes: quorum needs the lock from when somebody had it first */
     bool is_new;      /* ... and came while this daemon ran */
@@ -256,6 +263,7 @@ enum node_effect_type {
     NODE_VIP_PRIORITY,    /* tell the guard: of VIP resource, level is the priority (0: never by itself),
                              interval_ms the rank */
     NODE_QUORATE,      /* tell the guard: whether corosync counts this partition as quorate, level 1 or 0 */
+    NODE_REVOKE,       /* tell the guard: this boot of node resource was fenced */
     NODE_HINT,         /* tell the guard: node resource is not heard any more; level 1: it was fenced */
     NODE_FENCE,        /* run fence agent resource with bytes as its input, for at most interval_ms */
     NODE_FENCE_FORGET, /* the run called ticket is not wanted any more */
@@ -279,6 +287,7 @@ struct node_effect {
     struct alert_call *alert;
     char *resource;
     uint32_t interval_ms;
+    struct node_boot boot; /* REVOKE */
 };
 
 /* saved: what the store had; its document is taken over. */

@@ -66,6 +66,7 @@ struct fencing_record {
     uint64_t number; /* in the fencing machine */
     char *id;
     int64_t attempts; /* this one, and those before it that failed in the same way */
+    struct node_boot boot; /* of the target, as it was known before any device was asked */
 };
 
 /* A fence agent that runs here for another coordinator, and decides about its target. */
@@ -141,6 +142,7 @@ struct vips;
 struct lock_holder {
     uint32_t id;
     bool configured, owned;
+    struct node_boot boot; /* the last that it said */
     uint8_t servers; /* enum node_servers_flag */
     uint64_t token;
 };
@@ -615,6 +617,11 @@ void quorum_note(struct node *node);
  * INT64_MAX or the time until then, ms. */
 int64_t quorum_grace(const struct node *node);
 void quorum_heard(struct node *node, uint32_t from, const struct node_message *message);
+void quorum_boot_heard(struct node *node, uint32_t from, const struct node_message *message);
+/* The last boot that a node has told of. */
+struct node_boot quorum_boot_of(struct node *node, const char *name);
+/* That boot was fenced: its locks need not run out. */
+void quorum_revoke(struct node *node, const char *name, const struct node_boot *boot);
 
 /* --- leases.c --- */
 

@@ -271,8 +271,20 @@ void quorum_say(struct node *node)
         node_send(node, &message);
 }
 
+/* After quorum_say(), by which the others know of this holder. */
+static void say_boot(struct node *node)
+{
+    struct node_message message = {.kind = NODE_MESSAGE_BOOT};
+
+    memcpy(message.boot, node->lock.boot.id, sizeof(message.boot));
+    if (node->n_members > 0 && node->lock.boot.known)
+        node_send(node, &message);
+}
+
 void quorum_lock(struct node *node, const struct node_lock *lock)
 {
+    bool boot_said = node->lock.boot.known;
+
     if (node->lock.owned != lock->owned && lock->configured)
         node_log(node, LOG_NOTICE,
                  lock->owned ? "the lock 'cluster' is held here, term %" PRIu64
@@ -285,6 +297,8 @@ void quorum_lock(struct node *node, const struct node_lock *lock)
         node->lock.configured = false;
     want(node);
     quorum_say(node);
+    if (!boot_said)
+        say_boot(node);
 }
 
 void quorum_begin_view(struct node *node)
@@ -293,6 +307,7 @@ void quorum_begin_view(struct node *node)
         node->holders[i].servers = 0; /* each says it again, unless its release is another by now */
     if (node->lock.configured || servers_flags(node) != 0)
         quorum_say(node);
+    say_boot(node);
 }
 
 void quorum_view(struct node *node)
@@ -320,8 +335,10 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
     if (holder == NULL) {
         hf_grow(&node->holders, &node->holders_capacity, node->n_holders + 1, sizeof(*node->holders));
         holder = &node->holders[node->n_holders++];
+        holder->boot = (struct node_boot){0};
     }
     *holder = (struct lock_holder){.id = from,
+                                   .boot = holder->boot,
                                    .configured = message->status != 0,
                                    .owned = message->rc != 0,
                                    .servers = message->servers,
@@ -333,4 +350,34 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
     quorum_note(node);
     if (is != was || after != before)
         node_quorum_changed(node);
+}
+
+/* --- the locks of fenced nodes (doc/protocol.md) --- */
+
+void quorum_boot_heard(struct node *node, uint32_t from, const struct node_message *message)
+{
+    struct lock_holder *holder = find_holder(node, from);
+
+    if (holder == NULL)
+        return;
+    holder->boot.known = true;
+    memcpy(holder->boot.id, message->boot, sizeof(holder->boot.id));
+}
+
+struct node_boot quorum_boot_of(struct node *node, const char *name)
+{
+    const struct lock_holder *holder = find_holder(node, node_id_by_name(node, name));
+
+    return holder == NULL ? (struct node_boot){0} : holder->boot;
+}
+
+void quorum_revoke(struct node *node, const char *name, const struct node_boot *boot)
+{
+    struct node_effect *effect;
+
+    if (!boot->known)
+        return;
+    effect = node_effect_add(node, NODE_REVOKE);
+    effect->resource = hf_strdup(name);
+    effect->boot = *boot;
 }

@@ -30,6 +30,7 @@ enum event_kind {
     EV_FAULT,
     EV_UNDO,        /* fault a, on b and c, is over */
     EV_SECOND,      /* the second half of fault a, on b and c */
+    EV_REVOKE,      /* the others hear that the boot in bytes of node a was fenced */
     EV_GATE_CLOSED, /* node a has verified that lock b's gate is closed */
 };
 
@@ -640,6 +641,8 @@ static void start_server(struct world *w, int index)
     if (server->table != NULL || !w->hosts[server->host].up)
         return;
     config.max_hold_ms = w->lease_ms + 500;
+    if (config.incarnation % 8 != 0) /* else it passes for one of the first release */
+        config.incarnation = frame_extended_incarnation(config.incarnation);
     server->life = ++w->lives;
     server->table = table_new(&config);
     server->paused_until = 0;
@@ -722,6 +725,24 @@ static void power_on(struct world *w, int host)
         memset(w->nodes[i].gates, 0, sizeof(w->nodes[i].gates));
         start_node(w, i);
     }
+}
+
+static void revoke_boot(struct world *w, int target, const uint8_t *boot)
+{
+    say(w, "a boot of %s is revoked", node_names[target]);
+    for (int i = 0; i < w->node_count; i++)
+        if (i != target && node_runs(w, i))
+            step_node(w, i, (struct lease_event){.type = LEASE_REVOKE, .node = node_names[target], .boot = boot});
+}
+
+/* It was a fence device.  The news come again and again, also when the machine has long been back. */
+static void tell_of_fencing(struct world *w, int target)
+{
+    for (int i = 0; i < 8; i++)
+        push(w, (struct event){.kind = EV_REVOKE,
+                               .time = w->now + pick(w, 1 + i * w->lease_ms) * MS,
+                               .a = target,
+                               .bytes = hf_memdup(w->nodes[target].boot, FRAME_BOOT_BYTES)});
 }
 
 /* --- faults --- */
@@ -907,6 +928,8 @@ static void fault_on_node(struct world *w, enum fault fault, int node, int64_t u
         break;
     case FAULT_POWER:
         power_off(w, w->nodes[node].host);
+        if (pick(w, 2) == 0)
+            tell_of_fencing(w, node);
         break;
     case FAULT_KILL_DAEMON:
         copying_node_ends(w->copying, node);
@@ -1257,6 +1280,9 @@ static void handle(struct world *w, struct event *event)
         if (!w->quiet)
             second_half(w, (enum fault)event->a, event->b, event->c);
         break;
+    case EV_REVOKE:
+        revoke_boot(w, event->a, event->bytes);
+        break;
     case EV_GATE_CLOSED:
         gate_closed(w, event);
         break;
@@ -1520,6 +1546,17 @@ static void check_copies(struct world *w, bool all)
         fail(w, false, "the configuration is not kept although all faults are over");
 }
 
+/* A device says that it has fenced the owner, which goes on, and reaches the servers. */
+static void fence_in_vain(struct world *w)
+{
+    int owner = owner_of(w, 0);
+
+    if (owner < 0)
+        return;
+    revoke_boot(w, owner, w->nodes[owner].boot);
+    run_until(w, w->now + 2 * TABLE_OBJECTION_MS * MS, -1);
+}
+
 static void check_liveness(struct world *w)
 {
     int64_t lease = w->lease_ms * MS, off;
@@ -1535,6 +1572,8 @@ static void check_liveness(struct world *w)
             fail(w, false, "no owner of %s although all faults are over", lock_names[i]);
     }
     run_until(w, w->now + 2 * lease, -1);
+    if (pick(w, 8) == 0)
+        fence_in_vain(w);
     check_copies(w, true);
     if (w->result->failed || (owner = owner_of(w, 0)) < 0)
         return;

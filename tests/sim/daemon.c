@@ -250,6 +250,9 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
     case NODE_QUORATE:
         guard_side_quorum(daemon->guard, effect->level != 0, (uint32_t)world_notice_ms(cluster->world));
         break;
+    case NODE_REVOKE:
+        guard_side_revoke(daemon->guard, effect->resource, &effect->boot);
+        break;
     case NODE_HINT:
         guard_side_hint(daemon->guard, effect->resource, effect->level != 0);
         break;

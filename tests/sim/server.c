@@ -254,7 +254,7 @@ void sim_server_start(struct machine *machine)
     snprintf(server->folder, sizeof(server->folder), "%u", machine->number);
     server->book = (struct copybook){.folder = server->folder, .most = COPY_MOST};
     server->table = table_new(&(struct table_config){
-        .incarnation = (uint64_t)machine_random(machine, INT64_MAX),
+        .incarnation = frame_extended_incarnation((uint64_t)machine_random(machine, INT64_MAX)),
         .now = machine_now(machine),
         .max_hold_ms = options->lease_ms + options->drain_ms + HOLD_SPARE_MS,
     });

@@ -185,6 +185,51 @@ static void owned_by_n1(struct world *w)
     assert_int_equal(answered(w, 1, NULL), FRAME_GRANTED);
 }
 
+static void revoke_n1(struct world *w, uint8_t boot)
+{
+    struct frame order = {.type = FRAME_REVOKE, .session = 12, .seq = 6, .node = "n1"};
+    uint8_t bytes[FRAME_MAX];
+
+    memset(order.boot, boot, sizeof(order.boot));
+    frame(w, 2, bytes, frame_encode(&order, bytes));
+}
+
+static enum frame_answer probed_after(struct world *w, int ms)
+{
+    w->now += ms * MS;
+    ask(w, 2, FRAME_PROBE, 0, "");
+    return answered(w, 2, NULL);
+}
+
+static void a_fenced_boot_loses_its_locks_and_the_next_boot_does_not(void **state)
+{
+    struct world w;
+
+    owned_by_n1(&w);
+    revoke_n1(&w, 1);
+    assert_int_equal(probed_after(&w, TABLE_OBJECTION_MS - 1), FRAME_HELD);
+    assert_int_equal(probed_after(&w, 1), FRAME_FREE);
+    hello_as(&w, 1, 11, 7);
+    ask(&w, 1, FRAME_ACQUIRE, 2, "");
+    durable(&w);
+    revoke_n1(&w, 1);
+    assert_false(dropped(&w, 1));
+    assert_int_equal(probed_after(&w, 399), FRAME_HELD);
+    end(&w);
+}
+
+static void a_node_that_lives_objects_by_coming_back(void **state)
+{
+    struct world w;
+
+    owned_by_n1(&w);
+    revoke_n1(&w, 1);
+    assert_true(dropped(&w, 1));
+    hello(&w, 1);
+    assert_int_equal(probed_after(&w, 399), FRAME_HELD);
+    end(&w);
+}
+
 /* Found by tests/locksim with seed 49288: the first holder's release came while the next one's grant was on
  * its way to the disk, and was written down behind it.  After a restart the lock was free. */
 static void a_late_release_does_not_undo_the_next_grant(void **state)
@@ -610,6 +655,8 @@ static void who_asks_about_many_locks_fills_no_disk(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_fenced_boot_loses_its_locks_and_the_next_boot_does_not),
+        cmocka_unit_test(a_node_that_lives_objects_by_coming_back),
         cmocka_unit_test(a_late_release_does_not_undo_the_next_grant),
         cmocka_unit_test(a_grant_waits_for_the_disk_and_a_renewal_does_not),
         cmocka_unit_test(a_lock_is_free_after_lease_and_drain),
