@@ -54,7 +54,7 @@ void arbiter_config_init(struct arbiter_config *config)
         .connections_per_address = 64,
         .connections_per_cluster = 64,
         .half_open = 512,
-        .locks_per_cluster = 256,
+        .locks_per_cluster = 2048,
         .copy_kib = 20 * 1024,
     };
 }

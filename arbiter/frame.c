@@ -71,6 +71,25 @@ bool frame_name_ok(const char *name)
     return length > 0;
 }
 
+uint64_t frame_hash(const char *name)
+{
+    uint64_t value = UINT64_C(14695981039346656037);
+
+    for (; *name != '\0'; name++)
+        value = (value ^ (uint8_t)*name) * UINT64_C(1099511628211);
+    return value;
+}
+
+/* SplitMix64. */
+uint64_t frame_summand(uint64_t hash, uint64_t term, bool holds)
+{
+    uint64_t z = hash + (2 * term + holds) * UINT64_C(0x9e3779b97f4a7c15);
+
+    z = (z ^ z >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+    z = (z ^ z >> 27) * UINT64_C(0x94d049bb133111eb);
+    return z ^ z >> 31;
+}
+
 const char *frame_answer_name(enum frame_answer answer)
 {
     switch (answer) {
@@ -136,6 +155,10 @@ size_t frame_encode(const struct frame *frame, uint8_t bytes[FRAME_MAX])
         put(&cursor, frame->ready_ms, 4);
         put(&cursor, frame->max_hold_ms, 4);
         put(&cursor, frame->known | frame->granted << 1, 1);
+        break;
+    case FRAME_AGAIN:
+    case FRAME_SUM:
+        put(&cursor, frame->sum, 8);
         break;
     case FRAME_GOODBYE:
         put(&cursor, frame->reason, 1);
@@ -273,6 +296,10 @@ static bool get_body(struct hf_reader *reader, struct frame *frame, struct frame
         flags = hf_get_u8(reader);
         frame->known = (flags & 1) != 0;
         frame->granted = (flags & 2) != 0;
+        return true;
+    case FRAME_AGAIN:
+    case FRAME_SUM:
+        frame->sum = hf_get_u64(reader);
         return true;
     case FRAME_GOODBYE:
         frame->reason = hf_get_u8(reader);

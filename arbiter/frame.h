@@ -34,9 +34,11 @@ enum frame_type {
     FRAME_REQUEST = 2,   /* node: items; none is a heartbeat */
     FRAME_TEACH = 3,     /* node: the term that a server without its record has to start from */
     FRAME_REVOKE = 4,    /* node: this boot of another node was fenced */
+    FRAME_AGAIN = 5,     /* node: RENEW all that I hold and WAIT for all that I wait for, if that has this sum */
     FRAME_WELCOME = 129, /* server: answers HELLO and TEACH */
     FRAME_REPLY = 130,   /* server: items that answer the request with this seq; seq 0 is unasked */
     FRAME_GOODBYE = 131, /* server: why this connection ends */
+    FRAME_SUM = 132,     /* server: answers AGAIN with its own sum; done if they are equal */
 };
 
 /* A server that knows the types above TEACH has this in the upper 24 bits of its incarnation, where a node of the
@@ -104,6 +106,7 @@ struct frame {
     char node[FRAME_NAME_MAX + 1];  /* REVOKE */
     uint64_t incarnation;           /* WELCOME, TEACH: one life of the server's process */
     uint64_t top;                   /* WELCOME: the highest term of any lock; TEACH: the floor */
+    uint64_t sum;                   /* AGAIN, SUM: of frame_summand() */
     uint32_t ready_ms;              /* WELCOME: it grants nothing for so long */
     uint32_t max_hold_ms;           /* WELCOME: the longest lease + drain it accepts */
     bool known;                     /* WELCOME: it has its record of this cluster */
@@ -120,6 +123,11 @@ struct frame_writer {
 
 /* 1 to FRAME_NAME_MAX bytes of letters, digits and . _ - : @ / */
 bool frame_name_ok(const char *name);
+
+/* FNV-1a of a name. */
+uint64_t frame_hash(const char *name);
+/* What a lock, by the hash of its name, adds to the sum of a node that holds it or waits for it. */
+uint64_t frame_summand(uint64_t hash, uint64_t term, bool holds);
 
 /* The words used in status and logs. */
 const char *frame_answer_name(enum frame_answer answer);

@@ -34,6 +34,7 @@ struct pending {
 
 struct lock {
     struct lock *next;
+    uint64_t hash;             /* of the name */
     struct lock *next_pending; /* in the table's list, in the order of tickets */
     struct cluster *cluster;
     char name[FRAME_NAME_MAX + 1];
@@ -64,6 +65,7 @@ struct cluster {
     struct node *nodes;
     int node_count;
     struct lock *locks;
+    struct lock **by_name; /* the same, sorted */
     unsigned lock_count;
 };
 
@@ -206,10 +208,8 @@ static void heap_set(struct table *table, struct lock *lock, int64_t due)
 
 static size_t hash(const char *name)
 {
-    uint64_t value = UINT64_C(14695981039346656037);
+    uint64_t value = frame_hash(name);
 
-    for (; *name != '\0'; name++)
-        value = (value ^ (uint8_t)*name) * UINT64_C(1099511628211);
     return (size_t)(value ^ value >> 32);
 }
 
@@ -306,13 +306,27 @@ static int get_node(const struct table *table, struct cluster *cluster, const ch
     return node;
 }
 
+/* Where in by_name it is, or would be. */
+static size_t lock_place(const struct cluster *cluster, const char *name)
+{
+    size_t low = 0, high = cluster->lock_count;
+
+    while (low < high) {
+        size_t middle = (low + high) / 2;
+
+        if (strcmp(cluster->by_name[middle]->name, name) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 static struct lock *find_lock(const struct cluster *cluster, const char *name)
 {
-    struct lock *lock = cluster->locks;
+    size_t at = lock_place(cluster, name);
 
-    while (lock != NULL && strcmp(lock->name, name) != 0)
-        lock = lock->next;
-    return lock;
+    return at < cluster->lock_count && strcmp(cluster->by_name[at]->name, name) == 0 ? cluster->by_name[at] : NULL;
 }
 
 static bool held(const struct lock *lock, int64_t now)
@@ -323,8 +337,13 @@ static bool held(const struct lock *lock, int64_t now)
 static struct lock *add_lock(struct cluster *cluster, const char *name)
 {
     struct lock *lock = hf_calloc(1, sizeof(*lock));
+    size_t at = lock_place(cluster, name);
 
+    cluster->by_name = hf_realloc(cluster->by_name, cluster->lock_count + 1, sizeof(lock));
+    memmove(cluster->by_name + at + 1, cluster->by_name + at, (cluster->lock_count - at) * sizeof(lock));
+    cluster->by_name[at] = lock;
     strcpy(lock->name, name);
+    lock->hash = frame_hash(name);
     lock->cluster = cluster;
     lock->term = cluster->floor;
     lock->holder = lock->reserved = NOBODY;
@@ -379,11 +398,14 @@ static bool evict_lock(struct table *table, struct cluster *cluster, int64_t now
 {
     for (struct lock **at = &cluster->locks; *at != NULL; at = &(*at)->next) {
         struct lock *lock = *at;
+        size_t place;
 
         if (held(lock, now) || lock->waiting != 0 || lock->heap != 0)
             continue;
         *at = lock->next;
+        place = lock_place(cluster, lock->name);
         cluster->lock_count--;
+        memmove(cluster->by_name + place, cluster->by_name + place + 1, (cluster->lock_count - place) * sizeof(lock));
         raise_floor(table, cluster, lock->term, updates);
         free(lock);
         return true;
@@ -852,6 +874,36 @@ static void request(struct table *table, const struct table_event *event, const 
         answers_send(&answers);
 }
 
+static bool holds_now(const struct lock *lock, int node, int64_t now)
+{
+    return is_own(lock, node) && now < lock->expiry && !lock->pending.active;
+}
+
+/* If the sums differ, nothing is renewed and the node waits for nothing: it says each lock by itself next. */
+static void again(struct table *table, const struct table_event *event, const struct frame *frame,
+                  struct table_updates *updates)
+{
+    const struct conn *conn = &table->conns[event->conn];
+    struct frame reply = {.type = FRAME_SUM, .session = frame->session, .seq = frame->seq};
+    uint64_t bit = UINT64_C(1) << conn->node;
+
+    for (const struct lock *lock = conn->cluster->locks; lock != NULL; lock = lock->next) {
+        bool holds = holds_now(lock, conn->node, event->now);
+
+        if (holds || ((lock->waiting & bit) != 0 && held(lock, event->now)))
+            reply.sum += frame_summand(lock->hash, lock->term, holds);
+    }
+    if (HF_MUTANT(MUTANT_ANY_SUM))
+        reply.sum = frame->sum;
+    for (struct lock *lock = conn->cluster->locks; lock != NULL; lock = lock->next) {
+        if (reply.sum != frame->sum)
+            lock->waiting &= ~bit;
+        else if (holds_now(lock, conn->node, event->now))
+            grant(lock, event->now);
+    }
+    send_frame(updates, event->conn, &reply);
+}
+
 /* The cluster starts at this term.  It is written down when the waiting is over: at the latest, and in
  * the order of the file, before the first grant. */
 static void learn(struct table *table, struct cluster *cluster, uint64_t floor, int64_t now,
@@ -906,6 +958,8 @@ static void take_frame(struct table *table, const struct table_event *event, str
         request(table, event, &frame, updates);
     else if (frame.type == FRAME_TEACH)
         teach(table, event, &frame, updates);
+    else if (frame.type == FRAME_AGAIN)
+        again(table, event, &frame, updates);
     else if (frame.type == FRAME_REVOKE)
         revoke_boot(table, conn->cluster, &frame, event->now, updates);
     else
@@ -1050,7 +1104,7 @@ struct table *table_new(const struct table_config *config)
     if (table->config.max_hold_ms == 0)
         table->config.max_hold_ms = 60000;
     if (table->config.locks_per_cluster == 0)
-        table->config.locks_per_cluster = 256;
+        table->config.locks_per_cluster = 2048;
     if (table->config.nodes_per_cluster == 0 || table->config.nodes_per_cluster > NODES_MAX)
         table->config.nodes_per_cluster = NODES_MAX;
     rehash(table, 16);
@@ -1063,6 +1117,7 @@ static void free_cluster(struct cluster *cluster)
         next = lock->next;
         free(lock);
     }
+    free(cluster->by_name);
     free(cluster->nodes);
     free(cluster);
 }

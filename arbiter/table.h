@@ -29,7 +29,7 @@ struct table_config {
     int64_t now;                /* CLOCK_BOOTTIME, ns, at the start */
     uint32_t min_lease_ms;      /* shorter leases are refused; 0 means 50 */
     uint32_t max_hold_ms;       /* longest lease + drain; 0 means 60000 */
-    unsigned locks_per_cluster; /* 0 means 256 */
+    unsigned locks_per_cluster; /* 0 means 2048 */
     unsigned nodes_per_cluster; /* 0 means 64, the most there can be */
 };
 

@@ -32,7 +32,7 @@
 enum {
     GUARD_PROTOCOL_VERSION = 1,
     GUARD_FRAME_MAX = 8192, /* bytes of one frame */
-    GUARD_LOCKS_MAX = 256,  /* what a lock server allows a cluster */
+    GUARD_LOCKS_MAX = 2048, /* what a lock server allows a cluster */
     GUARD_SERVERS_MAX = LEASE_SERVERS_MAX,
     GUARD_TIMES_MAX = 64, /* locks in one TIMES frame */
 };

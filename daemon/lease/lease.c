@@ -6,7 +6,7 @@
 
 #include "daemon/lease/mutant.h"
 
-enum { SENT_RING = 256 }; /* frames to one server whose answers may still come */
+enum { SENT_RING = 256 }; /* frames to one server whose answers may still come, at least */
 enum { BUCKETS = 128 };   /* in which locks are found by name */
 
 #define NS_PER_MS INT64_C(1000000)
@@ -32,11 +32,17 @@ struct view {
     uint32_t min_seq; /* answers to what was asked before are ignored */
     int64_t free_at;  /* when it is (or was) free, as far as it said; NEVER if it did not */
     bool kept;        /* and it is kept for us: a planned handover */
+    bool held;        /* its last word was that another holds it */
+    uint32_t sum_seq;  /* of the last AGAIN that stood for this lock, */
+    uint64_t sum_term; /* and the term that it renews; 0: it waits */
     char holder[FRAME_NAME_MAX + 1];
 };
 
 struct lock {
-    struct lock *next, *same_bucket;
+    struct lock *same_bucket, *next_changed;
+    bool changed;  /* it is in that list */
+    size_t slot;   /* its place in lease.slots */
+    uint64_t hash; /* of the name */
     char name[FRAME_NAME_MAX + 1];
     enum lease_state state;
     bool wanted;
@@ -57,7 +63,13 @@ struct lock {
     int64_t urgent_before; /* nor, if one is urged, before this: not_before without the hold-down */
     int64_t backoff;       /* ns, for the next lost bid */
     int64_t hold_down;     /* ns, of the last loss */
-    struct view views[LEASE_SERVERS_MAX];
+    struct view views[];   /* one for each server */
+};
+
+/* A step reads these through, and looks only at the locks that are due. */
+struct slot {
+    int64_t due;
+    struct lock *lock;
 };
 
 struct server {
@@ -65,7 +77,10 @@ struct server {
     bool welcomed; /* in this session */
     uint64_t session;
     uint32_t seq; /* of the last frame sent; not reset by a new session; never 0 */
-    int64_t sent[SENT_RING];
+    int64_t *sent; /* by seq, modulo lease.ring */
+    uint32_t sum_seq; /* of the AGAIN that is not answered yet; 0: none */
+    uint64_t sum;
+    int64_t sum_sent;
     int64_t last_heard;
     int64_t next_beat;  /* something is sent by then */
     int64_t next_hello; /* until it is welcomed */
@@ -90,8 +105,11 @@ struct lease {
     int64_t open_until;   /* what an earlier process of this boot opened may be open until then */
     int64_t refreshed_at; /* when all servers were asked for their terms */
     struct server servers[LEASE_SERVERS_MAX];
-    struct lock *locks, *buckets[BUCKETS];
-    size_t lock_count;
+    uint32_t ring;   /* a power of 2 */
+    int64_t next_sum; /* the next round */
+    struct slot *slots;
+    size_t lock_count, slot_capacity;
+    struct lock *buckets[BUCKETS], *changed;
     struct frame_item items[FRAME_ITEMS_MAX];
 };
 
@@ -158,13 +176,25 @@ static uint64_t next_random(struct lease *lease)
     return z ^ z >> 31;
 }
 
+/* Something has happened to it: it is settled in this step. */
+static void touch(const struct step *step, const struct lock *lock)
+{
+    step->lease->slots[lock->slot].due = step->now;
+}
+
+static void touch_all(const struct step *step)
+{
+    for (size_t i = 0; i < step->lease->lock_count; i++)
+        step->lease->slots[i].due = step->now;
+}
+
 /* --- asking --- */
 
 static uint32_t next_seq(const struct step *step, struct server *server)
 {
     if (++server->seq == 0)
         server->seq = 1;
-    server->sent[server->seq % SENT_RING] = step->now;
+    server->sent[server->seq % step->lease->ring] = step->now;
     return server->seq;
 }
 
@@ -292,6 +322,8 @@ static void release_all(const struct step *step, struct lock *lock, bool say, co
         if (view->renewable || view->bid == BID_GRANTED)
             view->free_at = step->now;
         view->until = 0;
+        view->held = false;
+        view->sum_seq = 0;
         view->renewable = false;
         view->bid = BID_NONE;
         if (HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE))
@@ -424,8 +456,12 @@ static void ask_all(const struct step *step, struct lock *lock)
     if (step->now < lock->next_ask)
         return;
     lock->next_ask = next_round(step);
-    for (unsigned i = 0; i < step->lease->config.servers; i++)
-        ask_at(step, lock, i);
+    for (unsigned i = 0; i < step->lease->config.servers; i++) {
+        const struct server *server = &step->lease->servers[i];
+
+        if (server->sum_seq == 0 || server->sum_seq != lock->views[i].sum_seq || server->sum_sent != step->now)
+            ask_at(step, lock, i);
+    }
 }
 
 /* Whether the servers that granted, or may still, are enough. */
@@ -455,7 +491,7 @@ static int64_t bid_time(const struct lease *lease, const struct lock *lock)
 {
     int64_t free = majority_free(lease, lock), not_before = lock->not_before, left;
 
-    if (free == NEVER)
+    if (free == NEVER || lock->rank == LEASE_RANK_WATCH)
         return NEVER;
     if (!kept_for_us(lease, lock))
         free += lock->rank * (lease->renew / 8);
@@ -528,15 +564,44 @@ static void settle(const struct step *step, struct lock *lock)
     }
 }
 
+static int64_t earlier(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static int64_t lock_due(const struct lease *lease, const struct lock *lock)
+{
+    if (lock->state == LEASE_IDLE)
+        return NEVER;
+    if (lock->state == LEASE_BIDDING)
+        return lock->bid_until;
+    return earlier(lock->next_ask, lock->state == LEASE_WAITING ? bid_time(lease, lock) : lock->deadline);
+}
+
+static void settle_due(const struct step *step)
+{
+    struct lease *lease = step->lease;
+
+    for (size_t i = lease->lock_count; i-- > 0;) {
+        struct lock *lock = lease->slots[i].lock;
+
+        if (step->now < lease->slots[i].due)
+            continue;
+        settle(step, lock);
+        lease->slots[i].due = lock_due(lease, lock);
+        if (lock->changed)
+            continue;
+        lock->changed = true;
+        lock->next_changed = lease->changed;
+        lease->changed = lock;
+    }
+}
+
 /* --- answers --- */
 
 static unsigned bucket_of(const char *name)
 {
-    unsigned hash = 0;
-
-    while (*name != '\0')
-        hash = hash * 31 + (unsigned char)*name++;
-    return hash % BUCKETS;
+    return frame_hash(name) % BUCKETS;
 }
 
 static struct lock *find_lock(const struct lease *lease, const char *name)
@@ -591,6 +656,7 @@ static void take_free(const struct step *step, struct view *view, const struct f
     if (unasked || view->free_at > step->now)
         view->free_at = step->now;
     view->kept = item->node[0] != '\0';
+    view->held = false;
 }
 
 static void take_item(const struct step *step, unsigned index, uint32_t seq, int64_t sent,
@@ -603,6 +669,7 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
 
     if (lock == NULL)
         return;
+    touch(step, lock);
     view = &lock->views[index];
     if (item->term > view->seen)
         view->seen = item->term;
@@ -614,6 +681,7 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
     if ((int32_t)(seq - view->min_seq) < 0)
         return;
     view->min_seq = seq;
+    view->held = item->op == FRAME_HELD;
     own = lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING || lock->state == LEASE_BIDDING;
     own = own || HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE);
     switch ((enum frame_answer)item->op) {
@@ -646,6 +714,78 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
         break;
     }
     strcpy(view->holder, item->op == FRAME_FREE ? "" : item->node);
+}
+
+/* --- many locks in one frame --- */
+
+/* Stands for the RENEW and WAIT of each lock that the server has as we think. */
+static void send_sum(const struct step *step, unsigned index)
+{
+    struct server *server = &step->lease->servers[index];
+    struct frame frame = {.type = FRAME_AGAIN, .session = server->session};
+    uint8_t bytes[FRAME_MAX];
+
+    flush(step, index);
+    frame.seq = server->sum_seq = next_seq(step, server);
+    for (size_t i = 0; i < step->lease->lock_count; i++) {
+        struct lock *lock = step->lease->slots[i].lock;
+        struct view *view = &lock->views[index];
+        bool holds = view->renewable && (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING);
+
+        view->sum_seq = holds || (view->held && lock->state == LEASE_WAITING) ? frame.seq : 0;
+        view->sum_term = holds ? view->term : 0;
+        if (view->sum_seq != 0)
+            frame.sum += frame_summand(lock->hash, holds ? view->term : view->seen, holds);
+    }
+    server->sum = frame.sum;
+    server->sum_sent = step->now;
+    send_bytes(step, index, bytes, frame_encode(&frame, bytes));
+}
+
+/* A server that has not answered the last one is asked lock by lock. */
+static void send_sums(const struct step *step)
+{
+    struct lease *lease = step->lease;
+
+    if (lease->config.sum_from == 0 || lease->lock_count < lease->config.sum_from || step->now < lease->next_sum)
+        return;
+    lease->next_sum = next_round(step);
+    for (unsigned i = 0; i < lease->config.servers; i++) {
+        const struct server *server = &lease->servers[i];
+
+        if (server->welcomed && frame_is_extended(server->incarnation) &&
+            (server->sum_seq == 0 || step->now - server->sum_sent > lease->config.lease_ms * NS_PER_MS))
+            send_sum(step, i);
+    }
+}
+
+static void take_sum(const struct step *step, unsigned index, const struct frame *frame)
+{
+    struct lease *lease = step->lease;
+    struct server *server = &lease->servers[index];
+    struct frame_item renewed = {.lease_ms = lease->config.lease_ms};
+
+    if (frame->seq == 0 || frame->seq != server->sum_seq)
+        return;
+    server->sum_seq = 0;
+    touch_all(step);
+    for (size_t i = 0; i < lease->lock_count; i++) {
+        struct lock *lock = lease->slots[i].lock;
+        struct view *view = &lock->views[index];
+
+        if (frame->sum != server->sum) {
+            ask_at(step, lock, index);
+            continue;
+        }
+        if (view->sum_seq != frame->seq || (int32_t)(frame->seq - view->min_seq) < 0)
+            continue;
+        view->min_seq = frame->seq;
+        renewed.term = view->sum_term;
+        if (view->sum_term != 0 && view->sum_term == view->term)
+            take_grant(step, view, &renewed, server->sum_sent);
+        else if (view->held) /* the server says when it is free */
+            view->free_at = step->now + lease->config.lease_ms * NS_PER_MS;
+    }
 }
 
 /* --- teaching a server that lost its record --- */
@@ -728,6 +868,7 @@ static void take_welcome(const struct step *step, unsigned index, const struct f
     if (first || sent > server->welcome_sent)
         server->welcome_sent = sent;
     server->welcomed = true;
+    touch_all(step);
     server->known = frame->known;
     server->granted = frame->granted;
     server->incarnation = frame->incarnation;
@@ -754,16 +895,19 @@ static void take_frame(const struct step *step, const struct lease_event *event)
     if (!well_formed || (frame.type == FRAME_GOODBYE && server->up)) {
         add_update(step, LEASE_RECONNECT)->server = event->server;
         server->up = server->welcomed = false;
+        touch_all(step);
         return;
     }
     if (!server->up || frame.session != server->session)
         return;
-    if (frame.seq != 0 && server->seq - frame.seq >= SENT_RING)
+    if (frame.seq != 0 && server->seq - frame.seq >= lease->ring)
         return; /* never asked, or so long ago that nothing can be made of the answer; 0 is a hint, unasked */
-    sent = frame.seq == 0 ? step->now : server->sent[frame.seq % SENT_RING];
+    sent = frame.seq == 0 ? step->now : server->sent[frame.seq % lease->ring];
     server->last_heard = step->now;
     if (frame.type == FRAME_WELCOME)
         take_welcome(step, event->server, &frame, sent);
+    if (frame.type == FRAME_SUM)
+        take_sum(step, event->server, &frame);
     for (unsigned i = 0; frame.type == FRAME_REPLY && i < frame.items; i++)
         take_item(step, event->server, frame.seq, sent, &lease->items[i]);
 }
@@ -775,7 +919,12 @@ static void link_down(const struct step *step, unsigned index)
     struct server *server = &step->lease->servers[index];
 
     server->up = server->welcomed = false;
-    for (struct lock *lock = step->lease->locks; lock != NULL; lock = lock->next) {
+    server->sum_seq = 0;
+    touch_all(step);
+    for (size_t i = 0; i < step->lease->lock_count; i++) {
+        struct lock *lock = step->lease->slots[i].lock;
+
+        lock->views[index].held = false;
         lock->views[index].free_at = NEVER;
         if (lock->views[index].bid == BID_ASKED)
             lock->views[index].bid = BID_DENIED;
@@ -794,8 +943,8 @@ static void link_up(const struct step *step, unsigned index)
     server->up = true;
     server->last_heard = step->now;
     send_hello(step, index);
-    for (struct lock *lock = lease->locks; lock != NULL; lock = lock->next)
-        ask_at(step, lock, index);
+    for (size_t i = lease->lock_count; i-- > 0;)
+        ask_at(step, lease->slots[i].lock, index);
 }
 
 /* Heartbeats, and servers that have fallen silent. */
@@ -847,6 +996,21 @@ static void refresh(const struct step *step)
 
 /* --- wishes --- */
 
+/* Each lock may have frames of its own under way.  What the smaller ring had forgotten was sent at the time 0. */
+static void resize_rings(struct lease *lease, uint32_t ring)
+{
+    for (unsigned i = 0; i < lease->config.servers; i++) {
+        struct server *server = &lease->servers[i];
+        int64_t *sent = hf_calloc(ring, sizeof(*sent));
+
+        for (uint32_t age = 0; age < lease->ring; age++)
+            sent[(server->seq - age) % ring] = server->sent[(server->seq - age) % lease->ring];
+        free(server->sent);
+        server->sent = sent;
+    }
+    lease->ring = ring;
+}
+
 static struct lock *get_lock(struct lease *lease, const char *name)
 {
     struct lock *lock = find_lock(lease, name);
@@ -854,16 +1018,19 @@ static struct lock *get_lock(struct lease *lease, const char *name)
     if (lock != NULL)
         return lock;
     assert(frame_name_ok(name));
-    lock = hf_calloc(1, sizeof(*lock));
+    lock = hf_calloc(1, sizeof(*lock) + lease->config.servers * sizeof(*lock->views));
+    lock->hash = frame_hash(name);
     strcpy(lock->name, name);
     lock->drain_ms = lock->next_drain_ms = lease->config.drain_ms;
-    for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++)
+    for (unsigned i = 0; i < lease->config.servers; i++)
         lock->views[i].free_at = NEVER;
-    lock->next = lease->locks;
-    lease->locks = lock;
     lock->same_bucket = lease->buckets[bucket_of(name)];
     lease->buckets[bucket_of(name)] = lock;
-    lease->lock_count++;
+    lock->slot = lease->lock_count++;
+    hf_grow(&lease->slots, &lease->slot_capacity, lease->lock_count, sizeof(*lease->slots));
+    lease->slots[lock->slot] = (struct slot){.due = NEVER, .lock = lock};
+    if (lease->ring < 4 * lease->lock_count)
+        resize_rings(lease, 2 * lease->ring);
     return lock;
 }
 
@@ -871,16 +1038,21 @@ static void want(const struct step *step, const struct lease_event *event)
 {
     struct lock *lock = get_lock(step->lease, event->lock);
 
+    touch(step, lock);
     lock->wanted = true;
     lock->rank = event->rank;
     lock->next_drain_ms =
         event->drain_ms == LEASE_DRAIN_DEFAULT ? step->lease->config.drain_ms : event->drain_ms;
+    if (lock->state == LEASE_BIDDING && lock->rank == LEASE_RANK_WATCH)
+        give_back(step, lock);
     if (lock->state != LEASE_IDLE)
         return;
     lock->state = LEASE_WAITING;
     lock->next_ask = step->now;
-    for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++)
+    for (unsigned i = 0; i < step->lease->config.servers; i++) {
         lock->views[i].min_seq = step->lease->servers[i].seq + 1;
+        lock->views[i].held = false;
+    }
 }
 
 /* Closes the gate first; RELEASE comes when that is certain. */
@@ -938,6 +1110,7 @@ static void take_wish(const struct step *step, const struct lease_event *event)
     lock = find_lock(step->lease, event->lock);
     if (lock == NULL)
         return;
+    touch(step, lock);
     if (event->type == LEASE_UNWANT)
         unwant(step, lock);
     else if (event->type == LEASE_HANDOVER && lock->state == LEASE_OWNING)
@@ -974,6 +1147,7 @@ struct lease *lease_new(const struct lease_config *config)
     lease->random = config->seed;
     for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++)
         lease->servers[i].seq = FIRST_SEQ;
+    resize_rings(lease, SENT_RING);
     lease->open_until = config->open_until != 0
                             ? config->open_until
                             : config->now + (config->lease_ms + (int64_t)config->drain_ms) * NS_PER_MS;
@@ -984,10 +1158,11 @@ void lease_free(struct lease *lease)
 {
     if (lease == NULL)
         return;
-    for (struct lock *lock = lease->locks, *next; lock != NULL; lock = next) {
-        next = lock->next;
-        free(lock);
-    }
+    for (size_t i = 0; i < lease->lock_count; i++)
+        free(lease->slots[i].lock);
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        free(lease->servers[i].sent);
+    free(lease->slots);
     free(lease);
 }
 
@@ -1032,17 +1207,12 @@ void lease_step(struct lease *lease, const struct lease_event *event, struct lea
         revoke_boot(&step, event);
         break;
     }
-    for (struct lock *lock = lease->locks; lock != NULL; lock = lock->next)
-        settle(&step, lock);
+    send_sums(&step);
+    settle_due(&step);
     refresh(&step);
     beat(&step);
     for (unsigned i = 0; i < lease->config.servers; i++)
         flush(&step, i);
-}
-
-static int64_t earlier(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
 }
 
 int64_t lease_deadline(const struct lease *lease)
@@ -1059,20 +1229,26 @@ int64_t lease_deadline(const struct lease *lease)
             deadline = earlier(deadline, server->next_hello);
         deadline = earlier(deadline, server->last_heard + lease->config.lease_ms * NS_PER_MS + 1);
     }
-    for (const struct lock *lock = lease->locks; lock != NULL; lock = lock->next) {
-        if (lock->state == LEASE_WAITING)
-            deadline = earlier(deadline, earlier(lock->next_ask, bid_time(lease, lock)));
-        else if (lock->state == LEASE_BIDDING)
-            deadline = earlier(deadline, lock->bid_until);
-        else if (lock->state != LEASE_IDLE)
-            deadline = earlier(deadline, earlier(lock->next_ask, lock->deadline));
-    }
+    for (size_t i = 0; i < lease->lock_count; i++)
+        deadline = earlier(deadline, lease->slots[i].due);
     return deadline;
+}
+
+const char *lease_take_changed(struct lease *lease)
+{
+    struct lock *lock = lease->changed;
+
+    if (lock == NULL)
+        return NULL;
+    lease->changed = lock->next_changed;
+    lock->changed = false;
+    return lock->name;
 }
 
 bool lease_lock_status(const struct lease *lease, const char *name, struct lease_lock_status *status)
 {
     const struct lock *lock = find_lock(lease, name);
+    unsigned held = 0;
 
     *status = (struct lease_lock_status){.holder = ""};
     if (lock == NULL)
@@ -1084,6 +1260,9 @@ bool lease_lock_status(const struct lease *lease, const char *name, struct lease
         return true;
     }
     status->not_before = lock->not_before;
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        held += lock->views[i].held;
+    status->taken = lock->state == LEASE_WAITING && held >= lease->majority;
     for (unsigned i = 0; i < lease->config.servers; i++)
         if (lease->servers[i].welcomed && lock->views[i].holder[0] != '\0')
             status->holder = lock->views[i].holder;

@@ -21,12 +21,16 @@ enum { LEASE_SERVERS_MAX = 9 };
 /* A drain of WANT: the configuration's. 0 is none: all that the lock covers closes with its gate. */
 #define LEASE_DRAIN_DEFAULT UINT32_MAX
 
+/* A rank of WANT: the node only learns who holds the lock, and does not bid. */
+#define LEASE_RANK_WATCH UINT32_MAX
+
 struct lease_config {
     unsigned servers;               /* an odd number, at most LEASE_SERVERS_MAX */
     uint32_t lease_ms;              /* L: what the servers hold */
     uint32_t drain_ms;              /* D: what they add for that which the gate does not cover */
     uint8_t boot[FRAME_BOOT_BYTES]; /* this boot of this node */
     uint64_t seed;                  /* for the random backoff */
+    size_t sum_from;                /* so many locks and more are renewed by their sum (AGAIN); 0: never */
     uint64_t floor;                 /* the highest term known from elsewhere; 0 if none */
     int64_t now;                    /* CLOCK_BOOTTIME, ns */
     /* Until when something may be open (or draining) that an earlier process of this boot opened: the
@@ -132,6 +136,7 @@ struct lease_lock_status {
     uint64_t token;         /* OWNING, CLOSING */
     int64_t majority_until; /* CLOCK_BOOTTIME, ns; OWNING, CLOSING */
     int64_t not_before;     /* no bid before this: backoff or hold-down */
+    bool taken;             /* a majority has said that another holds it */
     const char *holder;     /* who else holds it as far as the servers said; "" if nobody or unknown */
 };
 
@@ -144,6 +149,8 @@ struct lease_server_status {
         refusal; /* the last refusal that is not about who holds: NOT_READY, DISK, LIMIT; or 0 */
 };
 
+/* Takes the name of a lock whose status may have changed since it was taken last; NULL if there is none. */
+const char *lease_take_changed(struct lease *lease);
 /* False if the lock was never wanted. */
 bool lease_lock_status(const struct lease *lease, const char *lock, struct lease_lock_status *status);
 void lease_server_status(const struct lease *lease, unsigned server, struct lease_server_status *status);

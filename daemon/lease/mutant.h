@@ -25,6 +25,7 @@ enum hf_mutant {
     MUTANT_RENEW_AFTER_FAILURE, /* server: and after its write failed, though it may be there all the same */
     MUTANT_REVOKE_ANY_BOOT,     /* server: REVOKE does not look at the boot */
     MUTANT_REVOKE_AT_ONCE,      /* server: REVOKE leaves no time to object */
+    MUTANT_ANY_SUM,             /* server: agrees to any sum of AGAIN */
     /* Of the copies of the configuration. */
     MUTANT_COPY_OLD_WRITER,    /* server: who opened a copy before writes on */
     MUTANT_COPY_ANY_OPENING,   /* server: takes an opening with a lower number than the last */

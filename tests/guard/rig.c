@@ -375,7 +375,7 @@ struct rig *rig_new(void)
                                             .gate.kernel = true};
     rig->eth[0] = (struct guard_interface){"eth0", 2, true, true, own, HF_ARRAY_LENGTH(own)};
     rig->eth[1] = (struct guard_interface){"eth1", 3, true, true, own, HF_ARRAY_LENGTH(own)};
-    rig->table = table_new(&(struct table_config){.incarnation = 1, .now = rig->now});
+    rig->table = table_new(&(struct table_config){.incarnation = frame_extended_incarnation(0), .now = rig->now});
     rig->rival = lease_new(&rig->settings.lease);
     step_table(rig, (struct table_event){.type = TABLE_TEACH, .term = 6, .fresh = true});
     step_rival(rig, (struct lease_event){.type = LEASE_LINK_UP});

@@ -130,6 +130,7 @@ static const char *const mutant_names[MUTANTS] = {
         "a late renewal after another's grant failed, and is on the disk all the same",
     [MUTANT_REVOKE_ANY_BOOT] = "REVOKE without the boot",
     [MUTANT_REVOKE_AT_ONCE] = "REVOKE leaves no time to object",
+    [MUTANT_ANY_SUM] = "AGAIN with any sum",
     [MUTANT_COPY_OLD_WRITER] = "who opened a copy before writes on",
     [MUTANT_COPY_ANY_OPENING] = "an opening with a lower number than the last",
     [MUTANT_COPY_ONE_READ] = "what one server has of the configuration is all there is",

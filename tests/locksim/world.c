@@ -464,6 +464,7 @@ static void start_node(struct world *w, int index)
         copying_node_starts(w->copying, index);
     if (node->lease != NULL || !w->hosts[node->host].up)
         return;
+    config.sum_from = config.seed % 2;
     memcpy(config.boot, node->boot, sizeof(config.boot));
     node->life = ++w->lives;
     node->lease = lease_new(&config);
