@@ -709,6 +709,8 @@ static struct operation *make_call(struct node *node, const struct operation *as
     if (agent->secure_list != NULL || (!agent->known && strcmp(call->class, "ocf") == 0))
         operation_add_param(call, RUNNER_PRIVATE_PARAM,
                             agent->known ? agent->secure_list : RUNNER_PRIVATE_UNKNOWN);
+    if (vip_is_backstop(call))
+        operation_add_param(call, RUNNER_BACKSTOP_PARAM, "true");
     if (leases_token(node, call->resource, &token)) {
         snprintf(text, sizeof(text), "%" PRIu64, token);
         operation_add_param(call, LEASE_TOKEN_PARAM, text);

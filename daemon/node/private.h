@@ -684,6 +684,8 @@ bool vip_guard_awaited(const struct node *node);
 /* What corosync says of quorum, to the guard. */
 void vip_quorum(struct node *node);
 void vip_hint(struct node *node, const char *name, bool fenced);
+/* A VIP's monitor that finds nothing which the guard does not tell by itself. */
+bool vip_is_backstop(const struct operation *call);
 /* Adopts what the guard did by itself into a status that is being written anew. */
 void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* An operation was recorded. */

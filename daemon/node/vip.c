@@ -53,6 +53,7 @@ struct vip {
     int64_t settle_at;   /* ms */
     int priority;        /* as the coordinator said; -1: it has not */
     int rank;
+    int track_weight;
     uint64_t contested; /* the guard's counter */
     int64_t contested_until;
     char *line;                   /* what status shows of it, as the guard says */
@@ -86,6 +87,12 @@ bool vip_is(const char *class, const char *provider, const char *type)
 {
     return strcmp(class, "ocf") == 0 && provider != NULL && strcmp(provider, "holdfast") == 0 &&
            strcmp(type, "VIP") == 0;
+}
+
+bool vip_is_backstop(const struct operation *call)
+{
+    return call->interval_ms > 0 && vip_is(call->class, call->provider, call->type) &&
+           operation_param(call, "track_script") == NULL && operation_param(call, "track_attribute") == NULL;
 }
 
 static struct vip *find(const struct node *node, const char *resource)
@@ -340,6 +347,13 @@ static void order_priority(struct node *node, const struct vip *vip)
     effect->interval_ms = (uint32_t)vip->rank;
 }
 
+/* The runner may have put its monitor off. */
+static void hurry_backstop(struct node *node, const struct vip *vip)
+{
+    if (node->vips->n > RUNNER_BACKSTOPS_FEW && node->executor.attached)
+        node_effect_add(node, NODE_HURRY)->resource = hf_strdup(vip->resource);
+}
+
 static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
                        bool again)
 {
@@ -350,6 +364,10 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         return; /* of a lock that was lost since */
     if (!master || !vip->promoted || state->became_master != vip->promotions)
         vip->own_term = 0;
+    if (was_there && (vip->track_weight != state->track_weight ||
+                      (vip->unfit == NULL && (state->poor || state->state == VRRP_FAULT))))
+        hurry_backstop(node, vip);
+    vip->track_weight = state->track_weight;
     vip->promotions = state->became_master;
     take_contested(vip, state, node->now);
     vip->there = true;
@@ -393,6 +411,8 @@ void vip_guard_news(struct node *node, const struct node_event *event)
 
         if (is_listed(list, count, vip->resource))
             continue;
+        if (vip->there)
+            hurry_backstop(node, vip);
         vip->there = vip->promoted = false;
         free(vip->line);
         free(vip->unfit);
@@ -801,6 +821,14 @@ static char *own_attributes(const struct node *node)
     return hf_buf_take(&text);
 }
 
+static bool may_track_attributes(const struct node *node, const struct vip *vip)
+{
+    const struct operation *start = started_with(node, vip->resource);
+
+    return node->vips->n <= RUNNER_BACKSTOPS_FEW || start == NULL ||
+           operation_param(start, "track_attribute") != NULL || operation_param(start, "track_script") != NULL;
+}
+
 /* The agents look at once, and not at their next monitor's time. */
 static void attributes_changed(struct node *node)
 {
@@ -812,7 +840,7 @@ static void attributes_changed(struct node *node)
     vips->attributes = now = own_attributes(node);
     if (before != NULL && strcmp(before, now) != 0)
         for (size_t i = 0; i < vips->n; i++)
-            if (vips->list[i].there)
+            if (vips->list[i].there && may_track_attributes(node, &vips->list[i]))
                 node_effect_add(node, NODE_HURRY)->resource = hf_strdup(vips->list[i].resource);
     free(before);
 }

@@ -18,6 +18,7 @@ struct job {
     enum job_state state;
     bool late, cancelled, silent; /* why it is STOPPING; silent: nobody wants to hear of it */
     bool hurried;                 /* recurring, and it ran when it was to: once more, at once */
+    bool backstop;                /* it has RUNNER_BACKSTOP_PARAM, and its last run found nothing wrong */
     int64_t due;                  /* SLEEPING: turn; RUNNING: timeout; STOPPING: SIGKILL */
     int64_t asked_at, started_at; /* ms */
     int64_t wall_start;           /* s */
@@ -600,6 +601,18 @@ static bool worth_reporting(struct job *job, const struct operation_result *resu
     return news;
 }
 
+/* Many backstops share their turns, so that what they cost does not grow with their number. */
+static int64_t backstop_delay(const struct runner_queue *queue, const struct job *job)
+{
+    enum { SHARE_MS = 10000 };
+    uint64_t count = 1, scattered = job->run * UINT64_C(0x9e3779b97f4a7c15) >> 32;
+
+    for (size_t i = 0; job->backstop && i < queue->resource_count; i++)
+        for (size_t k = 0; k < queue->resources[i]->job_count; k++)
+            count += queue->resources[i]->jobs[k]->backstop;
+    return count <= RUNNER_BACKSTOPS_FEW ? 0 : (int64_t)(scattered % (count * SHARE_MS));
+}
+
 /* After a run: the next turn of a recurring operation, or its successor's, or its end. */
 static void after_run(struct runner_queue *queue, struct resource *resource, struct job *job, int64_t now)
 {
@@ -612,7 +625,9 @@ static void after_run(struct runner_queue *queue, struct resource *resource, str
     }
     job->late = false;
     job->state = SLEEPING;
-    job->due = job->hurried ? now : now + job->call.interval_ms;
+    job->backstop = operation_param(&job->call, RUNNER_BACKSTOP_PARAM) != NULL && job->last_status == RUNNER_DONE &&
+                    job->last_rc == job->call.target_rc && (job->last_reason == NULL || *job->last_reason == '\0');
+    job->due = job->hurried ? now : now + job->call.interval_ms + backstop_delay(queue, job);
     job->hurried = false;
     if (job->successor.call_id != 0) {
         operation_clear(&job->call);
