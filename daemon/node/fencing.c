@@ -609,8 +609,9 @@ static void put_record(struct node *node, const struct fence_record *record)
     if (record->outcome == FENCE_PENDING)
         return;
     known = find_record(node, record->id); /* the list may have been moved */
-    /* A device that unfences cuts storage off, and leaves the machine running. */
+    /* A device that unfences cuts storage off, and a watchdog spares a node that has stopped its resources. */
     if (record->outcome == FENCE_SUCCESS && record->action != FENCE_ON &&
+        strcmp(or_empty(record->device), FENCE_WATCHDOG) != 0 &&
         !fencing_unfences(node->fencing, record->target))
         quorum_revoke(node, record->target, &known->boot);
     free(known->id);
