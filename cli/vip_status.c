@@ -169,7 +169,7 @@ static void write_owner(struct hf_writer *writer, const xmlNode *primitive, cons
     hf_write_line(writer, "  * %s (%s%s%s): %s", id, ip == NULL ? "" : ip, netmask != NULL ? "/" : "",
                   netmask != NULL ? netmask : "", owners.length > 0 ? hf_buf_text(&owners) : "nowhere");
     if (count > 0)
-        hf_write_line(writer, "    * VRID %s, %s%s", list[0].vrid,
+        hf_write_line(writer, "    * VRID %s, %s%s", strcmp(list[0].vrid, "0") == 0 ? "none" : list[0].vrid,
                       strcmp(right, "none") == 0 ? "lock=none: a foreign router may own it, too" : "right: ",
                       strcmp(right, "none") == 0 ? "" : right);
     if (longest > 0)

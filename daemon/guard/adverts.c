@@ -49,7 +49,7 @@ static bool adverts_shares_address(const struct family *family, const struct vrr
 
 static bool adverts_may_change_vrid(const struct vip *vip)
 {
-    return vip->config.vrid == 0 && !(vip->config.flags & VIP_VMAC);
+    return vip->config.vrid == 0 && !(vip->config.flags & VIP_VMAC) && !vip_is_silent(vip);
 }
 
 /* A stranger has the VIP's VRID.  True if the VIP has moved on. */
@@ -143,7 +143,7 @@ void adverts_receive(struct guard *guard, const char *interface, const struct vr
     enum { VRID_BYTE = 1 }; /* in every version, so that a malformed advert is counted for its VIP */
     struct arrival arrival = {.interface = interface, .packet = packet};
 
-    if (packet->length <= VRID_BYTE)
+    if (packet->length <= VRID_BYTE || packet->bytes[VRID_BYTE] == 0)
         return;
     arrival.well_formed = vrrp_decode(packet, &arrival.advert) == VRRP_ACCEPTED;
     for (struct vip *vip = guard->by_vrid[packet->bytes[VRID_BYTE]], *next; vip != NULL; vip = next) {

@@ -2,7 +2,7 @@
  * each is due.  By these an event of one VIP costs no walk over all. */
 #include "daemon/guard/private.h"
 
-void agenda_touch(struct guard *guard, struct group *group)
+static void agenda_list(struct guard *guard, struct group *group)
 {
     for (int list = 0; list < AGENDA_LISTS; list++) {
         if (group->listed[list])
@@ -11,6 +11,18 @@ void agenda_touch(struct guard *guard, struct group *group)
         group->next[list] = guard->agenda[list];
         guard->agenda[list] = group;
     }
+}
+
+void agenda_touch(struct guard *guard, struct group *group)
+{
+    group->all_touched = true;
+    agenda_list(guard, group);
+}
+
+void agenda_touch_vip(struct guard *guard, struct vip *vip)
+{
+    vip->touched = true;
+    agenda_list(guard, vip->group);
 }
 
 struct group *agenda_take(struct guard *guard, enum agenda_list list)
@@ -61,7 +73,6 @@ struct group *agenda_take_due(struct guard *guard)
         return NULL;
     group = guard->timers[0];
     agenda_schedule(guard, group, NEVER);
-    agenda_touch(guard, group);
     return group;
 }
 

@@ -62,7 +62,9 @@ static void agents_promote(struct guard *guard, struct vip *vip, const struct gu
     if (event->network != NULL)
         health_look(guard, vip, event->network);
     health_check(guard, vip);
-    if (family_all_master(vip))
+    if (family_all_master(vip) && guard->vips.count > VIPS_FEW)
+        family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_REFRESH});
+    else if (family_all_master(vip))
         family_step(guard, vip->group, NULL, (struct vrrp_event){.type = VRRP_REFRESH});
     else
         locks_urge(guard, vip->group->lock);

@@ -30,7 +30,7 @@ static struct vrrp_config family_config(const struct vip_config *vip, enum vrrp_
     };
 
     memcpy(config.auth, vip->password, strnlen(vip->password, sizeof(config.auth)));
-    for (unsigned i = 0; i < vip->address_count; i++)
+    for (unsigned i = 0; i < vip_named_count(vip); i++)
         if (guard_address_family(&vip->addresses[i].address) == which)
             config.addresses[config.count++] = guard_address_to_vrrp(&vip->addresses[i].address);
     for (unsigned i = 0; i < vip->peer_count; i++)
@@ -50,6 +50,7 @@ void family_init_all(const struct guard *guard, struct vip *vip, enum vrrp_right
         if (config.count == 0)
             continue;
         config.vrid = vip->state.vrid;
+        config.silent = vip_is_silent(vip);
         config.right = right;
         config.right_lost_within_us = guard->right.notice_ms * 1000;
         vrrp_init(&family->vrrp, &config);
@@ -165,24 +166,28 @@ void family_resign_if_shut(struct guard *guard, struct vip *vip)
         if (!family->resigning || !gates_vip_is_shut(vip))
             continue;
         family->resigning = false;
-        family_advertise(guard, family, 0);
+        if (!vip_is_silent(vip))
+            family_advertise(guard, family, 0);
     }
 }
 
-static void family_announce(struct guard *guard, const struct family *family, unsigned times)
+static void family_announce(struct guard *guard, const struct family *family,
+                            const struct vrrp_update *decision)
 {
     const struct vip *vip = family->vip;
 
     for (unsigned i = 0; i < vip->config.address_count; i++) {
-        const struct address *address = vip->addresses[i];
+        struct address *address = vip->addresses[i];
         struct guard_update *update;
 
         if (address->gate != GATE_OPEN ||
             guard_address_family(&address->state.address) != family->vrrp.config.family)
             continue;
+        if (decision->refresh && !gates_has_turn(guard, &address->refresh_turn))
+            continue;
         update = update_add(guard, GUARD_DO_ANNOUNCE, UPDATE_SIZE(gate));
         update->gate.address = address->state.address;
-        update->gate.times = times;
+        update->gate.times = decision->announce;
     }
 }
 
@@ -205,6 +210,8 @@ static void family_explain(struct guard *guard, const struct family *family, enu
     struct vip *vip = family->vip;
 
     COPY_TEXT(vip->state.reason, vrrp_reason_text(reason));
+    if (vip_is_silent(vip))
+        return; /* the log has its lock */
     update_log(guard, LOG_NOTICE, "VIP %s (VRID %u, IPv%d): %s: %s", vip->config.id, vip->state.vrid,
                (int)family->vrrp.config.family, vrrp_state_text(family->vrrp.state), vip->state.reason);
 }
@@ -226,7 +233,7 @@ static void family_follow(struct guard *guard, struct family *family, const stru
             family_advertise(guard, family, decision->advert_priority);
     }
     if (decision->announce > 0)
-        family_announce(guard, family, decision->announce);
+        family_announce(guard, family, decision);
     if (decision->bid)
         locks_urge(guard, group->lock);
     if ((moved || family->vrrp.state == VRRP_FAULT) && decision->reason != VRRP_WHY_NONE)
@@ -254,8 +261,8 @@ static struct vrrp_group family_members(struct guard *guard, struct group *group
     return sync;
 }
 
-void family_step(struct guard *guard, struct group *group, const struct family *family,
-                 struct vrrp_event event)
+static void family_step_together(struct guard *guard, struct group *group, const struct family *family,
+                                 struct vrrp_event event)
 {
     struct vrrp_group sync = family_members(guard, group);
     size_t member = family == NULL ? VRRP_GROUP_ALL : 0;
@@ -274,6 +281,35 @@ void family_step(struct guard *guard, struct group *group, const struct family *
     agenda_touch(guard, group);
 }
 
+/* Under a lock most events cannot move the group, and need no walk over its VIPs. */
+static bool family_is_own_affair(const struct family *family, const struct vrrp_event *event)
+{
+    const struct vrrp_router *vrrp = &family->vrrp;
+
+    if (vrrp->config.right != VRRP_RIGHT_LOCK || vrrp->state == VRRP_INITIALIZE)
+        return false;
+    if (event->type == VRRP_PRIORITY || !vrrp->has_right)
+        return true;
+    return vrrp->state == VRRP_MASTER ? event->type == VRRP_TICK : event->type == VRRP_FIT && !event->fit;
+}
+
+void family_step(struct guard *guard, struct group *group, const struct family *family,
+                 struct vrrp_event event)
+{
+    struct vrrp_update decision;
+    struct family *own;
+
+    if (family == NULL || !family_is_own_affair(family, &event)) {
+        family_step_together(guard, group, family, event);
+        return;
+    }
+    own = &family->vip->families[family - family->vip->families];
+    event.now = guard->now / US;
+    decision = vrrp_step(&own->vrrp, &event);
+    family_follow(guard, own, &decision);
+    agenda_touch_vip(guard, own->vip);
+}
+
 void family_step_apart(struct guard *guard, struct vip *vip, struct vrrp_event event)
 {
     event.now = guard->now / US;
@@ -284,5 +320,5 @@ void family_step_apart(struct guard *guard, struct vip *vip, struct vrrp_event e
             gates_shut_vip(guard, vip);
         family_follow(guard, &vip->families[i], &decision);
     }
-    agenda_touch(guard, vip->group);
+    agenda_touch_vip(guard, vip);
 }

@@ -123,7 +123,7 @@ void gates_result(struct guard *guard, const struct guard_update *update, bool f
 
     if (address == NULL)
         return;
-    agenda_touch(guard, address->vip->group);
+    agenda_touch_vip(guard, address->vip);
     if (update->action == GUARD_DO_OPEN) {
         if (!failed)
             gates_show(address, update->gate.until);
@@ -144,6 +144,13 @@ void gates_tick(struct guard *guard, struct group *group)
         gates_step_vip(guard, vip, GATE_ON_RETRY);
 }
 
+bool gates_has_turn(const struct guard *guard, unsigned *turn)
+{
+    size_t rounds = 1 + (guard->addresses.count - 1) / GUARD_ADDRESSES_FEW;
+
+    return (*turn)++ % rounds == 0;
+}
+
 void gates_report(struct guard *guard, const struct guard_address *report)
 {
     struct address *address = sorted_find(&guard->addresses, &report->address);
@@ -153,5 +160,5 @@ void gates_report(struct guard *guard, const struct guard_address *report)
     address->state.protected = report->protected;
     COPY_TEXT(address->state.fault, report->fault);
     address->changed = true;
-    agenda_touch(guard, address->vip->group);
+    agenda_touch_vip(guard, address->vip);
 }

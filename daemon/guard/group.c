@@ -229,15 +229,25 @@ static unsigned group_rank(const struct group *group)
     return rank;
 }
 
+/* A silent VIP learns of its master from the lock servers, also while it may not bid. */
+static bool group_watches_lock(const struct guard *guard, const struct group *group)
+{
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        if (vip_is_silent(vip))
+            return !guard->retiring && !group->lock->owned;
+    return false;
+}
+
 static void group_queue_for_lock(struct guard *guard, struct group *group, bool takes_over)
 {
     struct lock *lock = group->lock;
-    unsigned rank = group_rank(group);
+    unsigned rank = takes_over ? group_rank(group) : LEASE_RANK_WATCH;
+    bool wants = takes_over || group_watches_lock(guard, group);
 
-    if (takes_over && (!lock->wanted || lock->want.rank != rank)) {
+    if (wants && (!lock->wanted || lock->want.rank != rank)) {
         lock->want.rank = rank;
         locks_want(guard, lock);
-    } else if (!takes_over && lock->wanted && !lock->owned) {
+    } else if (!wants && lock->wanted && !lock->owned) {
         locks_unwant(guard, lock);
     }
 }
@@ -268,6 +278,7 @@ static int64_t group_family_due(const struct family *family)
 
 void group_tick(struct guard *guard, struct group *group)
 {
+    agenda_touch_vip(guard, group->vips); /* so that it is scheduled again */
     gates_tick(guard, group);
     group_check_lapse(guard, group);
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)

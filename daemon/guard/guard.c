@@ -7,6 +7,7 @@
 enum {
     CHECK_MS = 1000,     /* how often gates and interfaces are compared with the orders */
     CHECK_AGAIN_MS = 50, /* and how often at most, however much happens to them */
+    SAVE_AGAIN_MS = 200, /* how often the orders of many VIPs are saved while no agent waits for that */
 };
 
 static void guard_check_if_due(struct guard *guard)
@@ -117,6 +118,32 @@ bool guard_retired(const struct guard *guard)
     return guard->retiring;
 }
 
+/* Answers, news of VIPs and their ends wait for the shell to catch up; locks do not. */
+static void guard_note_backlog(struct guard *guard, bool present)
+{
+    guard->backlog = present;
+    for (size_t i = 0; i < guard->vips.count && !present; i++) {
+        struct vip *vip = guard->vips.items[i];
+
+        if (vip->role == ROLE_STOPPING)
+            agenda_touch_vip(guard, vip);
+    }
+}
+
+/* What an agent is answered, and what holdfastd orders of locks and watchdog, is saved at once.  Priorities
+ * and news of a master come for all VIPs in a row, and come again to the next guard. */
+static void guard_save_if_due(struct guard *guard, const struct guard_event *event)
+{
+    bool urgent = guard->request_count > 0 || event->type == GUARD_ON_END ||
+                  (event->type == GUARD_ON_ORDER && event->frame->type != GUARD_VIP_PRIORITY);
+
+    if (!guard->unsaved || (!urgent && guard->now < guard->save_at))
+        return;
+    update_add(guard, GUARD_DO_SAVE, UPDATE_SIZE(size));
+    guard->unsaved = false;
+    guard->save_at = guard->now + (guard->vips.count > VIPS_FEW ? SAVE_AGAIN_MS * MS : 0);
+}
+
 static void guard_dispatch(struct guard *guard, const struct guard_event *event)
 {
     switch (event->type) {
@@ -139,7 +166,10 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         duty_end(guard);
         break;
     case GUARD_ON_CLIENT:
-        news_tell_all(guard, event->client);
+        if (event->only != 0)
+            news_tell_only(guard, event->client, event->only);
+        else
+            news_tell_all(guard, event->client);
         break;
     case GUARD_ON_OWNER:
         owner_present(guard, event->present);
@@ -176,6 +206,9 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         guard->check_at = earlier(guard->check_at, guard->checked_at + CHECK_AGAIN_MS * MS);
         guard_check_if_due(guard);
         break;
+    case GUARD_ON_BACKLOG:
+        guard_note_backlog(guard, event->present);
+        break;
     case GUARD_ON_ADDRESS:
         gates_report(guard, event->address);
         break;
@@ -187,8 +220,11 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
     guard->now = event->now;
     guard->updates = updates;
     guard_dispatch(guard, event);
+    if (event->type == GUARD_ON_RESULT && guard->awaited > VIPS_FEW)
+        return; /* a large group is not settled anew for each of its gates */
 
     for (struct group *group; (group = agenda_take(guard, AGENDA_SETTLE)) != NULL;) {
+        voice_follow_lock(guard, group);
         group_settle(guard, group);
         lifecycle_reap(guard, group);
     }
@@ -197,11 +233,10 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
      * shutting of a gate and the release of its lock. */
     if (guard->awaited > 0)
         return;
-    if (guard->unsaved)
-        update_add(guard, GUARD_DO_SAVE, UPDATE_SIZE(size));
-    guard->unsaved = false;
+    guard_save_if_due(guard, event);
     duty_mind(guard);
-    answers_send(guard);
+    if (!guard->backlog)
+        answers_send(guard);
     news_tell_changes(guard);
 }
 
@@ -211,15 +246,20 @@ int64_t guard_deadline(const struct guard *guard)
 
     if (guard->quorate_until != 0)
         deadline = earlier(deadline, guard->quorate_until);
-    return earlier(deadline, earlier(agenda_deadline(guard), answers_deadline(guard)));
+    if (guard->unsaved && guard->awaited == 0)
+        deadline = earlier(deadline, guard->save_at);
+    if (!guard->backlog)
+        deadline = earlier(deadline, answers_deadline(guard));
+    return earlier(deadline, agenda_deadline(guard));
 }
 
 /* The configuration, with the VIP's role in its flags and holdfastd's priority in place of its own. */
 static void guard_keep_vip(struct orders *orders, const struct vip *vip)
 {
-    struct vip_config *config = &orders->vips[orders->vip_count++];
+    struct vip_config *config;
 
-    *config = vip->config;
+    orders_add_vip(orders, &vip->config);
+    config = &orders->vips[orders->vip_count - 1];
     if (vip->given_priority >= 0)
         config->priority = (uint8_t)vip->given_priority;
     if (vip->role == ROLE_PROMOTED)
@@ -231,6 +271,7 @@ static void guard_keep_vip(struct orders *orders, const struct vip *vip)
 struct orders guard_orders(const struct guard *guard)
 {
     struct orders orders = {.vips = hf_calloc(guard->vips.count, sizeof(*orders.vips)),
+                            .vip_capacity = guard->vips.count,
                             .alive = guard->alive,
                             .top = guard->top_token};
 

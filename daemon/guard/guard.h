@@ -27,6 +27,9 @@
 
 struct guard;
 
+/* More addresses than this take turns: with probes, with reminders, and in the kernel. */
+enum { GUARD_ADDRESSES_FEW = 64 };
+
 /* The watchdog device. */
 struct guard_device {
     bool configured;
@@ -81,6 +84,7 @@ enum guard_input {
     GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine speaks for an address */
     GUARD_ON_NETWORK, /* an interface, an address or a filter has changed */
     GUARD_ON_ADDRESS, /* address: its `protected' or its `fault' has changed */
+    GUARD_ON_BACKLOG, /* present: addresses have yet to follow their gates onto interfaces, or off them */
 };
 
 /* All that it points to is borrowed for the step. */
@@ -103,6 +107,7 @@ struct guard_event {
         struct {
             uint64_t client;
             const struct guard_frame *frame; /* as guard_decode() accepts it */
+            uint32_t only;                   /* vip_id_hash() of all that a new client cares about, or 0 */
         };
         struct {
             const uint8_t *bytes;

@@ -21,7 +21,7 @@ void health_warn(struct guard *guard, struct vip *vip, const char *text)
         return;
     update_log(guard, LOG_WARNING, "VIP %s: %s", vip->config.id, text);
     COPY_TEXT(vip->warning, text);
-    agenda_touch(guard, vip->group);
+    agenda_touch_vip(guard, vip);
 }
 
 /* --- interfaces --- */
@@ -46,7 +46,7 @@ static bool health_is_virtual(const struct guard *guard, const struct vip_config
                               const struct gate_address *address)
 {
     for (unsigned i = 0; i < config->address_count; i++)
-        if (guard_address_equal(&config->addresses[i].address, address))
+        if (guard_address_equal(&vip_address_at(config, i)->address, address))
             return true;
     return sorted_find(&guard->addresses, address) != NULL;
 }
@@ -128,13 +128,21 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
 /* A backup that has heard a master does not probe, so that taking over costs no time. */
 void health_probe(struct guard *guard, struct vip *vip)
 {
-    bool serves = family_all_master(vip);
+    const struct lock *lock = vip->group->lock;
+    bool serves = family_all_master(vip), first = vip->claim.probe_at == 0;
+    bool has_master = vip->state.master_heard || (vip_is_silent(vip) && lock != NULL && lock->taken);
 
-    if (guard->now < vip->claim.probe_at || (!serves && vip->state.master_heard))
+    if (guard->now < vip->claim.probe_at || (!serves && has_master))
         return;
     vip->claim.probe_at = guard->now + (serves ? PROBE_SERVED_MS : PROBE_MS) * MS;
-    for (unsigned i = 0; i < vip->config.address_count; i++)
-        update_add(guard, GUARD_DO_PROBE, UPDATE_SIZE(gate))->gate.address = vip->config.addresses[i].address;
+    for (unsigned i = 0; i < vip->config.address_count; i++) {
+        struct address *address = vip->addresses[i];
+        bool suspect = guard->now - vip->claim.heard_at < WARNING_MS * MS &&
+                       guard_address_equal(&address->state.address, &vip->claim.address);
+
+        if (first || suspect || gates_has_turn(guard, &address->probe_turn))
+            update_add(guard, GUARD_DO_PROBE, UPDATE_SIZE(gate))->gate.address = address->state.address;
+    }
 }
 
 static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE])
@@ -151,16 +159,17 @@ static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE
 static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
 {
     const struct group *group = vip->group;
-    int64_t silence = SILENT_ADVERTS * US * vip->config.interval_us;
+    int64_t silence = vip_is_silent(vip) ? guard->settings.lease.lease_ms * MS
+                                         : SILENT_ADVERTS * US * vip->config.interval_us;
 
     if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
         return false;
-    if (vip->state.master_heard || family_any_master(group) || group->tenure != TENURE_NONE ||
-        locks_holder(guard, group->lock)[0] != '\0')
+    if (vip->state.master_heard || group->tenure != TENURE_NONE ||
+        locks_holder(guard, group->lock)[0] != '\0' || family_any_master(group))
         return false;
     /* The answer may be from a node of this cluster that is heard soon; but not if this one is to be MASTER.
      */
-    return vip->role == ROLE_PROMOTED || guard->now - vip->claim.probing_since >= silence;
+    return vip->role == ROLE_PROMOTED || guard->now - vip->claim.since >= silence;
 }
 
 /* All nodes of a VIP share it. */
@@ -182,6 +191,8 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
         health_is_virtual_mac(address->vip, event->mac))
         return;
     vip = address->vip;
+    if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
+        vip->claim.since = guard->now;
     vip->claim.heard_at = guard->now;
     vip->claim.address = *event->claimed;
     memcpy(vip->claim.mac, event->mac, sizeof(vip->claim.mac));
@@ -238,14 +249,22 @@ void health_judge(struct guard *guard, struct vip *vip)
     if (fault[0] != '\0' && strcmp(fault, health->fault) != 0)
         update_log(guard, LOG_WARNING, "VIP %s: %s", vip->config.id, fault);
     COPY_TEXT(health->fault, fault);
-    agenda_touch(guard, vip->group);
+    agenda_touch_vip(guard, vip);
+}
+
+static bool health_others_are_sound(const struct vip *vip)
+{
+    for (const struct vip *other = vip->group->vips; other != NULL; other = other->next)
+        if (other != vip && !other->health.sound)
+            return false;
+    return true;
 }
 
 void health_check(struct guard *guard, struct vip *vip)
 {
     const struct health *health = &vip->health;
     struct group *group = vip->group;
-    bool was_sound = group_is_sound(group), was_fit = health->fit;
+    bool was_sound = health->sound, was_fit = health->fit;
 
     health_judge(guard, vip);
     if ((health->fit && !was_fit) || guard->now - vip->warned_at > WARNING_MS * MS)
@@ -259,7 +278,7 @@ void health_check(struct guard *guard, struct vip *vip)
         if (family->vrrp.fit != health->fit)
             family_step(guard, group, family, (struct vrrp_event){.type = VRRP_FIT, .fit = health->fit});
     }
-    if (was_sound == group_is_sound(group))
+    if (was_sound == health->sound || !health_others_are_sound(vip))
         return;
     group->served_unsound = was_sound && family_any_master(group);
     if (group->served_unsound && group->tenure == TENURE_HOLDING) {

@@ -55,7 +55,7 @@ static bool lifecycle_addresses_free(const struct guard *guard, const struct vip
     char text[46];
 
     for (unsigned i = 0; i < config->address_count; i++) {
-        const struct address *address = sorted_find(&guard->addresses, &config->addresses[i].address);
+        const struct address *address = sorted_find(&guard->addresses, &vip_address_at(config, i)->address);
 
         if (address == NULL || address->vip == old)
             continue;
@@ -79,8 +79,6 @@ static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
             why,
             "VIP %s: VRID %u on %s is VIP %s's already; expected another one, or none to have one chosen",
             config->id, config->vrid, config->interface, user->config.id);
-    if (old == NULL && guard->vips.count >= VIPS_MAX)
-        return lifecycle_refuse(why, "VIP %s: a guard has at most %d", config->id, VIPS_MAX);
     return lifecycle_group_admits(guard, old, config, why) &&
            lifecycle_addresses_free(guard, old, config, why);
 }
@@ -153,13 +151,23 @@ static void lifecycle_describe(const struct guard *guard, struct vip *draft)
     COPY_TEXT(state->interface, config->interface);
     state->right = group_right_for(guard, config);
     state->version = config->version;
-    state->address_count = config->address_count;
+    state->address_count = vip_named_count(config);
     memcpy(state->addresses, config->addresses, sizeof(state->addresses));
     if (config->vrid != 0 || !state->vrid_chosen)
         state->vrid = config->vrid;
     if (state->vrid == 0)
         state->vrid = vrid_choose(guard, draft);
     state->vrid_chosen = config->vrid == 0;
+}
+
+static void lifecycle_house_addresses(struct guard *guard, struct vip *draft)
+{
+    draft->addresses = draft->few;
+    if (vip_more_size(&draft->config) == 0)
+        return;
+    draft->annex = spares_take(&guard->spare_annexes);
+    draft->addresses = draft->annex->addresses;
+    draft->config.more = memcpy(draft->annex->more, draft->config.more, vip_more_size(&draft->config));
 }
 
 struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config,
@@ -174,11 +182,20 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
     draft->config.flags &= (uint8_t) ~(VIP_PROMOTED | VIP_STANDS_BACK);
     draft->role = ROLE_STANDING_BACK;
     draft->given_priority = -1;
-    draft->state.since = draft->claim.probing_since = guard->now;
+    draft->state.since = guard->now;
     COPY_TEXT(draft->state.reason, vrrp_reason_text(VRRP_WHY_STARTED));
     if (lifecycle_keeps_group(guard, old, config))
         lifecycle_remember(draft, old);
     lifecycle_describe(guard, draft);
+    if (vip_is_silent(draft) && voice_is_needed(guard, config)) {
+        lifecycle_refuse(why,
+                         "VIP %s: all 255 VRIDs on %s are in use; expected a lock from lock servers, or "
+                         "fewer VIPs with more addresses each",
+                         config->id, config->interface);
+        spares_give(&guard->spare_vips, draft);
+        return NULL;
+    }
+    lifecycle_house_addresses(guard, draft);
     family_init_all(guard, draft, draft->state.right);
     health_look(guard, draft, network);
     lifecycle_make_macvlans(guard, draft, old);
@@ -188,19 +205,27 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
 void lifecycle_discard(struct guard *guard, struct vip *draft)
 {
     lifecycle_remove_macvlans(guard, draft, sorted_find(&guard->vips, draft->config.id));
+    if (draft->annex != NULL)
+        spares_give(&guard->spare_annexes, draft->annex);
     spares_give(&guard->spare_vips, draft);
 }
 
 /* --- addresses --- */
+
+static void lifecycle_name_address(struct guard_address *state, const struct vip *vip, unsigned place)
+{
+    snprintf(state->id, sizeof(state->id), "%.*s/%u", VIP_ID_MAX, vip->config.id, place % GATE_VIPS_MAX + 1);
+}
 
 static struct address *lifecycle_new_address(struct guard *guard, const struct vip *vip, unsigned place)
 {
     struct address *address = spares_take(&guard->spare_addresses);
     struct guard_address *state = &address->state;
 
-    state->address = vip->config.addresses[place].address;
+    state->address = vip_address_at(&vip->config, place)->address;
+    address->probe_turn = address->refresh_turn = (unsigned)guard->addresses.count;
     state->protected = guard->settings.gate.kernel;
-    snprintf(state->id, sizeof(state->id), "%.*s/%u", VIP_ID_MAX, vip->config.id, (uint8_t)(place + 1));
+    lifecycle_name_address(state, vip, place);
     if (vip->group->right == VRRP_RIGHT_NONE)
         snprintf(state->lock, sizeof(state->lock), "none/%.*s", VIP_ID_MAX, vip->group->name);
     else
@@ -213,7 +238,7 @@ static struct address *lifecycle_new_address(struct guard *guard, const struct v
  */
 static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned place, const int64_t *inherited)
 {
-    const struct vip_address *wish = &vip->config.addresses[place];
+    const struct vip_address *wish = vip_address_at(&vip->config, place);
     const char *interface = family_of(vip, guard_address_family(&wish->address))->interface;
     uint8_t flags = GUARD_ADDRESS_ALWAYS | (vip->config.flags & VIP_CLIENTS ? GUARD_ADDRESS_CLIENTS : 0);
     struct address *address = vip->addresses[place];
@@ -257,6 +282,7 @@ static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, c
 
     sorted_insert(&guard->vips, vip);
     vrid_enter(guard, vip);
+    voice_assign(guard);
     for (unsigned i = 0; i < vip->config.address_count; i++)
         lifecycle_protect(guard, vip, i, deadlines == NULL ? NULL : &deadlines[i]);
     if (vip->group->tenure == TENURE_HANDING_OVER)
@@ -276,18 +302,35 @@ static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, c
     health_probe(guard, vip);
 }
 
-/* Takes a VIP out of the guard.  An heir (may be NULL) in its group gets the addresses that keep their place;
+/* An address that both have serves on.  Clients know it by its place, which may be another. */
+static void lifecycle_bequeath(struct guard *guard, const struct vip *vip, struct vip *heir)
+{
+    for (unsigned i = 0; i < heir->config.address_count; i++) {
+        struct address *address = sorted_find(&guard->addresses, &vip_address_at(&heir->config, i)->address);
+
+        if (address == NULL)
+            continue;
+        heir->addresses[i] = address;
+        address->vip = heir;
+        if (i < vip->config.address_count && vip->addresses[i] == address)
+            continue;
+        address->state.gone = address->changed = true;
+        update_tell(guard, NULL, GUARD_ADDRESS, &address->state, sizeof(address->state));
+        address->state.gone = false;
+        lifecycle_name_address(&address->state, heir, i);
+    }
+}
+
+/* Takes a VIP out of the guard.  An heir (may be NULL) in its group gets the addresses that it keeps;
  * without one, clients are told that it is gone. */
 static void lifecycle_withdraw(struct guard *guard, struct vip *vip, struct vip *heir)
 {
     family_route(guard, vip, false);
-    for (unsigned i = 0; i < vip->config.address_count; i++) {
-        if (heir != NULL && i < heir->config.address_count &&
-            guard_address_equal(&vip->config.addresses[i].address, &heir->config.addresses[i].address))
-            heir->addresses[i] = vip->addresses[i];
-        else
+    if (heir != NULL)
+        lifecycle_bequeath(guard, vip, heir);
+    for (unsigned i = 0; i < vip->config.address_count; i++)
+        if (vip->addresses[i]->vip == vip)
             lifecycle_unprotect(guard, vip->addresses[i]);
-    }
     group_part(guard, vip);
     vrid_leave(guard, vip);
     sorted_remove(&guard->vips, vip);
@@ -363,7 +406,7 @@ void lifecycle_inherit(struct guard *guard, const struct vip_config *config, con
 
 void lifecycle_reap(struct guard *guard, struct group *group)
 {
-    if (group->tenure == TENURE_HANDING_OVER)
+    if (group->tenure == TENURE_HANDING_OVER || guard->backlog)
         return;
     for (struct vip *vip = group->vips, *next; vip != NULL; vip = next) {
         next = vip->next;
@@ -375,6 +418,7 @@ void lifecycle_reap(struct guard *guard, struct group *group)
         } else if (gates_vip_is_shut(vip)) {
             lifecycle_withdraw(guard, vip, NULL);
             lifecycle_discard(guard, vip);
+            voice_assign(guard);
         }
     }
 }

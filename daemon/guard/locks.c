@@ -49,7 +49,7 @@ static void locks_lost(struct guard *guard, struct lock *lock, enum lease_loss l
     agenda_touch(guard, lock->group);
 }
 
-/* A lock is kept for as long as the lease can speak of it: locks_drop_unused(). */
+/* A lock is kept for as long as the lease can speak of it: locks_drop_if_unused(). */
 static void locks_follow(struct guard *guard, const struct lease_update *decision)
 {
     struct lock *lock;
@@ -82,6 +82,24 @@ static void locks_follow(struct guard *guard, const struct lease_update *decisio
     }
 }
 
+static void locks_note_change(struct guard *guard, const char *name)
+{
+    struct lock *lock = sorted_find(&guard->locks, name);
+    struct lease_lock_status status;
+
+    if (lock == NULL)
+        return;
+    lease_lock_status(guard->lease, name, &status);
+    if (status.taken && !lock->taken && lock->group != NULL)
+        agenda_touch(guard, lock->group);
+    lock->taken = status.taken;
+    if (lock->changed)
+        return;
+    lock->changed = true;
+    lock->next_changed = guard->changed_locks;
+    guard->changed_locks = lock;
+}
+
 void locks_step(struct guard *guard, struct lease_event event)
 {
     event.now = guard->now;
@@ -89,6 +107,8 @@ void locks_step(struct guard *guard, struct lease_event event)
     for (size_t i = 0; i < guard->lease_updates.count; i++)
         locks_follow(guard, &guard->lease_updates.items[i]);
     lease_updates_reset(&guard->lease_updates);
+    for (const char *name; (name = lease_take_changed(guard->lease)) != NULL;)
+        locks_note_change(guard, name);
     guard->lease_due = lease_deadline(guard->lease);
     guard->lease_changed = true;
 }
@@ -144,14 +164,10 @@ struct lock *locks_use(struct guard *guard, const char *name)
     return lock;
 }
 
-void locks_drop_unused(struct guard *guard)
+void locks_drop_if_unused(struct guard *guard, struct lock *lock)
 {
-    for (size_t i = guard->locks.count; i-- > 0;) {
-        struct lock *lock = guard->locks.items[i];
-
-        if (lock->group != NULL || lock->ordered || lock->wanted || lock->owned)
-            continue;
-        sorted_remove(&guard->locks, lock);
-        spares_give(&guard->spare_locks, lock);
-    }
+    if (lock->group != NULL || lock->ordered || lock->wanted || lock->owned)
+        return;
+    sorted_remove(&guard->locks, lock);
+    spares_give(&guard->spare_locks, lock);
 }

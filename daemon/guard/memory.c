@@ -20,7 +20,7 @@ enum {
 static size_t memory_room_for_vip(const struct vip_config *config)
 {
     size_t advert = offsetof(struct guard_update, advert.bytes) +
-                    sizeof(struct gate_address) * (config->address_count + 2);
+                    sizeof(struct gate_address) * (vip_named_count(config) + 2);
     size_t destinations = config->peer_count > 0 ? config->peer_count : FAMILIES_MAX;
 
     return ROOM_PER_VIP + config->address_count * ROOM_PER_ADDRESS +
@@ -33,7 +33,7 @@ static void memory_reserve_for(struct guard *guard, const struct vip_config *vip
                                const struct guard_want *wants, size_t want_count)
 {
     size_t servers = guard->settings.lease.servers, locks = vip_count + want_count, addresses = 0;
-    size_t families = FAMILIES_MAX * (guard->vips.count + vip_count);
+    size_t families = FAMILIES_MAX * (guard->vips.count + vip_count), annexes = 0;
 
     guard->room = ROOM_ALWAYS + servers * ROOM_PER_SERVER +
                   (guard->locks.count + locks) * (ROOM_PER_LOCK + servers * ROOM_PER_LOCK_AND_SERVER);
@@ -42,6 +42,7 @@ static void memory_reserve_for(struct guard *guard, const struct vip_config *vip
     for (size_t i = 0; i < vip_count; i++) {
         guard->room += memory_room_for_vip(&vips[i]);
         addresses += vips[i].address_count;
+        annexes += vip_more_size(&vips[i]) > 0;
         if (group_right_for(guard, &vips[i]) == VRRP_RIGHT_LOCK)
             lease_reserve(guard->lease, vips[i].lock, &guard->lease_updates);
     }
@@ -49,6 +50,7 @@ static void memory_reserve_for(struct guard *guard, const struct vip_config *vip
         lease_reserve(guard->lease, wants[i].lock, &guard->lease_updates);
 
     spares_reserve(&guard->spare_vips, vip_count);
+    spares_reserve(&guard->spare_annexes, annexes);
     sorted_reserve(&guard->vips, vip_count);
     spares_reserve(&guard->spare_groups, vip_count);
     sorted_reserve(&guard->groups, vip_count);
@@ -67,6 +69,7 @@ static void memory_reserve_start(struct guard *guard, const struct orders *order
 
     if (lease.servers > 0) {
         lease.now = now;
+        lease.sum_from = VIPS_FEW + 1;
         if (lease.floor < orders->top)
             lease.floor = orders->top;
         guard->lease = lease_new(&lease);
@@ -109,6 +112,7 @@ struct guard *guard_new(const struct guard_settings *settings)
     guard->settings = *settings;
     guard->addresses.key_size = sizeof(struct gate_address);
     guard->spare_vips.item_size = sizeof(struct vip);
+    guard->spare_annexes.item_size = sizeof(struct annex);
     guard->spare_addresses.item_size = sizeof(struct address);
     guard->spare_groups.item_size = sizeof(struct group);
     guard->spare_locks.item_size = sizeof(struct lock);
@@ -119,6 +123,11 @@ void guard_free(struct guard *guard)
 {
     if (guard == NULL)
         return;
+    for (size_t i = 0; i < guard->vips.count; i++)
+        free(((struct vip *)guard->vips.items[i])->annex);
+    if (guard->draft != NULL)
+        free(guard->draft->annex);
+    spares_free(&guard->spare_annexes);
     sorted_free(&guard->vips);
     sorted_free(&guard->addresses);
     sorted_free(&guard->groups);

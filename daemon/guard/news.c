@@ -112,6 +112,7 @@ static void news_tell_failover(struct guard *guard, const uint64_t *client, cons
 
 static void news_of_vip(struct guard *guard, struct vip *vip)
 {
+    vip->touched = false;
     news_refresh_vip(guard, vip);
     if (!news_same_vip(&vip->state, &vip->told)) {
         if (vip->state.failover_ms != vip->told.failover_ms)
@@ -164,25 +165,28 @@ static void news_flush_times(struct guard *guard, struct guard_times *times)
     times->count = 0;
 }
 
-/* Leases that were only extended share frames. */
+/* Leases that were only extended share frames.  Nobody follows those of many VIPs. */
 static void news_of_locks(struct guard *guard)
 {
     struct guard_times times;
 
     times.count = 0;
-    for (size_t i = 0; i < guard->locks.count; i++) {
-        struct lock *lock = guard->locks.items[i];
+    for (struct lock *lock; (lock = guard->changed_locks) != NULL;) {
         const struct guard_lock report = news_lock(guard, lock);
 
         if (!news_same_lock(&report, &lock->told)) {
             update_tell(guard, NULL, GUARD_LOCK, &report, sizeof(report));
-        } else if (report.until != lock->told.until) {
+        } else if (report.until != lock->told.until &&
+                   (lock->group == NULL || guard->vips.count <= VIPS_FEW)) {
             struct guard_time *time = &times.items[times.count++];
 
             COPY_TEXT(time->lock, lock->want.lock);
             time->until = report.until;
         }
         lock->told = report;
+        lock->changed = false;
+        guard->changed_locks = lock->next_changed;
+        locks_drop_if_unused(guard, lock); /* now that its end has been told */
         if (times.count == GUARD_TIMES_MAX)
             news_flush_times(guard, &times);
     }
@@ -272,14 +276,16 @@ void news_start(struct guard *guard)
 
 void news_tell_changes(struct guard *guard)
 {
-    for (struct group *group; (group = agenda_take(guard, AGENDA_TELL)) != NULL;)
+    for (struct group *group; !guard->backlog && (group = agenda_take(guard, AGENDA_TELL)) != NULL;) {
         for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-            news_of_vip(guard, vip);
+            if (vip->touched || group->all_touched)
+                news_of_vip(guard, vip);
+        group->all_touched = false;
+    }
     if (!guard->lease_changed)
         return;
     guard->lease_changed = false;
     news_of_locks(guard);
-    locks_drop_unused(guard); /* now that their end has been told */
     for (unsigned i = 0; i < guard->settings.lease.servers; i++)
         news_of_server(guard, &guard->servers[i]);
 }
@@ -309,4 +315,20 @@ void news_tell_all(struct guard *guard, uint64_t client)
     update_tell(guard, &client, GUARD_CLOCK, &guard->clock, sizeof(guard->clock));
     update_tell(guard, &client, GUARD_RIGHT, &guard->right, sizeof(guard->right));
     update_tell(guard, &client, GUARD_BOOT, guard->settings.lease.boot, FRAME_BOOT_BYTES);
+}
+
+void news_tell_only(struct guard *guard, uint64_t client, uint32_t hash)
+{
+    for (size_t i = 0; i < guard->vips.count; i++) {
+        const struct vip *vip = guard->vips.items[i];
+
+        if (vip_id_hash(vip->config.id) != hash)
+            continue;
+        update_tell(guard, &client, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
+        news_tell_fitness(guard, &client, vip);
+        for (unsigned k = 0; k < vip->config.address_count; k++)
+            if (vip->addresses[k]->state.fault[0] != '\0')
+                update_tell(guard, &client, GUARD_ADDRESS, &vip->addresses[k]->state,
+                            sizeof(struct guard_address));
+    }
 }

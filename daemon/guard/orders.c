@@ -10,6 +10,8 @@ static const uint32_t magic = 0x48464731; /* HFG1 */
 
 void orders_clear(struct orders *orders)
 {
+    for (size_t i = 0; i < orders->vip_count; i++)
+        free((void *)orders->vips[i].more);
     free(orders->wants);
     free(orders->vips);
     *orders = (struct orders){0};
@@ -23,8 +25,15 @@ void orders_add_want(struct orders *orders, const struct guard_want *want)
 
 void orders_add_vip(struct orders *orders, const struct vip_config *vip)
 {
-    orders->vips = hf_realloc(orders->vips, orders->vip_count + 1, sizeof(*vip));
-    orders->vips[orders->vip_count++] = *vip;
+    struct vip_config *copy;
+
+    if (orders->vip_count >= orders->vip_capacity) {
+        orders->vip_capacity = 2 * orders->vip_count + 1;
+        orders->vips = hf_realloc(orders->vips, orders->vip_capacity, sizeof(*vip));
+    }
+    copy = &orders->vips[orders->vip_count++];
+    *copy = *vip;
+    copy->more = vip_more_size(vip) == 0 ? NULL : hf_memdup(vip->more, vip_more_size(vip));
 }
 
 static void put_frame(struct hf_buf *buf, const struct guard_frame *frame)

@@ -7,13 +7,13 @@
 
 #include "daemon/guard/protocol.h"
 
-enum { ORDERS_BOOT_BYTES = 16, ORDERS_FILE_MAX = 2 * 1024 * 1024 };
+enum { ORDERS_BOOT_BYTES = 16, ORDERS_FILE_MAX = 8 * 1024 * 1024 };
 
 struct orders {
     struct guard_want *wants;
     size_t want_count;
     struct vip_config *vips; /* of agents, with how each stands in its flags */
-    size_t vip_count;
+    size_t vip_count, vip_capacity;
     struct guard_alive alive; /* the last heartbeat; limit_ms 0 for none */
     uint64_t top;             /* the highest token that was ever owned */
 };

@@ -20,7 +20,7 @@
 #define MS INT64_C(1000000)
 #define NEVER INT64_MAX
 
-enum { VIPS_MAX = 255, FAMILIES_MAX = 2, TEXT_SIZE = GUARD_TEXT_MAX + 1 };
+enum { VIPS_FEW = 8, FAMILIES_MAX = 2, TEXT_SIZE = GUARD_TEXT_MAX + 1 };
 
 /* What is known of a gate (gates.c). */
 enum gate_state { GATE_UNVERIFIED, GATE_OPEN, GATE_SHUTTING, GATE_STUCK, GATE_SHUT };
@@ -30,8 +30,9 @@ struct address {
     bool changed;               /* since clients were told */
     struct vip *vip;
     enum gate_state gate;
-    int64_t until;   /* what the gate was told last */
-    uint64_t ticket; /* of the last GUARD_DO_SHUT */
+    int64_t until;                     /* what the gate was told last */
+    uint64_t ticket;                   /* of the last GUARD_DO_SHUT */
+    unsigned probe_turn, refresh_turn; /* gates_has_turn() */
 };
 
 /* The VRRP instance for a VIP's addresses of one family. */
@@ -59,10 +60,17 @@ struct health {
 
 /* Whether a machine outside the cluster has one of a VIP's addresses (health.c). */
 struct claim {
-    int64_t probing_since, probe_at;
+    int64_t probe_at;
+    int64_t since;    /* when it began to answer */
     int64_t heard_at; /* 0: never */
     struct gate_address address;
     uint8_t mac[VRRP_MAC_LENGTH];
+};
+
+/* Room for a VIP with more than VIP_ADDRESSES_MAX addresses. */
+struct annex {
+    struct address *addresses[GATE_VIPS_MAX];
+    struct vip_address more[VIP_MORE_MAX];
 };
 
 struct vip {
@@ -73,7 +81,10 @@ struct vip {
     struct vip *next;      /* in its group */
     struct vip *same_vrid; /* the next with state.vrid */
     unsigned vrid_attempts;
-    struct address *addresses[VIP_ADDRESSES_MAX]; /* as in config */
+    bool touched;               /* since clients were told */
+    struct address **addresses; /* as in config: those in few, or in annex */
+    struct address *few[VIP_ADDRESSES_MAX];
+    struct annex *annex;
     struct family families[FAMILIES_MAX];
     unsigned family_count;
     enum role role;
@@ -103,6 +114,7 @@ struct group {
     int64_t shut_again_at;
     /* agenda.c's */
     struct group *next[AGENDA_LISTS];
+    bool all_touched; /* each of its VIPs may have news */
     bool listed[AGENDA_LISTS];
     int64_t due;
     size_t timer;
@@ -116,6 +128,9 @@ struct lock {
     bool owned;
     bool closing; /* the lease waits for the gates */
     bool lost;    /* and its group has not followed yet */
+    bool taken;   /* by another node */
+    bool changed; /* since clients were told */
+    struct lock *next_changed;
     enum lease_loss loss;
     uint64_t token;
     struct guard_lock told;
@@ -138,8 +153,10 @@ struct guard {
     /* The step under way. */
     int64_t now;
     struct guard_updates *updates;
-    size_t awaited; /* updates whose results have not come */
-    bool unsaved;   /* guard_orders() has changed */
+    size_t awaited;  /* updates whose results have not come */
+    bool unsaved;    /* guard_orders() has changed */
+    int64_t save_at; /* and is not saved again before, unless an agent waits */
+    bool backlog;    /* GUARD_ON_BACKLOG */
 
     /* VIPs. */
     struct sorted vips, addresses, groups;
@@ -162,6 +179,7 @@ struct guard {
     int64_t lease_due;
     bool lease_changed; /* since clients were told */
     struct sorted locks;
+    struct lock *changed_locks;
     uint64_t losses, top_token;
     struct server {
         char why_down[TEXT_SIZE];
@@ -181,7 +199,7 @@ struct guard {
     int64_t wall_offset; /* NEVER: not known yet */
 
     /* What guard_reserve() keeps ready (memory.c). */
-    struct spares spare_vips, spare_addresses, spare_groups, spare_locks;
+    struct spares spare_vips, spare_annexes, spare_addresses, spare_groups, spare_locks;
     struct vrrp_router **members; /* of the group that VRRP steps, and what each of them wants */
     struct vrrp_update *member_updates;
     size_t timer_capacity, request_capacity, member_capacity, member_update_capacity;
@@ -193,6 +211,12 @@ struct guard {
 static inline int64_t earlier(int64_t a, int64_t b)
 {
     return a < b ? a : b;
+}
+
+/* voice.c */
+static inline bool vip_is_silent(const struct vip *vip)
+{
+    return vip->state.vrid == 0;
 }
 
 /* --- updates.c: the list of updates --- */
@@ -216,6 +240,8 @@ void agenda_enter(struct guard *guard, struct group *group);
 void agenda_leave(struct guard *guard, struct group *group);
 /* The group is settled in this step, and its news are told. */
 void agenda_touch(struct guard *guard, struct group *group);
+/* The same, with news of this VIP only. */
+void agenda_touch_vip(struct guard *guard, struct vip *vip);
 /* Takes a group off a list; NULL if that is empty. */
 struct group *agenda_take(struct guard *guard, enum agenda_list list);
 void agenda_schedule(struct guard *guard, struct group *group, int64_t due);
@@ -242,6 +268,8 @@ bool gates_vip_is_shut(const struct vip *vip);
 bool gates_are_shut(const struct group *group);
 void gates_result(struct guard *guard, const struct guard_update *update, bool failed);
 void gates_tick(struct guard *guard, struct group *group);
+/* Counts a round of what is done for each address now and then; of many, only a few have their turn in it. */
+bool gates_has_turn(const struct guard *guard, unsigned *turn);
 /* GUARD_ON_ADDRESS */
 void gates_report(struct guard *guard, const struct guard_address *report);
 
@@ -250,7 +278,7 @@ void gates_report(struct guard *guard, const struct guard_address *report);
 void locks_step(struct guard *guard, struct lease_event event);
 /* The lock of this name; made if there is none. */
 struct lock *locks_use(struct guard *guard, const char *name);
-void locks_drop_unused(struct guard *guard);
+void locks_drop_if_unused(struct guard *guard, struct lock *lock);
 void locks_want(struct guard *guard, struct lock *lock);
 void locks_unwant(struct guard *guard, struct lock *lock);
 /* Nobody seems to have it: no hold-down.  NULL is fine. */
@@ -337,6 +365,15 @@ bool answers_overtaken(struct guard *guard, const struct vip *vip);
 void answers_send(struct guard *guard);
 int64_t answers_deadline(const struct guard *guard);
 
+/* --- voice.c: which VIPs send adverts --- */
+
+/* It has no lock to go by, or its VRID was asked for. */
+bool voice_is_needed(const struct guard *guard, const struct vip_config *config);
+/* After a VIP has come or gone. */
+void voice_assign(struct guard *guard);
+/* To a silent VIP, another holder of its lock is what a master's advert is to others. */
+void voice_follow_lock(struct guard *guard, struct group *group);
+
 /* --- adverts.c: what other routers say --- */
 
 void adverts_receive(struct guard *guard, const char *interface, const struct vrrp_received *packet);
@@ -382,5 +419,7 @@ void news_server_down(struct guard *guard, unsigned server, const char *why);
 void news_clock(struct guard *guard, int64_t wall);
 void news_tell_changes(struct guard *guard);
 void news_tell_all(struct guard *guard, uint64_t client);
+/* The VIPs with this vip_id_hash(), and their faulty addresses. */
+void news_tell_only(struct guard *guard, uint64_t client, uint32_t hash);
 
 #endif

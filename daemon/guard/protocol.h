@@ -31,7 +31,7 @@
 
 enum {
     GUARD_PROTOCOL_VERSION = 1,
-    GUARD_FRAME_MAX = 8192, /* bytes of one frame */
+    GUARD_FRAME_MAX = 24576, /* bytes of one frame */
     GUARD_LOCKS_MAX = 2048, /* what a lock server allows a cluster */
     GUARD_SERVERS_MAX = LEASE_SERVERS_MAX,
     GUARD_TIMES_MAX = 64, /* locks in one TIMES frame */
@@ -81,6 +81,9 @@ enum guard_hears {
     GUARD_HEARS_FAILOVER = 4,
     GUARD_HEARS_BOOT = 8,
 };
+
+/* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */
+enum { GUARD_HEARS_VIP_SHIFT = 32 };
 
 /* Who speaks, in a client's HELLO. The numbers are part of the protocol. */
 enum guard_client_kind { GUARD_OBSERVER, GUARD_OWNER, GUARD_AGENT };

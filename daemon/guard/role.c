@@ -34,7 +34,7 @@ void role_step(struct guard *guard, struct vip *vip, enum role_event event)
         update_log(guard, LOG_DEBUG, "VIP %s: %s", vip->config.id, transition->why);
         vip->role = transition->to;
         guard->unsaved = true;
-        agenda_touch(guard, vip->group);
+        agenda_touch_vip(guard, vip);
         return;
     }
 }

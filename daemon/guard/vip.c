@@ -1,8 +1,11 @@
 /* vip.c - see vip.h. */
 #include "daemon/guard/vip.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
+
+static_assert(sizeof(struct vip_address) == 17, "a frame has `more' as memory has it");
 
 /* --- what is acceptable --- */
 
@@ -25,6 +28,15 @@ bool guard_interface_ok(const char *name)
     return true;
 }
 
+uint32_t vip_id_hash(const char *id)
+{
+    uint32_t hash = 2166136261U;
+
+    for (; *id != '\0'; id++)
+        hash = (hash ^ (unsigned char)*id) * 16777619U;
+    return hash == 0 ? 1 : hash;
+}
+
 static bool prefix_ok(const struct vip_address *address)
 {
     return address->prefix <= (guard_address_is_ipv4(&address->address) ? 32 : 128);
@@ -32,7 +44,7 @@ static bool prefix_ok(const struct vip_address *address)
 
 static bool has_family(const struct vip_config *vip, bool ipv4)
 {
-    for (unsigned i = 0; i < vip->address_count; i++)
+    for (unsigned i = 0; i < vip_named_count(vip); i++)
         if (guard_address_is_ipv4(&vip->addresses[i].address) == ipv4)
             return true;
     return false;
@@ -48,13 +60,17 @@ static bool has_peer(const struct vip_config *vip, bool ipv4)
 
 static const char *addresses_fault(const struct vip_config *vip)
 {
-    if (vip->address_count == 0 || vip->address_count > VIP_ADDRESSES_MAX)
-        return "a VIP has 1 to 32 addresses";
+    if (vip->address_count == 0 || vip->address_count > (vip->more == NULL ? VIP_ADDRESSES_MAX : GATE_VIPS_MAX))
+        return "a VIP has 1 to 1024 addresses";
     for (unsigned i = 0; i < vip->address_count; i++) {
-        if (!prefix_ok(&vip->addresses[i]))
+        const struct vip_address *one = vip_address_at(vip, i);
+
+        if (!has_family(vip, guard_address_is_ipv4(&one->address)))
+            return "a VIP's first 32 addresses have each of its families";
+        if (!prefix_ok(one))
             return "an address' prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
         for (unsigned j = 0; j < i; j++)
-            if (guard_address_equal(&vip->addresses[i].address, &vip->addresses[j].address))
+            if (memcmp(&one->address, &vip_address_at(vip, j)->address, sizeof(one->address)) == 0)
                 return "an address is there twice";
     }
     if (vip->version == 2 && has_family(vip, false))
@@ -382,7 +398,7 @@ static void get_head(struct hf_reader *reader, struct vip_config *vip)
 void vip_config_put(struct hf_buf *buf, const struct vip_config *vip)
 {
     put_head(buf, vip);
-    put_addresses(buf, vip->addresses, vip->address_count);
+    put_addresses(buf, vip->addresses, vip_named_count(vip));
     hf_put_u8(buf, vip->peer_count);
     for (unsigned i = 0; i < vip->peer_count; i++)
         put_address(buf, &vip->peers[i]);
@@ -398,6 +414,22 @@ void vip_config_put(struct hf_buf *buf, const struct vip_config *vip)
     hf_put_u8(buf, vip->rule_count);
     for (unsigned i = 0; i < vip->rule_count; i++)
         put_rule(buf, &vip->rules[i]);
+    if (vip_more_size(vip) > 0)
+        hf_put_bytes(buf, vip->more, vip_more_size(vip));
+}
+
+/* They are last in their frame, which the first release ends before them. */
+static void get_more(struct hf_reader *reader, struct vip_config *vip)
+{
+    size_t size;
+
+    if (vip->address_count < VIP_ADDRESSES_MAX || reader->left == 0)
+        return;
+    vip->more = hf_get_bytes(reader, &size);
+    if (size == 0 || size % sizeof(*vip->more) != 0 || size / sizeof(*vip->more) > VIP_MORE_MAX)
+        reader->failed = true;
+    else
+        vip->address_count = (uint16_t)(VIP_ADDRESSES_MAX + size / sizeof(*vip->more));
 }
 
 void vip_config_get(struct hf_reader *reader, struct vip_config *vip)
@@ -419,6 +451,7 @@ void vip_config_get(struct hf_reader *reader, struct vip_config *vip)
     vip->rule_count = get_count(reader, VIP_RULES_MAX);
     for (unsigned i = 0; i < vip->rule_count; i++)
         get_rule(reader, &vip->rules[i]);
+    get_more(reader, vip);
 }
 
 /* By their encodings, which have no padding and no unused places.  The buffers are too large ever to grow. */
@@ -427,11 +460,15 @@ bool vip_config_same(const struct vip_config *a, const struct vip_config *b)
     char bytes[2][2 * sizeof(*a)];
     struct hf_buf first = {.data = bytes[0], .capacity = sizeof(bytes[0])};
     struct hf_buf second = {.data = bytes[1], .capacity = sizeof(bytes[1])};
-    struct vip_config with = *a;
+    struct vip_config one = *a, other = *b;
 
-    with.priority = b->priority;
-    vip_config_put(&first, &with);
-    vip_config_put(&second, b);
+    if (a->address_count != b->address_count ||
+        (vip_more_size(a) > 0 && memcmp(a->more, b->more, vip_more_size(a)) != 0))
+        return false;
+    one.priority = other.priority;
+    one.address_count = other.address_count = vip_named_count(a);
+    vip_config_put(&first, &one);
+    vip_config_put(&second, &other);
     return first.length == second.length && memcmp(first.data, second.data, first.length) == 0;
 }
 

@@ -27,8 +27,9 @@ enum {
     GUARD_NAME_MAX = 63,      /* bytes of a lock, node, resource or VIP id: letters, digits and . _ - : @ / */
     GUARD_INTERFACE_MAX = 15, /* bytes, as the kernel has it */
     GUARD_TEXT_MAX = 255,     /* bytes of a sentence; longer ones are cut */
-    VIP_ID_MAX = 58,          /* bytes of a VIP's id: "vip/" and "/32" fit beside it into a name */
-    VIP_ADDRESSES_MAX = 32,
+    VIP_ID_MAX = 58,          /* bytes of a VIP's id: "vip/" and "/1024" fit beside it into a name */
+    VIP_ADDRESSES_MAX = 32,   /* that adverts and news name */
+    VIP_MORE_MAX = GATE_VIPS_MAX - VIP_ADDRESSES_MAX,
     VIP_PEERS_MAX = 32,
     VIP_TRACKS_MAX = 16,
     VIP_ROUTES_MAX = 16,
@@ -107,8 +108,9 @@ struct vip_config {
     struct gate_address
         source4; /* our own address in adverts, if the interface has it; else one that it has */
     struct gate_address source6;
-    uint8_t address_count; /* at least 1 */
+    uint16_t address_count; /* 1 to GATE_VIPS_MAX: vip_address_at() */
     struct vip_address addresses[VIP_ADDRESSES_MAX];
+    const struct vip_address *more; /* the rest; borrowed, in a decoded frame from its bytes */
     uint8_t peer_count; /* unicast peers, maybe this node, too; none: multicast. Each family has its own */
     struct gate_address peers[VIP_PEERS_MAX];
     uint8_t track_count;
@@ -118,6 +120,23 @@ struct vip_config {
     uint8_t rule_count;
     struct vip_rule rules[VIP_RULES_MAX];
 };
+
+static inline const struct vip_address *vip_address_at(const struct vip_config *vip, unsigned place)
+{
+    return place < VIP_ADDRESSES_MAX ? &vip->addresses[place] : &vip->more[place - VIP_ADDRESSES_MAX];
+}
+
+/* How many are in `addresses'. */
+static inline uint8_t vip_named_count(const struct vip_config *vip)
+{
+    return (uint8_t)(vip->address_count < VIP_ADDRESSES_MAX ? vip->address_count : VIP_ADDRESSES_MAX);
+}
+
+/* Bytes of `more'. */
+static inline size_t vip_more_size(const struct vip_config *vip)
+{
+    return (size_t)(vip->address_count - vip_named_count(vip)) * sizeof(*vip->more);
+}
 
 /* VIP_STOP, VIP_PROMOTE, VIP_DEMOTE, VIP_TRACK: what to do with a VIP that is there. */
 struct vip_order {
@@ -160,7 +179,7 @@ struct vip_state {
     bool stands_back; /* it waits for VIP_PROMOTE, or for another master */
     bool vrid_chosen; /* by the guard */
     uint8_t version;
-    uint8_t vrid;         /* in use */
+    uint8_t vrid;         /* in use; 0: it sends no adverts */
     uint8_t priority;     /* in use, after tracks; 0: never by itself */
     int16_t track_weight; /* the sum of the weights that count now */
     uint8_t address_count;
@@ -188,6 +207,8 @@ struct vip_state {
 
 /* Whether text may name a lock, node, resource or script: letters, digits and . _ - : @ / */
 bool guard_name_ok(const char *text);
+/* By which an agent names its VIP in HELLO; never 0. */
+uint32_t vip_id_hash(const char *id);
 bool guard_interface_ok(const char *name);
 #define GUARD_NAME_RULE "1 to 63 letters, digits and . _ - : @ /"
 

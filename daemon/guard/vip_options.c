@@ -9,7 +9,7 @@
 
 #include "daemon/guard/vip_parameters.h"
 
-enum { VALUE_MAX = 4096 };
+enum { VALUE_MAX = 4096, ADDRESSES_VALUE_MAX = 64 * GATE_VIPS_MAX };
 
 /* A value whose meaning depends on other parameters: it is kept until all are known. */
 struct deferred {
@@ -156,9 +156,9 @@ static struct hf_error *take_ip(struct parser *parser, const char *name, char *v
     while ((word = next_word(&value, " ,\t\n")) != NULL) {
         struct hf_error *error;
 
-        if (vip->address_count == VIP_ADDRESSES_MAX)
-            return too_many(name, VIP_ADDRESSES_MAX, "addresses");
-        error = parse_prefixed(name, word, &vip->addresses[vip->address_count],
+        if (vip->address_count == GATE_VIPS_MAX)
+            return too_many(name, GATE_VIPS_MAX, "addresses");
+        error = parse_prefixed(name, word, vip_options_address(parser->options, vip->address_count),
                                &parser->options->prefix_given[vip->address_count]);
         if (error != NULL)
             return error;
@@ -534,10 +534,11 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
     struct vip_config *vip = &parser->options->vip;
     void *member = (char *)vip + parameter->offset;
     const char *name = parameter->name;
-    char value[VALUE_MAX];
+    int size = parameter->syntax == VIP_SYNTAX_ADDRESSES ? ADDRESSES_VALUE_MAX : VALUE_MAX;
+    char value[ADDRESSES_VALUE_MAX];
 
-    if (strlen(text) >= sizeof(value))
-        return too_many(name, VALUE_MAX - 1, "bytes");
+    if (strlen(text) >= (size_t)size)
+        return too_many(name, size - 1, "bytes");
     strcpy(value, text);
     switch (parameter->syntax) {
     case VIP_SYNTAX_NUMBER:
@@ -610,7 +611,7 @@ static struct hf_error *set_netmask(struct parser *parser)
     struct vip_options *options = parser->options;
 
     for (unsigned i = 0; i < options->vip.address_count && parser->netmask.given; i++) {
-        struct vip_address *address = &options->vip.addresses[i];
+        struct vip_address *address = vip_options_address(options, i);
 
         if (options->prefix_given[i])
             continue;
@@ -640,6 +641,28 @@ static struct hf_error *set_interval(struct parser *parser)
                         value);
     vip->interval_us = (uint32_t)us;
     return NULL;
+}
+
+/* Adverts name the first addresses only, and each family needs one there. */
+static void set_more(struct vip_options *options)
+{
+    enum { LAST = VIP_ADDRESSES_MAX - 1 };
+    struct vip_config *vip = &options->vip;
+    const struct vip_address last = vip->addresses[LAST];
+    bool last_given = options->prefix_given[LAST], ipv4 = guard_address_is_ipv4(&last.address);
+    unsigned other = 0;
+
+    if (vip->address_count <= VIP_ADDRESSES_MAX)
+        return;
+    vip->more = options->more;
+    while (other < vip->address_count && guard_address_is_ipv4(&vip_address_at(vip, other)->address) == ipv4)
+        other++;
+    if (other < LAST || other == vip->address_count)
+        return;
+    vip->addresses[LAST] = *vip_address_at(vip, other);
+    options->prefix_given[LAST] = options->prefix_given[other];
+    *vip_options_address(options, other) = last;
+    options->prefix_given[other] = last_given;
 }
 
 static void set_lock(struct parser *parser)
@@ -681,6 +704,7 @@ struct hf_error *vip_options_parse(const char *id, char *const *words, int count
         error = set_interval(&parser);
     if (error != NULL)
         return error;
+    set_more(options);
     set_lock(&parser);
     return check(&options->vip);
 }

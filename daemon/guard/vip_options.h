@@ -9,8 +9,15 @@
 
 struct vip_options {
     struct vip_config vip;
-    bool prefix_given[VIP_ADDRESSES_MAX]; /* of each address; the others' prefix is open */
+    struct vip_address more[VIP_MORE_MAX]; /* vip's */
+    bool prefix_given[GATE_VIPS_MAX]; /* of each address; the others' prefix is open */
 };
+
+static inline struct vip_address *vip_options_address(struct vip_options *options, unsigned place)
+{
+    return place < VIP_ADDRESSES_MAX ? &options->vip.addresses[place]
+                                     : &options->more[place - VIP_ADDRESSES_MAX];
+}
 
 /* id: the resource's.  words: count of NAME=VALUE; an empty value is as if it were not there.  HF_REFUSED,
  * with the parameter's name and what was expected.  The interface is "" if nic is not given. */

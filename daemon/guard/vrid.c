@@ -52,12 +52,15 @@ void vrid_leave(struct guard *guard, struct vip *vip)
 
 void vrid_change(struct guard *guard, struct vip *vip, uint8_t vrid)
 {
-    update_log(guard, LOG_NOTICE, "VIP %s: uses VRID %u now", vip->config.id, vrid);
+    if (vrid != 0)
+        update_log(guard, LOG_NOTICE, "VIP %s: uses VRID %u now", vip->config.id, vrid);
     vrid_leave(guard, vip);
     vip->state.vrid = vrid;
     vrid_enter(guard, vip);
-    for (unsigned i = 0; i < vip->family_count; i++)
+    for (unsigned i = 0; i < vip->family_count; i++) {
         vip->families[i].vrrp.config.vrid = vrid;
+        vip->families[i].vrrp.config.silent = vip_is_silent(vip);
+    }
     vip->warning[0] = '\0';
-    agenda_touch(guard, vip->group);
+    agenda_touch_vip(guard, vip);
 }

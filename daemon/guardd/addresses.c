@@ -5,10 +5,18 @@
 #include <string.h>
 
 #include "daemon/guard/containers.h"
+#include "daemon/guardd/loop.h"
 #include "lib/log.h"
 
 #define MS INT64_C(1000000)
 #define NEVER INT64_MAX
+
+enum {
+    SLICE_MS = 5,     /* of work on many addresses, */
+    PAUSE_MS = 1,     /* and then for others, since this process goes before them; */
+    LEISURE_MS = 10,  /* the same while no client waits */
+    REVIEW_MS = 1000, /* between looks at all of them, however often their interface changes */
+};
 
 /* After an address was put back, ms: for switches that were busy, and neighbours that were asleep. */
 static const int announce_after[] = {0, 100, 500, 2000};
@@ -28,6 +36,9 @@ struct entry {
     struct interface *interface;
     bool assigned;    /* the address may be on the interface */
     uint64_t version; /* of the interface, when a check last saw to the address */
+    bool behind;      /* it has yet to follow its gate */
+    bool doubted;     /* it has yet to be looked at */
+    unsigned owed;    /* announcements */
     int64_t put_back_at;
     size_t announcements_left;
     char fault[GUARD_TEXT_MAX + 1];
@@ -41,6 +52,9 @@ struct addresses {
     void *context;
     struct sorted entries, interfaces;
     int64_t announce_at;
+    bool backlog; /* an entry may be behind */
+    int64_t slice_at, review_at;
+    size_t cursor; /* the entry whose turn it is to be looked at and announced */
 };
 
 /* --- interfaces --- */
@@ -262,6 +276,142 @@ static bool entry_is_settled(const struct entry *entry)
     return entry->assigned && entry->fault[0] == '\0' && entry->version == entry->interface->version;
 }
 
+static void entry_check_address(struct addresses *addresses, struct entry *entry, int64_t now)
+{
+    if (now >= entry->state.until)
+        entry_unassign(addresses, entry);
+    else if (!entry_is_settled(entry))
+        entry_assign(addresses, entry, now);
+    entry->version = entry->interface->version;
+}
+
+/* --- many addresses --- */
+
+static bool slices_are_needed(const struct addresses *addresses)
+{
+    return addresses->entries.count > GUARD_ADDRESSES_FEW;
+}
+
+static void slice_soon(struct addresses *addresses)
+{
+    if (addresses->slice_at == NEVER)
+        addresses->slice_at = 0;
+}
+
+/* False if the caller is to put it on its interface, or take it off, now. */
+static bool slice_takes(struct addresses *addresses, struct entry *entry)
+{
+    if (!slices_are_needed(addresses) || !entry->interface->attached)
+        return false;
+    entry->behind = addresses->backlog = true;
+    slice_soon(addresses);
+    return true;
+}
+
+static void slice_serve(struct addresses *addresses, struct entry *entry, int64_t now)
+{
+    if (now >= entry->state.until) {
+        entry->owed = 0;
+        entry_unassign(addresses, entry);
+    } else if (entry->behind || entry->doubted) {
+        entry_assign(addresses, entry, now);
+    }
+    entry->behind = entry->doubted = false;
+    if (entry->owed > 0) {
+        entry->owed--;
+        entry_note(entry,
+                   network_announce(addresses->network, &entry->interface->found, &entry->state.address));
+    }
+    entry_report(addresses, entry);
+}
+
+/* Addresses go in the reverse order of their coming: when the first of a network goes, the kernel works on
+ * all others.  False if the time is over. */
+static bool slice_catch_up(struct addresses *addresses, bool coming, int64_t now)
+{
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *entry = addresses->entries.items[coming ? i : addresses->entries.count - 1 - i];
+
+        if (!entry->behind || coming != (now < entry->state.until))
+            continue;
+        slice_serve(addresses, entry, now);
+        if (loop_now() >= now + SLICE_MS * MS)
+            return false;
+    }
+    return true;
+}
+
+/* Each address is announced once before any is twice.  Returns when the next slice is due. */
+static int64_t slice_run(struct addresses *addresses, int64_t now)
+{
+    if (addresses->backlog &&
+        !(slice_catch_up(addresses, true, now) && slice_catch_up(addresses, false, now)))
+        return loop_now() + PAUSE_MS * MS;
+    addresses->backlog = false;
+    for (size_t idle = 0; idle < addresses->entries.count; idle++) {
+        struct entry *entry = addresses->entries.items[addresses->cursor++ % addresses->entries.count];
+
+        if (!entry->doubted && entry->owed == 0)
+            continue;
+        slice_serve(addresses, entry, now);
+        if (loop_now() >= now + SLICE_MS * MS)
+            break;
+    }
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        const struct entry *entry = addresses->entries.items[i];
+
+        addresses->backlog = addresses->backlog || entry->behind;
+        if (entry->behind || entry->doubted || entry->owed > 0)
+            return loop_now() + LEISURE_MS * MS;
+    }
+    return NEVER;
+}
+
+static void slice_review(struct addresses *addresses, int64_t now)
+{
+    if (now < addresses->review_at)
+        return;
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *entry = addresses->entries.items[i];
+
+        if (now >= entry->state.until ? !entry->assigned : entry_is_settled(entry))
+            continue;
+        entry->doubted = true;
+        entry->version = entry->interface->version;
+        addresses->review_at = now + REVIEW_MS * MS;
+        slice_soon(addresses);
+    }
+}
+
+static bool entry_leads_to(const struct entry *entry, const struct gate_address *to)
+{
+    const struct gate_address *own = &entry->state.address;
+    unsigned bits = entry->state.prefix + (guard_address_is_ipv4(own) ? 96U : 0);
+
+    return memcmp(own, to, bits / 8) == 0 &&
+           (bits % 8 == 0 || (own->bytes[bits / 8] ^ to->bytes[bits / 8]) >> (8 - bits % 8) == 0);
+}
+
+void addresses_hurry_for(struct addresses *addresses, const struct vip_route *route, int64_t now)
+{
+    bool reached = !route->has_gateway;
+
+    for (size_t i = 0; i < addresses->entries.count && addresses->backlog; i++) {
+        struct entry *entry = addresses->entries.items[i];
+        bool leads = !reached && now < entry->state.until && entry_leads_to(entry, &route->gateway);
+
+        reached = reached || leads;
+        if (entry->behind &&
+            (leads || (route->has_source && guard_address_equal(&entry->state.address, &route->source))))
+            slice_serve(addresses, entry, now);
+    }
+}
+
+bool addresses_have_backlog(const struct addresses *addresses)
+{
+    return addresses->backlog;
+}
+
 /* --- whether the gate still comes first --- */
 
 static void poll_run(struct errand *errand)
@@ -350,7 +500,7 @@ struct hf_error *addresses_open(struct addresses *addresses, const struct gate_a
 
     if (open)
         entry->state.until = until;
-    if (open && (!entry->assigned || entry->fault[0] != '\0'))
+    if (open && (!entry->assigned || entry->fault[0] != '\0') && !slice_takes(addresses, entry))
         entry_assign(addresses, entry, now);
     entry_report(addresses, entry);
     return open ? NULL : entry_error(entry);
@@ -362,7 +512,8 @@ struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_a
     struct entry *entry = sorted_find(&addresses->entries, key);
     struct hf_error *error = gate_shut(addresses->gate, key);
     bool shut = error == NULL || entry_note(entry, error);
-    bool gone = entry_unassign(addresses, entry);
+    bool later = shut && entry->assigned && slice_takes(addresses, entry);
+    bool gone = !later && entry_unassign(addresses, entry);
 
     entry->state.until =
         0; /* also if the gate is open still, or addresses_check() would put the address back */
@@ -375,6 +526,11 @@ void addresses_announce(struct addresses *addresses, const struct gate_address *
 {
     struct entry *entry = sorted_find(&addresses->entries, key);
 
+    if (slices_are_needed(addresses)) {
+        entry->owed = times > entry->owed ? times : entry->owed;
+        slice_soon(addresses);
+        return;
+    }
     for (unsigned i = 0; i < times && now < entry->state.until; i++)
         entry_note(entry, network_announce(addresses->network, &entry->interface->found, key));
     entry_report(addresses, entry);
@@ -393,13 +549,12 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
 
         if (!entry_check_gate(addresses->gate, entry) && error == NULL)
             error = entry_error(entry);
-        if (now >= entry->state.until)
-            entry_unassign(addresses, entry);
-        else if (!entry_is_settled(entry))
-            entry_assign(addresses, entry, now);
-        entry->version = entry->interface->version;
+        if (!slices_are_needed(addresses) || !entry->interface->attached)
+            entry_check_address(addresses, entry, now);
         entry_report(addresses, entry);
     }
+    if (slices_are_needed(addresses))
+        slice_review(addresses, now);
     return error;
 }
 
@@ -414,11 +569,13 @@ const char *addresses_interface(const struct addresses *addresses, const struct 
 
 int64_t addresses_deadline(const struct addresses *addresses)
 {
-    return addresses->announce_at;
+    return addresses->announce_at < addresses->slice_at ? addresses->announce_at : addresses->slice_at;
 }
 
 void addresses_tick(struct addresses *addresses, int64_t now)
 {
+    if (now >= addresses->slice_at)
+        addresses->slice_at = slice_run(addresses, loop_now());
     addresses->announce_at = NEVER;
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];
@@ -459,6 +616,7 @@ struct addresses *addresses_new(struct gate *gate, struct network *network, stru
                                     .handler = handler,
                                     .context = context,
                                     .entries.key_size = sizeof(struct gate_address),
+                                    .slice_at = NEVER,
                                     .announce_at = NEVER};
     return addresses;
 }

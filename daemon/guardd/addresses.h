@@ -39,7 +39,12 @@ const char *addresses_interface(const struct addresses *addresses, const struct 
 /* Mends what is not as ordered; an error if a gate stays so.  Waits for rtnl only where something has
  * changed. */
 struct hf_error *addresses_check(struct addresses *addresses, int64_t now) HF_MUST_CHECK;
-/* An address that was put back is announced a few times: when that is due, and doing it. */
+/* More than GUARD_ADDRESSES_FEW follow their gates in slices, between which leases are renewed: whether some
+ * have yet to. */
+bool addresses_have_backlog(const struct addresses *addresses);
+/* Those that a route needs go on their interfaces now. */
+void addresses_hurry_for(struct addresses *addresses, const struct vip_route *route, int64_t now);
+/* The next slice, and announcements of an address that was put back: when that is due, and doing it. */
 int64_t addresses_deadline(const struct addresses *addresses);
 void addresses_tick(struct addresses *addresses, int64_t now);
 /* Logs the addresses that an earlier guard armed, and that no order names. */

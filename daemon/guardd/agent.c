@@ -100,10 +100,12 @@ static void keep_gated(struct guard_agent *agent, const struct guard_address *ga
     agent->addresses[agent->address_count++] = *gated;
 }
 
-static struct hf_error *greet(struct guard_agent *agent, int64_t until)
+static struct hf_error *greet(struct guard_agent *agent, const char *id, int64_t until)
 {
+    uint64_t hears =
+        GUARD_HEARS_FITNESS | (id == NULL ? 0 : (uint64_t)vip_id_hash(id) << GUARD_HEARS_VIP_SHIFT);
     const struct guard_frame hello = {
-        .type = GUARD_HELLO, .instance = GUARD_HEARS_FITNESS, .kind = GUARD_AGENT, .pid = (uint32_t)getpid()};
+        .type = GUARD_HELLO, .instance = hears, .kind = GUARD_AGENT, .pid = (uint32_t)getpid()};
     struct guard_frame frame = {0};
     struct hf_error *error = transmit(agent, &hello);
 
@@ -128,7 +130,8 @@ static struct hf_error *no_guard(const char *path)
         path);
 }
 
-struct hf_error *guard_agent_open(const char *socket, int timeout_ms, struct guard_agent **result)
+struct hf_error *guard_agent_open(const char *socket, const char *id, int timeout_ms,
+                                  struct guard_agent **result)
 {
     const char *path = socket == NULL ? GUARD_SOCKET : socket;
     const struct timespec pause = {.tv_nsec = RETRY_MS * 1000000L};
@@ -144,7 +147,7 @@ struct hf_error *guard_agent_open(const char *socket, int timeout_ms, struct gua
         if (hf_error_kind(error) == HF_REFUSED)
             break;
         hf_error_free(error);
-        error = agent->fd >= 0 ? greet(agent, until) : no_guard(path);
+        error = agent->fd >= 0 ? greet(agent, id, until) : no_guard(path);
         if (error == NULL || now_ms() >= until)
             break;
         disconnect(agent);

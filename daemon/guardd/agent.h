@@ -9,8 +9,9 @@
 struct guard_agent;
 
 /* Connects to the guard at socket (NULL: GUARD_SOCKET), trying again while there is none, and reads what it
- * knows of VIPs.  HF_FAILED, with what to do, if there is none within timeout_ms. */
-struct hf_error *guard_agent_open(const char *socket, int timeout_ms,
+ * knows of the VIP id (NULL: of all).
+ * HF_FAILED, with what to do, if there is none within timeout_ms. */
+struct hf_error *guard_agent_open(const char *socket, const char *id, int timeout_ms,
                                   struct guard_agent **agent) HF_MUST_CHECK;
 /* What was ordered stays. NULL is fine. */
 void guard_agent_close(struct guard_agent *agent);

@@ -34,7 +34,8 @@ static struct hf_error *clear_vip(struct network *network, const struct vip_conf
         }
     }
     for (unsigned i = 0; i < vip->address_count && error == NULL; i++)
-        error = clear_address(network, vip->interface, &vip->addresses[i].address, vip->addresses[i].prefix);
+        error = clear_address(network, vip->interface, &vip_address_at(vip, i)->address,
+                              vip_address_at(vip, i)->prefix);
     return error;
 }
 

@@ -18,6 +18,7 @@ enum {
     RETRY_MAX_MS = 1000,
     SEND_BUFFER = 2 * 1024 * 1024, /* bytes; all orders at once fit */
     READS_AT_ONCE = 256,
+    NEWS_ONE_BY_ONE = 32, /* of more addresses, the hooks hear once for all that was read */
 };
 
 struct ownership {
@@ -649,7 +650,8 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
         else if (!take_frame(client, &frame))
             disconnect(client, "what answers on the guard's socket is not a guard");
         behind = is_behind(client);
-        if (!behind)
+        if (!behind && (client->status.address_count <= NEWS_ONE_BY_ONE ||
+                        (error == NULL && frame.type == GUARD_LOCK && frame.lock.wanted)))
             tell_changes(client);
     }
     tell_changes(client);

@@ -35,7 +35,7 @@ struct guard_status {
     struct guard_clock clock;
     struct guard_right right;
     uint8_t boot[FRAME_BOOT_BYTES];
-    bool boot_known; /* a guard of the first release does not say it */
+    bool boot_known;  /* a guard of the first release does not say it */
     bool right_known; /* a guard of the first release says nothing of it */
 };
 

@@ -106,7 +106,7 @@ static void drop_broken(struct control *control)
 void control_tell(struct control *control, const struct guard_frame *frame)
 {
     for (struct peer *peer = control->peers; peer != NULL; peer = peer->next)
-        if (peer->greeted)
+        if (peer->greeted && peer->hears >> GUARD_HEARS_VIP_SHIFT == 0)
             say(peer, frame);
     if (!control->reading)
         drop_broken(control);
@@ -143,7 +143,8 @@ static void greet(struct peer *peer, const struct guard_frame *hello)
                                     .instance = control->instance,
                                     .kind = GUARD_OWNER,
                                     .pid = (uint32_t)getpid()});
-    control->hooks->describe(control->context, peer->number);
+    control->hooks->describe(control->context, peer->number,
+                             (uint32_t)(peer->hears >> GUARD_HEARS_VIP_SHIFT));
     say(peer, &(struct guard_frame){.type = GUARD_SYNCED});
 }
 

@@ -13,8 +13,9 @@ struct control_hooks {
     void (*order)(void *context, uint64_t client, const struct guard_frame *frame);
     /* The owner has come, or is gone. */
     void (*owner)(void *context, bool present);
-    /* A new client is to be told all there is to know, by control_reply(), before this returns. */
-    void (*describe)(void *context, uint64_t client);
+    /* A new client is to be told all there is to know, by control_reply(), before this returns.
+     * only: see GUARD_HEARS_VIP_SHIFT. */
+    void (*describe)(void *context, uint64_t client, uint32_t only);
 };
 
 /* Listens at path, in place of a socket that nobody serves any more. HF_REFUSED if another guard does. */

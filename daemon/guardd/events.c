@@ -45,9 +45,9 @@ static void on_owner(void *context, bool present)
     guardd_step(context, (struct guard_event){.type = GUARD_ON_OWNER, .present = present});
 }
 
-static void on_client(void *context, uint64_t client)
+static void on_client(void *context, uint64_t client, uint32_t only)
 {
-    guardd_step(context, (struct guard_event){.type = GUARD_ON_CLIENT, .client = client});
+    guardd_step(context, (struct guard_event){.type = GUARD_ON_CLIENT, .client = client, .only = only});
 }
 
 /* --- the network --- */
@@ -215,16 +215,16 @@ static void start_guard(struct guardd *guardd)
 {
     struct orders orders HF_CLEANUP(orders_clear) = load_orders(guardd);
     struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
-    int64_t *deadlines HF_CLEANUP(hf_freep) =
-        hf_calloc(orders.vip_count * VIP_ADDRESSES_MAX, sizeof(*deadlines));
-    size_t count = 0;
+    int64_t *deadlines HF_CLEANUP(hf_freep) = NULL;
+    size_t count = 0, capacity = 0;
 
     for (size_t i = 0; i < orders.vip_count; i++) {
+        hf_grow(&deadlines, &capacity, count + orders.vips[i].address_count, sizeof(*deadlines));
         survey_vip(&survey, &orders.vips[i]);
         for (unsigned k = 0; k < orders.vips[i].address_count; k++) {
             struct gate_entry entry = {0};
 
-            gate_look(guardd->gate, &orders.vips[i].addresses[k].address, &entry);
+            gate_look(guardd->gate, &vip_address_at(&orders.vips[i], k)->address, &entry);
             deadlines[count++] = (int64_t)entry.deadline;
         }
     }
@@ -316,7 +316,7 @@ static void look_at_clock(struct guardd *guardd, int64_t now)
 
 void guardd_run(struct guardd *guardd)
 {
-    while (!guardd->ending && !guard_retired(guardd->guard)) {
+    while (!guardd->ending && (guardd->backlog || !guard_retired(guardd->guard))) {
         int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
 
         loop_once(guardd->loop, earlier(due, guard_deadline(guardd->guard)));
@@ -325,6 +325,10 @@ void guardd_run(struct guardd *guardd)
             guardd_step(guardd, (struct guard_event){.type = GUARD_ON_TICK});
         if (now >= addresses_deadline(guardd->addresses))
             addresses_tick(guardd->addresses, now);
+        if (guardd->backlog && !addresses_have_backlog(guardd->addresses)) {
+            guardd->backlog = false;
+            guardd_step(guardd, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = false});
+        }
         look_at_clock(guardd, now);
         links_tick(guardd->links, now);
     }

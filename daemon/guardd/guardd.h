@@ -21,6 +21,7 @@ struct guardd {
     struct guard *guard;
     struct guard_updates updates;
     bool performing;
+    bool backlog;       /* as the guard was told */
     bool sockets_stale; /* VRRP is heard where no VIP is, or the other way round */
     struct loop *loop;
     struct errands *errands;

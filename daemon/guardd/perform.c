@@ -24,7 +24,7 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
     sockets_begin(guardd->sockets);
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++) {
         for (unsigned k = 0; k < vip->address_count; k++) {
-            const struct gate_address *address = &vip->addresses[k].address;
+            const struct gate_address *address = &vip_address_at(vip, k)->address;
             const char *interface = addresses_interface(guardd->addresses, address);
 
             perform_listen(guardd, survey, vip->interface, address);
@@ -120,6 +120,9 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
         return sockets_send(guardd->sockets, update->advert.interface, &update->advert.source,
                             &update->advert.destination, update->advert.bytes, update->advert.length);
     case GUARD_DO_ROUTE:
+        if (update->routing.add)
+            addresses_hurry_for(guardd->addresses, &update->routing.route, loop_now());
+        return perform_routing(guardd->network, update);
     case GUARD_DO_RULE:
         return perform_routing(guardd->network, update);
     case GUARD_DO_MACVLAN:
@@ -162,6 +165,10 @@ static void perform_and_report(struct guardd *guardd, const struct guard_update 
     struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
     struct hf_error *error HF_CLEANUP(hf_error_freep) = perform(guardd, update, &survey);
 
+    if (!guardd->backlog && addresses_have_backlog(guardd->addresses)) {
+        guardd->backlog = true;
+        perform_step(guardd, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = true});
+    }
     if (update->awaited || error != NULL)
         perform_step(guardd, (struct guard_event){.type = GUARD_ON_RESULT,
                                                   .update = update,

@@ -114,7 +114,7 @@ static struct hf_error *complete(struct vip_options *options)
     if (getifaddrs(&all) != 0)
         return hf_error_errno(errno, "cannot list the network interfaces");
     for (unsigned i = 0; i < vip->address_count; i++) {
-        struct vip_address *address = &vip->addresses[i];
+        struct vip_address *address = vip_options_address(options, i);
         const char *nic;
         uint8_t prefix;
         bool found = find_network(all, &address->address, vip->interface, &nic, &prefix);
@@ -148,7 +148,7 @@ static int give_order(const struct command *command, struct guard_frame *frame)
 {
     struct guard_agent *agent = NULL;
     char *refusal HF_CLEANUP(hf_freep) = NULL;
-    struct hf_error *error = guard_agent_open(command->socket, command->timeout_ms, &agent);
+    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms, &agent);
 
     if (error == NULL)
         error = guard_agent_order(agent, frame, command->timeout_ms, &refusal);
@@ -218,7 +218,7 @@ static int run_track(const struct command *command)
 static int run_monitor(const struct command *command)
 {
     struct guard_agent *agent = NULL;
-    struct hf_error *error = guard_agent_open(command->socket, command->timeout_ms, &agent);
+    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms, &agent);
     const struct vip_state *state;
     int code = OCF_NOT_RUNNING;
 
@@ -245,7 +245,8 @@ static int run_monitor(const struct command *command)
 static int check_vrid(const struct command *command, const struct vip_config *vip)
 {
     struct guard_agent *agent = NULL;
-    struct hf_error *error HF_CLEANUP(hf_error_freep) = guard_agent_open(command->socket, CHECK_MS, &agent);
+    struct hf_error *error HF_CLEANUP(hf_error_freep) =
+        guard_agent_open(command->socket, NULL, CHECK_MS, &agent);
     const struct vip_state *others;
     size_t count;
     int code = OCF_SUCCESS;
@@ -253,7 +254,7 @@ static int check_vrid(const struct command *command, const struct vip_config *vi
     if (error != NULL)
         return OCF_SUCCESS; /* the guard, once it runs, refuses it too */
     others = guard_agent_vips(agent, &count);
-    for (size_t i = 0; i < count && vip->vrid != 0; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (others[i].vrid != vip->vrid || strcmp(others[i].interface, vip->interface) != 0 ||
             strcmp(others[i].id, vip->id) == 0)
             continue;
@@ -273,7 +274,9 @@ static int run_check(const struct command *command)
     int code;
     struct hf_error *error = read_options(command, &options, &code);
 
-    return error != NULL ? complain(code, error) : check_vrid(command, &options.vip);
+    if (error != NULL)
+        return complain(code, error);
+    return options.vip.vrid == 0 ? OCF_SUCCESS : check_vrid(command, &options.vip);
 }
 
 /* And what this one cannot do now. */

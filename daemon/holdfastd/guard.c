@@ -88,25 +88,34 @@ static void tell_own_locks(struct guard_side *side)
     side->step(side->context, &event);
 }
 
-static bool taken_by_another(const struct guard_status *status, const struct vip_state *vip)
+/* A struct guard_lock begins with its name. */
+static int by_name(const void *a, const void *b)
 {
+    return strcmp(a, b);
+}
+
+static bool taken_by_another(const struct guard_lock *sorted, size_t count, const struct vip_state *vip)
+{
+    const struct guard_lock *lock = bsearch(vip->lock, sorted, count, sizeof(*sorted), by_name);
+
     if (vip->state == VRRP_MASTER)
         return false;
-    for (size_t i = 0; vip->lock[0] != '\0' && i < status->lock_count; i++)
-        if (strcmp(status->locks[i].want.lock, vip->lock) == 0)
-            return status->locks[i].holder[0] != '\0';
-    return vip->master_heard;
+    return lock != NULL ? lock->holder[0] != '\0' : vip->master_heard;
 }
 
 static void tell_vips(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
     HF_CLEANUP(hf_freep) struct vip_state *list = hf_calloc(status->vip_count, sizeof(*list));
+    HF_CLEANUP(hf_freep) struct guard_lock *locks = hf_calloc(status->lock_count + 1, sizeof(*locks));
     struct node_event event = {.type = NODE_VIPS};
 
+    for (size_t i = 0; i < status->lock_count; i++)
+        locks[i] = status->locks[i];
+    qsort(locks, status->lock_count, sizeof(*locks), by_name);
     for (size_t i = 0; i < status->vip_count; i++) {
         list[i] = status->vips[i];
-        list[i].taken = taken_by_another(status, &list[i]);
+        list[i].taken = taken_by_another(locks, status->lock_count, &list[i]);
     }
     event.vips.expected = true;
     event.vips.attached = status->attached;

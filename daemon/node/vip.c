@@ -34,6 +34,7 @@ enum {
     CONTESTED_MS = 10000,  /* a VIP is called contested for so long after the last sign of it */
     PRIORITY_BEST = 250,   /* of the node where the scheduler wants the VIP most */
     PRIORITY_STEP = 10,
+    LOOKED_AT_PER_MS = 10, /* VIPs: a look at a thousand is followed by 100 ms without one */
     RANKS = 24, /* further ones share the last priority */
 };
 
@@ -43,6 +44,7 @@ enum recorded { RECORDED_UNSURE, RECORDED_UNPROMOTED, RECORDED_PROMOTED };
 struct vip {
     char *resource;
     bool there;          /* the guard has it */
+    bool listed;         /* ... in the news being read */
     bool promoted;       /* the guard's word */
     bool taken;          /* another node is known to have it */
     uint64_t token;      /* of the lock, 0 without one */
@@ -72,7 +74,8 @@ struct vips {
     bool attached;
     int64_t wait_until; /* ms: until then the guard is waited for; 0: it is not waited for any more */
     bool look;          /* something changed: guard and history have to be compared */
-    struct vip *list;
+    int64_t look_at;    /* ms: but not before, where there are many */
+    struct vip *list;   /* sorted */
     size_t n, capacity;
     struct doubt *doubts;
     size_t n_doubts, doubts_capacity;
@@ -95,12 +98,28 @@ bool vip_is_backstop(const struct operation *call)
            operation_param(call, "track_script") == NULL && operation_param(call, "track_attribute") == NULL;
 }
 
+/* Where in the list it is, or would be. */
+static size_t place_of(const struct vips *vips, const char *resource)
+{
+    size_t low = 0, high = vips->n;
+
+    while (low < high) {
+        size_t middle = (low + high) / 2;
+
+        if (strcmp(vips->list[middle].resource, resource) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 static struct vip *find(const struct node *node, const char *resource)
 {
-    for (size_t i = 0; i < node->vips->n; i++)
-        if (strcmp(node->vips->list[i].resource, resource) == 0)
-            return &node->vips->list[i];
-    return NULL;
+    struct vips *vips = node->vips;
+    size_t at = place_of(vips, resource);
+
+    return at < vips->n && strcmp(vips->list[at].resource, resource) == 0 ? &vips->list[at] : NULL;
 }
 
 bool vip_is_promoted(const struct node *node, const char *resource)
@@ -118,7 +137,8 @@ static struct vip *ensure(struct node *node, const char *resource)
     if (vip != NULL)
         return vip;
     hf_grow(&vips->list, &vips->capacity, vips->n + 1, sizeof(*vips->list));
-    vip = &vips->list[vips->n++];
+    vip = &vips->list[place_of(vips, resource)];
+    memmove(vip + 1, vip, (size_t)(vips->list + vips->n++ - vip) * sizeof(*vip));
     *vip = (struct vip){.resource = hf_strdup(resource),
                         .priority = -1,
                         .line_said = hf_strdup(unsaid),
@@ -204,10 +224,8 @@ static bool lacks_term(const struct node *node, struct vip *vip, const xmlNode *
 static const xmlNode *history_of(const struct node *node, const char *resource)
 {
     char id[12];
-    const xmlNode *state =
-        cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
 
-    return history_resource(state, resource);
+    return cib_document_history(cib_replica_document(node->replica), node_id_text(node->self, id), resource);
 }
 
 /* --- fast moves --- */
@@ -383,14 +401,6 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         order_priority(node, vip);
 }
 
-static bool is_listed(const struct vip_state *list, size_t count, const char *resource)
-{
-    for (size_t i = 0; i < count; i++)
-        if (strcmp(list[i].id, resource) == 0)
-            return true;
-    return false;
-}
-
 void vip_guard_news(struct node *node, const struct node_event *event)
 {
     struct vips *vips = node->vips;
@@ -406,10 +416,14 @@ void vip_guard_news(struct node *node, const struct node_event *event)
         return; /* what it said holds: who else takes a VIP has a newer lock */
     if (again)
         vip_quorum(node);
+    for (size_t i = 0; i < count; i++)
+        ensure(node, list[i].id)->listed = true;
     for (size_t i = 0; i < vips->n; i++) {
         struct vip *vip = &vips->list[i];
+        bool listed = vip->listed;
 
-        if (is_listed(list, count, vip->resource))
+        vip->listed = false;
+        if (listed)
             continue;
         if (vip->there)
             hurry_backstop(node, vip);
@@ -679,26 +693,40 @@ static bool is_vip(const struct sched_promotion *promotion)
     return vip_is(promotion->class_, promotion->provider, promotion->type);
 }
 
+/* What a node was told of a VIP; the list is sorted. */
+static struct told *told_to(struct controller *controller, uint32_t to, const char *resource)
+{
+    size_t low = 0, high = controller->n_told;
+    struct told *told;
+
+    while (low < high) {
+        size_t middle = (low + high) / 2;
+        int order = strcmp(controller->told[middle].resource, resource);
+
+        if (order == 0 && controller->told[middle].node == to)
+            return &controller->told[middle];
+        if (order < 0 || (order == 0 && controller->told[middle].node < to))
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    hf_grow(&controller->told, &controller->told_capacity, controller->n_told + 1, sizeof(*told));
+    told = &controller->told[low];
+    memmove(told + 1, told, (controller->n_told++ - low) * sizeof(*told));
+    *told = (struct told){.node = to, .resource = hf_strdup(resource), .priority = -1};
+    return told;
+}
+
 static void tell(struct node *node, const struct sched_promotion *promotion, int priority, int rank)
 {
-    struct controller *controller = node->controller;
-    struct told *told = NULL;
     uint32_t to = node_id_by_name(node, promotion->node);
+    struct told *told = told_to(node->controller, to, promotion->resource);
     struct node_message message = {.kind = NODE_MESSAGE_PRIORITY,
                                    .to = to,
                                    .text = (char *)promotion->resource,
                                    .rc = priority,
                                    .status = rank};
 
-    for (size_t i = 0; i < controller->n_told && told == NULL; i++)
-        if (controller->told[i].node == to && strcmp(controller->told[i].resource, promotion->resource) == 0)
-            told = &controller->told[i];
-    if (told == NULL) {
-        hf_grow(&controller->told, &controller->told_capacity, controller->n_told + 1,
-                sizeof(*controller->told));
-        told = &controller->told[controller->n_told++];
-        *told = (struct told){.node = to, .resource = hf_strdup(promotion->resource), .priority = -1};
-    }
     if (told->priority == priority && told->rank == rank)
         return;
     told->priority = priority;
@@ -744,7 +772,10 @@ static bool is_promoted_somewhere(const struct node *node, const char *resource)
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
 
     HF_XML_EACH (state, status, "node_state") {
-        if (recorded(history_last(history_resource(state, resource))) == RECORDED_PROMOTED &&
+        const xmlNode *entry =
+            cib_document_history(cib_replica_document(node->replica), hf_xml_get_or(state, "id", ""), resource);
+
+        if (recorded(history_last(entry)) == RECORDED_PROMOTED &&
             strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0)
             return true;
     }
@@ -871,8 +902,9 @@ void vip_run(struct node *node)
     }
     resolve_doubts(node);
     vips->look = vip_move_due(node) || vips->look;
-    if (!vips->look)
+    if (!vips->look || node->now < vips->look_at)
         return;
+    vips->look_at = vips->n < LOOKED_AT_PER_MS ? 0 : node->now + (int64_t)vips->n / LOOKED_AT_PER_MS;
     for (size_t i = 0; i < vips->n; i++) {
         if (vips->list[i].settle_at <= node->now)
             vips->list[i].settle_at = 0;
@@ -896,9 +928,12 @@ int64_t vip_deadline(const struct node *node)
 {
     const struct vips *vips = node->vips;
     int64_t deadline = vip_move_deadline(node);
+    bool waits = vips->look && vips->look_at != 0;
 
     sooner(&deadline, vips->wait_until);
-    for (size_t i = 0; i < vips->n; i++) {
+    if (waits)
+        sooner(&deadline, vips->look_at);
+    for (size_t i = 0; i < vips->n && !waits; i++) {
         sooner(&deadline, vips->list[i].settle_at);
         sooner(&deadline, vips->list[i].contested_until);
     }

@@ -54,8 +54,8 @@ enum runner_history {
     RUNNER_INFLIGHT = 2, /* waiting or running; status RUNNER_PENDING, rc RUNNER_OCF_PENDING */
 };
 
-/* Of a monitor that is only a backstop: the node hears of trouble by other means, and hurries it then.  Where there
- * are more than a few, the runner gives each a turn less often than its interval says. */
+/* Of a monitor that is only a backstop: the node hears of trouble by other means, and hurries it then.  Where
+ * there are more than a few, the runner gives each a turn less often than its interval says. */
 #define RUNNER_BACKSTOP_PARAM "CRM_meta_backstop"
 enum { RUNNER_BACKSTOPS_FEW = 8 };
 

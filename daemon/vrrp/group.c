@@ -8,6 +8,7 @@ static void merge(struct vrrp_update *into, const struct vrrp_update *more)
     into->start_serving = (into->start_serving && !more->stop_serving) || more->start_serving;
     into->bid = into->bid || more->bid;
     into->ready = into->ready || more->ready;
+    into->refresh = more->announce > 0 ? more->refresh : into->refresh;
     into->announce = more->announce > 0 ? more->announce : into->announce;
     if (more->send_advert) {
         into->send_advert = true;

@@ -139,10 +139,12 @@ static void earlier(int64_t *deadline, int64_t candidate)
 
 int64_t vrrp_deadline(const struct vrrp_router *router)
 {
-    int64_t deadline = router->advert_at;
+    int64_t deadline = router->burst_at;
 
-    earlier(&deadline, router->master_down_at);
-    earlier(&deadline, router->burst_at);
+    if (!router->config.silent) {
+        earlier(&deadline, router->advert_at);
+        earlier(&deadline, router->master_down_at);
+    }
     earlier(&deadline, router->second_burst_at);
     earlier(&deadline, router->refresh_at);
     earlier(&deadline, router->quiet_at);
@@ -203,6 +205,7 @@ static void announce_tick(struct vrrp_router *router, int64_t now, struct vrrp_u
     }
     if (router->refresh_at <= now) {
         router->refresh_at = now + plan->refresh_us;
+        update->refresh = update->announce == 0;
         burst(router, plan->refresh_count, now, update);
     }
 }
@@ -211,6 +214,8 @@ static void announce_tick(struct vrrp_router *router, int64_t now, struct vrrp_u
 
 static void send_advert(struct vrrp_router *router, uint8_t priority, struct vrrp_update *update)
 {
+    if (router->config.silent)
+        return;
     update->send_advert = true;
     update->advert_priority = priority;
     router->counters.sent++;

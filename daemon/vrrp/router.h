@@ -59,6 +59,7 @@ struct vrrp_config {
     uint8_t auth[VRRP_AUTH_LENGTH];
     enum vrrp_checksum checksum; /* version 3 over IPv4: what is sent */
     uint8_t min_ttl;             /* 255 as the RFC wants; lower for unicast peers behind a router */
+    bool silent;                 /* VRRP_RIGHT_LOCK: it sends no adverts, and expects none */
     bool grouped;                /* member of a sync group (group.h): the group decides when to be MASTER */
     struct vrrp_address primary; /* our own address on the interface; for IPv6 link-local */
     uint8_t count;
@@ -130,6 +131,7 @@ struct vrrp_update {
     bool send_advert;        /* vrrp_own_advert() with this priority, to the group or each peer */
     uint8_t advert_priority; /* 0: resigning */
     uint8_t announce;        /* so many gratuitous ARPs or neighbor advertisements for each address */
+    bool refresh;            /* ... which only remind the neighbors */
     bool bid;                /* now is a good time to ask for the right */
     bool ready;              /* grouped only: would become MASTER */
     enum vrrp_reason reason; /* for a change of state or a bid */

@@ -347,7 +347,8 @@ void rig_start(struct rig *rig)
 
     for (size_t i = 0; i < rig->saved.vip_count; i++) {
         for (unsigned k = 0; k < rig->saved.vips[i].address_count; k++) {
-            const struct guard_address *gate = find_gate(rig, &rig->saved.vips[i].addresses[k].address);
+            const struct guard_address *gate =
+                find_gate(rig, &vip_address_at(&rig->saved.vips[i], k)->address);
 
             deadlines[count++] = gate == NULL ? 0 : gate->until;
         }
@@ -375,7 +376,8 @@ struct rig *rig_new(void)
                                             .gate.kernel = true};
     rig->eth[0] = (struct guard_interface){"eth0", 2, true, true, own, HF_ARRAY_LENGTH(own)};
     rig->eth[1] = (struct guard_interface){"eth1", 3, true, true, own, HF_ARRAY_LENGTH(own)};
-    rig->table = table_new(&(struct table_config){.incarnation = frame_extended_incarnation(0), .now = rig->now});
+    rig->table =
+        table_new(&(struct table_config){.incarnation = frame_extended_incarnation(0), .now = rig->now});
     rig->rival = lease_new(&rig->settings.lease);
     step_table(rig, (struct table_event){.type = TABLE_TEACH, .term = 6, .fresh = true});
     step_rival(rig, (struct lease_event){.type = LEASE_LINK_UP});

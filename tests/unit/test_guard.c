@@ -833,6 +833,7 @@ static struct vip_config numbered_vip(unsigned number, unsigned size)
         one->address = config.peers[i] = address(i % 2 == 0 ? "10.0.0.2" : "fe80::2");
         one->address.bytes[13] = (uint8_t)(1 + i);
         one->address.bytes[14] = (uint8_t)number;
+        one->address.bytes[15] = (uint8_t)(2 + number / 256);
         config.routes[i / 2].destination = *one;
         config.rules[i / 2] = (struct vip_rule){.has_to = true, .to = *one, .table = 1};
     }
@@ -856,8 +857,8 @@ static void shake(unsigned vips, unsigned size)
         promote(numbered_vip(i, size).id);
     }
     assert_int_equal(open_gates(), vips * size);
-    assert_true(rig->reservations >= vips);                  /* so the rig does see the heap */
-    hear_on("eth0", VIP.vrid, 100, address("10.0.0.55"), 3); /* of 255, none is left to move to */
+    assert_true(rig->reservations >= vips); /* so the rig does see the heap */
+    hear_on("eth0", VIP.vrid, 100, address("10.0.0.55"), 3);
     happen(GUARD_ON_CLIENT);
     rig_start(rig);
     rig_step(rig, (struct guard_event){
@@ -874,12 +875,93 @@ static void shake(unsigned vips, unsigned size)
 
 static void a_step_allocates_nothing_with_the_most_vips(void **state)
 {
-    shake(255, 1);
+    shake(GATE_VIPS_MAX, 1);
 }
 
 static void a_step_allocates_nothing_with_the_largest_vips(void **state)
 {
     shake(GATE_VIPS_MAX / VIP_ADDRESSES_MAX, VIP_ADDRESSES_MAX);
+}
+
+static void assert_quiet(unsigned adverts_a_second)
+{
+    rig_elapse(rig, 6 * SECOND);
+    memset(rig->counts, 0, sizeof(rig->counts));
+    rig_elapse(rig, 60 * SECOND);
+    assert_int_equal(rig->counts[GUARD_DO_ADVERT], 60 * adverts_a_second);
+    assert_in_range(rig->counts[GUARD_DO_SEND], 1, 60 * 4 * 1000 / RIG_LEASE_MS);
+    assert_in_range(rig->counts[GUARD_DO_PROBE], 1, 12 * GUARD_ADDRESSES_FEW);
+    assert_in_range(rig->counts[GUARD_DO_ANNOUNCE], 1, GUARD_ADDRESSES_FEW);
+}
+
+static void many_vips_send_what_a_few_do(void **state)
+{
+    for (unsigned i = 0; i < 200; i++) {
+        struct vip_config config = numbered_vip(i, 1);
+
+        if (i >= 100)
+            guard_copy(config.lock, sizeof(config.lock), "vip/together");
+        start(config);
+        promote(config.id);
+    }
+    assert_quiet(10);
+    assert_int_equal(open_gates(), 200);
+}
+
+static void a_silent_vip_stands_back_until_its_lock_has_a_holder(void **state)
+{
+    for (unsigned i = 0; i < 20; i++)
+        start(numbered_vip(i, 1));
+    rig_elapse(rig, SECOND);
+    rig_rival(rig, numbered_vip(7, 1).lock, true);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), 0);
+    rig_rival(rig, numbered_vip(7, 1).lock, false);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), 1);
+}
+
+static void a_new_master_may_answer_before_its_advert_is_read(void **state)
+{
+    start(vip("web", "vip/web"));
+    rig_elapse(rig, 5 * SECOND);
+    claim(address("10.0.0.100"));
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+}
+
+static void vips_without_a_lock_end_with_the_vrids(void **state)
+{
+    for (unsigned i = 0; i <= 255; i++) {
+        struct vip_config config = numbered_vip(i, 1);
+
+        config.lock[0] = '\0';
+        start(config);
+        assert_int_equal(ANSWER.done, i < 255);
+    }
+    says(ANSWER.text, "all 255 VRIDs on eth0 are in use");
+}
+
+static void one_vip_has_all_addresses(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+    struct vip_address all[GATE_VIPS_MAX];
+
+    for (unsigned i = 0; i < GATE_VIPS_MAX; i++)
+        all[i] = numbered_vip(i, 1).addresses[0];
+    for (unsigned first = 2; first-- > 0;) { /* one is added in front of the others */
+        memcpy(config.addresses, all + first, sizeof(config.addresses));
+        config.more = all + first + VIP_ADDRESSES_MAX;
+        config.address_count = (uint16_t)(GATE_VIPS_MAX - first);
+        start(config);
+        promote("web");
+        assert_int_equal(open_gates(), config.address_count);
+    }
+    assert_int_equal(rig->counts[GUARD_DO_UNPROTECT], 0);
+    start(second_vip("db", "vip/db"));
+    says(ANSWER.text, "at most 1024 addresses");
+    rig_start(rig);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), GATE_VIPS_MAX);
 }
 
 static unsigned draw(unsigned below)
@@ -984,6 +1066,11 @@ int main(void)
         STORY(a_lock_is_kept_while_its_gate_does_not_shut),
         STORY(a_lost_lock_is_no_resignation),
         STORY(a_resignation_ends_a_hold_down),
+        STORY(many_vips_send_what_a_few_do),
+        STORY(a_silent_vip_stands_back_until_its_lock_has_a_holder),
+        STORY(vips_without_a_lock_end_with_the_vrids),
+        STORY(one_vip_has_all_addresses),
+        STORY(a_new_master_may_answer_before_its_advert_is_read),
         STORY(a_hint_ends_a_hold_down),
         STORY(stopping_gives_the_lock_up_first),
         STORY(the_owner_says_priorities),

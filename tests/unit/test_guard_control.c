@@ -40,7 +40,7 @@ static void take_order(void *context, uint64_t client, const struct guard_frame 
 {
 }
 
-static void describe(void *context, uint64_t client)
+static void describe(void *context, uint64_t client, uint32_t only)
 {
 }
 

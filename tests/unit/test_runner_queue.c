@@ -671,10 +671,34 @@ static void random_orders_keep_the_rules(void **state)
 
 #define STORY(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 
+static void many_backstops_share_their_turns(void **state)
+{
+    enum { COUNT = 100, INTERVAL_MS = 10000 };
+    struct operation_param backstop = {RUNNER_BACKSTOP_PARAM, "true"};
+    struct story *story = *state;
+    char id[16];
+    struct operation call = {.resource = id, .task = "monitor", .class = "ocf", .provider = "holdfast", .type = "VIP",
+                             .interval_ms = INTERVAL_MS, .params = &backstop, .n_params = 1};
+    uint64_t runs = 0;
+
+    for (int i = 0; i < COUNT; i++, story->now++) {
+        snprintf(id, sizeof(id), "vip%d", i);
+        call.call_id = ++story->last_id;
+        step(story, (struct runner_event){.type = RUNNER_ASKED, .call = &call});
+        end(story, ++runs, 0);
+    }
+    while (story->now < COUNT * INTERVAL_MS) {
+        elapse(story, runner_queue_deadline(story->queue) - story->now);
+        end(story, ++runs, 0);
+    }
+    assert_in_range(runs, 2 * COUNT, 4 * COUNT);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         STORY(one_at_a_time_per_resource_in_order),
+        STORY(many_backstops_share_their_turns),
         STORY(late_gets_term_then_kill_and_is_a_timeout),
         STORY(no_timeout_means_no_limit),
         STORY(recurring_reports_first_and_changes_only),

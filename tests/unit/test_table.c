@@ -46,7 +46,8 @@ static void step(struct world *w, struct table_event event)
 
 static void start(struct world *w)
 {
-    struct table_config config = {.incarnation = ++w->incarnation, .now = w->now, .max_hold_ms = 2000};
+    struct table_config config = {.incarnation = ++w->incarnation, .now = w->now, .max_hold_ms = 2000,
+                                  .locks_per_cluster = 256};
 
     table_free(w->table);
     w->table = table_new(&config);

@@ -17,6 +17,7 @@ device() { hf "$decider" --force configure load update - <<<"primitive $*"; }
 prepare() {
     within 60 "all are members" online n1 n1 n2 n3
     within 60 "a node decides" has_decider
+    has_decider
     owner=n3
     [ "$decider" != n3 ] || owner=n2
 }

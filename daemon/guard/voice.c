@@ -1,0 +1,48 @@
+/* voice.c - which VIPs send adverts.
+ *
+ * Under a lock, adverts decide nothing: the lock servers say who is MASTER, and when the lock is free.  So
+ * where a guard has more than a few VIPs, one advertises for its whole sync group, and the others are
+ * silent: they have no VRID, and know of their master by the lock. */
+#include "daemon/guard/private.h"
+
+bool voice_is_needed(const struct guard *guard, const struct vip_config *config)
+{
+    return group_right_for(guard, config) != VRRP_RIGHT_LOCK || config->vrid != 0 ||
+           (config->flags & VIP_VMAC);
+}
+
+static void voice_set(struct guard *guard, struct vip *vip, bool speaks)
+{
+    if (speaks != vip_is_silent(vip))
+        return;
+    vip->vrid_attempts = 0;
+    vrid_change(guard, vip, speaks ? vrid_choose(guard, vip) : 0);
+}
+
+/* By the order of the ids, so that all nodes choose the same. */
+void voice_assign(struct guard *guard)
+{
+    const struct group *voiced[VIPS_FEW];
+    size_t count = 0;
+
+    for (size_t i = 0; i < guard->vips.count; i++) {
+        struct vip *vip = guard->vips.items[i];
+        bool for_group = vip->group->vips->next != NULL && count < VIPS_FEW;
+
+        for (size_t k = 0; k < count; k++)
+            for_group = for_group && voiced[k] != vip->group;
+        if (for_group)
+            voiced[count++] = vip->group;
+        if (!voice_is_needed(guard, &vip->config))
+            voice_set(guard, vip, for_group || guard->vips.count <= VIPS_FEW);
+    }
+}
+
+void voice_follow_lock(struct guard *guard, struct group *group)
+{
+    if (group->lock == NULL || !group->lock->taken)
+        return;
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        if (vip_is_silent(vip) && (vip->role != ROLE_PROMOTED || !answers_overtaken(guard, vip)))
+            role_step(guard, vip, ROLE_ON_MASTER_HEARD);
+}
