@@ -229,11 +229,12 @@ static unsigned group_rank(const struct group *group)
     return rank;
 }
 
-/* A silent VIP learns of its master from the lock servers, also while it may not bid. */
+/* Without a given VRID its master may be silent: it learns of that one from the lock servers, also while it
+ * may not bid. */
 static bool group_watches_lock(const struct guard *guard, const struct group *group)
 {
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-        if (vip_is_silent(vip))
+        if (vip->config.vrid == 0)
             return !guard->retiring && !group->lock->owned;
     return false;
 }

@@ -90,8 +90,10 @@ static void locks_note_change(struct guard *guard, const char *name)
     if (lock == NULL)
         return;
     lease_lock_status(guard->lease, name, &status);
-    if (status.taken && !lock->taken && lock->group != NULL)
+    if (status.taken && !lock->taken && lock->group != NULL) {
+        lock->taken_at = guard->now;
         agenda_touch(guard, lock->group);
+    }
     lock->taken = status.taken;
     if (lock->changed)
         return;

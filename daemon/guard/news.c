@@ -142,6 +142,8 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
     struct lease_lock_status status;
 
     lease_lock_status(guard->lease, lock->want.lock, &status);
+    if (report.want.rank == LEASE_RANK_WATCH)
+        report.want.rank = 0;
     report.state = status.state;
     report.token = status.token;
     report.until = status.majority_until;

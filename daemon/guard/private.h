@@ -130,6 +130,7 @@ struct lock {
     bool lost;    /* and its group has not followed yet */
     bool taken;   /* by another node */
     bool changed; /* since clients were told */
+    int64_t taken_at;
     struct lock *next_changed;
     enum lease_loss loss;
     uint64_t token;

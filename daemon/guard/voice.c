@@ -38,11 +38,19 @@ void voice_assign(struct guard *guard)
     }
 }
 
+/* A VIP that expects adverts may have a silent master, on a node with more VIPs.  It believes the lock once
+ * that must have been renewed. */
 void voice_follow_lock(struct guard *guard, struct group *group)
 {
+    bool renewed;
+
     if (group->lock == NULL || !group->lock->taken)
         return;
-    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-        if (vip_is_silent(vip) && (vip->role != ROLE_PROMOTED || !answers_overtaken(guard, vip)))
+    renewed = guard->now - group->lock->taken_at > 2 * MS * guard->settings.lease.lease_ms;
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
+        bool heard = vip_is_silent(vip) || (renewed && vip->config.vrid == 0);
+
+        if (heard && (vip->role != ROLE_PROMOTED || !answers_overtaken(guard, vip)))
             role_step(guard, vip, ROLE_ON_MASTER_HEARD);
+    }
 }

@@ -929,6 +929,18 @@ static void a_new_master_may_answer_before_its_advert_is_read(void **state)
     assert_int_equal(VIP.state, VRRP_BACKUP);
 }
 
+static void a_lone_vip_backs_a_silent_master_up(void **state)
+{
+    const struct vip_config config = numbered_vip(0, 1);
+
+    start(config);
+    rig_rival(rig, config.lock, true);
+    rig_elapse(rig, 3 * SECOND);
+    rig_rival(rig, config.lock, false);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), 1);
+}
+
 static void vips_without_a_lock_end_with_the_vrids(void **state)
 {
     for (unsigned i = 0; i <= 255; i++) {
@@ -1071,6 +1083,7 @@ int main(void)
         STORY(vips_without_a_lock_end_with_the_vrids),
         STORY(one_vip_has_all_addresses),
         STORY(a_new_master_may_answer_before_its_advert_is_read),
+        STORY(a_lone_vip_backs_a_silent_master_up),
         STORY(a_hint_ends_a_hold_down),
         STORY(stopping_gives_the_lock_up_first),
         STORY(the_owner_says_priorities),

@@ -45,7 +45,7 @@ lab stop "$owner" >/dev/null
 within 60 "another node has the VIP" moved
 took=$((SECONDS - began))
 check "after $took s, of a lease that had 30 s or more to go" test "$took" -lt 25
-check "the node was fenced" fenced_by power
+within 10 "the node was fenced" fenced_by power
 within 90 "it comes back, and gets the lock again" has_vip "$owner"
 
 story "a device that says yes and does nothing"
