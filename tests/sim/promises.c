@@ -15,6 +15,7 @@ struct promise {
     const struct machine *holder;
     uint64_t term;
     int64_t until; /* true time, had the server the fastest clock that is allowed */
+    uint64_t boot; /* of the holder */
 };
 
 struct judged_lock {
@@ -28,6 +29,7 @@ struct judged_lock {
 
 struct promises {
     struct judged_lock locks[LOCKS];
+    uint64_t boots[GUARD_SERVERS_MAX][WORLD_NODES]; /* in the last HELLO */
     struct {
         uint64_t opening;
         const struct connection *writer;
@@ -75,17 +77,40 @@ static void promises_grant(const struct connection *connection, const struct fra
     if (item->term < promise->term + another)
         judge_fail(cluster, "terms rise", "%s grants %s at term %" PRIu64 " after %" PRIu64,
                    connection->server->name, item->lock, item->term, promise->term);
-    *promise = (struct promise){connection->node, item->term,
-                                now + item->lease_ms * SIM_MS * 1000000 / (1000000 + SIM_DRIFT_PPM) - SIM_US};
+    *promise =
+        (struct promise){connection->node, item->term,
+                         now + item->lease_ms * SIM_MS * 1000000 / (1000000 + SIM_DRIFT_PPM) - SIM_US,
+                         cluster->promises->boots[connection->server->number][connection->node->number]};
+}
+
+/* A server owes nothing to a boot that has ended, and all to the next one. */
+static void promises_revoke(const struct machine *server, uint64_t boot)
+{
+    struct cluster *cluster = server->cluster;
+
+    for (unsigned i = 0; i < cluster->options.nodes; i++)
+        if (cluster->machines[i].boot == boot && cluster->machines[i].kernel.runs)
+            judge_fail(cluster, "only the dead lose locks early", "the locks of %s are revoked while it runs",
+                       cluster->machines[i].name);
+    for (size_t i = 0; i < LOCKS; i++)
+        if (cluster->promises->locks[i].promises[server->number].boot == boot)
+            cluster->promises->locks[i].promises[server->number].until = 0;
 }
 
 void promises_frame(const struct connection *connection, const void *bytes, size_t length)
 {
     struct frame frame;
     struct frame_item items[FRAME_ITEMS_MAX];
+    uint64_t boot;
 
     if (frame_decode(bytes, length, &frame, items) != NULL)
         abort(); /* no cable changes a byte */
+    memcpy(&boot, frame.boot, sizeof(boot));
+    if (frame.type == FRAME_HELLO)
+        connection->node->cluster->promises->boots[connection->server->number][connection->node->number] =
+            boot;
+    if (frame.type == FRAME_REVOKE)
+        promises_revoke(connection->server, boot);
     for (const struct frame_item *item = items; item < items + frame.items; item++) {
         bool grants = frame.type == FRAME_REPLY && (item->op == FRAME_GRANTED || item->op == FRAME_RENEWED);
         struct promise *promise;
