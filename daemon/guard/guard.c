@@ -130,14 +130,9 @@ static void guard_note_backlog(struct guard *guard, bool present)
     }
 }
 
-/* What an agent is answered, and what holdfastd orders of locks and watchdog, is saved at once.  Priorities
- * and news of a master come for all VIPs in a row, and come again to the next guard. */
-static void guard_save_if_due(struct guard *guard, const struct guard_event *event)
+static void guard_save_if_due(struct guard *guard)
 {
-    bool urgent = guard->request_count > 0 || event->type == GUARD_ON_END ||
-                  (event->type == GUARD_ON_ORDER && event->frame->type != GUARD_VIP_PRIORITY);
-
-    if (!guard->unsaved || (!urgent && guard->now < guard->save_at))
+    if (!guard->unsaved || guard->now < guard->save_at)
         return;
     update_add(guard, GUARD_DO_SAVE, UPDATE_SIZE(size));
     guard->unsaved = false;
@@ -163,6 +158,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         guard_retire(guard);
         break;
     case GUARD_ON_END:
+        guard->save_at = 0;
         duty_end(guard);
         break;
     case GUARD_ON_CLIENT:
@@ -176,6 +172,9 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         break;
     case GUARD_ON_ORDER:
         assert(guard->awaited == 0);
+        /* An order is saved at once.  Priorities come for all VIPs in a row, and again to the next guard. */
+        if (event->frame->type != GUARD_VIP_PRIORITY)
+            guard->save_at = 0;
         if (guard_is_agents_order(event->frame->type))
             agents_order(guard, event);
         else
@@ -233,7 +232,7 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
      * shutting of a gate and the release of its lock. */
     if (guard->awaited > 0)
         return;
-    guard_save_if_due(guard, event);
+    guard_save_if_due(guard);
     duty_mind(guard);
     if (!guard->backlog)
         answers_send(guard);
