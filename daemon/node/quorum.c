@@ -180,6 +180,20 @@ static void look_for_guard(struct node *node)
                             "holdfast-guard holdfastd'");
 }
 
+/* Once in each view, and not to members of the first release, which would complain of it. */
+static void say_boot(struct node *node)
+{
+    struct lock_holder *own = find_holder(node, node->self);
+    struct node_message message = {.kind = NODE_MESSAGE_BOOT};
+
+    if (own == NULL || own->boot.known || !node->lock.boot.known || !cib_replica_in_sync(node->replica) ||
+        !cib_replica_agreed(node->replica) || cib_replica_first_release(node->replica) || !node_fencing_enabled(node))
+        return;
+    own->boot = node->lock.boot;
+    memcpy(message.boot, own->boot.id, sizeof(message.boot));
+    node_send(node, &message);
+}
+
 void quorum_look(struct node *node)
 {
     HF_CLEANUP(hf_freep) char *names = NULL;
@@ -187,6 +201,7 @@ void quorum_look(struct node *node)
     bool blind = quorum_is_blind(node);
 
     look_for_guard(node);
+    say_boot(node);
     if (blind == node->was_blind)
         return;
     node->was_blind = blind;
@@ -271,20 +286,8 @@ void quorum_say(struct node *node)
         node_send(node, &message);
 }
 
-/* After quorum_say(), by which the others know of this holder. */
-static void say_boot(struct node *node)
-{
-    struct node_message message = {.kind = NODE_MESSAGE_BOOT};
-
-    memcpy(message.boot, node->lock.boot.id, sizeof(message.boot));
-    if (node->n_members > 0 && node->lock.boot.known)
-        node_send(node, &message);
-}
-
 void quorum_lock(struct node *node, const struct node_lock *lock)
 {
-    bool boot_said = node->lock.boot.known;
-
     if (node->lock.owned != lock->owned && lock->configured)
         node_log(node, LOG_NOTICE,
                  lock->owned ? "the lock 'cluster' is held here, term %" PRIu64
@@ -297,17 +300,18 @@ void quorum_lock(struct node *node, const struct node_lock *lock)
         node->lock.configured = false;
     want(node);
     quorum_say(node);
-    if (!boot_said)
-        say_boot(node);
 }
 
 void quorum_begin_view(struct node *node)
 {
+    struct lock_holder *own = find_holder(node, node->self);
+
     for (size_t i = 0; i < node->n_holders; i++)
         node->holders[i].servers = 0; /* each says it again, unless its release is another by now */
     if (node->lock.configured || servers_flags(node) != 0)
         quorum_say(node);
-    say_boot(node);
+    if (own != NULL)
+        own->boot.known = false;
 }
 
 void quorum_view(struct node *node)
