@@ -142,8 +142,10 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
     struct lease_lock_status status;
 
     lease_lock_status(guard->lease, lock->want.lock, &status);
-    if (report.want.rank == LEASE_RANK_WATCH)
+    if (report.want.rank == LEASE_RANK_WATCH) { /* to watch a lock is not to take part in it */
         report.want.rank = 0;
+        status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = ""};
+    }
     report.state = status.state;
     report.token = status.token;
     report.until = status.majority_until;
