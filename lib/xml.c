@@ -56,6 +56,7 @@ struct input {
     const char *name;
     const char *bytes;
     size_t length; /* in memory, or read so far */
+    size_t given;  /* of those in memory, to libxml2 */
     int fd;
     size_t limit; /* of the file, bytes */
     int error;    /* of reading it, errno */
@@ -73,11 +74,26 @@ static int read_more(void *context, char *buffer, int size)
     return got < 0 || input->length > input->limit ? -1 : (int)got;
 }
 
+/* In one piece libxml2 takes 10 MB, unless it is told to drop all of its limits. */
+enum { ONE_PIECE = 9 << 20 };
+
+static int copy_more(void *context, char *buffer, int size)
+{
+    struct input *input = context;
+    size_t left = input->length - input->given, count = left < (size_t)size ? left : (size_t)size;
+
+    memcpy(buffer, input->bytes + input->given, count);
+    input->given += count;
+    return (int)count;
+}
+
 static xmlDoc *read_document(xmlParserCtxt *parser, struct input *input)
 {
     static const int options = XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_COMPACT | XML_PARSE_NOERROR |
                                XML_PARSE_NOWARNING | XML_PARSE_NOCDATA;
 
+    if (input->bytes != NULL && input->length > ONE_PIECE)
+        return xmlCtxtReadIO(parser, copy_more, NULL, input, NULL, NULL, options);
     return input->bytes != NULL
                ? xmlCtxtReadMemory(parser, input->bytes, (int)input->length, NULL, NULL, options)
                : xmlCtxtReadIO(parser, read_more, NULL, input, NULL, NULL, options);

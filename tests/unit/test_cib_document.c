@@ -568,9 +568,24 @@ static void test_fencing_history(void **state)
     cib_document_free(document);
 }
 
+/* 32 nodes with 1,000 resources have such a status. */
+static void test_a_cib_beyond_ten_megabytes(void **state)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    HF_CLEANUP(cib_document_freep) struct cib_document *document = NULL;
+
+    hf_buf_puts(&text, "<cib><configuration/><status><node_state id='1'><lrm><lrm_resources>");
+    for (int i = 0; i < 20000; i++)
+        hf_buf_printf(&text, "<lrm_resource id='r%d'><lrm_rsc_op a='%0400d' b='%0300d' c='1'/></lrm_resource>", i, i, i);
+    hf_buf_puts(&text, "</lrm_resources></lrm></node_state></status></cib>");
+    assert_null(cib_document_parse(NULL, text.data, text.length, "test", false, &document));
+    assert_non_null(cib_document_history(document, "1", "r19999"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_cib_beyond_ten_megabytes),
         cmocka_unit_test(test_versions),
         cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_references_within_one_change),
