@@ -228,7 +228,7 @@ static bool is_configuration(const struct cib_document *document, const xmlNode 
     return element != NULL;
 }
 
-/* Keeps the index of lrm_resource elements: calls itself for what may hold one. */
+/* Keeps the index of node_state and lrm_resource elements: calls itself for what may hold one. */
 static void index_history(struct cib_document *document, xmlNode *element, const char *node_id, bool enter)
 {
     static const char *const holders[] = {"node_state", "lrm", "lrm_resources"};
@@ -241,6 +241,10 @@ static void index_history(struct cib_document *document, xmlNode *element, const
             xmlHashAddEntry2(document->history, (const xmlChar *)node_id, resource, element);
         return;
     }
+    if (element->parent == document->status && enter)
+        xmlHashAddEntry(document->history, (const xmlChar *)node_id, element);
+    else if (element->parent == document->status)
+        xmlHashRemoveEntry(document->history, (const xmlChar *)node_id, NULL);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(holders); i++)
         if (hf_xml_is(element, holders[i]))
             HF_XML_EACH_ANY (child, element)
@@ -681,7 +685,9 @@ const xmlNode *cib_document_find(const struct cib_document *document, const char
 
 const xmlNode *cib_document_node_state(const struct cib_document *document, const char *node_id)
 {
-    return hf_xml_child_by_id(document->status, "node_state", node_id);
+    const xmlNode *state = xmlHashLookup(document->history, BAD_CAST node_id);
+
+    return state != NULL ? state : hf_xml_child_by_id(document->status, "node_state", node_id);
 }
 
 const xmlNode *cib_document_history(const struct cib_document *document, const char *node_id, const char *resource)
