@@ -17,6 +17,7 @@
 enum {
     RECONNECT_MS = 500,
     SEND_RETRY_MS = 1,
+    DISPATCH_MAX = 64, /* messages in one turn of the loop */
     DEFAULT_TOKEN_MS = 3000,
     QUORUM_WAIT_MS = 3000, /* libquorum silent for so long after a change: not quorate */
 };
@@ -243,11 +244,21 @@ static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count
     hand_on_held(link);
 }
 
+/* In a large group messages may never run out, and clients, agents and timers want their turn. */
+static bool dispatch_some(struct corosync *link)
+{
+    cs_error_t rc = CS_OK;
+
+    for (int i = 0; i < DISPATCH_MAX && rc == CS_OK; i++)
+        rc = cpg_dispatch(link->cpg, CS_DISPATCH_ONE_NONBLOCKING);
+    return rc == CS_OK || rc == CS_ERR_TRY_AGAIN;
+}
+
 static int32_t cpg_ready(int32_t fd, int32_t events, void *data)
 {
     struct corosync *link = data;
 
-    if ((events & (POLLHUP | POLLNVAL | POLLERR)) != 0 || cpg_dispatch(link->cpg, CS_DISPATCH_ALL) != CS_OK) {
+    if ((events & (POLLHUP | POLLNVAL | POLLERR)) != 0 || !dispatch_some(link)) {
         if (!link->closing)
             disconnect(link, "the connection to corosync (cpg) was lost");
         return -1;
