@@ -71,8 +71,8 @@ static const char *value(const struct cib_document *document, const char *id, co
 static void all_that_names_it_follows(void **state)
 {
     struct cib_document *document = cluster();
-    struct known_node same[] = {{1, (char *)"a"}, {2, (char *)"b"}},
-                      names[] = {{1, (char *)"a"}, {2, (char *)"c"}};
+    struct known_node same[] = {{.id = 1, .name = (char *)"a"}, {.id = 2, .name = (char *)"b"}},
+                      names[] = {{.id = 1, .name = (char *)"a"}, {.id = 2, .name = (char *)"c"}};
 
     assert_int_equal(apply(document, same), 0);
     assert_int_equal(apply(document, names), 1);
@@ -86,7 +86,7 @@ static void all_that_names_it_follows(void **state)
 static void two_nodes_change_their_names(void **state)
 {
     struct cib_document *document = cluster();
-    struct known_node names[] = {{1, (char *)"b"}, {2, (char *)"a"}};
+    struct known_node names[] = {{.id = 1, .name = (char *)"b"}, {.id = 2, .name = (char *)"a"}};
 
     assert_int_equal(apply(document, names), 2);
     assert_string_equal(value(document, "1", "uname"), "b");
@@ -98,7 +98,7 @@ static void two_nodes_change_their_names(void **state)
 static void a_name_that_another_has_is_left(void **state)
 {
     struct cib_document *document = cluster();
-    struct known_node names[] = {{1, (char *)"a"}, {2, (char *)"old"}};
+    struct known_node names[] = {{.id = 1, .name = (char *)"a"}, {.id = 2, .name = (char *)"old"}};
 
     change(document, "<change><create into='nodes'><node id='3' uname='old'/></create></change>");
     assert_int_equal(apply(document, names), 0);
