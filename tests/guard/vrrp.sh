@@ -23,7 +23,7 @@ configure() { # on each machine: its lock server, and on the nodes the guard
     printf '[server]\nlisten = *:7433\nstate = /var/lib/holdfast\nkeys = /root/keys\n' >"$share/arbiter.conf"
     printf 'status-socket = /run/holdfast/arbiter.sock\nmax-hold = 1s\n' >>"$share/arbiter.conf"
     for m in n1 n2 arb; do
-        printf '[guard]\ncluster = web\nnode = %s\npriority = 0\n' $m >"$share/$m.alone"
+        printf '[guard]\ncluster = web\nnode = %s\n' $m >"$share/$m.alone"
         {
             cat "$share/$m.alone"
             printf 'key = /root/keys/web.key\nlease = 300ms\n'
@@ -36,7 +36,7 @@ configure() { # on each machine: its lock server, and on the nodes the guard
 boot() { # MACHINE: its lock server, and the guard
     lab exec "$1" sh -c 'mkdir -p -m 700 /root/keys /run/holdfast /var/log/holdfast
         cp /mnt/keys/web.key /root/keys/; chmod 600 /root/keys/*
-        /mnt/holdfast-arbiterd -c /mnt/arbiter.conf -f >/var/log/holdfast/arbiter.log 2>&1 &' "$1"
+        chrt -r 5 /mnt/holdfast-arbiterd -c /mnt/arbiter.conf -f >/var/log/holdfast/arbiter.log 2>&1 &' "$1"
     [ "$1" = arb ] || guard "$1" conf
 }
 
