@@ -12,7 +12,7 @@ struct item {
     int64_t deadline;
     const int *dependents; /* indices of those that have this one as an input */
     int n_dependents;
-    int lane; /* of a probe that was dispatched, from 1 on; else 0 */
+    int lane; /* of a monitor that was dispatched, from 1 on; else 0 */
 };
 
 struct indices {
@@ -20,7 +20,7 @@ struct indices {
     int n, capacity;
 };
 
-/* The probes of one node. */
+/* The probes and first monitors of one node. */
 struct lane {
     const char *node;
     int executing;
@@ -34,7 +34,7 @@ struct transition {
     struct indices ready; /* a heap, the smallest index first */
     struct indices held;  /* ready, but the migration limit keeps them */
     struct lane *lanes;
-    int n_lanes, probe_limit;
+    int n_lanes, monitor_limit;
     struct indices executing;
     struct graph_by_id {
         int id, index;
@@ -183,11 +183,11 @@ void transition_hold(struct transition *t, int action)
         t->items[index].waiting++; /* for what never comes */
 }
 
-/* --- probes --- */
+/* --- monitors --- */
 
-void transition_limit_probes(struct transition *t, int limit)
+void transition_limit_monitors(struct transition *t, int limit)
 {
-    t->probe_limit = limit;
+    t->monitor_limit = limit;
 }
 
 static struct lane *lane_of(struct transition *t, const char *node)
@@ -200,16 +200,16 @@ static struct lane *lane_of(struct transition *t, const char *node)
     return &t->lanes[t->n_lanes++];
 }
 
-/* False if the action is a probe that has to wait for its turn. */
+/* False if the action is a monitor that has to wait for its turn. */
 static bool enter_lane(struct transition *t, int index)
 {
     const struct graph_action *action = &t->graph->actions[index];
 
-    if (t->probe_limit == 0 || action->kind != GRAPH_RSC_OP || action->no_wait || action->op.interval_ms > 0 ||
+    if (t->monitor_limit == 0 || action->kind != GRAPH_RSC_OP || action->no_wait || action->op.start_delay_ms > 0 ||
         strcmp(action->op.task, "monitor") != 0)
         return true;
     struct lane *lane = lane_of(t, action->node_name);
-    if (lane->executing >= t->probe_limit) {
+    if (lane->executing >= t->monitor_limit) {
         heap_push(&lane->ready, index);
         return false;
     }
