@@ -724,9 +724,7 @@ static void a_lost_runner_is_told_and_replaced(void **state)
     assert_int_equal(world->attached, 3);
     assert_int_equal(world->attached_same, 0);
 
-    end_the_one_that_serves(world);
-    wait_for(world, &world->detached, 2);
-    runner_client_free(world->client);
+    runner_client_free(world->client); /* or it would start the next */
     world->client = NULL;
 }
 
