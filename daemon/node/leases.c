@@ -548,7 +548,7 @@ struct node_duty node_duty(const struct node *node)
 
     if (node->must_reset)
         return (struct node_duty){.known = true, .needed = true, .late = true};
-    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !node->lock.configured)
+    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !node->lock.configured || node->excused)
         return duty;
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
         late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));

@@ -205,8 +205,9 @@ static void take_names(struct node *node, const struct node_event *event)
 /* --- the replica's updates --- */
 
 /* The others need not wait for the lock: nothing runs here any more. */
-static void leave(struct node *node)
+static void leave(struct node *node, bool acknowledged)
 {
+    node->excused = acknowledged && cib_replica_quorate(node->replica) && node->n_members == node->n_names;
     if (node->lock_wanted)
         node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
     node->lock_wanted = false;
@@ -221,7 +222,7 @@ static void answer(struct node *node, struct cib_update *update)
 
     if ((update->client & TICKET_OWN) != 0) {
         if (update->client == (TICKET_OWN | OWN_FAREWELL))
-            leave(node);
+            leave(node, update->error == NULL);
         else if (update->client == (TICKET_OWN | OWN_NODES) && update->error != NULL)
             controller_nodes_refused(node);
         else if (update->client == (TICKET_OWN | OWN_MARK))

@@ -203,6 +203,7 @@ struct node {
     int quorum_said;  /* what was logged last: 1 yes, -1 no, 0 nothing */
     bool leaving;     /* asked to leave in good order */
     bool farewell;    /* everything is stopped: saying so, then gone */
+    bool excused;     /* all nodes have heard that, and leave alone what runs on here: no watchdog is needed */
     int64_t leave_by; /* ms: leaves even if not told to */
 
     struct measures measures;

@@ -69,6 +69,20 @@ static void a_node_that_is_cut_off_resets_itself(struct report *report)
     expect_end(report, cluster, 1, N1);
 }
 
+/* As for an upgrade. */
+static void a_node_that_leaves_in_maintenance_is_not_reset(struct report *report)
+{
+    struct cluster *cluster = make(report, CONFIGURATION("20s"), WATCHDOG_MS);
+
+    expect_done(report, cluster, N1,
+                "<attribute node='n2' name='maintenance' value='on' lifetime='forever'/>");
+    expect_settled(report, cluster);
+    cluster_request(cluster, N2, "<shutdown/>", 5000);
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_exits(cluster) == 1, "its daemon has left");
+    expect_end(report, cluster, 0, N2);
+}
+
 static void a_new_daemon_does_not_call_the_reset_off(struct report *report)
 {
     struct cluster *cluster = make(report, CONFIGURATION("20s"), WATCHDOG_MS);
@@ -138,6 +152,7 @@ static void a_member_whose_stop_fails_is_told_to_reset_itself(struct report *rep
 static const struct story stories[] = {
     STORY(a_node_that_is_cut_off_resets_itself),
     STORY(a_new_daemon_does_not_call_the_reset_off),
+    STORY(a_node_that_leaves_in_maintenance_is_not_reset),
     STORY(a_daemon_may_restart),
     STORY(the_survivor_is_not_reset),
     STORY(a_timeout_that_is_too_short_is_stretched),
