@@ -4,8 +4,8 @@
 #include "daemon/node/rename.h"
 
 enum {
-    PATIENCE = 3,      /* plans in a row that were outdated when they came */
-    MONITORS_MAX = 48, /* under way on one node: each is a process */
+    PATIENCE = 3,    /* plans in a row that were outdated when they came */
+    AGENTS_MAX = 48, /* under way on one node: each is a process */
     JOURNAL_MAX = 4 * 1024 * 1024,
     RECHECK_MS = 15 * 60 * 1000, /* cluster-recheck-interval */
 };
@@ -97,7 +97,9 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     lost_planned(node, controller->plan);
     vip_distribute(node, controller->plan);
     controller->walk = transition_new(sched_graph(controller->plan));
-    transition_limit_monitors(controller->walk, MONITORS_MAX);
+    /* Without quorum everything stops at once: the others wait for no queue. */
+    if (sched_status(plan)->have_quorum)
+        transition_limit_nodes(controller->walk, AGENTS_MAX);
     underway_take_over(node);
     controller_walk(node, &start);
 }

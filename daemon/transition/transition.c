@@ -12,7 +12,7 @@ struct item {
     int64_t deadline;
     const int *dependents; /* indices of those that have this one as an input */
     int n_dependents;
-    int lane; /* of a monitor that was dispatched, from 1 on; else 0 */
+    int lane; /* of an operation that is under way, from 1 on; else 0 */
 };
 
 struct indices {
@@ -20,7 +20,7 @@ struct indices {
     int n, capacity;
 };
 
-/* The probes and first monitors of one node. */
+/* The operations of one node. */
 struct lane {
     const char *node;
     int executing;
@@ -34,7 +34,7 @@ struct transition {
     struct indices ready; /* a heap, the smallest index first */
     struct indices held;  /* ready, but the migration limit keeps them */
     struct lane *lanes;
-    int n_lanes, monitor_limit;
+    int n_lanes, node_limit;
     struct indices executing;
     struct graph_by_id {
         int id, index;
@@ -183,11 +183,11 @@ void transition_hold(struct transition *t, int action)
         t->items[index].waiting++; /* for what never comes */
 }
 
-/* --- monitors --- */
+/* --- the limit of a node --- */
 
-void transition_limit_monitors(struct transition *t, int limit)
+void transition_limit_nodes(struct transition *t, int limit)
 {
-    t->monitor_limit = limit;
+    t->node_limit = limit;
 }
 
 static struct lane *lane_of(struct transition *t, const char *node)
@@ -200,16 +200,16 @@ static struct lane *lane_of(struct transition *t, const char *node)
     return &t->lanes[t->n_lanes++];
 }
 
-/* False if the action is a monitor that has to wait for its turn. */
+/* False if the action has to wait for its turn; one that is under way already has not. */
 static bool enter_lane(struct transition *t, int index)
 {
     const struct graph_action *action = &t->graph->actions[index];
 
-    if (t->monitor_limit == 0 || action->kind != GRAPH_RSC_OP || action->no_wait || action->op.start_delay_ms > 0 ||
-        strcmp(action->op.task, "monitor") != 0)
+    if (t->node_limit == 0 || action->kind != GRAPH_RSC_OP || action->no_wait || action->op.start_delay_ms > 0 ||
+        action->priority >= TRANSITION_INFINITY || strcmp(action->op.task, "notify") == 0)
         return true;
     struct lane *lane = lane_of(t, action->node_name);
-    if (lane->executing >= t->monitor_limit) {
+    if (lane->executing >= t->node_limit && t->items[index].state == TRANSITION_WAITING) {
         heap_push(&lane->ready, index);
         return false;
     }
@@ -343,6 +343,7 @@ void transition_adopt(struct transition *t, int action, int64_t now)
     if (index < 0 || t->items[index].state != TRANSITION_WAITING)
         return;
     t->items[index].state = TRANSITION_EXECUTING;
+    enter_lane(t, index);
     t->items[index].deadline = deadline(t, &t->graph->actions[index], now);
     t->counts.waiting--;
     t->counts.executing++;
@@ -358,12 +359,14 @@ static void dispatch_ready(struct transition *t, int64_t now)
         int index = heap_pop(&t->ready);
         const struct graph_action *action = &t->graph->actions[index];
         bool pseudo = action->kind == GRAPH_PSEUDO;
-        if ((!pseudo && action->priority < t->abort_priority) || !enter_lane(t, index))
+        if (!pseudo && action->priority < t->abort_priority)
             continue;
         if (!within_migration_limit(t, action)) {
             push(&t->held, index);
             continue;
         }
+        if (!enter_lane(t, index))
+            continue;
         t->dispatch[t->n_dispatch++] = action;
         if (pseudo || action->no_wait) {
             confirm(t, index);

@@ -63,8 +63,8 @@ void transition_free(struct transition *transition);
 void transition_adopt(struct transition *transition, int action, int64_t now);
 /* Before the first step: the action is not to be dispatched, nor what waits for it. */
 void transition_hold(struct transition *transition, int action);
-/* Before the start: at most so many probes and first monitors are under way on a node. */
-void transition_limit_monitors(struct transition *transition, int limit);
+/* Before anything is adopted: at most so many operations, notifications aside, are under way on a node. */
+void transition_limit_nodes(struct transition *transition, int limit);
 struct transition_update transition_step(struct transition *transition, const struct transition_event *event);
 /* When transition_step() must be called with TRANSITION_TICK, monotonic ms; INT64_MAX for never. */
 int64_t transition_deadline(const struct transition *transition);

@@ -61,6 +61,52 @@ static void a_node_is_not_flooded_with_probes(struct report *report)
     cluster_free(cluster);
 }
 
+static unsigned count_running(const struct cluster *cluster, unsigned node, unsigned resources)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < resources; i++) {
+        HF_CLEANUP(hf_freep) char *id = hf_asprintf("r%u", i);
+
+        count += cluster_where(cluster, id) == (int)node;
+    }
+    return count;
+}
+
+/* The most stops that were under way at a time on n1, which had its share of the resources. */
+static unsigned watch_stops(struct cluster *cluster, unsigned resources)
+{
+    unsigned before = resources / world_size(cluster_world(cluster)), most = 0;
+
+    for (int ms = 0; ms < 5000 && cluster_count(cluster, "stop") == 0; ms++)
+        cluster_elapse(cluster, 1);
+    for (int ms = 0; ms < 50; ms++) {
+        unsigned now = cluster_count(cluster, "stop") - (before - count_running(cluster, 0, resources));
+
+        most = now > most ? now : most;
+        cluster_elapse(cluster, 1);
+    }
+    return most;
+}
+
+static void stops_take_turns_only_with_quorum(struct report *report)
+{
+    struct cluster *cluster = make(report, 2, 240, 0);
+
+    expect_settled(report, cluster);
+    expect_done(report, cluster, 0, "<attribute node='n1' name='standby' value='on' lifetime='forever'/>");
+    expect(report, watch_stops(cluster, 240) <= 48, "a standby does not flood the node");
+    expect_settled(report, cluster);
+    expect(report, count_running(cluster, 0, 240) == 0, "and empties it");
+    cluster_free(cluster);
+
+    cluster = make(report, 3, 240, 0);
+    expect_settled(report, cluster);
+    cluster_cut(cluster, (const unsigned[WORLD_NODES]){1});
+    expect(report, watch_stops(cluster, 240) > 48, "a node that is cut off stops all at once");
+    cluster_free(cluster);
+}
+
 /* In a group of this size members pause between their messages, and a joiner's state is deflated. */
 static void sixteen_nodes_start_and_take_a_joiner(struct report *report)
 {
@@ -94,6 +140,7 @@ static void a_new_view_does_not_wait_for_the_lock_that_it_has(struct report *rep
 
 static const struct story stories[] = {
     STORY(a_node_is_not_flooded_with_probes),
+    STORY(stops_take_turns_only_with_quorum),
     STORY(sixteen_nodes_start_and_take_a_joiner),
     STORY(a_new_view_does_not_wait_for_the_lock_that_it_has),
     {NULL, NULL},
