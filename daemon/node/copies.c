@@ -30,6 +30,7 @@ struct copies {
     uint32_t term;      /* for which it was asked, or is open */
     bool without;       /* the servers keep none */
     bool learned;       /* these members know what they keep, or that they cannot */
+    bool based;         /* they have, since it was opened, what the next generation begins with */
     bool said;          /* that there is a trouble with it */
     bool accepts_loss;  /* an operator wants to go on without what cannot be read of it */
     int64_t again_at;   /* ms; 0: at once */
@@ -114,7 +115,7 @@ static bool is_needed(const struct node *node)
 
 static bool is_ready(const struct node *node, uint32_t term)
 {
-    return node->copies->state == COPY_OPEN && node->copies->term == term;
+    return node->copies->state == COPY_OPEN && node->copies->based && node->copies->term == term;
 }
 
 void copies_quorum(const struct node *node, struct cib_event *event)
@@ -211,6 +212,7 @@ static void open_copy(struct node *node, uint32_t term)
     copies->term = term;
     copies->again_at = copies->behind_at = 0;
     copies->whole = 0;
+    copies->based = false;
     effect->ticket = term;
     effect->bytes = hf_strdup(copies->keys);
     effect->length = strlen(copies->keys);
@@ -302,7 +304,6 @@ static void opened(struct node *node, struct cib_saved *saved)
     uint64_t epoch = cib_document_version(cib_replica_document(node->replica)).epoch;
 
     node->copies->state = COPY_OPEN;
-    node->copies->learned = true;
     node->copies->accepts_loss = false;
     if (saved->document != NULL && saved->generation > cib_replica_generation(node->replica)) {
         node->lost_outdated = true;
@@ -312,6 +313,20 @@ static void opened(struct node *node, struct cib_saved *saved)
                  cib_document_version(saved->document).epoch, epoch);
     }
     node_replica_step(node, &learn);
+    node_quorum_changed(node);
+}
+
+/* Quorum, and with it the next generation, waits for this.  A successor in the same term may give its own the
+ * same number; had it begun with less, the longer history on this disk would win against what it has
+ * acknowledged. */
+static void kept(struct node *node, uint64_t ticket)
+{
+    struct copies *copies = node->copies;
+
+    copies->kept = ticket;
+    if (copies->based || copies->whole == 0 || ticket < copies->whole)
+        return;
+    copies->based = copies->learned = true;
     node_quorum_changed(node);
 }
 
@@ -338,7 +353,7 @@ void copies_heard(struct node *node, const struct node_copy *copy)
         opened(node, copy->saved);
         return;
     case NODE_COPY_KEPT:
-        copies->kept = copy->ticket;
+        kept(node, copy->ticket);
         return;
     case NODE_COPY_NONE:
         node_log(node, LOG_WARNING, "the lock servers keep no copy of the configuration: %s", copy->why);

@@ -82,6 +82,7 @@ struct line {
 /* holdfastd and holdfast-copy on one machine. */
 struct node {
     bool runs, leads, open;     /* leads: in its own eyes; open: it knows what the servers keep */
+    bool based;                 /* that is kept, and the next generation has its number */
     bool begun;                 /* the generation is kept: changes may be made */
     uint64_t life, term, reign; /* reign: since when it leads */
     struct keeper *keeper;
@@ -249,14 +250,16 @@ static void connect(struct copying *c, const struct event *event)
 
 /* --- what is checked --- */
 
-/* Only one connection of a cluster may write at a server. */
+/* Only one connection of a cluster may write at a server.  One that lost its disk lets a former writer open,
+ * too: it counts against a writer of an earlier term once that has dared to fill it. */
 static bool may_write(const struct copying *c, int node)
 {
     int servers = 0;
 
     for (int i = 0; i < c->server_count; i++)
         servers += c->lines[node][i].served != 0 && c->lines[node][i].talk.writes &&
-                   c->lines[node][i].served == c->lines[node][i].number;
+                   c->lines[node][i].served == c->lines[node][i].number &&
+                   (c->nodes[node].term == c->term || copydisk_knows(i));
     return servers > c->server_count / 2;
 }
 
@@ -312,10 +315,18 @@ static void rest(struct copying *c, int index)
     keeper_order(node->keeper, world_now(c->world) / MS, &close, 1, &c->updates);
 }
 
-/* Takes over what is newer, and begins the next generation. */
-static void opened(struct copying *c, int index, struct hf_reader *news)
+static void put_whole(struct copying *c, int index)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf part = {0};
+
+    put_config(&part, &c->nodes[index].config);
+    put(c, index, true, &part);
+    c->nodes[index].first = c->nodes[index].ticket;
+}
+
+/* Takes over what is newer. */
+static void opened(struct copying *c, int index, struct hf_reader *news)
+{
     struct node *node = &c->nodes[index];
     uint64_t term = hf_get_u64(news);
 
@@ -338,14 +349,22 @@ static void opened(struct copying *c, int index, struct hf_reader *news)
         if (is_newer(&config, &node->config))
             node->config = config;
     }
+    node->open = true;
+    node->based = false;
+    put_whole(c, index);
+}
+
+static void begin_generation(struct copying *c, int index)
+{
+    struct node *node = &c->nodes[index];
+    uint64_t term = node->term;
+
     node->config.generation =
         node->config.generation >> 32 < term ? term << 32 | 1 : node->config.generation + 1;
-    node->open = true;
+    node->based = true;
     world_say(c->world, "n%d knows what there is, %d changes, and begins generation %d of term %d", index + 1,
               (int)node->config.count, (int)(node->config.generation & UINT32_MAX), (int)term);
-    put_config(&part, &node->config);
-    put(c, index, true, &part);
-    node->first = node->ticket;
+    put_whole(c, index);
 }
 
 static void kept(struct copying *c, int index, uint64_t ticket)
@@ -354,6 +373,10 @@ static void kept(struct copying *c, int index, uint64_t ticket)
 
     if (!node->open || ticket < node->first)
         return;
+    if (!node->based) {
+        begin_generation(c, index);
+        return;
+    }
     for (uint64_t i = node->first + 1; i <= ticket; i++)
         if (!has_change(&c->acknowledged, node->change[i - node->first - 1]))
             add_change(&c->acknowledged, node->change[i - node->first - 1]);
