@@ -219,9 +219,23 @@ void cib_apply_request(struct cib_replica *replica, cib_member sender, const str
 
 /* --- quorum --- */
 
-static uint64_t next_generation(uint64_t generation, uint32_t term)
+/* All members have to count alike.  The first release does it at once, and from 1 in each term. */
+static bool counts_at_once(const struct cib_replica *replica)
 {
-    return term > generation >> 32 ? (uint64_t)term << 32 | 1 : generation + 1;
+    return cib_replica_first_release(replica);
+}
+
+static void begin_generation(struct cib_replica *replica)
+{
+    uint32_t count = counts_at_once(replica) ? 0 : (uint32_t)replica->generation;
+
+    if (replica->term > replica->generation >> 32)
+        replica->generation = (uint64_t)replica->term << 32 | count;
+    replica->generation++;
+    put_record(replica, CIB_RECORD_GENERATION, NULL);
+    cib_apply_entry(replica, true);
+    replica->open_index = replica->index;
+    replica->begun = true;
 }
 
 void cib_say_quorum(struct cib_replica *replica)
@@ -241,15 +255,16 @@ void cib_say_quorum(struct cib_replica *replica)
     cib_multicast(replica, &message);
 }
 
+/* Two steps, each when the one before is on all disks: the generation begins, then changes may. */
 static void check_open(struct cib_replica *replica)
 {
-    bool before = replica->open;
-
     if (!replica->quorate || replica->open)
         return;
-    replica->open = cib_apply_everywhere(replica) >= replica->open_index ||
-                    (replica->broken & CIB_BROKEN_NO_PROMISE) != 0;
-    if (replica->open != before)
+    if (!replica->begun && (counts_at_once(replica) || cib_apply_everywhere(replica) >= replica->open_index))
+        begin_generation(replica);
+    replica->open = replica->begun && (cib_apply_everywhere(replica) >= replica->open_index ||
+                                       (replica->broken & CIB_BROKEN_NO_PROMISE) != 0);
+    if (replica->open)
         cib_tell(replica, CIB_UPDATE_QUORUM)->quorate = true;
 }
 
@@ -265,17 +280,14 @@ void cib_apply_quorum(struct cib_replica *replica, cib_member sender, const stru
     replica->agreed = true;
     replica->quorate = quorate;
     replica->spare = message->spare;
-    replica->open = false;
+    replica->term = message->term;
+    replica->begun = replica->open = false;
     cib_document_set_root(replica->document, "have-quorum", quorate ? "1" : "0");
     snprintf(text, sizeof(text), "%" PRIu32, cib_member_node(sender));
     cib_document_set_root(replica->document, "dc-uuid", text);
-    if (quorate) {
-        replica->generation = next_generation(replica->generation, message->term);
-        put_record(replica, CIB_RECORD_GENERATION, NULL);
-    }
-    cib_apply_entry(replica, quorate);
     replica->open_index = replica->index;
     if (!quorate) {
+        cib_apply_entry(replica, false);
         cib_request_lost(replica, "this partition lost quorum", true);
         cib_tell(replica, CIB_UPDATE_QUORUM)->quorate = false;
     }

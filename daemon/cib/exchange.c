@@ -577,7 +577,7 @@ static void take_over(struct cib_replica *replica, struct cib_saved *saved)
     cib_request_lost(replica, "a newer configuration was taken over", true);
     replica->document = document;
     replica->generation = saved->generation;
-    cib_apply_entry(replica, false);
+    cib_apply_entry(replica, true);
     replica->digests_from = replica->index;
     tell_replaced(replica, old);
     if (replica->past.count == 0) { /* what the keeper has begins with a snapshot, too */

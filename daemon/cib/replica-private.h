@@ -124,7 +124,9 @@ struct cib_replica {
     bool keeper, learned; /* what the shell says; whether LEARN came under this tag */
     unsigned local_spare, spare;    /* what the shell says; what the group agreed on */
     bool quorate, open, agreed;     /* agreed: under this tag the DC has spoken */
-    uint64_t open_index;            /* the entry that all must have for it to be open */
+    uint32_t term;                  /* what the group agreed on */
+    bool begun;                     /* the generation of this quorum has its number */
+    uint64_t open_index;            /* the entry that all must have for that, and then for it to be open */
     bool said_quorum, said_quorate; /* DC: what was multicast under this tag */
 
     /* state transfer */

@@ -51,7 +51,7 @@ enum cib_broken {
     CIB_BROKEN_NO_DIGEST = 4,    /* does not compare digests */
     CIB_BROKEN_NO_PROMISE = 8,   /* opens a view before its generation is on disk everywhere */
     CIB_BROKEN_APPLY = 16,  /* applies one change in 50 wrongly (not a bug to find but a fault to survive) */
-    CIB_FIRST_RELEASE = 32, /* says HELLO as the first release: it takes no names that are not there */
+    CIB_FIRST_RELEASE = 32, /* says HELLO as the first release, so that all keep to its rules */
 };
 
 enum cib_event_type {

@@ -359,8 +359,9 @@ static void begin_generation(struct copying *c, int index)
     struct node *node = &c->nodes[index];
     uint64_t term = node->term;
 
-    node->config.generation =
-        node->config.generation >> 32 < term ? term << 32 | 1 : node->config.generation + 1;
+    if (node->config.generation >> 32 < term)
+        node->config.generation = term << 32 | (uint32_t)node->config.generation;
+    node->config.generation++;
     node->based = true;
     world_say(c->world, "n%d knows what there is, %d changes, and begins generation %d of term %d", index + 1,
               (int)node->config.count, (int)(node->config.generation & UINT32_MAX), (int)term);

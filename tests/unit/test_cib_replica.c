@@ -417,6 +417,45 @@ static void test_generation_is_promised_before_it_is_used(void **state)
     end(story);
 }
 
+/* Two views may give their generations the same number.  The second must not begin with less than the first
+ * did, or the first one's longer history wins against what the second acknowledged. */
+static void tell_of_a_tie(struct story *story)
+{
+    start_all(story);
+    world_disk_slow(story->world, 1, 600000);
+    world_disk_slow(story->world, 2, 600000);
+    for (int i = 0; i < 5; i++)
+        SUBMIT(0); /* on the disk of 0 alone */
+    ELAPSE(300);
+    KILL(2); /* 0 and 1 are quorate */
+    ELAPSE(1000);
+    KILL(0);
+    KILL(1);
+    ELAPSE(500);
+    for (unsigned node = 1; node < 3; node++) {
+        world_disk_slow(story->world, node, 0);
+        START(node);
+    }
+    ELAPSE(1500);
+    SUBMIT(2);
+    ELAPSE(500);
+    START(0);
+    settle(story);
+}
+
+static void test_generation_begins_with_what_all_have(void **state)
+{
+    struct story *story = tell(3, 0);
+
+    tell_of_a_tie(story);
+    nothing_wrong(story);
+    end(story);
+    story = tell(3, CIB_FIRST_RELEASE);
+    tell_of_a_tie(story);
+    assert_non_null(strstr(hf_buf_text(&story->ledger.wrong), "is lost, but was said to be done"));
+    end(story);
+}
+
 /* --- joining --- */
 
 static void submit_many(struct story *story, unsigned node, unsigned count)
@@ -785,6 +824,7 @@ int main(void)
         cmocka_unit_test(test_change_on_its_way_when_the_ring_breaks),
         cmocka_unit_test(test_both_halves_restart_with_different_states),
         cmocka_unit_test(test_generation_is_promised_before_it_is_used),
+        cmocka_unit_test(test_generation_begins_with_what_all_have),
         cmocka_unit_test(test_joiner_gets_the_state_in_chunks),
         cmocka_unit_test(test_sender_of_the_state_dies),
         cmocka_unit_test(test_full_disk),
