@@ -33,6 +33,19 @@ static void query_cib(struct node *node, uint64_t client)
     node_reply(node, client, NULL, attribute, text);
 }
 
+static void put_member(struct node *node, struct hf_buf *text, cib_member member, size_t rank)
+{
+    uint32_t id = cib_member_node(member);
+
+    hf_buf_printf(text, "<member id=\"%" PRIu32 "\" name=\"", id);
+    hf_buf_xml(text, node_name(node, id));
+    for (size_t i = 0; i < node->n_names; i++)
+        if (node->names[i].id == id)
+            hf_buf_printf(text, "\" departures=\"%u", node->names[i].departures);
+    hf_buf_printf(text, "\" uptime-order=\"%zu\" joined=\"%s\"/>", rank,
+                  cib_replica_member_in_sync(node->replica, member) ? "true" : "false");
+}
+
 static void query_node(struct node *node, uint64_t client)
 {
     struct hf_buf text = {0};
@@ -54,17 +67,11 @@ static void query_node(struct node *node, uint64_t client)
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");
-    for (size_t i = 0; i < count; i++) {
-        uint32_t id = cib_member_node(members[i]);
-
-        hf_buf_printf(&text, "<member id=\"%" PRIu32 "\" name=\"", id);
-        hf_buf_xml(&text, node_name(node, id));
-        for (size_t k = 0; k < node->n_names; k++)
-            if (node->names[k].id == id)
-                hf_buf_printf(&text, "\" departures=\"%u", node->names[k].departures);
-        hf_buf_printf(&text, "\" uptime-order=\"%zu\" joined=\"%s\"/>", i + 1,
-                      cib_replica_member_in_sync(node->replica, members[i]) ? "true" : "false");
-    }
+    for (size_t i = 0; i < count; i++)
+        put_member(node, &text, members[i], i + 1);
+    /* While they agree on their seniority they are members all the same. */
+    for (size_t i = 0; count == 0 && i < node->n_members; i++)
+        put_member(node, &text, cib_member_make(node->members[i].id, node->members[i].pid), i + 1);
     hf_buf_puts(&text, "</node>");
     node_reply(node, client, NULL, NULL, hf_buf_text(&text));
     hf_buf_free(&text);

@@ -473,7 +473,24 @@ static void a_fencing_that_was_given_up_does_not_count_for_the_next(struct repor
     }
 }
 
+/* n2 is slow to say HELLO when n3 has gone. */
+static void members_are_listed_while_they_agree(struct report *report)
+{
+    struct cluster *cluster = make(report, 3, 11, three);
+
+    expect_settled(report, cluster);
+    world_freeze(cluster_world(cluster), 1);
+    cluster_power_off(cluster, 2);
+    cluster_elapse(cluster, 1000);
+    expect_done(report, cluster, 0, "<query what='node'/>");
+    expect(report, strstr(cluster_reply(cluster), "dc=\"\"") != NULL, "they have not agreed yet");
+    expect(report, strstr(cluster_reply(cluster), "name=\"n2\"") != NULL, "n2 is a member");
+    expect(report, strstr(cluster_reply(cluster), "name=\"n3\"") == NULL, "n3 is none");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(members_are_listed_while_they_agree),
     STORY(a_fencing_that_was_given_up_does_not_count_for_the_next),
     STORY(a_runner_comes_back_while_members_change),
     STORY(all_machines_are_asked),
