@@ -10,6 +10,7 @@
 
 enum {
     CHANGE_LIMIT = 9 << 20, /* bytes of one <change> */
+    RING_MS = 8000,         /* corosync's own token and consensus timeouts together, for three nodes */
     FRAGMENT = 48 * 1024,
     ROOM = CIB_MESSAGE_LIMIT - CIB_MESSAGE_HEAD,
 };
@@ -360,9 +361,22 @@ void cib_request_recall(struct cib_replica *replica)
 
 /* --- time --- */
 
+/* A change that is made as a machine dies outlasts the next ring, unless it is known not to be taken. */
+static int64_t patience(const struct cib_replica *replica, const struct request *request)
+{
+    bool hopeless = (replica->agreed && !replica->quorate) || cib_apply_blocked(replica) != NULL;
+
+    return replica->ack_limit + (request->kind == CIB_REQUEST_CHANGE && !hopeless ? RING_MS : 0);
+}
+
+static int64_t late_at(const struct cib_replica *replica, const struct request *request)
+{
+    return request->submitted + patience(replica, request);
+}
+
 static bool is_late(const struct cib_replica *replica, const struct request *request)
 {
-    return !request->lasting && replica->now - request->submitted >= replica->ack_limit;
+    return !request->lasting && replica->now >= late_at(replica, request);
 }
 
 /* Not sent in time: nothing was tried, unless it flew before. */
@@ -380,7 +394,7 @@ static bool is_stale(const struct cib_replica *replica, const struct request *re
                               cib_member_node(full->member));
     else
         *error = hf_error_new(HF_FAILED, "the group was not ready within %" PRId64 " ms: nothing was changed",
-                              replica->ack_limit);
+                              patience(replica, request));
     return true;
 }
 
@@ -440,11 +454,6 @@ void cib_request_tick(struct cib_replica *replica)
             }
     }
     judge(replica, &replica->waiting, is_overdue, NULL);
-}
-
-static int64_t late_at(const struct cib_replica *replica, const struct request *request)
-{
-    return request->submitted + replica->ack_limit;
 }
 
 static int64_t earliest(const struct cib_replica *replica, const struct request_list *list,

@@ -96,6 +96,23 @@ static void test_done_means_on_every_disk(void **state)
     end(story);
 }
 
+static void test_change_outlasts_a_new_ring(void **state)
+{
+    struct story *story = tell(3, 0);
+    size_t change;
+
+    start_all(story);
+    world_token(story->world, 3000);
+    CUT(0, 0, 1);
+    change = SUBMIT(0);
+    ELAPSE(2500);
+    assert_int_equal(outcome(story, change), OUTCOME_PENDING);
+    ELAPSE(7000);
+    assert_int_equal(outcome(story, change), OUTCOME_DONE);
+    nothing_wrong(story);
+    end(story);
+}
+
 /* Its disk, or all of the machine, has much to do; it is heard all the while. */
 static void test_busy_member_is_waited_for(void **state)
 {
@@ -811,6 +828,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_done_means_on_every_disk),
+        cmocka_unit_test(test_change_outlasts_a_new_ring),
         cmocka_unit_test(test_busy_member_is_waited_for),
         cmocka_unit_test(test_refusal_has_a_reason),
         cmocka_unit_test(test_an_old_member_decides_what_may_be_absent),

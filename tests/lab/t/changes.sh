@@ -52,6 +52,7 @@ story "a machine that was off"
 check "one resource more" hf n1 --wait=60 configure primitive e Dummy params state=/var/lib/dummies/e1
 check "both run on n2" hf n1 --wait=60 configure location l '{' d e '}' inf: n2
 check "the power of n2 is cut" lab off n2
+within 60 "n1 goes on alone" located n1 e n1
 check "one is deleted" hf n1 --wait=60 --force configure delete e
 check "the other is changed" hf n1 --wait=60 resource param d set state /var/lib/dummies/d3
 check "n2 boots" lab on n2
