@@ -253,15 +253,15 @@ struct node {
 /* --- node.c --- */
 
 struct node_effect *node_effect_add(struct node *node, enum node_effect_type type);
+/* The effect gets the bytes; buf is left empty. */
+void node_effect_take(struct node_effect *effect, struct hf_buf *buf);
 void node_log(struct node *node, int level, const char *format, ...) HF_PRINTF(3, 4);
 void node_send(struct node *node, const struct node_message *message);
+/* A message that is encoded already; takes the bytes. */
+void node_send_bytes(struct node *node, struct hf_buf *bytes);
 /* A reply to a client; error NULL is success with payload (XML text or NULL) and attributes. Takes error. */
 void node_reply(struct node *node, uint64_t client, struct hf_error *error, const char *attributes,
                 const char *payload);
-/* Brings a status update to the group; client 0 wants no answer. Empties update. */
-void node_status_update(struct node *node, struct hf_buf *update, uint64_t client);
-/* Brings a configuration change to the group. */
-void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin);
 /* "n1", or "node 7" for an id without a name; borrowed. */
 const char *node_name(struct node *node, uint32_t id);
 uint32_t node_id_by_name(const struct node *node, const char *name);
@@ -271,8 +271,6 @@ bool node_is_heard(const struct node *node, uint32_t id);
 /* The id in decimal, as the CIB writes it, into text. */
 const char *node_id_text(uint32_t id, char text[12]);
 const xmlNode *node_cib(const struct node *node);
-/* Carries out what the replica's updates say, before or after what it is at. */
-void node_replica_step(struct node *node, struct cib_event *event);
 /* Tells the replica what quorum_now() has become. */
 void node_quorum_changed(struct node *node);
 /* Says good-bye and leaves; everything here is stopped. */
@@ -280,6 +278,17 @@ void node_farewell(struct node *node);
 /* A cluster option's value; borrowed. */
 const char *node_property(const struct node *node, const char *name, const char *missing);
 bool node_fencing_enabled(const struct node *node);
+
+/* --- replication.c --- */
+
+/* Carries out what the replica's updates say, before or after what it is at. */
+void node_replica_step(struct node *node, struct cib_event *event);
+/* Brings a status update to the group; client 0 wants no answer. Empties update. */
+void node_status_update(struct node *node, struct hf_buf *update, uint64_t client);
+/* Brings a configuration change to the group. */
+void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin);
+/* Of a new view's members, those that were expelled stay so. */
+void node_keep_expelled(struct node *node, const cib_member *members, size_t count);
 
 /* --- servers.c --- */
 
