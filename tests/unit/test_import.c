@@ -166,147 +166,146 @@ static void check(const struct import *import)
 
 #define VIP "virtual_ipaddress {\n 192.0.2.1/24\n }\n"
 
+static const struct {
+    const char *text, *peer;
+    const char *has, *lacks; /* of the statements */
+    const char *doubt;
+} words[] = {
+    {"vrrp_instance A {\n interface eth0\n" VIP "}\n", NULL, "primitive A ocf:holdfast:VIP", "location",
+     "no virtual_router_id"},
+    {"vrrp_instance A\n{\n interface eth0 # the outer one\n" VIP "}", NULL, "nic=eth0 ", NULL, NULL},
+    {"vrrp_instance A {\n interface eth0\n priority 100\n" VIP "}\n",
+     "vrrp_instance A {\n interface eth0\n priority 90\n" VIP "}\n", "rule $role=Promoted 10: #uname eq n1",
+     NULL, NULL},
+    {"vrrp_instance A {\n interface eth0\n priority 90\n" VIP "}\n",
+     "vrrp_instance A {\n interface eth0\n priority 100\n" VIP "}\n", "rule $role=Promoted 10: #uname ne n1",
+     NULL, NULL},
+    {"vrrp_instance A {\n interface eth0\n" VIP "}\n", "vrrp_instance A {\n interface ens3\n" VIP "}\n",
+     "ip=", "nic=", NULL},
+    {"vrrp_script s {\n script /bin/good\n weight 5\n}\nvrrp_instance A {\n priority 100\n track_script "
+     "{\n s\n }\n" VIP "}\n",
+     "vrrp_instance A {\n priority 90\n" VIP "}\n", "weight=5 /bin/good", NULL,
+     "smaller than the gap of the priorities, 10"},
+    {"vrrp_script s {\n script /bin/stops\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n", NULL,
+     "track_script=/bin/stops", NULL, "let it end with 'exit 1'"},
+    {"vrrp_instance A {\n track_script {\n s\n }\n" VIP "}\nvrrp_script s {\n script /bin/good\n}\n", NULL,
+     "track_script=/bin/good", NULL, "keepalived does not find it"},
+    {"vvrp_script s {\n script /bin/good\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n", NULL,
+     "ip=", "track_script", "is 'vrrp_script' meant?"},
+    {"vrrp_instance A {\n state MASTER\n nopreempt\n" VIP "}\n", NULL, "ip=", NULL,
+     "ignores nopreempt with 'state MASTER'"},
+    {"vrrp_instance A {\n authentication {\n auth_type PASS\n" VIP "}\nvrrp_instance B {\n" VIP "}\n", NULL,
+     "primitive B", NULL, "'}' is missing"},
+    {"include more.conf\ninclude nothing.conf\n", NULL, "primitive B ", NULL, NULL},
+    {"$NET=192.0.2\n$NICS= \\\n interface eth3 \\\n priority 7\nvrrp_instance A {\n $NICS\n "
+     "virtual_ipaddress {\n ${NET}.9/24\n }\n}\n",
+     NULL, "ip=192.0.2.9/24 nic=eth3", NULL, NULL},
+    {"vrrp_instance A {\n @one interface eth1\n @two interface eth2\n @^one interface eth3\n" VIP "}\n", NULL,
+     "nic=eth1", NULL, NULL},
+    {"vrrp_instance A {\n interface ${_ENV NIC}\n" VIP "}\n", NULL, "nic=eth7", NULL, NULL},
+    {"vrrp_instance A {\n interface eth0\n virtual_ipaddress {\n 192.0.2.1/24\n 198.51.100.1/24 dev "
+     "eth1\n }\n}\n",
+     NULL, "primitive A-eth1 ocf:holdfast:VIP \\\n    params ip=198.51.100.1/24 nic=eth1 sync_group=A", NULL,
+     NULL},
+    {"vrrp_sync_group G {\n group {\n A\n B\n C\n }\n}\nvrrp_instance A {\n" VIP "}\ninclude more.conf\n",
+     NULL, "colocation B-with-A inf: B-clone:Promoted A-clone:Promoted", NULL, "there is no vrrp_instance C"},
+    {"vrrp_instance A {\n notify_master \"/bin/x here\"\n notify_backup /bin/y\n" VIP "}\n", NULL,
+     "params start=\"/bin/x here\" stop=/bin/y", NULL, NULL},
+    {"virtual_server 192.0.2.1 80 {\n lb_kind DR\n persistence_timeout 50\n real_server 10.0.0.1 80 {\n "
+     "weight 3\n HTTP_GET {\n"
+     " url {\n path /a,b\n status_code 200 204\n }\n connect_timeout 0.5\n }\n }\n}\n",
+     NULL, "http \\\"/a,b\\\" status \\\"200 204\\\" timeout 500ms", NULL, NULL},
+    {"virtual_server group G {\n protocol UDP\n real_server 10.0.0.1 53 {\n MISC_CHECK {\n misc_path "
+     "\"/bin/c 'a b'\"\n }\n }\n}\n"
+     "virtual_server_group G {\n 192.0.2.1 53\n 192.0.2.5-7 53\n}\n",
+     NULL, "service=\"192.0.2.1:53/udp also 192.0.2.5-7:53/udp\"", NULL, NULL},
+    {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n TCP_CHECK {\n }\n }\n}\n",
+     "virtual_server 192.0.2.1 80 {\n real_server 10.0.0.2 80 {\n TCP_CHECK {\n }\n }\n}\n",
+     "real_servers=\"10.0.0.1:80, 10.0.0.2:80\"", NULL, "only in this file"},
+    {"virtual_server fwmark 7 {\n real_server 10.0.0.1 {\n PING_CHECK {\n }\n }\n}\n", NULL,
+     "service=\"mark 7\"", NULL, NULL},
+    {"virtual_server 2001:db8::1 80 {\n real_server 2001:db8::2 80 {\n SSL_GET {\n url {\n path /\n }\n "
+     "}\n }\n}\n",
+     NULL, "[2001:db8::1]:80", NULL, NULL},
+    {"static_routes {\n 10.9.0.0/16 via 192.0.2.250 dev eth0\n blackhole 10.8.0.0/16\n}\n", NULL,
+     "ocf:heartbeat:Route \\\n    params gateway=192.0.2.250 device=eth0 destination=10.9.0.0/16", "10.8",
+     NULL},
+    {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST({A, B}, {1,2},{3,4}) ~SEQ(N, 9, "
+     "-2, 7) 10.${A}.${B}.$N\n}\n}\n",
+     NULL, "10.1.2.9 10.1.2.7 10.3.4.9 10.3.4.7\"", NULL, NULL},
+    {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST(A, 1) ~SEQx(N, 9, 0xa) "
+     "fd0${A}::$N\n}\n}\n",
+     NULL, "fd01::9 fd01::a\"", NULL, NULL},
+    {"$ONE= \\\n 10.0.0.$N\n$TWO= \\\n $N=1 \\\n $ONE \\\n\n $N=2 \\\n $ONE\nvrrp_instance A {\n "
+     "interface eth0\n \n virtual_ipaddress {\n$TWO\n}\n}\n",
+     NULL, "10.0.0.1 10.0.0.2\"", NULL, NULL},
+    {"vrrp_instance A {\n interface eth0\n virtual_router_id 4\n unicast_peer { 10.0.0.2 }\n "
+     "virtual_ipaddress {\n192.0.2.1 dev eth1 label eth1:0\n}\n}\n",
+     NULL, "ip=192.0.2.1 nic=eth1 vrid=4", "unicast", NULL},
+    {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n192.0.2.1 192.0.2.2\n}\n}\n", NULL,
+     "ip=192.0.2.1 ", NULL, "'192.0.2.2' behind the address"},
+    {"vrrp_instance A {\n interface eth0\n interface {{ nic }}\n priority ${P}\n virtual_ipaddress "
+     "{\n192.0.2.1\n}\n}\n",
+     NULL, "ip=192.0.2.1 ", "nic=", "placeholder"},
+    {"vrrp_instance A {\n interface eth0\n virtual_rules {\n from all to 10.0.0.0/8 lookup isp\n from "
+     "10.0.0.1\n }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+     NULL, "\"to 10.0.0.0/8 table 200\"", NULL, "needs a routing table"},
+    {"vrrp_instance A {\n interface eth0\n unicast_peer {\n 192.0.2.3/24\n fd00::1\n }\n "
+     "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+     NULL, "unicast_peer=192.0.2.3 ", NULL, "family"},
+    {"vrrp_instance A {\n interface eth0\n notify_master /bin/x master\n virtual_ipaddress "
+     "{\n192.0.2.1\n}\n}\n",
+     NULL, "start=/bin/x ", NULL, "for a user"},
+    {"vrrp_script s {\n script 'pidof x'\n weight 20 reverse\n fall 3\n timeout 60\n}\nvrrp_instance A "
+     "{\n interface eth0\n track_script { s }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+     NULL, "weight=20 rise=3 timeout=15 ! (pidof x)", NULL, "at most 15"},
+    {"track_file f {\n file /run/f\n}\nvrrp_instance A {\n interface eth0\n track_file { f weight 0 }\n "
+     "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
+     NULL, "\"! (grep -qs '[1-9]' '/run/f')\"", NULL, "multiplies"},
+    {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n HTTP_GET { url {\n path up\n "
+     "status_code 200\n status_code 301 } }\n}\n}\n",
+     NULL, "http /up status \\\"200 301\\\"", NULL, NULL},
+    {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n SMTP_CHECK { host { connect_port 26 } "
+     "}\n}\n}\n",
+     NULL, "smtp port 26", NULL, NULL},
+    {"virtual_server 192.0.2.1 0 {\n real_server 10.0.0.1 80 {\n TCP_CHECK { }\n}\n}\n", NULL, "persist 360s",
+     NULL, "needs persistence"},
+    {"vrrp_instance A {\n" VIP "}\n", "include /etc/keepalived/more.conf\n", "primitive A", NULL,
+     "192.0.2.2 is only in this file"},
+    {"vrrp_instance meta {\n" VIP "}\n", NULL, "primitive meta-2 ", NULL, NULL},
+    {"", NULL, "", "primitive", NULL},
+    {"vrrp_script s {\n script /bin/good\n}\nvrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance "
+     "A {\n interface eth0\n"
+     " track_script {\n s\n }\n" VIP
+     "}\nvrrp_instance B {\n interface eth1\n virtual_ipaddress {\n 192.0.3.1\n }\n}\n",
+     NULL, "ip=192.0.3.1 nic=eth1 sync_group=G track_script=/bin/good", NULL, NULL},
+    {"vrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance A {\n" VIP "}\nvrrp_instance B {\n" VIP
+     "}\n",
+     NULL, "primitive A ", "B", "A has the address already"},
+    {"vrrp_instance A {\n interface\xc2\xa0"
+     "eth0\n" VIP "}\n",
+     NULL, "nic=eth0 ", NULL, "of a web page"},
+    {"vrrp_instance A {\n interface eth0 # \xd6\xf7\xbb\xfa\n" VIP "}\n", NULL, "nic=eth0 ", NULL, NULL},
+    {"}}}{{{ \"", NULL, "", "primitive", "too many"},
+    {"vrrp_instance {\n" VIP "}\nvrrp_instance A b {\n virtual_ipaddress {\n }\n}\n", NULL, "primitive vip ",
+     NULL, "has no name"},
+    {"vrrp_instance \"\xe4\xb8\xbb 1\" {\n" VIP
+     "}\nvrrp_instance A {\n virtual_ipaddress {\n 300.1.1.1\n }\n}\n",
+     NULL, "primitive ", "primitive A", "'300.1.1.1' is no address"},
+};
+
 static void words_and_what_becomes_of_them(void **state)
 {
-    static const struct {
-        const char *text, *peer;
-        const char *has, *lacks; /* of the statements */
-        const char *doubt;
-    } table[] = {
-        {"vrrp_instance A {\n interface eth0\n" VIP "}\n", NULL, "primitive A ocf:holdfast:VIP", "location",
-         "no virtual_router_id"},
-        {"vrrp_instance A\n{\n interface eth0 # the outer one\n" VIP "}", NULL, "nic=eth0 ", NULL, NULL},
-        {"vrrp_instance A {\n interface eth0\n priority 100\n" VIP "}\n",
-         "vrrp_instance A {\n interface eth0\n priority 90\n" VIP "}\n",
-         "rule $role=Promoted 10: #uname eq n1", NULL, NULL},
-        {"vrrp_instance A {\n interface eth0\n priority 90\n" VIP "}\n",
-         "vrrp_instance A {\n interface eth0\n priority 100\n" VIP "}\n",
-         "rule $role=Promoted 10: #uname ne n1", NULL, NULL},
-        {"vrrp_instance A {\n interface eth0\n" VIP "}\n", "vrrp_instance A {\n interface ens3\n" VIP "}\n",
-         "ip=", "nic=", NULL},
-        {"vrrp_script s {\n script /bin/good\n weight 5\n}\nvrrp_instance A {\n priority 100\n track_script "
-         "{\n s\n }\n" VIP "}\n",
-         "vrrp_instance A {\n priority 90\n" VIP "}\n", "weight=5 /bin/good", NULL,
-         "smaller than the gap of the priorities, 10"},
-        {"vrrp_script s {\n script /bin/stops\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n",
-         NULL, "track_script=/bin/stops", NULL, "let it end with 'exit 1'"},
-        {"vrrp_instance A {\n track_script {\n s\n }\n" VIP "}\nvrrp_script s {\n script /bin/good\n}\n",
-         NULL, "track_script=/bin/good", NULL, "keepalived does not find it"},
-        {"vvrp_script s {\n script /bin/good\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n",
-         NULL, "ip=", "track_script", "is 'vrrp_script' meant?"},
-        {"vrrp_instance A {\n state MASTER\n nopreempt\n" VIP "}\n", NULL, "ip=", NULL,
-         "ignores nopreempt with 'state MASTER'"},
-        {"vrrp_instance A {\n authentication {\n auth_type PASS\n" VIP "}\nvrrp_instance B {\n" VIP "}\n",
-         NULL, "primitive B", NULL, "'}' is missing"},
-        {"include more.conf\ninclude nothing.conf\n", NULL, "primitive B ", NULL, NULL},
-        {"$NET=192.0.2\n$NICS= \\\n interface eth3 \\\n priority 7\nvrrp_instance A {\n $NICS\n "
-         "virtual_ipaddress {\n ${NET}.9/24\n }\n}\n",
-         NULL, "ip=192.0.2.9/24 nic=eth3", NULL, NULL},
-        {"vrrp_instance A {\n @one interface eth1\n @two interface eth2\n @^one interface eth3\n" VIP "}\n",
-         NULL, "nic=eth1", NULL, NULL},
-        {"vrrp_instance A {\n interface ${_ENV NIC}\n" VIP "}\n", NULL, "nic=eth7", NULL, NULL},
-        {"vrrp_instance A {\n interface eth0\n virtual_ipaddress {\n 192.0.2.1/24\n 198.51.100.1/24 dev "
-         "eth1\n }\n}\n",
-         NULL, "primitive A-eth1 ocf:holdfast:VIP \\\n    params ip=198.51.100.1/24 nic=eth1 sync_group=A",
-         NULL, NULL},
-        {"vrrp_sync_group G {\n group {\n A\n B\n C\n }\n}\nvrrp_instance A {\n" VIP "}\ninclude more.conf\n",
-         NULL, "colocation B-with-A inf: B-clone:Promoted A-clone:Promoted", NULL,
-         "there is no vrrp_instance C"},
-        {"vrrp_instance A {\n notify_master \"/bin/x here\"\n notify_backup /bin/y\n" VIP "}\n", NULL,
-         "params start=\"/bin/x here\" stop=/bin/y", NULL, NULL},
-        {"virtual_server 192.0.2.1 80 {\n lb_kind DR\n persistence_timeout 50\n real_server 10.0.0.1 80 {\n "
-         "weight 3\n HTTP_GET {\n"
-         " url {\n path /a,b\n status_code 200 204\n }\n connect_timeout 0.5\n }\n }\n}\n",
-         NULL, "http \\\"/a,b\\\" status \\\"200 204\\\" timeout 500ms", NULL, NULL},
-        {"virtual_server group G {\n protocol UDP\n real_server 10.0.0.1 53 {\n MISC_CHECK {\n misc_path "
-         "\"/bin/c 'a b'\"\n }\n }\n}\n"
-         "virtual_server_group G {\n 192.0.2.1 53\n 192.0.2.5-7 53\n}\n",
-         NULL, "service=\"192.0.2.1:53/udp also 192.0.2.5-7:53/udp\"", NULL, NULL},
-        {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n TCP_CHECK {\n }\n }\n}\n",
-         "virtual_server 192.0.2.1 80 {\n real_server 10.0.0.2 80 {\n TCP_CHECK {\n }\n }\n}\n",
-         "real_servers=\"10.0.0.1:80, 10.0.0.2:80\"", NULL, "only in this file"},
-        {"virtual_server fwmark 7 {\n real_server 10.0.0.1 {\n PING_CHECK {\n }\n }\n}\n", NULL,
-         "service=\"mark 7\"", NULL, NULL},
-        {"virtual_server 2001:db8::1 80 {\n real_server 2001:db8::2 80 {\n SSL_GET {\n url {\n path /\n }\n "
-         "}\n }\n}\n",
-         NULL, "[2001:db8::1]:80", NULL, NULL},
-        {"static_routes {\n 10.9.0.0/16 via 192.0.2.250 dev eth0\n blackhole 10.8.0.0/16\n}\n", NULL,
-         "ocf:heartbeat:Route \\\n    params gateway=192.0.2.250 device=eth0 destination=10.9.0.0/16", "10.8",
-         NULL},
-        {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST({A, B}, {1,2},{3,4}) ~SEQ(N, 9, "
-         "-2, 7) 10.${A}.${B}.$N\n}\n}\n",
-         NULL, "10.1.2.9 10.1.2.7 10.3.4.9 10.3.4.7\"", NULL, NULL},
-        {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST(A, 1) ~SEQx(N, 9, 0xa) "
-         "fd0${A}::$N\n}\n}\n",
-         NULL, "fd01::9 fd01::a\"", NULL, NULL},
-        {"$ONE= \\\n 10.0.0.$N\n$TWO= \\\n $N=1 \\\n $ONE \\\n\n $N=2 \\\n $ONE\nvrrp_instance A {\n "
-         "interface eth0\n \n virtual_ipaddress {\n$TWO\n}\n}\n",
-         NULL, "10.0.0.1 10.0.0.2\"", NULL, NULL},
-        {"vrrp_instance A {\n interface eth0\n virtual_router_id 4\n unicast_peer { 10.0.0.2 }\n "
-         "virtual_ipaddress {\n192.0.2.1 dev eth1 label eth1:0\n}\n}\n",
-         NULL, "ip=192.0.2.1 nic=eth1 vrid=4", "unicast", NULL},
-        {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n192.0.2.1 192.0.2.2\n}\n}\n", NULL,
-         "ip=192.0.2.1 ", NULL, "'192.0.2.2' behind the address"},
-        {"vrrp_instance A {\n interface eth0\n interface {{ nic }}\n priority ${P}\n virtual_ipaddress "
-         "{\n192.0.2.1\n}\n}\n",
-         NULL, "ip=192.0.2.1 ", "nic=", "placeholder"},
-        {"vrrp_instance A {\n interface eth0\n virtual_rules {\n from all to 10.0.0.0/8 lookup isp\n from "
-         "10.0.0.1\n }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-         NULL, "\"to 10.0.0.0/8 table 200\"", NULL, "needs a routing table"},
-        {"vrrp_instance A {\n interface eth0\n unicast_peer {\n 192.0.2.3/24\n fd00::1\n }\n "
-         "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-         NULL, "unicast_peer=192.0.2.3 ", NULL, "family"},
-        {"vrrp_instance A {\n interface eth0\n notify_master /bin/x master\n virtual_ipaddress "
-         "{\n192.0.2.1\n}\n}\n",
-         NULL, "start=/bin/x ", NULL, "for a user"},
-        {"vrrp_script s {\n script 'pidof x'\n weight 20 reverse\n fall 3\n timeout 60\n}\nvrrp_instance A "
-         "{\n interface eth0\n track_script { s }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-         NULL, "weight=20 rise=3 timeout=15 ! (pidof x)", NULL, "at most 15"},
-        {"track_file f {\n file /run/f\n}\nvrrp_instance A {\n interface eth0\n track_file { f weight 0 }\n "
-         "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-         NULL, "\"! (grep -qs '[1-9]' '/run/f')\"", NULL, "multiplies"},
-        {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n HTTP_GET { url {\n path up\n "
-         "status_code 200\n status_code 301 } }\n}\n}\n",
-         NULL, "http /up status \\\"200 301\\\"", NULL, NULL},
-        {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n SMTP_CHECK { host { connect_port 26 } "
-         "}\n}\n}\n",
-         NULL, "smtp port 26", NULL, NULL},
-        {"virtual_server 192.0.2.1 0 {\n real_server 10.0.0.1 80 {\n TCP_CHECK { }\n}\n}\n", NULL,
-         "persist 360s", NULL, "needs persistence"},
-        {"vrrp_instance A {\n" VIP "}\n", "include /etc/keepalived/more.conf\n", "primitive A", NULL,
-         "192.0.2.2 is only in this file"},
-        {"vrrp_instance meta {\n" VIP "}\n", NULL, "primitive meta-2 ", NULL, NULL},
-        {"", NULL, "", "primitive", NULL},
-        {"vrrp_script s {\n script /bin/good\n}\nvrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance "
-         "A {\n interface eth0\n"
-         " track_script {\n s\n }\n" VIP
-         "}\nvrrp_instance B {\n interface eth1\n virtual_ipaddress {\n 192.0.3.1\n }\n}\n",
-         NULL, "ip=192.0.3.1 nic=eth1 sync_group=G track_script=/bin/good", NULL, NULL},
-        {"vrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance A {\n" VIP "}\nvrrp_instance B {\n" VIP
-         "}\n",
-         NULL, "primitive A ", "B", "A has the address already"},
-        {"vrrp_instance A {\n interface\xc2\xa0"
-         "eth0\n" VIP "}\n",
-         NULL, "nic=eth0 ", NULL, "of a web page"},
-        {"vrrp_instance A {\n interface eth0 # \xd6\xf7\xbb\xfa\n" VIP "}\n", NULL, "nic=eth0 ", NULL, NULL},
-        {"}}}{{{ \"", NULL, "", "primitive", "too many"},
-        {"vrrp_instance {\n" VIP "}\nvrrp_instance A b {\n virtual_ipaddress {\n }\n}\n", NULL,
-         "primitive vip ", NULL, "has no name"},
-        {"vrrp_instance \"\xe4\xb8\xbb 1\" {\n" VIP
-         "}\nvrrp_instance A {\n virtual_ipaddress {\n 300.1.1.1\n }\n}\n",
-         NULL, "primitive ", "primitive A", "'300.1.1.1' is no address"},
-    };
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(table); i++) {
-        struct import *import = import_pair_of(table[i].text, table[i].peer);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++) {
+        struct import *import = import_pair_of(words[i].text, words[i].peer);
         const char *text = import_statements(import);
 
         check(import);
-        if (strstr(text, table[i].has) == NULL ||
-            (table[i].lacks != NULL && strstr(text, table[i].lacks) != NULL))
-            fail_msg("%s\nis\n%s\nexpected %s", table[i].text, text, table[i].has);
-        if (table[i].doubt != NULL && !is_doubted(import, table[i].doubt))
-            fail_msg("%s\nhas no doubt '%s'", table[i].text, table[i].doubt);
+        if (strstr(text, words[i].has) == NULL ||
+            (words[i].lacks != NULL && strstr(text, words[i].lacks) != NULL))
+            fail_msg("%s\nis\n%s\nexpected %s", words[i].text, text, words[i].has);
+        if (words[i].doubt != NULL && !is_doubted(import, words[i].doubt))
+            fail_msg("%s\nhas no doubt '%s'", words[i].text, words[i].doubt);
         import_free(import);
     }
 }
