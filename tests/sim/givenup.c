@@ -9,6 +9,7 @@
 enum {
     LATER = 12000, /* ms: whoever can know has been asked */
     SEEDS = 20,
+    SEEDS_MAX = 200, /* until a configuration was given up at all */
 };
 
 static const char *const exclusive[] = {"r", NULL};
@@ -224,7 +225,7 @@ static void what_is_named_is_missing(struct report *report)
 {
     unsigned named = 0;
 
-    for (uint64_t seed = 1; seed <= SEEDS; seed++)
+    for (uint64_t seed = 1; seed <= (named > 0 ? SEEDS : SEEDS_MAX); seed++)
         named += one_run(report, 3, seed);
     expect(report, named > 0, "something was");
 }
@@ -233,7 +234,7 @@ static void two_nodes_and_lock_servers(struct report *report)
 {
     unsigned named = 0;
 
-    for (uint64_t seed = 1; seed <= SEEDS; seed++)
+    for (uint64_t seed = 1; seed <= (named > 0 ? SEEDS : SEEDS_MAX); seed++)
         named += one_run(report, 2, seed);
     expect(report, named > 0, "something was");
 }

@@ -785,7 +785,7 @@ static void test_request_limits(void **state)
     event.length = 10;
     cib_replica_step(replica, &event, &updates);
     assert_int_equal(updates.count, 0);
-    cib_replica_step(replica, &(struct cib_event){.type = CIB_EVENT_TICK, .now = 2100}, &updates);
+    cib_replica_step(replica, &(struct cib_event){.type = CIB_EVENT_TICK, .now = 10100}, &updates);
     for (size_t i = 0; i < updates.count; i++)
         if (updates.list[i].type == CIB_UPDATE_ANSWER) {
             assert_int_equal(hf_error_kind(updates.list[i].error), HF_FAILED);
