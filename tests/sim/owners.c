@@ -21,10 +21,13 @@ static bool owners_is_exclusive(const struct cluster *cluster, const char *resou
 }
 
 /* What a user gives up who has neither fence device nor watchdog: a machine has to stop things by itself
- * after a partition.  As long as the others hear it they know better. */
+ * after a partition.  As long as the others hear it they know better.  A daemon that leaves in maintenance
+ * disarms the watchdog. */
 static bool owners_is_excused(const struct machine *machine)
 {
-    if (machine->cluster->options.unprotected && machine->abandoned)
+    bool disarmed = machine->cluster->options.watchdog_ms > 0 && machine->watchdog.at == SIM_NEVER;
+
+    if ((machine->cluster->options.unprotected || disarmed) && machine->abandoned)
         return true;
     return machine->cluster->options.unprotected && machine->cluster->was_split &&
            machine->hindered_at != 0 &&
