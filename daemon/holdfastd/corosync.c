@@ -301,39 +301,47 @@ static int32_t quorum_ready(int32_t fd, int32_t events, void *data)
 
 /* --- libcmap: the names of the nodes --- */
 
-static void read_nodes(struct corosync *link)
+char *corosync_string(uint64_t cmap, const char *key)
 {
+    char *value = NULL;
+
+    /* After a failure, value may point to what libcmap has freed. */
+    return cmap_get_string(cmap, key, &value) == CS_OK ? value : NULL;
+}
+
+static bool read_node(const struct corosync *link, int index, struct corosync_node *node)
+{
+    HF_CLEANUP(hf_freep) char *address = NULL;
+    HF_CLEANUP(hf_freep) char *name = NULL;
+    char key[CMAP_KEYNAME_MAXLEN + 1];
+
+    snprintf(key, sizeof(key), "nodelist.node.%d.nodeid", index);
+    if (cmap_get_uint32(link->cmap, key, &node->id) != CS_OK)
+        return false;
+    snprintf(key, sizeof(key), "nodelist.node.%d.ring0_addr", index);
+    address = corosync_string(link->cmap, key);
+    snprintf(key, sizeof(key), "nodelist.node.%d.name", index);
+    name = corosync_string(link->cmap, key);
+    snprintf(node->address, sizeof(node->address), "%s", address == NULL ? "" : address);
+    snprintf(node->name, sizeof(node->name), "%s", name != NULL ? name : address != NULL ? address : "");
+    return name != NULL || node->address[0] != '\0';
+}
+
+/* False if corosync died meanwhile: what seemed to be missing may be there, and nothing is handed on. */
+static bool read_nodes(struct corosync *link)
+{
+    HF_CLEANUP(hf_freep) char *cluster_name = corosync_string(link->cmap, "totem.cluster_name");
     struct corosync_node nodes[COROSYNC_NODES_MAX];
     int count = 0;
-    char *cluster_name = NULL;
+    cs_error_t rc;
 
-    cmap_get_string(link->cmap, "totem.cluster_name", &cluster_name);
-    for (int i = 0; i < COROSYNC_NODES_MAX; i++) {
-        char key[CMAP_KEYNAME_MAXLEN + 1];
-        char *name = NULL;
-        uint32_t id;
-
-        snprintf(key, sizeof(key), "nodelist.node.%d.nodeid", i);
-        if (cmap_get_uint32(link->cmap, key, &id) != CS_OK)
-            continue;
-        snprintf(key, sizeof(key), "nodelist.node.%d.ring0_addr", i);
-        if (cmap_get_string(link->cmap, key, &name) != CS_OK)
-            name = NULL;
-        snprintf(nodes[count].address, sizeof(nodes[count].address), "%s", name == NULL ? "" : name);
-        free(HF_STEAL(name));
-        snprintf(key, sizeof(key), "nodelist.node.%d.name", i);
-        if (cmap_get_string(link->cmap, key, &name) != CS_OK) {
-            if (nodes[count].address[0] == '\0')
-                continue;
-            name = hf_strdup(nodes[count].address);
-        }
-        nodes[count].id = id;
-        snprintf(nodes[count].name, sizeof(nodes[count].name), "%s", name);
-        count++;
-        free(name);
-    }
+    for (int i = 0; i < COROSYNC_NODES_MAX; i++)
+        count += read_node(link, i, &nodes[count]);
+    rc = cmap_get(link->cmap, "totem.version", NULL, NULL, NULL);
+    if (rc != CS_OK && rc != CS_ERR_NOT_EXIST)
+        return false;
     link->on.nodes(link->on.context, nodes, count, cluster_name != NULL ? cluster_name : "");
-    free(cluster_name);
+    return true;
 }
 
 uint32_t corosync_notice_ms(const struct corosync *link)
@@ -486,7 +494,12 @@ static void try_connect(void *data)
     link->connected = true;
     link->ring_changing = true; /* until libcpg's first ring callback */
     queue_clear(&link->out);
-    read_nodes(link);
+    if (!read_nodes(link)) {
+        link->connected = false;
+        release(link);
+        retry_later(link);
+        return;
+    }
     qb_loop_poll_add(link->loop, QB_LOOP_HIGH, link->cpg_fd, POLLIN, link, cpg_ready);
     qb_loop_poll_add(link->loop, QB_LOOP_HIGH, link->quorum_fd, POLLIN, link, quorum_ready);
     qb_loop_poll_add(link->loop, QB_LOOP_LOW, link->cmap_fd, POLLIN, link, cmap_ready);

@@ -116,7 +116,8 @@ static bool is_wanted(struct vote *vote)
 
     if (cmap_initialize(&cmap) != CS_OK)
         return true; /* corosync does not run, or will say so itself */
-    wanted = cmap_get_string(cmap, "quorum.device.model", &model) == CS_OK && strcmp(model, MODEL) == 0;
+    model = corosync_string(cmap, "quorum.device.model");
+    wanted = model != NULL && strcmp(model, MODEL) == 0;
     if (cmap_get_uint32(cmap, "quorum.device.timeout", &vote->timeout_ms) != CS_OK || vote->timeout_ms == 0)
         vote->timeout_ms = TIMEOUT_MS;
     free(model);
