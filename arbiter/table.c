@@ -681,8 +681,9 @@ static void renew(struct lock *lock, int node, const struct frame_item *item, in
     /* Late, and another's grant is on its way to the disk: that one counts from when it is written. */
     bool overtaken =
         lock->pending.active && !pending_is_own(lock, node) && !HF_MUTANT(MUTANT_RENEW_WHILE_WRITING);
+    bool given_back = lock->pending.active && lock->pending.cancelled; /* it is free when that is written */
 
-    if (!is_own(lock, node) || item->term != lock->term || overtaken) {
+    if (!is_own(lock, node) || item->term != lock->term || overtaken || given_back) {
         answer(answers, lock, FRAME_NOT_YOURS, remaining_ms(lock, now), holder_of(lock, now));
         return;
     }

@@ -345,6 +345,18 @@ static void a_renewal_is_good_while_the_holders_next_grant_is_written(void **sta
     end(&w);
 }
 
+static void a_renewal_is_none_once_that_grant_is_given_back(void **state)
+{
+    struct world w;
+
+    owned_by_n1(&w);
+    ask(&w, 1, FRAME_ACQUIRE, 2, "");
+    ask(&w, 1, FRAME_RELEASE, 2, "");
+    ask(&w, 1, FRAME_RENEW, 1, "");
+    assert_int_equal(answered(&w, 1, NULL), FRAME_NOT_YOURS);
+    end(&w);
+}
+
 /* The answer may be lost: what it opened by its earlier grant is open until that one's end. */
 static void a_shorter_lease_does_not_end_before_the_longer_one(void **state)
 {
@@ -664,6 +676,7 @@ int main(void)
         cmocka_unit_test(a_late_renewal_is_good_if_nobody_came),
         cmocka_unit_test(a_late_renewal_is_none_while_anothers_grant_is_written),
         cmocka_unit_test(a_renewal_is_good_while_the_holders_next_grant_is_written),
+        cmocka_unit_test(a_renewal_is_none_once_that_grant_is_given_back),
         cmocka_unit_test(a_shorter_lease_does_not_end_before_the_longer_one),
         cmocka_unit_test(nothing_but_release_and_time_frees),
         cmocka_unit_test(release_needs_the_term_and_may_name_a_successor),
