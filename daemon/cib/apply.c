@@ -246,10 +246,11 @@ void cib_say_quorum(struct cib_replica *replica)
     if (cib_dc(replica) != replica->self || !replica->synced || replica->local_quorum == CIB_QUORUM_UNKNOWN)
         return;
     if (replica->said_quorum && replica->said_quorate == quorate &&
-        (!quorate || replica->local_term <= replica->said_term))
+        (!quorate || (replica->local_term <= replica->said_term && replica->local_blind == replica->said_blind)))
         return;
     replica->said_quorum = true;
     replica->said_quorate = message.quorate = quorate;
+    replica->said_blind = message.blind = replica->local_blind;
     replica->said_term = message.term = replica->local_term;
     message.spare = (uint16_t)(replica->local_spare < UINT16_MAX ? replica->local_spare : UINT16_MAX);
     cib_multicast(replica, &message);
@@ -258,7 +259,7 @@ void cib_say_quorum(struct cib_replica *replica)
 /* Two steps, each when the one before is on all disks: the generation begins, then changes may. */
 static void check_open(struct cib_replica *replica)
 {
-    if (!replica->quorate || replica->open)
+    if (!replica->quorate || replica->blind || replica->open)
         return;
     if (!replica->begun && (counts_at_once(replica) || cib_apply_everywhere(replica) >= replica->open_index))
         begin_generation(replica);
@@ -281,15 +282,16 @@ void cib_apply_quorum(struct cib_replica *replica, cib_member sender, const stru
     replica->quorate = quorate;
     replica->spare = message->spare;
     replica->term = message->term;
+    replica->blind = message->blind && !counts_at_once(replica);
     replica->begun = replica->open = false;
     cib_document_set_root(replica->document, "have-quorum", quorate ? "1" : "0");
     snprintf(text, sizeof(text), "%" PRIu32, cib_member_node(sender));
     cib_document_set_root(replica->document, "dc-uuid", text);
     replica->open_index = replica->index;
-    if (!quorate) {
+    if (!quorate || replica->blind) {
         cib_apply_entry(replica, false);
-        cib_request_lost(replica, "this partition lost quorum", true);
-        cib_tell(replica, CIB_UPDATE_QUORUM)->quorate = false;
+        cib_request_lost(replica, quorate ? "most nodes left" : "this partition lost quorum", true);
+        cib_tell(replica, CIB_UPDATE_QUORUM)->quorate = quorate;
     }
     check_open(replica);
 }

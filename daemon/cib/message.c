@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+enum { QUORATE_BLIND = 2 }; /* to the first release as good as 1 */
+
 enum { MAGIC = 0x4846 }; /* "HF" */
 
 static void put_members(struct hf_buf *buf, const struct cib_member_list *members)
@@ -80,7 +82,7 @@ void cib_put_message(struct hf_buf *buf, const struct cib_message *message)
         hf_put_u8(buf, message->full);
         return;
     case CIB_QUORUM:
-        hf_put_u8(buf, message->quorate);
+        hf_put_u8(buf, message->quorate && message->blind ? QUORATE_BLIND : message->quorate);
         hf_put_u32(buf, message->term);
         hf_put_u16(buf, message->spare);
         return;
@@ -132,11 +134,15 @@ static void get_body(struct hf_reader *reader, struct cib_message *message)
         message->digest = cib_get_digest(reader);
         message->full = hf_get_u8(reader) != 0;
         return;
-    case CIB_QUORUM:
-        message->quorate = hf_get_u8(reader) != 0;
+    case CIB_QUORUM: {
+        uint8_t quorate = hf_get_u8(reader);
+
+        message->quorate = quorate != 0;
+        message->blind = quorate == QUORATE_BLIND;
         message->term = hf_get_u32(reader);
         message->spare = hf_get_u16(reader);
         return;
+    }
     case CIB_EXPEL:
     case CIB_RESYNC:
         message->member = hf_get_u64(reader);

@@ -68,7 +68,7 @@ struct cib_message {
     struct cib_digest digest;
     bool full;
     /* QUORUM */
-    bool quorate;
+    bool quorate, blind;
     uint32_t term;
     uint16_t spare;
     /* EXPEL, RESYNC */

@@ -121,6 +121,7 @@ struct cib_replica {
     /* quorum: what the shell says, what the group agreed on */
     enum cib_quorum local_quorum;
     uint32_t local_term, said_term;
+    bool local_blind, said_blind, blind;
     bool keeper, learned; /* what the shell says; whether LEARN came under this tag */
     unsigned local_spare, spare;    /* what the shell says; what the group agreed on */
     bool quorate, open, agreed;     /* agreed: under this tag the DC has spoken */

@@ -213,6 +213,7 @@ void cib_set_quorum(struct cib_replica *replica, const struct cib_event *event)
     replica->local_quorum = event->quorum;
     replica->local_term = event->term;
     replica->local_spare = event->spare;
+    replica->local_blind = event->blind;
     replica->keeper = event->keeper;
 }
 

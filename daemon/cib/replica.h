@@ -80,6 +80,7 @@ struct cib_event {
     unsigned spare; /* VIEW, QUORUM: so many of the members may be missing and the rest has quorum still; 0 if
                      * that is not known */
     uint32_t term;  /* VIEW, QUORUM: of the lock "cluster", 0 without lock servers */
+    bool blind;     /* VIEW, QUORUM: quorate or not, the members may lack what others acknowledged: no generation begins */
     bool keeper;    /* VIEW, QUORUM: a keeper outside of the group must have everything, too: the DC acknowledges
                      * nothing before LEARN, and then what PERSISTED says is there as well */
 

@@ -364,7 +364,7 @@ void cib_request_recall(struct cib_replica *replica)
 /* A change that is made as a machine dies outlasts the next ring, unless it is known not to be taken. */
 static int64_t patience(const struct cib_replica *replica, const struct request *request)
 {
-    bool hopeless = (replica->agreed && !replica->quorate) || cib_apply_blocked(replica) != NULL;
+    bool hopeless = (replica->agreed && (!replica->quorate || replica->blind)) || cib_apply_blocked(replica) != NULL;
 
     return replica->ack_limit + (request->kind == CIB_REQUEST_CHANGE && !hopeless ? RING_MS : 0);
 }

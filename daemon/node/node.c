@@ -236,6 +236,15 @@ static void count_departures(struct node *node, const struct node_event *event)
             node->names[k].departures += node->names[k].id == event->view.left[i].id;
 }
 
+/* However few the members are, the lock servers' copy shows them what others acknowledged. */
+static void describe_quorum(const struct node *node, struct cib_event *event)
+{
+    event->quorum = quorum_now(node, &event->term);
+    event->spare = quorum_spare(node);
+    copies_quorum(node, event);
+    event->blind = quorum_is_blind(node) && !event->keeper;
+}
+
 static void take_view(struct node *node, const struct node_event *event)
 {
     HF_CLEANUP(hf_freep) cib_member *members = hf_calloc((size_t)event->view.n_members, sizeof(*members));
@@ -260,9 +269,7 @@ static void take_view(struct node *node, const struct node_event *event)
     controller_view(node, event);
     quorum_begin_view(node);
     quorum_note(node);
-    view.quorum = quorum_now(node, &view.term);
-    view.spare = quorum_spare(node);
-    copies_quorum(node, &view);
+    describe_quorum(node, &view);
     node_replica_step(node, &view);
     quorum_view(node);
     servers_view(node);
@@ -275,9 +282,7 @@ void node_quorum_changed(struct node *node)
     struct cib_event event = {.type = CIB_EVENT_QUORUM};
 
     quorum_note(node);
-    event.quorum = quorum_now(node, &event.term);
-    event.spare = quorum_spare(node);
-    copies_quorum(node, &event);
+    describe_quorum(node, &event);
     node_replica_step(node, &event);
 }
 

@@ -205,6 +205,7 @@ void quorum_look(struct node *node)
     if (blind == node->was_blind)
         return;
     node->was_blind = blind;
+    node_quorum_changed(node);
     if (blind) {
         names = silent_daemons(node);
         text = hf_asprintf("only %zu of %zu nodes run holdfastd, and others may know of changes that these do not: "
