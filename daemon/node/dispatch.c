@@ -69,6 +69,26 @@ static void clear_failcount(struct node *node, const struct graph_action *action
     finish(node, action, 0, RUNNER_DONE);
 }
 
+/* Whether the node is to find out what runs there, or is at it. */
+static bool is_probed(const struct node *node, const char *id)
+{
+    const struct sched_graph *graph = sched_graph(node->controller->plan);
+    const xmlNode *lrm =
+        hf_xml_child(cib_document_node_state(cib_replica_document(node->replica), id), "lrm");
+
+    for (const struct graph_action *at = graph->actions; at < graph->actions + graph->n_actions; at++)
+        if (at->kind == GRAPH_RSC_OP && strcmp(at->op.task, "monitor") == 0 && at->op.interval_ms == 0 &&
+            at->node_id != NULL && strcmp(at->node_id, id) == 0)
+            return true;
+    HF_XML_EACH (resource, hf_xml_child(lrm, "lrm_resources"), "lrm_resource")
+        HF_XML_EACH (op, resource, "lrm_rsc_op")
+            if (strcmp(hf_xml_get_or(op, "op-status", ""), "-1") == 0 &&
+                strcmp(hf_xml_get_or(op, "operation", ""), "monitor") == 0 &&
+                strcmp(hf_xml_get_or(op, "interval", ""), "0") == 0)
+                return true;
+    return false;
+}
+
 static void perform_event(struct node *node, const struct graph_action *action, uint32_t to)
 {
     struct node_message message = {.kind = NODE_MESSAGE_EXIT, .to = to};
@@ -77,6 +97,11 @@ static void perform_event(struct node *node, const struct graph_action *action, 
         clear_failcount(node, action);
     } else if (strcmp(action->op.task, "lrm_delete") == 0) {
         send_action(node, action, to);
+    } else if (strcmp(action->op.task, "do_shutdown") == 0 && is_probed(node, action->node_id)) {
+        /* What a probe finds has to be stopped first: a later plan lets the node go. */
+        node->controller->recheck_at = node->wall + 1;
+        node->controller->recheck_by = node->now + 1000;
+        finish(node, action, 0, RUNNER_DONE);
     } else if (strcmp(action->op.task, "do_shutdown") == 0) {
         /* The node's own good-bye changes its state, which ends this transition. */
         node_send(node, &message);

@@ -489,7 +489,30 @@ static void members_are_listed_while_they_agree(struct report *report)
     cluster_free(cluster);
 }
 
+/* It is told to leave right after a refresh, when nobody knows what runs there. */
+static void a_node_leaves_after_its_probes(struct report *report)
+{
+    for (int64_t ms = 0; ms <= 1000; ms += 500) {
+        struct cluster *cluster = make(report, 3, 11, without_fencing);
+        unsigned where;
+
+        expect_settled(report, cluster);
+        where = (unsigned)cluster_where(cluster, "quick");
+        cluster_slow(cluster, where, "quick", "monitor", 3000);
+        expect_done(report, cluster, where, "<cleanup refresh='true'/>");
+        cluster_elapse(cluster, ms);
+        cluster_request(cluster, where, "<shutdown/>", 10);
+        cluster_elapse(cluster, 15000);
+        expect(report, cluster_exits(cluster) == 1, "it has left");
+        expect(report, cluster_runs_with(cluster, where, "quick") == NULL, "and has stopped what ran there");
+        expect(report, cluster_where(cluster, "quick") >= 0, "which runs on one other node");
+        expect(report, *cluster_wrong(cluster) == '\0', "never on two");
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_node_leaves_after_its_probes),
     STORY(members_are_listed_while_they_agree),
     STORY(a_fencing_that_was_given_up_does_not_count_for_the_next),
     STORY(a_runner_comes_back_while_members_change),
