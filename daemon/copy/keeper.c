@@ -39,6 +39,7 @@ struct keeper {
     bool open, established; /* established: holdfastd was told what the servers keep */
     bool leaving;           /* holdfastd is content: only servers that lag behind are waited for */
     uint64_t number, heard; /* of this opening; answers to it so far */
+    uint64_t ticket;        /* what holdfastd calls it */
     uint64_t term, own_term, put, told;
     int64_t deadline;     /* ms: for what is waited for; INT64_MAX: for nothing */
     struct hf_buf replay; /* messages since the last whole part */
@@ -201,7 +202,7 @@ static void establish(struct keeper *keeper)
         count++;
     }
     begin = copy_begin(&keeper->updates->news, (enum copy_type)COPY_NEWS_OPENED);
-    hf_put_u64(&keeper->updates->news, keeper->term);
+    hf_put_u64(&keeper->updates->news, keeper->ticket);
     hf_put_u32(&keeper->updates->news, count);
     hf_buf_add(&keeper->updates->news, copies.data, copies.length);
     copy_end(&keeper->updates->news, begin);
@@ -497,7 +498,8 @@ void keeper_step(struct keeper *keeper, int64_t now, struct keeper_updates *upda
 static void open_copy(struct keeper *keeper, int64_t now, struct hf_reader *order)
 {
     close_all(keeper);
-    keeper->term = hf_get_u64(order);
+    keeper->ticket = hf_get_u64(order);
+    keeper->term = (uint32_t)keeper->ticket;
     keeper->own_term = hf_get_u64(order);
     if (keeper->count > 0 && keeper->keys.count == 0)
         keeper->why = hf_strdup("there is no key to seal it with");

@@ -28,6 +28,7 @@ struct copies {
     bool shared; /* the others have the newest, if this node coordinates */
     enum copy_state state;
     uint32_t term;      /* for which it was asked, or is open */
+    uint32_t openings;  /* so far */
     bool without;       /* the servers keep none */
     bool learned;       /* these members know what they keep, or that they cannot */
     bool based;         /* they have, since it was opened, what the next generation begins with */
@@ -203,6 +204,12 @@ void copies_close(struct node *node)
     node->copies->again_at = 0;
 }
 
+/* The answer to an earlier opening, at the same term too, may still be on its way. */
+static uint64_t opening_ticket(const struct copies *copies)
+{
+    return (uint64_t)copies->openings << 32 | copies->term;
+}
+
 static void open_copy(struct node *node, uint32_t term)
 {
     struct copies *copies = node->copies;
@@ -213,7 +220,8 @@ static void open_copy(struct node *node, uint32_t term)
     copies->again_at = copies->behind_at = 0;
     copies->whole = 0;
     copies->based = false;
-    effect->ticket = term;
+    copies->openings++;
+    effect->ticket = opening_ticket(copies);
     effect->bytes = hf_strdup(copies->keys);
     effect->length = strlen(copies->keys);
     effect->interval_ms =
@@ -347,7 +355,7 @@ void copies_heard(struct node *node, const struct node_copy *copy)
         return;
     switch (copy->what) {
     case NODE_COPY_OPENED:
-        if (copy->ticket != copies->term)
+        if (copy->ticket != opening_ticket(copies))
             return;
         say(node, NULL);
         opened(node, copy->saved);

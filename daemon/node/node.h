@@ -124,7 +124,7 @@ struct node_servers {
 /* What became of the copy of the configuration at a majority of the lock servers. */
 struct node_copy {
     enum {
-        NODE_COPY_OPENED, /* for the term called ticket: saved is what they keep, and only this node writes */
+        NODE_COPY_OPENED, /* for the opening with this ticket: saved is what they keep, and only this node writes */
         NODE_COPY_KEPT,   /* everything up to ticket is durable there */
         NODE_COPY_LOST,   /* no majority of them can be written, or another opened it: why */
         NODE_COPY_NONE,   /* they are of the first release, which keeps none: why */
@@ -238,7 +238,7 @@ enum node_effect_type {
     NODE_SEND,       /* bytes to the group */
     NODE_STORE,      /* make bytes durable: a snapshot, or records for the log; answer with NODE_STORED */
     NODE_COPY_OPEN,  /* learn what the lock servers keep of the configuration, and be the only one who writes
-                        it, for  the term called ticket; bytes are the keys that seal it, interval_ms is the
+                        it, for the term in the low half of ticket; bytes are the keys that seal it, interval_ms is the
                         term of what is  here; answer with NODE_COPY */
     NODE_COPY_PUT,   /* as NODE_STORE, there; answer with NODE_COPY */
     NODE_COPY_CLOSE, /* nothing is to be written there any more */
