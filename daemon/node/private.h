@@ -460,8 +460,8 @@ struct operation started_dress(const struct node *node, const struct operation *
 const struct operation *started_with(const struct node *node, const char *resource);
 /* It is about to be run. */
 void started_ran(struct node *node, const struct operation *action, uint64_t call_id);
-/* Whether that last call is one of many probes under way.  Those are not recorded as pending, which would double what
- * all members read; audit.c makes up for it where one takes long. */
+/* Whether that last call is one of many probes under way, of something not started here.  Those are not recorded as
+ * pending, which would double what all members read; audit.c makes up for it where one takes long. */
 bool started_probes_in_bulk(const struct node *node, uint64_t call_id);
 /* True if nobody is to hear of this result. */
 bool started_result(struct node *node, const struct operation_result *result);

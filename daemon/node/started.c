@@ -499,7 +499,7 @@ bool started_probes_in_bulk(const struct node *node, uint64_t call_id)
     enum { FEW = 12 };
     const struct looking *looking = node->looking;
 
-    if (looking == NULL || looking->call_id != call_id)
+    if (looking == NULL || looking->call_id != call_id || find(node, looking->action->resource) != NULL)
         return false;
     for (int i = 0; i < FEW && looking != NULL; i++)
         looking = looking->next;

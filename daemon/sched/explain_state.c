@@ -107,7 +107,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
     where = held->held_by->name;
     reason->rank = SCHED_RANK_FENCING;
     reason->node = where;
-    if (held->held_by->lost.heard) {
+    if (held->held_by->lost.heard || !held->held_by->lost.is) {
         reason->cause =
             hf_arena_printf(run->arena,
                             "%s may run on %s, whose daemon (holdfastd) is gone: without fencing no "

@@ -238,11 +238,30 @@ static void look_at_history(struct run *run, struct node *node)
             look_at(run, node, sc_history_resource(run, node, all->at[i].id), promoted);
 }
 
+/* A node that is left alone keeps what it is known to run, and what it was about to look for. */
+static void look_at_probes(struct run *run, struct node *node)
+{
+    const struct histories *all = sc_histories(run, node);
+
+    for (int i = 0; i < all->n; i++) {
+        const struct past_op *last = last_change(&all->at[i]);
+        struct resource *rsc;
+
+        if (all->at[i].id == NULL || last == NULL || !sc_eq(sc_op_says(last, OP_TASK), "monitor") ||
+            !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+            continue;
+        rsc = sc_history_resource(run, node, all->at[i].id);
+        look_at(run, node, rsc, rsc != NULL && (sc_top(rsc)->flags & RSC_PROMOTABLE));
+    }
+}
+
 void sc_hold_lost(struct run *run)
 {
     for (int i = 0; i < run->nodes.n; i++) {
         struct node *node = run->nodes.at[i];
 
+        if (node->maintenance && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL)
+            look_at_probes(run, node);
         if (!node->lost.is)
             continue;
         if (!run->orders_known)
