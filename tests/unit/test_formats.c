@@ -14,7 +14,7 @@
 
 #define BYTES(literal) (literal), sizeof(literal) - 1
 
-/* --- the replica's state, deflated --- */
+/* --- messages of the replica --- */
 
 /* Generation 5, epoch 7, with the node n1. */
 static const uint8_t state_2[] = {
@@ -65,6 +65,15 @@ static void a_joiner_takes_a_deflated_state(void **state)
     assert_int_equal(cib_replica_generation(replica), 5);
     assert_int_equal(cib_document_version(cib_replica_document(replica)).epoch, 7);
     cib_replica_free(replica);
+}
+
+static void quorum_may_be_blind(void **state)
+{
+    struct cib_message message;
+
+    assert_null(cib_get_message(BYTES("HF\1\5some tag\2\0\0\0\7\0\0"), &message));
+    assert_true(message.type == CIB_QUORUM && message.quorate && message.blind);
+    assert_int_equal(message.term, 7);
 }
 
 /* --- messages of nodes --- */
@@ -128,6 +137,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_joiner_takes_a_deflated_state),
+        cmocka_unit_test(quorum_may_be_blind),
         cmocka_unit_test(messages_of_nodes),
         cmocka_unit_test(frames_of_the_lock_protocol),
     };
