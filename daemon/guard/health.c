@@ -164,12 +164,12 @@ static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
 
     if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
         return false;
-    if (vip->state.master_heard || group->tenure != TENURE_NONE ||
-        locks_holder(guard, group->lock)[0] != '\0' || family_any_master(group))
-        return false;
     /* The answer may be from a node of this cluster that is heard soon; but not if this one is to be MASTER.
      */
-    return vip->role == ROLE_PROMOTED || guard->now - vip->claim.since >= silence;
+    if (vip->role != ROLE_PROMOTED && guard->now - vip->claim.since < silence)
+        return false;
+    return !vip->state.master_heard && group->tenure == TENURE_NONE &&
+           locks_holder(guard, group->lock)[0] == '\0' && !family_any_master(group);
 }
 
 /* All nodes of a VIP share it. */
@@ -200,7 +200,9 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
         health_describe_claim(&vip->claim, text);
         health_warn(guard, vip, text);
     }
-    health_check(guard, vip);
+    /* A new master announces each address several times: the group is not settled anew for each of these. */
+    if (vip->health.fit && health_is_claimed(guard, vip))
+        health_check(guard, vip);
 }
 
 /* --- the verdict --- */
