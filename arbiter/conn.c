@@ -11,7 +11,7 @@
 #include "arbiter/server-private.h"
 #include "lib/log.h"
 
-enum { ACCEPTS_PER_TURN = 8, READ_BYTES = 4 * FRAME_MAX, OUTPUT_MAX = 16 * FRAME_MAX };
+enum { ACCEPTS_PER_TURN = 8, SENDS_AT_ONCE = 4, READ_BYTES = 4 * FRAME_MAX, OUTPUT_MAX = 16 * FRAME_MAX };
 
 #define SILENCE (INT64_C(250) * NS_PER_MS)     /* so long may a newcomer say nothing while others wait */
 #define LOG_EVERY (INT64_C(10000) * NS_PER_MS) /* a refusal of one kind is logged at most so often */
@@ -182,6 +182,8 @@ static void forget(struct server *server, struct conn *conn)
     free(conn);
 }
 
+static int write_some(struct conn *conn, const uint8_t *bytes, size_t length);
+
 void conn_close(struct server *server, uint32_t number, enum refusal cause)
 {
     struct conn *conn = find(server, number);
@@ -193,6 +195,8 @@ void conn_close(struct server *server, uint32_t number, enum refusal cause)
     if (cause != REFUSED_NOTHING)
         refuse(server, cause, conn->address->bytes, &conn->peer);
     end(server, conn);
+    if (conn->output != NULL) /* the reason may be in it */
+        write_some(conn, conn->output, conn->output_length);
     if (conn->established)
         SSL_shutdown(conn->ssl);
     SSL_free(conn->ssl);
@@ -511,33 +515,6 @@ static int write_some(struct conn *conn, const uint8_t *bytes, size_t length)
     return (int)done;
 }
 
-void conn_send(struct server *server, uint32_t number, const uint8_t *bytes, size_t length)
-{
-    struct conn *conn = find(server, number);
-    int wrote = 0;
-
-    if (conn == NULL || conn->closing || !conn->established)
-        return;
-    if (conn->output == NULL)
-        wrote = write_some(conn, bytes, length);
-    if (wrote < 0) {
-        conn_close(server, number, REFUSED_NOTHING);
-        return;
-    }
-    if ((size_t)wrote == length)
-        return;
-    if (conn->output_length + length - (size_t)wrote > OUTPUT_MAX) {
-        conn_close(server, number, REFUSED_SLOW_READER);
-        return;
-    }
-    if (conn->output == NULL) {
-        conn->output = hf_calloc(1, OUTPUT_MAX);
-        watch_output(server, conn, true);
-    }
-    memcpy(conn->output + conn->output_length, bytes + wrote, length - (size_t)wrote);
-    conn->output_length += (uint32_t)(length - (size_t)wrote);
-}
-
 /* The socket takes more: send what was kept. */
 static bool flush_output(struct server *server, struct conn *conn)
 {
@@ -555,6 +532,38 @@ static bool flush_output(struct server *server, struct conn *conn)
         watch_output(server, conn, false);
     }
     return true;
+}
+
+/* Of a burst of frames to one node the first leave at once; the others share packets, in the next turn. */
+void conn_send(struct server *server, uint32_t number, const uint8_t *bytes, size_t length)
+{
+    struct conn *conn = find(server, number);
+    int wrote = 0;
+
+    if (conn == NULL || conn->closing || !conn->established)
+        return;
+    conn->sends = conn->turn == server->turn ? conn->sends + 1 : 1;
+    conn->turn = server->turn;
+    if (conn->output_length >= READ_BYTES && !flush_output(server, conn))
+        return;
+    if (conn->output == NULL && conn->sends <= SENDS_AT_ONCE)
+        wrote = write_some(conn, bytes, length);
+    if (wrote < 0) {
+        conn_close(server, number, REFUSED_NOTHING);
+        return;
+    }
+    if ((size_t)wrote == length)
+        return;
+    if (conn->output_length + length - (size_t)wrote > OUTPUT_MAX) {
+        conn_close(server, number, REFUSED_SLOW_READER);
+        return;
+    }
+    if (conn->output == NULL) {
+        conn->output = hf_calloc(1, OUTPUT_MAX);
+        watch_output(server, conn, true);
+    }
+    memcpy(conn->output + conn->output_length, bytes + wrote, length - (size_t)wrote);
+    conn->output_length += (uint32_t)(length - (size_t)wrote);
 }
 
 void conn_ready(struct server *server, uint32_t number, uint32_t events)

@@ -36,9 +36,10 @@ struct conn {
     uint32_t *cluster_count; /* counted there, or NULL */
     int64_t deadline;
     uint8_t *partial; /* the beginning of a frame, or NULL */
-    uint8_t *output;  /* what the socket did not take, or NULL */
+    uint8_t *output;  /* what is not written yet, or NULL */
     uint32_t number;
     uint32_t output_length;
+    uint32_t sends, turn; /* so many frames in that turn of the loop */
     int fd;
     uint16_t partial_length;
     uint8_t limit;    /* enum limit */
@@ -92,6 +93,7 @@ struct server {
     struct address *addresses[ADDRESS_BUCKETS];
     struct table_updates updates;
     bool performing;
+    uint32_t turn; /* of the loop */
     /* what waits for the disk */
     struct record *queue;
     size_t queued, queue_capacity;

@@ -501,6 +501,7 @@ void server_run(struct server *server)
 
         if (count < 0 && errno != EINTR)
             abort();
+        server->turn++;
         serve(server, events, count);
         now = server_now();
         conn_expire(server, now);

@@ -237,8 +237,16 @@ static void flush(struct link *link, int64_t now)
     link->want_write = link->output_length > 0;
 }
 
-void link_send(struct link *link, int64_t now, const uint8_t *bytes, size_t length)
+void link_flush(struct link *link, int64_t now)
 {
+    if (link->state == UP)
+        flush(link, now);
+}
+
+void link_queue(struct link *link, int64_t now, const uint8_t *bytes, size_t length)
+{
+    if (link->output_length >= INPUT_MAX)
+        link_flush(link, now);
     if (link->state != UP)
         return;
     if (link->output_length + length > OUTPUT_MAX) {
@@ -249,7 +257,12 @@ void link_send(struct link *link, int64_t now, const uint8_t *bytes, size_t leng
         link->output = hf_calloc(1, OUTPUT_MAX);
     memcpy(link->output + link->output_length, bytes, length);
     link->output_length += length;
-    flush(link, now);
+}
+
+void link_send(struct link *link, int64_t now, const uint8_t *bytes, size_t length)
+{
+    link_queue(link, now, bytes, length);
+    link_flush(link, now);
 }
 
 /* Gives out the frames in the input; false if the connection did not survive it. */

@@ -45,6 +45,9 @@ void link_step(struct link *link, int64_t now, uint32_t ready);
 
 /* Sends a frame if the link is up; what the socket does not take at once is kept, up to a bound. */
 void link_send(struct link *link, int64_t now, const uint8_t *bytes, size_t length);
+/* The same, but it may wait for link_flush(). */
+void link_queue(struct link *link, int64_t now, const uint8_t *bytes, size_t length);
+void link_flush(struct link *link, int64_t now);
 
 /* Drops the connection, if there is one, and makes another after a short random pause. */
 void link_reconnect(struct link *link, int64_t now);

@@ -6,12 +6,16 @@
 #include "daemon/guardd/link.h"
 #include "lib/log.h"
 
+/* Further frames of one turn of the loop share packets, and leave at its end. */
+enum { SENDS_AT_ONCE = 4 };
+
 struct server {
     struct links *links;
     unsigned index;
     struct link *link;
     int fd; /* what the loop watches; -1: nothing */
     bool reconnect;
+    unsigned sends; /* in this turn */
 };
 
 struct links {
@@ -82,10 +86,19 @@ static void links_step(void *context, uint32_t ready)
         links_tell_why(server, GUARD_ON_LINK_WHY, link_why(server->link));
 }
 
+static void links_flush(struct server *server)
+{
+    link_flush(server->link, loop_now());
+    links_watch(server);
+}
+
 void links_send(struct links *links, unsigned server, const uint8_t *bytes, size_t length)
 {
-    link_send(links->servers[server].link, loop_now(), bytes, length);
-    links_watch(&links->servers[server]);
+    struct server *to = &links->servers[server];
+
+    link_queue(to->link, loop_now(), bytes, length);
+    if (++to->sends <= SENDS_AT_ONCE || !link_is_up(to->link))
+        links_flush(to);
 }
 
 void links_reconnect(struct links *links, unsigned server)
@@ -95,7 +108,7 @@ void links_reconnect(struct links *links, unsigned server)
 
 static int64_t links_due(const struct server *server)
 {
-    return server->reconnect ? 0 : link_deadline(server->link);
+    return server->reconnect || server->sends > SENDS_AT_ONCE ? 0 : link_deadline(server->link);
 }
 
 int64_t links_deadline(const struct links *links)
@@ -110,9 +123,16 @@ int64_t links_deadline(const struct links *links)
 
 void links_tick(struct links *links, int64_t now)
 {
-    for (unsigned i = 0; i < links->config->server_count; i++)
-        if (now >= links_due(&links->servers[i]))
-            links_step(&links->servers[i], 0);
+    for (unsigned i = 0; i < links->config->server_count; i++) {
+        struct server *server = &links->servers[i];
+        bool queued = server->sends > SENDS_AT_ONCE;
+
+        server->sends = 0;
+        if (queued)
+            links_flush(server);
+        if (now >= links_due(server))
+            links_step(server, 0);
+    }
 }
 
 static struct hf_error *links_read_keys(const struct guard_config *config, struct tls_client **tls)
