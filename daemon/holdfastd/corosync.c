@@ -301,6 +301,11 @@ static int32_t quorum_ready(int32_t fd, int32_t events, void *data)
 
 /* --- libcmap: the names of the nodes --- */
 
+uint64_t corosync_cmap(const struct corosync *link)
+{
+    return link->cmap;
+}
+
 char *corosync_string(uint64_t cmap, const char *key)
 {
     char *value = NULL;

@@ -71,6 +71,8 @@ void corosync_send(struct corosync *link, const void *bytes, size_t length);
 size_t corosync_backlog(const struct corosync *link);
 /* The machines that are heard, this one included; borrowed. */
 const uint32_t *corosync_heard(const struct corosync *link, int *count);
+/* Its cmap_handle_t, borrowed; 0 without corosync.  To open another costs milliseconds. */
+uint64_t corosync_cmap(const struct corosync *link);
 /* A string of corosync's configuration, by a cmap_handle_t; the caller's. NULL if it cannot be had. */
 char *corosync_string(uint64_t cmap, const char *key);
 

@@ -344,7 +344,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->arrange = arrange_start(daemon->loop, daemon->guard, on_event, daemon);
     guard_side_measure(daemon->guard, on_lease_extended);
     guard_side_start(daemon->guard);
-    daemon->vote = vote_open(daemon->loop, holds_lock, daemon);
+    daemon->vote = vote_open(daemon->loop, daemon->corosync, holds_lock, daemon);
 }
 
 /* text NULL: there is none, or none any more. */

@@ -22,6 +22,7 @@ enum {
 
 struct vote {
     qb_loop_t *loop;
+    const struct corosync *corosync;
     bool (*holds)(void *context, const uint32_t *nodes, size_t count);
     void *context;
     bool connected, cast;
@@ -110,18 +111,17 @@ static int32_t on_ready(int32_t fd, int32_t events, void *data)
 /* Whether corosync.conf wants this; sets timeout_ms. */
 static bool is_wanted(struct vote *vote)
 {
-    cmap_handle_t cmap;
+    cmap_handle_t cmap = corosync_cmap(vote->corosync);
     char *model = NULL;
     bool wanted;
 
-    if (cmap_initialize(&cmap) != CS_OK)
+    if (cmap == 0)
         return true; /* corosync does not run, or will say so itself */
     model = corosync_string(cmap, "quorum.device.model");
     wanted = model != NULL && strcmp(model, MODEL) == 0;
     if (cmap_get_uint32(cmap, "quorum.device.timeout", &vote->timeout_ms) != CS_OK || vote->timeout_ms == 0)
         vote->timeout_ms = TIMEOUT_MS;
     free(model);
-    cmap_finalize(cmap);
     return wanted;
 }
 
@@ -163,12 +163,12 @@ static void on_timer(void *data)
 
 /* --- for the daemon --- */
 
-struct vote *vote_open(qb_loop_t *loop, bool (*holds)(void *context, const uint32_t *nodes, size_t count),
-                       void *context)
+struct vote *vote_open(qb_loop_t *loop, const struct corosync *corosync,
+                       bool (*holds)(void *context, const uint32_t *nodes, size_t count), void *context)
 {
     struct vote *vote = hf_calloc(1, sizeof(*vote));
 
-    *vote = (struct vote){.loop = loop, .holds = holds, .context = context};
+    *vote = (struct vote){.loop = loop, .corosync = corosync, .holds = holds, .context = context};
     later(vote, 0);
     return vote;
 }

@@ -12,12 +12,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct corosync;
 struct vote;
 
 /* holds: whether one of these nodes has the lock, as far as is known.  Looks for corosync, and for such a
  * device in its configuration, from now on. */
-struct vote *vote_open(qb_loop_t *loop, bool (*holds)(void *context, const uint32_t *nodes, size_t count),
-                       void *context);
+struct vote *vote_open(qb_loop_t *loop, const struct corosync *corosync,
+                       bool (*holds)(void *context, const uint32_t *nodes, size_t count), void *context);
 /* Whether corosync.conf has such a device. NULL is fine, here and below. */
 bool vote_is_cast(const struct vote *vote);
 /* The answer of holds() may have changed. */
