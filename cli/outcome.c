@@ -19,6 +19,7 @@ enum {
 /* A CIB and what is wrong in it. */
 struct view {
     const xmlDoc *cib;
+    struct crm_edit ids; /* if there is a CIB */
     struct sched_output *output;
     struct sched_trouble *troubles;
     int count;
@@ -31,8 +32,10 @@ static struct hf_error *look(const xmlDoc *cib, struct view *view)
     struct hf_error *error = NULL;
 
     *view = (struct view){.cib = cib};
-    if (cib != NULL)
-        error = sched_run(cib, &input, &view->output);
+    if (cib == NULL)
+        return NULL;
+    crm_edit_begin(&view->ids, hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration"));
+    error = sched_run(cib, &input, &view->output);
     if (view->output != NULL)
         view->troubles = sched_troubles(view->output, &view->count);
     return error;
@@ -40,6 +43,8 @@ static struct hf_error *look(const xmlDoc *cib, struct view *view)
 
 static void view_clear(struct view *view)
 {
+    if (view->cib != NULL)
+        crm_edit_end(&view->ids);
     free(view->troubles);
     sched_output_free(view->output);
     *view = (struct view){0};
@@ -99,9 +104,9 @@ static const struct sched_trouble *same_before(const struct view *before, const 
     return NULL;
 }
 
-static const xmlNode *outermost(const xmlDoc *cib, const char *id)
+static const xmlNode *outermost(const struct view *view, const char *id)
 {
-    const xmlNode *resource = cib == NULL ? NULL : resource_in(cib, id);
+    const xmlNode *resource = view->cib == NULL ? NULL : crm_edit_find(&view->ids, id);
 
     while (resource != NULL && resource->parent != NULL && crm_is_resource(resource->parent))
         resource = resource->parent;
@@ -109,12 +114,12 @@ static const xmlNode *outermost(const xmlDoc *cib, const char *id)
 }
 
 /* Whether the configuration of the resource, or of what it is in, is another. */
-static bool is_changed(const xmlDoc *before, const xmlDoc *now, const char *id)
+static bool is_changed(const struct view *before, const struct view *now, const char *id)
 {
     const xmlNode *old = outermost(before, id), *new = outermost(now, id);
     HF_CLEANUP(hf_freep) char *text = NULL, *other = NULL;
 
-    if (before == NULL || new == NULL)
+    if (before->cib == NULL || new == NULL)
         return false;
     if (old == NULL)
         return true;
@@ -133,9 +138,9 @@ static bool counts(const struct view *before, const struct view *now, const stru
                    const char *named)
 {
     const struct sched_trouble *old = same_before(before, trouble);
-    const xmlNode *resource = named == NULL ? NULL : resource_in(now->cib, named);
+    const xmlNode *resource = named == NULL ? NULL : crm_edit_find(&now->ids, named);
     bool concerned = (resource != NULL && resource_covers(resource, trouble->resource)) ||
-                     is_changed(before->cib, now->cib, trouble->resource);
+                     is_changed(before, now, trouble->resource);
     bool failed = trouble->reason.rank == SCHED_RANK_FAILURE;
 
     if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED)

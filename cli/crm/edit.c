@@ -15,7 +15,9 @@ static void index_add(xmlHashTable *index, xmlNode *element)
 {
     const char *id = hf_xml_get(element, "id");
 
-    if (id != NULL && !crm_id_is_elsewhere((const char *)element->name))
+    /* By xmlHashUpdateEntry() alone the table would never grow. */
+    if (id != NULL && !crm_id_is_elsewhere((const char *)element->name) &&
+        xmlHashAddEntry(index, (const xmlChar *)id, element) != 0)
         xmlHashUpdateEntry(index, (const xmlChar *)id, element, NULL);
     HF_XML_EACH_ANY (child, element)
         index_add(index, child);
