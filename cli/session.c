@@ -167,10 +167,10 @@ struct hf_error *session_call(struct session *session, const char *request, int6
 }
 
 /* A reply's payload becomes a document of its own. */
-static struct hf_error *query_cib(struct session *session, xmlDoc **cib)
+static struct hf_error *query_cib(struct session *session, const char *query, xmlDoc **cib)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    struct hf_error *error = session_call(session, "<query what=\"cib\"/>", SESSION_CALL_MS, &reply);
+    struct hf_error *error = session_call(session, query, SESSION_CALL_MS, &reply);
     xmlNode *payload;
 
     *cib = NULL;
@@ -191,7 +191,7 @@ struct hf_error *session_fresh(struct session *session, xmlDoc **cib)
 
     *cib = NULL;
     if (session->file == NULL)
-        return query_cib(session, cib);
+        return query_cib(session, "<query what=\"cib\"/>", cib);
     error = read_document(session, &document);
     if (error != NULL)
         return error;
@@ -373,13 +373,24 @@ static struct hf_error *change_nothing(struct session *session, const xmlDoc *ci
     return NULL;
 }
 
+/* The CIB, perhaps without its status.  A daemon of the first release knows no such query. */
+static struct hf_error *fresh_configuration(struct session *session, xmlDoc **cib)
+{
+    struct hf_error *error = query_cib(session, "<query what=\"configuration\"/>", cib);
+
+    if (hf_error_kind(error) != HF_USAGE) /* as it is with a file, too */
+        return error;
+    hf_error_free(error);
+    return session_fresh(session, cib);
+}
+
 /* Reads, edits and sends once. *again: somebody was faster, and the next try may succeed. */
 static struct hf_error *change_once(struct session *session, const struct session_edit *edit, bool *changed,
                                     bool *again)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL, *after = NULL;
     HF_CLEANUP(hf_freep) char *change = NULL;
-    struct hf_error *error = session_fresh(session, &before);
+    struct hf_error *error = fresh_configuration(session, &before);
 
     *again = false;
     if (error != NULL)

@@ -17,7 +17,23 @@ struct request {
 
 /* --- query --- */
 
-static void query_cib(struct node *node, uint64_t client)
+/* The status is most of a large CIB, and nothing to who edits the configuration. */
+static char *text_without_status(const xmlNode *root)
+{
+    HF_CLEANUP(hf_freep) char *configuration = hf_xml_text(hf_xml_child(root, "configuration"), false);
+    struct hf_buf text = {0};
+
+    hf_buf_puts(&text, "<cib");
+    for (const xmlAttr *attribute = root->properties; attribute != NULL; attribute = attribute->next) {
+        hf_buf_printf(&text, " %s=\"", attribute->name);
+        hf_buf_xml(&text, hf_xml_get_or(root, (const char *)attribute->name, ""));
+        hf_buf_putc(&text, '"');
+    }
+    hf_buf_printf(&text, ">%s<status/></cib>", configuration);
+    return hf_buf_take(&text);
+}
+
+static void query_cib(struct node *node, uint64_t client, bool status)
 {
     const struct cib_document *document = cib_replica_document(node->replica);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *visible = NULL;
@@ -29,7 +45,10 @@ static void query_cib(struct node *node, uint64_t client)
 
     if (node->asker_acl != NULL)
         visible = cib_acl_visible(node->asker_acl, cib_document_root(document), NULL);
-    text = hf_xml_text(visible != NULL ? xmlDocGetRootElement(visible) : cib_document_root(document), false);
+    if (visible != NULL)
+        text = hf_xml_text(xmlDocGetRootElement(visible), false);
+    else
+        text = status ? hf_xml_text(node_cib(node), false) : text_without_status(node_cib(node));
     node_reply(node, client, NULL, attribute, text);
 }
 
@@ -90,15 +109,16 @@ static void handle_query(struct node *node, uint64_t client, const xmlNode *requ
 {
     const char *what = hf_xml_get_or(request, "what", "");
 
-    if (strcmp(what, "cib") == 0)
-        query_cib(node, client);
+    if (strcmp(what, "cib") == 0 || strcmp(what, "configuration") == 0)
+        query_cib(node, client, strcmp(what, "cib") == 0);
     else if (strcmp(what, "node") == 0)
         query_node(node, client);
     else if (strcmp(what, "metrics") == 0)
         query_metrics(node, client);
     else
         node_reply(node, client,
-                   hf_error_new(HF_USAGE, "query of '%s', expected cib, metrics, node, revisions or revision", what),
+                   hf_error_new(HF_USAGE,
+                                "query of '%s', expected cib, configuration, metrics, node, revisions or revision", what),
                    NULL, NULL);
 }
 

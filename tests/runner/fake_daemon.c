@@ -51,7 +51,7 @@ static void answer(struct fake *fake, const xmlNode *request, const char *text, 
     const char *what = hf_xml_get_or(request, "what", "");
 
     hf_buf_puts(reply, "<reply status=\"ok\">");
-    if (hf_xml_is(request, "query") && strcmp(what, "cib") == 0) {
+    if (hf_xml_is(request, "query") && (strcmp(what, "cib") == 0 || strcmp(what, "configuration") == 0)) {
         HF_CLEANUP(hf_freep) char *cib = hf_xml_text(xmlDocGetRootElement(fake->cib), false);
 
         hf_buf_puts(reply, cib);
