@@ -34,7 +34,7 @@ struct cib_document {
     xmlNode *root, *configuration, *status;
     struct cib_version version;
     struct cib_index *index;
-    xmlHashTable *history; /* (node id, resource id) -> <lrm_resource> */
+    xmlHashTable *history; /* (node id, resource id) -> <lrm_resource>; (node id, id, "nvpair") -> <nvpair> */
     struct cib_undo *undo;
     size_t n_undo, c_undo;
     bool refuses_absent; /* cib_document_refuse_absent() */

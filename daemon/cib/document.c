@@ -228,11 +228,20 @@ static bool is_configuration(const struct cib_document *document, const xmlNode 
     return element != NULL;
 }
 
-/* Keeps the index of node_state and lrm_resource elements: calls itself for what may hold one. */
+/* Keeps the index of node_state, lrm_resource and nvpair elements: calls itself for what may hold one. */
 static void index_history(struct cib_document *document, xmlNode *element, const char *node_id, bool enter)
 {
-    static const char *const holders[] = {"node_state", "lrm", "lrm_resources"};
+    static const char *const holders[] = {"node_state", "lrm", "lrm_resources", "transient_attributes",
+                                          "instance_attributes"};
 
+    if (hf_xml_is(element, "nvpair")) {
+        const xmlChar *id = (const xmlChar *)hf_xml_get_or(element, "id", "");
+
+        xmlHashRemoveEntry3(document->history, (const xmlChar *)node_id, id, element->name, NULL);
+        if (enter)
+            xmlHashAddEntry3(document->history, (const xmlChar *)node_id, id, element->name, element);
+        return;
+    }
     if (hf_xml_is(element, "lrm_resource")) {
         const xmlChar *resource = (const xmlChar *)hf_xml_get_or(element, "id", "");
 

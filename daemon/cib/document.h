@@ -64,6 +64,8 @@ const xmlNode *cib_document_find(const struct cib_document *document, const char
 const xmlNode *cib_document_node_state(const struct cib_document *document, const char *node_id);
 /* Its <lrm_resource> of that resource, or NULL; by an index. */
 const xmlNode *cib_document_history(const struct cib_document *document, const char *node_id, const char *resource);
+/* The value of a transient attribute, as cib_status_set_attribute() gave it; NULL if there is none. */
+const char *cib_document_attribute(const struct cib_document *document, const char *node_id, const char *name);
 struct cib_version cib_document_version(const struct cib_document *document);
 struct cib_digest cib_document_configuration_digest(const struct cib_document *document);
 struct cib_digest cib_document_status_digest(const struct cib_document *document);

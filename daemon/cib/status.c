@@ -340,6 +340,20 @@ static struct hf_error *remove_history(struct cib_document *document, struct hf_
     return NULL;
 }
 
+#define PAIR_ID "status-%s-%s" /* node id, name */
+
+static xmlNode *find_pair(const struct cib_document *document, const char *node_id, const char *pair_id)
+{
+    return xmlHashLookup3(document->history, BAD_CAST node_id, BAD_CAST pair_id, BAD_CAST "nvpair");
+}
+
+const char *cib_document_attribute(const struct cib_document *document, const char *node_id, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *pair_id = hf_asprintf(PAIR_ID, node_id, name);
+
+    return hf_xml_get(find_pair(document, node_id, pair_id), "value");
+}
+
 static struct hf_error *set_attribute(struct cib_document *document, struct hf_reader *reader,
                                       const char *node_id)
 {
@@ -358,19 +372,20 @@ static struct hf_error *set_attribute(struct cib_document *document, struct hf_r
     if (error != NULL)
         return error;
     set_id = hf_asprintf("status-%s", node_id);
-    pair_id = hf_asprintf("status-%s-%s", node_id, name);
+    pair_id = hf_asprintf(PAIR_ID, node_id, name);
     set = cib_tree_ensure(document, state, "transient_attributes", NULL);
     error = set_optional(document, set, "id", node_id);
     if (error != NULL)
         return error;
     set = cib_tree_ensure(document, set, "instance_attributes", set_id);
-    pair = hf_xml_child_by_id(set, "nvpair", pair_id);
+    pair = find_pair(document, node_id, pair_id);
     if (value == NULL) {
         if (pair != NULL)
             cib_tree_detach(document, pair);
         return NULL;
     }
-    pair = cib_tree_ensure(document, set, "nvpair", pair_id);
+    if (pair == NULL)
+        pair = cib_tree_append(document, set, "nvpair", pair_id);
     error = set_optional(document, pair, "name", name);
     return error != NULL ? error : set_optional(document, pair, "value", value);
 }

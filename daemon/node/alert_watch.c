@@ -264,9 +264,7 @@ static void look_at_balancer(struct node *node, const char *node_id, const char 
 
 static void look_at_attribute(struct node *node, const char *node_id, const char *name)
 {
-    const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), node_id);
-    const char *value =
-        hf_xml_get(executor_attribute(hf_xml_child(state, "transient_attributes"), name), "value");
+    const char *value = cib_document_attribute(cib_replica_document(node->replica), node_id, name);
     const char *subject[] = {"attribute", node_id, name};
 
     if (strncmp(name, BALANCER_NEWS, strlen(BALANCER_NEWS)) == 0 && value != NULL)

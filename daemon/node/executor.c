@@ -506,9 +506,8 @@ void executor_take_attributes(struct node *node, xmlDoc *attributes)
     xmlNode *root = attributes == NULL ? NULL : xmlDocGetRootElement(attributes);
 
     if (root != NULL && hf_xml_is(root, "transient_attributes"))
-        node->executor.attributes = attributes;
-    else
-        xmlFreeDoc(attributes);
+        node->executor.kept = hf_xml_text(root, false);
+    xmlFreeDoc(attributes);
 }
 
 void executor_forget_attributes(struct node *node)
@@ -531,28 +530,25 @@ void executor_status_applied(struct node *node)
     executor->attributes_digest = digest;
     if (!node->farewell)
         keep(node, attributes);
-    xmlFreeDoc(executor->attributes);
-    executor->attributes = NULL;
-    if (attributes == NULL)
-        return;
-    executor->attributes = xmlNewDoc(BAD_CAST "1.0");
-    xmlDocSetRootElement(executor->attributes,
-                         xmlDocCopyNode((xmlNode *)attributes, executor->attributes, 1));
 }
 
 /* What the CIB says meanwhile is newer. */
-static void put_remembered(struct node *node, const xmlNode *attributes, struct hf_buf *update)
+static void put_remembered(struct node *node, struct hf_buf *update)
 {
-    const xmlNode *remembered =
-        node->executor.attributes == NULL ? NULL : xmlDocGetRootElement(node->executor.attributes);
+    const struct cib_document *document = cib_replica_document(node->replica);
+    const char *kept = node->executor.kept;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *remembered = NULL;
     char id[12];
 
+    if (kept == NULL || *kept == '\0')
+        return;
+    hf_error_free(hf_xml_parse(kept, strlen(kept), "attributes", &remembered));
     node_id_text(node->self, id);
-    HF_XML_EACH (set, remembered, "instance_attributes") {
+    HF_XML_EACH (set, xmlDocGetRootElement(remembered), "instance_attributes") {
         HF_XML_EACH (pair, set, "nvpair") {
             const char *name = hf_xml_get_or(pair, "name", "");
 
-            if (executor_attribute(attributes, name) == NULL && !vip_is_own_attribute(name))
+            if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name))
                 cib_status_set_attribute(update, id, name, hf_xml_get(pair, "value"));
         }
     }
@@ -582,7 +578,7 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     vip_publish_again(node);
     troubles_publish_again(node);
     cib_status_replace_node(update, state);
-    put_remembered(node, attributes, update);
+    put_remembered(node, update);
     if (!node->leaving)
         cib_status_set_attribute(update, id, "shutdown", NULL);
     if (executor_attribute(attributes, NODE_LEFT_ALONE) != NULL) {
@@ -799,7 +795,6 @@ void executor_free(struct node *node)
 {
     struct executor *executor = &node->executor;
 
-    xmlFreeDoc(executor->attributes);
     free(executor->kept);
     results_free(executor->late, executor->n_late);
     for (size_t i = 0; i < executor->n_cancelling; i++)

@@ -121,10 +121,8 @@ struct executor {
     struct operation
         *cancelling; /* recurring ones, each with the transition key of the action that cancels it */
     size_t n_cancelling, cancelling_capacity;
-    xmlDoc
-        *attributes; /* this node's <transient_attributes> as they last were while it was a member; or NULL */
     struct cib_digest attributes_digest;
-    char *kept;      /* the text of the last NODE_REMEMBER; NULL: there was none */
+    char *kept; /* this node's <transient_attributes> as they last were while it was a member; or NULL */
 };
 
 /* When the runner's history is to be compared with this node's part of the CIB (audit.c). */
@@ -721,7 +719,7 @@ void vip_not_promoted(struct node *node, const char *resource);
  * that what it said then is not said again. */
 bool vip_is_own_attribute(const char *name);
 /* The configuration or this node's status was changed. */
-void vip_applied(struct node *node);
+void vip_applied(struct node *node, bool configuration);
 /* This node's status is being written anew. */
 void vip_publish_again(struct node *node);
 

@@ -97,7 +97,7 @@ static void applied(struct node *node, const struct cib_update *update)
         controller_want(node, "the configuration changed");
     }
     if (update->configuration || update->status)
-        vip_applied(node);
+        vip_applied(node, update->configuration);
     if (update->status && update->bytes.length > 0)
         controller_status_applied(node, update->bytes.data, update->bytes.length);
     if (update->status) {

@@ -80,6 +80,7 @@ struct vips {
     struct doubt *doubts;
     size_t n_doubts, doubts_capacity;
     char *attributes; /* of this node, as they were last; NULL: not known yet */
+    struct cib_digest state; /* of its node_state: what changes in those of others needs no look */
     bool quorum_given; /* the guard was told that this node is quorate */
 };
 
@@ -616,9 +617,7 @@ static void resolve_doubts(struct node *node)
 
 static bool has_attribute(const struct node *node, const char *id, const char *name)
 {
-    const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
-
-    return executor_attribute(hf_xml_child(state, "transient_attributes"), name) != NULL;
+    return cib_document_attribute(cib_replica_document(node->replica), id, name) != NULL;
 }
 
 /* An attribute of this node, if it is not what was said last; now is taken. */
@@ -878,9 +877,15 @@ static void attributes_changed(struct node *node)
 
 /* --- time --- */
 
-void vip_applied(struct node *node)
+void vip_applied(struct node *node, bool configuration)
 {
-    node->vips->look = true;
+    char id[12];
+    struct cib_digest state = cib_document_element_digest(
+        cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id)));
+
+    if (configuration || !cib_digest_equal(state, node->vips->state))
+        node->vips->look = true;
+    node->vips->state = state;
 }
 
 void vip_run(struct node *node)

@@ -35,10 +35,9 @@ bool withheld_is(const char *name)
 
 static const char *value_of(const struct node *node, const char *id, const char *prefix, const char *name)
 {
-    const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
     HF_CLEANUP(hf_freep) char *full = hf_asprintf("%s%s", prefix, name);
 
-    return hf_xml_get(executor_attribute(hf_xml_child(state, "transient_attributes"), full), "value");
+    return cib_document_attribute(cib_replica_document(node->replica), id, full);
 }
 
 static void put(struct hf_buf *update, const char *id, const char *prefix, const char *name,

@@ -296,9 +296,16 @@ static void test_status(void **state)
         "name=\"fail-count-vip\" value=\"1\"/></instance_attributes></transient_attributes></node_state>");
     assert_int_equal(cib_document_version(document).num_updates, 1);
 
-    cib_status_remove_history(&buf, "1", "vip", "vip_start_0");
-    cib_status_set_attribute(&buf, "1", "fail-count-vip", NULL);
+    /* An attribute is found after its node was written anew, and after a removal that was taken back. */
+    cib_status_replace_node(&buf, node);
     update(document, &buf);
+    cib_status_set_attribute(&buf, "1", "fail-count-vip", NULL);
+    cib_status_remove_history(&buf, "1", "vip", "vip_start_0");
+    hf_error_free(cib_document_status_update(document, buf.data, buf.length - 1));
+    assert_string_equal(cib_document_attribute(document, "1", "fail-count-vip"), "1");
+    assert_null(cib_document_attribute(document, "2", "fail-count-vip"));
+    update(document, &buf);
+    assert_null(cib_document_attribute(document, "1", "fail-count-vip"));
     cib_status_remove_history(&buf, "1", "vip", NULL);
     cib_status_remove_history(&buf, "1", "vip", NULL);
     update(document, &buf);
