@@ -122,12 +122,21 @@ bool guard_retired(const struct guard *guard)
 static void guard_note_backlog(struct guard *guard, bool present)
 {
     guard->backlog = present;
+    if (!present && guard->request_count > 0)
+        guard->save_at = 0;
     for (size_t i = 0; i < guard->vips.count && !present; i++) {
         struct vip *vip = guard->vips.items[i];
 
         if (vip->role == ROLE_STOPPING)
             agenda_touch_vip(guard, vip);
     }
+}
+
+/* Priorities come for all VIPs in a row, and again to the next guard.  Demotions may come in a row, too: they
+ * are saved together, before the answers that a backlog holds up. */
+static bool guard_saves_at_once(const struct guard *guard, enum guard_frame_type order)
+{
+    return order != GUARD_VIP_PRIORITY && !(order == GUARD_VIP_DEMOTE && guard->backlog);
 }
 
 static void guard_save_if_due(struct guard *guard)
@@ -172,8 +181,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         break;
     case GUARD_ON_ORDER:
         assert(guard->awaited == 0);
-        /* An order is saved at once.  Priorities come for all VIPs in a row, and again to the next guard. */
-        if (event->frame->type != GUARD_VIP_PRIORITY)
+        if (guard_saves_at_once(guard, event->frame->type))
             guard->save_at = 0;
         if (guard_is_agents_order(event->frame->type))
             agents_order(guard, event);

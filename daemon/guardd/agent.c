@@ -10,11 +10,12 @@
 
 #include "lib/socket.h"
 
-enum { RETRY_MS = 50 };
+enum { RETRY_MS = 50, POSTED_MAX = 128 };
 
 struct guard_agent {
     int fd;
     uint32_t serial;
+    unsigned posted; /* orders that are not answered */
     struct vip_state *vips;
     size_t count;
     struct guard_address *addresses;
@@ -178,6 +179,26 @@ struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard
     }
     if (error == NULL && !frame.answer.done)
         *refusal = hf_strdup(frame.answer.text);
+    return error;
+}
+
+struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order, int timeout_ms)
+{
+    int64_t until = now_ms() + timeout_ms;
+    struct hf_error *error = NULL;
+    struct guard_frame frame;
+
+    if (order != NULL) {
+        frame = *order;
+        frame.serial = ++agent->serial;
+        error = transmit(agent, &frame);
+        if (++agent->posted < POSTED_MAX)
+            return error;
+    }
+    while (error == NULL && agent->posted > 0) {
+        error = receive(agent, until, &frame);
+        agent->posted -= error == NULL && frame.type == GUARD_ANSWER;
+    }
     return error;
 }
 

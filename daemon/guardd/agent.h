@@ -21,6 +21,11 @@ void guard_agent_close(struct guard_agent *agent);
 struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard_frame *order, int timeout_ms,
                                    char **refusal) HF_MUST_CHECK;
 
+/* For orders whose refusal does not matter: gives one, and waits for answers whenever many are open.  An order
+ * that is NULL only waits for those. */
+struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order,
+                                  int timeout_ms) HF_MUST_CHECK;
+
 /* What the guard said of a VIP when it was connected; NULL if it has no such VIP.  Borrowed. */
 const struct vip_state *guard_agent_vip(const struct guard_agent *agent, const char *id);
 /* What is wrong with its addresses (one could not be put on its interface, a gate could not be opened), "" if

@@ -44,7 +44,7 @@ static const char usage_text[] =
     "       start ID NAME=VALUE...      take part as BACKUP; the names are ocf:holdfast:VIP's parameters\n"
     "       stop ID                     give it up, here\n"
     "       promote ID                  be MASTER\n"
-    "       demote ID                   be it no longer: the lock is for NODE, or for whoever comes\n"
+    "       demote ID [ID=NODE...]      be it no longer: the lock is for NODE, or for whoever comes\n"
     "       monitor ID                  0 backup, 8 master, 7 not started, 9 master in trouble\n"
     "       check ID NAME=VALUE...      what start would refuse\n"
     "       validate ID NAME=VALUE...   and what this machine cannot do as it is now\n"
@@ -195,9 +195,37 @@ static int run_promote(const struct command *command)
     return give_named(command, GUARD_VIP_PROMOTE);
 }
 
+/* Words that are no ID=NODE, and VIPs that are not here, are passed over. */
+static struct hf_error *demote_others(const struct command *command)
+{
+    struct guard_agent *agent = NULL;
+    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms, &agent);
+
+    for (int i = 0; i < command->count && error == NULL; i++) {
+        struct guard_frame frame = {.type = GUARD_VIP_DEMOTE};
+        char *node = command->words[i], *id = strsep(&node, "=");
+
+        if (node == NULL || strlen(id) > VIP_ID_MAX || !guard_name_ok(id) || !guard_name_ok(node)) {
+            fprintf(stderr, "%s: expected ID=NODE\n", id);
+            continue;
+        }
+        guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), id);
+        guard_copy(frame.vip_order.node, sizeof(frame.vip_order.node), node);
+        error = guard_agent_post(agent, &frame, command->timeout_ms);
+    }
+    if (error == NULL)
+        error = guard_agent_post(agent, NULL, command->timeout_ms);
+    guard_agent_close(agent);
+    return error;
+}
+
+/* The exit code is the first VIP's. */
 static int run_demote(const struct command *command)
 {
-    return give_named(command, GUARD_VIP_DEMOTE);
+    int code = give_named(command, GUARD_VIP_DEMOTE);
+    struct hf_error *error = code == OCF_SUCCESS && command->count > 0 ? demote_others(command) : NULL;
+
+    return error != NULL ? complain(code, error) : code;
 }
 
 static int run_track(const struct command *command)

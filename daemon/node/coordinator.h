@@ -63,6 +63,7 @@ struct controller {
     bool gave_up;            /* a fencing of it failed so often that this is no reason to run again */
     bool held;               /* actions wait for an operation that is not one of this transition */
     bool drained;            /* end_lock() has had its answer */
+    bool *handed;            /* for each action: an agent of another VIP was given it; may be NULL */
     struct adopted *adopted;
     size_t n_adopted, adopted_capacity;
 
@@ -147,6 +148,11 @@ void configured_write_nodes(struct node *node);
 /* --- dispatch.c --- */
 
 void dispatch_action(struct node *node, const struct graph_action *action);
+
+/* --- handover.c --- */
+
+/* Adds to the call of an action what its agent has to know if it is the demotion of a VIP. */
+void handover_complete(struct controller *controller, const struct graph_action *action, struct operation *call);
 
 /* --- planning.c --- */
 

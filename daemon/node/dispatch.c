@@ -14,20 +14,6 @@ static void finish(struct node *node, const struct graph_action *action, int rc,
     controller_walk(node, &event);
 }
 
-/* A VIP that is demoted here to be promoted there is handed over: its agent is told by the variable that it
- * would have with notify=true. */
-static void name_successor(struct node *node, const struct graph_action *action, struct operation *out)
-{
-    static const char name[] = "CRM_meta_notify_promote_uname";
-    const char *successor = NULL;
-
-    if (action->op.resource != NULL && strcmp(action->op.task, "demote") == 0 &&
-        operation_param(out, name) == NULL)
-        successor = vip_successor(node->controller->plan, action->op.resource, action->node_name);
-    if (successor != NULL)
-        operation_add_param(out, name, successor);
-}
-
 static void send_action(struct node *node, const struct graph_action *action, uint32_t to)
 {
     struct node_message message = {.kind = NODE_MESSAGE_ACTION, .to = to};
@@ -35,7 +21,7 @@ static void send_action(struct node *node, const struct graph_action *action, ui
     operation_copy(&message.action, &action->op);
     message.action.transition_key = node_key_make(action->id, sched_graph(node->controller->plan)->id,
                                                   action->op.target_rc, node->config.uuid);
-    name_successor(node, action, &message.action);
+    handover_complete(node->controller, action, &message.action);
     node_log(node, LOG_INFO, "%s on %s", action->op.key, action->node_name);
     if (to == node->self)
         executor_perform(node, &message.action);

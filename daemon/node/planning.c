@@ -16,6 +16,7 @@ void planning_drop(struct controller *controller)
     controller->walk = NULL;
     sched_output_free(controller->plan);
     controller->plan = NULL;
+    free(HF_STEAL(controller->handed));
     controller->stale_since = 0;
     controller->acted = controller->gave_up = controller->drained = false;
     underway_forget(controller);

@@ -741,8 +741,6 @@ void troubles_publish_again(struct node *node);
 void vip_priority(struct node *node, const struct node_message *message);
 /* Tells the nodes what the plan makes of their VIPs' priorities, as far as it changed. */
 void vip_distribute(struct node *node, const struct sched_output *plan);
-/* The node where the plan wants a VIP that is demoted on node from; NULL if nowhere. */
-const char *vip_successor(const struct sched_output *plan, const char *resource, const char *from);
 /* The coordinator saw an operation of a resource. */
 void vip_move_seen(struct node *node, const char *resource, const xmlNode *op);
 /* ms: until then a VIP may be on its way from one node to another by itself. */

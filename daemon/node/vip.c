@@ -752,18 +752,6 @@ void vip_distribute(struct node *node, const struct sched_output *plan)
     }
 }
 
-const char *vip_successor(const struct sched_output *plan, const char *resource, const char *from)
-{
-    int count;
-    const struct sched_promotion *list = sched_promotions(plan, &count);
-
-    for (int i = 0; i < count; i++)
-        if (is_vip(&list[i]) && list[i].promoted && strcmp(list[i].resource, resource) == 0 &&
-            strcmp(list[i].node, from) != 0)
-            return list[i].node;
-    return NULL;
-}
-
 /* --- the coordinator, while a VIP moves --- */
 
 static bool is_promoted_somewhere(const struct node *node, const char *resource)

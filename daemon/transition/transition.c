@@ -478,6 +478,12 @@ enum transition_action_state transition_state(const struct transition *t, int ac
     return index < 0 ? TRANSITION_WAITING : t->items[index].state;
 }
 
+int transition_awaited(const struct transition *t, int action)
+{
+    int index = find(t, action);
+    return index < 0 ? 0 : t->items[index].waiting;
+}
+
 struct transition_counts transition_counts(const struct transition *t)
 {
     return t->counts;

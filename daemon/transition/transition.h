@@ -83,6 +83,8 @@ enum transition_action_state {
     TRANSITION_FAILED
 };
 enum transition_action_state transition_state(const struct transition *transition, int action);
+/* How many of its inputs are not confirmed; more if it is held or blocked. */
+int transition_awaited(const struct transition *transition, int action);
 /* Counts for a log line and for `status`. */
 struct transition_counts {
     int total, confirmed, executing, failed, waiting;

@@ -908,6 +908,25 @@ static void many_vips_send_what_a_few_do(void **state)
     assert_int_equal(open_gates(), 200);
 }
 
+static void demotions_in_a_row_are_saved_together_before_they_are_answered(void **state)
+{
+    for (unsigned i = 0; i < 100; i++) {
+        start(numbered_vip(i, 1));
+        promote(numbered_vip(i, 1).id);
+    }
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = true});
+    memset(rig->counts, 0, sizeof(rig->counts));
+    for (unsigned i = 0; i < 100; i++)
+        tell(GUARD_VIP_DEMOTE, numbered_vip(i, 1).id, "node2");
+    assert_int_equal(open_gates(), 0);
+    assert_int_equal(rig->counts[GUARD_DO_REPLY], 0);
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = false});
+    assert_int_equal(rig->counts[GUARD_DO_REPLY], 100);
+    assert_int_equal(rig->counts[GUARD_DO_SAVE], 1);
+    for (unsigned i = 0; i < 100; i++)
+        assert_true(rig->saved.vips[i].flags & VIP_STANDS_BACK);
+}
+
 static void a_silent_vip_stands_back_until_its_lock_has_a_holder(void **state)
 {
     for (unsigned i = 0; i < 20; i++)
@@ -1079,6 +1098,7 @@ int main(void)
         STORY(a_lost_lock_is_no_resignation),
         STORY(a_resignation_ends_a_hold_down),
         STORY(many_vips_send_what_a_few_do),
+        STORY(demotions_in_a_row_are_saved_together_before_they_are_answered),
         STORY(a_silent_vip_stands_back_until_its_lock_has_a_holder),
         STORY(vips_without_a_lock_end_with_the_vrids),
         STORY(one_vip_has_all_addresses),

@@ -1,0 +1,111 @@
+/* handover.c - tells the agent that demotes a VIP who gets it, and which others go now.
+ *
+ * A VIP moves when it is demoted: the successor's guard takes it without waiting for its own agent.  But a
+ * thousand agents take a minute.  So where many demotions on a node wait only for their turn, the first agent
+ * is given the others, too, and the cluster follows as it does after a fast move (vip.c).  An agent of the
+ * first release ignores the list; each VIP then goes in its turn. */
+#include "daemon/node/coordinator.h"
+
+/* The first is what an agent would have with notify=true. */
+#define SUCCESSOR_PARAM "CRM_meta_notify_promote_uname"
+#define OTHERS_PARAM "CRM_meta_demote_also"
+
+enum {
+    OTHERS_FEW = 8, /* so many are left to their own agents */
+    OTHERS_BYTES = CIB_MESSAGE_LIMIT / 2,
+};
+
+static bool handover_is_demotion(const struct graph_action *action)
+{
+    return action->kind == GRAPH_RSC_OP && strcmp(action->op.task, "demote") == 0 &&
+           vip_is(action->op.class, action->op.provider, action->op.type);
+}
+
+static const char *handover_successor(const struct sched_output *plan, const struct graph_action *demotion)
+{
+    int count;
+    const struct sched_promotion *list = sched_promotions(plan, &count);
+
+    for (int i = 0; i < count; i++)
+        if (list[i].promoted && strcmp(list[i].resource, demotion->op.resource) == 0 &&
+            strcmp(list[i].node, demotion->node_name) != 0)
+            return list[i].node;
+    return NULL;
+}
+
+/* The end of its own monitor need not be awaited: a fast move does not either. */
+static bool handover_is_due(const struct controller *controller, const struct graph_action *demotion)
+{
+    const struct sched_graph *graph = sched_graph(controller->plan);
+    int awaited = transition_awaited(controller->walk, demotion->id);
+
+    for (int i = 0; i < demotion->n_inputs; i++) {
+        const struct graph_action *input = &graph->actions[demotion->inputs[i]];
+
+        awaited -= strcmp(input->op.task, "cancel") == 0 &&
+                   strcmp(input->op.resource, demotion->op.resource) == 0 &&
+                   transition_state(controller->walk, input->id) != TRANSITION_CONFIRMED;
+    }
+    return awaited == 0 && transition_state(controller->walk, demotion->id) == TRANSITION_WAITING;
+}
+
+/* What it has in common with the VIPs that its guard moves along; NULL if there are none. */
+static const char *handover_group(const struct graph_action *demotion)
+{
+    const char *lock = operation_param(&demotion->op, "lock");
+
+    return lock != NULL && strcmp(lock, "none") != 0 ? lock : operation_param(&demotion->op, "sync_group");
+}
+
+static bool handover_same_group(const struct graph_action *one, const struct graph_action *other)
+{
+    const char *a = handover_group(one), *b = handover_group(other);
+
+    return a != NULL && b != NULL && strcmp(a, b) == 0;
+}
+
+static void handover_name_others(struct controller *controller, const struct graph_action *first,
+                                 struct operation *call)
+{
+    const struct sched_graph *graph = sched_graph(controller->plan);
+    HF_CLEANUP(hf_freep) int *others = hf_calloc((size_t)graph->n_actions, sizeof(*others));
+    HF_CLEANUP(hf_buf_free) struct hf_buf words = {0};
+    const struct graph_action *last = first;
+    int count = 0;
+
+    for (int i = 0; i < graph->n_actions && words.length < OTHERS_BYTES; i++) {
+        const struct graph_action *other = &graph->actions[i];
+        const char *successor;
+
+        if (controller->handed[i] || !handover_is_demotion(other) ||
+            strcmp(other->node_name, first->node_name) != 0 || handover_same_group(other, last) ||
+            !handover_is_due(controller, other))
+            continue;
+        successor = handover_successor(controller->plan, other);
+        if (successor == NULL)
+            continue;
+        hf_buf_printf(&words, "%s%s=%s", count == 0 ? "" : " ", other->op.resource, successor);
+        others[count++] = i;
+        last = other;
+    }
+    if (count <= OTHERS_FEW)
+        return;
+    for (int i = 0; i < count; i++)
+        controller->handed[others[i]] = true;
+    operation_add_param(call, OTHERS_PARAM, hf_buf_text(&words));
+}
+
+void handover_complete(struct controller *controller, const struct graph_action *action,
+                       struct operation *call)
+{
+    const char *successor =
+        handover_is_demotion(action) ? handover_successor(controller->plan, action) : NULL;
+
+    if (successor == NULL)
+        return;
+    if (operation_param(call, SUCCESSOR_PARAM) == NULL)
+        operation_add_param(call, SUCCESSOR_PARAM, successor);
+    if (controller->handed == NULL)
+        controller->handed = hf_calloc((size_t)sched_graph(controller->plan)->n_actions, sizeof(bool));
+    handover_name_others(controller, action, call);
+}
