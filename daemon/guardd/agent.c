@@ -15,6 +15,7 @@ enum { RETRY_MS = 50, POSTED_MAX = 128 };
 struct guard_agent {
     int fd;
     uint32_t serial;
+    int64_t until;   /* ms: the limit with which it was opened */
     unsigned posted; /* orders that are not answered */
     struct vip_state *vips;
     size_t count;
@@ -141,6 +142,7 @@ struct hf_error *guard_agent_open(const char *socket, const char *id, int timeou
     struct hf_error *error = NULL;
 
     agent->fd = -1;
+    agent->until = until;
     /* One that ends while it greets, or has no room, is tried again, too. */
     do {
         hf_error_free(error);
@@ -182,9 +184,8 @@ struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard
     return error;
 }
 
-struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order, int timeout_ms)
+struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order)
 {
-    int64_t until = now_ms() + timeout_ms;
     struct hf_error *error = NULL;
     struct guard_frame frame;
 
@@ -196,7 +197,7 @@ struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_
             return error;
     }
     while (error == NULL && agent->posted > 0) {
-        error = receive(agent, until, &frame);
+        error = receive(agent, agent->until, &frame);
         agent->posted -= error == NULL && frame.type == GUARD_ANSWER;
     }
     return error;

@@ -22,9 +22,8 @@ struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard
                                    char **refusal) HF_MUST_CHECK;
 
 /* For orders whose refusal does not matter: gives one, and waits for answers whenever many are open.  An order
- * that is NULL only waits for those. */
-struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order,
-                                  int timeout_ms) HF_MUST_CHECK;
+ * that is NULL only waits for those.  All of it within the limit of guard_agent_open(). */
+struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order) HF_MUST_CHECK;
 
 /* What the guard said of a VIP when it was connected; NULL if it has no such VIP.  Borrowed. */
 const struct vip_state *guard_agent_vip(const struct guard_agent *agent, const char *id);

@@ -195,11 +195,12 @@ static int run_promote(const struct command *command)
     return give_named(command, GUARD_VIP_PROMOTE);
 }
 
-/* Words that are no ID=NODE, and VIPs that are not here, are passed over. */
+/* Words that are no ID=NODE, and VIPs that are not here, are passed over.  They get half of the time, so that
+ * the first one does not fail for them. */
 static struct hf_error *demote_others(const struct command *command)
 {
     struct guard_agent *agent = NULL;
-    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms, &agent);
+    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms / 2, &agent);
 
     for (int i = 0; i < command->count && error == NULL; i++) {
         struct guard_frame frame = {.type = GUARD_VIP_DEMOTE};
@@ -211,10 +212,10 @@ static struct hf_error *demote_others(const struct command *command)
         }
         guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), id);
         guard_copy(frame.vip_order.node, sizeof(frame.vip_order.node), node);
-        error = guard_agent_post(agent, &frame, command->timeout_ms);
+        error = guard_agent_post(agent, &frame);
     }
     if (error == NULL)
-        error = guard_agent_post(agent, NULL, command->timeout_ms);
+        error = guard_agent_post(agent, NULL);
     guard_agent_close(agent);
     return error;
 }

@@ -152,7 +152,7 @@ void dispatch_action(struct node *node, const struct graph_action *action);
 /* --- handover.c --- */
 
 /* Adds to the call of an action what its agent has to know if it is the demotion of a VIP. */
-void handover_complete(struct controller *controller, const struct graph_action *action, struct operation *call);
+void handover_complete(struct node *node, const struct graph_action *action, struct operation *call);
 
 /* --- planning.c --- */
 

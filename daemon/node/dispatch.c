@@ -21,7 +21,7 @@ static void send_action(struct node *node, const struct graph_action *action, ui
     operation_copy(&message.action, &action->op);
     message.action.transition_key = node_key_make(action->id, sched_graph(node->controller->plan)->id,
                                                   action->op.target_rc, node->config.uuid);
-    handover_complete(node->controller, action, &message.action);
+    handover_complete(node, action, &message.action);
     node_log(node, LOG_INFO, "%s on %s", action->op.key, action->node_name);
     if (to == node->self)
         executor_perform(node, &message.action);

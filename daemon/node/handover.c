@@ -2,8 +2,8 @@
  *
  * A VIP moves when it is demoted: the successor's guard takes it without waiting for its own agent.  But a
  * thousand agents take a minute.  So where many demotions on a node wait only for their turn, the first agent
- * is given the others, too, and the cluster follows as it does after a fast move (vip.c).  An agent of the
- * first release ignores the list; each VIP then goes in its turn. */
+ * is given the others, too, and the cluster follows as it does after a fast move (vip.c).  Beside a member of
+ * the first release, whose guard may wait for the promotion, each goes in its turn. */
 #include "daemon/node/coordinator.h"
 
 /* The first is what an agent would have with notify=true. */
@@ -21,7 +21,8 @@ static bool handover_is_demotion(const struct graph_action *action)
            vip_is(action->op.class, action->op.provider, action->op.type);
 }
 
-static const char *handover_successor(const struct sched_output *plan, const struct graph_action *demotion)
+static const struct sched_promotion *handover_successor(const struct sched_output *plan,
+                                                        const struct graph_action *demotion)
 {
     int count;
     const struct sched_promotion *list = sched_promotions(plan, &count);
@@ -29,7 +30,7 @@ static const char *handover_successor(const struct sched_output *plan, const str
     for (int i = 0; i < count; i++)
         if (list[i].promoted && strcmp(list[i].resource, demotion->op.resource) == 0 &&
             strcmp(list[i].node, demotion->node_name) != 0)
-            return list[i].node;
+            return &list[i];
     return NULL;
 }
 
@@ -75,16 +76,16 @@ static void handover_name_others(struct controller *controller, const struct gra
 
     for (int i = 0; i < graph->n_actions && words.length < OTHERS_BYTES; i++) {
         const struct graph_action *other = &graph->actions[i];
-        const char *successor;
+        const struct sched_promotion *successor;
 
         if (controller->handed[i] || !handover_is_demotion(other) ||
             strcmp(other->node_name, first->node_name) != 0 || handover_same_group(other, last) ||
             !handover_is_due(controller, other))
             continue;
         successor = handover_successor(controller->plan, other);
-        if (successor == NULL)
+        if (successor == NULL || !successor->active) /* it would be nobody's until its start has its turn */
             continue;
-        hf_buf_printf(&words, "%s%s=%s", count == 0 ? "" : " ", other->op.resource, successor);
+        hf_buf_printf(&words, "%s%s=%s", count == 0 ? "" : " ", other->op.resource, successor->node);
         others[count++] = i;
         last = other;
     }
@@ -95,16 +96,18 @@ static void handover_name_others(struct controller *controller, const struct gra
     operation_add_param(call, OTHERS_PARAM, hf_buf_text(&words));
 }
 
-void handover_complete(struct controller *controller, const struct graph_action *action,
-                       struct operation *call)
+void handover_complete(struct node *node, const struct graph_action *action, struct operation *call)
 {
-    const char *successor =
+    struct controller *controller = node->controller;
+    const struct sched_promotion *successor =
         handover_is_demotion(action) ? handover_successor(controller->plan, action) : NULL;
 
     if (successor == NULL)
         return;
     if (operation_param(call, SUCCESSOR_PARAM) == NULL)
-        operation_add_param(call, SUCCESSOR_PARAM, successor);
+        operation_add_param(call, SUCCESSOR_PARAM, successor->node);
+    if (cib_replica_first_release(node->replica))
+        return;
     if (controller->handed == NULL)
         controller->handed = hf_calloc((size_t)sched_graph(controller->plan)->n_actions, sizeof(bool));
     handover_name_others(controller, action, call);
