@@ -11,7 +11,7 @@
 #define OTHERS_PARAM "CRM_meta_demote_also"
 
 enum {
-    OTHERS_FEW = 8, /* so many are left to their own agents */
+    OTHERS_FEW = 8, /* so many may wait for their turn */
     OTHERS_BYTES = CIB_MESSAGE_LIMIT / 2,
 };
 
@@ -34,10 +34,12 @@ static const struct sched_promotion *handover_successor(const struct sched_outpu
     return NULL;
 }
 
-/* The end of its own monitor need not be awaited: a fast move does not either. */
+/* The end of its own monitor need not be awaited: a fast move does not either.  Nor its own agent, which is
+ * one of dozens that are being started. */
 static bool handover_is_due(const struct controller *controller, const struct graph_action *demotion)
 {
     const struct sched_graph *graph = sched_graph(controller->plan);
+    enum transition_action_state state = transition_state(controller->walk, demotion->id);
     int awaited = transition_awaited(controller->walk, demotion->id);
 
     for (int i = 0; i < demotion->n_inputs; i++) {
@@ -47,7 +49,7 @@ static bool handover_is_due(const struct controller *controller, const struct gr
                    strcmp(input->op.resource, demotion->op.resource) == 0 &&
                    transition_state(controller->walk, input->id) != TRANSITION_CONFIRMED;
     }
-    return awaited == 0 && transition_state(controller->walk, demotion->id) == TRANSITION_WAITING;
+    return awaited == 0 && (state == TRANSITION_WAITING || state == TRANSITION_EXECUTING);
 }
 
 /* What it has in common with the VIPs that its guard moves along; NULL if there are none. */
@@ -72,13 +74,13 @@ static void handover_name_others(struct controller *controller, const struct gra
     HF_CLEANUP(hf_freep) int *others = hf_calloc((size_t)graph->n_actions, sizeof(*others));
     HF_CLEANUP(hf_buf_free) struct hf_buf words = {0};
     const struct graph_action *last = first;
-    int count = 0;
+    int count = 0, waiting = 0;
 
     for (int i = 0; i < graph->n_actions && words.length < OTHERS_BYTES; i++) {
         const struct graph_action *other = &graph->actions[i];
         const struct sched_promotion *successor;
 
-        if (controller->handed[i] || !handover_is_demotion(other) ||
+        if (other == first || controller->handed[i] || !handover_is_demotion(other) ||
             strcmp(other->node_name, first->node_name) != 0 || handover_same_group(other, last) ||
             !handover_is_due(controller, other))
             continue;
@@ -87,9 +89,10 @@ static void handover_name_others(struct controller *controller, const struct gra
             continue;
         hf_buf_printf(&words, "%s%s=%s", count == 0 ? "" : " ", other->op.resource, successor->node);
         others[count++] = i;
+        waiting += transition_state(controller->walk, other->id) == TRANSITION_WAITING;
         last = other;
     }
-    if (count <= OTHERS_FEW)
+    if (waiting <= OTHERS_FEW)
         return;
     for (int i = 0; i < count; i++)
         controller->handed[others[i]] = true;
