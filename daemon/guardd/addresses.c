@@ -202,10 +202,14 @@ static void entry_report(const struct addresses *addresses, struct entry *entry)
     addresses->handler(addresses->context, &entry->state);
 }
 
+static uint32_t entry_flags(const struct entry *entry)
+{
+    return entry->state.flags & GUARD_ADDRESS_CLIENTS ? GATE_CLIENTS : 0;
+}
+
 static struct hf_error *entry_arm(struct gate *gate, const struct entry *entry)
 {
-    return gate_arm(gate, &entry->state.address,
-                    entry->state.flags & GUARD_ADDRESS_CLIENTS ? GATE_CLIENTS : 0);
+    return gate_arm(gate, &entry->state.address, entry_flags(entry));
 }
 
 /* VRRP announces an address that arrives, but knows nothing of one that is put back. */
@@ -259,7 +263,7 @@ static bool entry_check_gate(struct gate *gate, struct entry *entry)
         return true;
     }
     if (error == NULL)
-        error = gate_open_until(gate, &state->address, state->until);
+        error = gate_open_until(gate, &state->address, entry_flags(entry), state->until);
     return error == NULL || entry_note(entry, error);
 }
 
@@ -495,7 +499,7 @@ struct hf_error *addresses_open(struct addresses *addresses, const struct gate_a
                                 int64_t now)
 {
     struct entry *entry = sorted_find(&addresses->entries, key);
-    struct hf_error *error = gate_open_until(addresses->gate, key, until);
+    struct hf_error *error = gate_open_until(addresses->gate, key, entry_flags(entry), until);
     bool open = error == NULL || entry_note(entry, error);
 
     if (open)
@@ -565,6 +569,13 @@ const char *addresses_interface(const struct addresses *addresses, const struct 
     const struct entry *entry = sorted_find(&addresses->entries, key);
 
     return entry == NULL ? NULL : entry->state.interface;
+}
+
+bool addresses_is_on(const struct addresses *addresses, const struct gate_address *key, int ifindex)
+{
+    const struct entry *entry = sorted_find(&addresses->entries, key);
+
+    return entry != NULL && entry->interface->found.ifindex == ifindex;
 }
 
 int64_t addresses_deadline(const struct addresses *addresses)

@@ -35,6 +35,8 @@ void addresses_announce(struct addresses *addresses, const struct gate_address *
 
 /* The name of the interface that it is on; NULL if it is not protected.  Borrowed. */
 const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key);
+/* Whether it is protected on this interface. */
+bool addresses_is_on(const struct addresses *addresses, const struct gate_address *key, int ifindex);
 
 /* Mends what is not as ordered; an error if a gate stays so.  Waits for rtnl only where something has
  * changed. */

@@ -2,7 +2,6 @@
 #include "daemon/guardd/guardd.h"
 
 #include <errno.h>
-#include <net/if.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -66,10 +65,9 @@ static void on_packet(void *context, const char *interface, const struct vrrp_re
 static void on_claim(void *context, int ifindex, const struct gate_address *address, const uint8_t mac[6])
 {
     struct guardd *guardd = context;
-    char name[IF_NAMESIZE];
+    const char *name = addresses_interface(guardd->addresses, address);
 
-    if (addresses_interface(guardd->addresses, address) == NULL ||
-        if_indextoname((unsigned)ifindex, name) == NULL || network_is_own_mac(guardd->network, mac))
+    if (!addresses_is_on(guardd->addresses, address, ifindex) || network_is_own_mac(guardd->network, mac))
         return;
     guardd_step(guardd, (struct guard_event){
                             .type = GUARD_ON_CLAIM, .interface = name, .claimed = address, .mac = mac});

@@ -286,34 +286,29 @@ struct hf_error *gate_disarm(struct gate *gate, const struct gate_address *vip)
     return set_pinned(gate, false);
 }
 
-static struct hf_error *set_deadline(struct gate *gate, const struct gate_address *vip, uint64_t deadline,
-                                     const char *what)
+struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *vip, uint32_t flags,
+                                 int64_t deadline)
+{
+    const struct gate_entry entry = {.deadline = deadline < 0 ? 0 : (uint64_t)deadline, .flags = flags};
+    int result = gate_mode(gate) == GATE_USER_SPACE ? 0 : write_entry(gate, vip, &entry, BPF_EXIST);
+
+    return result == 0 ? NULL : map_error(result, "open", vip);
+}
+
+struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip)
 {
     struct gate_entry entry;
 
     if (gate_mode(gate) == GATE_USER_SPACE)
         return NULL;
     if (!gate_look(gate, vip, &entry))
-        return map_error(ENOENT, what, vip);
-    entry.deadline = deadline;
+        return map_error(ENOENT, "shut", vip);
+    entry.deadline = 0;
 
     int result = write_entry(gate, vip, &entry, BPF_EXIST);
 
-    return result == 0 ? NULL : map_error(result, what, vip);
-}
-
-struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *vip, int64_t deadline)
-{
-    return set_deadline(gate, vip, deadline < 0 ? 0 : (uint64_t)deadline, "open");
-}
-
-struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip)
-{
-    struct gate_entry entry;
-    struct hf_error *error = set_deadline(gate, vip, 0, "shut");
-
-    if (error != NULL || gate_mode(gate) == GATE_USER_SPACE)
-        return error;
+    if (result != 0)
+        return map_error(result, "shut", vip);
     if (!gate_look(gate, vip, &entry) || entry.deadline != 0)
         return map_error(EIO, "shut and read back", vip);
     return NULL;

@@ -47,8 +47,8 @@ struct hf_error *gate_arm(struct gate *gate, const struct gate_address *vip, uin
 /* The address is a VIP no longer: open.  The map is removed with its last VIP. */
 struct hf_error *gate_disarm(struct gate *gate, const struct gate_address *vip) HF_MUST_CHECK;
 /* It may be open until deadline (CLOCK_BOOTTIME, ns), also if that has passed.  HF_FAILED if it is not armed.
- */
-struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *vip,
+ * flags are those of gate_arm(): to read them back would double the cost of a renewal. */
+struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *vip, uint32_t flags,
                                  int64_t deadline) HF_MUST_CHECK;
 /* Shut now, and read back to be sure. */
 struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip) HF_MUST_CHECK;

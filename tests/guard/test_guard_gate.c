@@ -72,7 +72,7 @@ static void arm_all(struct gate *which, uint32_t flags)
 static void open_all(struct gate *which, int64_t deadline)
 {
     for (int i = 0; i < 2; i++)
-        ok(gate_open_until(which, &vips[i], deadline));
+        ok(gate_open_until(which, &vips[i], 0, deadline));
 }
 
 static void shut_all(struct gate *which)
@@ -183,7 +183,7 @@ static pid_t start_writer(int *deadlines)
             if (write(ends[1], &deadline, sizeof(deadline)) != (ssize_t)sizeof(deadline))
                 _exit(1);
             for (int i = 0; i < 2; i++)
-                if (gate_open_until(gate, &vips[i], deadline) != NULL)
+                if (gate_open_until(gate, &vips[i], 0, deadline) != NULL)
                     _exit(1);
             netlab_sleep(70);
         }
@@ -528,7 +528,7 @@ static void test_limit_of_vips(void **state)
         address.bytes[15] = (uint8_t)armed;
         ok(gate_disarm(gate, &address));
     }
-    error = gate_open_until(gate, &address, INT64_MAX);
+    error = gate_open_until(gate, &address, 0, INT64_MAX);
     assert_non_null(error);
     hf_error_free(error);
 }
@@ -550,7 +550,7 @@ static void check_reason(void (*spoil)(void), const char *pins, const char *expe
         struct gate *own = open_gate(pins);
         struct hf_error *error = gate_attach(own, v0(), ARPHRD_ETHER);
         bool good = gate_mode(own) == GATE_USER_SPACE && error != NULL &&
-                    gate_arm(own, &vips[0], 0) == NULL && gate_open_until(own, &vips[0], 1) == NULL &&
+                    gate_arm(own, &vips[0], 0) == NULL && gate_open_until(own, &vips[0], 0, 1) == NULL &&
                     gate_shut(own, &vips[0]) == NULL && gate_disarm(own, &vips[0]) == NULL &&
                     gate_detach(own, v0()) == NULL && !attached(own, v0());
 

@@ -221,7 +221,7 @@ static void test_same_decision(void **state)
         assert_true(dropped > frames / 20 && dropped < 2 * frames);
         entry.deadline = INT64_MAX;
         for (int i = 0; i < 2; i++)
-            assert_null(gate_open_until(gate, &vips[i], INT64_MAX));
+            assert_null(gate_open_until(gate, &vips[i], flags, INT64_MAX));
         assert_int_equal(compare(programs, &entry, frames / 10), 0);
         for (int i = 0; i < 2; i++)
             assert_null(gate_shut(gate, &vips[i]));
