@@ -916,8 +916,9 @@ static void demotions_in_a_row_are_saved_together_before_they_are_answered(void 
     }
     rig_step(rig, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = true});
     memset(rig->counts, 0, sizeof(rig->counts));
+    /* To nobody: a VIP whose lock is kept for another is a candidate again at once. */
     for (unsigned i = 0; i < 100; i++)
-        tell(GUARD_VIP_DEMOTE, numbered_vip(i, 1).id, "node2");
+        tell(GUARD_VIP_DEMOTE, numbered_vip(i, 1).id, "");
     assert_int_equal(open_gates(), 0);
     assert_int_equal(rig->counts[GUARD_DO_REPLY], 0);
     rig_step(rig, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = false});
