@@ -187,7 +187,7 @@ struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard
 struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order)
 {
     struct hf_error *error = NULL;
-    struct guard_frame frame;
+    struct guard_frame frame = {0};
 
     if (order != NULL) {
         frame = *order;

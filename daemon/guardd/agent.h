@@ -21,8 +21,8 @@ void guard_agent_close(struct guard_agent *agent);
 struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard_frame *order, int timeout_ms,
                                    char **refusal) HF_MUST_CHECK;
 
-/* For orders whose refusal does not matter: gives one, and waits for answers whenever many are open.  An order
- * that is NULL only waits for those.  All of it within the limit of guard_agent_open(). */
+/* For orders whose refusal does not matter: gives one, and waits for answers whenever many are open.  An
+ * order that is NULL only waits for those.  All of it within the limit of guard_agent_open(). */
 struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_frame *order) HF_MUST_CHECK;
 
 /* What the guard said of a VIP when it was connected; NULL if it has no such VIP.  Borrowed. */
