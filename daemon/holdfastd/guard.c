@@ -65,6 +65,16 @@ static void tell_cluster_lock(struct guard_side *side)
     side->step(side->context, &event);
 }
 
+static int64_t last_ready_ms(const struct guard_status *status)
+{
+    int64_t last = 0;
+
+    for (size_t i = 0; i < status->server_count; i++)
+        if (status->servers[i].up && status->servers[i].known && status->servers[i].ready_at > last)
+            last = status->servers[i].ready_at;
+    return last / (int64_t)MS;
+}
+
 static void tell_own_locks(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
@@ -85,6 +95,7 @@ static void tell_own_locks(struct guard_side *side)
     }
     event.own_locks.list = locks;
     event.own_locks.count = count;
+    event.own_locks.servers_at = last_ready_ms(status);
     side->step(side->context, &event);
 }
 

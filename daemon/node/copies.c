@@ -16,7 +16,7 @@
 enum {
     AGAIN_MS = 500,
     BEHIND_MS = 5000,   /* the servers' copy, while no node is missing */
-    ANEW_MS = 600000,   /* ... and if nothing changes: a server may have lost its disk */
+    ANEW_MS = 600000,   /* ... and if nothing changes: a server may have missed it */
     GROWTH = 16 * 1024, /* bytes of changes beside as many as the whole has, before there is a new whole */
     KEYS_MAX = 4,
 };
@@ -43,6 +43,7 @@ struct copies {
     bool low, told_low; /* what the disk said with it */
     struct cib_lineage has; /* what they have since it was closed last */
     int64_t brought_at;     /* ms: when that was */
+    int64_t servers_at;     /* ms: when the last server came back; may be still to come */
     int64_t behind_at;      /* ms: when they get what is newer; 0: nothing is */
 };
 
@@ -228,6 +229,19 @@ static void open_copy(struct node *node, uint32_t term)
         copies->accepts_loss ? UINT32_MAX : (uint32_t)(cib_replica_generation(node->replica) >> 32);
 }
 
+void copies_servers(struct node *node, int64_t at)
+{
+    node->copies->servers_at = at;
+}
+
+/* A server that lost its disk is of no use to a node that has to go on alone, until it has a copy again. */
+static int64_t anew_at(const struct copies *copies)
+{
+    int64_t regular = copies->brought_at + ANEW_MS, for_server = copies->servers_at + BEHIND_MS;
+
+    return copies->servers_at > copies->brought_at && for_server < regular ? for_server : regular;
+}
+
 /* While no node is missing: whether the servers are to hear of what changed. */
 static bool is_behind(const struct node *node)
 {
@@ -237,7 +251,7 @@ static bool is_behind(const struct node *node)
     if (!copies->learned)
         return true;
     if (cib_lineage_compare(&here, &copies->has) == 0)
-        copies->behind_at = copies->brought_at + ANEW_MS;
+        copies->behind_at = anew_at(copies);
     else if (copies->behind_at == 0 || copies->behind_at > node->now + BEHIND_MS)
         copies->behind_at = node->now + BEHIND_MS;
     return copies->behind_at <= node->now;

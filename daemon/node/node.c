@@ -561,6 +561,7 @@ static void dispatch(struct node *node, const struct node_event *event)
         quorum_lock(node, event->lock);
         break;
     case NODE_OWN_LOCKS:
+        copies_servers(node, event->own_locks.servers_at);
         quorum_locks(node, event->own_locks.list, event->own_locks.count);
         leases_locks(node, event->own_locks.list, event->own_locks.count);
         break;

@@ -221,6 +221,7 @@ struct node_event {
         struct {
             const struct node_own_lock *list;
             size_t count;
+            int64_t servers_at; /* ms: when the last lock server that answers came, or grants again */
         } own_locks;
         struct {
             bool expected; /* there is a guard, or is to be */

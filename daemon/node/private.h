@@ -348,6 +348,8 @@ void copies_persist(struct node *node, const struct node_effect *store);
 /* The members exchange anew: who coordinates then opens it again. */
 void copies_close(struct node *node);
 void copies_heard(struct node *node, const struct node_copy *copy);
+/* A lock server has come, or grants again at this time: it may have lost its copy. */
+void copies_servers(struct node *node, int64_t at);
 /* An operator goes on without what the lock servers keep and this node cannot read. */
 struct hf_error *copies_accept_loss(struct node *node) HF_MUST_CHECK;
 /* After each event. */

@@ -5,7 +5,6 @@
 quorate() { hf "$1" cluster status | grep -qx 'Quorate: yes'; }
 alone() { online "$1" "$1" && quorate "$1"; } # what it was told before it noticed is of unknown outcome
 knows() { hf "$1" configure show | grep -q "tag $2:"; } # NODE TAG
-copied() { on arb test -s /var/lib/holdfast-arbiter/copies/lab.copy; }
 
 story "two nodes and an arbiter"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
@@ -15,8 +14,14 @@ primitive d1 ocf:heartbeat:Dummy
 tag start: d1
 CRM
 check "a configuration" hf n1 --wait=60 configure load update /root/c.crm
-within 20 "the lock servers have a copy, with nobody missing" copied
+within 20 "the lock servers have a copy, with nobody missing" arbiter_has_copy
 refute "that nobody else can read" on arb grep -c -a -e heartbeat -e primitive /var/lib/holdfast-arbiter/copies/lab.copy
+
+story "the arbiter loses its disk while nothing changes"
+sleep 6 # until nothing is left that is brought to it anyway
+lab off arb
+lab on arb --wipe
+within 30 "it has a copy again" arbiter_has_copy
 
 story "cables alone are cut and mended"
 lab cut n1 n2

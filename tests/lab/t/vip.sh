@@ -88,6 +88,7 @@ fault link_down moves
 story "the arbiter"
 fault arbiter_restarted stays
 fault arbiter_wiped moves
+within 20 "it has the configuration again, without which neither node could go on alone" arbiter_has_copy
 story "both nodes start while they are cut off from each other"
 fault both_restarted_cut returns 15
 check "no failure was counted in all this" unfailed
