@@ -82,6 +82,8 @@ with_nonlocal_bind() { # COMMAND...
 }
 bound_anywhere=false
 
+may_bind_anywhere() { [ "$OCF_RESKEY_ip_nonlocal_bind" = auto ] && ! $bound_anywhere; }
+
 put_back() {
     for setting in $changed; do echo 0 >"$setting"; done
     changed=
@@ -185,7 +187,7 @@ launch() {
     run_program </dev/null >&2 9>&- &
     launched=$! ended='' patience=50
     until answers; do
-        lives $launched || [ -n "$(master_pid)" ] || is_on_its_way || { explain_launch; return; }
+        lives $launched || [ -n "$(master_pid)" ] || is_on_its_way || return $OCF_ERR_GENERIC
         sleep 0.1
     done
 }
@@ -200,10 +202,10 @@ is_on_its_way() {
 # What it said is on its way to the log: once more, to have it here.
 explain_launch() {
     if ask_why; then
-        stop
+        stop 0
         passing=true
         reason="$program_name ended right after its start"
-        return $OCF_ERR_GENERIC
+        return
     fi
     reason="$program_name did not start: $refusal"
     case $refusal in
@@ -211,7 +213,6 @@ explain_launch() {
         passing=true
         reason="$reason$(port_holder "$refusal")" ;;
     esac
-    return $OCF_ERR_GENERIC
 }
 
 start_once() {
@@ -222,13 +223,18 @@ start_once() {
         launch
     } && echo "$before" >"$dir/loaded" && return
     status=$?
+    # It is not asked first why it ended: the address that it lacked may have come by then.
     case $reason in
-    *"Cannot assign requested address"*)
-        if [ "$OCF_RESKEY_ip_nonlocal_bind" = auto ] && ! $bound_anywhere; then
-            log_info "$reason: $title listens there all the same, and serves when the address comes"
+    '' | *"Cannot assign requested address"*)
+        if may_bind_anywhere; then
+            log_info "$title did not start: once more, allowed to listen on addresses that are still to come"
             with_nonlocal_bind start_once
             return
-        fi
+        fi ;;
+    esac
+    [ -n "$reason" ] || explain_launch
+    case $reason in
+    *"Cannot assign requested address"*)
         reason="$reason: this node does not have the address; with ip_nonlocal_bind=auto $title runs all the same, and serves as soon as the address comes" ;;
     esac
     return $status
@@ -279,13 +285,13 @@ all_gone_within() { # SECONDS
     done
 }
 
-stop() {
+stop() { # [SECONDS for open connections]
     group=$(master_pid) || {
         rm -rf "$dir"
         return $OCF_SUCCESS
     }
     timeout=$(action_timeout 30)
-    graceful=$OCF_RESKEY_graceful_seconds
+    graceful=${1:-$OCF_RESKEY_graceful_seconds}
     # five seconds are kept for the hard ways
     [ "$graceful" -le $((timeout - 5)) ] || graceful=$((timeout > 5 ? timeout - 5 : 0))
     # the graceful signal: listen no more, finish what is open.  SIGTERM: end at once, in order.
