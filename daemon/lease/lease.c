@@ -176,16 +176,26 @@ static uint64_t next_random(struct lease *lease)
     return z ^ z >> 31;
 }
 
+static void note_change(struct lease *lease, struct lock *lock)
+{
+    if (lock->changed)
+        return;
+    lock->changed = true;
+    lock->next_changed = lease->changed;
+    lease->changed = lock;
+}
+
 /* Something has happened to it: it is settled in this step. */
-static void touch(const struct step *step, const struct lock *lock)
+static void touch(const struct step *step, struct lock *lock)
 {
     step->lease->slots[lock->slot].due = step->now;
+    note_change(step->lease, lock);
 }
 
 static void touch_all(const struct step *step)
 {
-    for (size_t i = 0; i < step->lease->lock_count; i++)
-        step->lease->slots[i].due = step->now;
+    for (size_t i = step->lease->lock_count; i-- > 0;)
+        touch(step, step->lease->slots[i].lock);
 }
 
 /* --- asking --- */
@@ -584,16 +594,17 @@ static void settle_due(const struct step *step)
 
     for (size_t i = lease->lock_count; i-- > 0;) {
         struct lock *lock = lease->slots[i].lock;
+        enum lease_state state;
+        int64_t deadline;
 
         if (step->now < lease->slots[i].due)
             continue;
+        state = lock->state;
+        deadline = lock->deadline;
         settle(step, lock);
         lease->slots[i].due = lock_due(lease, lock);
-        if (lock->changed)
-            continue;
-        lock->changed = true;
-        lock->next_changed = lease->changed;
-        lease->changed = lock;
+        if (lock->state != state || lock->deadline != deadline)
+            note_change(lease, lock);
     }
 }
 
@@ -768,11 +779,11 @@ static void take_sum(const struct step *step, unsigned index, const struct frame
     if (frame->seq == 0 || frame->seq != server->sum_seq)
         return;
     server->sum_seq = 0;
-    touch_all(step);
     for (size_t i = 0; i < lease->lock_count; i++) {
         struct lock *lock = lease->slots[i].lock;
         struct view *view = &lock->views[index];
 
+        lease->slots[i].due = step->now; /* a sum changes times alone: no status, unless a lease gets longer */
         if (frame->sum != server->sum) {
             ask_at(step, lock, index);
             continue;
