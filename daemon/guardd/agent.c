@@ -10,7 +10,11 @@
 
 #include "lib/socket.h"
 
-enum { RETRY_MS = 50, POSTED_MAX = 128 };
+enum {
+    RETRY_MS = 50,
+    POSTED_MAX = GATE_VIPS_MAX,    /* no gate waits to be shut until the addresses of others are gone */
+    SEND_BUFFER = 2 * 1024 * 1024, /* bytes; so many orders fit */
+};
 
 struct guard_agent {
     int fd;
@@ -146,7 +150,7 @@ struct hf_error *guard_agent_open(const char *socket, const char *id, int timeou
     /* One that ends while it greets, or has no room, is tried again, too. */
     do {
         hf_error_free(error);
-        error = hf_socket_connect(path, SOCK_SEQPACKET, 0, &agent->fd);
+        error = hf_socket_connect(path, SOCK_SEQPACKET, SEND_BUFFER, &agent->fd);
         if (hf_error_kind(error) == HF_REFUSED)
             break;
         hf_error_free(error);
