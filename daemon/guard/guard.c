@@ -260,41 +260,37 @@ int64_t guard_deadline(const struct guard *guard)
     return earlier(deadline, agenda_deadline(guard));
 }
 
-/* The configuration, with the VIP's role in its flags and holdfastd's priority in place of its own. */
-static void guard_keep_vip(struct orders *orders, const struct vip *vip)
+/* The VIP's role is in its flags, and holdfastd's priority in place of its own. */
+static struct vip_standing guard_standing(const struct vip *vip)
 {
-    struct vip_config *config;
+    struct vip_standing standing = {vip->config.priority, vip->config.flags};
 
-    orders_add_vip(orders, &vip->config);
-    config = &orders->vips[orders->vip_count - 1];
     if (vip->given_priority >= 0)
-        config->priority = (uint8_t)vip->given_priority;
+        standing.priority = (uint8_t)vip->given_priority;
     if (vip->role == ROLE_PROMOTED)
-        config->flags |= VIP_PROMOTED;
+        standing.flags |= VIP_PROMOTED;
     if (vip->role == ROLE_STANDING_BACK)
-        config->flags |= VIP_STANDS_BACK;
+        standing.flags |= VIP_STANDS_BACK;
+    return standing;
 }
 
-struct orders guard_orders(const struct guard *guard)
+void guard_orders(const struct guard *guard, struct hf_buf *file)
 {
-    struct orders orders = {.vips = hf_calloc(guard->vips.count, sizeof(*orders.vips)),
-                            .vip_capacity = guard->vips.count,
-                            .alive = guard->alive,
-                            .top = guard->top_token};
-
+    orders_put_head(file, guard->settings.lease.boot, guard->top_token);
     for (size_t i = 0; i < guard->locks.count; i++) {
         const struct lock *lock = guard->locks.items[i];
 
         if (lock->ordered)
-            orders_add_want(&orders, &lock->want);
+            orders_put_want(file, &lock->want);
     }
     for (size_t i = 0; i < guard->vips.count; i++) {
         const struct vip *vip = guard->vips.items[i];
 
         if (vip->role != ROLE_STOPPING)
-            guard_keep_vip(&orders, vip);
+            orders_put_vip(file, &vip->config, guard_standing(vip));
     }
-    return orders;
+    if (guard->alive.limit_ms > 0)
+        orders_put_alive(file, &guard->alive);
 }
 
 const struct vip_config *guard_vip_at(const struct guard *guard, size_t place)

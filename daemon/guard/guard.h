@@ -229,8 +229,8 @@ int64_t guard_deadline(const struct guard *guard);
 
 /* After GUARD_ON_RETIRE: nothing is left to give up. */
 bool guard_retired(const struct guard *guard);
-/* What the next guard of this boot starts with; the caller's, for orders_clear(). */
-struct orders guard_orders(const struct guard *guard);
+/* Appends what the next guard of this boot starts with, for orders_decode(). */
+void guard_orders(const struct guard *guard, struct hf_buf *file);
 /* The VIPs in the order of their ids, and one by its id; NULL if there is none.  Borrowed until the next
  * step. */
 const struct vip_config *guard_vip_at(const struct guard *guard, size_t place);

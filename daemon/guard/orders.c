@@ -2,6 +2,7 @@
  * frames of protocol.h in which they came. */
 #include "daemon/guard/orders.h"
 
+#include <endian.h>
 #include <string.h>
 
 #include "lib/wire.h"
@@ -17,13 +18,13 @@ void orders_clear(struct orders *orders)
     *orders = (struct orders){0};
 }
 
-void orders_add_want(struct orders *orders, const struct guard_want *want)
+static void orders_add_want(struct orders *orders, const struct guard_want *want)
 {
     orders->wants = hf_realloc(orders->wants, orders->want_count + 1, sizeof(*want));
     orders->wants[orders->want_count++] = *want;
 }
 
-void orders_add_vip(struct orders *orders, const struct vip_config *vip)
+static void orders_add_vip(struct orders *orders, const struct vip_config *vip)
 {
     struct vip_config *copy;
 
@@ -46,17 +47,32 @@ static void put_frame(struct hf_buf *buf, const struct guard_frame *frame)
     hf_put_bytes(buf, bytes.data, bytes.length);
 }
 
-void orders_encode(const struct orders *orders, const uint8_t boot[ORDERS_BOOT_BYTES], struct hf_buf *buf)
+void orders_put_head(struct hf_buf *buf, const uint8_t boot[ORDERS_BOOT_BYTES], uint64_t top)
 {
     hf_put_u32(buf, magic);
     hf_buf_add(buf, boot, ORDERS_BOOT_BYTES);
-    hf_put_u64(buf, orders->top);
-    for (size_t i = 0; i < orders->want_count; i++)
-        put_frame(buf, &(struct guard_frame){.type = GUARD_WANT, .want = orders->wants[i]});
-    for (size_t i = 0; i < orders->vip_count; i++)
-        put_frame(buf, &(struct guard_frame){.type = GUARD_VIP_START, .vip = orders->vips[i]});
-    if (orders->alive.limit_ms > 0)
-        put_frame(buf, &(struct guard_frame){.type = GUARD_ALIVE, .alive = orders->alive});
+    hf_put_u64(buf, top);
+}
+
+void orders_put_want(struct hf_buf *buf, const struct guard_want *want)
+{
+    put_frame(buf, &(struct guard_frame){.type = GUARD_WANT, .want = *want});
+}
+
+void orders_put_vip(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing)
+{
+    size_t at = buf->length;
+    uint32_t length = 0;
+
+    hf_put_u32(buf, length);
+    guard_encode_start(vip, standing, buf);
+    length = htobe32((uint32_t)(buf->length - at - sizeof(length)));
+    memcpy(buf->data + at, &length, sizeof(length));
+}
+
+void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive)
+{
+    put_frame(buf, &(struct guard_frame){.type = GUARD_ALIVE, .alive = *alive});
 }
 
 static struct hf_error *take_order(struct orders *orders, const struct guard_frame *frame)

@@ -20,12 +20,12 @@ struct orders {
 
 /* Frees what is in it, and leaves it empty. */
 void orders_clear(struct orders *orders);
-/* Adds a copy. */
-void orders_add_want(struct orders *orders, const struct guard_want *want);
-void orders_add_vip(struct orders *orders, const struct vip_config *vip);
 
-/* Appends the file's bytes.  boot: this boot's id; orders of another boot are none. */
-void orders_encode(const struct orders *orders, const uint8_t boot[ORDERS_BOOT_BYTES], struct hf_buf *buf);
+/* Append the file's bytes: the head, then any orders.  boot: this boot's id; orders of another boot are none. */
+void orders_put_head(struct hf_buf *buf, const uint8_t boot[ORDERS_BOOT_BYTES], uint64_t top);
+void orders_put_want(struct hf_buf *buf, const struct guard_want *want);
+void orders_put_vip(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing);
+void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive);
 /* HF_REFUSED, with orders empty, if it is no file of orders; empty and NULL if it is another boot's. */
 struct hf_error *orders_decode(const void *bytes, size_t length, const uint8_t boot[ORDERS_BOOT_BYTES],
                                struct orders *orders) HF_MUST_CHECK;

@@ -317,6 +317,14 @@ struct hf_error *guard_encode(const struct guard_frame *frame, struct hf_buf *bu
     return NULL;
 }
 
+void guard_encode_start(const struct vip_config *vip, struct vip_standing standing, struct hf_buf *buf)
+{
+    hf_put_u8(buf, GUARD_PROTOCOL_VERSION);
+    hf_put_u8(buf, GUARD_VIP_START);
+    hf_put_u32(buf, 0); /* serial */
+    vip_config_put_as(buf, vip, standing);
+}
+
 /* --- decoding --- */
 
 static void get_want(struct hf_reader *reader, struct guard_want *want)

@@ -256,6 +256,9 @@ struct guard_frame {
 
 /* Appends one frame.  HF_REFUSED, with nothing appended, if a name or number is not as said above. */
 struct hf_error *guard_encode(const struct guard_frame *frame, struct hf_buf *buf) HF_MUST_CHECK;
+/* The VIP_START of what guard_decode() has accepted before.  It is neither copied nor checked again: a thousand
+ * are saved with each order. */
+void guard_encode_start(const struct vip_config *vip, struct vip_standing standing, struct hf_buf *buf);
 /* Reads exactly one frame of length bytes; it owns nothing.  HF_REFUSED, with what was expected, for
  * anything that guard_encode() cannot have made. */
 struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_frame *frame) HF_MUST_CHECK;

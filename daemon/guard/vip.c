@@ -349,7 +349,7 @@ static void get_rule(struct hf_reader *reader, struct vip_rule *rule)
     rule->priority = hf_get_u32(reader);
 }
 
-static void put_head(struct hf_buf *buf, const struct vip_config *vip)
+static void put_head(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing)
 {
     hf_put_string(buf, vip->id);
     hf_put_string(buf, vip->lock);
@@ -357,8 +357,8 @@ static void put_head(struct hf_buf *buf, const struct vip_config *vip)
     hf_put_string(buf, vip->interface);
     hf_put_u8(buf, vip->version);
     hf_put_u8(buf, vip->vrid);
-    hf_put_u8(buf, vip->priority);
-    hf_put_u8(buf, vip->flags);
+    hf_put_u8(buf, standing.priority);
+    hf_put_u8(buf, standing.flags);
     hf_put_u8(buf, vip->min_ttl);
     hf_put_u32(buf, vip->interval_us);
     hf_put_u32(buf, vip->preempt_delay_ms);
@@ -397,7 +397,12 @@ static void get_head(struct hf_reader *reader, struct vip_config *vip)
 
 void vip_config_put(struct hf_buf *buf, const struct vip_config *vip)
 {
-    put_head(buf, vip);
+    vip_config_put_as(buf, vip, (struct vip_standing){vip->priority, vip->flags});
+}
+
+void vip_config_put_as(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing)
+{
+    put_head(buf, vip, standing);
     put_addresses(buf, vip->addresses, vip_named_count(vip));
     hf_put_u8(buf, vip->peer_count);
     for (unsigned i = 0; i < vip->peer_count; i++)

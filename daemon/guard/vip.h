@@ -121,6 +121,11 @@ struct vip_config {
     struct vip_rule rules[VIP_RULES_MAX];
 };
 
+/* What the file of orders has in place of a configuration's own. */
+struct vip_standing {
+    uint8_t priority, flags;
+};
+
 static inline const struct vip_address *vip_address_at(const struct vip_config *vip, unsigned place)
 {
     return place < VIP_ADDRESSES_MAX ? &vip->addresses[place] : &vip->more[place - VIP_ADDRESSES_MAX];
@@ -225,6 +230,7 @@ void vip_macvlan_name(int ifindex, uint8_t vrid, enum vrrp_family family, char n
 
 /* Appends one to a frame, and reads one from it: what is not as it should be fails the reader. */
 void vip_config_put(struct hf_buf *buf, const struct vip_config *vip);
+void vip_config_put_as(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing);
 void vip_config_get(struct hf_reader *reader, struct vip_config *vip);
 void vip_order_put(struct hf_buf *buf, const struct vip_order *order);
 void vip_order_get(struct hf_reader *reader, struct vip_order *order);

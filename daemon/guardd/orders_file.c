@@ -48,18 +48,15 @@ static bool write_all(int fd, const char *bytes, size_t length)
     return true;
 }
 
-struct hf_error *orders_save(const char *path, const struct orders *orders,
-                             const uint8_t boot[ORDERS_BOOT_BYTES])
+struct hf_error *orders_save(const char *path, const struct hf_buf *bytes)
 {
-    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
     char *beside HF_CLEANUP(hf_freep) = hf_asprintf("%s.new", path);
     int fd = open(beside, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 
     if (fd < 0)
         return hf_error_errno(errno, "cannot write the guard's orders to %s", beside);
-    orders_encode(orders, boot, &bytes);
 
-    bool written = write_all(fd, bytes.data, bytes.length);
+    bool written = write_all(fd, bytes->data, bytes->length);
     int number = errno;
 
     close(fd);

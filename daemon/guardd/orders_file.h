@@ -8,8 +8,7 @@
 struct hf_error *orders_boot(uint8_t boot[ORDERS_BOOT_BYTES]) HF_MUST_CHECK;
 
 /* Written beside and renamed, so that a reader finds the old file or the new one. */
-struct hf_error *orders_save(const char *path, const struct orders *orders,
-                             const uint8_t boot[ORDERS_BOOT_BYTES]) HF_MUST_CHECK;
+struct hf_error *orders_save(const char *path, const struct hf_buf *bytes) HF_MUST_CHECK;
 /* No file is no orders. */
 struct hf_error *orders_load(const char *path, const uint8_t boot[ORDERS_BOOT_BYTES],
                              struct orders *orders) HF_MUST_CHECK;

@@ -88,9 +88,10 @@ static struct hf_error *perform_macvlan(struct network *network, const struct gu
 
 static struct hf_error *perform_save(const struct guardd *guardd)
 {
-    struct orders orders HF_CLEANUP(orders_clear) = guard_orders(guardd->guard);
+    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
 
-    return orders_save(guardd->config.orders, &orders, guardd->boot);
+    guard_orders(guardd->guard, &bytes);
+    return orders_save(guardd->config.orders, &bytes);
 }
 
 static struct hf_error *perform(struct guardd *guardd, const struct guard_update *update,

@@ -205,6 +205,15 @@ static void note_news(struct rig *rig, const struct guard_frame *frame)
         hf_buf_puts(&rig->done, frame->answer.done ? "done; " : "refused; ");
 }
 
+static void note_save(struct rig *rig)
+{
+    struct hf_buf file HF_CLEANUP(hf_buf_free) = {0};
+
+    guard_orders(rig->guard, &file);
+    orders_clear(&rig->saved);
+    assert_null(orders_decode(file.data, file.length, rig->settings.lease.boot, &rig->saved));
+}
+
 static void note(struct rig *rig, const struct guard_update *update)
 {
     switch (update->action) {
@@ -241,8 +250,7 @@ static void note(struct rig *rig, const struct guard_update *update)
         rig->settings.watchdog.running = update->action == GUARD_DO_FEED;
         break;
     case GUARD_DO_SAVE:
-        orders_clear(&rig->saved);
-        rig->saved = guard_orders(rig->guard);
+        note_save(rig);
         break;
     case GUARD_DO_TELL:
     case GUARD_DO_REPLY:

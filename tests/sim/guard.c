@@ -202,11 +202,8 @@ const struct vip_state *sim_guard_vip(const struct machine *machine, const char 
 
 static void guard_save(struct machine *machine)
 {
-    struct orders orders = guard_orders(machine->guard->core);
-
     hf_buf_reset(&machine->guard_orders);
-    orders_encode(&orders, machine->guard->boot, &machine->guard_orders);
-    orders_clear(&orders);
+    guard_orders(machine->guard->core, &machine->guard_orders);
 }
 
 static void guard_send(struct machine *machine, const struct guard_update *update)

@@ -17,7 +17,7 @@ static const uint8_t boot[ORDERS_BOOT_BYTES] = "this boot......",
 
 static struct orders example(void)
 {
-    struct orders orders = {.alive = {.needed = true, .limit_ms = 3000, .obeyed = 7}, .top = 41};
+    static struct guard_want wants[] = {{.lock = "cluster", .rank = 1, .drain_ms = 9000}, {.lock = "vip/web"}};
     static struct vip_config vip = {.id = "web",
                                     .lock = "vip/web",
                                     .interface = "eth0",
@@ -27,10 +27,22 @@ static struct orders example(void)
                                     .address_count = 1};
 
     assert_null(guard_address_parse("192.0.2.7", &vip.addresses[0].address));
-    orders_add_want(&orders, &(struct guard_want){.lock = "cluster", .rank = 1, .drain_ms = 9000});
-    orders_add_want(&orders, &(struct guard_want){.lock = "vip/web"});
-    orders_add_vip(&orders, &vip);
-    return orders;
+    return (struct orders){.wants = hf_memdup(wants, sizeof(wants)),
+                           .want_count = HF_ARRAY_LENGTH(wants),
+                           .vips = hf_memdup(&vip, sizeof(vip)),
+                           .vip_count = 1,
+                           .alive = {.needed = true, .limit_ms = 3000, .obeyed = 7},
+                           .top = 41};
+}
+
+static void encode(const struct orders *orders, struct hf_buf *bytes)
+{
+    orders_put_head(bytes, boot, orders->top);
+    for (size_t i = 0; i < orders->want_count; i++)
+        orders_put_want(bytes, &orders->wants[i]);
+    for (const struct vip_config *vip = orders->vips; vip < orders->vips + orders->vip_count; vip++)
+        orders_put_vip(bytes, vip, (struct vip_standing){vip->priority, vip->flags});
+    orders_put_alive(bytes, &orders->alive);
 }
 
 static void check_same(const struct orders *a, const struct orders *b)
@@ -54,7 +66,7 @@ static void test_round_trip(void **state)
     struct orders orders = example(), again, none = {0};
     struct hf_buf bytes = {0};
 
-    orders_encode(&orders, boot, &bytes);
+    encode(&orders, &bytes);
     assert_null(orders_decode(bytes.data, bytes.length, boot, &again));
     check_same(&orders, &again);
     orders_clear(&again);
@@ -72,7 +84,7 @@ static void test_cut(void **state)
     struct hf_buf bytes = {0};
     size_t refused = 0;
 
-    orders_encode(&orders, boot, &bytes);
+    encode(&orders, &bytes);
     for (size_t length = 0; length < bytes.length; length++) {
         void *exact = hf_memdup(bytes.data, length == 0 ? 1 : length);
         struct orders again;
@@ -97,7 +109,7 @@ static void test_damaged(void **state)
     struct orders orders = example(), again;
     struct hf_buf bytes = {0};
 
-    orders_encode(&orders, boot, &bytes);
+    encode(&orders, &bytes);
     for (size_t at = 0; at < bytes.length; at++)
         for (int bit = 0; bit < 8; bit++) {
             bytes.data[at] = (char)(bytes.data[at] ^ 1 << bit);
@@ -113,14 +125,16 @@ static void test_file(void **state)
 {
     char directory[] = "/tmp/test_guard_orders.XXXXXX", path[64];
     struct orders orders = example(), again;
+    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
     struct stat info;
 
+    encode(&orders, &bytes);
     assert_non_null(mkdtemp(directory));
     snprintf(path, sizeof(path), "%s/orders", directory);
     assert_null(orders_load(path, boot, &again)); /* no file: no orders */
     assert_int_equal(again.want_count, 0);
     for (int i = 0; i < 2; i++) {
-        assert_null(orders_save(path, &orders, boot));
+        assert_null(orders_save(path, &bytes));
         assert_null(orders_load(path, boot, &again));
         check_same(&orders, &again);
         orders_clear(&again);
@@ -135,7 +149,7 @@ static void test_file(void **state)
     hf_error_free(error);
     unlink(path);
     rmdir(directory);
-    error = orders_save(path, &orders, boot);
+    error = orders_save(path, &bytes);
     assert_int_equal(hf_error_kind(error), HF_FAILED);
     hf_error_free(error);
     orders_clear(&orders);
