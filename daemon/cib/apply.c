@@ -85,6 +85,7 @@ static void push_unwritten(struct cib_replica *replica)
 void cib_apply_entry(struct cib_replica *replica, bool written)
 {
     replica->index++;
+    replica->n_results = 0;
     replica->digests[replica->index % DIGEST_WINDOW] = cib_apply_digest(replica->document);
     if (replica->index - replica->digests_from >= DIGEST_WINDOW)
         replica->digests_from = replica->index - DIGEST_WINDOW + 1;
@@ -157,11 +158,16 @@ static struct hf_error *apply_change(struct cib_replica *replica, const struct c
 static struct hf_error *apply_status(struct cib_replica *replica, const struct cib_request *request)
 {
     struct hf_error *error = cib_document_status_update(replica->document, request->body, request->length);
+    uint64_t results = replica->n_results;
     struct cib_update *update;
 
     if (error != NULL)
         return error;
     cib_apply_entry(replica, false);
+    if (cib_replica_pause(replica) > 0 && cib_status_is_results(request->body, request->length, "")) {
+        replica->n_results = results + 1;
+        replica->result_at = replica->now;
+    }
     update = cib_tell(replica, CIB_UPDATE_APPLIED);
     update->status = true;
     hf_buf_add(&update->bytes, request->body, request->length);
@@ -370,6 +376,19 @@ static bool must_learn(const struct cib_replica *replica)
            !(replica->agreed && !replica->quorate);
 }
 
+/* All members acknowledge to all, which in a large group is most of what is said while resources start.  Neither a
+ * client nor the transition waits for that of a result: these are acknowledged together, when no more come. */
+int64_t cib_apply_ack_at(const struct cib_replica *replica)
+{
+    int64_t calm = replica->result_at + 2 * cib_replica_pause(replica);
+    int64_t latest = replica->said_at + replica->ack_limit / 8;
+
+    if (!replica->said_any || replica->said_index == replica->index ||
+        replica->said_index + replica->n_results < replica->index)
+        return 0;
+    return calm < latest ? calm : latest;
+}
+
 void cib_say_ack(struct cib_replica *replica)
 {
     struct cib_message message = {.type = CIB_ACK, .tag = replica->tag, .index = durable(replica)};
@@ -377,8 +396,8 @@ void cib_say_ack(struct cib_replica *replica)
     message.full = replica->disk_low || replica->disk_failed;
     if (replica->phase != PHASE_ACTIVE || !replica->synced || replica->ack_flying || must_learn(replica))
         return;
-    if (replica->said_any && message.index == replica->said_index && message.full == replica->said_full &&
-        replica->now < cib_watch_ping_at(replica))
+    if (replica->said_any && (message.index == replica->said_index || replica->now < cib_apply_ack_at(replica)) &&
+        message.full == replica->said_full && replica->now < cib_watch_ping_at(replica))
         return;
     if (message.index >= replica->digests_from)
         message.digest = replica->digests[message.index % DIGEST_WINDOW];

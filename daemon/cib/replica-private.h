@@ -159,6 +159,8 @@ struct cib_replica {
     uint64_t said_index;
     bool said_full, ack_flying, said_any;
     int64_t said_at;
+    uint64_t n_results; /* in a large group: so many of the last entries are results of operations */
+    int64_t result_at;  /* ms: when the last one came */
 
     int64_t now;
     struct cib_updates *out;
@@ -214,6 +216,8 @@ void cib_disk_done(struct cib_replica *replica, uint64_t ticket, bool low);
 void cib_disk_failed(struct cib_replica *replica, uint64_t ticket);
 void cib_disk_tick(struct cib_replica *replica);
 int64_t cib_disk_deadline(const struct cib_replica *replica);
+/* Before this time, ms, what is not acknowledged yet can wait. */
+int64_t cib_apply_ack_at(const struct cib_replica *replica);
 void cib_say_ack(struct cib_replica *replica);
 void cib_say_quorum(struct cib_replica *replica);
 

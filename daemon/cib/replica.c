@@ -193,12 +193,14 @@ static void tick(struct cib_replica *replica)
 int64_t cib_replica_deadline(const struct cib_replica *replica)
 {
     int64_t deadline = cib_request_deadline(replica), disk = cib_disk_deadline(replica),
-            watch = cib_watch_deadline(replica);
+            watch = cib_watch_deadline(replica), ack = cib_apply_ack_at(replica);
 
     if (disk < deadline)
         deadline = disk;
     if (watch < deadline)
         deadline = watch;
+    if (ack > replica->now && ack < deadline)
+        deadline = ack;
     if (replica->quiet_until != 0 && replica->quiet_until < deadline)
         deadline = replica->quiet_until;
     if (replica->resync_at != 0 && replica->resync_at < deadline)
@@ -272,8 +274,8 @@ static void speak(struct cib_replica *replica)
     cib_disk_flush(replica);
     cib_say_ack(replica);
     replica->quiet_until = 0;
-    if (replica->n_peers > SMALL_GROUP && replica->window + replica->ack_flying > flying)
-        replica->quiet_until = replica->now + PAUSE_PER_MEMBER * (int64_t)replica->n_peers;
+    if (cib_replica_pause(replica) > 0 && replica->window + replica->ack_flying > flying)
+        replica->quiet_until = replica->now + cib_replica_pause(replica);
 }
 
 void cib_replica_step(struct cib_replica *replica, const struct cib_event *event, struct cib_updates *updates)
@@ -317,6 +319,11 @@ enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64
 bool cib_replica_first_release(const struct cib_replica *replica)
 {
     return replica->refuses_absent;
+}
+
+int64_t cib_replica_pause(const struct cib_replica *replica)
+{
+    return replica->n_peers > SMALL_GROUP ? PAUSE_PER_MEMBER * (int64_t)replica->n_peers : 0;
 }
 
 bool cib_replica_in_sync(const struct cib_replica *replica)

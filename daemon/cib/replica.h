@@ -173,6 +173,8 @@ enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64
                                        struct cib_digest change);
 /* Whether a member is of the first release. */
 bool cib_replica_first_release(const struct cib_replica *replica);
+/* For how long, ms, a member is quiet after it has spoken; 0 in a small group. */
+int64_t cib_replica_pause(const struct cib_replica *replica);
 bool cib_replica_in_sync(const struct cib_replica *replica);
 /* Whether the group of this view has agreed on quorum yet: until then nothing can be concluded from it. */
 bool cib_replica_agreed(const struct cib_replica *replica);

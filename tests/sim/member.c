@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/cib/message.h"
 #include "lib/xml.h"
 
 enum { LARGE = 100 * 1024 }; /* bytes of a request that needs fragments */
@@ -139,6 +140,23 @@ size_t member_create(struct world *world, unsigned node, const char *section, co
     hf_buf_printf(&text, "<change><create into='%s'>%s</create></change>", section, element);
     send(member, &entry, &text);
     return member->ledger->count - 1;
+}
+
+void member_put_result(struct world *world, unsigned node)
+{
+    const struct cib_history_resource resource = {"web", "ocf", "heartbeat", "Dummy", NULL};
+    struct cib_event event = {.type = CIB_EVENT_STATUS, .now = world_now(world)};
+    HF_CLEANUP(hf_buf_free) struct hf_buf update = {0};
+    xmlNode *op = xmlNewNode(NULL, BAD_CAST "lrm_rsc_op");
+    char id[16];
+
+    snprintf(id, sizeof(id), "%u", node + 1);
+    hf_xml_set(op, "id", "web_last_0");
+    cib_status_put_history(&update, id, &resource, op);
+    xmlFreeNode(op);
+    event.bytes = update.data;
+    event.length = update.length;
+    step(world_process(world, node), &event);
 }
 
 static void put_status(struct member *member)
@@ -290,6 +308,7 @@ static void perform(struct member *member, struct cib_update *update)
     case CIB_UPDATE_MULTICAST:
         if (update->bytes.length > CIB_MESSAGE_LIMIT)
             hf_buf_printf(&member->ledger->wrong, "a message of %zu bytes\n", update->bytes.length);
+        member->ledger->acks += update->bytes.data[3] == CIB_ACK;
         world_multicast(member->world, member->node, update->bytes.data, update->bytes.length);
         return;
     case CIB_UPDATE_PERSIST:

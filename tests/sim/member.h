@@ -34,7 +34,7 @@ struct ledger {
     bool print;          /* what the replicas do */
     bool fence;          /* expelled nodes are powered off, usually */
     struct hf_buf wrong; /* what should not have happened, one line each */
-    uint64_t done, refused, unknown, transfers, expelled, diverged;
+    uint64_t done, refused, unknown, transfers, expelled, diverged, acks;
 };
 
 void ledger_free(struct ledger *ledger);
@@ -50,6 +50,8 @@ size_t member_submit(struct world *world, unsigned node, bool remove, size_t cre
 /* The same for an element that the caller writes. */
 size_t member_create(struct world *world, unsigned node, const char *section, const char *id,
                      const char *element);
+/* Submits the result of an operation, for which no client waits. */
+void member_put_result(struct world *world, unsigned node);
 
 /* All nodes are on, in sync, agree on DC and document, and nothing waits. */
 bool members_settled(struct world *world, void *context);

@@ -131,6 +131,29 @@ static void test_busy_member_is_waited_for(void **state)
     }
 }
 
+static void test_a_large_group_acknowledges_results_together(void **state)
+{
+    struct story *story = tell(16, 0);
+    size_t change;
+
+    start_all(story);
+    story->ledger.acks = 0;
+    for (unsigned i = 0; i < 250; i++) {
+        member_put_result(story->world, i % 16);
+        ELAPSE(20);
+    }
+    assert_in_range(story->ledger.acks, 16 * 8, 16 * 12); /* twice a second; one for each pause would be 100 */
+    change = SUBMIT(0);
+    for (unsigned i = 0; i < 10; i++) {
+        member_put_result(story->world, i);
+        ELAPSE(20);
+    }
+    assert_int_equal(outcome(story, change), OUTCOME_DONE);
+    assert_true(world_until(story->world, members_settled, NULL, 250));
+    nothing_wrong(story);
+    end(story);
+}
+
 static void test_refusal_has_a_reason(void **state)
 {
     struct story *story = tell(2, 0);
@@ -830,6 +853,7 @@ int main(void)
         cmocka_unit_test(test_done_means_on_every_disk),
         cmocka_unit_test(test_change_outlasts_a_new_ring),
         cmocka_unit_test(test_busy_member_is_waited_for),
+        cmocka_unit_test(test_a_large_group_acknowledges_results_together),
         cmocka_unit_test(test_refusal_has_a_reason),
         cmocka_unit_test(test_an_old_member_decides_what_may_be_absent),
         cmocka_unit_test(test_silent_member_is_unknown_not_done),
