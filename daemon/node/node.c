@@ -54,8 +54,10 @@ void node_log(struct node *node, int level, const char *format, ...)
 
 static void send_bundle(struct node *node)
 {
-    if (node->bundle.length > 0)
-        node_effect_take(node_effect_add(node, NODE_SEND), &node->bundle);
+    if (node->bundle.length == 0)
+        return;
+    node_effect_take(node_effect_add(node, NODE_SEND), &node->bundle);
+    node->bundle_at = node->now + cib_replica_pause(node->replica);
 }
 
 void node_send_bytes(struct node *node, struct hf_buf *bytes)
@@ -617,7 +619,8 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     controller_run(node);
     if (node->measures.lost_at != 0)
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);
-    send_bundle(node);
+    if (node->now >= node->bundle_at)
+        send_bundle(node);
     *count = node->n_effects;
     return node->effects;
 }
@@ -639,6 +642,7 @@ int64_t node_deadline(const struct node *node)
                         givenup_deadline(node),
                         ask_deadline(node),
                         witness_deadline(node),
+                        node->bundle.length > 0 ? node->bundle_at : INT64_MAX,
                         node->leaving ? node->leave_by : INT64_MAX};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(others); i++)
@@ -704,6 +708,7 @@ void node_free(struct node *node)
     free(node->absences.away);
     hf_buf_free(&node->journal);
     hf_buf_free(&node->peers);
+    hf_buf_free(&node->bundle);
     executor_free(node);
     metadata_free(node);
     started_free(node);

@@ -158,7 +158,8 @@ struct node {
     int utc_offset;
     struct node_effect *effects;
     size_t n_effects, effects_capacity;
-    struct hf_buf bundle; /* orders of this step that are not among them yet */
+    struct hf_buf bundle; /* orders that are not among them yet */
+    int64_t bundle_at;    /* ms: in a large group it is not sent before, unless another message follows */
 
     uint32_t self;
     struct known_node *names;
