@@ -69,7 +69,7 @@ void withheld_put(const struct node *node, const char *id, const struct withheld
     /* Agents say at each monitor what they said before.  Each write is a reason to decide anew, and to give
      * up what is just being done; so what is so already is not written, unless another write of this node is
      * under way, which may be of the same. */
-    bool sure = cib_replica_in_sync(node->replica) && cib_replica_idle(node->replica);
+    bool sure = cib_replica_spoke(node->replica);
     const char *waiting = value_of(node, id, HISTORY_DAMPENED, name);
     bool is_so = sure && same(value_of(node, id, "", name), value);
 

@@ -138,11 +138,30 @@ static void a_new_view_does_not_wait_for_the_lock_that_it_has(struct report *rep
     cluster_free(cluster);
 }
 
+/* A large group is hardly ever idle, and each needless write would keep it from being so for the next. */
+static void a_score_that_is_said_again_is_not_written_while_others_write(struct report *report)
+{
+    static const char score[] = "<attribute node='n1' name='master-r0' value='1000' lifetime='reboot'/>";
+    struct cluster *cluster = make(report, 16, 1, 0);
+    HF_CLEANUP(hf_freep) char *before = NULL;
+
+    expect_done(report, cluster, 0, score);
+    expect_settled(report, cluster);
+    world_freeze(cluster_world(cluster), 9);
+    cluster_request(cluster, 1, "<attribute node='n2' name='uplink' value='1' lifetime='reboot'/>", 200);
+    before = hf_strdup(hf_xml_get(cluster_cib(cluster, 0), "num_updates"));
+    expect(report, cluster_request(cluster, 0, score, 200) == HF_OK, "it waits for nobody");
+    expect(report, strcmp(before, hf_xml_get(cluster_cib(cluster, 0), "num_updates")) == 0,
+           "nothing is written");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
     STORY(a_node_is_not_flooded_with_probes),
     STORY(stops_take_turns_only_with_quorum),
     STORY(sixteen_nodes_start_and_take_a_joiner),
     STORY(a_new_view_does_not_wait_for_the_lock_that_it_has),
+    STORY(a_score_that_is_said_again_is_not_written_while_others_write),
     {NULL, NULL},
 };
 
