@@ -29,7 +29,8 @@ for n in $nodes; do
     on "$n" sh -c 'sed "s/^    time.sleep.*/    return \"off\"/" /usr/sbin/fence_lab >/usr/sbin/fence_liar; chmod 755 /usr/sbin/fence_liar'
 done
 prepare
-check "a power switch" device power stonith:fence_lab
+# After a reset the node would have the VIP back within a second, and nobody might have seen it elsewhere.
+check "a power switch" device power stonith:fence_lab params pcmk_reboot_action=off
 check "a VIP" hf n1 --force --wait=60 configure load update - <<CRM
 primitive vip ocf:holdfast:VIP params ip=$vip/24
 clone vip-clone vip meta promotable=true
@@ -39,13 +40,14 @@ within 60 "it is on $owner" has_vip "$owner"
 within 60 "with backups" healthy
 [ "$failed" = 0 ] || finish
 
-story "the machine hangs, and is reset"
+story "the machine hangs, and is switched off"
 began=$SECONDS
 lab stop "$owner" >/dev/null
 within 60 "another node has the VIP" moved
 took=$((SECONDS - began))
 check "after $took s, of a lease that had 30 s or more to go" test "$took" -lt 25
 within 10 "the node was fenced" fenced_by power
+lab on "$owner"
 within 90 "it comes back, and gets the lock again" has_vip "$owner"
 
 story "a device that says yes and does nothing"
