@@ -115,7 +115,7 @@ fault() { # NAME moves|stays SECONDS
     local from to i before=$failed
     story "$1, $rounds times"
     for ((i = 0; i < rounds; i++)); do
-        from=$(owner) to=$(other "$(owner)")
+        from=$(owner) to=$(other "$from")
         probe "$3"
         "do_$1" "$from" "$to"
         probed "$1"
@@ -180,7 +180,7 @@ check "no flap, at least once of three (a busy machine may be too slow)" [ $kept
 summary restart
 
 story "the guard is told to end: it gives everything up"
-from=$(owner) to=$(other "$(owner)")
+from=$(owner) to=$(other "$from")
 within 5 "the other is there to fall back on" standby "$to"
 probe 2
 guards INT "$from"
@@ -191,7 +191,7 @@ guard "$from" conf
 within 5 "and it is there to fall back on" standby "$from"
 
 story "a guard is gone for good: what it left is cleared away"
-from=$(owner) to=$(other "$(owner)")
+from=$(owner) to=$(other "$from")
 within 5 "the other is there to fall back on" standby "$to"
 probe 4
 guards KILL "$from"

@@ -10,6 +10,7 @@ owns() { on "$1" holdfast-guard --status 2>/dev/null | grep -q '^lock rsc/m: own
 nobody_owns() { ! owns n1 && ! owns n2; }
 runs_on() { if on n1 test -e /run/marker-m; then echo n1; elif on n2 test -e /run/marker-m; then echo n2; else return 1; fi; }
 running() { local n; n=$(runs_on) && owns "$n"; }
+look() { settled n1 >/dev/null; a=$(runs_on); b=$(other "$a"); } # where it has come to stay, and the other node
 token_on() { on "$1" cat /run/marker-m; }
 starts() { grep -c start "$share/marker.log"; }
 dog_says() { on "$1" holdfast-guard --status | grep -E "^watchdog: $2" || { on "$1" holdfast-guard --status | grep ^watchdog; return 1; }; }
@@ -48,7 +49,7 @@ property stonith-enabled=false no-quorum-policy=stop
 primitive m ocf:lab:marker meta requires=lease op start interval=0 timeout=5s op monitor interval=1s timeout=10s
 CRM
 within 60 "it runs where its lock is" running
-a=$(runs_on) b=$(other $(runs_on))
+look
 check "its agent has the lock's token" equal_text "$(token_on $a)" '^[0-9]+$'
 check "status shows the lock" says_status $a 'Lock rsc/m: owned here, term [0-9]+'
 within 60 "the watchdog is fed there" dog_says $a fed
@@ -103,7 +104,7 @@ check "the lock of what runs on was not given up meanwhile" held_between
 within 30 "they are one cluster" whole
 within 60 "it runs where its lock is" running
 check "never both" never_two
-a=$(runs_on) b=$(other $(runs_on))
+look
 
 story "it is told to be on the other node"
 check "it is told" prefer $a $b
@@ -130,7 +131,7 @@ within 30 "it runs where its lock is" running
 check "never both" never_two
 
 story "its node is cut off from everybody"
-a=$(runs_on) b=$(other $(runs_on))
+look
 lab cut $a all
 within 30 "it is stopped there" unmarked $a
 within 60 "it runs on the other node" marked $b
@@ -140,7 +141,7 @@ within 60 "healed, they are one cluster" whole
 check "nobody was reset" [ ! -e "$share/reset-$a" ]
 
 story "cut off, and it cannot be stopped"
-a=$(runs_on) b=$(other $(runs_on))
+look
 on $a touch /run/marker-hangs
 lab cut $a all
 within 30 "the machine is reset" was_reset $a
@@ -154,7 +155,7 @@ sleep 3
 check "and is not reset again" [ ! -e "$share/reset-$a" ]
 
 story "holdfastd hangs where it runs"
-a=$(runs_on) b=$(other $(runs_on))
+look
 on $b pkill -STOP -x holdfastd; sleep 4
 check "where nothing runs, that is no reason for a reset" [ ! -e "$share/reset-$b" ]
 on $b pkill -CONT -x holdfastd

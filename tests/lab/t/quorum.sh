@@ -22,7 +22,7 @@ spared() { # NODE STOPS-BEFORE
 
 # The lock is on $a, the resource on $b, and was stopped there $stops times.
 on_the_other() {
-    a=$(holder) b=$(other $(holder))
+    a=$(holder) b=$(other $a)
     check "the resource is told to be on the other" prefer $a $b
     within 20 "it runs there" marked $b
     stops=$(grep -c " stop $b" "$share/marker.log")
@@ -30,7 +30,7 @@ on_the_other() {
 
 story "two nodes and an arbiter; no fence device, 2 s to drain"
 marker_up --drain 2000
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 check "the resource is told to be where the lock is not" prefer n1 $b
 within 20 "it runs there" marked $b
 check "status names lock servers, lock and term" says_status $a 'Lock cluster: owned here, term [0-9]+, [0-9]+ ms left'
@@ -50,7 +50,7 @@ check "never both" never_two
 
 story "the holder is cut off from everybody"
 check "the resource is told to be where the lock is" prefer $a $(holder)
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 within 20 "it runs there" marked $a
 lab cut $a all
 within 10 "$a has no quorum" not_quorate $a
@@ -64,7 +64,7 @@ within 60 "healed, they are one cluster" whole
 check "never both" never_two
 
 story "the holder hears nobody, and is heard"
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 check "the resource is told to be there" prefer $a $a
 within 20 "it runs there" marked $a
 lab cut $b $a --one-way; lab cut arb $a --one-way
@@ -75,7 +75,7 @@ within 60 "healed, they are one cluster" whole
 check "never both" never_two
 
 story "corosync ends where the lock is, and only there"
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 check "the resource is told to be there" prefer $a $a
 within 20 "it runs there" marked $a
 on $a pkill -KILL -x corosync
@@ -96,7 +96,7 @@ within 10 "$b has quorum" quorate $b
 lab start $a
 within 60 "they are one cluster" whole
 check "the resource was not stopped" spared $b $stops
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 on $a pkill -KILL -x holdfastd
 within 20 "$b has the lock" holds $b
 within 10 "$b has quorum" quorate $b
@@ -127,7 +127,7 @@ within 60 "they are one cluster" whole
 check "never both" never_two
 
 story "the holder is powered off"
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 power_off $a
 within 30 "$b has the lock" holds $b
 within 30 "and runs the resource" marked $b
@@ -157,7 +157,7 @@ within 60 "they are one cluster" whole
 check "never both" never_two
 
 story "what is wrong is said in words"
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 on $b sh -c 'rm /etc/holdfast/lock-keys/lab.key; holdfast lock-key new lab /etc/holdfast/lock-keys/lab.key
     pkill -KILL -x holdfast-guard; sleep 0.2; /run/lab/init start holdfast-guard' >/dev/null 2>&1
 within 15 "a wrong key" says_status $b 'Lock server 10.77.0.200 DOWN: .*does not accept this cluster.s lock key: compare'

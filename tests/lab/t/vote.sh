@@ -19,7 +19,7 @@ story "two nodes, an arbiter; the lock votes"
 marker_up --vote --drain 1000
 for n in n1 n2; do within 15 "$n is quorate to both" both_say $n yes; done
 check "corosync-quorumtool lists the device" votes n1
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 check "the resource is told to be where the lock is not" prefer n1 $b
 within 20 "it runs there" marked $b
 
@@ -34,7 +34,7 @@ within 60 "they are one cluster" whole
 for n in n1 n2; do within 15 "$n is quorate to both" both_say $n yes; done
 
 story "the cable between the nodes is cut"
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 lab cut n1 n2
 within 20 "$b is quorate to neither" both_say $b no
 within 10 "and has stopped the resource" unmarked $b
@@ -48,7 +48,7 @@ check "never both" never_two
 
 story "no lock server but one's own"
 lab cut arb all
-a=$(holder) b=$(other $(holder))
+a=$(holder) b=$(other $a)
 check "two servers are enough" both_say $a yes
 power_off $b
 within 20 "alone, $a is quorate to neither" both_say $a no
