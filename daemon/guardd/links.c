@@ -13,7 +13,8 @@ struct server {
     struct links *links;
     unsigned index;
     struct link *link;
-    int fd; /* what the loop watches; -1: nothing */
+    int fd;          /* what the loop watches; -1: nothing */
+    uint32_t steady; /* the events that it is watched for, while the link is up; else 0 */
     bool reconnect;
     unsigned sends; /* in this turn */
 };
@@ -61,11 +62,15 @@ static void links_on_frame(void *context, const uint8_t *bytes, size_t length)
 
 static void links_step(void *context, uint32_t ready);
 
-/* A new socket may have got the old one's number: it is watched anew in any case. */
+/* A new socket may have got the old one's number: until the link is up it is watched anew in any case. */
 static void links_watch(struct server *server)
 {
     int fd = link_fd(server->link);
+    uint32_t steady = link_is_up(server->link) ? link_events(server->link) : 0;
 
+    if (steady != 0 && steady == server->steady)
+        return;
+    server->steady = steady;
     if (server->fd >= 0 && server->fd != fd)
         loop_unwatch(server->links->loop, server->fd);
     server->fd = fd;
