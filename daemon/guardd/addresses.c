@@ -499,7 +499,9 @@ struct hf_error *addresses_open(struct addresses *addresses, const struct gate_a
                                 int64_t now)
 {
     struct entry *entry = sorted_find(&addresses->entries, key);
-    struct hf_error *error = gate_open_until(addresses->gate, key, entry_flags(entry), until);
+    bool renewal = now < entry->state.until && entry->state.until < until && entry->fault[0] == '\0';
+    struct hf_error *error =
+        (renewal ? gate_renew : gate_open_until)(addresses->gate, key, entry_flags(entry), until);
     bool open = error == NULL || entry_note(entry, error);
 
     if (open)

@@ -48,6 +48,12 @@ struct gate {
     } programs[COPIES][PROGRAMS];
     bool pinned;
     bool tcx; /* the kernel has it */
+    struct {
+        struct gate_address vips[GATE_VIPS_MAX];
+        struct gate_entry entries[GATE_VIPS_MAX];
+        uint32_t count;
+        bool refused; /* the kernel did not take a batch */
+    } renewals;
 };
 
 /* --- loading --- */
@@ -232,10 +238,25 @@ static struct hf_error *map_error(int number, const char *what, const struct gat
                           b[12], b[13], b[14], b[15]);
 }
 
+void gate_flush(struct gate *gate)
+{
+    uint32_t count = gate->renewals.count, written = count;
+
+    gate->renewals.count = 0;
+    if (count == 0 || bpf_map_update_batch(bpf_map__fd(gate->vips), gate->renewals.vips,
+                                           gate->renewals.entries, &written, NULL) == 0)
+        return;
+    gate->renewals.refused = true;
+    for (uint32_t i = 0; i < count; i++) /* what fails here is said by its next renewal */
+        bpf_map_update_elem(bpf_map__fd(gate->vips), &gate->renewals.vips[i], &gate->renewals.entries[i],
+                            BPF_EXIST);
+}
+
 /* flag: BPF_NOEXIST, BPF_EXIST or BPF_ANY; 0 or errno */
 static int write_entry(struct gate *gate, const struct gate_address *vip, const struct gate_entry *entry,
                        uint64_t flag)
 {
+    gate_flush(gate);
     return -bpf_map__update_elem(gate->vips, vip, sizeof(*vip), entry, sizeof(*entry), flag);
 }
 
@@ -276,6 +297,7 @@ struct hf_error *gate_disarm(struct gate *gate, const struct gate_address *vip)
 
     if (gate_mode(gate) == GATE_USER_SPACE)
         return NULL;
+    gate_flush(gate);
 
     int result = -bpf_map__delete_elem(gate->vips, vip, sizeof(*vip), 0);
 
@@ -293,6 +315,17 @@ struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *v
     int result = gate_mode(gate) == GATE_USER_SPACE ? 0 : write_entry(gate, vip, &entry, BPF_EXIST);
 
     return result == 0 ? NULL : map_error(result, "open", vip);
+}
+
+struct hf_error *gate_renew(struct gate *gate, const struct gate_address *vip, uint32_t flags,
+                            int64_t deadline)
+{
+    if (gate_mode(gate) == GATE_USER_SPACE || gate->renewals.refused || gate->renewals.count == GATE_VIPS_MAX)
+        return gate_open_until(gate, vip, flags, deadline);
+    gate->renewals.vips[gate->renewals.count] = *vip;
+    gate->renewals.entries[gate->renewals.count++] =
+        (struct gate_entry){.deadline = (uint64_t)deadline, .flags = flags};
+    return NULL;
 }
 
 struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip)

@@ -50,6 +50,11 @@ struct hf_error *gate_disarm(struct gate *gate, const struct gate_address *vip) 
  * flags are those of gate_arm(): to read them back would double the cost of a renewal. */
 struct hf_error *gate_open_until(struct gate *gate, const struct gate_address *vip, uint32_t flags,
                                  int64_t deadline) HF_MUST_CHECK;
+/* The same for one that is armed and open, with a later deadline.  The kernel gets all renewals in one call,
+ * at gate_flush() or before whatever else is written. */
+struct hf_error *gate_renew(struct gate *gate, const struct gate_address *vip, uint32_t flags,
+                            int64_t deadline) HF_MUST_CHECK;
+void gate_flush(struct gate *gate);
 /* Shut now, and read back to be sure. */
 struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip) HF_MUST_CHECK;
 /* The kernel's entry; false if the address is no VIP. */

@@ -97,6 +97,8 @@ static struct hf_error *perform_save(const struct guardd *guardd)
 static struct hf_error *perform(struct guardd *guardd, const struct guard_update *update,
                                 struct survey *survey)
 {
+    if (update->action != GUARD_DO_OPEN)
+        gate_flush(guardd->gate);
     switch (update->action) {
     case GUARD_DO_PROTECT:
         perform_protect(guardd, survey, update);
@@ -188,6 +190,7 @@ void guardd_step(struct guardd *guardd, struct guard_event event)
     guardd->performing = true;
     while (guard_updates_take(&guardd->updates, &update))
         perform_and_report(guardd, &update);
+    gate_flush(guardd->gate);
     guardd->performing = false;
     if (guardd->sockets_stale) {
         struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};

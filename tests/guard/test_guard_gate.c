@@ -533,6 +533,42 @@ static void test_limit_of_vips(void **state)
     hf_error_free(error);
 }
 
+static void renew_all(int64_t deadline)
+{
+    for (int i = 0; i < 2; i++)
+        ok(gate_renew(gate, &vips[i], 0, deadline));
+}
+
+static int64_t deadline_of(int vip)
+{
+    struct gate_entry entry;
+
+    return gate_look(gate, &vips[vip], &entry) ? (int64_t)entry.deadline : -1;
+}
+
+/* One that waits for its batch opens nothing that was shut or disarmed after it. */
+static void test_renewals(void **state)
+{
+    arm_all(gate, 0);
+    open_all(gate, INT64_MAX / 4);
+    renew_all(INT64_MAX / 3);
+    gate_flush(gate);
+    assert_int_equal(deadline_of(0), INT64_MAX / 3);
+    assert_int_equal(deadline_of(1), INT64_MAX / 3);
+    check_answers(true, 2000);
+
+    renew_all(INT64_MAX / 2);
+    ok(gate_shut(gate, &vips[0]));
+    gate_flush(gate);
+    assert_int_equal(deadline_of(0), 0);
+    assert_int_equal(deadline_of(1), INT64_MAX / 2);
+
+    ok(gate_renew(gate, &vips[1], 0, INT64_MAX));
+    ok(gate_disarm(gate, &vips[1]));
+    gate_flush(gate);
+    assert_int_equal(deadline_of(1), -1);
+}
+
 /* The reason why there is no gate, as another process finds it. */
 static void check_reason(void (*spoil)(void), const char *pins, const char *expected)
 {
@@ -594,6 +630,7 @@ int main(void)
         cmocka_unit_test(test_without_gate),
         cmocka_unit_test_setup_teardown(test_default_deny, setup, teardown),
         cmocka_unit_test_setup_teardown(test_open_and_shut, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_renewals, setup, teardown),
         cmocka_unit_test_setup_teardown(test_stopped_guard, setup, teardown),
         cmocka_unit_test_setup_teardown(test_killed_guard, setup, teardown),
         cmocka_unit_test_setup_teardown(test_takeover, setup, teardown),
