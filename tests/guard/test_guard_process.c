@@ -621,7 +621,7 @@ static void test_no_waiting_at_rest(void **state)
                "sleep 1 && ip link del other0 && wait",
                work, (int)guard);
     spin(&holdfastd, 50);
-    assert_true(netlab_try("grep -q BPF_MAP_UPDATE_ELEM %s/rest", work));
+    assert_true(netlab_try("grep -qE 'BPF_MAP_UPDATE_(BATCH|ELEM)' %s/rest", work));
     assert_true(netlab_try("grep -q '^socket(AF_PACKET' %s/rest", work));
     assert_false(netlab_try("grep -E 'BPF_PROG_QUERY|^send.*nlmsg_type|^close' %s/rest >&2", work));
 }
