@@ -2,14 +2,13 @@
 #include "daemon/guard/containers.h"
 
 #include <assert.h>
+#include <stdint.h>
 #include <string.h>
 
 #include "lib/alloc.h"
 
-static int sorted_compare(const struct sorted *set, size_t place, const void *key)
+static int sorted_compare(const struct sorted *set, const void *item, const void *key)
 {
-    const void *item = set->items[place];
-
     return set->key_size == 0 ? strcmp(item, key) : memcmp(item, key, set->key_size);
 }
 
@@ -21,7 +20,7 @@ static size_t sorted_place(const struct sorted *set, const void *key)
     while (low < high) {
         size_t middle = (low + high) / 2;
 
-        if (sorted_compare(set, middle, key) < 0)
+        if (sorted_compare(set, set->items[middle], key) < 0)
             low = middle + 1;
         else
             high = middle;
@@ -29,16 +28,57 @@ static size_t sorted_place(const struct sorted *set, const void *key)
     return low;
 }
 
+/* FNV-1a */
+static size_t sorted_hash(const struct sorted *set, const void *key)
+{
+    const uint8_t *bytes = key;
+    uint32_t hash = UINT32_C(2166136261);
+
+    for (size_t i = 0; set->key_size == 0 ? bytes[i] != '\0' : i < set->key_size; i++)
+        hash = (hash ^ bytes[i]) * UINT32_C(16777619);
+    return hash ^ hash >> 16;
+}
+
+/* The slot that has the item with this key, or the free one that would get it. */
+static size_t sorted_slot(const struct sorted *set, const void *key)
+{
+    size_t mask = set->slot_count - 1, slot = sorted_hash(set, key) & mask;
+
+    while (set->slots[slot] != NULL && sorted_compare(set, set->slots[slot], key) != 0)
+        slot = (slot + 1) & mask;
+    return slot;
+}
+
+/* The items behind it move up, or the gap would hide them. */
+static void sorted_free_slot(struct sorted *set, size_t slot)
+{
+    size_t mask = set->slot_count - 1;
+
+    set->slots[slot] = NULL;
+    for (slot = (slot + 1) & mask; set->slots[slot] != NULL; slot = (slot + 1) & mask) {
+        void *item = set->slots[slot];
+
+        set->slots[slot] = NULL;
+        set->slots[sorted_slot(set, item)] = item;
+    }
+}
+
 void sorted_reserve(struct sorted *set, size_t more)
 {
     hf_grow(&set->items, &set->capacity, set->count + more, sizeof(*set->items));
+    if (set->slot_count >= 2 * set->capacity)
+        return;
+    while (set->slot_count < 2 * set->capacity)
+        set->slot_count = set->slot_count == 0 ? 2 : 2 * set->slot_count;
+    free(set->slots);
+    set->slots = hf_calloc(set->slot_count, sizeof(*set->slots));
+    for (size_t i = 0; i < set->count; i++)
+        set->slots[sorted_slot(set, set->items[i])] = set->items[i];
 }
 
 void *sorted_find(const struct sorted *set, const void *key)
 {
-    size_t place = sorted_place(set, key);
-
-    return place < set->count && sorted_compare(set, place, key) == 0 ? set->items[place] : NULL;
+    return set->count == 0 ? NULL : set->slots[sorted_slot(set, key)];
 }
 
 void sorted_insert(struct sorted *set, void *item)
@@ -49,6 +89,7 @@ void sorted_insert(struct sorted *set, void *item)
     memmove(&set->items[place + 1], &set->items[place], (set->count - place) * sizeof(*set->items));
     set->items[place] = item;
     set->count++;
+    set->slots[sorted_slot(set, item)] = item;
 }
 
 void sorted_remove(struct sorted *set, const void *item)
@@ -56,6 +97,7 @@ void sorted_remove(struct sorted *set, const void *item)
     size_t place = sorted_place(set, item);
 
     assert(place < set->count && set->items[place] == item);
+    sorted_free_slot(set, sorted_slot(set, item));
     set->count--;
     memmove(&set->items[place], &set->items[place + 1], (set->count - place) * sizeof(*set->items));
 }
@@ -65,6 +107,7 @@ void sorted_free(struct sorted *set)
     for (size_t i = 0; i < set->count; i++)
         free(set->items[i]);
     free(set->items);
+    free(set->slots);
 }
 
 struct spare {

@@ -4,11 +4,14 @@
 
 #include <stddef.h>
 
-/* Pointers to items that begin with their key, in its order. */
+/* Pointers to items that begin with their key, in its order; and the same by its hash, since each
+ * renewal of a lease finds each of its addresses. */
 struct sorted {
     size_t key_size; /* 0: the key is a string */
     void **items;
     size_t count, capacity;
+    void **slots;      /* an item is in the first one from its hash on that was free; half of them are */
+    size_t slot_count; /* a power of 2 */
 };
 
 void sorted_reserve(struct sorted *set, size_t more);
