@@ -82,14 +82,8 @@ void agenda_enter(struct guard *guard, struct group *group)
     agenda_put(guard, group, guard->timer_count++);
 }
 
-void agenda_leave(struct guard *guard, struct group *group)
+static void agenda_unlist(struct guard *guard, struct group *group)
 {
-    struct group *last = guard->timers[--guard->timer_count];
-
-    if (last != group) {
-        agenda_put(guard, last, group->timer);
-        agenda_schedule(guard, last, last->due);
-    }
     for (int list = 0; list < AGENDA_LISTS; list++) {
         struct group **link = &guard->agenda[list];
 
@@ -98,5 +92,24 @@ void agenda_leave(struct guard *guard, struct group *group)
         while (*link != group)
             link = &(*link)->next[list];
         *link = group->next[list];
+        group->listed[list] = false;
     }
+}
+
+void agenda_postpone(struct guard *guard, struct group *group, int64_t until)
+{
+    agenda_unlist(guard, group);
+    group->soonest = NULL;
+    agenda_schedule(guard, group, earlier(group->due, until));
+}
+
+void agenda_leave(struct guard *guard, struct group *group)
+{
+    struct group *last = guard->timers[--guard->timer_count];
+
+    if (last != group) {
+        agenda_put(guard, last, group->timer);
+        agenda_schedule(guard, last, last->due);
+    }
+    agenda_unlist(guard, group);
 }

@@ -310,6 +310,14 @@ void family_step(struct guard *guard, struct group *group, const struct family *
     agenda_touch_vip(guard, own->vip);
 }
 
+void family_beat(struct guard *guard, struct family *family)
+{
+    const struct vrrp_event tick = {.type = VRRP_TICK, .now = guard->now / US};
+    const struct vrrp_update decision = vrrp_step(&family->vrrp, &tick);
+
+    family_follow(guard, family, &decision);
+}
+
 void family_step_apart(struct guard *guard, struct vip *vip, struct vrrp_event event)
 {
     event.now = guard->now / US;

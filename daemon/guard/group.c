@@ -277,8 +277,23 @@ static int64_t group_family_due(const struct family *family)
     return due < NEVER / US ? due * US : NEVER;
 }
 
+/* Under a lock, a master's advert changes nothing but when its next one is due: no walk over the group. */
+static bool group_tick_soonest(struct guard *guard, struct group *group)
+{
+    struct family *family = group->soonest;
+
+    if (group->right != VRRP_RIGHT_LOCK || group->listed[AGENDA_SETTLE] || guard->now >= group->others_due ||
+        family == NULL || family->vrrp.state != VRRP_MASTER)
+        return false;
+    family_beat(guard, family);
+    agenda_schedule(guard, group, earlier(group_family_due(family), group->others_due));
+    return true;
+}
+
 void group_tick(struct guard *guard, struct group *group)
 {
+    if (group_tick_soonest(guard, group))
+        return;
     agenda_touch_vip(guard, group->vips); /* so that it is scheduled again */
     gates_tick(guard, group);
     group_check_lapse(guard, group);
@@ -288,14 +303,23 @@ void group_tick(struct guard *guard, struct group *group)
                 family_step(guard, group, &vip->families[i], (struct vrrp_event){.type = VRRP_TICK});
 }
 
-static int64_t group_due(const struct group *group)
+static void group_schedule(struct guard *guard, struct group *group)
 {
-    int64_t due = earlier(group->shut_again_at, group_lapses_at(group));
+    int64_t soonest = NEVER;
 
-    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-        for (unsigned i = 0; i < vip->family_count; i++)
-            due = earlier(due, group_family_due(&vip->families[i]));
-    return due;
+    group->soonest = NULL;
+    group->others_due = earlier(group->shut_again_at, group_lapses_at(group));
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
+        for (unsigned i = 0; i < vip->family_count; i++) {
+            int64_t due = group_family_due(&vip->families[i]);
+
+            group->others_due = earlier(group->others_due, due < soonest ? soonest : due);
+            if (due < soonest)
+                group->soonest = &vip->families[i];
+            soonest = earlier(soonest, due);
+        }
+    }
+    agenda_schedule(guard, group, earlier(soonest, group->others_due));
 }
 
 void group_settle(struct guard *guard, struct group *group)
@@ -313,5 +337,5 @@ void group_settle(struct guard *guard, struct group *group)
     }
     if (group->lock != NULL)
         group_queue_for_lock(guard, group, takes_over);
-    agenda_schedule(guard, group, group_due(group));
+    group_schedule(guard, group);
 }

@@ -49,6 +49,30 @@ static void locks_lost(struct guard *guard, struct lock *lock, enum lease_loss l
     agenda_touch(guard, lock->group);
 }
 
+static void locks_list_changed(struct guard *guard, struct lock *lock)
+{
+    if (lock->changed)
+        return;
+    lock->changed = true;
+    lock->next_changed = guard->changed_locks;
+    guard->changed_locks = lock;
+}
+
+bool locks_is_followed(const struct guard *guard, const struct lock *lock)
+{
+    return lock->group == NULL || guard->vips.count <= VIPS_FEW;
+}
+
+static void locks_extended(struct guard *guard, struct lock *lock, int64_t until)
+{
+    if (lock->group != NULL)
+        gates_open(guard, lock->group, until);
+    if (locks_is_followed(guard, lock))
+        locks_list_changed(guard, lock);
+    else if (lock->owned)
+        lock->told.until = until; /* for the next client that comes */
+}
+
 /* A lock is kept for as long as the lease can speak of it: locks_drop_if_unused(). */
 static void locks_follow(struct guard *guard, const struct lease_update *decision)
 {
@@ -63,9 +87,7 @@ static void locks_follow(struct guard *guard, const struct lease_update *decisio
         COPY_TEXT(guard->servers[decision->server].why_down, "it does not answer, or has said goodbye");
         break;
     case LEASE_OPEN_GATE:
-        lock = sorted_find(&guard->locks, decision->lock);
-        if (lock->group != NULL)
-            gates_open(guard, lock->group, decision->deadline);
+        locks_extended(guard, sorted_find(&guard->locks, decision->lock), decision->deadline);
         break;
     case LEASE_CLOSE_GATE:
         lock = sorted_find(&guard->locks, decision->lock);
@@ -95,11 +117,7 @@ static void locks_note_change(struct guard *guard, const char *name)
         agenda_touch(guard, lock->group);
     }
     lock->taken = status.taken;
-    if (lock->changed)
-        return;
-    lock->changed = true;
-    lock->next_changed = guard->changed_locks;
-    guard->changed_locks = lock;
+    locks_list_changed(guard, lock);
 }
 
 void locks_step(struct guard *guard, struct lease_event event)

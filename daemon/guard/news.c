@@ -169,7 +169,7 @@ static void news_flush_times(struct guard *guard, struct guard_times *times)
     times->count = 0;
 }
 
-/* Leases that were only extended share frames.  Nobody follows those of many VIPs. */
+/* Leases that were only extended share frames. */
 static void news_of_locks(struct guard *guard)
 {
     struct guard_times times;
@@ -180,8 +180,7 @@ static void news_of_locks(struct guard *guard)
 
         if (!news_same_lock(&report, &lock->told)) {
             update_tell(guard, NULL, GUARD_LOCK, &report, sizeof(report));
-        } else if (report.until != lock->told.until &&
-                   (lock->group == NULL || guard->vips.count <= VIPS_FEW)) {
+        } else if (report.until != lock->told.until && locks_is_followed(guard, lock)) {
             struct guard_time *time = &times.items[times.count++];
 
             COPY_TEXT(time->lock, lock->want.lock);
@@ -306,8 +305,9 @@ void news_tell_all(struct guard *guard, uint64_t client)
             update_tell(guard, &client, GUARD_LOCK, &lock->told, sizeof(lock->told));
     }
     for (size_t i = 0; i < guard->vips.count; i++) {
-        const struct vip *vip = guard->vips.items[i];
+        struct vip *vip = guard->vips.items[i];
 
+        news_count_adverts(vip);
         update_tell(guard, &client, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
         news_tell_fitness(guard, &client, vip);
         news_tell_failover(guard, &client, vip);
@@ -324,10 +324,11 @@ void news_tell_all(struct guard *guard, uint64_t client)
 void news_tell_only(struct guard *guard, uint64_t client, uint32_t hash)
 {
     for (size_t i = 0; i < guard->vips.count; i++) {
-        const struct vip *vip = guard->vips.items[i];
+        struct vip *vip = guard->vips.items[i];
 
         if (vip_id_hash(vip->config.id) != hash)
             continue;
+        news_count_adverts(vip);
         update_tell(guard, &client, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
         news_tell_fitness(guard, &client, vip);
         for (unsigned k = 0; k < vip->config.address_count; k++)

@@ -2,7 +2,10 @@
  * locks while it is away. */
 #include "daemon/guard/private.h"
 
-enum { ABSENCE_MS = 10000 };
+enum {
+    ABSENCE_MS = 10000,
+    PRIORITIES_MS = 5, /* for so long those of a large group are collected */
+};
 
 /* --- locks --- */
 
@@ -129,6 +132,9 @@ static void owner_priority(struct guard *guard, const struct vip_priority *order
     vip->given_priority = order->priority;
     vip->rank = order->rank;
     health_check(guard, vip);
+    /* They come for all its VIPs in a row, and to settle it is a walk over all. */
+    if (guard->vips.count > VIPS_FEW && vip->group->vips->next != NULL)
+        agenda_postpone(guard, vip->group, guard->now + PRIORITIES_MS * MS);
 }
 
 static void owner_quorum(struct guard *guard, const struct guard_quorum *quorum)

@@ -112,6 +112,8 @@ struct group {
     bool served_unsound; /* it was MASTER when it became unsound */
     int64_t open_until;  /* its gates may be; 0: they are to be shut */
     int64_t shut_again_at;
+    struct family *soonest; /* whose time comes first, as it was settled last; or NULL */
+    int64_t others_due;     /* and when anything else is due */
     /* agenda.c's */
     struct group *next[AGENDA_LISTS];
     bool all_touched; /* each of its VIPs may have news */
@@ -243,6 +245,8 @@ void agenda_leave(struct guard *guard, struct group *group);
 void agenda_touch(struct guard *guard, struct group *group);
 /* The same, with news of this VIP only. */
 void agenda_touch_vip(struct guard *guard, struct vip *vip);
+/* Whatever has touched the group waits for its next tick, which comes by then. */
+void agenda_postpone(struct guard *guard, struct group *group, int64_t until);
 /* Takes a group off a list; NULL if that is empty. */
 struct group *agenda_take(struct guard *guard, enum agenda_list list);
 void agenda_schedule(struct guard *guard, struct group *group, int64_t due);
@@ -288,6 +292,8 @@ void locks_urge(struct guard *guard, const struct lock *lock);
 void locks_release_if_shut(struct guard *guard, struct lock *lock);
 /* Who else has it, as far as is known; "" for nobody, and for NULL. */
 const char *locks_holder(const struct guard *guard, const struct lock *lock);
+/* Clients are told of each extension of its lease.  Nobody follows those of many VIPs. */
+bool locks_is_followed(const struct guard *guard, const struct lock *lock);
 /* Something under this lock runs on when its lease is over, and has to be stopped. */
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
 
@@ -302,6 +308,8 @@ bool family_any_master(const struct group *group);
 /* An event for one instance of a group (NULL: for each); the others follow. */
 void family_step(struct guard *guard, struct group *group, const struct family *family,
                  struct vrrp_event event);
+/* The time of a MASTER under a lock has come.  That is no reason to settle its group. */
+void family_beat(struct guard *guard, struct family *family);
 /* An event for the instances of one VIP, which the rest of its group does not follow. */
 void family_step_apart(struct guard *guard, struct vip *vip, struct vrrp_event event);
 /* The adverts of priority 0 that the VIP owes are sent, if its gates are shut. */

@@ -603,7 +603,7 @@ static void settle_due(const struct step *step)
         deadline = lock->deadline;
         settle(step, lock);
         lease->slots[i].due = lock_due(lease, lock);
-        if (lock->state != state || lock->deadline != deadline)
+        if (lock->state != state || (state == LEASE_CLOSING && lock->deadline != deadline))
             note_change(lease, lock);
     }
 }

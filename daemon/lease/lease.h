@@ -149,7 +149,8 @@ struct lease_server_status {
         refusal; /* the last refusal that is not about who holds: NOT_READY, DISK, LIMIT; or 0 */
 };
 
-/* Takes the name of a lock whose status may have changed since it was taken last; NULL if there is none. */
+/* Takes the name of a lock whose status may have changed since it was taken last; NULL if there is none.  A
+ * lease that only got longer, and of which OPEN_GATE has said so, is no change. */
 const char *lease_take_changed(struct lease *lease);
 /* False if the lock was never wanted. */
 bool lease_lock_status(const struct lease *lease, const char *lock, struct lease_lock_status *status);

@@ -908,6 +908,72 @@ static void many_vips_send_what_a_few_do(void **state)
     assert_int_equal(open_gates(), 200);
 }
 
+static void leases_of_many_vips_are_no_news_but_known_to_who_asks(void **state)
+{
+    for (unsigned i = 0; i < 20; i++) {
+        start(numbered_vip(i, 1));
+        promote(numbered_vip(i, 1).id);
+    }
+    rig_elapse(rig, SECOND);
+    memset(rig->counts, 0, sizeof(rig->counts));
+    rig_elapse(rig, 5 * SECOND);
+    assert_int_equal(rig->counts[GUARD_DO_TELL], 0);
+    happen(GUARD_ON_CLIENT);
+    assert_int_equal(LOCK.state, LEASE_OWNING);
+    assert_in_range(LOCK.until, rig->now + 1, rig->now + RIG_LEASE_MS * MS);
+}
+
+/* The first one advertises for all. */
+static void start_large_group(unsigned vips)
+{
+    for (unsigned i = 0; i < vips; i++) {
+        struct vip_config config = numbered_vip(i, 1);
+
+        guard_copy(config.lock, sizeof(config.lock), "vip/together");
+        start(config);
+    }
+}
+
+static void adverts_of_a_large_group_are_counted_and_its_other_times_kept(void **state)
+{
+    const struct vip_config first = numbered_vip(0, 1);
+    const struct guard_event asks = {.type = GUARD_ON_CLIENT, .client = 2, .only = vip_id_hash(first.id)};
+    uint64_t sent;
+
+    start_large_group(20);
+    promote(first.id);
+    rig_elapse(rig, 1100 * MS);
+    rig_step(rig, asks);
+    sent = VIP.sent;
+    memset(rig->counts, 0, sizeof(rig->counts));
+    rig_elapse(rig, 4500 * MS);
+    assert_int_equal(rig->counts[GUARD_DO_ADVERT], 45);
+    assert_int_equal(rig->counts[GUARD_DO_ANNOUNCE], 20); /* the second burst */
+    rig_step(rig, asks);
+    assert_int_equal(VIP.sent, sent + 45);
+}
+
+static void priorities_of_a_large_group_are_taken_together(void **state)
+{
+    struct vip_priority priority = {.priority = 150};
+
+    rig_rival(rig, "vip/together", true);
+    rig_elapse(rig, SECOND);
+    start_large_group(20);
+    rig_elapse(rig, SECOND);
+    memset(rig->counts, 0, sizeof(rig->counts));
+    for (unsigned i = 0; i < 20; i++) {
+        guard_copy(priority.id, sizeof(priority.id), numbered_vip(i, 1).id);
+        priority.rank = (uint8_t)(1 + i);
+        prioritise(priority);
+    }
+    assert_int_equal(rig->counts[GUARD_DO_TELL], 0);
+    rig_elapse(rig, 5 * MS);
+    assert_int_equal(rig->counts[GUARD_DO_TELL], 20 + 1); /* the VIPs, and their lock once */
+    assert_int_equal(VIP.priority, 150);
+    assert_int_equal(LOCK.want.rank, 20);
+}
+
 static void demotions_in_a_row_are_saved_together_before_they_are_answered(void **state)
 {
     for (unsigned i = 0; i < 100; i++) {
@@ -1099,6 +1165,9 @@ int main(void)
         STORY(a_lost_lock_is_no_resignation),
         STORY(a_resignation_ends_a_hold_down),
         STORY(many_vips_send_what_a_few_do),
+        STORY(leases_of_many_vips_are_no_news_but_known_to_who_asks),
+        STORY(adverts_of_a_large_group_are_counted_and_its_other_times_kept),
+        STORY(priorities_of_a_large_group_are_taken_together),
         STORY(demotions_in_a_row_are_saved_together_before_they_are_answered),
         STORY(a_silent_vip_stands_back_until_its_lock_has_a_holder),
         STORY(vips_without_a_lock_end_with_the_vrids),
