@@ -154,7 +154,7 @@ static void put_unfenceable(const struct survey *survey, struct hf_buf *text)
         if (survey->model->nodes[i].type == STATUS_NODE_CLUSTER && survey->machines[i].stopped_by == 0)
             hf_buf_printf(&nodes, " %s", survey->machines[i].name);
     if (nodes.length > 0)
-        hf_buf_printf(text, "\n  * No fence device reaches: [%s ]", hf_buf_text(&nodes));
+        hf_buf_printf(text, "\n  * Cannot be fenced: [%s ]", hf_buf_text(&nodes));
 }
 
 static void write_text(const struct survey *survey)

@@ -37,12 +37,12 @@ Protection:
   * lease and gate: [ vip ]
   * lease: [ queue ]
   * fence device: [ mail ]
-  * No fence device reaches: [ n1 ]
+  * Cannot be fenced: [ n1 ]
 $ sed -i 's/unused/holdfast-trouble-fencing-n2/; s/right=lock/right=quorum/' cib.xml; protection
 Protection:
   * none: [ db mail cache vip ]
   * lease: [ queue ]
-  * No fence device reaches: [ n1 n2 ]
+  * Cannot be fenced: [ n1 n2 ]
 $ holdfast status | grep -A1 ^Troubles
 Troubles of Nodes:
   * n2: cannot be fenced: pdu: no route
