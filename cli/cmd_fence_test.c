@@ -269,27 +269,41 @@ static struct hf_error *await_departure(struct session *session, const char *nam
     return hf_error_new(HF_FAILED, "the device reported success, but %s is still running", name);
 }
 
-/* A coordinator that is fenced cannot answer; the member that ran the agent writes the history. */
-static struct hf_error *await_history(struct session *session, const char *name)
+static bool has_state(const xmlNode *event, const char *state)
+{
+    return strcmp(hf_xml_get_or(event, "state", ""), state) == 0;
+}
+
+/* The history's last word on the node, or NULL. */
+static const xmlNode *last_fencing(const xmlDoc *cib, const char *name)
+{
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement(cib), "status"), *last = NULL;
+
+    HF_XML_EACH (event, hf_xml_child(status, "fence-history"), "fence-event")
+        if (strcmp(hf_xml_get_or(event, "target", ""), name) == 0 &&
+            (last == NULL || number_of(event, "time") > number_of(last, "time") ||
+             (number_of(event, "time") == number_of(last, "time") && has_state(event, "success"))))
+            last = event;
+    return last;
+}
+
+/* Until the history has the success; *cib is the caller's.  A coordinator that is fenced cannot answer; the
+ * member that ran the agent writes it. */
+static struct hf_error *await_history(struct session *session, const char *name, xmlDoc **cib)
 {
     for (int64_t end = now_ms() + wait_of(session, LEAVE_MS); now_ms() < end; usleep(POLL_MS * 1000)) {
-        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-        struct hf_error *error = session_fresh(session, &cib);
-        const xmlNode *status = hf_xml_child(xmlDocGetRootElement(cib), "status"), *last = NULL;
+        struct hf_error *error;
 
-        HF_XML_EACH (event, hf_xml_child(status, "fence-history"), "fence-event")
-            if (strcmp(hf_xml_get_or(event, "target", ""), name) == 0 &&
-                (last == NULL || number_of(event, "time") > number_of(last, "time") ||
-                 (number_of(event, "time") == number_of(last, "time") &&
-                  strcmp(hf_xml_get_or(event, "state", ""), "success") == 0)))
-                last = event;
-        if (error != NULL || strcmp(hf_xml_get_or(last, "state", ""), "success") == 0)
+        xmlFreeDoc(*cib);
+        error = session_fresh(session, cib);
+        if (error != NULL || has_state(last_fencing(*cib, name), "success"))
             return error;
     }
     return hf_error_new(HF_TIMED_OUT, "no device has confirmed it: see 'holdfast fence history %s'", name);
 }
 
-static struct hf_error *fence(struct session *session, const char *name)
+/* *cib: with this fencing in its history; the caller's. */
+static struct hf_error *fence(struct session *session, const char *name, xmlDoc **cib)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *members = NULL;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -300,9 +314,11 @@ static struct hf_error *fence(struct session *session, const char *name)
     error = call(session, "fence", "node", name, &reply);
     if (hf_error_kind(error) == HF_TIMED_OUT) {
         hf_error_free(error);
-        error = await_history(session, name);
+        error = await_history(session, name, cib);
     }
-    return error != NULL ? error : await_departure(session, name, members);
+    if (error == NULL)
+        error = await_departure(session, name, members);
+    return error != NULL || *cib != NULL ? error : await_history(session, name, cib);
 }
 
 /* --- the drill --- */
@@ -339,15 +355,30 @@ static struct hf_error *check_devices(struct session *session, const char *name)
     return hf_error_new(HF_FAILED, "%s %s", name, hf_xml_get_or(node, "trouble", ""));
 }
 
+/* That another device stood in must not hide the one that cannot switch. */
+static void write_devices(struct session *session, const xmlNode *event)
+{
+    const char *failed = hf_xml_get(event, "reason");
+
+    hf_write_string(session->writer, "device", NULL, hf_xml_get(event, "device"));
+    hf_write_string(session->writer, "problem", NULL, failed);
+    hf_write_line(session->writer, "  * done by %s on %s", hf_xml_get_or(event, "device", ""),
+                  hf_xml_get_or(event, "node", ""));
+    if (failed != NULL)
+        hf_write_line(session->writer, "  * FAILED: %s", failed);
+    session->verdict = failed != NULL;
+}
+
 static struct hf_error *drain_and_fence(struct session *session, const char *name,
                                         const struct status_model *before)
 {
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     int64_t began = now_ms();
     struct hf_error *error = drain(session, name, before);
     int64_t drained = now_ms(), fenced;
 
     if (error == NULL)
-        error = fence(session, name);
+        error = fence(session, name, &cib);
     if (error != NULL)
         return error;
     fenced = now_ms();
@@ -356,6 +387,7 @@ static struct hf_error *drain_and_fence(struct session *session, const char *nam
     hf_write_int(session->writer, "fence-ms", NULL, fenced - drained);
     hf_write_line(session->writer, "%s was drained in %.1f s, then fenced and seen to go down in %.1f s",
                   name, (double)(drained - began) / 1000, (double)(fenced - drained) / 1000);
+    write_devices(session, last_fencing(cib, name));
     return NULL;
 }
 

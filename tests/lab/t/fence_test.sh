@@ -105,4 +105,26 @@ for role in member coordinator; do
     check "its machine was reset" on "$target" test ! -e /run/not-reset
     within 60 "at rest" settled "$asker"
 done
+
+story "--really with a first device that may look, but not switch"
+for n in n1 n2 n3; do
+    put $n /usr/sbin/fence_viewer <<'AGENT'
+#!/bin/sh
+input=$(cat)
+case $input in *action=reboot* | *action=off*) echo "insufficient privilege" >&2 && exit 1 ;; esac
+echo "$input" | /usr/sbin/fence_lab
+AGENT
+    on $n chmod +x /usr/sbin/fence_viewer
+done
+dc=$(hf n1 cluster status | awk '/^Coordinator:/ { print $2 }')
+target=$([ "$dc" = n3 ] && echo n2 || echo n3)
+check "it is configured" hf n1 --wait=60 configure load update - <<CRM
+primitive viewer stonith:fence_viewer params pcmk_host_list=$target
+fencing_topology $target: viewer pdu
+CRM
+check "the test cannot know" hf "$dc" fence test "$target"
+hf "$dc" fence test --really "$target" >"$scratch/drill" 2>&1
+equal "--really fails" 1 $?
+check "and names it" prints 'FAILED: viewer: .*insufficient privilege' cat "$scratch/drill"
+check "and the one that stood in" prints "done by pdu on " cat "$scratch/drill"
 finish
