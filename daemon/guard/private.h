@@ -78,16 +78,16 @@ struct vip {
     struct vip_state state;   /* news.c fills in what follows from the members below */
     struct vip_state told;
     struct group *group;
-    struct vip *next;      /* in its group */
     struct vip *same_vrid; /* the next with state.vrid */
     unsigned vrid_attempts;
+    struct vip *next; /* in its group; what a walk over it reads is close by */
+    enum role role;
     bool touched;               /* since clients were told */
     struct address **addresses; /* as in config: those in few, or in annex */
     struct address *few[VIP_ADDRESSES_MAX];
     struct annex *annex;
     struct family families[FAMILIES_MAX];
     unsigned family_count;
-    enum role role;
     int given_priority; /* holdfastd's; -1: it has said nothing */
     unsigned rank;
     bool routed;             /* its routes and rules are there */

@@ -15,6 +15,8 @@ enum {
     SLICE_MS = 5,     /* of work on many addresses, */
     PAUSE_MS = 1,     /* and then for others, since this process goes before them; */
     LEISURE_MS = 10,  /* the same while no client waits */
+    LULL_MS = 10,     /* without a gate being shut, before addresses are taken off, */
+    LINGER_MS = 1000, /* or so long after the first */
     REVIEW_MS = 1000, /* between looks at all of them, however often their interface changes */
 };
 
@@ -38,6 +40,7 @@ struct entry {
     uint64_t version; /* of the interface, when a check last saw to the address */
     bool behind;      /* it has yet to follow its gate */
     bool doubted;     /* it has yet to be looked at */
+    bool renewed;     /* its gate was written since the last check */
     unsigned owed;    /* announcements */
     int64_t put_back_at;
     size_t announcements_left;
@@ -54,6 +57,7 @@ struct addresses {
     int64_t announce_at;
     bool backlog; /* an entry may be behind */
     int64_t slice_at, review_at;
+    int64_t shut_at, backlog_since;
     size_t cursor; /* the entry whose turn it is to be looked at and announced */
 };
 
@@ -307,6 +311,8 @@ static bool slice_takes(struct addresses *addresses, struct entry *entry)
 {
     if (!slices_are_needed(addresses) || !entry->interface->attached)
         return false;
+    if (!addresses->backlog)
+        addresses->backlog_since = loop_now();
     entry->behind = addresses->backlog = true;
     slice_soon(addresses);
     return true;
@@ -345,11 +351,17 @@ static bool slice_catch_up(struct addresses *addresses, bool coming, int64_t now
     return true;
 }
 
+/* To take one off is many times the work of shutting its gate, and the next owner waits only for that. */
+static bool slice_lingers(const struct addresses *addresses, int64_t now)
+{
+    return now < addresses->shut_at + LULL_MS * MS && now < addresses->backlog_since + LINGER_MS * MS;
+}
+
 /* Each address is announced once before any is twice.  Returns when the next slice is due. */
 static int64_t slice_run(struct addresses *addresses, int64_t now)
 {
-    if (addresses->backlog &&
-        !(slice_catch_up(addresses, true, now) && slice_catch_up(addresses, false, now)))
+    if (addresses->backlog && (!slice_catch_up(addresses, true, now) || slice_lingers(addresses, now) ||
+                               !slice_catch_up(addresses, false, now)))
         return loop_now() + PAUSE_MS * MS;
     addresses->backlog = false;
     for (size_t idle = 0; idle < addresses->entries.count; idle++) {
@@ -504,6 +516,7 @@ struct hf_error *addresses_open(struct addresses *addresses, const struct gate_a
         (renewal ? gate_renew : gate_open_until)(addresses->gate, key, entry_flags(entry), until);
     bool open = error == NULL || entry_note(entry, error);
 
+    entry->renewed = renewal && error == NULL;
     if (open)
         entry->state.until = until;
     if (open && (!entry->assigned || entry->fault[0] != '\0') && !slice_takes(addresses, entry))
@@ -521,6 +534,9 @@ struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_a
     bool later = shut && entry->assigned && slice_takes(addresses, entry);
     bool gone = !later && entry_unassign(addresses, entry);
 
+    if (later)
+        addresses->shut_at = loop_now();
+    entry->renewed = false;
     entry->state.until =
         0; /* also if the gate is open still, or addresses_check() would put the address back */
     entry_report(addresses, entry);
@@ -553,8 +569,11 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];
 
-        if (!entry_check_gate(addresses->gate, entry) && error == NULL)
+        /* A renewal puts right whatever was done to its entry: of many, those are not read back. */
+        if (!(entry->renewed && slices_are_needed(addresses)) && !entry_check_gate(addresses->gate, entry) &&
+            error == NULL)
             error = entry_error(entry);
+        entry->renewed = false;
         if (!slices_are_needed(addresses) || !entry->interface->attached)
             entry_check_address(addresses, entry, now);
         entry_report(addresses, entry);

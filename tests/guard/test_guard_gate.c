@@ -567,6 +567,11 @@ static void test_renewals(void **state)
     ok(gate_disarm(gate, &vips[1]));
     gate_flush(gate);
     assert_int_equal(deadline_of(1), -1);
+
+    /* The guard of many addresses relies on this, and does not read back what it renews. */
+    ok(gate_renew(gate, &vips[1], 0, INT64_MAX / 2));
+    gate_flush(gate);
+    assert_int_equal(deadline_of(1), INT64_MAX / 2);
 }
 
 /* The reason why there is no gate, as another process finds it. */
