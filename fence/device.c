@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "lib/secret.h"
 #include "lib/xml.h"
 
 static const char *const action_names[FENCE_N_ACTIONS] = {
@@ -431,6 +432,7 @@ struct hf_error *fence_device_read_metadata(struct fence_device *device, const c
     if (parameters != NULL) {
         device->abilities.has_port = has_parameter(parameters, "port");
         device->abilities.has_plug = has_parameter(parameters, "plug");
+        device->abilities.is_board = has_parameter(parameters, "port_as_ip");
     }
     return NULL;
 }
@@ -513,6 +515,25 @@ static bool is_ours(const struct fence_device *device, const char *name)
     return strncmp(name, "pcmk_", 5) == 0 || strncmp(name, "CRM_meta_", 9) == 0 ||
            strcmp(name, "action") == 0 || (strcmp(name, "nodename") == 0 && !device->glue) ||
            strcmp(name, "priority") == 0 || strcmp(name, "crm_feature_set") == 0;
+}
+
+/* Whether other has each of one's parameters that may choose a machine: a gateway has several at one address. */
+static bool aims_like(const struct fence_device *one, const struct fence_device *other)
+{
+    for (size_t i = 0; i < one->n_pairs; i++) {
+        const char *name = one->pairs[i].name, *value = get(other, name);
+
+        if (!is_ours(one, name) && !hf_secret_name(name) && strcmp(name, "delay") != 0 &&
+            (value == NULL || strcmp(value, one->pairs[i].value) != 0))
+            return false;
+    }
+    return true;
+}
+
+bool fence_device_same_board(const struct fence_device *one, const struct fence_device *other)
+{
+    return one->abilities.is_board && get(one, "port_as_ip") == NULL && strcmp(one->agent, other->agent) == 0 &&
+           aims_like(one, other) && aims_like(other, one);
 }
 
 /* One line; what would end it early is left out. */

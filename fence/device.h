@@ -57,6 +57,7 @@ struct fence_abilities {
     bool known;                    /* the metadata has been read */
     bool actions[FENCE_N_ACTIONS]; /* supported */
     bool has_port, has_plug;       /* parameters that name a target */
+    bool is_board;                 /* an address is one machine, and the port means nothing */
     bool unfences;                 /* "on" is automatic: nodes must be unfenced */
     bool on_target;                /* "on" must run on the target itself */
 };
@@ -115,6 +116,8 @@ const char *fence_device_target_parameter(const struct fence_device *device);
 const char *fence_device_port(const struct fence_device *device, const char *node);
 /* The configured value of that parameter (may be NULL), which then stands for any target; or NULL. */
 const char *fence_device_fixed_port(const struct fence_device *device, const char *parameter);
+/* Whether both (or the one) switch the same machine whatever the target is, as far as their parameters say. */
+bool fence_device_same_board(const struct fence_device *one, const struct fence_device *other);
 /* Appends what the agent reads: configured parameters, action, and the target (node; NULL: for none) as
  * nodename and, where there is a parameter for it, as the port that pcmk_host_map says. Who writes this need
  * not know the agent's metadata: parameter is fence_device_target_parameter() of somebody who does. */

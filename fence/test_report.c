@@ -36,6 +36,28 @@ static const char *port_sharer(const struct finding *finding, const struct fence
     return NULL;
 }
 
+/* A board answers for its own machine whichever node it is asked about, so that no answer shows this. */
+static const char *board_problem(const struct finding *finding, const struct fence_device *device)
+{
+    const struct fence_test *test = finding->test;
+
+    for (size_t i = 0; i < test->config->n_devices; i++) {
+        const struct fence_device *other = test->devices[i].device;
+
+        if (!fence_device_same_board(device, other))
+            continue;
+        for (size_t k = 0; k < test->n_nodes; k++)
+            if (k != finding->target && fence_config_tries(test->config, other, test->nodes[k].name))
+                return other == device
+                           ? hf_arena_printf(test->arena,
+                                             "it is one machine's board, but is used for %s, too",
+                                             test->nodes[k].name)
+                           : hf_arena_printf(test->arena, "it is the same board as %s, which is used for %s",
+                                             other->id, test->nodes[k].name);
+    }
+    return NULL;
+}
+
 /* The port that the agent is told: a configured one goes before the map's. */
 static const char *port_told(const struct fence_device *device, const char *node)
 {
@@ -65,7 +87,7 @@ static const char *port_problem(const struct finding *finding, const struct test
         return hf_arena_printf(arena, "it says that port %s is off, but %s is running", port, node->name);
     if (sharer != NULL)
         return hf_arena_printf(arena, "pcmk_host_map gives port %s to %s, too", port, sharer);
-    return NULL;
+    return board_problem(finding, device);
 }
 
 static const char *reference_hint(const struct fence_device *device)
