@@ -9,7 +9,6 @@
  * ask                           all say something, and are heard: "200 answer, 0 silent, 0 closed"
  * fetch N ADDRESS:PORT [FROM]   N short ones: "3*a 3*b", by who answered; "closed" and "silent" are names,
  * too close                         all */
-#define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>

@@ -1,22 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # balancer.sh - for stories with a balanced service, on a kernel that may have no IPVS; sourced after stories.sh.
-kernel=$HOLDFAST_SHARED/balancer/fakeipvs.c
-[ -e "$kernel" ] || { skip "a balanced service in a cluster" "needs balancer/fakeipvs.c in $HOLDFAST_SHARED"; finish; }
-
-# A descriptor that is closed is no netlink socket any more.
-gcc -w -O2 -shared -fPIC -o "$scratch/kernel.so" -x c - -ldl <<C || { fail "the stand-in is built"; finish; }
-#include "$kernel"
-int close(int fd)
-{
-    static int (*real_close)(int);
-    if (!real_close) real_close = dlsym(RTLD_NEXT, "close");
-    if (fd >= 0 && fd < MAX_FD) other_end[fd] = 0;
-    return real_close(fd);
-}
-C
 
 stand_in_for_ipvs() { # NODE
-    put "$1" /var/lib/kernel.so <"$scratch/kernel.so"
+    put "$1" /var/lib/kernel.so <"$HOLDFAST_BUILD/tests/ipvs/standin.so" || return 1
     on "$1" sh -s <<'SH'
 program() { cat >"$1" && chmod 755 "$1"; }
 program /usr/local/sbin/holdfast-checkd <<'X'

@@ -17,7 +17,7 @@ has_joined() { hf n2 cluster status | grep -x 'Quorate: yes' && online n2 n1 n2;
 check "the lab is up" lab up --nodes 2 --arbiter --vote --token 1000 --lease 1000
 check "without fencing" hf n1 configure property stonith-enabled=false
 share=${HOLDFAST_LAB_DIR:-/tmp/holdfast-lab}/$LAB/share
-check "the fault is built" cc -D_GNU_SOURCE -shared -fPIC -o "$share/cmap_preload.so" "$top/tests/lab/cmap_preload.c"
+check "the fault is in place" cp "$HOLDFAST_BUILD/tests/lab/cmap_preload.so" "$share"
 for key in totem.cluster_name nodelist.node.1.name quorum.device.model; do
     story "in the middle of $key"
     on n2 pkill -KILL -x holdfastd

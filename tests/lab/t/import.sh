@@ -6,7 +6,7 @@
 #     import.sh all          also those that people wrote: keepalived-cases and examples in $HOLDFAST_SHARED
 #     import.sh FILE...      these
 . "$(dirname "$0")/../stories.sh"
-kernel=$HOLDFAST_SHARED/balancer/fakeipvs.c
+. "$top/tests/lab/balancer.sh"
 
 address_of() { hf n1 configure show type:primitive | sed -n 's/.*params ip="\?\([^ /"]*\).*/\1/p' | head -1; }
 has() { on "$1" ip -o address show | grep -qF " $2/"; } # NODE ADDRESS
@@ -33,15 +33,6 @@ furnish() { # NODE NUMBER STATEMENTS
     done < <(grep -oE '(track_script|start|stop)=.*' <<<"$3" | grep -oE '/[A-Za-z0-9/_.-]+' | sort -u)
 }
 
-# IPVS is not in this kernel: its table is kept by a stand-in.
-balancer_of() { # NODE
-    [ -e "$scratch/kernel.so" ] || return 0
-    put "$1" /var/lib/kernel.so <"$scratch/kernel.so"
-    on "$1" sh -c 'for p in holdfast-checkd modprobe; do
-        printf "#!/bin/sh\n%s\n" "$([ $p = modprobe ] || echo "LD_PRELOAD=/var/lib/kernel.so exec /usr/sbin/$p \"\$@\"")" >/usr/local/sbin/$p
-        chmod 755 /usr/local/sbin/$p; done'
-}
-
 fails_over() { # FILE [OPTION...]: imported on n1; then its owner loses power
     local name=${1##*/} statements address from to n
     put n1 /root/keepalived.conf <"$1"
@@ -58,23 +49,11 @@ fails_over() { # FILE [OPTION...]: imported on n1; then its owner loses power
     hf $to --force --wait=60 configure erase >/dev/null
     hf $to configure property stonith-enabled=false
     lab on "$from"
-    balancer_of "$from"
+    stand_in_for_ipvs "$from"
     within 60 "$name: both machines are back, and $address is gone" eval \
         "online $to n1 n2 && ! has n1 $address && ! has n2 $address"
 }
 
-if [ -e "$kernel" ]; then
-    gcc -w -O2 -shared -fPIC -o "$scratch/kernel.so" -x c - -ldl <<C
-#include "$kernel"
-int close(int fd)
-{
-    static int (*real_close)(int);
-    if (!real_close) real_close = dlsym(RTLD_NEXT, "close");
-    if (fd >= 0 && fd < MAX_FD) other_end[fd] = 0;
-    return real_close(fd);
-}
-C
-fi
 cat >"$scratch/pair.conf" <<'X'
 vrrp_script chk {
     script "/usr/local/bin/alive here"
@@ -116,7 +95,7 @@ X
 story "two machines and an arbiter"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
-for n in n1 n2; do balancer_of $n; done
+for n in n1 n2; do stand_in_for_ipvs $n; done
 
 if [ $# = 0 ] || [ "$1" = all ]; then
     story "a pair's one file, with a group, a script and commands"
