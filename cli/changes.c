@@ -77,6 +77,27 @@ static xmlNode *becomes(const struct diff *diff, const xmlNode *parent, const xm
     return counterpart(diff->after_index, parent, element);
 }
 
+static bool is_indexed(const struct diff *diff, const char *key)
+{
+    return xmlHashLookup(diff->before_index, (const xmlChar *)key) != NULL ||
+           xmlHashLookup(diff->after_index, (const xmlChar *)key) != NULL;
+}
+
+/* An operation names its target by id alone, and a remote node has the id of its resource. */
+static void require_unambiguous(struct diff *diff, const char *id)
+{
+    HF_CLEANUP(hf_freep) char *node_key = hf_asprintf("node/%s", id);
+
+    if (is_indexed(diff, id) && is_indexed(diff, node_key))
+        diff->impossible = true;
+}
+
+static void put_id(struct diff *diff, struct hf_buf *operations, const char *id)
+{
+    require_unambiguous(diff, id);
+    hf_buf_xml(operations, id);
+}
+
 /* --- attributes --- */
 
 static bool same_value(const xmlNode *a, const xmlNode *b, const char *name)
@@ -102,7 +123,7 @@ static void put_set(struct diff *diff, const xmlNode *before, const xmlNode *aft
             hf_buf_printf(&attributes, "<attr name=\"%s\"/>", (const char *)attribute->name);
     if (attributes.length > 0) {
         hf_buf_puts(&diff->sets, "<set id=\"");
-        hf_buf_xml(&diff->sets, hf_xml_get(after, "id"));
+        put_id(diff, &diff->sets, hf_xml_get(after, "id"));
         hf_buf_printf(&diff->sets, "\">%s</set>", hf_buf_text(&attributes));
     }
     hf_buf_free(&attributes);
@@ -170,11 +191,11 @@ static void put_create(struct diff *diff, const xmlNode *element, const char *in
                 break;
     }
     hf_buf_puts(&diff->creates, "<create into=\"");
-    hf_buf_xml(&diff->creates, into);
+    put_id(diff, &diff->creates, into);
     hf_buf_putc(&diff->creates, '"');
     if (sibling != NULL && id_of(sibling) != NULL) {
         hf_buf_printf(&diff->creates, " %s=\"", side);
-        hf_buf_xml(&diff->creates, id_of(sibling));
+        put_id(diff, &diff->creates, id_of(sibling));
         hf_buf_putc(&diff->creates, '"');
     }
     hf_buf_putc(&diff->creates, '>');
@@ -185,12 +206,13 @@ static void put_create(struct diff *diff, const xmlNode *element, const char *in
 static void put_delete(struct diff *diff, const xmlNode *element)
 {
     hf_buf_puts(&diff->deletes, "<delete id=\"");
-    hf_buf_xml(&diff->deletes, id_of(element));
+    put_id(diff, &diff->deletes, id_of(element));
     hf_buf_puts(&diff->deletes, "\"/>");
 }
 
 static void put_replace(struct diff *diff, const xmlNode *element)
 {
+    require_unambiguous(diff, id_of(element));
     hf_buf_puts(&diff->replaces, "<replace>");
     put_element(&diff->replaces, element);
     hf_buf_puts(&diff->replaces, "</replace>");
