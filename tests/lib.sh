@@ -10,9 +10,8 @@
 #   within SECONDS "a claim" CMD...     passes if CMD succeeds before that
 #   finish                              prints `N passed, N failed[, N skipped]`; ends with 1 if any failed
 #
-# The source tree is $top, the shared data $HOLDFAST_SHARED, the built tree $HOLDFAST_BUILD.
+# The source tree is $top, the built tree $HOLDFAST_BUILD.
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-export HOLDFAST_SHARED=${HOLDFAST_SHARED:-$(dirname "$top")/shared}
 export LAB_OWNER=${LAB_OWNER:-$$}
 PATH=$top/tests/lab:$PATH:/usr/sbin:/sbin
 

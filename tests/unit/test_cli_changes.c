@@ -1,15 +1,13 @@
 /* test_cli_changes.c - the operations that the command line asks for lead exactly where it meant to go.
  *
- * A table of small edits says which operations they come to.  Then, over the shared scheduler cases, random
- * edits (and whole other configurations) are turned into a change, the daemon's own code applies it, and the
- * result must be the configuration that was wanted. */
-#include <dirent.h>
+ * A table of small edits says which operations they come to.  With CIB files as arguments (see
+ * tests/sched/cibtests.py), random edits of them (and whole other configurations) are turned into a change,
+ * the daemon's own code applies it, and the result must be the configuration that was wanted. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include <cmocka.h>
 
 #include "cli/changes.h"
@@ -139,6 +137,29 @@ static void small_edits_are_small(void **state)
 
 /* --- random edits --- */
 
+/* A remote node has the id of its resource.  An operation that was meant for the resource hit the node. */
+static void a_node_may_have_the_id_of_a_resource(void **state)
+{
+    static const char *const edits[] = {
+        "node r: r:remote\nprimitive r ocf:pacemaker:remote description=changed",
+        "node r: r:remote\nprimitive r ocf:pacemaker:remote params server=r",
+        "node r: r:remote\nprimitive r ocf:pacemaker:remote op monitor interval=10s",
+        "node r: r:remote\nprimitive r ocf:pacemaker:remote\nprimitive s ocf:pacemaker:Dummy",
+        "node r: r:remote",
+        "primitive r ocf:pacemaker:remote",
+    };
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *before = configuration_from("node r: r:remote\nprimitive r ocf:pacemaker:remote");
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(edits); i++) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *after = configuration_from(edits[i]);
+        char *why = apply_and_compare(xmlDocGetRootElement(before), xmlDocGetRootElement(after));
+
+        if (why != NULL)
+            fail_msg("%s: %s", edits[i], why);
+    }
+}
+
 static uint32_t next_random(uint32_t *seed)
 {
     *seed = *seed * 1664525u + 1013904223u;
@@ -197,11 +218,10 @@ static void one_edit(struct crm_edit *edit, uint32_t *seed)
     crm_statements_free(&statements);
 }
 
-static char *cases;
+static char **cases; /* paths, up to a NULL */
 
-static xmlDoc *read_case(const char *name)
+static xmlDoc *read_case(const char *path)
 {
-    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/xml/%s", cases, name);
     xmlDoc *document, *plain = xmlNewDoc((const xmlChar *)"1.0");
     struct hf_error *error = hf_xml_parse_file(path, 64 * 1024 * 1024, &document);
 
@@ -214,24 +234,20 @@ static xmlDoc *read_case(const char *name)
 
 static void random_edits_arrive(void **state)
 {
-    HF_CLEANUP(hf_freep) char *folder = hf_asprintf("%s/xml", cases);
-    DIR *directory = opendir(folder);
     xmlDoc *last = NULL;
-    size_t count = 0, wrong = 0;
+    size_t wrong = 0;
 
-    assert_non_null(directory);
-    for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+    for (char **path = cases; *path != NULL; path++) {
+        const char *name = basename(*path);
         HF_CLEANUP(hf_xml_doc_freep) xmlDoc *after = NULL;
         HF_CLEANUP(hf_freep) char *why = NULL, *other = NULL;
         struct crm_edit edit;
         uint32_t seed = 1;
         xmlDoc *before;
 
-        if (strstr(entry->d_name, ".xml") == NULL)
-            continue;
-        for (const char *c = entry->d_name; *c != '\0'; c++)
+        for (const char *c = name; *c != '\0'; c++)
             seed = seed * 31 + (uint32_t)*c;
-        before = read_case(entry->d_name);
+        before = read_case(*path);
         after = xmlCopyDoc(before, 1);
         crm_edit_begin(&edit, xmlDocGetRootElement(after));
         for (uint32_t i = 1 + next_random(&seed) % 4; i > 0; i--)
@@ -239,41 +255,28 @@ static void random_edits_arrive(void **state)
         crm_edit_end(&edit);
         why = apply_and_compare(xmlDocGetRootElement(before), xmlDocGetRootElement(after));
         if (why != NULL)
-            print_error("%s: %.2000s\n", entry->d_name, why);
+            print_error("%s: %.2000s\n", name, why);
         if (last != NULL)
             other = apply_and_compare(xmlDocGetRootElement(last), xmlDocGetRootElement(before));
         if (other != NULL)
-            print_error("to %s: %.300s\n", entry->d_name, other);
+            print_error("to %s: %.300s\n", name, other);
         wrong += (why != NULL) + (other != NULL);
-        count++;
         xmlFreeDoc(last);
         last = before;
     }
     xmlFreeDoc(last);
-    closedir(directory);
     assert_int_equal(wrong, 0);
-    assert_true(count >= 500);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(small_edits_are_small),
-                                       cmocka_unit_test(random_edits_arrive)};
-    const char *shared = getenv("HOLDFAST_SHARED"), *source = getenv("srcdir");
-    HF_CLEANUP(hf_freep) char *probe = NULL;
-    bool there;
-    int failed;
+                                       cmocka_unit_test(a_node_may_have_the_id_of_a_resource)};
+    const struct CMUnitTest tests_of_cases[] = {cmocka_unit_test(random_edits_arrive)};
 
     hf_xml_init();
-    cases = shared != NULL ? hf_asprintf("%s/scheduler-cases", shared)
-                           : hf_asprintf("%s/../shared/scheduler-cases", source != NULL ? source : ".");
-    probe = hf_asprintf("%s/classes.tsv", cases);
-    there = access(probe, R_OK) == 0;
-    if (!there)
-        printf(
-            "SKIPPED: random_edits_arrive: no scheduler cases at %s (HOLDFAST_SHARED says where they are)\n",
-            cases);
-    failed = _cmocka_run_group_tests("changes", tests, there ? 2 : 1, NULL, NULL);
-    free(cases);
-    return failed != 0 || there ? failed : 77;
+    cases = argv + 1;
+    if (argc > 1)
+        return cmocka_run_group_tests(tests_of_cases, NULL, NULL);
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }

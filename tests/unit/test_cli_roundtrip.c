@@ -1,10 +1,9 @@
 /* test_cli_roundtrip.c - whatever a CIB holds, the crm language can carry it there and back.
  *
- * Over every configuration of the shared scheduler cases: text printed from a CIB, read into an empty one,
- * gives the same configuration (silent ids aside); printed again it is the same text, read again the same
- * XML to the last id; and read over the original it is the original.  Run with a file's path as argument,
- * the program prints that CIB's text instead. */
-#include <dirent.h>
+ * Over the CIB files that are named as arguments (tests/sched/cibtests.py passes hundreds): text printed from
+ * a CIB, read into an empty one, gives the same configuration (silent ids aside); printed again it is the
+ * same text, read again the same XML to the last id; and read over the original it is the original.  With
+ * --print FILE, the program prints that CIB's text instead. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -16,7 +15,8 @@
 #include "cli/crm/print.h"
 #include "lib/xml.h"
 
-static char *cases;
+static char **cases;    /* paths, up to a NULL */
+static size_t most_xml; /* how many statements of all cases may be printed as XML */
 
 static xmlNode *empty_configuration(xmlDoc **document)
 {
@@ -106,30 +106,24 @@ static const xmlNode *configuration_of(const char *path, xmlDoc **document)
 
 static void every_case(void **state)
 {
-    HF_CLEANUP(hf_freep) char *folder = hf_asprintf("%s/xml", cases);
-    DIR *directory = opendir(folder);
     size_t count = 0, wrong = 0, xml = 0;
 
-    assert_non_null(directory);
-    for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+    for (char **path = cases; *path != NULL; path++) {
         HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
-        HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", folder, entry->d_name), *why = NULL;
+        HF_CLEANUP(hf_freep) char *why = NULL;
         size_t own_xml = 0;
 
-        if (strstr(entry->d_name, ".xml") == NULL)
-            continue;
-        why = round_trip(configuration_of(path, &document), &own_xml);
+        why = round_trip(configuration_of(*path, &document), &own_xml);
         count++;
         xml += own_xml;
         if (why != NULL)
-            print_error("%s: %s\n", entry->d_name, why);
+            print_error("%s: %s\n", *path, why);
         wrong += why != NULL;
     }
-    closedir(directory);
     print_message("%zu configurations, %zu statements had to be xml\n", count, xml);
     assert_int_equal(wrong, 0);
-    assert_true(count >= 500);
-    assert_true(xml <= 5);
+    assert_true(count > 0);
+    assert_true(xml <= most_xml);
 }
 
 static int print_one(const char *path)
@@ -146,24 +140,15 @@ static int print_one(const char *path)
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(every_case)};
-    const char *shared = getenv("HOLDFAST_SHARED"), *source = getenv("srcdir");
-    HF_CLEANUP(hf_freep) char *probe = NULL;
-    FILE *file;
-    int failed;
 
     hf_xml_init();
-    if (argc > 1)
-        return print_one(argv[1]);
-    cases = shared != NULL ? hf_asprintf("%s/scheduler-cases", shared)
-                           : hf_asprintf("%s/../shared/scheduler-cases", source != NULL ? source : ".");
-    probe = hf_asprintf("%s/classes.tsv", cases);
-    if ((file = fopen(probe, "r")) == NULL) {
-        printf("SKIPPED: no scheduler cases at %s (HOLDFAST_SHARED says where they are)\n", cases);
-        free(cases);
-        return 77;
+    if (argc == 3 && strcmp(argv[1], "--print") == 0)
+        return print_one(argv[2]);
+    if (argc < 3) {
+        fprintf(stderr, "usage: %s MOST-XML-STATEMENTS CIB... | --print CIB\n", argv[0]);
+        return 2;
     }
-    fclose(file);
-    failed = cmocka_run_group_tests(tests, NULL, NULL);
-    free(cases);
-    return failed;
+    most_xml = strtoul(argv[1], NULL, 10);
+    cases = argv + 2;
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }

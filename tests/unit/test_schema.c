@@ -1,13 +1,11 @@
 /* test_schema.c - the grammar of the CIB: what it takes, what it refuses and in which words.
  *
- * Accepted: schema-full.xml beside this file, and all 570 inputs of Pacemaker's regression suite that
- * are at hand (HOLDFAST_SHARED, by default ../shared beside the source tree).  None of them is refused:
- * of those that still declare a vocabulary before 3.0 (pacemaker-1.3, 2.5 to 2.10; ten cases) each happens
- * to use only words that 3.9 has too.
+ * Accepted: schema-full.xml beside this file, and the CIB files that are named as arguments.  With arguments,
+ * only the tests of those files run; tests/sched/cibtests.py passes hundreds.
  *
  * Refused: schema-full.xml broken in every place in every way of the tables below, which were written by hand
  * from the documentation and not from the grammar; each time the message must name place and expectation.
- * Last, random damage to the 570 inputs, where libxml2's verdict and our own walk must agree. */
+ * Last, random damage to those files, where libxml2's verdict and our own walk must agree. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,7 +16,6 @@
 
 #include <cmocka.h>
 
-#include <dirent.h>
 #include <malloc.h>
 
 #include "daemon/cib/schema-explain.h"
@@ -645,45 +642,20 @@ static void very_wide_elements_take_no_time(void **state)
     assert_refused(set, "the last pair", "missing in <nvpair", NULL);
 }
 
-/* --- Pacemaker's inputs --- */
+/* --- the files that are named as arguments --- */
 
-static char *shared_path(void)
-{
-    const char *shared = getenv("HOLDFAST_SHARED");
-
-    if (shared != NULL)
-        return hf_asprintf("%s/scheduler-cases/xml", shared);
-    return source_path("../shared/scheduler-cases/xml");
-}
+static char **cases;
+static size_t case_count;
 
 typedef void each_case(const char *name, xmlDoc *document);
 
-/* How many there were; skips the test if there are none here. */
-static size_t for_each_case(each_case *visit)
+static void for_each_case(each_case *visit)
 {
-    HF_CLEANUP(hf_freep) char *folder = shared_path();
-    struct dirent **entries = NULL;
-    int found = scandir(folder, &entries, NULL, alphasort);
-    size_t count = 0;
+    for (size_t i = 0; i < case_count; i++) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = load(cases[i]);
 
-    if (found < 0) {
-        print_message("no scheduler cases in %s\n", folder);
-        skip();
+        visit(cases[i], document);
     }
-    for (int i = 0; i < found; i++) {
-        HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", folder, entries[i]->d_name);
-        size_t length = strlen(path);
-
-        if (length > 4 && strcmp(path + length - 4, ".xml") == 0) {
-            HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = load(path);
-
-            visit(entries[i]->d_name, document);
-            count++;
-        }
-        free(entries[i]);
-    }
-    free(entries);
-    return count;
 }
 
 static void accept_case(const char *name, xmlDoc *document)
@@ -696,7 +668,7 @@ static void accept_case(const char *name, xmlDoc *document)
 
 static void all_cases_are_accepted(void **state)
 {
-    assert_true(for_each_case(accept_case) >= 570);
+    for_each_case(accept_case);
 }
 
 /* A small generator of numbers, the same for every run. */
@@ -786,7 +758,7 @@ static void verdict_and_walk_agree_on_random_damage(void **state)
     refused = accepted = 0;
     for_each_case(damage_case);
     print_message("%zu refused, %zu still valid\n", refused, accepted);
-    assert_true(refused > 1000 && accepted > 500);
+    assert_true(refused > 2 * case_count && accepted > case_count);
 }
 
 static int setup(void **state)
@@ -804,7 +776,7 @@ static int teardown(void **state)
     return 0;
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(full_example_is_full),
@@ -814,9 +786,15 @@ int main(void)
         cmocka_unit_test(wide_elements_are_checked_whole),
         cmocka_unit_test(very_wide_elements_take_no_time),
         cmocka_unit_test(every_break_is_refused_with_place_and_expectation),
+    };
+    const struct CMUnitTest tests_of_cases[] = {
         cmocka_unit_test(all_cases_are_accepted),
         cmocka_unit_test(verdict_and_walk_agree_on_random_damage),
     };
 
+    cases = argv + 1;
+    case_count = (size_t)argc - 1;
+    if (case_count > 0)
+        return cmocka_run_group_tests(tests_of_cases, setup, teardown);
     return cmocka_run_group_tests(tests, setup, teardown);
 }

@@ -2,12 +2,12 @@
 # first_hour.sh - from bare machines that systemd runs to a page that clients get, by the five commands that README.md has.
 #
 #     first_hour.sh           the machines have the built tree in the place of packages
-#     first_hour.sh all       with the packages, and then with each of $HOLDFAST_SHARED/examples in the fifth command's place
+#     first_hour.sh all       with the packages, and then with an import of each file in tests/lab/legacy as the fifth command
 #
 # HOLDFAST_PACKAGES names a folder with the packages, if they are made already.
 . "$(dirname "$0")/../stories.sh"
 need haproxy nginx
-examples=$HOLDFAST_SHARED/examples
+examples=$top/tests/lab/legacy
 packages=
 
 # --- machines ---
@@ -110,35 +110,33 @@ five
 survives 10.77.0.10 gets http://10.77.0.10/
 [ -n "$packages" ] || finish
 
-[ -d "$examples" ] || { skip "what others had serves after five commands" "there is no $examples"; finish; }
-
 story "heartbeat's haresources, with a haproxy.cfg"
 check "three bare machines" bare haproxy
-network 172.16.60
+network 10.81.0
 for n in n1 n2; do
     put $n /etc/ha.d/haresources <"$examples/haresources"
-    sed '/^nbproc/d' "$examples/haproxy.cfg" | put $n /etc/haproxy/haproxy.cfg # HAProxy has not known the word since 2.5
+    put $n /etc/haproxy/haproxy.cfg <"$examples/haproxy.cfg"
 done
 five "holdfast import /etc/ha.d/haresources --apply"
-survives 172.16.60.229 gets -u admin:admin http://172.16.60.229:9188/haproxy-status
+survives 10.81.0.100 gets -u lab:lab http://10.81.0.100:8404/statistics
 
 story "keepalived before nginx"
 check "three bare machines" bare nginx
-network 192.168.60
+network 10.82.0
 for n in n1 n2; do
-    put $n /etc/keepalived/keepalived.conf <"$examples/nginx-master.keepalived.conf"
-    put $n /data/shell/check_nginx.sh <"$examples/check_nginx.sh"
-    on $n chmod 755 /data/shell/check_nginx.sh
+    put $n /etc/keepalived/keepalived.conf <"$examples/nginx.keepalived.conf"
+    put $n /etc/keepalived/nginx-runs <"$examples/nginx-runs"
+    on $n chmod 755 /etc/keepalived/nginx-runs
 done
 five "holdfast import /etc/keepalived/keepalived.conf --apply"
-survives 192.168.60.88 gets http://192.168.60.88/
+survives 10.82.0.100 gets http://10.82.0.100/
 
 story "keepalived with LVS"
 check "three bare machines" bare haproxy
-network 192.168.1
-for n in n1 n2; do put $n /etc/keepalived/keepalived.conf <"$examples/lvs-master.keepalived.conf"; done
-web 192.168.1.106
-web 192.168.1.107
+network 10.83.0
+for n in n1 n2; do put $n /etc/keepalived/keepalived.conf <"$examples/lvs.keepalived.conf"; done
+web 10.83.0.21
+web 10.83.0.22
 five "holdfast import /etc/keepalived/keepalived.conf --apply"
-survives 192.168.1.100 on client ping -c 1 -W 1 192.168.1.100
+survives 10.83.0.100 on client ping -c 1 -W 1 10.83.0.100
 finish

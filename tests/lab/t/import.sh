@@ -3,10 +3,12 @@
 # the other has it.
 #
 #     import.sh              short files of our own
-#     import.sh all          also those that people wrote: keepalived-cases and examples in $HOLDFAST_SHARED
+#     import.sh examples     those that people wrote, in $HOLDFAST_SHARED/examples
+#     import.sh all          all of these, and $HOLDFAST_SHARED/keepalived-cases
 #     import.sh FILE...      these
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/balancer.sh"
+. "$top/tests/shared.sh"
 
 address_of() { hf n1 configure show type:primitive | sed -n 's/.*params ip="\?\([^ /"]*\).*/\1/p' | head -1; }
 has() { on "$1" ip -o address show | grep -qF " $2/"; } # NODE ADDRESS
@@ -121,9 +123,16 @@ if [ $# = 0 ] || [ "$1" = all ]; then
     check "no fencing" hf n1 configure property stonith-enabled=false
 fi
 files=("$@")
-[ "${1:-}" != all ] || files=("$HOLDFAST_SHARED"/examples/*.keepalived.conf "$HOLDFAST_SHARED"/keepalived-cases/*.conf)
+case ${1:-} in
+examples | all)
+    files=()
+    [ "$1" = examples ] || files=("$top"/tests/lab/legacy/*.keepalived.conf)
+    ! outside_data examples "published keepalived files fail over" || files+=("$HOLDFAST_SHARED"/examples/*.keepalived.conf)
+    [ "$1" = examples ] || ! outside_data keepalived-cases "keepalived files from public repositories fail over" ||
+        files+=("$HOLDFAST_SHARED"/keepalived-cases/*.conf) ;;
+esac
 for file in "${files[@]}"; do
-    [ -e "$file" ] || { skip "${file##*/} fails over" "it is not there"; continue; }
+    [ -e "$file" ] || { fail "$file exists"; continue; }
     if grep -q '^ *vrrp_instance' "$file" && ! grep -q '@[A-Z0-9]*@' "$file"; then fails_over "$file"; fi
 done
 finish

@@ -2,7 +2,6 @@
 # proxies.sh - HAProxy with static and web backends, and a pair of nginx, behind VIPs: a proxy that listens on the VIP alone
 # serves after a failover, servers stay drained, and files are loaded by order.
 . "$(dirname "$0")/../stories.sh"
-example=$HOLDFAST_SHARED/examples/haproxy.cfg
 second=10.77.0.101
 
 page() { on client curl -fsS -m 1 "http://$1"; }                        # ADDRESS[:PORT]/PATH
@@ -15,17 +14,31 @@ check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
 on client sh -c 'ip address add 10.77.0.31/24 dev eth0; ip address add 10.77.0.32/24 dev eth0
     for n in 1 2; do setsid lab-web 10.77.0.3$n:80 web$n </dev/null >/dev/null 2>&1 & done'
-if [ -r "$example" ]; then
-    # as it is, but for a word that HAProxy has given up, a check that lab-web does not know, and the addresses; it
-    # listens on the VIP alone
-    sed "s/^nbproc.*//; s/192.168.31.66/10.77.0.31/; s/192.168.31.55/10.77.0.32/; s/bind \*:80/bind $vip:80/
-        s/^option httpchk.*//" "$example" >"$scratch/haproxy.cfg"
-else
-    printf '%s\n' defaults " mode http" " timeout connect 1s" " timeout client 5s" " timeout server 5s" " cookie SERVERID" \
-        "frontend main" " bind $vip:80" " use_backend static if { path_beg /static }" " default_backend web" \
-        "backend static" " server static 127.0.0.1:4331 check" \
-        "backend web" " server web1 10.77.0.31:80 check" " server web2 10.77.0.32:80 check" >"$scratch/haproxy.cfg"
-fi
+# As in Debian's own file, HAProxy is a daemon in a chroot, with its own account, PID file and statistics socket.
+cat >"$scratch/haproxy.cfg" <<CFG
+global
+    daemon
+    user haproxy
+    group haproxy
+    chroot /var/lib/haproxy
+    pidfile /run/haproxy.pid
+    stats socket /var/lib/haproxy/admin.sock
+defaults
+    mode http
+    timeout connect 1s
+    timeout client 5s
+    timeout server 5s
+frontend front
+    bind $vip:80
+    use_backend static if { path_beg /static }
+    default_backend web
+backend static
+    server static 127.0.0.1:4331 check
+backend web
+    cookie route insert
+    server web1 10.77.0.31:80 cookie one check  # A comment may follow a line, also in UTF-8: «web1».
+    server web2 10.77.0.32:80 cookie two check
+CFG
 for n in n1 n2; do
     put $n /etc/haproxy/haproxy.cfg <"$scratch/haproxy.cfg"
     on $n sh -c 'mkdir -p /var/lib/haproxy; setsid lab-web 127.0.0.1:4331 static </dev/null >/dev/null 2>&1 &'
@@ -55,8 +68,7 @@ check "ready" hf n2 --wait=30 haproxy ready web/web1
 equal "both answer" "web1 web2" "$(pages)"
 
 story "a changed file is loaded by order"
-on n2 sed -i 's/^server web2 .*//' /etc/haproxy/haproxy.cfg
-[ -r "$example" ] || on n2 sed -i 's/^ server web2 .*//' /etc/haproxy/haproxy.cfg
+on n2 sed -i '/server web2 /d' /etc/haproxy/haproxy.cfg
 check "resource reload" hf n2 resource reload proxies
 within 10 "and used, long before the next monitor" eval '[ "$(pages)" = web1 ]'
 on n2 sh -c 'echo bogus >>/etc/haproxy/haproxy.cfg'

@@ -202,14 +202,10 @@ check "what runs goes on" served_all
 on $owner sed -i '/^bogus$/d' /etc/haproxy/haproxy.cfg
 
 story "a configuration that haproxy refuses"
-if [ -r "$HOLDFAST_SHARED/examples/haproxy.cfg" ]; then
-    for n in n1 n2; do put $n /etc/haproxy/refused.cfg <"$HOLDFAST_SHARED/examples/haproxy.cfg"; done
-    check "a resource with it is a failure" exits 1 hf n1 --wait=60 configure primitive refused ocf:holdfast:haproxy config=/etc/haproxy/refused.cfg
-    why() { hf "$1" status | grep -q 'refused.*nbproc is not supported'; }
-    within 20 "status says why haproxy refuses its file" why n1
-    check "on the other node, too" why n2
-    equal "it runs nowhere" "" "$(hf n1 resource locate refused | grep -oE '\bn[12]\b')"
-else
-    skip "a real configuration that HAProxy refuses" "no $HOLDFAST_SHARED/examples/haproxy.cfg"
-fi
+for n in n1 n2; do put $n /etc/haproxy/refused.cfg <"$top/tests/lab/service/refused.cfg"; done
+check "a resource with it is a failure" exits 1 hf n1 --wait=60 configure primitive refused ocf:holdfast:haproxy config=/etc/haproxy/refused.cfg
+why() { hf "$1" status | grep -q 'refused.*nbproc is not supported'; }
+within 20 "status says why haproxy refuses its file" why n1
+check "on the other node, too" why n2
+equal "it runs nowhere" "" "$(hf n1 resource locate refused | grep -oE '\bn[12]\b')"
 finish
