@@ -90,6 +90,7 @@ static struct hf_error *status_option(struct session *session, int argc, char **
 static struct hf_error *run_status(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     command_function *parts[3] = {NULL};
     enum protection_names names = session->file == NULL ? PROTECTION_FEW : PROTECTION_NO_TEXT;
     bool done = false;
@@ -104,8 +105,11 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
     }
     if (error == NULL)
         error = session_cib(session, &cib);
+    if (error == NULL && session->file == NULL)
+        error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
     if (error == NULL)
-        error = status_write(session->writer, cib, names);
+        error = status_write(session->writer, cib,
+                             reply == NULL ? NULL : hf_xml_child(xmlDocGetRootElement(reply), "node"), names);
     if (error == NULL)
         error = why_write(session->writer, cib, session->file == NULL);
     if (error == NULL) {

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/versions.h"
 #include "cli/vip_status.h"
 #include "daemon/node/node.h"
 #include "daemon/sched/sched.h"
@@ -211,8 +212,11 @@ static void write_counts(struct hf_writer *writer, const struct status_model *mo
     hf_write_int(writer, "blocked", NULL, model->n_blocked);
 }
 
-static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const struct status_model *model)
+static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const xmlNode *node,
+                          const struct status_model *model)
 {
+    const char *version =
+        node == NULL || model->dc == NULL ? HF_VERSION : hf_xml_get_or(node, "dc-version", "unknown");
     const xmlNode *root = xmlDocGetRootElement((xmlDoc *)cib);
     time_t now = time(NULL);
     char when[64] = "";
@@ -230,7 +234,7 @@ static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const str
     hf_write_string(writer, "last-change", NULL, hf_xml_get(root, "cib-last-written"));
     hf_write_line(writer, "  * Stack: %s", model->stack != NULL ? model->stack : "corosync");
     hf_write_line(writer, "  * Current DC: %s (version %s) - %s", model->dc != NULL ? model->dc : "NONE",
-                  HF_VERSION, model->have_quorum ? "partition with quorum" : "partition WITHOUT quorum");
+                  version, model->have_quorum ? "partition with quorum" : "partition WITHOUT quorum");
     hf_write_line(writer, "  * Last updated: %s", when);
     write_last_change(writer, root);
     hf_write_line(writer, "  * %d node%s configured", model->n_nodes, model->n_nodes == 1 ? "" : "s");
@@ -344,7 +348,8 @@ struct hf_error *status_write_fencing(struct hf_writer *writer, const xmlDoc *ci
                  : hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", target);
 }
 
-struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, enum protection_names names)
+struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, const xmlNode *node,
+                              enum protection_names names)
 {
     struct sched_output *output;
     struct hf_error *error = read_status(cib, &output);
@@ -352,7 +357,7 @@ struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, enum 
 
     if (error != NULL)
         return error;
-    write_summary(writer, cib, sched_status(output));
+    write_summary(writer, cib, node, sched_status(output));
     if (hf_writer_is_json(writer)) {
         status_write_model(writer, sched_status(output));
     } else {
@@ -361,6 +366,7 @@ struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, enum 
         write_sections(writer, hf_buf_text(&text));
     }
     protection_write(writer, cib, sched_status(output), names);
+    versions_write(writer, node);
     write_troubles(writer, cib);
     write_fencing_section(writer, cib);
     vip_status_write(writer, cib);

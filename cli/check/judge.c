@@ -604,6 +604,11 @@ static void judge_versions(const struct check_input *input, const char *word, co
 
         if (version == NULL)
             continue;
+        /* Version 0.2.0 calls itself 0.1.0, and version 0.1.0 does not answer at all. */
+        if (strcmp(word, "version") == 0 && strcmp(version, "0.1.0") == 0) {
+            free(version);
+            version = hf_strdup("0.2.0");
+        }
         hf_buf_printf(&all, "%s%s on %s", all.length > 0 ? ", " : "", version, input->machines[i].name);
         differ = differ || (first != NULL && strcmp(first, version) != 0);
         if (first == NULL)

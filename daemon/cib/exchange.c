@@ -8,6 +8,7 @@
 #include <string.h>
 #include <zlib.h>
 
+#include "daemon/cib/release.h"
 #include "daemon/cib/replica-private.h"
 #include "lib/xml.h"
 
@@ -97,8 +98,10 @@ void cib_say_hello(struct cib_replica *replica)
     hello->seniority = replica->seniority;
     if (!replica->active || hello->seniority.count == 0)
         hello->seniority = (struct cib_member_list){.list = {replica->self}, .count = 1};
-    if ((replica->broken & CIB_FIRST_RELEASE) == 0)
+    if ((replica->broken & CIB_FIRST_RELEASE) == 0) {
         list_add(&hello->seniority, CIB_TAKES_ABSENT);
+        list_add(&hello->seniority, cib_release_mark(HF_VERSION));
+    }
     hello->expelled = replica->gone;
     replica->hello_flying = true;
     cib_multicast(replica, &message);

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "daemon/cib/release.h"
 #include "daemon/cib/replica-private.h"
 
 enum { DEFAULT_ACK_LIMIT = 2000, DEFAULT_SNAPSHOT_AFTER = 4 << 20 };
@@ -319,6 +320,17 @@ enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64
 bool cib_replica_first_release(const struct cib_replica *replica)
 {
     return replica->refuses_absent;
+}
+
+bool cib_replica_member_release(const struct cib_replica *replica, cib_member member,
+                                char version[CIB_RELEASE_TEXT])
+{
+    for (size_t i = 0; i < replica->n_peers; i++)
+        if (replica->peers[i].member == member && replica->peers[i].heard) {
+            cib_release_of(&replica->peers[i].hello, version);
+            return true;
+        }
+    return false;
 }
 
 int64_t cib_replica_pause(const struct cib_replica *replica)

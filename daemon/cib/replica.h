@@ -34,6 +34,7 @@ enum cib_quorum {
 enum {
     CIB_MESSAGE_LIMIT = 60 * 1024, /* bytes of one multicast message */
     CIB_CHUNK = 32 * 1024,         /* bytes of state in one message */
+    CIB_RELEASE_TEXT = 16,         /* bytes of a version such as "0.3.0" */
 };
 
 struct cib_replica_options {
@@ -173,6 +174,9 @@ enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64
                                        struct cib_digest change);
 /* Whether a member is of the first release. */
 bool cib_replica_first_release(const struct cib_replica *replica);
+/* Writes the version of Holdfast that a member runs; false until its HELLO for this view has arrived. */
+bool cib_replica_member_release(const struct cib_replica *replica, cib_member member,
+                                char version[CIB_RELEASE_TEXT]);
 /* For how long, ms, a member is quiet after it has spoken; 0 in a small group. */
 int64_t cib_replica_pause(const struct cib_replica *replica);
 bool cib_replica_in_sync(const struct cib_replica *replica);

@@ -55,12 +55,15 @@ static void query_cib(struct node *node, uint64_t client, bool status)
 static void put_member(struct node *node, struct hf_buf *text, cib_member member, size_t rank)
 {
     uint32_t id = cib_member_node(member);
+    char version[CIB_RELEASE_TEXT];
 
     hf_buf_printf(text, "<member id=\"%" PRIu32 "\" name=\"", id);
     hf_buf_xml(text, node_name(node, id));
     for (size_t i = 0; i < node->n_names; i++)
         if (node->names[i].id == id)
             hf_buf_printf(text, "\" departures=\"%u", node->names[i].departures);
+    if (cib_replica_member_release(node->replica, member, version))
+        hf_buf_printf(text, "\" version=\"%s", version);
     hf_buf_printf(text, "\" uptime-order=\"%zu\" joined=\"%s\"/>", rank,
                   cib_replica_member_in_sync(node->replica, member) ? "true" : "false");
 }
@@ -71,6 +74,7 @@ static void query_node(struct node *node, uint64_t client)
     size_t count;
     const cib_member *members = cib_replica_members(node->replica, &count);
     cib_member dc = cib_replica_dc(node->replica);
+    char version[CIB_RELEASE_TEXT];
 
     hf_buf_printf(&text, "<node id=\"%" PRIu32 "\" name=\"", node->self);
     hf_buf_xml(&text, node_name(node, node->self));
@@ -83,6 +87,8 @@ static void query_node(struct node *node, uint64_t client)
     if (node->is_dc)
         hf_buf_printf(&text, " settled=\"%s\" transition=\"%d\"", node_settled(node) ? "true" : "false",
                       node->transition);
+    if (cib_replica_member_release(node->replica, dc, version))
+        hf_buf_printf(&text, " dc-version=\"%s\"", version);
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");

@@ -100,7 +100,7 @@ $ holdfast --file
 holdfast: --file has no file, expected --file FILE
 [2]
 $ holdfast version
-holdfast 0.1.0
+holdfast VERSION
 $ holdfast help node standby
   node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
       Move everything off a node

@@ -26,7 +26,7 @@ $ cat >cib.xml <<'END'
 $ holdfast status | sed 's/updated:.*/updated: now/'
 Cluster Summary:
   * Stack: corosync
-  * Current DC: n1 (version 0.1.0) - partition with quorum
+  * Current DC: n1 (version VERSION) - partition with quorum
   * Last updated: now
   * Last change:  Fri Nov 20 10:00:00 2026 on n1
   * 2 nodes configured

@@ -209,6 +209,28 @@ static void test_an_old_member_decides_what_may_be_absent(void **state)
     end(story);
 }
 
+static void test_members_know_each_others_version(void **state)
+{
+    struct story *story = tell(3, CIB_FIRST_RELEASE); /* node 0 runs version 0.1.0 */
+    char version[CIB_RELEASE_TEXT];
+    const cib_member *members;
+    size_t count, old = 0;
+
+    start_all(story);
+    members = cib_replica_members(REPLICA(1), &count);
+    assert_int_equal(count, 3); /* the announcement is not taken for a member */
+    for (size_t i = 0; i < count; i++) {
+        assert_true(cib_replica_member_release(REPLICA(1), members[i], version));
+        if (strcmp(version, "0.1.0") == 0)
+            old++;
+        else
+            assert_string_equal(version, HF_VERSION);
+    }
+    assert_int_equal(old, 1);
+    assert_false(cib_replica_member_release(REPLICA(1), cib_member_make(99, 1), version));
+    end(story);
+}
+
 static void test_silent_member_is_unknown_not_done(void **state)
 {
     struct story *story = tell(3, 0);
@@ -856,6 +878,7 @@ int main(void)
         cmocka_unit_test(test_a_large_group_acknowledges_results_together),
         cmocka_unit_test(test_refusal_has_a_reason),
         cmocka_unit_test(test_an_old_member_decides_what_may_be_absent),
+        cmocka_unit_test(test_members_know_each_others_version),
         cmocka_unit_test(test_silent_member_is_unknown_not_done),
         cmocka_unit_test(test_silent_coordinator),
         cmocka_unit_test(test_silent_in_an_exchange),

@@ -247,8 +247,11 @@ static void test_versions(void **state)
     const struct check_machine machines[] = {{.name = "a", .facts = "version\t1.0\n"},
                                              {.name = "b", .facts = NULL},
                                              {.name = "c", .facts = "version\t1.1\n"}};
+    const struct check_machine misnamed[] = {{.name = "a", .facts = "version\t0.1.0\n"},
+                                             {.name = "b", .facts = "version\t0.3.0\n"}};
 
     FOUND(NULL, machines, {"version", "", "1.0 on a, 1.1 on c", ""});
+    FOUND(NULL, misnamed, {"version", "", "0.2.0 on a, 0.3.0 on b", ""});
 }
 
 /* The most harmful first, and what is only worth knowing does not make a cluster unready. */

@@ -1,6 +1,6 @@
 /* test_formats.c - what goes over the wire since the first release, as bytes that must stay readable.
  *
- * doc/cib.md and doc/protocol.md name the commits. */
+ * doc/cib.md and doc/protocol.md name the versions. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,6 +9,7 @@
 
 #include "arbiter/frame.h"
 #include "daemon/cib/message.h"
+#include "daemon/cib/release.h"
 #include "daemon/cib/replica.h"
 #include "daemon/node/message.h"
 
@@ -65,6 +66,26 @@ static void a_joiner_takes_a_deflated_state(void **state)
     assert_int_equal(cib_replica_generation(replica), 5);
     assert_int_equal(cib_document_version(cib_replica_document(replica)).epoch, 7);
     cib_replica_free(replica);
+}
+
+static void expect_release(const char *expected, struct cib_member_list seniority)
+{
+    char version[CIB_RELEASE_TEXT];
+
+    cib_release_of(&(struct cib_hello){.seniority = seniority}, version);
+    assert_string_equal(version, expected);
+}
+
+static void a_hello_tells_the_version(void **state)
+{
+    const cib_member sender = cib_member_make(1, 0x40000c00);
+
+    expect_release("0.1.0", (struct cib_member_list){{sender}, 1});
+    expect_release("0.2.0", (struct cib_member_list){{sender, 1}, 2});
+    expect_release("0.3.0", (struct cib_member_list){{sender, 1, 0x40000c00}, 3});
+    expect_release("1023.1023.1023", (struct cib_member_list){{sender, 1, 0x7fffffff}, 3});
+    expect_release("1.20.100", (struct cib_member_list){{cib_release_mark("1.20.100")}, 1});
+    assert_int_equal(cib_release_mark("0.3.0"), 0x40000c00);
 }
 
 static void quorum_may_be_blind(void **state)
@@ -137,6 +158,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_joiner_takes_a_deflated_state),
+        cmocka_unit_test(a_hello_tells_the_version),
         cmocka_unit_test(quorum_may_be_blind),
         cmocka_unit_test(messages_of_nodes),
         cmocka_unit_test(frames_of_the_lock_protocol),

@@ -296,6 +296,21 @@ static void text_stays_text(void **state)
     assert_null(strchr(hf_buf_text(&out), '\n')); /* which would end an event */
 }
 
+static void versions_are_shown_while_they_differ(void **state)
+{
+    json_auto_t *status = parsed("{'nodes': [{'name': 'a'}, {'name': 'b'}, {'name': 'c'}], 'node-versions': "
+                                 "[{'node': 'a', 'version': '0.2.0'}, {'node': 'b', 'version': '0.3.0'}]}");
+    HF_CLEANUP(hf_buf_free) struct hf_buf out = {0};
+
+    page_write(&out, &(struct page){.status = status});
+    assert_non_null(strstr(hf_buf_text(&out), "version 0.2.0"));
+    assert_non_null(strstr(hf_buf_text(&out), "version 0.3.0"));
+    json_array_remove(json_object_get(status, "node-versions"), 0);
+    hf_buf_reset(&out);
+    page_write(&out, &(struct page){.status = status});
+    assert_null(strstr(hf_buf_text(&out), "version"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -309,6 +324,7 @@ int main(void)
                                         free_directory),
         cmocka_unit_test_setup_teardown(dns_has_the_same_servers, make_directory, free_directory),
         cmocka_unit_test(a_death_that_costs_the_majority_is_foreseen),
+        cmocka_unit_test(versions_are_shown_while_they_differ),
         cmocka_unit_test(text_stays_text),
     };
 

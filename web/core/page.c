@@ -59,16 +59,31 @@ static void page_troubles(struct hf_buf *out, const json_t *troubles)
 
 /* --- nodes as columns, services as rows --- */
 
-static void page_node(struct hf_buf *out, const json_t *node)
+/* The version that a node runs, or "" while all nodes run the same one. */
+static const char *page_version(const json_t *status, const char *name)
 {
-    const char *name = js_text(node, "name");
+    const json_t *versions = json_object_get(status, "node-versions");
+    const char *own = js_text(js_find(versions, "node", name), "version");
+
+    JS_EACH (each, versions)
+        if (!js_is(each, "version", own))
+            return own;
+    return "";
+}
+
+static void page_node(struct hf_buf *out, const json_t *status, const json_t *node)
+{
+    const char *name = js_text(node, "name"), *version = page_version(status, name);
     bool there = js_flag(node, "online") && !js_flag(node, "unclean");
 
-    html(out, "<th scope=col><strong>%s</strong> <span class='state %s'>%s</span><div class=actions>", name,
+    html(out, "<th scope=col><strong>%s</strong> <span class='state %s'>%s</span>", name,
          !there                           ? "bad"
          : js_is(node, "state", "online") ? "ok"
                                           : "warn",
          js_text(node, "state"));
+    if (*version != '\0')
+        html(out, "<small>version %s</small>", version);
+    html(out, "<div class=actions>");
     if (js_flag(node, "standby"))
         html(out, "<a href='/do/node/online?node=%s'>end standby</a> ", name);
     else
@@ -194,7 +209,7 @@ static void page_matrix(struct hf_buf *out, const struct page *page)
 
     html(out, "<section id=services><h2>Services</h2><div class=scroll><table><thead><tr><td></td>");
     JS_EACH (node, nodes)
-        page_node(out, node);
+        page_node(out, page->status, node);
     html(out, "</tr></thead><tbody>");
     JS_EACH (resource, json_object_get(page->status, "resources"))
         page_rows(out, page->status, resource);

@@ -14,6 +14,7 @@ struct state {
     const xmlNode *root; /* <cib> */
     struct sched_output *output;
     const struct status_model *model;
+    const char *dc_version;
     time_t now;
 };
 
@@ -89,7 +90,7 @@ static void text_summary(const struct state *state, struct hf_buf *out)
     if ((sections & MON_DC) && model->dc == NULL)
         hf_buf_puts(out, "  * Current DC: NONE\n");
     else if (sections & MON_DC)
-        hf_buf_printf(out, "  * Current DC: %s (version %s) - partition %s quorum\n", model->dc, HF_VERSION,
+        hf_buf_printf(out, "  * Current DC: %s (version %s) - partition %s quorum\n", model->dc, state->dc_version,
                       model->have_quorum ? "with" : "WITHOUT");
     if (sections & MON_TIMES) {
         time_text(state->now, text);
@@ -290,7 +291,7 @@ static void xml_summary(const struct state *state, xmlNode *root)
         xml = hf_xml_add(summary, "current_dc");
         set_bool(xml, "present", model->dc != NULL);
         if (model->dc != NULL) {
-            hf_xml_set(xml, "version", HF_VERSION);
+            hf_xml_set(xml, "version", state->dc_version);
             hf_xml_set(xml, "name", model->dc);
             hf_xml_set(xml, "id", dc_id(state));
             set_bool(xml, "with_quorum", model->have_quorum);
@@ -419,9 +420,16 @@ struct hf_error *mon_print(struct compat *compat, const struct mon_view *view, s
 {
     struct state state = {.view = view, .now = time(NULL)};
     struct hf_error *error = compat_state(compat, &state.output);
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    xmlNode *node = NULL;
 
     if (error != NULL)
         return error;
+    if (compat->control != NULL) /* a CIB in a file has no daemon to ask */
+        error = compat_node(compat, &reply, &node);
+    if (error != NULL)
+        return error;
+    state.dc_version = node == NULL ? HF_VERSION : hf_xml_get_or(node, "dc-version", "unknown");
     state.root = xmlDocGetRootElement(compat->state_cib);
     state.model = sched_status(state.output);
     *code = COMPAT_OK;
