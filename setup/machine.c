@@ -14,6 +14,7 @@
 #include "arbiter/config.h"
 #include "cli/program.h"
 #include "setup/files.h"
+#include "lib/distribution.h"
 
 enum { RUN_MS = 120000, MOVE_MS = 1900000, WAIT_S = 90, WORDS_MAX = 12 };
 
@@ -200,8 +201,11 @@ struct hf_error *machine_check(bool is_node)
                         "see doc/setup.md");
     if (!is_node)
         return NULL;
-    if (corosync == NULL)
-        return hf_error_new(HF_REFUSED, "corosync is not installed: 'apt install corosync'");
+    if (corosync == NULL) {
+        HF_CLEANUP(hf_freep) char *hint = hf_install_hint("corosync");
+
+        return hf_error_new(HF_REFUSED, "corosync is not installed: %s", hint);
+    }
     if (succeeds(machine_run("systemctl", "is-active", "pacemaker", NULL)))
         return hf_error_new(HF_REFUSED,
                             "Pacemaker runs here, and both would start the same services: 'systemctl disable "

@@ -18,6 +18,7 @@
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/child.h"
+#include "lib/distribution.h"
 #include "lib/log.h"
 
 enum {
@@ -66,11 +67,13 @@ static struct hf_error *run_nft(char *const *argv, const char *input, struct hf_
     int status = 0, error = hf_child_start(&spec, &child);
     bool ended = false;
 
-    if (error != 0)
-        return hf_error_new(HF_REFUSED,
-                            "groups of addresses or ports, and fullnat, need nftables: cannot run %s: %s "
-                            "(package nftables)",
-                            spec.path, strerror(error));
+    if (error != 0) {
+        HF_CLEANUP(hf_freep) char *hint = hf_install_hint("nftables");
+
+        return hf_error_new(
+            HF_REFUSED, "groups of addresses or ports, and fullnat, need nftables: cannot run %s: %s (%s)",
+            spec.path, strerror(error), hint);
+    }
     while (!ended && now_ms() < end) {
         struct pollfd fds[] = {
             {child.output, POLLIN, 0}, {child.errors, POLLIN, 0}, {child.pidfd, POLLIN, 0}};

@@ -16,6 +16,7 @@
 #include "cli/program.h"
 #include "daemon/guardd/config.h"
 #include "daemon/guardd/report.h"
+#include "lib/distribution.h"
 #include "lib/ini.h"
 #include "lib/text.h"
 
@@ -191,6 +192,7 @@ static void add_corosync_version(struct hf_buf *facts)
 static void add_machine(const xmlDoc *cib, struct hf_buf *facts)
 {
     CHECK_FACT(facts, "version", HF_VERSION);
+    CHECK_FACT(facts, "package-manager", hf_package_manager());
     add_corosync_version(facts);
     add_timekeeper(facts);
 }

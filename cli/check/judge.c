@@ -9,6 +9,7 @@
 #include "cli/crm/print.h"
 #include "cli/resources.h"
 #include "cli/status.h"
+#include "lib/distribution.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -520,6 +521,7 @@ static void judge_clocks(const struct check_input *input, struct check_findings 
 
     for (size_t i = 0; i < input->count; i++) {
         HF_CLEANUP(hf_freep) char *said = fact_of(&input->machines[i], "clock");
+        HF_CLEANUP(hf_freep) char *manager = fact_of(&input->machines[i], "package-manager");
         int64_t clock;
 
         if (says(&input->machines[i], "timekeeper", "no"))
@@ -527,7 +529,7 @@ static void judge_clocks(const struct check_input *input, struct check_findings 
                  hf_strdup("nothing keeps the clock right: leases do not depend on it, but logs, "
                            "certificates and rules with "
                            "dates do"),
-                 hf_strdup("apt install chrony"));
+                 hf_install_command(manager != NULL ? manager : "apt", "chrony"));
         if (said == NULL || !hf_parse_int64(said, &clock))
             continue;
         if (clock < least) {

@@ -6,6 +6,7 @@
  *
  *     version VERSION                  of Holdfast
  *     corosync VERSION
+ *     package-manager NAME             empty if it is not known; version 0.2.0 does not say, and has apt
  *     clock MS                         when it was asked; all nodes are asked in the same moment
  *     timekeeper yes|no                whether something keeps the clock right
  *     guard absent|FAULT|servers N|quorum

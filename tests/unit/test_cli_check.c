@@ -242,6 +242,18 @@ static void test_clocks(void **state)
     assert_found(NULL, close, 2, NULL, 0);
 }
 
+/* The command is typed on the node that lacks the package, which may run another distribution. */
+static void test_package_managers(void **state)
+{
+    const struct check_machine machines[] = {
+        {.name = "a", .facts = "timekeeper\tno\npackage-manager\tzypper\n"},
+        {.name = "b", .facts = "timekeeper\tno\npackage-manager\t\n"},
+        {.name = "c", .facts = "timekeeper\tno\n"}};
+
+    FOUND(NULL, machines, {"clock", "a", "clock", "zypper install chrony"}, {"clock", "b", "clock", ""},
+          {"clock", "c", "clock", "apt install chrony"});
+}
+
 static void test_versions(void **state)
 {
     const struct check_machine machines[] = {{.name = "a", .facts = "version\t1.0\n"},
@@ -287,6 +299,7 @@ int main(void)
         cmocka_unit_test(test_barred),
         cmocka_unit_test(test_links),
         cmocka_unit_test(test_clocks),
+        cmocka_unit_test(test_package_managers),
         cmocka_unit_test(test_versions),
         cmocka_unit_test(test_order),
     };
