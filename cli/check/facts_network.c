@@ -120,13 +120,20 @@ static void add_link(struct hf_buf *facts, int number, const char interface[IFNA
 
 /* --- the firewall --- */
 
+/* A machine that only has a lock server is no node. */
+static bool is_arbiter(void)
+{
+    return access(ARBITER_CONFIG, F_OK) == 0 && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0;
+}
+
 static void try_packet(struct hf_buf *facts, const char *rules, const struct link *link, const char *protocol,
                        unsigned port, const char *what)
 {
     const struct firewall_packet packet = {.protocol = protocol,
                                            .port = port,
                                            .peer = link->peer,
-                                           .interface = *link->interface != '\0' ? link->interface : NULL};
+                                           .interface = *link->interface != '\0' ? link->interface : NULL,
+                                           .service = is_arbiter() ? "holdfast-arbiter" : "holdfast"};
     HF_CLEANUP(hf_freep) char *cure = firewall_cure(rules, &packet);
 
     if (cure != NULL)
@@ -149,21 +156,17 @@ static void add_firewall(struct hf_buf *facts, const struct link *links)
 
         CHECK_FACT(facts, "unread", text);
     } else {
-        try_packet(facts, hf_buf_text(&rules), &links[0], "udp", COROSYNC_PORT,
-                   "UDP 5405, by which the nodes hear each other");
+        if (!is_arbiter())
+            try_packet(facts, hf_buf_text(&rules), &links[0], "udp", COROSYNC_PORT,
+                       "UDP 5405, by which the nodes hear each other");
         if (access(ARBITER_CONFIG, F_OK) == 0 || links[0].nodes >= LEAST_SERVERS)
             try_packet(facts, hf_buf_text(&rules), &links[0], "tcp", ARBITER_PORT,
                        "TCP 7433, where the lock server is asked");
-        try_packet(facts, hf_buf_text(&rules), &links[0], "vrrp", 0,
-                   "VRRP (IP protocol 112), by which nodes tell each other who has an address");
+        if (!is_arbiter())
+            try_packet(facts, hf_buf_text(&rules), &links[0], "vrrp", 0,
+                       "VRRP (IP protocol 112), by which nodes tell each other who has an address");
     }
     hf_error_free(error);
-}
-
-/* A machine that only has a lock server is no node. */
-static bool is_arbiter(void)
-{
-    return access(ARBITER_CONFIG, F_OK) == 0 && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0;
 }
 
 void check_facts_network(const xmlDoc *cib, struct hf_buf *facts)

@@ -365,11 +365,8 @@ static void put_command(struct hf_buf *cure, const struct firewall_packet *packe
         strcmp(table, "filter") == 0 && (strcmp(chain, "INPUT") == 0 || strcmp(chain, "OUTPUT") == 0);
 
     if (strcmp(table, "firewalld") == 0 && !leaves) {
-        if (packet->port != 0)
-            hf_buf_printf(cure, "firewall-cmd --permanent --add-port=%u/%s", packet->port, packet->protocol);
-        else
-            hf_buf_printf(cure, "firewall-cmd --permanent --add-protocol=%s", packet->protocol);
-        hf_buf_puts(cure, " && firewall-cmd --reload");
+        hf_buf_printf(cure, "firewall-cmd --permanent --add-service=%s && firewall-cmd --reload",
+                      packet->service);
     } else if (is_iptables) {
         hf_buf_printf(cure, "%s -I %s -p %s", strcmp(family, "ip6") == 0 ? "ip6tables" : "iptables", chain,
                       packet->protocol);

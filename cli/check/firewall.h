@@ -14,6 +14,7 @@ struct firewall_packet {
     unsigned port;         /* 0: it has none */
     const char *peer;      /* an IP address; NULL: not known */
     const char *interface; /* that it comes by; NULL: not known */
+    const char *service;   /* the firewalld service that includes it */
 };
 
 /* The commands that let the packet in, joined by " && ", the caller's; NULL if nothing is known to drop it.

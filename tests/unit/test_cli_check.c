@@ -21,7 +21,7 @@
 static void assert_cure(const char *expected, const char *protocol, unsigned port, const char *rules)
 {
     const struct firewall_packet packet = {
-        .protocol = protocol, .port = port, .peer = "10.0.0.2", .interface = "eth0"};
+        .protocol = protocol, .port = port, .peer = "10.0.0.2", .interface = "eth0", .service = "holdfast"};
     char *cure = firewall_cure(rules, &packet);
 
     assert_string_equal(expected == NULL ? "" : expected, cure == NULL ? "" : cure);
@@ -84,7 +84,7 @@ static void test_whose_command(void **state)
         "iptables -I INPUT -p udp --dport 5405 -j ACCEPT", "udp", 5405,
         "table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy accept;\n"
         "\t\tudp dport 5405 counter packets 0 bytes 0 drop\n\t}\n}\n");
-    assert_cure("firewall-cmd --permanent --add-protocol=vrrp && firewall-cmd --reload", "vrrp", 0,
+    assert_cure("firewall-cmd --permanent --add-service=holdfast && firewall-cmd --reload", "vrrp", 0,
                 "table inet firewalld {\n\tchain filter_INPUT {\n\t\ttype filter hook input priority filter "
                 "+ 10; policy accept;\n"
                 "\t\tct state { established, related } accept\n\t\tct status dnat accept\n\t\treject with "
