@@ -46,6 +46,7 @@ include cli/module.am
 include setup/module.am
 include web/module.am
 include debian/module.am
+include rpm/module.am
 include doc/module.am
 include tests/module.am
 
