@@ -1,13 +1,13 @@
 #!/bin/bash
-# upgrade.sh - a cluster of the released version is upgraded one machine after the other: nothing stops for it, and as long as
+# upgrade.sh - a cluster of a released version is upgraded one machine after the other: nothing stops for it, and as long as
 # both versions are there, each does what the other's commands say.
 #
-#     upgrade.sh [first|last]      when the arbiter is upgraded (last)
+#     upgrade.sh [0.1.0|0.2.0 [first|last]]      the old version (0.2.0), and when the arbiter is upgraded (last)
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/released.sh"
-commands=/root/commands arbiter=${1:-last}
+commands=/root/commands arbiter=${2:-last}
 
-git -C "$top" cat-file -e "$released^{commit}" 2>/dev/null || { skip "an upgrade" "the tree has no history with $released"; finish; }
+choose_released "${1:-0.2.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
 
 old() { on "$1" $commands/released/holdfast "${@:2}"; }
 new() { on "$1" $commands/today/holdfast "${@:2}"; }
@@ -16,9 +16,12 @@ program() { on "$1" sh -c 'sha256sum <"$(command -v holdfastd)"'; }
 here() { local n; for n in n1 n2; do on $n sh -c 'cd /var/lib/dummies && ls' | sed "s/^/$n:/"; done | xargs; }
 is_here() { [ "$(here)" = "$*" ] || { echo "there is: $(here)"; return 1; }; }
 alone_here() { [ "$(on n2 ls /var/lib/dummies | sed 's/^/n2:/' | xargs)" = "$*" ]; }
+names_dc() { # NODE VERSION: what n2 says of the coordinator
+    hf n2 status | grep -F "Current DC: $1 (version $2)" && on n2 /usr/libexec/holdfast/compat/crm_mon -1 | grep -F "Current DC: $1 (version $2)"
+}
 vip_on() { has_vip "$1" && ! has_vip "$2"; }
 
-story "two machines and an arbiter with the released version"
+story "two machines and an arbiter with version $released"
 check "it is built" build_released
 check "this one is installed" install_today
 [ "$failed" = 0 ] || finish
@@ -78,9 +81,15 @@ story "one machine is upgraded"
 check "n2 is, in order" replaced n2
 check "and starts" lab start n2
 within 60 "it is a member again" online n1 n1 n2
-check "'check' names whom it cannot ask" eval 'new n2 check | grep "n1: it does not answer, or its holdfastd is older"'
+if [ "$released" = 0.1.0 ]; then
+    check "'check' names whom it cannot ask" eval 'new n2 check | grep "n1: it does not answer, or its holdfastd is older"'
+else
+    within 60 "'check' names both versions" eval 'new n2 check | grep -F "$released on n1, $(today) on n2"'
+fi
 refute "who does not know the question does not complain" eval 'lab log n1 | grep "unknown kind"'
 within 60 "and in sync" online n2 n1 n2
+check "status shows both versions" shows_versions n2 n1="$released" n2="$(today)"
+check "and that of the coordinator" names_dc n1 "$released"
 refute "with another program" [ "$(program n1)" = "$(program n2)" ]
 within 60 "what ran there does again" is_here n1:a n2:b
 for n in n1 n2; do for say in old new; do talk $say $n; done; done
@@ -92,6 +101,8 @@ check "the old one boots" lab on n1
 within 60 "and is a member" online n2 n1 n2
 within 60 "in sync" online n1 n1 n2
 within 60 "with its resource" is_here n1:a n2:b
+check "status shows both versions" shows_versions n2 n1="$released" n2="$(today)"
+check "and that of the coordinator" names_dc n2 "$(today)"
 talk old n1
 talk new n2
 
@@ -108,5 +119,6 @@ check "all is where it was" is_here n1:a n2:b
 equal "and ran on" "$started" "$(on n1 stat -c %Z /var/lib/dummies/a)"
 [ "$arbiter" = first ] || upgrade_arbiter
 equal "both have the new programs" "$(program n1)" "$(program n2)"
+refute "status no longer lists versions" eval 'hf n1 status | grep "Node Versions"'
 talk new n1
 finish

@@ -1,12 +1,16 @@
 #!/bin/bash
-# upgrade_leases.sh - three machines of the released version, where quorum is the right to a VIP, are upgraded one after the
-# other while a client asks for it every millisecond: with the last one they have leases, and never do two answer.
+# upgrade_leases.sh - three machines of a released version are upgraded one after the other, while a client asks for a VIP
+# every millisecond, and two never answer. Version 0.1.0 goes by quorum, so leases begin with the last upgrade. Version 0.2.0
+# has them throughout.
+#
+#     upgrade_leases.sh [0.1.0|0.2.0 [first|last]]      the old version (0.2.0), and when the coordinator is upgraded (last)
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/faults.sh"
 . "$top/tests/lab/three.sh"
 . "$top/tests/lab/released.sh"
 
-git -C "$top" cat-file -e "$released^{commit}" 2>/dev/null || { skip "an upgrade" "the tree has no history with $released"; finish; }
+choose_released "${1:-0.2.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
+coordinator=${2:-last}
 
 right_is() { hf n1 status | grep -E "VRID [0-9]+, right: $1"; } # WORD
 all_answer() { [ "$(guard_says "$1" | grep -c '^server .*: answers')" = 3 ]; }
@@ -18,7 +22,7 @@ upgraded() { # NODE, as README says it
     check "and is used again" hf "$1" --wait=60 node online "$1"
 }
 
-story "three machines with the released version"
+story "three machines with version $released"
 check "it is built" build_released
 check "this one is installed" install_today
 [ "$failed" = 0 ] || finish
@@ -27,13 +31,22 @@ check "they are one cluster" lab up --nodes 3 --guard --root "$scratch/released"
 check "without fencing" hf n1 configure property stonith-enabled=false
 check "a VIP" hf n1 --wait=30 configure vip "$vip/24"
 within 60 "it is on one node" vip_owner
+before=lock
+[ "$released" != 0.1.0 ] || before=quorum
+within 60 "it is owned by $before" right_is $before
+dc=$(hf n1 --json status | jq -r .dc)
+others=$(printf '%s\n' n1 n2 n3 | grep -vx "$dc" | xargs)
+if [ "$coordinator" = first ]; then order="$dc $others"; else order="$others $dc"; fi
+read -r one two three <<<"$order"
 
 story "one after the other"
 probing 900
-upgraded n3
-upgraded n1
-check "quorum is the right still" right_is quorum
-upgraded n2
+upgraded "$one"
+check "status shows the versions" shows_versions "$one" "$one=$(today)" "$two=$released" "$three=$released"
+upgraded "$two"
+check "status shows the versions" shows_versions "$one" "$one=$(today)" "$two=$(today)" "$three=$released"
+check "it is still owned by $before" right_is $before
+upgraded "$three"
 within 60 "with the last one it is a lease" right_is lock
 for n in $nodes; do within 20 "$n has three lock servers" all_answer "$n"; done
 within 30 "one has the VIP" vip_owner
