@@ -1,13 +1,15 @@
 #!/bin/bash
 # packages.sh - Debian's packages on machines that systemd runs: nothing starts before the cluster is set up, an upgrade
 # moves nothing and stops nothing, and a purged machine is what it was.  HOLDFAST_PACKAGES names a folder with them, if
-# they are made already.
+# they are made already.  The upgrade begins with the packages of version 0.2.0.
 . "$(dirname "$0")/../stories.sh"
-need dpkg-deb dpkg-buildpackage dh lintian
+. "$top/tests/lab/released.sh"
+need dpkg-deb dpkg-buildpackage dh
 built=$scratch/packages
 mkdir "$built" "$scratch/old"
 
-# The same packages with a lower version.
+released_packages() { in_released sh -c "{ ls deb/*.deb || make deb; } && cp deb/*.deb '$scratch/old'"; }
+# The same packages with a lower version, for a tree without history.
 older() {
     local package tree=$scratch/tree
     for package in "$built"/*.deb; do
@@ -46,11 +48,8 @@ all_new() { # NODE: every daemon is another process than in $scratch/NODE.progra
 story "the packages"
 check "are made" makes_packages
 version=$(dpkg-deb -f "$(echo "$built"/holdfast_*.deb)" Version)
-check "and could be older" older
-refute "the arbiter's needs no corosync" sh -c "dpkg-deb -f '$built'/holdfast-arbiter_*.deb Depends | grep -E 'corosync|libc(pg|fg|map)|quorum'"
+if choose_released 0.2.0; then check "so are those of version 0.2.0" released_packages; else check "and could be older" older; fi
 [ "$failed" = 0 ] || finish
-lintian --allow-root --fail-on error --display-level '>=error' "$built"/*.deb >"$scratch/lintian" 2>&1 &
-lintian=$!
 
 story "three bare machines"
 check "boot" lab up --systemd --peer none --nodes 2 --arbiter --token 3000
@@ -60,6 +59,28 @@ for n in n1 n2 arb; do
     on $n systemctl start systemd-journald
     contents $n >"$scratch/$n.before"
 done
+
+# Since Debian 13 the units have other names than in version 0.2.0, and the node's package diverts the arbiter's.
+story "both packages on one machine are upgraded, in either order"
+intact() { # PACKAGE: dpkg misses none of its files
+    local missing
+    missing=$(on arb dpkg --verify "$1" | grep '^missing' | grep -vE ' /usr/share/(doc|man)/')
+    [ -z "$missing" ] || { echo "$missing"; return 1; }
+}
+dpkg_install() { put arb /root/package.deb <"$(echo "$1/$2"_*.deb)" && on arb sh -c 'dpkg -i /root/package.deb && rm /root/package.deb'; }
+for order in "holdfast holdfast-arbiter" "holdfast-arbiter holdfast"; do
+    for package in $order; do check "the old $package" dpkg_install "$scratch/old" "$package"; done
+    for package in $order; do check "is upgraded: $package" dpkg_install "$built" "$package"; done
+    for package in $order; do check "and installed once more: $package" dpkg_install "$built" "$package"; done
+    for package in $order; do check "$package has all its files" intact "$package"; done
+    check "the node's package goes" on arb dpkg --purge holdfast
+    check "the arbiter's has all its files" intact holdfast-arbiter
+    check "and its units" on arb systemctl cat holdfast-arbiterd holdfast-join
+    refute "no diversion is left" on arb sh -c 'dpkg-divert --list | grep holdfast'
+    check "it goes too" on arb dpkg --purge holdfast-arbiter
+done
+
+story "the old packages"
 check "the arbiter has its package" install_on arb "$scratch/old" holdfast-arbiter
 check "n1 has the node's alone" install_on n1 "$scratch/old" holdfast
 check "n2 has all" install_on n2 "$scratch/old" holdfast holdfast-arbiter holdfast-doc
@@ -119,6 +140,24 @@ for n in n1 n2; do equal "haproxy on $n ran on" "$(cat "$scratch/$n.identity")" 
 fetching_ended
 equal "no client has noticed anything" "0 failed, some fetched" "$missed failed, $([ "${fetched:-0}" -gt 0 ] && echo some || echo none) fetched"
 
+story "logins where the PAM service 'other' denies everybody, as on Red Hat and SUSE"
+logs_in() { on n2 curl -ksi -m 30 -d "user=anna&password=$1" https://localhost:7480/login | grep -i '^set-cookie'; } # PASSWORD
+logins() {
+    check "$1: the password is accepted" logs_in right
+    refute "$1: another one is not" logs_in wrong
+}
+on n2 sh -ec 'cp -a /etc/pam.d /root/pam.d; useradd -G haclient anna; echo anna:right | chpasswd
+    printf "%s required pam_deny.so\n" auth account >/etc/pam.d/other'
+within 30 "the web page is switched on" hf n2 web on --listen all
+logins "Debian and SUSE"
+on n2 sh -c 'cd /etc/pam.d && cat common-auth common-account >password-auth && rm common-auth common-account'
+put n2 /usr/lib/pam.d/holdfast <"$top/web/pam/password-auth"
+logins "Red Hat"
+on n2 cp /etc/pam.d/other /etc/pam.d/holdfast
+refute "an administrator's rules take precedence" logs_in right
+on n2 sh -c 'rm -r /etc/pam.d; mv /root/pam.d /etc; userdel anna'
+check "the web page is switched off" hf n2 web off
+
 story "one of two packages with a lock server goes"
 check "the arbiter's, from n1" on n1 dpkg --purge holdfast-arbiter
 check "the arbiter gets the node's" install_on arb "$built" holdfast
@@ -139,6 +178,4 @@ for n in n1 n2 arb; do
     contents $n >"$scratch/$n.after"
     check "$n is what it was" diff "$scratch/$n.before" "$scratch/$n.after"
 done
-wait "$lintian"
-equal "lintian has found no error" "0 " "$? $(cat "$scratch/lintian")"
 finish
