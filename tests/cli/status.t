@@ -222,7 +222,7 @@ holdfast: found '--watch=never', expected --watch=SECONDS, from 0.1 s (100ms) to
 $ holdfast status --brief full
 holdfast: found 'full' behind --brief, expected nothing
 [2]
-$ "$program" status --watch=100ms | { head -n 3; holdfast resource start b; } | sed 's/^--- .*/--- TIME/'
+$ "$program" status --watch=100ms | { head -n 3; exec <&-; holdfast resource start b; } | sed 's/^--- .*/--- TIME/'
 --- TIME
 TROUBLE: quorum, coordinator n1, 1 of 2 nodes online
 ! n2 OFFLINE
