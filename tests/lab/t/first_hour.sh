@@ -2,6 +2,7 @@
 # first_hour.sh - from bare machines that systemd runs to a page that clients get, by the five commands that README.md has.
 #
 #     first_hour.sh           the machines have the built tree in the place of packages
+#     first_hour.sh packages  with the packages
 #     first_hour.sh all       with the packages, and then with an import of each file in tests/lab/legacy as the fifth command
 #
 # HOLDFAST_PACKAGES names a folder with the packages, if they are made already.
@@ -96,7 +97,7 @@ survives() { # ADDRESS COMMAND...: the command succeeds, and does again once the
 
 # --- the stories ---
 
-if [ "${1:-}" = all ]; then
+if [ "${1:-}" = all ] || [ "${1:-}" = packages ]; then
     packages=${HOLDFAST_PACKAGES:-$HOLDFAST_BUILD/deb}
     [ -n "${HOLDFAST_PACKAGES:-}" ] || check "packages are made" make -C "$HOLDFAST_BUILD" deb
 fi
@@ -108,7 +109,7 @@ web 10.77.0.21
 web 10.77.0.22
 five
 survives 10.77.0.10 gets http://10.77.0.10/
-[ -n "$packages" ] || finish
+[ "${1:-}" = all ] || finish
 
 story "heartbeat's haresources, with a haproxy.cfg"
 check "three bare machines" bare haproxy
