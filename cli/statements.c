@@ -294,14 +294,21 @@ static struct hf_error *check_twice(const struct crm_statements *statements)
 
 /* --- constraints that cannot work --- */
 
-static bool is_stated(const struct crm_statements *statements, const xmlNode *constraint)
+/* The ids of the constraints that are written here. */
+static xmlHashTable *stated_constraints(const struct crm_statements *statements)
 {
+    xmlHashTable *ids = xmlHashCreate((int)statements->count + 1);
+
     for (size_t i = 0; i < statements->count; i++)
-        if (strcmp(statements->statement[i].section, "constraints") == 0 &&
-            strcmp(hf_xml_get_or(statements->statement[i].element, "id", ""),
-                   hf_xml_get_or(constraint, "id", "")) == 0)
-            return true;
-    return false;
+        if (strcmp(statements->statement[i].section, "constraints") == 0)
+            xmlHashAddEntry(ids, (const xmlChar *)hf_xml_get_or(statements->statement[i].element, "id", ""),
+                            statements->statement[i].element);
+    return ids;
+}
+
+static bool is_among(xmlHashTable *ids, const xmlNode *constraint)
+{
+    return xmlHashLookup(ids, (const xmlChar *)hf_xml_get_or(constraint, "id", "")) != NULL;
 }
 
 static bool mentions(const struct crm_statements *statements, const char *section)
@@ -329,11 +336,10 @@ static xmlHashTable *meaningless_constraints(const struct crm_edit *edit)
 
 /* What is written here is refused; what has lost its meaning by it is told. before: what had none already. */
 static struct hf_error *check_constraints(const struct statements_edit *wanted, const struct crm_edit *edit,
-                                          xmlHashTable *before)
+                                          xmlHashTable *written, xmlHashTable *before)
 {
     HF_XML_EACH_ANY (constraint, hf_xml_child(edit->configuration, "constraints")) {
-        bool stated = is_stated(wanted->statements, constraint);
-        bool known = xmlHashLookup(before, (const xmlChar *)hf_xml_get_or(constraint, "id", "")) != NULL;
+        bool stated = is_among(written, constraint), known = is_among(before, constraint);
         struct hf_error *error = NULL;
 
         if (stated || !known)
@@ -364,14 +370,18 @@ static struct hf_error *check_topology(const struct statements_edit *wanted, con
     return refuse_or_tell(error, !wanted->foreign);
 }
 
+struct written {
+    xmlHashTable *constraints;
+    bool topology;
+};
+
 /* Of what is written here; what stood there before was told then. */
 static void tell_absent(void *context, const xmlNode *element, const char *attribute, const char *name)
 {
-    const struct statements_edit *wanted = context;
+    const struct written *written = context;
     HF_CLEANUP(hf_freep) char *text = constraint_absent_text(element, attribute, name);
 
-    if (hf_xml_is(element, "fencing-level") ? mentions(wanted->statements, "fencing-topology")
-                                            : is_stated(wanted->statements, element))
+    if (hf_xml_is(element, "fencing-level") ? written->topology : is_among(written->constraints, element))
         fprintf(stderr, "holdfast: warning: %s\n", text);
 }
 
@@ -408,6 +418,8 @@ static struct hf_error *statements_editor(struct crm_edit *edit, void *context)
     const struct statements_edit *wanted = context;
     bool ties = mentions(wanted->statements, "constraints") || mentions(wanted->statements, "resources");
     xmlHashTable *before = ties && !wanted->session->force ? meaningless_constraints(edit) : NULL;
+    struct written written = {stated_constraints(wanted->statements),
+                              mentions(wanted->statements, "fencing-topology")};
     struct crm_statements copies;
     struct hf_error *error = NULL;
 
@@ -424,11 +436,12 @@ static struct hf_error *statements_editor(struct crm_edit *edit, void *context)
             crm_edit_apply_all(edit, &copies, wanted->scope == STATEMENTS_UPDATE ? CRM_UPDATE : CRM_CREATE);
     crm_statements_free(&copies);
     if (error == NULL && before != NULL)
-        error = check_constraints(wanted, edit, before);
+        error = check_constraints(wanted, edit, written.constraints, before);
     if (error == NULL && !wanted->session->force)
         error = check_topology(wanted, edit);
     if (error == NULL)
-        cib_configuration_each_absent(edit->configuration, tell_absent, (void *)wanted);
+        cib_configuration_each_absent(edit->configuration, tell_absent, &written);
+    xmlHashFree(written.constraints, NULL);
     xmlHashFree(before, NULL);
     if (error == NULL && !wanted->session->force)
         error = check_agents(wanted, edit);

@@ -412,13 +412,21 @@ static struct hf_error *check_name(const struct cib_index *index, const struct t
 
 struct hf_error *cib_index_check(const struct cib_index *index, bool all)
 {
-    for (size_t i = 0; i < index->n_touched; i++) {
-        struct hf_error *error = check_name(index, &index->touched[i], all);
+    /* A name is touched once for each use that comes or goes, and checking it reads all of its uses. */
+    xmlHashTable *checked = xmlHashCreate((int)index->n_touched + 1);
+    struct hf_error *error = NULL;
 
-        if (error != NULL)
-            return error;
+    for (size_t i = 0; i < index->n_touched && error == NULL; i++) {
+        struct touched *touched = &index->touched[i];
+        const xmlChar *name = (const xmlChar *)touched->name, *space = (const xmlChar *)touched->space;
+
+        if (xmlHashLookup2(checked, name, space) != NULL)
+            continue;
+        xmlHashAddEntry2(checked, name, space, touched);
+        error = check_name(index, touched, all);
     }
-    return NULL;
+    xmlHashFree(checked, NULL);
+    return error;
 }
 
 struct absence {

@@ -197,3 +197,8 @@ $ printf 'group fx fy\ngroup fy fx\n' | holdfast configure load update -; printf
 holdfast: standard input: line 1: group fx: resource 'fy' does not exist, expected the id of a primitive
 holdfast: standard input: line 1: group fx: resource 'nobody' does not exist, expected the id of a primitive
 [3]
+$ empty_cib >cib.xml; holdfast configure node n1; holdfast configure primitive d Dummy
+$ seq 30000 | sed 's/.*/location l& d &: n1/' >many.crm
+$ (ulimit -t 12; holdfast configure load update many.crm) # the limit is only met in linear time
+$ grep -c '<rsc_location' cib.xml
+30000
