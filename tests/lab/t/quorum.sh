@@ -167,7 +167,7 @@ check "and prints the same as JSON" sh -c "$(declare -f on); lab exec arb holdfa
 lab exec $a cat /etc/holdfast/lock-keys/lab.key | put $b /etc/holdfast/lock-keys/lab.key
 # certificates: good ones for all but the guard of one node, whose own has expired, and is renewed
 certify() { # NAME SAN END: NAME.pem and NAME.key, signed by ca
-    openssl req -newkey rsa:2048 -nodes -keyout "$certs/$1.key" -out "$certs/$1.csr" -subj "/CN=$1" 2>/dev/null &&
+    openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$certs/$1.key" -out "$certs/$1.csr" -subj "/CN=$1" 2>/dev/null &&
         openssl ca -batch -notext -config "$certs/ca.conf" -name CA -extfile <(echo "subjectAltName = $2") \
             -startdate 20200101000000Z -enddate "$3" -in "$certs/$1.csr" -out "$certs/$1.pem" 2>/dev/null
 }
