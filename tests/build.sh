@@ -1,10 +1,13 @@
-# build.sh - from a source tree on a fresh Debian 12 to a built one; sourced by tests/check and tests/demo.
+# build.sh - from a source tree on a fresh Debian 12 or 13 to a built one; sourced by tests/check and tests/demo.
 #
-#   install_packages            what tests/packages names, as far as it is missing
-#   build DIR [CONFIGURE-ARG..] autogen, configure as README.md says and make, out of tree, warnings as errors
-#   count_make_check NAME DIR EXIT-STATUS   adds up what a `make check` in DIR found
+#   install_packages [SECTION..]  what tests/packages names (in these sections), as far as it is missing
+#   build DIR [CONFIGURE-ARG..]   autogen, configure as README.md says and make, out of tree, warnings as errors
+#   build_tests DIR               the programs of `make check`
 #
-# Both print what they do and end the script with the last lines of the log if it does not work.
+# They print what they do and end the script with the last lines of the log if it does not work.
+
+# The tests need Debian's programs, such as the python3 that has Debian's modules, whatever else the user has installed.
+PATH=/usr/sbin:/usr/bin:$PATH
 
 step() { printf '=== %s  (%d s)\n' "$*" "$SECONDS"; }
 
@@ -14,17 +17,23 @@ give_up() { # MESSAGE [LOG]
     exit 1
 }
 
+package_names() { # [SECTION...]
+    awk -v wanted="$*" '/^# --- / { sub(/:$/, "", $4); taken = wanted == "" || index(" " wanted " ", " " $4 " ") }
+        { sub(/#.*/, "") } taken && NF' "$top/tests/packages"
+}
+
 # Debian starts a daemon when its package is installed; here nothing may start, on the machine itself.
 install_packages() {
     local names missing policy=/usr/sbin/policy-rc.d
-    names=$(sed 's/#.*//' "$top/tests/packages" | xargs)
+    names=$(package_names "$@" | xargs)
     # shellcheck disable=SC2086
     missing=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' $names 2>/dev/null |
         awk -v names="$names" '$2 == "installed" { have[$1] = 1 }
             END { n = split(names, name, " "); for (i = 1; i <= n; i++) if (!(name[i] in have)) print name[i] }' | xargs)
-    [ -n "$missing" ] || { step "all packages of tests/packages are installed"; return; }
+    [ -n "$missing" ] || { step "the packages that this needs are installed"; return; }
     [ "$(id -u)" = 0 ] || give_up "run this as root: these packages are missing: $missing"
-    step "installing $missing"
+    step "installing these Debian packages, and what they depend on"
+    fold -s -w 116 <<<"$missing" | sed 's/^/    /'
     if [ ! -e $policy ]; then
         printf '#!/bin/sh\nexit 101\n' >$policy
         chmod 755 $policy
@@ -50,28 +59,21 @@ build() {
     {
         { [ -x "$top/configure" ] && [ "$top/configure" -nt "$top/configure.ac" ]; } || (cd "$top" && ./autogen.sh)
     } >"$log" 2>&1 || give_up "autogen.sh failed:" "$log"
-    (cd "$dir" && { [ -f Makefile ] || "$top/configure" --enable-werror --prefix=/usr --sysconfdir=/etc --localstatedir=/var "$@"; } && make -j"$(nproc)") >>"$log" 2>&1 ||
+    (cd "$dir" && { [ -f Makefile ] || "$top/configure" --enable-werror --prefix=/usr --sysconfdir=/etc --localstatedir=/var \
+        CFLAGS="${CFLAGS:--O2 -g1 -pipe}" "$@"; } && make -j"$(nproc)") >>"$log" 2>&1 ||
         give_up "the build in $dir failed:" "$log"
+}
+
+build_tests() { # DIR [MAKE-ARG...]
+    make -C "$1" -j"$(nproc)" check TESTS= "${@:2}" >"$log_dir/build-tests.log" 2>&1 ||
+        give_up "the tests do not build:" "$log_dir/build-tests.log"
 }
 
 count() { # NAME PASSED FAILED SKIPPED
     passed=$((passed + $2)) failed=$((failed + $3)) skipped=$((skipped + $4))
-    printf '    %-40s %d passed, %d failed, %d skipped\n' "$1" "$2" "$3" "$4"
+    printf '    %-60s %d passed, %d failed, %d skipped\n' "$1" "$2" "$3" "$4"
 }
 
-# cmocka's own lines where there are any, else the program as a whole.
-count_make_check() { # NAME DIR EXIT-STATUS
-    local p=0 f=0 s=0 ok bad log result
-    while read -r log; do
-        result=$(sed -n 's/^:test-result: //p' "${log%.log}.trs" 2>/dev/null | head -1)
-        ok=$(grep -c '^\[       OK \]' "$log")
-        bad=$(grep "^\[  FAILED  \] [a-z_A-Z0-9]*$" "$log" | sort -u | wc -l)
-        [ "$ok$bad" != 00 ] || [[ $result != PASS* ]] || ok=1
-        [ "$bad" != 0 ] || [[ ! $result =~ ^(FAIL|ERROR|XPASS) ]] || bad=1
-        [[ $result != SKIP* ]] || { s=$((s + 1)); echo "    skipped: $log: $(tail -1 "$log")"; }
-        p=$((p + ok)) f=$((f + bad))
-        [ "$bad" = 0 ] || { echo "    FAILED: $log"; grep -E 'FAILED|error|ERROR|expected|SUMMARY' "$log" | head -20 | sed 's/^/        | /'; }
-    done < <(find "$2" -name '*.log' -path '*tests*' | while read -r log; do [ ! -f "${log%.log}.trs" ] || echo "$log"; done | sort)
-    [ "$3" = 0 ] || [ "$f" != 0 ] || { f=1; echo "    FAILED: make check ended with status $3"; }
-    count "$1" "$p" "$f" "$s"
+totals_in() { # LOG: prints PASSED FAILED SKIPPED from the line of lib.sh's finish, or nothing
+    grep -aE '^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$' "$1" | awk 'END { if (NR) print $1, $3, $5 + 0 }'
 }

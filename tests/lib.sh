@@ -8,7 +8,7 @@
 #   skip "a claim" "what is missing"    counted as skipped, never as passed; for what a machine cannot do
 #   need TOOL...                        ends as failed if one is missing: tests/packages is to name what brings it
 #   within SECONDS "a claim" CMD...     passes if CMD succeeds before that
-#   finish                              prints `N passed, N failed[, N skipped]`; ends with 1 if any failed
+#   finish                              prints `N passed, N failed[, N skipped]`; ends with 1 if any failed, 77 if all skipped
 #
 # The source tree is $top, the built tree $HOLDFAST_BUILD.
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -50,11 +50,11 @@ equal() { # CLAIM EXPECTED GOT
 
 # Where other tests run beside, a state may come later: HOLDFAST_PATIENCE says how many times.
 await() { # SECONDS CMD...: polls CMD
-    local end=$((SECONDS + $1 * ${HOLDFAST_PATIENCE:-1})) out
+    local end=$((SECONDS + $1 * ${HOLDFAST_PATIENCE:-1})) out polls=0
     shift
     until out=$("$@" 2>&1); do
         [ "$SECONDS" -lt "$end" ] || { printf '%s\n' "$out"; return 1; }
-        sleep 0.1
+        sleep "0.$((++polls < 15 ? 1 + polls / 5 : 4))" # what takes long is asked for less often
     done
 }
 
@@ -70,6 +70,7 @@ finish() {
     else
         echo "$passed passed, $failed failed, $skipped skipped"
     fi
+    [ "$passed$failed" != 00 ] || [ "$skipped" = 0 ] || exit 77 # as `make check` has it for a test that was skipped
     [ "$failed" = 0 ]
     exit
 }
