@@ -119,7 +119,8 @@ def main(description, recorded_kinds, compare):
         for case, (verdict, lines) in zip(chosen, results):
             counts[verdict] += 1
             if lines:
-                print("FAILED " if verdict == "failed" else verdict, case.name + ":", "\n".join(lines if options.show else lines[:1]))
+                reason = "\n".join(lines) if options.show else lines[0]
+                print("FAILED " if verdict == "failed" else verdict, f"{case.name}: {reason}")
     finish(counts["passed"], counts["failed"], counts["skipped"])
 
 

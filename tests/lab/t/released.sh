@@ -1,55 +1,111 @@
 #!/bin/bash
-# released.sh - the disks of a cluster of the first release under today's programs: all of it opens, and every command,
-# option and parameter of then is still offered.
+# released.sh - the programs of this tree open everything that the released versions stored, and offer everything that those
+# offered.  tests/released/README.md describes the data.
+# shellcheck source=tests/lab/stories.sh
 . "$(dirname "$0")/../stories.sh"
-released=$HOLDFAST_SHARED/released/b45d7c9
-if [ ! -d "$released" ]; then
-    skip "what the first release stored opens" "no $released"
-    finish
-fi
+fixtures=$top/tests/released
 
-disk() { # MACHINE; the copies have lost their modes
-    tar -C "$released/$1" --mode=u+w,go= -cf - etc/holdfast var/lib | on "$1" tar -C / --no-overwrite-dir -xf -
+# --- machines ---
+
+copy() { # MACHINE TAR-ARGUMENT...: from the disk that the machine had under $version
+    tar -C "$fixtures/$version/$1" --owner=0 --group=0 --mode=u+w,go= -cf - "${@:2}" | on "$1" tar -C / --no-overwrite-dir -xf -
 }
-shows() { hf "$1" configure show | diff "$released/configuration.crm" -; }
-lacks() { comm -23 <(sort -u "$1") <(sort -u "$2") | xargs; } # THEN NOW
-commands() { sed -nE 's/^  ([a-z_-]+( [a-z_-]+( |$))?).*/\1/p' | sed 's/ $//'; }
-options() { grep -oE -- '--[a-z-]+'; }
-parameters() { grep -oE '<(parameter|action) name="[^"]*"'; }
+service_files() { # NODE
+    put "$1" /etc/haproxy/haproxy.cfg <"$top/tests/lab/service/haproxy.cfg" &&
+        put "$1" /etc/nginx/web1.conf <"$top/tests/lab/service/web1.conf"
+}
+boot() { # MACHINE...: with their old disks
+    local machine
+    for machine; do
+        copy "$machine" etc/holdfast var/lib && { [ "$machine" = arb ] || service_files "$machine"; } || return 1
+    done
+    for machine; do lab start "$machine" || return 1; done
+}
+wipe() { # MACHINE...
+    local machine
+    for machine; do lab off "$machine" || return 1; done
+    for machine; do lab on "$machine" --wipe || return 1; done
+}
 
-story "two nodes and an arbiter boot with those disks"
+# --- what is true ---
+
+has_configuration() { # NODE
+    hf "$1" configure show | diff "$fixtures/$version/configuration.crm" - &&
+        hf "$1" configure show xml | diff "$fixtures/$version/configuration.xml" -
+}
+# Revisions 0 to 13 are spread over several snapshots and logs.
+has_history() {
+    hf n1 --json configure history | jq -e '[range(14)] - [.revisions[].number] == []' &&
+        hf n1 configure diff 9 10 | grep cli-ban-db-on-n1
+}
+has_old_events() { hf n1 --json history story | jq -e '.story[0]."time-ms" == 1798265779857'; }
+# A lock that the servers had forgotten would have term 1 again.
+terms_continue() {
+    { hf n1 --json status; hf n2 --json status; } | jq -se '[.[].guard.locks[] | select(.owned).term] | length > 0 and min > 1'
+}
+all_run() {
+    hf n1 --json status | jq -e '[.resources[] | (.members // [.])[] | select(.disabled | not)] | all(.active and (.failed | not))' &&
+        settled n1 5
+}
+offers_all() {
+    "$fixtures/offer" >"$scratch/offer" || return 1
+    ! cat "$fixtures"/*/offer.txt | grep -vxFf "$scratch/offer"
+}
+api_status() { on n1 curl -s -o /dev/null -w '%{http_code}' -H "Authorization: Bearer $1" http://127.0.0.1:7480/api/v1/status; } # TOKEN
+web_answers() { on n1 curl -fsS -o /dev/null http://127.0.0.1:7480/api/v1/openapi.json; }
+restore() { on "$1" sh -c 'echo "released passphrase" | holdfast restore /root/backup --passphrase -'; } # NODE
+
+cluster_opens() {
+    within 60 "the nodes form a cluster" online n1 n1 n2
+    for n in n1 n2; do check "$n has the configuration, word for word" has_configuration $n; done
+    within 60 "a client is served" served
+}
+
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000 --no-start
 [ "$failed" = 0 ] || finish
+
+story "the disks of version 0.2.0"
+version=0.2.0
+check "the machines boot with them" boot arb n1 n2
+cluster_opens
+within 60 "every enabled resource runs" all_run
+check "the configuration history is complete" has_history
+check "the event log still begins with the old cluster's start" has_old_events
+check "the lock terms continue after the stored ones" terms_continue
+check "the web server is switched on" hf n1 web on
+within 30 "it answers" web_answers
+equal "the API accepts the old token" 200 "$(api_status "$(cat "$fixtures/$version/token")")"
+equal "and refuses another one" 401 "$(api_status "$(tr 0-9 1-90 <"$fixtures/$version/token")")"
+check "every line of each version's offer.txt is still offered" offers_all
+
+story "the arbiter's copy of version 0.2.0, for a node that has lost its configuration"
+check "the machines get empty disks" wipe n1 n2 arb
+check "n1 has only its keys" copy n1 etc/holdfast var/lib/holdfast/copy.keys var/lib/holdfast-arbiter
+check "the arbiter boots with its disk" boot arb
+check "n1 starts alone" lab start n1
+within 20 "n1 takes the configuration from the copy" has_configuration n1
+
+story "the backup of version 0.2.0"
+check "the machines get empty disks" wipe n1 n2 arb
 for n in n1 n2; do
-    put $n /etc/haproxy/haproxy.cfg <"$top/tests/lab/service/haproxy.cfg"
-    put $n /etc/nginx/web1.conf <"$top/tests/lab/service/web1.conf"
+    put $n /root/backup <"$fixtures/$version/backup"
+    check "$n gets its files back" restore $n
+    check "with the old lock key" on $n cmp /etc/holdfast/lock-keys/lab.key - <"$fixtures/$version/$n/etc/holdfast/lock-keys/lab.key"
+    check "and HAProxy's file" on $n grep -q 'server web1-n1 10.77.0.1:8081' /etc/haproxy/haproxy.cfg
 done
-for n in arb n1 n2; do
-    check "$n has its disk" disk $n
-    lab start $n >/dev/null
-done
-within 60 "they are a cluster" online n1 n1 n2
-for n in n1 n2; do check "$n has the configuration, word for word" shows $n; done
+check "the arbiter has its key" copy arb etc/holdfast
+for n in arb n1 n2; do check "$n starts" lab start $n; done
+within 60 "the nodes form a cluster" online n1 n1 n2
+check "the configuration is restored" restore n1
+check "it is the same, word for word" has_configuration n2
+
+story "the disks of version 0.1.0"
+version=0.1.0
+check "the machines get empty disks" wipe n1 n2 arb
+check "the machines boot with the old ones" boot arb n1 n2
+cluster_opens
 within 60 "the address is where it had been moved to" has_vip n2
-within 30 "a client is served" served
 check "the configuration takes a change" hf n1 --wait=60 resource start db
 lab off n2 >/dev/null
 within 30 "the lock servers give the address to the survivor" has_vip n1
-
-story "what was offered"
-areas=$(sed -n "/^More, listed by/,/^[A-Z].*:$/s/^  \([a-z-]*\) .*/\1/p" "$released/commands.txt")
-{
-    hf n1 help
-    for area in $areas; do hf n1 help "$area"; done
-} >"$scratch/help"
-equal "no command is missing" "" "$(lacks <(commands <"$released/commands.txt") <(commands <"$scratch/help"))"
-while read -r _ program <&3; do
-    sed -n "/^== $program\$/,/^==/p" "$released/daemons.txt" | options >"$scratch/then"
-    on n1 env PATH=/usr/sbin:/usr/libexec/holdfast "$program" --help 2>&1 | options >"$scratch/now"
-    equal "no option of $program" "" "$(lacks "$scratch/then" "$scratch/now")"
-done 3< <(grep '^== ' "$released/daemons.txt")
-for agent in VIP haproxy; do
-    on n1 /usr/lib/ocf/resource.d/holdfast/$agent meta-data | parameters >"$scratch/now"
-    equal "no parameter or action of $agent" "" "$(lacks <(parameters <"$released/$agent.meta.xml") "$scratch/now")"
-done
 finish
