@@ -1,0 +1,13 @@
+"""The checkers.  Each is a subclass of base.Checker that watches one promise."""
+from .addresses import AddressChecker
+from .crashes import CrashChecker
+from .leaks import LeakChecker
+from .workers import WorkerChecker
+from .writes import WriteChecker
+
+
+def create(machines, report, observer, writers):
+    checkers = [AddressChecker(report, observer), WorkerChecker(report, observer, machines.options)]
+    if machines.options.holdfast:
+        checkers += [WriteChecker(report, machines, writers), CrashChecker(report, machines), LeakChecker(report, machines)]
+    return checkers

@@ -1,0 +1,61 @@
+"""The command line of the campaign."""
+import argparse
+import os
+import re
+import time
+from pathlib import Path
+
+from . import faults
+
+DESCRIPTION = """Injects random faults into a cluster of lab machines, and checks the cluster's promises.
+
+The campaign runs in rounds.  In each round, faults overlap while clients change the configuration through every node, ask by
+ARP who has each address, and fetch a page.  Then all faults are undone, and the cluster must recover.
+
+The campaign fails on split-brain, a lost write, a crash, a leak, or a cluster that does not recover.  The same seed gives the
+same sequence of faults.  With two nodes, a fault that would be a second failure is left out, which depends on timing.
+
+It needs root.  HOLDFAST_BUILD names a tree built with --prefix=/usr --sysconfdir=/etc --localstatedir=/var."""
+
+
+def make_parser():
+    parser = argparse.ArgumentParser(description=DESCRIPTION, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("minutes", type=float, help="how long to run, from the first fault on")
+    add("--seed", default=time.strftime("%Y%m%d"), help="default: today's date")
+    add("--nodes", type=int, choices=[2, 3], default=2)
+    add("--locks", action=argparse.BooleanOptionalAction, help="use lock servers with an arbiter (the default with two nodes)")
+    add("--fence", action="store_true", help="add a fence device, which makes every resource exclusive")
+    add("--peer", choices=["holdfast", "pacemaker", "keepalived"], default="holdfast",
+        help="run another cluster manager as a control, which must show violations")
+    add("--lease", type=int, default=1000, metavar="MS", help="the guards' lease")
+    add("--token", type=int, default=1000, metavar="MS", help="corosync's token timeout")
+    add("--round", type=float, default=80, metavar="SECONDS", help="how long faults are injected in each round")
+    add("--only", type=lambda text: text.split(","), metavar="KIND,...", help="only these faults: " + ", ".join(faults.KINDS))
+    add("--wild", action="store_true", help="with two nodes, allow second failures, after which a write may be lost")
+    add("--keep", metavar="DIRECTORY", default=os.environ.get("LAB_KEEP_LOGS"),
+        help="where to keep the logs of a violation (default: $LAB_KEEP_LOGS, or a new temporary directory)")
+    return parser
+
+
+def build_problem():
+    makefile = Path(os.environ.get("HOLDFAST_BUILD", "/nonexistent"), "Makefile")
+    if not makefile.is_file():
+        return "HOLDFAST_BUILD does not name a built tree"
+    if not re.search(r"^sysconfdir = /etc$", makefile.read_text(), re.M):
+        return "HOLDFAST_BUILD was not configured with --prefix=/usr --sysconfdir=/etc --localstatedir=/var"
+    return None
+
+
+def parse(arguments=None):
+    parser = make_parser()
+    options = parser.parse_args(arguments)
+    options.holdfast = options.peer == "holdfast"
+    options.locks = options.holdfast and (options.nodes == 2 if options.locks is None else options.locks)
+    if options.minutes <= 0 or options.round <= 0:
+        parser.error("the duration and --round must be greater than 0")
+    if unknown := set(options.only or ()) - {kind.name for kind in faults.available(options)}:
+        parser.error("this cluster has no such fault: " + ", ".join(sorted(unknown)))
+    if options.holdfast and (problem := build_problem()):
+        parser.error(problem)
+    return options

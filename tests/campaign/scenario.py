@@ -1,0 +1,70 @@
+"""What the cluster runs during the campaign: two addresses, HAProxy, and stateful workers."""
+import shutil
+from pathlib import Path
+
+from . import watchdog
+from .report import CampaignError, wait_for
+
+INSIDE = Path(__file__).with_name("inside")
+PROGRAMS = "/mnt/campaign"  # where the machines see INSIDE
+ADDRESSES = ["10.77.0.100", "10.77.0.101"]
+STATEFUL = ["st1", "st2"]  # These workers have leases if there are lock servers.
+UNLEASED = "plain"  # This worker runs beside them, without a lease.
+EXIT_PENDING = 5  # The change was accepted, but the cluster has not settled yet.
+START_STOP = "op start timeout=40s interval=0 op stop timeout=60s interval=0"
+
+
+def workers(options):
+    return STATEFUL + ([UNLEASED] if options.locks else [])
+
+
+def is_exclusive(options, worker):
+    """Whether the cluster promises that the worker never runs twice.  A control is held to that promise too."""
+    return options.fence or (options.locks and worker in STATEFUL) or not options.holdfast
+
+
+def statements(options, nodes):
+    yield (f"property stonith-enabled={str(options.fence).lower()} no-quorum-policy=stop cluster-recheck-interval=15s "
+           "start-failure-is-fatal=false")
+    yield "rsc_defaults resource-stickiness=100 failure-timeout=10s"
+    if options.fence:
+        yield f'primitive switch stonith:fence_lab params pcmk_host_list="{" ".join(nodes)}"'
+    for name in workers(options):
+        meta = "meta requires=lease" if options.locks and name in STATEFUL else ""
+        yield f"primitive {name} ocf:campaign:state params word=first {meta} {START_STOP} op monitor interval=2s timeout=20s"
+    for number, address in enumerate(ADDRESSES, 1):
+        yield (f"primitive vip{number} ocf:holdfast:VIP params ip={address}/24 nic=eth0 {START_STOP} "
+               "op promote timeout=40s interval=0 op demote timeout=60s interval=0 "
+               "op monitor interval=3s role=Promoted timeout=20s op monitor interval=4s role=Unpromoted timeout=20s")
+        yield (f"clone vip{number}-clone vip{number} "
+               "meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true")
+    yield (f"primitive proxy ocf:holdfast:haproxy params config=/etc/haproxy/haproxy.cfg graceful_seconds=1 {START_STOP} "
+           "op monitor interval=3s timeout=20s")
+    yield "clone proxies proxy meta interleave=true"
+    yield "colocation vip1-with-proxy 1000: vip1-clone:Promoted proxies"
+    yield "colocation st2-with-vip2 inf: st2 vip2-clone:Promoted"
+    yield "order vip2-first Mandatory: vip2-clone:promote st2:start"
+    yield "primitive d1 ocf:heartbeat:Dummy op monitor interval=10s timeout=20s"
+
+
+def install(machines):
+    """Puts the programs on the machines, and starts those of the client."""
+    shutil.copytree(INSIDE, machines.share / Path(PROGRAMS).name)
+    for node in machines.nodes:
+        machines.must_run(node, "install", "-D", f"{PROGRAMS}/state", "/usr/lib/ocf/resource.d/campaign/state")
+        machines.must_run(node, "install", "-D", "-m", "644", f"{PROGRAMS}/haproxy.cfg", "/etc/haproxy/haproxy.cfg")
+    for program, addresses in ("prober", ADDRESSES), ("fetcher", ADDRESSES[:1]):
+        machines.must_run("client", "sh", "-c",
+                          f"setsid {PROGRAMS}/{program} {' '.join(addresses)} </dev/null >/mnt/{program}-errors.log 2>&1 &")
+
+
+def configure(machines, report):
+    if machines.options.locks:
+        for node in machines.nodes:
+            watchdog.attach(machines, node, report)
+    if absent := wait_for(120, lambda: [node for node in machines.nodes if not machines.has_joined(node)]):
+        raise CampaignError("these nodes did not join the cluster: " + ", ".join(absent))
+    status, output = machines.run("n1", "holdfast", "--wait=90", "configure", "load", "update", "-", timeout=120,
+                                  text="\n".join(statements(machines.options, machines.nodes)) + "\n")
+    if status not in (0, EXIT_PENDING):
+        raise CampaignError(f"the configuration was refused with status {status}: {output}")
