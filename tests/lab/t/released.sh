@@ -35,7 +35,7 @@ has_configuration() { # NODE
 }
 # Revisions 0 to 13 are spread over several snapshots and logs.
 has_history() {
-    hf n1 --json configure history | jq -e '[range(14)] - [.revisions[].number] == []' &&
+    hf n1 --json configure history | jq -e '[range(14)] - [.revisions[].number | tonumber] == []' &&
         hf n1 configure diff 9 10 | grep cli-ban-db-on-n1
 }
 has_old_events() { hf n1 --json history story | jq -e '.story[0]."time-ms" == 1798265779857'; }
