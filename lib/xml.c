@@ -14,6 +14,7 @@
 #include "lib/buf.h"
 #include "lib/text.h"
 #include "lib/xml_build.h"
+#include "lib/xml_compat.h"
 
 void hf_xml_init(void)
 {
@@ -27,7 +28,7 @@ struct first_error {
     char *message;
 };
 
-static void note_error(void *context, xmlErrorPtr found)
+static void note_error(void *context, hf_xml_error *found)
 {
     struct first_error *first = ((xmlParserCtxt *)context)->_private;
 
@@ -45,11 +46,18 @@ static struct hf_error *refuse(const struct first_error *first, const char *sour
 }
 
 /* Without a DTD no attribute is an XML id; libxml2 is not to look at each for that. */
+#if LIBXML_VERSION >= 21500
+enum { SKIP_IDS = XML_PARSE_SKIP_IDS };
+#define begin_document xmlSAX2StartDocument
+#else
+enum { SKIP_IDS = 0 };
+
 static void begin_document(void *context)
 {
     xmlSAX2StartDocument(context);
     ((xmlParserCtxt *)context)->loadsubset |= XML_SKIP_IDS;
 }
+#endif
 
 /* Where a document's bytes come from: memory, or the file behind fd. */
 struct input {
@@ -89,8 +97,9 @@ static int copy_more(void *context, char *buffer, int size)
 
 static xmlDoc *read_document(xmlParserCtxt *parser, struct input *input)
 {
-    static const int options = XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_COMPACT | XML_PARSE_NOERROR |
-                               XML_PARSE_NOWARNING | XML_PARSE_NOCDATA;
+    /* Since libxml2 2.13, XML_PARSE_NOERROR would also silence note_error(). */
+    static const int options = XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_COMPACT |
+                               XML_PARSE_NOWARNING | XML_PARSE_NOCDATA | SKIP_IDS;
 
     if (input->bytes != NULL && input->length > ONE_PIECE)
         return xmlCtxtReadIO(parser, copy_more, NULL, input, NULL, NULL, options);
@@ -131,6 +140,7 @@ static struct hf_error *parse(struct input *input, bool doctype, xmlDoc **docume
         return hf_error_new(HF_FAILED, "%s: cannot make an XML parser", input->name);
     parser->_private = &first;
     parser->sax->serror = note_error;
+    parser->sax->error = parser->sax->fatalError = NULL;
     parser->sax->startDocument = begin_document;
     parser->sax->startElementNs = hf_xml_begin_element;
 

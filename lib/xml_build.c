@@ -7,6 +7,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "lib/xml_compat.h"
+
 /* What the parser says of an attribute. */
 enum { NAME, PREFIX, URI, VALUE, VALUE_END, FIELDS };
 
@@ -16,9 +18,9 @@ static bool is_plain(const xmlChar *const *attribute)
     return attribute[PREFIX] == NULL && *attribute[VALUE_END] != '\0';
 }
 
-static bool all_plain(const xmlParserCtxt *parser, const xmlChar **attribute, int count)
+static bool all_plain(xmlParserCtxt *parser, const xmlChar **attribute, int count)
 {
-    if (!parser->dictNames || parser->replaceEntities || parser->validate)
+    if ((hf_xml_parser_options(parser) & (XML_PARSE_NODICT | XML_PARSE_NOENT | XML_PARSE_DTDVALID)) != 0)
         return false;
     for (int i = 0; i < count; i++)
         if (!is_plain(&attribute[i * FIELDS]))

@@ -10,6 +10,7 @@
 
 #include "lib/secret.h"
 #include "lib/xml.h"
+#include "lib/xml_compat.h"
 
 enum { READ = 1, WRITE = 2, DENY = 4, MATCHED = 8 /* has a counterpart in the other tree */ };
 
@@ -152,7 +153,7 @@ static xmlNode *element_of(xmlNode *found)
     return found;
 }
 
-static void be_silent(void *context, xmlErrorPtr error)
+static void be_silent(void *context, hf_xml_error *error)
 {
 }
 

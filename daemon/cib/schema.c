@@ -11,6 +11,7 @@
 #include "daemon/cib/schema-text.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
+#include "lib/xml_compat.h"
 
 /* One compiled part: starts at any of the definitions in key. */
 struct compiled {
@@ -62,7 +63,7 @@ void cib_schema_freep(struct cib_schema **schema)
 
 /* --- compiling --- */
 
-static void ignore_error(void *context, xmlError *error)
+static void ignore_error(void *context, hf_xml_error *error)
 {
 }
 
@@ -155,7 +156,7 @@ static xmlRelaxNG *compiled_for(struct cache *cache, const struct cib_candidates
 /* --- checking --- */
 
 /* Keeps the first of libxml2's messages, for the case that we cannot say it better. */
-static void keep_first(void *context, xmlError *error)
+static void keep_first(void *context, hf_xml_error *error)
 {
     char **message = context;
 

@@ -4,6 +4,8 @@
 #ifndef HF_HOLDFASTD_READERS_H
 #define HF_HOLDFASTD_READERS_H
 
+#include <stdint.h>
+
 #include "daemon/cib/acl.h"
 
 enum { READER_GROUPS_MAX = 64 };

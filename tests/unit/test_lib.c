@@ -169,14 +169,14 @@ static void assert_same_tree(const xmlNode *ours, const xmlNode *theirs)
     for (; theirs != NULL; ours = ours->next, theirs = theirs->next) {
         assert_non_null(ours);
         assert_int_equal(ours->type, theirs->type);
-        assert_string_equal(ours->name, theirs->name);
+        assert_string_equal((const char *)ours->name, (const char *)theirs->name);
         assert_true((ours->parent == NULL) == (theirs->parent == NULL));
         assert_true(ours->prev == NULL || ours->prev->next == ours);
         assert_true(ours->next == NULL || ours->next->prev == ours);
         assert_true(ours->parent == NULL || ours->parent->children == NULL || ours->prev != NULL ||
                     ours->parent->children == ours || ours->type == XML_ATTRIBUTE_NODE);
         if (ours->type == XML_TEXT_NODE || ours->type == XML_COMMENT_NODE)
-            assert_string_equal(ours->content, theirs->content);
+            assert_string_equal((const char *)ours->content, (const char *)theirs->content);
         assert_same_tree(ours->children, theirs->children);
         if (ours->type != XML_ELEMENT_NODE)
             continue;
