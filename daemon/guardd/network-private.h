@@ -30,6 +30,8 @@ struct network {
     uint32_t sequence;
     struct held_address *held; /* until the kernel says that something changed; NULL: not asked */
     size_t held_count, held_capacity;
+    bool asked_addresses;      /* at least once */
+    bool has_address_protocol; /* the kernel has reported IFA_PROTO */
     struct cached_interface *cached;
     struct ifaddrs *listing; /* until any interface changes; NULL: not asked */
     uint64_t last_version;

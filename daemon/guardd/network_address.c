@@ -7,7 +7,12 @@
  * a network takes the others with it when it goes, unless promote_secondaries is set.  So that is set; a VIP
  * goes behind this machine's own addresses, again when one of these comes later; and it brings no route to
  * its network, except where no other address of the interface does: then one that any other route there is
- * preferred to. */
+ * preferred to.
+ *
+ * The guard marks its addresses, so that it and its successor can tell them from the machine's own.  The mark
+ * is IFA_PROTO.  Kernels before 5.18 ignore that attribute, so an IPv4 address also gets the metric
+ * ROUTE_METRIC until the kernel has been seen to report IFA_PROTO.  The metric has no other effect, because
+ * the address has no prefix route. */
 #include <errno.h>
 #include <linux/if_link.h>
 #include <linux/ip.h>
@@ -20,6 +25,7 @@
 
 enum {
     ROUTE_METRIC = 100000, /* of the routes to our addresses' networks: behind all others */
+    ADDRESS_PROTOCOL = 11, /* IFA_PROTO, which older kernel headers lack */
 };
 
 /* --- what there is --- */
@@ -44,15 +50,22 @@ static void take_address(struct network *network, const struct nlmsghdr *message
         .ifindex = (int)fixed->ifa_index, .prefix = fixed->ifa_prefixlen, .flags = fixed->ifa_flags};
     int length = (int)IFA_PAYLOAD(message);
     const struct rtattr *local = NULL;
+    uint32_t metric = 0;
 
     for (const struct rtattr *at = IFA_RTA(fixed); RTA_OK(at, length); at = RTA_NEXT(at, length)) {
-        if (at->rta_type == IFA_LOCAL || (at->rta_type == IFA_ADDRESS && local == NULL))
+        if (at->rta_type == IFA_LOCAL || (at->rta_type == IFA_ADDRESS && local == NULL)) {
             local = at;
-        else if (at->rta_type == IFA_FLAGS)
+        } else if (at->rta_type == IFA_FLAGS) {
             memcpy(&held.flags, RTA_DATA(at), sizeof(held.flags));
-        else if (at->rta_type == IFA_PROTO)
+        } else if (at->rta_type == IFA_RT_PRIORITY) {
+            memcpy(&metric, RTA_DATA(at), sizeof(metric));
+        } else if (at->rta_type == ADDRESS_PROTOCOL) {
             held.ours = *(const uint8_t *)RTA_DATA(at) == PROTOCOL_GUARD;
+            network->has_address_protocol = true;
+        }
     }
+    if (metric == ROUTE_METRIC && (held.flags & IFA_F_NOPREFIXROUTE))
+        held.ours = true;
     if (local == NULL)
         return;
     if (fixed->ifa_family == AF_INET) {
@@ -89,6 +102,7 @@ static void ask_held(struct network *network)
 
     if (network->held != NULL)
         return;
+    network->asked_addresses = true;
     hf_grow(&network->held, &network->held_capacity, 1, sizeof(*network->held));
     request.header.nlmsg_flags &= (uint16_t)~NLM_F_ACK;
     request.header.nlmsg_seq = ++network->sequence;
@@ -150,7 +164,9 @@ static int change_address(struct network *network, uint16_t type, int flags, int
     network_put_address(&request, IFA_ADDRESS, address);
     if (type == RTM_NEWADDR) {
         network_put(&request, IFA_FLAGS, &address_flags, sizeof(address_flags));
-        network_put(&request, IFA_PROTO, &protocol, sizeof(protocol));
+        network_put(&request, ADDRESS_PROTOCOL, &protocol, sizeof(protocol));
+        if (ipv4 && !network->has_address_protocol)
+            network_put_number(&request, IFA_RT_PRIORITY, ROUTE_METRIC);
         if (!ipv4)
             network_put(&request, IFA_CACHEINFO, &never_preferred, sizeof(never_preferred));
     }
@@ -161,8 +177,12 @@ static int change_address(struct network *network, uint16_t type, int flags, int
 static int add_address(struct network *network, int ifindex, const struct gate_address *address,
                        uint8_t prefix)
 {
-    int result = change_address(network, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, ifindex, address, prefix);
+    int result;
 
+    /* A kernel that has IFA_PROTO shows it on ::1. */
+    if (!network->asked_addresses)
+        ask_held(network);
+    result = change_address(network, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, ifindex, address, prefix);
     if (result == 0 && network->held != NULL)
         add_held(network, &(struct held_address){.ifindex = ifindex,
                                                  .address = *address,

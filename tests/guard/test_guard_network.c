@@ -5,15 +5,75 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
+#include <sys/socket.h>
 
 #include "daemon/guard/address.h"
 #include "daemon/guardd/network.h"
 #include "tests/guard/netlab.h"
 
 static struct network *network;
+
+/* --- a kernel before 5.18, which neither stores nor reports IFA_PROTO --- */
+
+enum { ADDRESS_PROTOCOL = 11 };
+
+static bool old_kernel;
+
+static void mask_protocol(int fd, void *bytes, size_t length)
+{
+    int family = 0;
+
+    getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof(family)});
+    if (!old_kernel || family != AF_NETLINK)
+        return;
+    for (struct nlmsghdr *message = bytes; NLMSG_OK(message, length); message = NLMSG_NEXT(message, length)) {
+        int left = message->nlmsg_type == RTM_NEWADDR ? (int)IFA_PAYLOAD(message) : 0;
+
+        for (struct rtattr *at = IFA_RTA(NLMSG_DATA(message)); RTA_OK(at, left); at = RTA_NEXT(at, left))
+            if (at->rta_type == ADDRESS_PROTOCOL)
+                at->rta_type = IFA_UNSPEC;
+    }
+}
+
+/* The linker sends the guard's calls of send() and recv() here. */
+ssize_t masking_send(int fd, const void *bytes, size_t length, int flags) __asm__("__wrap_send");
+ssize_t masking_recv(int fd, void *bytes, size_t size, int flags) __asm__("__wrap_recv");
+
+ssize_t masking_send(int fd, const void *bytes, size_t length, int flags)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_memdup(bytes, length);
+
+    mask_protocol(fd, copy, length);
+    return sendto(fd, copy, length, flags, NULL, 0);
+}
+
+ssize_t masking_recv(int fd, void *bytes, size_t size, int flags)
+{
+    ssize_t length = recvfrom(fd, bytes, size, flags, NULL, NULL);
+
+    if (length > 0 && (size_t)length <= size)
+        mask_protocol(fd, bytes, (size_t)length);
+    return length;
+}
+
+/* --- the tests --- */
+
+/* Starts a new guard, which knows only what the kernel tells it. */
+static int restart(void **state)
+{
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
+
+    network_free(network);
+    error = network_new(&network);
+    if (error != NULL)
+        fprintf(stderr, "%s\n", hf_error_text(error));
+    return error != NULL;
+}
 
 static int v0(void)
 {
@@ -158,6 +218,23 @@ static void a_network_of_its_own_is_reached_while_it_is_there(void **state)
     netlab_run("! ip route show dev v0 | grep -q 10.9.0");
 }
 
+/* A VIP that is mistaken for one of the machine's own addresses becomes a route's source, and loses its route
+ * when another VIP of its network goes. */
+static void the_next_guard_recognises_its_vips(void **state)
+{
+    change(true, "10.9.0.7", 24);
+    change(true, "10.9.0.8", 24);
+    assert_int_equal(restart(state), 0);
+    change(true, "10.9.0.7", 24);
+    netlab_run("ip route show dev v0 | grep 10.9.0.0/24 | grep -qv src");
+    change(false, "10.9.0.7", 24);
+    netlab_run("ip route show dev v0 | grep -q 10.9.0.0/24");
+    if (old_kernel)
+        netlab_run("ip addr show dev v0 | grep 10.9.0.8 | grep -q 'metric 100000'");
+    change(false, "10.9.0.8", 24);
+    netlab_run("! ip route show dev v0 | grep -q 10.9.0");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -169,18 +246,15 @@ int main(void)
         cmocka_unit_test_setup(the_interface_goes_down_and_up, setup),
         cmocka_unit_test_setup(added_by_hand, setup),
         cmocka_unit_test_setup(a_network_of_its_own_is_reached_while_it_is_there, setup),
+        cmocka_unit_test_setup(the_next_guard_recognises_its_vips, setup),
     };
+    int failed;
 
     if (!netlab_up()) {
         fputs("skipped: no permission for network namespaces\n", stderr);
         return 77;
     }
-
-    struct hf_error *error HF_CLEANUP(hf_error_freep) = network_new(&network);
-
-    if (error != NULL) {
-        fprintf(stderr, "%s\n", hf_error_text(error));
-        return 1;
-    }
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    failed = cmocka_run_group_tests_name("this kernel", tests, restart, NULL);
+    old_kernel = true;
+    return failed + cmocka_run_group_tests_name("without IFA_PROTO", tests, restart, NULL);
 }
