@@ -4,6 +4,7 @@
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <net/if_arp.h>
 #include <linux/magic.h>
 #include <net/if.h>
@@ -130,15 +131,29 @@ static void set_program(struct program *program, int fd)
     program->id = bpf_obj_get_info_by_fd(fd, &info, &size) == 0 ? info.id : 0;
 }
 
+/* NULL with errno set if libbpf cannot read it. */
+static struct bpf_object *open_object(void)
+{
+    DECLARE_LIBBPF_OPTS(bpf_object_open_opts, options, .object_name = "holdfast_gate");
+    struct bpf_object *object = bpf_object__open_mem(object_bytes, sizeof(object_bytes), &options);
+
+    /* libbpf 0.5 does not know the section name "tc". */
+    for (int i = 0; object != NULL && i < PROGRAMS; i++)
+        bpf_program__set_type(bpf_object__find_program_by_name(object, program_names[i]),
+                              BPF_PROG_TYPE_SCHED_CLS);
+    return object;
+}
+
 static struct hf_error *load(struct gate *gate)
 {
-    LIBBPF_OPTS(bpf_object_open_opts, options, .object_name = "holdfast_gate");
     struct hf_error *error = make_pins(gate->pins);
 
     if (error != NULL)
         return error;
     libbpf_set_print(on_libbpf);
-    gate->object = bpf_object__open_mem(object_bytes, sizeof(object_bytes), &options);
+    /* Errors are NULL or -errno.  That is the default only since libbpf 1.0. */
+    libbpf_set_strict_mode(LIBBPF_STRICT_CLEAN_PTRS | LIBBPF_STRICT_DIRECT_ERRS);
+    gate->object = open_object();
     if (gate->object == NULL)
         return hf_error_errno(errno, "libbpf cannot read the gate's program");
     gate->vips = find_map(gate, "vips", VIPS_PIN);
@@ -257,13 +272,12 @@ static int write_entry(struct gate *gate, const struct gate_address *vip, const 
                        uint64_t flag)
 {
     gate_flush(gate);
-    return -bpf_map__update_elem(gate->vips, vip, sizeof(*vip), entry, sizeof(*entry), flag);
+    return -bpf_map_update_elem(bpf_map__fd(gate->vips), vip, entry, flag);
 }
 
 bool gate_look(const struct gate *gate, const struct gate_address *vip, struct gate_entry *entry)
 {
-    return gate_mode(gate) == GATE_KERNEL &&
-           bpf_map__lookup_elem(gate->vips, vip, sizeof(*vip), entry, sizeof(*entry), 0) == 0;
+    return gate_mode(gate) == GATE_KERNEL && bpf_map_lookup_elem(bpf_map__fd(gate->vips), vip, entry) == 0;
 }
 
 struct hf_error *gate_arm(struct gate *gate, const struct gate_address *vip, uint32_t flags)
@@ -299,11 +313,11 @@ struct hf_error *gate_disarm(struct gate *gate, const struct gate_address *vip)
         return NULL;
     gate_flush(gate);
 
-    int result = -bpf_map__delete_elem(gate->vips, vip, sizeof(*vip), 0);
+    int result = -bpf_map_delete_elem(bpf_map__fd(gate->vips), vip);
 
     if (result != 0 && result != ENOENT)
         return map_error(result, "disarm", vip);
-    if (bpf_map__get_next_key(gate->vips, NULL, &next, sizeof(next)) == 0)
+    if (bpf_map_get_next_key(bpf_map__fd(gate->vips), NULL, &next) == 0)
         return NULL;
     return set_pinned(gate, false);
 }
@@ -355,8 +369,9 @@ size_t gate_list(const struct gate *gate, struct gate_address **vips)
     *vips = list;
     if (gate_mode(gate) == GATE_USER_SPACE)
         return 0;
-    while (count < GATE_VIPS_MAX && bpf_map__get_next_key(gate->vips, count == 0 ? NULL : &list[count - 1],
-                                                          &list[count], sizeof(*list)) == 0)
+    while (count < GATE_VIPS_MAX &&
+           bpf_map_get_next_key(bpf_map__fd(gate->vips), count == 0 ? NULL : &list[count - 1],
+                                &list[count]) == 0)
         count++;
     return count;
 }
@@ -415,17 +430,31 @@ static bool program_name(uint32_t id, char name[GATE_NAME_MAX + 1])
     return false;
 }
 
-/* 0 or errno */
+/* Loads one program again, with the maps of the first.  0 or errno */
 static int load_copy(struct gate *gate, int which)
 {
-    const struct bpf_program *from = bpf_object__find_program_by_name(gate->object, program_names[which]);
-    int fd = bpf_prog_load(BPF_PROG_TYPE_SCHED_CLS, program_names[which], "GPL", bpf_program__insns(from),
-                           bpf_program__insn_cnt(from), NULL);
+    struct bpf_object *object = open_object();
+    int result, fd;
 
-    if (fd < 0)
+    if (object == NULL)
         return errno;
-    set_program(&gate->programs[1][which], fd);
-    return 0;
+    for (int i = 0; i < PROGRAMS; i++)
+        bpf_program__set_autoload(bpf_object__find_program_by_name(object, program_names[i]), i == which);
+    result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "vips"), bpf_map__fd(gate->vips));
+    if (result == 0)
+        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "hooks"), bpf_map__fd(gate->hooks));
+    if (result == 0)
+        result = -bpf_object__load(object);
+    if (result == 0) {
+        fd = fcntl(bpf_program__fd(bpf_object__find_program_by_name(object, program_names[which])),
+                   F_DUPFD_CLOEXEC, 0);
+        if (fd < 0)
+            result = errno;
+        else
+            set_program(&gate->programs[1][which], fd);
+    }
+    bpf_object__close(object);
+    return result;
 }
 
 /* Ours behind the first one: of an earlier guard, or from where somebody came before them. */
@@ -479,7 +508,7 @@ static struct hf_error *make_clsact(struct gate *gate, int ifindex)
                             ifindex);
     if (result != 0)
         return hf_error_errno(result, "cannot add tc's clsact qdisc to interface %d", ifindex);
-    bpf_map__update_elem(gate->hooks, &key, sizeof(key), &ours, sizeof(ours), BPF_ANY);
+    bpf_map_update_elem(bpf_map__fd(gate->hooks), &key, &ours, BPF_ANY);
     return NULL;
 }
 
@@ -492,9 +521,9 @@ static int leave_clsact(struct gate *gate, int ifindex)
 
     if (in != 0 || out != 0)
         return in != 0 ? in : out;
-    if (bpf_map__lookup_elem(gate->hooks, &key, sizeof(key), &ours, sizeof(ours), 0) != 0)
+    if (bpf_map_lookup_elem(bpf_map__fd(gate->hooks), &key, &ours) != 0)
         return 0;
-    bpf_map__delete_elem(gate->hooks, &key, sizeof(key), 0);
+    bpf_map_delete_elem(bpf_map__fd(gate->hooks), &key);
     clsact_drop(ifindex);
     return 0;
 }

@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <grp.h>
 #include <signal.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <bpf/bpf.h>
@@ -358,8 +359,17 @@ static int load_accepting(void)
 {
     const struct bpf_insn accept[] = {{.code = BPF_ALU64 | BPF_MOV | BPF_K, .dst_reg = BPF_REG_0},
                                       {.code = BPF_JMP | BPF_EXIT}};
-    int fd = bpf_prog_load(BPF_PROG_TYPE_SCHED_CLS, "accept", "GPL", accept, HF_ARRAY_LENGTH(accept), NULL);
+    union bpf_attr request;
+    int fd;
 
+    memset(&request, 0, sizeof(request));
+    request.prog_type = BPF_PROG_TYPE_SCHED_CLS;
+    request.insns = (uintptr_t)accept;
+    request.insn_cnt = HF_ARRAY_LENGTH(accept);
+    request.license = (uintptr_t) "GPL";
+    strcpy(request.prog_name, "accept");
+    fd = (int)syscall(SYS_bpf, BPF_PROG_LOAD, &request,
+                      sizeof(request)); /* libbpf 0.5 has no bpf_prog_load() */
     assert_true(fd >= 0);
     return fd;
 }

@@ -157,7 +157,7 @@ static int program_on(int ifindex, bool in)
 /* 1 or 0; -1 if the kernel has no such frame (newer ones: an IP packet cut within its header). */
 static int kernel_drops(int program, const uint8_t *frame, size_t length)
 {
-    LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = frame, .data_size_in = (uint32_t)length);
+    DECLARE_LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = frame, .data_size_in = (uint32_t)length);
     int result = bpf_prog_test_run_opts(program, &run);
 
     if (result == -EINVAL)
