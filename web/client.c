@@ -45,6 +45,7 @@ struct node {
     char *url;
     struct curl_slist *headers;
     struct hf_buf body;
+    char *etag;       /* of the response that is being received; NULL if it has none */
     json_t *listing;  /* NULL: it does not answer */
     uint64_t changed; /* the higher the later */
     int64_t ask_at;   /* INT64_MAX: it is being asked, or has been for good */
@@ -170,6 +171,21 @@ static size_t node_receive(char *bytes, size_t size, size_t count, void *context
     return node->body.length <= ANSWER_MOST ? count : 0;
 }
 
+static size_t node_receive_header(char *bytes, size_t size, size_t count, void *context)
+{
+    static const char name[] = "ETag:";
+    HF_CLEANUP(hf_freep) char *line = hf_strndup(bytes, count);
+    struct node *node = context;
+
+    if (strncasecmp(line, name, strlen(name)) == 0) {
+        const char *value = line + strlen(name) + strspn(line + strlen(name), " \t");
+
+        free(node->etag);
+        node->etag = hf_strndup(value, strcspn(value, "\r\n"));
+    }
+    return count;
+}
+
 static void client_add_node(struct client *client, const char *base)
 {
     struct node *node = &client->nodes[client->count++];
@@ -187,6 +203,8 @@ static void client_add_node(struct client *client, const char *base)
     curl_easy_setopt(node->curl, CURLOPT_PROXY, "");
     curl_easy_setopt(node->curl, CURLOPT_WRITEFUNCTION, node_receive);
     curl_easy_setopt(node->curl, CURLOPT_WRITEDATA, node);
+    curl_easy_setopt(node->curl, CURLOPT_HEADERFUNCTION, node_receive_header);
+    curl_easy_setopt(node->curl, CURLOPT_HEADERDATA, node);
     curl_easy_setopt(node->curl, CURLOPT_PRIVATE, node);
     curl_easy_setopt(node->curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
     curl_easy_setopt(node->curl, CURLOPT_TIMEOUT, (long)CONNECT_S + (client->watch ? WAIT_S : CONNECT_S));
@@ -215,7 +233,7 @@ static void client_add_local(struct client *client)
 static void client_take_answer(struct client *client, struct node *node, CURLcode result)
 {
     json_auto_t *answer = json_loads(hf_buf_text(&node->body), 0, NULL);
-    struct curl_header *etag = NULL;
+    HF_CLEANUP(hf_freep) char *etag = HF_STEAL(node->etag);
     long status = 0;
 
     curl_easy_getinfo(node->curl, CURLINFO_RESPONSE_CODE, &status);
@@ -225,9 +243,8 @@ static void client_take_answer(struct client *client, struct node *node, CURLcod
         return;
     json_decref(HF_STEAL(node->listing));
     curl_slist_free_all(HF_STEAL(node->headers));
-    if (result == CURLE_OK && json_object_get(answer, "endpoints") != NULL &&
-        curl_easy_header(node->curl, "ETag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK) {
-        HF_CLEANUP(hf_freep) char *header = hf_asprintf("If-None-Match: %s", etag->value);
+    if (result == CURLE_OK && json_object_get(answer, "endpoints") != NULL && etag != NULL) {
+        HF_CLEANUP(hf_freep) char *header = hf_asprintf("If-None-Match: %s", etag);
 
         node->headers = curl_slist_append(NULL, header);
         node->listing = json_incref(answer);

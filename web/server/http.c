@@ -10,6 +10,10 @@
 
 #include "web/clock.h"
 
+#ifndef MHD_HTTP_CONTENT_TOO_LARGE
+#define MHD_HTTP_CONTENT_TOO_LARGE MHD_HTTP_PAYLOAD_TOO_LARGE /* before libmicrohttpd 0.9.74 */
+#endif
+
 enum {
     CONNECTIONS_MOST = 16384,
     SPARE_DESCRIPTORS = 512, /* for jobs and DNS */
