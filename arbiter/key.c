@@ -4,13 +4,13 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <sha256.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "lib/buf.h"
+#include "lib/hash.h"
 #include "lib/text.h"
 
 enum { FILE_MAX = 4096 };
@@ -42,24 +42,22 @@ static void name_key(struct lock_key *key)
 {
     static const char label[] = "holdfast lock key id";
     uint8_t input[sizeof(label) + LOCK_KEY_BYTES];
-    char digest[SHA256_DIGEST_STRING_LENGTH];
+    char digest[HF_SHA256_TEXT];
 
     memcpy(input, label, sizeof(label));
     memcpy(input + sizeof(label), key->secret, LOCK_KEY_BYTES);
-    SHA256Data(input, sizeof(input), digest);
+    hf_sha256_text(input, sizeof(input), digest);
     snprintf(key->id, sizeof(key->id), "%.*s", LOCK_KEY_ID, digest);
     explicit_bzero(input, sizeof(input));
 }
 
 void lock_key_of(const char *label, const char *word, struct lock_key *key)
 {
-    SHA2_CTX hash;
+    struct hf_sha256 *hash = hf_sha256_begin();
 
-    SHA256Init(&hash);
-    SHA256Update(&hash, (const uint8_t *)label, strlen(label) + 1);
-    SHA256Update(&hash, (const uint8_t *)word, strlen(word));
-    SHA256Final(key->secret, &hash);
-    explicit_bzero(&hash, sizeof(hash));
+    hf_sha256_add(hash, label, strlen(label) + 1);
+    hf_sha256_add(hash, word, strlen(word));
+    hf_sha256_end(hash, key->secret);
     name_key(key);
 }
 

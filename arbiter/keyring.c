@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lib/directory.h"
+
 struct entry {
     struct entry *next;
     struct lock_keys keys; /* count 0: none now */
@@ -113,7 +115,6 @@ static void load_file(struct keyring *ring, const char *path, keyring_complain *
     } else {
         entry->keys = keys;
         entry->seen = true;
-        ring->with_keys++;
     }
     explicit_bzero(&keys, sizeof(keys));
 }
@@ -122,15 +123,15 @@ struct hf_error *keyring_load(struct keyring *ring, const char *dir, keyring_com
                               void *context)
 {
     DIR *directory = opendir(dir);
-    struct dirent *file;
+    const struct dirent *file;
+    int failed;
 
     if (directory == NULL)
         return hf_error_errno(errno, "cannot read the lock keys in %s", dir);
-    ring->with_keys = 0;
     for (size_t i = 0; i < ring->bucket_count; i++)
         for (struct entry *entry = ring->buckets[i]; entry != NULL; entry = entry->next)
             entry->seen = false;
-    while ((file = readdir(directory)) != NULL) {
+    while ((file = hf_directory_next(directory, &failed)) != NULL) {
         size_t length = strlen(file->d_name);
 
         if (length > 4 && file->d_name[0] != '.' && strcmp(file->d_name + length - 4, ".key") == 0) {
@@ -140,11 +141,15 @@ struct hf_error *keyring_load(struct keyring *ring, const char *dir, keyring_com
         }
     }
     closedir(directory);
+    ring->with_keys = 0;
     for (size_t i = 0; i < ring->bucket_count; i++)
-        for (struct entry *entry = ring->buckets[i]; entry != NULL; entry = entry->next)
-            if (!entry->seen)
+        for (struct entry *entry = ring->buckets[i]; entry != NULL; entry = entry->next) {
+            /* An incomplete listing does not show that a key was removed. */
+            if (!entry->seen && failed == 0)
                 entry->keys.count = 0;
-    return NULL;
+            ring->with_keys += entry->keys.count > 0;
+        }
+    return failed == 0 ? NULL : hf_error_errno(failed, "cannot read the lock keys in %s", dir);
 }
 
 size_t keyring_count(const struct keyring *ring)

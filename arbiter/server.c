@@ -6,7 +6,6 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -15,6 +14,7 @@
 
 #include "arbiter/server-private.h"
 #include "lib/log.h"
+#include "lib/random.h"
 
 enum {
     EVENTS_PER_TURN = 256,
@@ -241,8 +241,7 @@ static void make_table(struct server *server)
                                  .min_lease_ms = config->min_lease_ms,
                                  .locks_per_cluster = config->locks_per_cluster};
 
-    if (getrandom(&table.incarnation, sizeof(table.incarnation), 0) != sizeof(table.incarnation))
-        abort();
+    hf_random(&table.incarnation, sizeof(table.incarnation));
     table.incarnation = frame_extended_incarnation(table.incarnation);
     server->started = table.now = server_now();
     server->table = table_new(&table);

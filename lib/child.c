@@ -9,11 +9,12 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/pidfd.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "lib/pidfd.h"
 
 static void close_one(int *fd)
 {
@@ -187,7 +188,7 @@ static int launch(const struct hf_child_spec *spec, int input, int output, int e
     if (error == 0) {
         setpgid(*pid, *pid);
         error = read_report(report[0]);
-        if (error == 0 && (*pidfd = pidfd_open(*pid, 0)) < 0) {
+        if (error == 0 && (*pidfd = hf_pidfd_open(*pid)) < 0) {
             error = errno;
             kill(-*pid, SIGKILL);
         }

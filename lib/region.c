@@ -7,8 +7,13 @@
 #include <string.h>
 #include <sys/mman.h>
 
-static const size_t range = (size_t)1 << 35; /* 32 GiB of addresses, not of memory */
-static const size_t step = (size_t)1 << 21;  /* a huge page of x86 */
+#ifndef MADV_POPULATE_WRITE
+#define MADV_POPULATE_WRITE 23 /* Linux 5.14, glibc 2.35 */
+#endif
+
+/* Addresses, not memory: 32 GiB, or 1 GiB on a 32-bit machine. */
+static const size_t range = (size_t)1 << (sizeof(size_t) > 4 ? 35 : 30);
+static const size_t step = (size_t)1 << 21; /* a huge page of x86 */
 struct returned {
     struct returned *next;
     size_t size;

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "lib/alloc.h"
+#include "lib/directory.h"
 #include "setup/machine.h"
 
 #define LEFT "left"
@@ -35,7 +36,8 @@ static int move_all(const char *from, const char *to)
     DIR *folder = opendir(from);
     int failed = folder == NULL && errno != ENOENT ? errno : 0;
 
-    for (const struct dirent *entry; folder != NULL && failed == 0 && (entry = readdir(folder)) != NULL;) {
+    for (const struct dirent *entry;
+         folder != NULL && failed == 0 && (entry = hf_directory_next(folder, &failed)) != NULL;) {
         HF_CLEANUP(hf_freep) char *old = hf_asprintf("%s/%s", from, entry->d_name);
         HF_CLEANUP(hf_freep) char *new = hf_asprintf("%s/%s", to, entry->d_name);
 

@@ -13,6 +13,7 @@
 #include "lib/buf.h"
 #include "lib/durable.h"
 #include "lib/ini.h"
+#include "lib/random.h"
 
 enum { DAY_S = 24 * 60 * 60, VALID_DAYS = 3650 };
 
@@ -128,11 +129,13 @@ static struct hf_error *pair_make(const char *names, struct pair *pair)
     HF_CLEANUP(hf_freep) char *subjects = certificate_subjects(names);
     X509 *made = pair->certificate = X509_new();
     struct hf_error *error;
+    uint64_t serial;
     BIO *bytes;
 
+    hf_random(&serial, sizeof(serial));
     pair->key = EVP_EC_gen("P-256");
     X509_set_version(made, X509_VERSION_3);
-    ASN1_INTEGER_set_uint64(X509_get_serialNumber(made), (uint64_t)arc4random() << 31 | arc4random());
+    ASN1_INTEGER_set_uint64(X509_get_serialNumber(made), serial >> 1);
     X509_gmtime_adj(X509_getm_notBefore(made), -DAY_S);
     X509_gmtime_adj(X509_getm_notAfter(made), (long)VALID_DAYS * DAY_S);
     X509_NAME_add_entry_by_txt(X509_get_subject_name(made), "CN", MBSTRING_UTF8,

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
-#include <sha256.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -17,6 +16,7 @@
 #include "daemon/guardd/config.h"
 #include "daemon/guardd/report.h"
 #include "lib/distribution.h"
+#include "lib/hash.h"
 #include "lib/ini.h"
 #include "lib/text.h"
 
@@ -33,7 +33,7 @@ void check_fact(struct hf_buf *facts, const char *word, const char *const *field
     hf_buf_putc(facts, '\n');
 }
 
-static void put_digest(struct hf_buf *facts, const char *path, const char digest[SHA256_DIGEST_STRING_LENGTH],
+static void put_digest(struct hf_buf *facts, const char *path, const char digest[HF_SHA256_TEXT],
                        const char *resource)
 {
     HF_CLEANUP(hf_freep) char *changed = NULL;
@@ -44,11 +44,29 @@ static void put_digest(struct hf_buf *facts, const char *path, const char digest
     CHECK_FACT(facts, "file", path, digest, changed, resource);
 }
 
+/* A file that does not exist leaves the digest as it is.  False if the file cannot be read. */
+static bool digest_file(const char *path, char digest[HF_SHA256_TEXT])
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    struct hf_sha256 *hash;
+    char bytes[8192];
+    ssize_t got;
+
+    if (fd < 0)
+        return errno == ENOENT;
+    hash = hf_sha256_begin();
+    while ((got = read(fd, bytes, sizeof(bytes))) > 0)
+        hf_sha256_add(hash, bytes, (size_t)got);
+    hf_sha256_end_text(hash, digest);
+    close(fd);
+    return got == 0;
+}
+
 void check_fact_file(struct hf_buf *facts, const char *path, const char *resource)
 {
-    char digest[SHA256_DIGEST_STRING_LENGTH] = "-";
+    char digest[HF_SHA256_TEXT] = "-";
 
-    if (SHA256File(path, digest) == NULL && errno != ENOENT)
+    if (!digest_file(path, digest))
         return; /* it may not be read by who asks */
     put_digest(facts, path, digest, resource);
 }
@@ -68,12 +86,12 @@ static void add_guard_file(struct hf_buf *facts)
     HF_CLEANUP(hf_freep) char *text = NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf same = {0};
     struct hf_error *error = hf_ini_read(GUARD_CONFIG, CONFIG_MAX, &text);
-    char digest[SHA256_DIGEST_STRING_LENGTH];
+    char digest[HF_SHA256_TEXT];
 
     if (error == NULL)
         error = hf_ini_parse(text, GUARD_CONFIG, "", keep_line, &same);
     if (error == NULL) {
-        SHA256Data((const uint8_t *)hf_buf_text(&same), same.length, digest);
+        hf_sha256_text(hf_buf_text(&same), same.length, digest);
         put_digest(facts, GUARD_CONFIG, digest, "");
     }
     hf_error_free(error);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/multiply.h"
 #include "lib/xml.h"
 
 /* Odd constants: the fraction bits of the square roots of 2, 3, 5 and 7, made odd. */
@@ -15,9 +16,7 @@ static const uint64_t root2 = 0x6a09e667f3bcc909, root3 = 0xbb67ae8584caa73b, ro
 /* Both halves of the 128-bit product, folded: every input bit reaches every output bit. */
 static uint64_t fold(uint64_t x, uint64_t y)
 {
-    unsigned __int128 product = (unsigned __int128)x * y;
-
-    return (uint64_t)product ^ (uint64_t)(product >> 64);
+    return (x * y) ^ hf_multiply_high(x, y);
 }
 
 static struct cib_digest mix(struct cib_digest state, uint64_t word)

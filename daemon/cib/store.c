@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/directory.h"
 #include "lib/xml.h"
 
 enum {
@@ -191,13 +192,14 @@ static struct hf_error *list_pairs(struct cib_store *store, uint64_t *highest)
 {
     int fd = openat(store->directory_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     DIR *directory = fd < 0 ? NULL : fdopendir(fd);
-    struct dirent *entry;
+    const struct dirent *entry;
+    int unread;
     uint64_t serial;
 
     if (directory == NULL)
         return failed(store, errno, "list", "");
     *highest = 0;
-    while ((entry = readdir(directory)) != NULL) {
+    while ((entry = hf_directory_next(directory, &unread)) != NULL) {
         bool snapshot = serial_of(entry->d_name, "cib", &serial);
 
         if (snapshot)
@@ -208,6 +210,8 @@ static struct hf_error *list_pairs(struct cib_store *store, uint64_t *highest)
             unlinkat(store->directory_fd, entry->d_name, 0);
     }
     closedir(directory);
+    if (unread != 0)
+        return failed(store, unread, "list", "");
     if (store->n_pairs > 1)
         qsort(store->pairs, store->n_pairs, sizeof(*store->pairs), compare_pairs);
     return NULL;

@@ -7,7 +7,6 @@
  * What is asked of the servers is keeper.h's; this has the connections and the configuration. */
 #include <errno.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
@@ -20,6 +19,7 @@
 #include "lib/ini.h"
 #include "lib/log.h"
 #include "lib/program.h"
+#include "lib/random.h"
 
 enum { PAUSE_MS = 50, NAMES_MS = 5000, DAEMON = 0, CONFIG_FILE_MAX = 64 * 1024 };
 
@@ -253,8 +253,7 @@ static uint64_t seed(void)
 {
     uint64_t number;
 
-    if (getrandom(&number, sizeof(number), 0) != sizeof(number))
-        abort();
+    hf_random(&number, sizeof(number));
     return number;
 }
 

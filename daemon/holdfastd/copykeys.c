@@ -4,12 +4,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include "lib/buf.h"
 #include "lib/durable.h"
 #include "lib/log.h"
+#include "lib/random.h"
 
 enum { KEY_BYTES = 32, FILE_MAX = 4096 };
 
@@ -18,8 +18,7 @@ static char *make_key(void)
     unsigned char bytes[KEY_BYTES];
     struct hf_buf text = {0};
 
-    if (getrandom(bytes, sizeof(bytes), 0) != (ssize_t)sizeof(bytes))
-        abort();
+    hf_random(bytes, sizeof(bytes));
     for (size_t i = 0; i < sizeof(bytes); i++)
         hf_buf_printf(&text, "%02x", bytes[i]);
     hf_buf_putc(&text, '\n');

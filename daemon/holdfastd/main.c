@@ -7,7 +7,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -37,6 +36,7 @@
 #include "lib/control.h"
 #include "lib/log.h"
 #include "lib/program.h"
+#include "lib/random.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 
@@ -277,8 +277,7 @@ static void make_uuid(char text[37])
     unsigned char bytes[16];
     size_t at = 0;
 
-    if (getrandom(bytes, sizeof(bytes), 0) != (ssize_t)sizeof(bytes))
-        abort();
+    hf_random(bytes, sizeof(bytes));
     bytes[6] = (bytes[6] & 0x0f) | 0x40;
     bytes[8] = (bytes[8] & 0x3f) | 0x80;
     for (size_t i = 0; i < sizeof(bytes); i++)

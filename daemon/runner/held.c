@@ -11,11 +11,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "lib/alloc.h"
+#include "lib/pidfd.h"
 
 /* An agent with more processes than this is not looked through. */
 enum { FAMILY_MAX = 256, NAME_SIZE = 64 };
@@ -160,13 +160,13 @@ static bool held_by_services(const struct family *family, const char *pipe, bool
 /* Makes the reading end one that does not wait, and the reader ask again. */
 static int release(pid_t reader, int fd)
 {
-    int pidfd = pidfd_open(reader, 0);
-    int pipe = pidfd < 0 ? -1 : pidfd_getfd(pidfd, fd, 0);
+    int pidfd = hf_pidfd_open(reader);
+    int pipe = pidfd < 0 ? -1 : hf_pidfd_getfd(pidfd, fd);
 
     if (pipe >= 0) {
         fcntl(pipe, F_SETFL, fcntl(pipe, F_GETFL) | O_NONBLOCK);
-        pidfd_send_signal(pidfd, SIGSTOP, NULL, 0);
-        pidfd_send_signal(pidfd, SIGCONT, NULL, 0);
+        hf_pidfd_signal(pidfd, SIGSTOP);
+        hf_pidfd_signal(pidfd, SIGCONT);
     }
     if (pidfd >= 0)
         close(pidfd);

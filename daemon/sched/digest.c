@@ -1,13 +1,14 @@
 /* digest.c - see digest.h. MD5 is a fingerprint here, not a protection. */
 #include "daemon/sched/digest.h"
 
-#include <md5.h>
 #include <string.h>
+
+#include "lib/hash.h"
 
 void sched_md5(const void *bytes, size_t length, char digest[SCHED_DIGEST_SIZE])
 {
-    _Static_assert(SCHED_DIGEST_SIZE == MD5_DIGEST_STRING_LENGTH, "in hexadecimal, with the NUL");
-    MD5Data(bytes, length, digest);
+    _Static_assert((int)SCHED_DIGEST_SIZE == (int)HF_MD5_TEXT, "in hexadecimal, with the NUL");
+    hf_md5_text(bytes, length, digest);
 }
 
 /* Whether name is one of the words of list (words end at any white space). */

@@ -7,18 +7,19 @@
 build=${HOLDFAST_BUILD:-$PWD}
 
 # The archives of the core; an archive that mixes is given with the members that count.
-core=(libvrrp.a liblease.a liblock.a libsched.a libtransition.a libfence.a libnode.a libweb.a libguard.a
+core=(libvrrp.a liblease.a liblock.a libsched.a libtransition.a libfence.a libnode.a libguard.a
     'libcib.a !store.o'
     'librunner.a queue.o protocol.o capture.o agent.o')
+[ "${HOLDFAST_WITH_WEB:-1}" = 0 ] || core+=(libweb.a)
 # What lib/ has that touches the outside.
-impure_lib='(child|log|control_client|control_server)\.o'
+impure_lib='(child|log|control_client|control_server|random)\.o'
 
 # Functions of the C library that compute and nothing else.
-allowed='^(str[a-z_]+|mem[a-z]+|__(str|mem|v?sn?printf|v?asprintf)[a-z]*_chk|v?snprintf|v?asprintf|sscanf|__isoc99_sscanf|free|qsort|bsearch'
+allowed='^(str[a-z_]+|mem[a-z]+|__(str|mem|v?sn?printf|v?asprintf)[a-z]*_chk|v?snprintf|v?asprintf|sscanf|__isoc(99|23)_(sscanf|strto[a-z]+)|free|qsort|bsearch'
 allowed+='|abort|__assert_fail|__stack_chk_fail|__errno_location|__ctype_[a-z]+_loc|_GLOBAL_OFFSET_TABLE_|__popcountdi2'
-allowed+='|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|MD5Data|compress2|compressBound|uncompress'
+allowed+='|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|compress2|compressBound|uncompress'
 # Jansson's values and ldns' packets, not their files or resolvers.
-allowed+='|json_(array|object|string|integer|true|pack|copy|equal|delete)[a-z_]*|ldns_(pkt|rr|rdf2|wire2|hexdigit)[a-z0-9_]*|SHA256Data'
+allowed+='|json_(array|object|string|integer|true|pack|copy|equal|delete)[a-z_]*|ldns_(pkt|rr|rdf2|wire2|hexdigit)[a-z0-9_]*'
 # Sanitizers' own.
 allowed+='|__(asan|ubsan|lsan|sanitizer)_[a-z0-9_]+'
 # libxml2's trees, not its files.

@@ -15,6 +15,7 @@
 #include "lib/durable.h"
 #include "lib/ini.h"
 #include "lib/log.h"
+#include "lib/random.h"
 #include "lib/xml.h"
 #include "setup/hex.h"
 #include "web/core/config.h"
@@ -112,7 +113,7 @@ struct hf_error *identity_log_in(const char *user, const char *password, const c
                             "Login refused: wrong user or password, or not in the group haclient.");
     }
     session_sweep();
-    arc4random_buf(bytes, sizeof(bytes));
+    hf_random(bytes, sizeof(bytes));
     *secret = hex_write(bytes, sizeof(bytes));
     path = session_path(*secret);
     number = hf_replace_file(path, user, strlen(user), 0600, (gid_t)-1);

@@ -1,9 +1,9 @@
 /* settings.c - see settings.h. */
 #include "web/core/settings.h"
 
-#include <sha2.h>
 #include <string.h>
 
+#include "lib/hash.h"
 #include "lib/ini.h"
 #include "lib/xml.h"
 #include "web/core/config.h"
@@ -34,7 +34,7 @@ bool web_token_parse(const char *value, struct web_token *token)
 
 void web_digest(const char *secret, char digest[WEB_DIGEST_TEXT])
 {
-    SHA256Data((const uint8_t *)secret, strlen(secret), digest);
+    hf_sha256_text(secret, strlen(secret), digest);
 }
 
 static int settings_match(char *network, const struct in6_addr *address)
