@@ -4,12 +4,14 @@
  *     holdfast-arbiterd status | teach | new | lock-key ...
  */
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "arbiter/command.h"
 #include "arbiter/server.h"
 #include "lib/log.h"
 #include "lib/program.h"
+#include "lib/socket.h"
 
 #define NAME "holdfast-arbiterd"
 
@@ -68,6 +70,11 @@ int main(int argc, char **argv)
         code = hf_program_fail(NAME, error);
     } else {
         hf_daemon_begin(NAME, foreground, verbose);
+        /* Without systemd nothing else creates the default key directory.  serve() reports a failure. */
+        if (access(path, F_OK) != 0) {
+            hf_make_folder_of(config.key_dir);
+            mkdir(config.key_dir, 0750);
+        }
         code = serve(&config);
         hf_log_close();
     }

@@ -125,6 +125,14 @@ struct hf_error *run_rekey(struct session *session, int argc, char **argv)
     return grant(session, &(struct setup_wish){.rekeys = true});
 }
 
+/* Without the newline at the end. */
+static int length_of_lines(const char *text)
+{
+    size_t length = strlen(text);
+
+    return (int)(length > 0 && text[length - 1] == '\n' ? length - 1 : length);
+}
+
 struct hf_error *run_join(struct session *session, int argc, char **argv)
 {
     char *words[] = {(char *)"holdfast-join", argv[1], NULL};
@@ -142,12 +150,12 @@ struct hf_error *run_join(struct session *session, int argc, char **argv)
         text += strlen("holdfast-join: ");
     if (error == NULL && result.code != 0)
         error = hf_error_new(result.code <= HF_CONFLICT ? (enum hf_error_kind)result.code : HF_FAILED, "%.*s",
-                             (int)strcspn(text, "\n"), text);
+                             length_of_lines(text), text);
     if (error == NULL) {
         HF_CLEANUP(hf_freep) char *line = hf_strndup(text, strcspn(text, "\n"));
 
         hf_write_string(session->writer, "joined", NULL, line);
-        hf_write_line(session->writer, "%s", line);
+        hf_write_line(session->writer, "%.*s", length_of_lines(text), text);
     }
     program_result_free(&result);
     return error;

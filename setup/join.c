@@ -17,8 +17,8 @@
 #include "setup/channel.h"
 #include "setup/files.h"
 #include "setup/hex.h"
+#include "setup/lock_server.h"
 #include "setup/machine.h"
-#include "setup/servers.h"
 
 enum { CONNECT_MS = 5000, PLAN_S = 120, OTHERS_S = 120 };
 
@@ -197,16 +197,20 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
 
 /* --- an arbiter --- */
 
-static struct hf_error *become_arbiter(const struct channel_word *plan)
+static struct hf_error *become_arbiter(const struct channel_word *plan, bool *unsupervised)
 {
     HF_CLEANUP(hf_freep) char *path = machine_served_key(channel_get(plan, "cluster"));
     struct files files = {0};
-    struct hf_error *error = machine_start_arbiter();
+    struct hf_error *error = lock_server_start(unsupervised);
 
     add(&files, path, channel_get(plan, "arbiter-key"), 0600);
     /* First what the cluster is, then who may speak for it. */
-    if (error == NULL && strcmp(channel_get(plan, "anew"), "yes") == 0)
-        error = servers_begin_anew(channel_get(plan, "cluster"));
+    if (error == NULL && strcmp(channel_get(plan, "anew"), "yes") == 0 &&
+        lock_server_has_record(channel_get(plan, "cluster"))) {
+        error = lock_server_reset(channel_get(plan, "cluster"));
+        if (error == NULL)
+            error = lock_server_start(unsupervised);
+    }
     if (error == NULL && strcmp(channel_get(plan, "new"), "yes") == 0)
         error = arbiter_new_cluster(NULL, channel_get(plan, "cluster"));
     if (hf_error_kind(error) == HF_REFUSED) /* it has a record of an earlier attempt */
@@ -214,7 +218,7 @@ static struct hf_error *become_arbiter(const struct channel_word *plan)
     if (error == NULL)
         error = files_place(&files);
     if (error == NULL) {
-        error = machine_start_arbiter(); /* which gives the key to the lock server's user */
+        error = lock_server_start(unsupervised); /* which gives the key to the lock server's user */
         if (error != NULL)
             files_undo(&files);
     }
@@ -242,7 +246,8 @@ static struct hf_error *hello(struct channel *channel, const char *name)
 }
 
 /* An arbiter's work is done when the nodes have changed what they go by.  It may accept one key less then. */
-static struct hf_error *await_nodes(struct channel *channel, const struct channel_word *plan)
+static struct hf_error *await_nodes(struct channel *channel, const struct channel_word *plan,
+                                    bool *unsupervised)
 {
     HF_CLEANUP(hf_freep) char *path = machine_served_key(channel_get(plan, "cluster"));
     struct channel_word word = {0};
@@ -252,7 +257,7 @@ static struct hf_error *await_nodes(struct channel *channel, const struct channe
     if (error == NULL && *key != '\0') {
         error = files_write(path, key, strlen(key), 0600);
         if (error == NULL)
-            error = machine_start_arbiter();
+            error = lock_server_start(unsupervised);
     }
     channel_clear(&word);
     return error;
@@ -262,22 +267,27 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
 {
     struct channel_word plan = {0};
     struct hf_error *error = hello(channel, name);
+    bool unsupervised = false;
 
     if (error == NULL)
         error = channel_hear(channel, PLAN_S, &plan);
     if (error != NULL)
         return error;
-    error = token->role == SETUP_ARBITER ? become_arbiter(&plan) : become_node(channel, &plan);
+    error = token->role == SETUP_ARBITER ? become_arbiter(&plan, &unsupervised) : become_node(channel, &plan);
     if (error == NULL)
         error = tell(channel, "there", "yes");
     else
         hf_error_free(tell(channel, "refused", hf_error_text(error)));
     if (error == NULL && strcmp(channel_get(&plan, "waits"), "yes") == 0)
-        error = hf_error_wrap(await_nodes(channel, &plan), "the nodes have not followed yet: say it again");
+        error = hf_error_wrap(await_nodes(channel, &plan, &unsupervised),
+                              "the nodes have not followed yet: say it again");
     if (error == NULL && token->role == SETUP_ARBITER)
         printf("This machine is an arbiter of the cluster %s.\n", channel_get(&plan, "cluster"));
     else if (error == NULL)
         printf("%s is a node of the cluster %s.\n", name, channel_get(&plan, "cluster"));
+    if (error == NULL && unsupervised)
+        puts("hint: holdfast-arbiterd now runs in the background. Without systemd, you must have it started "
+             "at boot.");
     channel_clear(&plan);
     return error;
 }

@@ -10,7 +10,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/command.h"
 #include "arbiter/config.h"
 #include "cli/program.h"
 #include "setup/files.h"
@@ -189,13 +188,21 @@ static bool succeeds(struct hf_error *error)
     return good;
 }
 
+bool machine_has_systemd(void)
+{
+    return access("/run/systemd/system", F_OK) == 0;
+}
+
 struct hf_error *machine_check(bool is_node)
 {
     HF_CLEANUP(hf_freep) char *corosync = program_find("corosync");
 
+    /* An arbiter in a container may be any user that can write its files. */
+    if (!is_node && !machine_has_systemd())
+        return NULL;
     if (geteuid() != 0)
         return hf_error_new(HF_REFUSED, "only root can do this: try it with sudo");
-    if (access("/run/systemd/system", F_OK) != 0)
+    if (!machine_has_systemd())
         return hf_error_new(
             HF_REFUSED, "systemd does not run this machine, so that its services have to be set up by hand: "
                         "see doc/setup.md");
@@ -236,7 +243,7 @@ struct hf_error *machine_guard(struct guard_config *guard)
     return guard_config_read(GUARD_CONF, guard);
 }
 
-static struct hf_error *make_users(void)
+struct hf_error *machine_make_users(void)
 {
     struct hf_error *error = machine_run("systemd-sysusers", NULL);
 
@@ -245,7 +252,7 @@ static struct hf_error *make_users(void)
 
 struct hf_error *machine_start_node(bool afresh)
 {
-    struct hf_error *error = make_users();
+    struct hf_error *error = machine_make_users();
 
     if (error == NULL)
         error = machine_run("systemctl", "enable", "corosync", "holdfast-guard", "holdfastd", NULL);
@@ -253,23 +260,6 @@ struct hf_error *machine_start_node(bool afresh)
         error = machine_run("systemctl", afresh ? "restart" : "start", "corosync", NULL);
     if (error == NULL)
         error = machine_run("systemctl", "restart", "holdfast-guard", "holdfastd", NULL);
-    return error;
-}
-
-struct hf_error *machine_start_arbiter(void)
-{
-    struct hf_error *error = make_users();
-
-    if (error == NULL)
-        error = machine_run("systemctl", "enable", "--now", "holdfast-arbiterd", NULL);
-    /* Its unit says that it runs before it listens. */
-    for (int64_t end = now_s() + WAIT_S; error == NULL;) {
-        error = arbiter_reload(NULL);
-        if (error == NULL || now_s() >= end)
-            break;
-        hf_error_free(HF_STEAL(error));
-        usleep(100000);
-    }
     return error;
 }
 

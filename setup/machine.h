@@ -18,7 +18,10 @@ struct hf_error *machine_name(char name[FRAME_NAME_MAX + 1]) HF_MUST_CHECK;
 void machine_addresses(struct plan_addresses *addresses);
 /* Runs a program that is in one of the usual folders; NULL is behind its last word. */
 struct hf_error *machine_run(const char *program, ...) __attribute__((sentinel)) HF_MUST_CHECK;
-/* Root, systemd, and for a node corosync and no other cluster manager; else HF_REFUSED with the cure. */
+/* Whether systemd runs this machine. */
+bool machine_has_systemd(void);
+/* A node needs root, systemd, corosync and no other cluster manager.  An arbiter needs root under systemd.
+ * HF_REFUSED says what is missing. */
 struct hf_error *machine_check(bool is_node) HF_MUST_CHECK;
 /* Its corosync.conf if it is of a cluster, the caller's; NULL for none, and for Debian's sample. */
 char *machine_conf(void);
@@ -29,7 +32,8 @@ struct hf_error *machine_guard(struct guard_config *guard) HF_MUST_CHECK;
 /* Makes users and folders; has the units started now and at each boot.  afresh: corosync has another
  * configuration. */
 struct hf_error *machine_start_node(bool afresh) HF_MUST_CHECK;
-struct hf_error *machine_start_arbiter(void) HF_MUST_CHECK;
+/* Creates the users and directories that the units need. */
+struct hf_error *machine_make_users(void) HF_MUST_CHECK;
 /* Where the lock server of this machine has a cluster's key, the caller's. */
 char *machine_served_key(const char *cluster);
 /* Moves what runs here to other nodes, which takes as long as that takes, and ends holdfastd for good. */

@@ -1,7 +1,6 @@
 /* servers.c - see servers.h. */
 #include "setup/servers.h"
 
-#include <glob.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,6 +13,7 @@
 #include "lib/child.h"
 #include "setup/files.h"
 #include "setup/hex.h"
+#include "setup/lock_server.h"
 #include "setup/machine.h"
 #include "setup/members.h"
 #include "setup/succession.h"
@@ -161,61 +161,6 @@ struct hf_error *servers_forget(void)
 
 /* --- each node --- */
 
-/* Whether it serves no other cluster. */
-static bool serves_only(const struct arbiter_config *config, const char *cluster)
-{
-    HF_CLEANUP(hf_freep) char *pattern = hf_asprintf("%s/*.key", config->key_dir);
-    HF_CLEANUP(hf_freep) char *own = machine_served_key(cluster);
-    glob_t found;
-    bool only = true;
-
-    if (glob(pattern, 0, NULL, &found) != 0)
-        return true;
-    for (size_t i = 0; i < found.gl_pathc; i++)
-        only = only && strcmp(found.gl_pathv[i], own) == 0;
-    globfree(&found);
-    return only;
-}
-
-/* What it knew of locks is of a time when it was none of the lock servers: it begins as one that lost its
- * disk. */
-static struct hf_error *forget_records(const char *cluster)
-{
-    struct arbiter_config config;
-    struct hf_error *error = NULL;
-
-    arbiter_config_here(&config);
-    if (!serves_only(&config, cluster)) {
-        error = hf_error_new(HF_REFUSED,
-                             "the lock server there has other clusters, and cannot begin anew for this one");
-    } else {
-        HF_CLEANUP(hf_freep) char *all = hf_asprintf("rm -rf -- '%s'/*", config.state_dir);
-
-        error = machine_run("systemctl", "stop", "holdfast-arbiterd", NULL);
-        if (error == NULL)
-            error = machine_run("sh", "-c", all, NULL);
-    }
-    arbiter_config_free(&config);
-    return error;
-}
-
-static bool has_record(const char *cluster)
-{
-    char *argv[] = {(char *)"holdfast-arbiterd", (char *)"status", (char *)"--json", NULL};
-    HF_CLEANUP(hf_freep) char *known = hf_asprintf("\"cluster\":\"%s\",\"record\":true", cluster);
-    HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};
-
-    hf_error_free(program_call(argv, NULL, RUN_MS, &output));
-    return strstr(hf_buf_text(&output), known) != NULL;
-}
-
-struct hf_error *servers_begin_anew(const char *cluster)
-{
-    struct hf_error *error = has_record(cluster) ? forget_records(cluster) : NULL;
-
-    return error != NULL ? error : machine_run("systemctl", "start", "holdfast-arbiterd", NULL);
-}
-
 struct hf_error *servers_blank(void)
 {
     HF_CLEANUP(hf_freep) char *address = members_question(), *conf = machine_conf(), *own = NULL;
@@ -227,8 +172,8 @@ struct hf_error *servers_blank(void)
         own = plan_address_of(conf, guard.node);
     /* Said again, it is one by now, and what it knows counts. */
     if (error == NULL && own != NULL && strcmp(own, address) == 0 && text != NULL &&
-        !succession_has(text, own) && has_record(guard.cluster)) {
-        error = forget_records(guard.cluster);
+        !succession_has(text, own) && lock_server_has_record(guard.cluster)) {
+        error = lock_server_reset(guard.cluster);
         if (error == NULL)
             error = machine_run("systemctl", "start", "holdfast-arbiterd", NULL);
     }
@@ -323,7 +268,7 @@ struct hf_error *servers_end(const char *cluster)
 
     if (access(key, F_OK) != 0)
         return NULL;
-    error = forget_records(cluster);
+    error = lock_server_reset(cluster);
     unlink(key);
     if (error == NULL)
         return machine_run("systemctl", "disable", "holdfast-arbiterd", NULL);

@@ -34,8 +34,6 @@ struct hf_error *servers_take(void) HF_MUST_CHECK;
 struct hf_error *servers_take_arbiter(void) HF_MUST_CHECK;
 /* The guard of this node reads anew what it goes by. */
 struct hf_error *servers_restart_guard(void) HF_MUST_CHECK;
-/* The lock server of this machine is to begin without a record of a cluster, if it has one. */
-struct hf_error *servers_begin_anew(const char *cluster) HF_MUST_CHECK;
 /* The lock server of this machine has nothing to do with the cluster any more. */
 struct hf_error *servers_end(const char *cluster) HF_MUST_CHECK;
 
