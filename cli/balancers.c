@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/command.h"
 #include "cli/hosts.h"
 #include "cli/program.h"
 #include "cli/sentence.h"
@@ -112,9 +113,13 @@ static struct hf_error *ask_program(struct balancer *balancer, const char *state
     const struct hf_child_spec spec = {.path = path != NULL ? path : HF_SBINDIR "/holdfast-checkd",
                                        .argv = argv};
     struct program_result result;
-    struct hf_error *error = program_run(&spec, LIMIT_MS, LIMIT_BYTES, &result);
-    const char *said = hf_buf_text(&result.errors);
+    struct hf_error *error = command_check_features(COMMAND_IPVS);
+    const char *said;
 
+    if (error != NULL)
+        return error;
+    error = program_run(&spec, LIMIT_MS, LIMIT_BYTES, &result);
+    said = hf_buf_text(&result.errors);
     if (strncmp(said, "holdfast-checkd: ", strlen("holdfast-checkd: ")) == 0)
         said += strlen("holdfast-checkd: ");
     if (error == NULL && result.code != 0)

@@ -1153,7 +1153,7 @@ static const struct command commands[] = {
      run_haproxy, 1, -1, COMMAND_WHOLE, COMPLETE_NOTHING},
     {"ipvs", "ADDRESS:PORT [SCHEDULER] [nat|dr|tun] to SERVER [weight N]... [check KIND] [WORD...] [id=NAME]",
      "Balance an address over real servers: make or change the resource and its clone", run_ipvs, 1, -1,
-     0, COMPLETE_NOTHING},
+     COMMAND_IPVS, COMPLETE_NOTHING},
     STATEMENT("group", "ID PRIMITIVE... [meta ...]", "Run primitives together, in order, on one node"),
     STATEMENT("clone", "ID RESOURCE [meta ...]", "Run a primitive or group on several nodes"),
     STATEMENT("ms", "ID RESOURCE [meta ...]", "Define a promotable clone"),

@@ -359,13 +359,13 @@ struct hf_error *run_ipvs(struct session *session, int argc, char **argv)
 
 static const struct command commands[] = {
     {"status", "[--watch]", "Print services, their servers and why one is down, as this node has them",
-     run_status, 0, 1, 0, COMPLETE_NOTHING},
+     run_status, 0, 1, COMMAND_IPVS, COMPLETE_NOTHING},
     {"drain", "SERVICE|all SERVER [--for TIME]",
      "Send a server no new clients; it keeps its connections (--wait: until they are over)", run_order, 2, 4,
-     0, COMPLETE_RESOURCES},
+     COMMAND_IPVS, COMPLETE_RESOURCES},
     {"maintenance", "SERVICE|all SERVER [--for TIME]", "The same, because somebody works on it", run_order, 2,
-     4, 0, COMPLETE_RESOURCES},
-    {"ready", "SERVICE|all SERVER", "Use a server again", run_order, 2, 2, 0, COMPLETE_RESOURCES},
+     4, COMMAND_IPVS, COMPLETE_RESOURCES},
+    {"ready", "SERVICE|all SERVER", "Use a server again", run_order, 2, 2, COMMAND_IPVS, COMPLETE_RESOURCES},
 };
 
 const struct command_area area_ipvs = {"ipvs", "The load balancer's services and real servers", commands,

@@ -8,6 +8,7 @@
 
 #include "cli/command.h"
 #include "lib/ini.h"
+#include "lib/random.h"
 #include "lib/xml.h"
 #include "setup/hex.h"
 #include "web/core/config.h"
@@ -33,7 +34,8 @@ static bool web_write_node(struct hf_writer *writer, const xmlNode *node)
 {
     HF_CLEANUP(hf_freep) char *state = web_said(node, "\nstate\t"), *said = web_said(node, "\nproblem\t");
     const char *name = hf_xml_get_or(node, "name", "?");
-    const char *problem = state != NULL || said != NULL ? said : "it is away, or has an older Holdfast";
+    const char *problem =
+        state != NULL || said != NULL ? said : "it is unreachable, or its Holdfast has no web interface";
     char *fingerprint = state, *url = strsep(&fingerprint, " ");
 
     hf_write_object(writer, NULL);
@@ -174,7 +176,7 @@ static struct hf_error *run_token(struct session *session, int argc, char **argv
     if (argc > 3 && (argc != 5 || strcmp(argv[3], "--for") != 0 || !parse_lifetime_s(argv[4], &seconds)))
         return hf_error_new(HF_USAGE, "found '%s', expected --for TIME, such as 2h or 90d, and at most %dd",
                             argv[argc - 1], MOST_DAYS);
-    arc4random_buf(bytes, sizeof(bytes));
+    hf_random(bytes, sizeof(bytes));
     secret = hex_write(bytes, sizeof(bytes));
     web_digest(secret, digest);
     end = time(NULL) + seconds;
@@ -263,17 +265,17 @@ static const struct command commands[] = {
      "[--listen ADDRESS|all] [--port N] [--name HOST] [--public] [--certificate FILE --key FILE] [--dns-port "
      "N] [--domain DOMAIN]",
      "Have all nodes serve the page, the API and the endpoints: on localhost, or elsewhere with TLS", run_on,
-     0, -1, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"off", "", "End that", run_order, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+     0, -1, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
+    {"off", "", "End that", run_order, 0, 0, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
     {"status", "", "Print where each node serves them, and its certificate's fingerprint", run_order, 0, 0,
-     COMMAND_CLUSTER, COMPLETE_NOTHING},
+     COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
     {"token", "NAME read|operate [--for TIME]",
-     "Print a new token for the API, good at all nodes for 30 days or that time", run_token, 2, 4, 0,
-     COMPLETE_NOTHING},
-    {"tokens", "", "List the tokens, their roles and ends", run_tokens, 0, 0, 0, COMPLETE_NOTHING},
-    {"revoke", "NAME", "End a token now", run_revoke, 1, 1, 0, COMPLETE_NOTHING},
+     "Print a new token for the API, good at all nodes for 30 days or that time", run_token, 2, 4,
+     COMMAND_WEB, COMPLETE_NOTHING},
+    {"tokens", "", "List the tokens, their roles and ends", run_tokens, 0, 0, COMMAND_WEB, COMPLETE_NOTHING},
+    {"revoke", "NAME", "End a token now", run_revoke, 1, 1, COMMAND_WEB, COMPLETE_NOTHING},
     {"zone", "NAME [NETWORK...]", "Give the endpoints in these networks a zone; without any, forget the zone",
-     run_zone, 1, -1, 0, COMPLETE_NOTHING},
+     run_zone, 1, -1, COMMAND_WEB, COMPLETE_NOTHING},
 };
 
 const struct command_area area_web = {"web", "The page, the API, and endpoints for clients that go direct",

@@ -230,6 +230,15 @@ static struct hf_error *take_options(struct session *session, int *argc, char **
 
 /* --- dispatch --- */
 
+struct hf_error *command_check_features(unsigned flags)
+{
+    if ((flags & COMMAND_WEB) != 0 && !HF_WITH_WEB)
+        return hf_error_new(HF_REFUSED, "this build of Holdfast has no web interface (--disable-web)");
+    if ((flags & COMMAND_IPVS) != 0 && !HF_WITH_IPVS)
+        return hf_error_new(HF_REFUSED, "this build of Holdfast has no IPVS load balancer (--disable-ipvs)");
+    return NULL;
+}
+
 static struct hf_error *check_arguments(const struct session *session, const struct command *command,
                                         const struct command_area *area, int count)
 {
@@ -265,7 +274,9 @@ static struct hf_error *run_command(struct session *session, const struct comman
 
     if (session->help && (argc == 1 || (command->flags & COMMAND_HELPS) == 0))
         return run_help(session, area, command);
-    error = check_arguments(session, command, area, argc - 1);
+    error = command_check_features(command->flags);
+    if (error == NULL)
+        error = check_arguments(session, command, area, argc - 1);
     if (error != NULL)
         return error;
     hf_buf_printf(&origin, "%s%s", area->name, area->name[0] != '\0' ? " " : "");

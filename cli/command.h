@@ -16,6 +16,8 @@ enum command_flags {
     COMMAND_RAW = 1 << 1,      /* takes every argument as it is, also ones like --json */
     COMMAND_HELPS = 1 << 2,    /* answers --help behind arguments itself */
     COMMAND_WHOLE = 1 << 3,    /* not abbreviated: what it begins with meant another command before there was this one */
+    COMMAND_WEB = 1 << 4,      /* refused in a build with --disable-web */
+    COMMAND_IPVS = 1 << 5,     /* refused in a build with --disable-ipvs */
 };
 
 /* What an argument can be completed to. */
@@ -55,6 +57,9 @@ struct command_area {
 extern const struct command_area area_main, area_configure, area_resource, area_node, area_cluster, area_ra,
     area_fence, area_arbiter, area_lock_key, area_cib, area_history, area_corosync, area_site,
     area_maintenance, area_ipvs, area_haproxy, area_web;
+
+/* HF_REFUSED if this build lacks a feature that the flags (COMMAND_WEB, COMMAND_IPVS) ask for. */
+struct hf_error *command_check_features(unsigned flags) HF_MUST_CHECK;
 
 /* All areas, area_main first. */
 const struct command_area *const *command_areas(size_t *count);

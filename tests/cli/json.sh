@@ -270,6 +270,9 @@ XML
 
 python3 -c 'import json' || { echo "python3 is missing"; exit 77; }
 while read -r code kind command; do
+    # A build without a feature refuses its commands.
+    [[ ${HOLDFAST_WITH_WEB:-1} != 0 || ! $command =~ ^(web|endpoints) ]] || code=3 kind=json
+    [[ ${HOLDFAST_WITH_IPVS:-1} != 0 || ! $command =~ ^(--force.configure.)?ipvs ]] || code=3 kind=json
     fresh
     eval "set -- $command"
     CIB_file=cib.xml "$program" "$@" --json </dev/null >out 2>err

@@ -1,0 +1,64 @@
+/* arbiter_main.c - the command `holdfast' of a build with --enable-arbiter-only.  It has only the commands
+ * that an arbiter needs. */
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "arbiter/command.h"
+#include "lib/program.h"
+#include "lib/secret.h"
+#include "setup/join.h"
+
+#define NAME "holdfast"
+
+static const char usage_text[] =
+    "usage: holdfast join TOKEN\n"
+    "       holdfast arbiter status [--json] | teach CLUSTER TERM | new CLUSTER\n"
+    "       holdfast lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE\n"
+    "       holdfast version\n"
+    "This build of Holdfast is for an arbiter only (--enable-arbiter-only).\n";
+
+static struct hf_error *arbiter_join(const char *text)
+{
+    struct setup_token token;
+    struct hf_error *error = token_read(text, &token);
+
+    if (error == NULL && token.role != SETUP_ARBITER)
+        error = hf_error_new(HF_REFUSED, "this token is for a node, but this build of Holdfast is for an "
+                                         "arbiter only (--enable-arbiter-only)");
+    if (error == NULL)
+        error = join_cluster(&token);
+    token_free(&token);
+    return error;
+}
+
+static int arbiter_run(int argc, char **argv)
+{
+    const char *command = argc > 1 ? argv[1] : "";
+
+    if (argc == 3 && strcmp(command, "join") == 0)
+        return hf_program_fail(NAME, arbiter_join(argv[2]));
+    if (argc > 2 && strcmp(command, "arbiter") == 0)
+        return arbiter_command(argc - 2, argv + 2);
+    if (strcmp(command, "lock-key") == 0)
+        return lock_key_command(argc - 2, argv + 2);
+    if (strcmp(command, "version") == 0 || strcmp(command, "--version") == 0) {
+        puts(NAME " " HF_VERSION);
+        return HF_OK;
+    }
+    if (strcmp(command, "help") == 0 || strcmp(command, "--help") == 0) {
+        fputs(usage_text, stdout);
+        return HF_OK;
+    }
+    fputs(usage_text, stderr);
+    return HF_USAGE;
+}
+
+int main(int argc, char **argv)
+{
+    HF_CLEANUP(hf_freep) char **words = hf_secret_take_words(argc, argv);
+
+    /* The node may have gone by the time it is told of a failure. */
+    signal(SIGPIPE, SIG_IGN);
+    return arbiter_run(argc, words);
+}
