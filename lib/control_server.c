@@ -9,6 +9,7 @@
 #include <qb/qbipcs.h>
 #include <stddef.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/buf.h"
 #include "lib/control_frame.h"
@@ -78,7 +79,7 @@ static int32_t on_accept(qb_ipcs_connection_t *connection, uid_t uid, gid_t gid)
     struct hf_control_server *server = qb_ipcs_connection_service_context_get(connection);
     struct client *client;
 
-    if (uid != 0 && !in_group(uid, gid)) {
+    if (uid != 0 && uid != geteuid() && !in_group(uid, gid)) {
         hf_warn("control: refused user %u: not root and not in group haclient", (unsigned)uid);
         return -EACCES;
     }

@@ -259,16 +259,27 @@ fresh() {
     rm -rf shadow
     printf 'totem {\n    cluster_name: lab\n}\n' >corosync.conf
     echo 'Nov 20 16:40:16.301 holdfastd[12] notice: this partition has quorum' >log
-    "$program" --file cib.xml configure erase --force >/dev/null 2>&1
+    echo 'primitive n Dummy' >new.crm
+    [ ! -e fresh.xml ] || { cp fresh.xml cib.xml; return; }
     cat >cib.xml <<'XML'
 <cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>
 XML
     printf 'node n1\nnode n2\nproperty stonith-enabled=false\nprimitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\nprimitive d Dummy\nprimitive e Dummy\nprimitive h Dummy\nrole r read xpath:/cib\ngroup gg h\nclone p e meta promotable=true\nprimitive f stonith:fence_none\n' |
         "$program" --file cib.xml --force configure >/dev/null || { echo "the test's own configuration is refused"; exit 1; }
-    echo 'primitive n Dummy' >new.crm
+    cp cib.xml fresh.xml
 }
 
-python3 -c 'import json' || { echo "python3 is missing"; exit 77; }
+python3 -c 'import json' 2>/dev/null || { echo "skipped: python3 is not installed"; exit 77; }
+# One reader for all commands, because Python takes longer to start than they take.
+coproc python3 -uc 'import json, sys
+for _ in sys.stdin:
+    try:
+        json.load(open("out", encoding="utf-8"))
+        print("yes")
+    except ValueError:
+        print("no")'
+is_json() { echo >&"${COPROC[1]}" && read -r verdict <&"${COPROC[0]}" && [ "$verdict" = yes ]; }
+
 while read -r code kind command; do
     # A build without a feature refuses its commands.
     [[ ${HOLDFAST_WITH_WEB:-1} != 0 || ! $command =~ ^(web|endpoints) ]] || code=3 kind=json
@@ -279,7 +290,7 @@ while read -r code kind command; do
     got=$?
     if [ $got != "$code" ]; then fail "$command: exit code $got, expected $code"; continue; fi
     if [ "$kind" = none ] && [ -s out ]; then fail "$command: it prints something"; continue; fi
-    if [[ $kind = json || $kind = no ]] && ! python3 -m json.tool <out >/dev/null 2>&1; then fail "$command: not JSON"; continue; fi
+    if [[ $kind = json || $kind = no ]] && ! is_json; then fail "$command: not JSON"; continue; fi
     if [ "$code" != 0 ] && [ "$kind" != no ] && ! { grep -q '"status"' out && [ -s err ]; }; then fail "$command: the error is not told"; continue; fi
     passed=$((passed + 1))
 done < <(table)

@@ -86,13 +86,9 @@ location cli-ban-vip-clone-on-n1 vip-clone \
 $ printf 'primitive haproxy Dummy\ncolocation haproxy-with-vip inf: haproxy vip-clone:Promoted\norder vip-first Mandatory: vip-clone:promote haproxy:start\n' | holdfast configure; holdfast configure show haproxy-with-vip vip-first
 colocation haproxy-with-vip inf: haproxy vip-clone:Promoted
 order vip-first Mandatory: vip-clone:promote haproxy:start
-$ python3 - <<'END'
-> line = "contested=%s state=%s right=%s vrid=51 priority=%s term=%s interface=eth0 fault=%s"
-> def state(n, *w): return ('<node_state id="%d" uname="n%d" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="%d"><instance_attributes id="s%d"><nvpair id="v%d" name="holdfast-vip-vip" value="%s"/></instance_attributes></transient_attributes></node_state>' % (n, n, n, n, n, line % w))
-> text = open("cib.xml").read()
-> for name, one, other in (("lock", ("no", "MASTER", "lock", 250, 7, ""), ("no", "BACKUP", "lock-missing", 240, 0, "")), ("none", ("yes", "MASTER", "none", 250, 0, ""), ("no", "FAULT", "none", 0, 0, "eth0 has no carrier"))):
->     open(name + ".xml", "w").write(text.replace("<status/>", "<status>" + state(1, *one) + state(2, *other) + "</status>"))
-> END
+$ state() { printf '<node_state id="N" uname="nN" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="N"><instance_attributes id="sN"><nvpair id="vN" name="holdfast-vip-vip" value="@"/></instance_attributes></transient_attributes></node_state>' | sed "s/N/$1/g; s/@/contested=$2 state=$3 right=$4 vrid=51 priority=$5 term=$6 interface=eth0 fault=$7/"; }
+$ sed "s|<status/>|<status>$(state 1 no MASTER lock 250 7 '')$(state 2 no BACKUP lock-missing 240 0 '')</status>|" cib.xml >lock.xml
+$ sed "s|<status/>|<status>$(state 1 yes MASTER none 250 0 '')$(state 2 no FAULT none 0 0 'eth0 has no carrier')</status>|" cib.xml >none.xml
 $ holdfast --file lock.xml status | sed -n '/^VIPs/,$p'
 VIPs:
   * vip (10.0.0.10/24): n1
@@ -180,10 +176,7 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
   "moves": [],
   "aside": []
 }
-$ python3 - <<'END'
-> def node(n, op): return """<node_state id="%d" uname="n%d" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="%d"><instance_attributes id="a%d"><nvpair id="m%d" name="master-vip" value="5"/></instance_attributes></transient_attributes><lrm id="%d"><lrm_resources>""" % (n, n, n, n, n, n) + "".join("""<lrm_resource id="%s" class="ocf" provider="%s" type="%s"><lrm_rsc_op id="%s_last_0" operation_key="%s_%s_0" operation="%s" transition-key="3:1:0:aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa" transition-magic="0:0;3:1:0:aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa" crm_feature_set="3.16.2" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" call-id="5" rc-code="0" op-status="0" interval="0"/></lrm_resource>""" % (id, provider, type, id, id, op, op) for id, provider, type, op in (("vip", "holdfast", "VIP", op), ("proxy", "heartbeat", "Dummy", "start"))) + "</lrm_resources></lrm></node_state>"
-> open("held.xml", "w").write("""<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1"><configuration><crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources><clone id="vip-clone"><meta_attributes id="vm"><nvpair id="vm1" name="promotable" value="true"/><nvpair id="vm2" name="interleave" value="true"/></meta_attributes><primitive id="vip" class="ocf" provider="holdfast" type="VIP"/></clone><clone id="proxies"><meta_attributes id="pm"><nvpair id="pm1" name="interleave" value="true"/></meta_attributes><primitive id="proxy" class="ocf" provider="heartbeat" type="Dummy"/></clone></resources><constraints><rsc_colocation id="with-proxy" rsc="vip-clone" rsc-role="Promoted" with-rsc="proxies" score="INFINITY"/></constraints></configuration><status>""" + node(1, "promote") + node(2, "start") + "</status></cib>")
-> END
+$ cp "$tests/vip-held.xml" held.xml
 $ holdfast --file held.xml resource move vip n2
 'vip' is to be promoted on n2, for ever (constraint cli-prefer-vip); 'holdfast resource clear vip' ends that.
 'vip' does not get promoted on n2 now:

@@ -10,7 +10,7 @@ unset EDITOR HOME
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work" || exit 1
-failed=0 passed=0
+failed=0 passed=0 skipped=
 
 holdfast() { "$program" "$@"; }
 
@@ -330,7 +330,7 @@ CRM
 name="a move away from the proxy" resource=webs
 cp cib.xml failed.xml
 # What the coordinator does before it tries again: the failure is forgotten, and the proxy is not there for that.
-python3 - <<'PY'
+tried_again() { python3 - <<'PY'
 import xml.etree.ElementTree as tree
 cib = tree.parse("cib.xml")
 state = next(node for node in cib.iter("node_state") if node.get("uname") == "n2")
@@ -351,7 +351,13 @@ for name, value in {"rc-code": "1", "op-status": "0", "transition-magic": "0:1;"
     start.set(name, value)
 cib.write("stopping.xml")
 PY
-for now in cib starting stopping; do
+}
+states='cib starting stopping'
+if command -v python3 >/dev/null; then tried_again; else
+    echo "skipped $name while it is tried again (python3 is not installed)"
+    states= skipped=3
+fi
+for now in $states; do
     [ $now = cib ] || cp $now.xml cib.xml
     if holdfast resource move web n2 >out 2>&1; then fail "is not refused while the proxy is tried again ($now)"
     else passed=$((passed + 1)); fi
@@ -362,5 +368,5 @@ elif ! grep -q "proxies.*n2.*start failed.*--force" out; then fail "is refused w
 elif ! holdfast --force resource move web n2 >out 2>&1; then fail "is refused with --force: $(cat out)"
 else passed=$((passed + 1)); fi
 
-echo "$passed passed, $failed failed"
+echo "$passed passed, $failed failed${skipped:+, $skipped skipped}"
 [ $failed = 0 ]

@@ -4,7 +4,8 @@ set -u
 top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 work=$(mktemp -d)
 name=fence_test_$$
-trap 'rm -rf "$work" "/run/holdfast/fence-devices/test-$$"' EXIT
+trap 'rm -rf "$work"' EXIT
+export HOLDFAST_RUNDIR="$work/run"
 failed=0
 
 cat >"$work/$name" <<'AGENT'

@@ -47,6 +47,10 @@ equal "is not installed" 5 $?
 equal "and says why" "ocf-exit-reason:no systemd to speak with on this machine: No such file or directory" "$out"
 out=$("$build/holdfast-systemd" promote web 2>&1)
 equal "what a unit cannot do is unimplemented" 3 $?
-check "meta-data is XML" python3 -c 'import sys, xml.dom.minidom as m; m.parseString(sys.argv[1])' \
-    "$("$build/holdfast-systemd" meta-data web)"
+if command -v python3 >/dev/null; then
+    check "meta-data is XML" python3 -c 'import sys, xml.dom.minidom as m; m.parseString(sys.argv[1])' \
+        "$("$build/holdfast-systemd" meta-data web)"
+else
+    skip "meta-data is XML" "python3 is not installed"
+fi
 finish
