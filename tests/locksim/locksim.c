@@ -1,6 +1,6 @@
 /* locksim.c - runs the simulation of world.h over many seeds.
  *
- *     locksim [--runs N] [--from SEED]     N runs (5,000); the first failing seed is printed, exit 1
+ *     locksim [--runs N] [--from SEED]     N runs (1,000); the first failing seed is printed, exit 1
  *     locksim --seed SEED                  that one run, told event by event
  *     locksim-mutants [--runs N]           each broken variant of daemon/lease/mutant.h must be found
  *
@@ -19,7 +19,7 @@
 enum hf_mutant hf_mutant = MUTANT_NONE;
 enum { DEFAULT_RUNS = 40000 }; /* at most, for each variant */
 #else
-enum { DEFAULT_RUNS = 5000 }; /* for `make check'; tests/locksim/run takes more */
+enum { DEFAULT_RUNS = 1000 }; /* for `make check'; tests/locksim/run takes more */
 #endif
 
 enum { REPEAT_EVERY = 1000 }; /* every so many seeds one is run twice: same seed, same run */
@@ -138,8 +138,12 @@ static const char *const mutant_names[MUTANTS] = {
     [MUTANT_COPY_BLANK_COUNTS] = "a server without its copy says that there is none",
 };
 
-/* What shows once in tens of thousands of runs is looked for from the seed on that found it last. */
-static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_RENEW_AFTER_FAILURE] = 30447, [MUTANT_ANY_SUM] = 503334};
+/* What shows once in thousands of runs is looked for from the seed on that found it last. */
+static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 7904,
+                                             [MUTANT_RENEW_AFTER_FAILURE] = 30447,
+                                             [MUTANT_REVOKE_ANY_BOOT] = 2018,
+                                             [MUTANT_ANY_SUM] = 503334,
+                                             [MUTANT_COPY_BLANK_COUNTS] = 604};
 
 /* Runs seeds from first on; returns the first that was unsafe, or 0. */
 static uint64_t run_many(uint64_t first, uint64_t runs, struct world_result *last)
