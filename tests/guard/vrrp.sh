@@ -171,7 +171,7 @@ kept=0
 for ((i = 0; i < 3; i++)); do
     from=$(owner)
     probe 2
-    lab exec "$from" sh -c 'p=$(pidof holdfast-guard); kill -KILL $p; while [ -e /proc/$p ]; do sleep 0.002; done; /mnt/holdfast-guard --config /mnt/$0.conf -f >>/var/log/holdfast/guard.log 2>&1 &' "$from"
+    lab exec "$from" chrt -r 5 sh -c 'p=$(pidof holdfast-guard); kill -KILL $p; while [ -e /proc/$p ]; do sleep 0.002; done; /mnt/holdfast-guard --config /mnt/$0.conf -f >>/var/log/holdfast/guard.log 2>&1 &' "$from"
     probed restart
     [ "$changes" = 0 ] && kept=$((kept + 1))
     sleep 1
@@ -441,7 +441,7 @@ check "status says what that means" says n1 'right none (nothing but VRRP keeps 
 kept=0
 for ((i = 0; i < 3; i++)); do
     probe 2
-    lab exec n1 sh -c 'p=$(pidof holdfast-guard); kill -KILL $p; while [ -e /proc/$p ]; do sleep 0.002; done
+    lab exec n1 chrt -r 5 sh -c 'p=$(pidof holdfast-guard); kill -KILL $p; while [ -e /proc/$p ]; do sleep 0.002; done
         /mnt/holdfast-guard --config /mnt/n1.conf -f >>/var/log/holdfast/guard.log 2>&1 &'
     probed restart_without
     [ "$changes" = 0 ] && kept=$((kept + 1))
