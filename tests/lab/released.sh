@@ -21,7 +21,8 @@ compile_released() {
         make -j2 && touch built
 }
 in_released() { # COMMAND...: runs it in the built tree of the released version, which other tests may share
-    mkdir -p "$released_build" && (
+    mkdir -p "$released_build"
+    (
         cd "$released_build" && flock 9 && { [ -e built ] || compile_released; } && "$@"
     ) 9>"$released_build.lock" >"$scratch/released.log" 2>&1 || { tail "$scratch/released.log"; return 1; }
 }
@@ -46,5 +47,5 @@ shows_versions() { # ASKED NODE=VERSION...: `status' lists exactly these, as tex
     expected=$(printf '%s\n' "${@:2}" | sort)
     text=$(hf "$1" status | sed -n '/^Node Versions:/,/^$/p' | tr -d ':[]' | awk '$1 == "*" { for (i = 3; i <= NF; i++) print $i "=" $2 }' | sort)
     json=$(hf "$1" --json status | jq -r '."node-versions"[] | "\(.node)=\(.version)"' | sort)
-    [ "$text" = "$expected" ] && [ "$json" = "$expected" ] || { echo "text: $text"; echo "JSON: $json"; return 1; }
+    [[ $text = "$expected" && $json = "$expected" ]] || { echo "text: $text"; echo "JSON: $json"; return 1; }
 }
