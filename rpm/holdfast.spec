@@ -4,6 +4,8 @@
 # as it is. The scriptlets are plain shell, because each distribution has other macros for systemd, and Debian has none.
 
 %{!?_unitdir:%global _unitdir /usr/lib/systemd/system}
+# Otherwise the node's package would also own the links to the programs that it excludes.
+%global _build_id_links alldebug
 %global docs %{_defaultdocdir}/holdfast
 %global node_units holdfastd.service holdfast-runner.service holdfast-checkd.service holdfast-metrics.service holdfast-webd.service holdfast-guard.service
 
