@@ -39,7 +39,6 @@ BuildRequires:  pkgconfig(libcpg) >= 3.1
 BuildRequires:  pkgconfig(libcrypto) >= 3.0
 BuildRequires:  pkgconfig(libcurl)
 BuildRequires:  pkgconfig(libedit)
-BuildRequires:  pkgconfig(libmd)
 BuildRequires:  pkgconfig(libmicrohttpd)
 BuildRequires:  pkgconfig(libnl-genl-3.0)
 BuildRequires:  pkgconfig(libpcre2-8)
@@ -99,7 +98,8 @@ The manual of Holdfast. The manual pages are in the packages of the programs.
 
 %build
 %if %{undefined built}
-%configure
+# Red Hat has libmd only in EPEL.
+%configure --without-libmd
 %make_build
 %endif
 
