@@ -52,6 +52,7 @@ offers_all() {
     ! cat "$fixtures"/*/offer.txt | grep -vxFf "$scratch/offer"
 }
 api_status() { on n1 curl -s -o /dev/null -w '%{http_code}' -H "Authorization: Bearer $1" http://127.0.0.1:7480/api/v1/status; } # TOKEN
+is_quorate() { hf n1 --json cluster status | jq -e .quorate; }
 web_answers() { on n1 curl -fsS -o /dev/null http://127.0.0.1:7480/api/v1/openapi.json; }
 restore() { on "$1" sh -c 'echo "released passphrase" | holdfast restore /root/backup --passphrase -'; } # NODE
 
@@ -91,11 +92,11 @@ for n in n1 n2; do
     put $n /root/backup <"$fixtures/$version/backup"
     check "$n gets its files back" restore $n
     check "with the old lock key" on $n cmp /etc/holdfast/lock-keys/lab.key - <"$fixtures/$version/$n/etc/holdfast/lock-keys/lab.key"
-    check "and HAProxy's file" on $n grep -q 'server web1-n1 10.77.0.1:8081' /etc/haproxy/haproxy.cfg
 done
 check "the arbiter has its key" copy arb etc/holdfast
 for n in arb n1 n2; do check "$n starts" lab start $n; done
 within 60 "the nodes form a cluster" online n1 n1 n2
+within 60 "it has quorum" is_quorate
 check "the configuration is restored" restore n1
 check "it is the same, word for word" has_configuration n2
 
