@@ -18,8 +18,11 @@ give_up() { # MESSAGE [LOG]
 }
 
 package_names() { # [SECTION...]
-    awk -v wanted="$*" '/^# --- / { sub(/:$/, "", $4); taken = wanted == "" || index(" " wanted " ", " " $4 " ") }
-        { sub(/#.*/, "") } taken && NF' "$top/tests/packages"
+    local others='# Debian 12 only'
+    ! grep -qs '^12\.' /etc/debian_version || others='# not Debian 12'
+    grep -vF "$others" "$top/tests/packages" | awk -v wanted="$*" '
+        /^# --- / { sub(/:$/, "", $4); taken = wanted == "" || index(" " wanted " ", " " $4 " ") }
+        { sub(/#.*/, "") } taken && NF'
 }
 
 # Debian starts a daemon when its package is installed; here nothing may start, on the machine itself.
