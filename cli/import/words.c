@@ -34,22 +34,12 @@
 #define OWN_NETWORK "it never moves: it belongs to this machine's own network configuration"
 #define AGAIN "it is sent again each minute, and five times when the address moves"
 
-#define LEFT(name_, in_, note_)                                                                              \
-    {                                                                                                        \
-        name_, in_, BLOCK_NONE, IMPORT_NEEDLESS, note_                                                       \
-    }
-#define HAS_NONE(name_, in_, note_)                                                                          \
-    {                                                                                                        \
-        name_, in_, BLOCK_NONE, IMPORT_MISSING, note_                                                        \
-    }
-#define USED(name_, in_)                                                                                     \
-    {                                                                                                        \
-        name_, in_, BLOCK_NONE, IMPORT_OPEN, ""                                                              \
-    }
-#define OPENS(name_, in_, opens_)                                                                            \
-    {                                                                                                        \
-        name_, in_, opens_, IMPORT_OPEN, ""                                                                  \
-    }
+/* clang-format off */
+#define LEFT(name_, in_, note_) {name_, in_, BLOCK_NONE, IMPORT_NEEDLESS, note_}
+#define HAS_NONE(name_, in_, note_) {name_, in_, BLOCK_NONE, IMPORT_MISSING, note_}
+#define USED(name_, in_) {name_, in_, BLOCK_NONE, IMPORT_OPEN, ""}
+#define OPENS(name_, in_, opens_) {name_, in_, opens_, IMPORT_OPEN, ""}
+/* clang-format on */
 
 static const struct import_word words[] = {
     /* --- what stands by itself --- */

@@ -179,7 +179,7 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
         return NULL;
     draft = spares_take(&guard->spare_vips);
     draft->config = *config;
-    draft->config.flags &= (uint8_t) ~(VIP_PROMOTED | VIP_STANDS_BACK);
+    draft->config.flags &= ~(VIP_PROMOTED | VIP_STANDS_BACK);
     draft->role = ROLE_STANDING_BACK;
     draft->given_priority = -1;
     draft->state.since = guard->now;

@@ -149,6 +149,11 @@ struct request {
     struct guard_answer answer;
 };
 
+struct server {
+    char why_down[TEXT_SIZE];
+    struct guard_server told;
+};
+
 struct guard {
     struct guard_settings settings;
     bool retiring, ended;
@@ -184,10 +189,7 @@ struct guard {
     struct sorted locks;
     struct lock *changed_locks;
     uint64_t losses, top_token;
-    struct server {
-        char why_down[TEXT_SIZE];
-        struct guard_server told;
-    } * servers;
+    struct server *servers;
     struct guard_right right;
     int64_t quorate_until; /* 0 or NEVER as holdfastd says; after a restart, while inherited gates are open */
 

@@ -7,8 +7,10 @@
 
 /* A member of another type than the reader writes does not compile. */
 #define MEMBER(member) (((struct vip_config *)NULL)->member)
-#define BYTE_AT(member) _Generic(MEMBER(member), uint8_t : offsetof(struct vip_config, member))
-#define WORD_AT(member) _Generic(MEMBER(member), uint32_t : offsetof(struct vip_config, member))
+/* clang-format off */
+#define BYTE_AT(member) _Generic(MEMBER(member), uint8_t: offsetof(struct vip_config, member))
+#define WORD_AT(member) _Generic(MEMBER(member), uint32_t: offsetof(struct vip_config, member))
+/* clang-format on */
 
 #define NUMBER(member, from, to)                                                                             \
     .syntax = VIP_SYNTAX_NUMBER, .offset = BYTE_AT(member), .least = (from), .most = (to)

@@ -220,7 +220,7 @@ static void change_route(struct network *network, bool add, int ifindex, const s
     struct gate_address to = *address;
 
     for (int bit = prefix; bit < 32; bit++)
-        to.bytes[12 + bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+        to.bytes[12 + bit / 8] &= ~(0x80 >> bit % 8);
     network_put_address(&request, RTA_DST, &to);
     network_put_number(&request, RTA_OIF, (uint32_t)ifindex);
     network_put_number(&request, RTA_PRIORITY, ROUTE_METRIC);

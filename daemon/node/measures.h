@@ -8,15 +8,17 @@
 #include "lib/buf.h"
 #include "lib/histogram.h"
 
+struct measures_change {
+    uint64_t client;
+    int64_t since;
+};
+
 struct measures {
     struct hf_histogram change; /* a client's change, until it was acknowledged */
     struct hf_histogram
         recovery;               /* as coordinator: from when a member was lost until all was done about it */
     struct hf_histogram margin; /* what was left of a lease when it was extended */
-    struct measures_change {
-        uint64_t client;
-        int64_t since;
-    } * pending; /* changes that are not answered yet */
+    struct measures_change *pending; /* changes that are not answered yet */
     size_t n_pending, capacity;
     int64_t lost_at; /* ms: when a member was lost; 0: nothing is to be done about one */
 };

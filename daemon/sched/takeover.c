@@ -161,10 +161,10 @@ static int64_t ends_after(struct run *run, const struct node *node, struct resou
  * it started without that being certain. */
 static bool is_exclusive(const struct resource *rsc, bool promoted)
 {
-    const char *requires = sc_attr(&rsc->meta, "requires");
+    const char *required = sc_attr(&rsc->meta, "requires");
 
     if ((rsc->flags & (RSC_FENCE_DEVICE | RSC_REMOTE_CONNECTION | RSC_REMOVED)) ||
-        !(rsc->flags & (RSC_NEEDS_QUORUM | RSC_NEEDS_FENCING)) || sc_ieq(requires, "quorum") ||
+        !(rsc->flags & (RSC_NEEDS_QUORUM | RSC_NEEDS_FENCING)) || sc_ieq(required, "quorum") ||
         (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
         return false;
     return !sc_is_anonymous_clone(sc_top(rsc)) || promoted;

@@ -18,10 +18,9 @@ struct story {
     const char *name;
     void (*tell)(struct report *report);
 };
-#define STORY(name)                                                                                          \
-    {                                                                                                        \
-#name, name                                                                                          \
-    }
+/* clang-format off */
+#define STORY(name) {#name, name}
+/* clang-format on */
 
 /* A resource that is watched every 100 ms. */
 #define STORY_PRIMITIVE(id)                                                                                  \

@@ -90,8 +90,8 @@ static void text_summary(const struct state *state, struct hf_buf *out)
     if ((sections & MON_DC) && model->dc == NULL)
         hf_buf_puts(out, "  * Current DC: NONE\n");
     else if (sections & MON_DC)
-        hf_buf_printf(out, "  * Current DC: %s (version %s) - partition %s quorum\n", model->dc, state->dc_version,
-                      model->have_quorum ? "with" : "WITHOUT");
+        hf_buf_printf(out, "  * Current DC: %s (version %s) - partition %s quorum\n", model->dc,
+                      state->dc_version, model->have_quorum ? "with" : "WITHOUT");
     if (sections & MON_TIMES) {
         time_text(state->now, text);
         hf_buf_printf(out, "  * Last updated: %s\n", text);
