@@ -511,6 +511,7 @@ xmlNode *sc_deref(struct run *run, xmlNode *element)
     return sc_names_get(&run->ids, hf_arena_printf(run->arena, "%s %s", (const char *)element->name, ref));
 }
 
+__attribute__((format(printf, 2, 3)))
 void sc_warn(struct run *run, const char *format, ...)
 {
     va_list arguments;

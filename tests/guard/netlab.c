@@ -291,6 +291,7 @@ static void *prober(void *data)
 
 /* --- the cable --- */
 
+__attribute__((format(printf, 1, 0)))
 static int run(const char *format, va_list arguments)
 {
     char command[1024];

@@ -168,7 +168,7 @@ static void digest(struct world *w, uint64_t value)
     w->result->digest = (w->result->digest ^ value) * UINT64_C(1099511628211);
 }
 
-static void say(struct world *w, const char *format, ...)
+static void __attribute__((format(printf, 2, 3))) say(struct world *w, const char *format, ...)
 {
     va_list arguments;
 
@@ -182,7 +182,7 @@ static void say(struct world *w, const char *format, ...)
 }
 
 /* safety: the protocol did what it must never do; else it did not do in time what it should. */
-static void fail(struct world *w, bool safety, const char *format, ...)
+static void __attribute__((format(printf, 3, 4))) fail(struct world *w, bool safety, const char *format, ...)
 {
     va_list arguments;
     int length;
