@@ -44,6 +44,7 @@ configurations() {
         # shellcheck disable=SC2086
         printf '%s\n' $OCF_RESKEY_config
     fi
+    [ -z "${config_directory:-}" ] || printf '%s\n' "$config_directory"
 }
 
 configuration_text() {
