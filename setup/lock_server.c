@@ -203,7 +203,7 @@ struct hf_error *lock_server_reset(const char *cluster)
     arbiter_config_here(&config);
     if (!lock_server_serves_only(&config, cluster))
         return hf_error_new(HF_REFUSED,
-                            "the lock server there has other clusters, and cannot begin anew for this one");
+                            "the lock server there also serves other clusters, so it cannot be reset");
     /* Whatever supervises the server might start it again while its records are being removed. */
     if (!machine_has_systemd())
         return hf_error_new(HF_FAILED,
