@@ -49,6 +49,8 @@ install_on() { # NODE FOLDER PACKAGE...: Debian's packages, by apt
     on "$node" sh -c 'DEBIAN_FRONTEND=noninteractive apt-get install -y /root/packages/*.deb && rm -r /root/packages'
 }
 
+postgres_programs() { printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1; } # the directory of the newest version
+
 # --- what is true ---
 
 has_vip() { on "$1" ip -br address show dev eth0 | grep -qF " $vip/"; }

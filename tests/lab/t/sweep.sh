@@ -6,7 +6,7 @@ need nginx apache2 haproxy redis-server mariadbd exportfs psql
 
 # What the resources need, as its administrator puts it there.  Everything is there twice: 1, and 2 after the change.
 prepare() {
-    on n1 bash -s <<'PREPARE'
+    on n1 bash -s "$(postgres_programs)" <<'PREPARE'
 set -e
 : >/etc/resolv.conf # redis asks for a master that is not there
 for i in 1 2; do ip address add 10.77.0.13$i/24 dev eth0; done
@@ -59,7 +59,7 @@ E
     install -d -o postgres /var/srv/pg$i
     install -d -o mysql /var/srv/my$i
 done
-setpriv --reuid postgres --regid postgres --clear-groups /usr/lib/postgresql/15/bin/initdb -N -A trust -D /var/srv/pg1 >/dev/null
+setpriv --reuid postgres --regid postgres --clear-groups "$1/initdb" -N -A trust -D /var/srv/pg1 >/dev/null
 rmdir /var/srv/pg2; cp -a /var/srv/pg1 /var/srv/pg2
 mysql_install_db --user=mysql --datadir=/var/srv/my1 --skip-test-db >/dev/null 2>&1
 rmdir /var/srv/my2; cp -a /var/srv/my1 /var/srv/my2
@@ -82,7 +82,7 @@ primitive apache apache params configfile=/etc/web/apache$1.conf httpd=/usr/sbin
 primitive balancer ocf:holdfast:haproxy params config=/etc/web/haproxy$1.cfg
 primitive redis redis params config=/etc/web/redis$1.conf rundir=/run/redis$1 port=840$1
 clone redis-clone redis meta promotable=true
-primitive pgsql pgsql params pgctl=/usr/lib/postgresql/15/bin/pg_ctl pgdata=/var/srv/pg$1 config=/var/srv/pg$1/postgresql.conf logfile=/var/srv/pg$1/log pgport=543$1 tmpdir=/var/srv/pg$1/tmp
+primitive pgsql pgsql params pgctl=$(postgres_programs)/pg_ctl pgdata=/var/srv/pg$1 config=/var/srv/pg$1/postgresql.conf logfile=/var/srv/pg$1/log pgport=543$1 tmpdir=/var/srv/pg$1/tmp
 primitive mysql mysql params config=/etc/web/my$1.cnf datadir=/var/srv/my$1 pid=/run/mysqld/$1.pid socket=/run/mysqld/$1.sock log=/var/srv/my$1/log
 primitive dummy Dummy params state=/run/dummy$1
 primitive state ocf:pacemaker:Stateful params state=/run/stateful$1
