@@ -34,7 +34,9 @@
 #define MS INT64_C(1000000)
 
 /* With sanitizers these programs run on the processor time that others leave: leases and patience are longer. */
-#ifdef __SANITIZE_ADDRESS__
+#if defined HF_EMULATED
+enum { SLOWER = 4 }; /* tests/portability/arm */
+#elif defined __SANITIZE_ADDRESS__
 enum { SLOWER = 2 };
 #else
 enum { SLOWER = 1 };
@@ -501,8 +503,8 @@ static void a_lost_record_waits_and_is_taught(void **state)
     stop_server(&f, SIGTERM);
     snprintf(command, sizeof(command), "rm -rf %s/state", f.dir);
     assert_int_equal(system(command), 0);
+    begin = now_ns(); /* the server's wait starts before it first answers */
     start_server(&f);
-    begin = now_ns();
     join(&f, &peer, "n1", 1); /* with one server, all servers know nothing: it may say so */
     assert_true(run(&peer, 1, owning, 6000));
     assert_true(now_ns() - begin > 1800 * MS);
