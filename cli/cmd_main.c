@@ -470,7 +470,7 @@ static const struct command commands[] = {
      COMMAND_RAW, COMPLETE_FILES},
     {"endpoints", "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec COMMAND]",
      "Print the healthy servers of a balanced service, or keep a file of them true", run_endpoints, 1, -1,
-     COMMAND_RAW | COMMAND_WHOLE | COMMAND_WEB, COMPLETE_NOTHING},
+     COMMAND_RAW | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"report", "FILE",
      "Write what is known of this cluster and its machines into a .tar.gz, for whoever is to help", run_report, 1,
      1, 0, COMPLETE_FILES},

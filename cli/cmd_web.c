@@ -245,7 +245,13 @@ static struct hf_error *run_zone(struct session *session, int argc, char **argv)
 struct hf_error *run_endpoints(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_freep) char **words = hf_calloc((size_t)argc + 2, sizeof(*words));
+    struct hf_error *missing = command_check_features(COMMAND_WEB);
 
+    /* This command reads --json itself, so it also reports the missing feature itself. */
+    for (int i = 1; missing != NULL && i < argc; i++)
+        session->json = session->json || strcmp(argv[i], "--json") == 0;
+    if (missing != NULL)
+        return missing;
     if (argc == 2 && argv[1][0] == '-' && strcmp(argv[1], "--help") != 0) {
         session->json = session->json || strcmp(argv[1], "--json") == 0;
         return hf_error_new(HF_USAGE, "found '%s', expected a service", argv[1]);

@@ -109,8 +109,6 @@ holdfast: cannot open nothing.conf: No such file or directory
 $ holdfast import pair.conf --pear x
 holdfast: found '--pear', expected one file, --peer FILE, --explain or --apply
 [2]
-$ printf 'virtual_server 192.0.2.1 80 {\n quorum 5\n real_server 10.0.0.1 80 { } }\n' | holdfast import - | grep 'not start'
-#   line 1: the service will not start like this: quorum 5, but all servers together weigh 1
 $ printf 'vrrp_instance crm {\n virtual_ipaddress { 192.0.2.1 label eth0:1 scope global } }\n' | holdfast import - | grep 'line 2'
 #   line 2 label: the address has no label: 'ip address' shows it, ifconfig does not
 #   line 2 scope: the address says it

@@ -85,3 +85,5 @@ uplink:-20 relays
 $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute=mx 'quorum-up=logger up' to=10.0.0.21 check=smtp >/dev/null; tracked; holdfast configure show mail | grep params
 uplink:-20 mx
 	params service=10.0.0.20:25 real_servers=10.0.0.21 options="attribute=mx quorum-up=\"logger up\"" check=smtp
+$ printf 'virtual_server 192.0.2.1 80 {\n quorum 5\n real_server 10.0.0.1 80 { } }\n' | holdfast import - | grep 'not start'
+#   line 1: the service will not start like this: quorum 5, but all servers together weigh 1
