@@ -26,6 +26,11 @@ struct echo {
     uint64_t late;
 };
 
+/* One test builds a frame as a struct that begins with a request. */
+#ifdef __clang__
+#pragma clang diagnostic ignored "-Wgnu-variable-sized-type-not-at-end"
+#endif
+
 static void answer_late(void *data)
 {
     struct echo *echo = data;

@@ -34,9 +34,7 @@
 #define MS INT64_C(1000000)
 
 /* With sanitizers these programs run on the processor time that others leave: leases and patience are longer. */
-#if defined HF_EMULATED
-enum { SLOWER = 4 }; /* tests/portability/arm */
-#elif defined __SANITIZE_ADDRESS__
+#if defined __SANITIZE_ADDRESS__ || defined HF_EMULATED /* by tests/portability/arm */
 enum { SLOWER = 2 };
 #else
 enum { SLOWER = 1 };
