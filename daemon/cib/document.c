@@ -818,5 +818,6 @@ bool cib_document_verify(const struct cib_document *document, struct hf_buf *sai
                       referred_now, defined, referred, hf_error_text(error));
     hf_error_free(error);
     cib_index_free(fresh);
-    return verify_part(document->configuration, said) & verify_part(document->status, said) & same;
+    same = verify_part(document->configuration, said) && same;
+    return verify_part(document->status, said) && same;
 }
