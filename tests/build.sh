@@ -1,6 +1,6 @@
 # build.sh - from a source tree on a fresh Debian 12 or 13 to a built one; sourced by tests/check and tests/demo.
 #
-#   install_packages [SECTION..]  what tests/packages names (in these sections), as far as it is missing
+#   install_packages SECTION...   what these sections of tests/packages name, as far as it is missing
 #   build DIR [CONFIGURE-ARG..]   autogen, configure as README.md says and make, out of tree, warnings as errors
 #   build_tests DIR               the programs of `make check`
 #
@@ -17,11 +17,11 @@ give_up() { # MESSAGE [LOG]
     exit 1
 }
 
-package_names() { # [SECTION...]
+package_names() { # SECTION...
     local others='# Debian 12 only'
     ! grep -qs '^12\.' /etc/debian_version || others='# not Debian 12'
     grep -vF "$others" "$top/tests/packages" | awk -v wanted="$*" '
-        /^# --- / { sub(/:$/, "", $4); taken = wanted == "" || index(" " wanted " ", " " $4 " ") }
+        /^# --- / { sub(/:$/, "", $4); taken = index(" " wanted " ", " " $4 " ") }
         { sub(/#.*/, "") } taken && NF'
 }
 

@@ -166,7 +166,8 @@ same() { # COMMAND ARG...
     diff <(plain <<<"$peer") <(plain <<<"$ours")
 }
 plain() {
-    sed -E 's/(Last updated:|Last change:|last_update time=|last_change time=).*//; s/ (version|api-version|request|removed|maintenance|mixed_version|stonith-timeout-ms|priority-fencing-delay-ms)="[^"]*"//g; s/\(version [^)]*\)//; s/rc_text="[^"]*"//'
+    sed -E 's/(Last updated:|Last change:|last_update time=|last_change time=).*//; s/ (version|api-version|request|removed|maintenance|mixed_version|stonith-timeout-ms|priority-fencing-delay-ms)="[^"]*"//g; s/\(version [^)]*\)//; s/rc_text="[^"]*"//' |
+        sed -E 's/: Done$/: complete/; s/: Pending$/: pending/; s/^(scope=[a-z_]+) +/\1 /' # as Pacemaker 3 prints them
 }
 if [ -x /usr/sbin/crm_resource ]; then
     story "the same answers as Pacemaker's own"
