@@ -106,8 +106,8 @@ struct import_item *import_part(struct import *import, struct import_item *item,
     return import_item_add(import->arena, item, &part);
 }
 
-__attribute__((format(printf, 2, 0)))
-static const char *format_text(struct import *import, const char *format, va_list arguments)
+static __attribute__((format(printf, 2, 0))) const char *format_text(struct import *import,
+                                                                     const char *format, va_list arguments)
 {
     HF_CLEANUP(hf_freep) char *text = hf_vasprintf(format, arguments);
 

@@ -59,8 +59,8 @@ struct gate {
 
 /* --- loading --- */
 
-__attribute__((format(printf, 2, 0)))
-static int on_libbpf(enum libbpf_print_level level, const char *format, va_list arguments)
+static __attribute__((format(printf, 2, 0))) int on_libbpf(enum libbpf_print_level level, const char *format,
+                                                           va_list arguments)
 {
     char *text HF_CLEANUP(hf_freep) = NULL;
 

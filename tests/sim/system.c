@@ -295,8 +295,7 @@ SIM_WRAP(int, RAND_bytes, unsigned char *bytes, int length)
     return 1;
 }
 
-__attribute__((format(printf, 2, 3)))
-SIM_WRAP(void, hf_log, uint8_t priority, const char *format, ...)
+__attribute__((format(printf, 2, 3))) SIM_WRAP(void, hf_log, uint8_t priority, const char *format, ...)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     va_list arguments;

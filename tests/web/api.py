@@ -1,9 +1,12 @@
 """api.py - the API against its description; who may do what; and requests that are no good."""
+import json
+import re
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import jsonschema
 
-from common import *
+from common import ADDRESS, ONE, TOP, VIP, ask, check, connect, equal, holdfast, on, owners, story, within
 
 SPEC = ask("/api/v1/openapi.json").json
 asked = set()

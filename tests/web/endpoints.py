@@ -1,9 +1,12 @@
 """endpoints.py - clients that go direct, while servers die, the node that answers dies, and the network splits.
 
 The check of `shop' comes each 0.5 s and may take 1 s; the limits here have room for a busy machine.  load.py has the times."""
+import re
+import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 
-from common import *
+from common import ADDRESS, ONE, PATIENCE, TWO, VIP, ask, check, equal, holdfast, lab, on, server_refuses, story, within
 
 NODES = "--from https://10.77.0.1:7480,https://10.77.0.2:7480 --ca /root/nodes.crt"
 CHECK = 5

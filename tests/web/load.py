@@ -1,7 +1,14 @@
 """load.py - a benchmark: 10,000 clients wait at one node for the endpoints of a service, over TLS and on localhost without."""
-import ctypes, resource, selectors, statistics
+import ctypes
+import os
+import re
+import resource
+import selectors
+import socket
+import statistics
+import time
 
-from common import *
+from common import ONE, TLS, TWO, holdfast, lab, on, story, within
 
 CLIENTS, WAIT = int(os.environ.get("WEB_CLIENTS", 10000)), 60
 resource.setrlimit(resource.RLIMIT_NOFILE, (CLIENTS + 100,) * 2)

@@ -1,11 +1,13 @@
 """page.py - the page in Chromium, as a person uses it."""
+import os
+import re
 import shutil
 
 from selenium import webdriver
 from selenium.webdriver import ActionChains, Keys
 from selenium.webdriver.chrome.service import Service
 
-from common import *
+from common import ADDRESS, ONE, TWO, VIP, check, equal, holdfast, lab, on, owners, power_on, server_refuses, story, within
 
 options = webdriver.ChromeOptions()
 options.accept_insecure_certs = True

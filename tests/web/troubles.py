@@ -1,7 +1,8 @@
 """troubles.py - ten troubles that users had: the page names each, and the command beside it mends it when it is typed."""
 import html
+import re
 
-from common import *
+from common import ADDRESS, ONE, ask, holdfast, on, owners, story, within
 
 HAPROXY = "defaults\n mode http\n timeout connect 1s\n timeout client 5s\n timeout server 5s\nfrontend f\n bind :8080\n http-request return status 200\n"
 
