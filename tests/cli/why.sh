@@ -355,10 +355,10 @@ PY
 states='cib starting stopping'
 if command -v python3 >/dev/null; then tried_again; else
     echo "skipped $name while it is tried again (python3 is not installed)"
-    states= skipped=3
+    states='' skipped=3
 fi
 for now in $states; do
-    [ $now = cib ] || cp $now.xml cib.xml
+    [ "$now" = cib ] || cp "$now.xml" cib.xml
     if holdfast resource move web n2 >out 2>&1; then fail "is not refused while the proxy is tried again ($now)"
     else passed=$((passed + 1)); fi
 done
