@@ -310,7 +310,7 @@ check "ours starts" ask start web ip=10.77.0.106 nic=eth0
 check "ours is promoted" ask promote web
 vrid=$(counts vrid)
 address=10.77.0.107
-start_theirs 3 100 0.1 "$address/32"
+start_theirs 3 254 0.1 "$address/32" # keepalived 2.3 yields to a higher priority even if the addresses differ
 within 15 "keepalived is master of another address" has b
 within 3 "ours has another VRID" eval '[ "$(counts vrid)" != '"$vrid"' ]'
 check "and is still master" eval 'ask monitor web | grep -q MASTER'
@@ -343,9 +343,9 @@ if [ -n "$capture" ]; then
     decode_fields() { # FILTER FIELD...
         local filter=$1
         shift
-        tshark -r "$dir/packets" -o ip.check_checksum:TRUE -Y "$filter" -T fields "${@/#/-e}" 2>/dev/null
+        tshark -r "$dir/packets" -o ip.check_checksum:TRUE -o vrrp.v3_checksum_as_in_v2:FALSE -Y "$filter" -T fields "${@/#/-e}" 2>/dev/null
     }
-    decode() { tshark -r "$dir/packets" -o ip.check_checksum:TRUE -Y "$1" 2>/dev/null; }
+    decode() { tshark -r "$dir/packets" -o ip.check_checksum:TRUE -o vrrp.v3_checksum_as_in_v2:FALSE -Y "$1" 2>/dev/null; }
     check "our adverts of version 2 and 3, IPv4 and IPv6 are there" eval \
         '[ -n "$(decode "vrrp.version==2 && ip.src==10.77.0.1")" ] && [ -n "$(decode "vrrp.version==3 && ip.src==10.77.0.1")" ] &&
             [ -n "$(decode "vrrp.version==3 && ipv6.src==fe80::1")" ]'

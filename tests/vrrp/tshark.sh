@@ -15,7 +15,7 @@ decode() { # FRAME FIELD...: the fields of one frame, joined by blanks
     local frame=$1 fields=()
     shift
     for field in "$@"; do fields+=(-e "$field"); done
-    tshark -r "$dir/frames.pcap" -o ip.check_checksum:TRUE -Y "frame.number==$frame" -T fields -E separator=' ' \
+    tshark -r "$dir/frames.pcap" -o ip.check_checksum:TRUE -o vrrp.v3_checksum_as_in_v2:FALSE -Y "frame.number==$frame" -T fields -E separator=' ' \
         "${fields[@]}" 2>/dev/null
 }
 

@@ -94,7 +94,7 @@ CRM
 traces() {
     on n1 sh -c '
         ip -o -4 address show dev eth0 | awk "{ print \"address\", \$4 }"
-        ip -4 route | sed "s/^/route /; s/ *$//"
+        ip -4 route | sed "s/^/route /; s/ proto [a-z0-9]*//; s/ *$//"
         findmnt -rno TARGET | sed -n "s,^/var/srv,mount &,p"
         exportfs | xargs -r -n 2 echo export
         ss -ltnpH | sed -E "s/^.*:([0-9]+) .*users:\(\(\"([^\"]*)\".*/port \1 \2/"
@@ -125,7 +125,7 @@ process mysqld_safe
 process nginx
 process postgres
 process redis-server
-route 10.77.0.0/24 dev eth0 proto kernel scope link src 10.77.0.13$1
+route 10.77.0.0/24 dev eth0 scope link src 10.77.0.13$1
 route 10.88.$1.0/24 via 10.77.0.25$((1 - $1 % 2)) dev eth0
 route default via 10.77.0.250 dev eth0 src 10.77.0.13$1
 TRACES
