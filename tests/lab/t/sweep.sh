@@ -94,7 +94,7 @@ CRM
 traces() {
     on n1 sh -c '
         ip -o -4 address show dev eth0 | awk "{ print \"address\", \$4 }"
-        ip -4 route | sed "s/^/route /; s/ proto [a-z0-9]*//; s/ *$//"
+        ip -4 route | sed "s/^/route /; s/ proto [a-z0-9]*//; s/ *$//; /default/s/ src 10.77.0.1$//" # not every version of IPsrcaddr puts it back
         findmnt -rno TARGET | sed -n "s,^/var/srv,mount &,p"
         exportfs | xargs -r -n 2 echo export
         ss -ltnpH | sed -E "s/^.*:([0-9]+) .*users:\(\(\"([^\"]*)\".*/port \1 \2/"
