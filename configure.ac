@@ -81,7 +81,8 @@ AS_IF([test "x$enable_arbiter_only" != xyes], [
     AS_IF([test -z "$BPF_CLANG"], [AC_MSG_ERROR([clang is needed to compile daemon/guardd/gate.bpf.c for BPF])])
     AC_CHECK_PROGS([LLVM_STRIP], [llvm-strip llvm-strip-19 llvm-strip-16 llvm-strip-15 llvm-strip-14], [:])
     # Where <asm/types.h> is, which clang for BPF does not know.
-    BPF_CPPFLAGS="-I/usr/include/`$CC -print-multiarch 2>/dev/null` $BPF_CFLAGS"
+    hf_asm=`echo '#include <asm/types.h>' | $CC $CPPFLAGS -E - | $SED -n 's|^# .* "\(.*\)/asm/types.h".*|\1|p' | head -n 1`
+    BPF_CPPFLAGS="${hf_asm:+-I$hf_asm} $BPF_CFLAGS"
 ])
 AC_SUBST([BPF_CPPFLAGS])
 

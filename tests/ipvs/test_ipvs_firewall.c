@@ -44,14 +44,14 @@ static void set(const char *statement)
     service_free(service);
 }
 
-static void stop(void *context)
+static void end_loop(void *context)
 {
     qb_loop_stop(loop);
 }
 
 static void run_loop(uint64_t ms)
 {
-    qb_loop_timer_add(loop, QB_LOOP_LOW, ms * 1000000, NULL, stop, NULL);
+    qb_loop_timer_add(loop, QB_LOOP_LOW, ms * 1000000, NULL, end_loop, NULL);
     qb_loop_run(loop);
 }
 

@@ -100,7 +100,7 @@ static int start(void **state)
     return 0;
 }
 
-static int stop(void **state)
+static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
 
@@ -271,5 +271,5 @@ int main(void)
     };
 
     hf_xml_init();
-    return cmocka_run_group_tests_name("control", tests, start, stop);
+    return cmocka_run_group_tests_name("control", tests, start, tear_down);
 }

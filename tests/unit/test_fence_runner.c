@@ -80,7 +80,7 @@ static void done(void *context, const struct fence_end *end)
     qb_loop_stop(place->loop);
 }
 
-static void stop(void *context)
+static void end_loop(void *context)
 {
     qb_loop_stop(context);
 }
@@ -89,7 +89,7 @@ static void run_loop(struct place *place, uint64_t limit_ms)
 {
     qb_loop_timer_handle timer;
 
-    qb_loop_timer_add(place->loop, QB_LOOP_LOW, limit_ms * 1000000, place->loop, stop, &timer);
+    qb_loop_timer_add(place->loop, QB_LOOP_LOW, limit_ms * 1000000, place->loop, end_loop, &timer);
     qb_loop_run(place->loop);
     qb_loop_timer_del(place->loop, timer);
 }

@@ -15,6 +15,11 @@
 
 #define BYTES(literal) (literal), sizeof(literal) - 1
 
+/* "sixteen bytes id" fills the field, and GCC 15 warns of a string that has no room for its NUL. */
+/* clang-format off */
+#define BOOT_ID {'s', 'i', 'x', 't', 'e', 'e', 'n', ' ', 'b', 'y', 't', 'e', 's', ' ', 'i', 'd'}
+/* clang-format on */
+
 /* --- messages of the replica --- */
 
 /* Generation 5, epoch 7, with the node n1. */
@@ -118,7 +123,7 @@ static void messages_of_nodes(void **state)
                    BYTES("\2\x18\0\0\0\0\0\0\0\0\0\0\0\7"));
     expect_message(&(struct node_message){.kind = NODE_MESSAGE_WITNESSED, .ticket = 7, .rc = 3},
                    BYTES("\2\x19\0\0\0\0\0\0\0\0\0\0\0\7\0\0\0\3\0\0\0\0"));
-    expect_message(&(struct node_message){.kind = NODE_MESSAGE_BOOT, .boot = "sixteen bytes id"},
+    expect_message(&(struct node_message){.kind = NODE_MESSAGE_BOOT, .boot = BOOT_ID},
                    BYTES("\2\x20\0\0\0\0sixteen bytes id"));
     expect_message(&(struct node_message){.kind = NODE_MESSAGE_BUNDLE, .bytes = "messages", .length = 8},
                    BYTES("\2\x1emessages"));
@@ -145,7 +150,7 @@ static void expect_frame(struct frame frame, const char *bytes, size_t length)
 
 static void frames_of_the_lock_protocol(void **state)
 {
-    expect_frame((struct frame){.type = FRAME_REVOKE, .node = "n1", .boot = "sixteen bytes id"},
+    expect_frame((struct frame){.type = FRAME_REVOKE, .node = "n1", .boot = BOOT_ID},
                  BYTES("\0\x23\1\4" SEQ_6_SESSION_7 "\2n1sixteen bytes id"));
     expect_frame((struct frame){.type = FRAME_AGAIN, .sum = 0x102},
                  BYTES("\0\x18\1\5" SEQ_6_SESSION_7 "\0\0\0\0\0\0\1\2"));

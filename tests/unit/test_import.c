@@ -410,12 +410,12 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {cmocka_unit_test(words_and_what_becomes_of_them),
                                        cmocka_unit_test(heartbeats_two_files),
                                        cmocka_unit_test(what_is_too_much)};
-    const struct CMUnitTest files[] = {cmocka_unit_test(all_that_are_given)};
+    const struct CMUnitTest named[] = {cmocka_unit_test(all_that_are_given)};
 
     hf_xml_init();
     given = argv + 1;
     n_given = argc - 1;
     if (n_given > 0)
-        return cmocka_run_group_tests_name("import", files, NULL, NULL);
+        return cmocka_run_group_tests_name("import", named, NULL, NULL);
     return cmocka_run_group_tests_name("import", tests, NULL, NULL);
 }
