@@ -26,7 +26,7 @@ holdfast: refused (--force overrides): primitive a: agent ocf:test:Loud: asked f
 $ holdfast configure primitive a ocf:test:Slow
 holdfast: refused (--force overrides): primitive a: agent ocf:test:Slow: asked for its meta-data: did not end within 10 s
 [3]
-$ for p in $(pgrep -f 'sleep 654.321'); do # of another run of this test: its agent is there
+$ for p in $(grep -ls 'sleep.65[4].321' /proc/[0-9]*/cmdline | cut -d/ -f3); do # of another run of this test: its agent is there
 >     grep -q Slow /proc/$(awk '{ print $4 }' /proc/$p/stat)/cmdline || echo "$p was left behind"; done
 $ holdfast configure primitive a systemd:no-such-unit
 holdfast: refused (--force overrides): primitive a: agent systemd:no-such-unit is not installed on this machine, expected the systemd unit no-such-unit.service
