@@ -7,7 +7,24 @@
 #define HF_RUNNER_HELD_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
+
+enum {
+    RUNNER_LOOK_FIRST = 1000, /* ms that most agents need less than */
+    RUNNER_LOOK_LAST = 8000,
+};
+
+/* The time until the next look at an agent of this age, in ms.  The interval doubles, but one look comes as
+ * soon as the agent is older than orphans_at, so that it has the rest of its timeout to finish. */
+static inline uint64_t runner_held_next_look(uint64_t age, uint64_t orphans_at)
+{
+    uint64_t next = age < RUNNER_LOOK_FIRST  ? RUNNER_LOOK_FIRST
+                    : age > RUNNER_LOOK_LAST ? RUNNER_LOOK_LAST
+                                             : age;
+
+    return age <= orphans_at && age + next > orphans_at ? orphans_at - age + 1 : next;
+}
 
 /* Looks for a process of the agent (itself or a descendant) that reads from a pipe which only services can
  * still write to, and lets it go on as if the pipe had ended.  A service is nobody's child in the agent and

@@ -38,9 +38,7 @@ struct runner_process {
 
 enum {
     READS_AT_ONCE = 16, /* an agent that prints without end must not starve the others */
-    LOOK_FIRST = 1000,  /* ms that most agents need less than */
-    LOOK_LAST = 8000,
-    PATIENCE = 20000, /* ms, for an agent without a timeout */
+    PATIENCE = 20000,   /* ms, for an agent without a timeout */
 };
 
 /* Reads what there is, at most a few times. False at the end of the stream. */
@@ -233,16 +231,16 @@ static void look(void *data)
 {
     struct runner_process *process = data;
     uint64_t age = now_ms() - process->began;
-    uint64_t next = age < LOOK_FIRST ? LOOK_FIRST : age > LOOK_LAST ? LOOK_LAST : age;
-    int pipe = runner_held_release(
-        process->child.pid, age > (process->call.timeout_ms == 0 ? PATIENCE : process->call.timeout_ms / 2));
+    uint64_t orphans_at = process->call.timeout_ms == 0 ? PATIENCE : process->call.timeout_ms / 2;
+    uint64_t next = runner_held_next_look(age, orphans_at);
+    int pipe = runner_held_release(process->child.pid, age > orphans_at);
 
     if (pipe >= 0) {
         hf_notice("%s: %s waited for the end of what a service prints; it goes on", process->call.resource,
                   process->call.task);
         runner_relay(process->call.resource, pipe);
         close(pipe);
-        next = LOOK_FIRST;
+        next = RUNNER_LOOK_FIRST;
     }
     qb_loop_timer_add(process->loop, QB_LOOP_LOW, next * QB_TIME_NS_IN_MSEC, process, look, &process->look);
 }
@@ -255,7 +253,8 @@ static void watch(struct runner_process *process)
     process->output_open = qb_loop_poll_add(loop, QB_LOOP_MED, child->output, POLLIN, process, readable) == 0;
     process->errors_open = qb_loop_poll_add(loop, QB_LOOP_MED, child->errors, POLLIN, process, readable) == 0;
     process->pidfd_open = qb_loop_poll_add(loop, QB_LOOP_MED, child->pidfd, POLLIN, process, ended) == 0;
-    qb_loop_timer_add(loop, QB_LOOP_LOW, LOOK_FIRST * QB_TIME_NS_IN_MSEC, process, look, &process->look);
+    qb_loop_timer_add(loop, QB_LOOP_LOW, RUNNER_LOOK_FIRST * QB_TIME_NS_IN_MSEC, process, look,
+                      &process->look);
 }
 
 static void close_log(char **path)

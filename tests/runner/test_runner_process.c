@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "daemon/runner/client.h"
+#include "daemon/runner/held.h"
 #include "lib/alloc.h"
 
 /* A folder with an OCF root in it, a runner that serves it, and a client. */
@@ -500,6 +501,18 @@ static void a_service_may_keep_the_pipe_that_its_agent_waits_for(void **state)
     assert_service_prints_on(world);
 }
 
+/* With a timeout of 8 s, the look at exactly 4 s was too early, and the next one came with the timeout. */
+static void a_look_comes_just_after_half_the_timeout(void **state)
+{
+    for (uint64_t half = RUNNER_LOOK_FIRST; half <= 60000; half += 500) {
+        uint64_t age = RUNNER_LOOK_FIRST;
+
+        while (age <= half)
+            age += runner_held_next_look(age, half);
+        assert_int_equal(age, half + 1);
+    }
+}
+
 static void a_service_that_stayed_in_the_session_is_known_later(void **state)
 {
     struct world *world = *state;
@@ -867,6 +880,7 @@ int main(void)
         WORLD(an_agent_without_output_streams),
         WORLD(a_daemon_may_keep_the_pipes_and_lives_on),
         WORLD(a_service_may_keep_the_pipe_that_its_agent_waits_for),
+        cmocka_unit_test(a_look_comes_just_after_half_the_timeout),
         WORLD(a_service_that_stayed_in_the_session_is_known_later),
         WORLD(an_agent_waits_for_what_its_own_children_print),
         WORLD(a_late_agent_goes_with_all_its_children),
