@@ -98,7 +98,7 @@ def client(folder, address):
             with open(f"{folder}/said.new", "w") as out:
                 out.write(" ".join(said) + "\n")
             os.rename(f"{folder}/said.new", f"{folder}/said")
-        time.sleep(0.02)
+        time.sleep(0.1)
 
 
 if __name__ == "__main__":

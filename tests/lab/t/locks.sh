@@ -4,12 +4,13 @@
 # A client asks for the address every millisecond.  Printed for each fault: how long nobody answered (the time
 # of the failover, where there is one) and for how long two did, which must be 0.
 #
-#   LOCKS_ROUNDS rounds of each fault (default 1, with --full 5); LOCKS_FAULTS only these
+#   LOCKS_ROUNDS rounds of each fault (default 1, with --full 5); LOCKS_FAULTS, or the arguments: only these
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/vip.sh"
 . "$top/tests/lab/faults.sh"
 . "$top/tests/lab/peers.sh"
 
+[ $# = 0 ] || LOCKS_FAULTS=$*
 booted() { order_vip "$1"; }
 
 story "two nodes, an arbiter, a VIP; 2 s to drain for what no gate covers"
