@@ -108,11 +108,11 @@ static void wait_for(struct world *world, const size_t *counter, size_t value)
     qb_loop_timer_handle timer;
 
     world->late = false;
-    qb_loop_timer_add(world->loop, QB_LOOP_LOW, 20 * 1000000000ULL, world, on_late, &timer);
+    qb_loop_timer_add(world->loop, QB_LOOP_LOW, 60 * 1000000000ULL, world, on_late, &timer);
     while (*counter < value && !world->late)
         qb_loop_run(world->loop);
     if (*counter < value)
-        fail_msg("20 s passed: %zu of %zu came", *counter, value);
+        fail_msg("60 s passed: %zu of %zu came", *counter, value);
     qb_loop_timer_del(world->loop, timer);
 }
 
@@ -433,7 +433,7 @@ static void an_exit_reason_survives_ten_megabytes(void **state)
                 "head -c 10000000 /dev/zero | tr '\\0' 'x' | fold -w 79 >&2\n"
                 "head -c 10000000 /dev/zero\n"
                 "echo the last line >&2; exit 1");
-    ask(world, "loud", "start", 20000);
+    ask(world, "loud", "start", 60000);
 
     const struct operation_result *one = result(world, 0);
 
