@@ -7,7 +7,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work" || exit 1
 echo '<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>' >cib.xml
-export CIB_file=$work/cib.xml HOME=$work TERM=dumb OCF_ROOT=/nonexistent
+export CIB_file=$work/cib.xml HOME=$work TERM=dumb SHELL=/bin/sh OCF_ROOT=/nonexistent
 
 # Keys, with a pause for each line, so that the program and not the terminal's own line discipline reads them.
 type_keys() {

@@ -56,8 +56,12 @@ equal "-l" "1 n1 member|2 n2 member|3 n3 lost|" "$(crm_node -l | tr '\n' '|')"
 equal "--name-for-id" n2 "$(crm_node --name-for-id 2)"
 equal "an id that nobody has" 105 "$(code crm_node -N 9)"
 equal "nothing asked" 64 "$(code crm_node)"
-equal "agents call the node as corosync does, and not by its host name" n1 \
-    "$(PATH=$dir/bin:/usr/bin:/bin OCF_ROOT=/usr/lib/ocf bash -c '. /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs; ocf_local_nodename' 2>/dev/null)"
+if [ -e /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs ]; then
+    equal "agents call the node as corosync does, and not by its host name" n1 \
+        "$(PATH=$dir/bin:/usr/bin:/bin OCF_ROOT=/usr/lib/ocf bash -c '. /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs; ocf_local_nodename' 2>/dev/null)"
+else
+    skip "agents call the node as corosync does" "resource-agents is not installed"
+fi
 
 story "crm_master and crm_attribute --promotion"
 export OCF_RESOURCE_INSTANCE=db

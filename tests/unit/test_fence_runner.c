@@ -335,8 +335,17 @@ static void fence(struct cluster *cluster, enum fence_action action, const char 
 }
 
 /* Metadata, list and off of a real agent, from the request to the switch. */
+/* For fence_holdfast_lab. */
+static void need_python(void)
+{
+    if (access("/usr/bin/python3", X_OK) != 0)
+        skip();
+}
+
 static void a_node_is_switched_off_for_real(void **state)
 {
+    need_python();
+
     struct place *place = *state;
     struct cluster cluster = begin(place);
     HF_CLEANUP(hf_freep) char *switches = hf_asprintf("%s/switches", place->directory);
@@ -366,6 +375,8 @@ static void a_node_is_switched_off_for_real(void **state)
 /* The switch is gone: list fails, status fails, and the reason says where to look. */
 static void a_missing_switch_is_a_failure_with_words(void **state)
 {
+    need_python();
+
     struct place *place = *state;
     struct cluster cluster = begin(place);
 
