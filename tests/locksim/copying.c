@@ -639,8 +639,10 @@ void copying_owned(struct copying *c, int owner, uint64_t term)
     if (term <= c->term)
         return; /* it was stopped, and says it late */
     c->term = term;
-    appoint(c, world_pick(c->world, 3) == 0 && c->nodes[other].runs ? other : owner,
-            world_pick(c->world, 20 * MS));
+    /* C leaves the order of arguments open, and a seed must give the same run with every compiler. */
+    int64_t wait = world_pick(c->world, 20 * MS);
+
+    appoint(c, world_pick(c->world, 3) == 0 && c->nodes[other].runs ? other : owner, wait);
 }
 
 void copying_anew(struct copying *c)

@@ -867,9 +867,12 @@ static void fault_on_network(struct world *w, enum fault fault, int node, int se
     case FAULT_LOSS:
         w->links[node][server].loss = (unsigned)(50 + pick(w, 700));
         break;
-    case FAULT_SLOW_NET:
-        w->links[node][server].delay[pick(w, 2)] = (1 + pick(w, 2 * w->lease_ms)) * MS;
+    case FAULT_SLOW_NET: {
+        int64_t delay = (1 + pick(w, 2 * w->lease_ms)) * MS;
+
+        w->links[node][server].delay[pick(w, 2)] = delay;
         break;
+    }
     default:
         drop_at_node(w, node, server, true);
         if (w->nodes[node].lease != NULL) {
