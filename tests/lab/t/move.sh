@@ -24,6 +24,8 @@ check "and the address stays" has_vip n1
 equal "locate names the node that has the address" n1 "$(hf n2 resource locate vip)"
 put n2 /etc/nginx/proxy.conf <<<'pid /run/nginx-proxy.pid; events {} http { access_log off; server { listen 8084; location / { return 204; } } }'
 check "with the proxy there" hf n1 --wait=60 resource cleanup proxies
+within 30 "it serves there" web_answers n2 8084
+within 30 "and its failure is forgotten" eval '! hf n1 status | grep nonsense'
 check "it is moved" hf n1 --wait=60 resource move vip n2
 check "and is there" has_vip n2
 refute "and only there" has_vip n1
