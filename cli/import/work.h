@@ -89,6 +89,8 @@ void import_machine(struct import *import);   /* mails, static routes */
  * at its scripts, 0 if it has none. */
 void import_tracking(struct import *import, struct import_item *const *team, size_t count,
                      struct import_item *group, long gap, struct hf_buf *parameters, long *interval);
+/* Appends the parameters virtual_routes and virtual_rules of an instance. */
+void import_routes(struct import *import, struct import_item *instance, struct hf_buf *parameters);
 /* The check of a real server as words of a statement; service and server have what it does not say itself. */
 void import_check(struct import *import, struct import_item *service, struct import_item *server,
                   struct hf_buf *check);
