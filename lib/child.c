@@ -53,7 +53,7 @@ static bool redirect(int input, int output, int errors)
            dup2(errors, STDERR_FILENO) >= 0;
 }
 
-static bool become_user(const struct hf_child_user *user)
+bool hf_child_become(const struct hf_child_user *user)
 {
     return user == NULL || (setgroups(user->group_count, user->groups) == 0 && setgid(user->gid) == 0 &&
                             setuid(user->uid) == 0);
@@ -65,7 +65,7 @@ become(const struct hf_child_spec *spec, int input, int output, int errors, int 
 {
     setpgid(0, 0);
     reset_process();
-    if (redirect(input, output, errors) && become_user(spec->user) &&
+    if (redirect(input, output, errors) && hf_child_become(spec->user) &&
         chdir(spec->directory == NULL ? "/" : spec->directory) == 0) {
         /* Whatever was opened without CLOEXEC is not the program's business either. */
         close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);

@@ -43,6 +43,9 @@ void hf_child_signal(const struct hf_child *child, int number);
 /* Reaps a child that ended: its wait status in *status. False if it has not ended yet. */
 bool hf_child_reap(const struct hf_child *child, int *status);
 
+/* Gives this process the rights of a user for good; NULL changes nothing.  False, with errno, if it cannot. */
+bool hf_child_become(const struct hf_child_user *user) HF_MUST_CHECK;
+
 /* Starts a program that must outlive this one: own session, child of init, output to /dev/null.
  * Returns 0 or an errno value. */
 int hf_child_detach(const char *path, char *const *argv) HF_MUST_CHECK;
