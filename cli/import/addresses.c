@@ -3,6 +3,7 @@
 #include <net/if.h>
 #include <string.h>
 
+#include "cli/import/hooks.h"
 #include "cli/import/work.h"
 
 enum { ADDRESSES_MOST = 32 /* of one resource */ };
@@ -550,60 +551,6 @@ static void write_others(struct vip *vip)
     }
 }
 
-/* Commands at a change of state: a resource that is where the address is. */
-static void write_commands(struct vip *vip, struct import_item *of, const char *kind, const char *name)
-{
-    static const char *const words[] = {"notify_master", "notify_backup", "notify_fault", "notify_stop"};
-    struct import *import = vip->import;
-    struct import_item *item[HF_ARRAY_LENGTH(words)], *each = import_find(import, of, "notify");
-    const char *start = "", *stop = "", *id;
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++) {
-        item[i] = import_find(import, of, words[i]);
-        if (item[i] != NULL && item[i]->count > 2 && strcmp(item[i]->words[2], "root") != 0)
-            import_look(import, item[i],
-                        "keepalived takes '%s' for a user, not for an argument; here the command runs as "
-                        "root, without it",
-                        item[i]->words[2]);
-    }
-    if (item[0] != NULL)
-        start = import_item_word(item[0], 1);
-    for (size_t i = 1; i < HF_ARRAY_LENGTH(words) && *stop == '\0'; i++)
-        if (item[i] != NULL)
-            stop = import_item_word(item[i], 1);
-    if (each != NULL && *import_item_word(each, 1) != '\0') {
-        const char *command = import_item_word(each, 1);
-
-        start = hf_arena_printf(import->arena, "%s%s%s %s %s MASTER 100", start, *start == '\0' ? "" : "; ",
-                                command, kind, name);
-        stop = hf_arena_printf(import->arena, "%s%s%s %s %s BACKUP 100", stop, *stop == '\0' ? "" : "; ",
-                               command, kind, name);
-    }
-    if (*start == '\0' && *stop == '\0')
-        return;
-    id = import_id(import, hf_arena_printf(import->arena, "%s-notify", vip->id));
-    hf_buf_printf(&import->resources, "primitive %s ocf:holdfast:command \\\n    params", id);
-    import_pair(&import->resources, "start", start);
-    import_pair(&import->resources, "stop", stop);
-    hf_buf_puts(&import->resources,
-                " \\\n    op start interval=0s timeout=60s op stop interval=0s timeout=60s\n");
-    hf_buf_printf(&import->constraints,
-                  "colocation %s-with-%s inf: %s %s-clone:Promoted\norder %s-after-%s Mandatory: "
-                  "%s-clone:promote %s:start\n",
-                  id, vip->id, id, vip->id, id, vip->id, vip->id, id);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
-        if (item[i] != NULL && strcmp(i == 0 ? start : stop, "") != 0) {
-            bool used = i == 0 || strncmp(stop, import_item_word(item[i], 1),
-                                          strlen(import_item_word(item[i], 1))) == 0;
-
-            import_is(import, item[i], used ? IMPORT_DONE : IMPORT_NEEDLESS,
-                      used ? "%s of %s%s"
-                           : "the command of notify_backup is run when the address goes, whatever the reason",
-                      i == 0 ? "start" : "stop", id, item[i]->count > 2 ? ", which runs it as root" : "");
-        }
-    import_is(import, each, IMPORT_DONE, "start and stop of %s", id);
-}
-
 static void write_vip(struct vip *vip)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf parameters = {0};
@@ -624,9 +571,14 @@ static void write_vip(struct vip *vip)
         put_services(vip, &parameters);
     }
     import_routes(import, vip->instance, &parameters);
+    import_hooks(import,
+                 &(struct import_hooked){.instance = vip->instance,
+                                         .twin = vip->twin,
+                                         .group = vip->group,
+                                         .first = vip->team[0] == vip->instance},
+                 &parameters);
     write_resources(vip, vip->id, vip->nic, hf_buf_text(&parameters));
     write_others(vip);
-    write_commands(vip, vip->instance, "INSTANCE", vip->name);
     write_preference(vip, better);
 }
 
@@ -792,8 +744,6 @@ static void take_instance(struct import *import, struct import_item *instance)
         hf_buf_printf(&import->constraints,
                       "colocation %s-with-%s inf: %s-clone:Promoted %s-clone:Promoted\n", vip.id,
                       vip.team[0]->id, vip.id, vip.team[0]->id);
-    else if (vip.group != NULL)
-        write_commands(&vip, vip.group, "GROUP", import_item_word(vip.group, 1));
     import_is(import, instance, IMPORT_DONE, "%s and its clone %s-clone", vip.id, vip.id);
     free(vip.addresses);
     free(vip.team);
