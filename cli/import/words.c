@@ -140,7 +140,7 @@ static const struct import_word words[] = {
     LEFT("vmac_prefix", GLOBAL, "the guard names its interfaces itself"),
     LEFT("vmac_addr_prefix", GLOBAL, "the guard names its interfaces itself"),
     LEFT("rs_init_notifies", GLOBAL, "quorum-up is run when the service starts"),
-    LEFT("script_user", GLOBAL, "what an address tracks runs as root, checks of servers as nobody"),
+    LEFT("script_user", GLOBAL, "no imported command runs as this user"),
     LEFT("enable_script_security", GLOBAL, "only root can write what the cluster runs"),
     LEFT("dynamic_interfaces", GLOBAL, "an interface that is not there yet is waited for"),
     LEFT("snmp_socket", GLOBAL, REPORTS),

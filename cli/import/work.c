@@ -38,6 +38,16 @@ struct import_item *import_find(struct import *import, struct import_item *paren
     return found;
 }
 
+struct import_item *import_global(struct import *import, const char *name)
+{
+    struct import_item *found = NULL, *item;
+
+    for (struct import_item *block = NULL; (block = import_each(import->root, "global_defs", block)) != NULL;)
+        if ((item = import_find(import, block, name)) != NULL)
+            found = item;
+    return found;
+}
+
 struct import_item *import_twin(const struct import *import, const struct import_item *item)
 {
     if (import->peer == NULL || item->known == NULL)

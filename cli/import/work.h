@@ -16,6 +16,7 @@ struct import {
     size_t n_ids, ids_capacity;
     struct import_balanced *balanced;             /* the latest first */
     struct hf_buf resources, constraints, others; /* statements */
+    const char *script_user;                      /* of commands that name none; NULL: not known yet */
 };
 
 /* An address that has a balanced service. */
@@ -45,6 +46,20 @@ bool import_seconds(struct import *import, struct import_item *item, double *sec
 
 /* The command behind an item's name, quoted or not; "" for NULL. */
 const char *import_command(const struct import_item *item);
+
+/* The last item of this name in any global_defs, or NULL. */
+struct import_item *import_global(struct import *import, const char *name);
+
+/* --- commands (programs.c) --- */
+
+/* The command after an item's keyword, quoted so that sh gets the words that keepalived would execute.  "" if
+ * there is none, or item is NULL. */
+const char *import_script_line(struct import *import, struct import_item *item);
+/* "USER" or "USER:GROUP" from the item's words from number at on.  If there are none, or item is NULL, it is
+ * keepalived's default: script_user, else keepalived_script if this machine has that account, else root. */
+const char *import_script_user(struct import *import, const struct import_item *item, size_t at);
+/* The word in single quotes, if sh needs them. */
+const char *import_quoted(struct import *import, const char *word);
 
 /* --- fate --- */
 
