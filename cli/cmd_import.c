@@ -8,6 +8,7 @@
 #include "cli/agents.h"
 #include "cli/balancers.h"
 #include "cli/command.h"
+#include "cli/import/kind.h"
 #include "cli/import/report.h"
 #include "cli/resources.h"
 #include "cli/statements.h"
@@ -131,23 +132,6 @@ static char *node_name(const xmlNode *configuration, const char *machine)
 
 /* --- kinds of files --- */
 
-enum kind { KIND_KEEPALIVED, KIND_HARESOURCES, KIND_COMMANDS, KIND_XML };
-
-/* By what is in it: haresources has no blocks, and "IPaddr::ADDRESS" or a plain address behind a node's name.
- */
-static enum kind kind_of(const char *file, const char *text)
-{
-    const char *slash = strrchr(file, '/');
-
-    if (statements_are_xml(text, strlen(text)))
-        return KIND_XML;
-    if (strstr(slash == NULL ? file : slash + 1, "haresources") != NULL)
-        return KIND_HARESOURCES;
-    if (import_is_commands(text))
-        return KIND_COMMANDS;
-    return import_is_haresources(text) ? KIND_HARESOURCES : KIND_KEEPALIVED;
-}
-
 /* The ha.cf beside a haresources, if there is one. */
 static struct hf_error *read_ha_cf(const char *file, struct hf_buf *text, char **path)
 {
@@ -237,10 +221,6 @@ static void report(struct session *session, const struct options *options, const
 
 struct hf_error *run_import_foreign(struct session *session, int argc, char **argv)
 {
-    static struct hf_error *(*const readers[])(const struct import_input *,
-                                               struct import **) = {[KIND_KEEPALIVED] = import_keepalived,
-                                                                    [KIND_HARESOURCES] = import_haresources,
-                                                                    [KIND_COMMANDS] = import_commands};
     HF_CLEANUP(hf_buf_free) struct hf_buf own = {0}, peer = {0};
     HF_CLEANUP(hf_freep) char *node = NULL, *id = NULL, *ha_cf = NULL;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -249,7 +229,7 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
     struct import_input input = {.host = &host};
     struct import *import = NULL;
     struct utsname machine;
-    enum kind kind;
+    enum import_kind kind;
     struct hf_error *error = read_options(argc, argv, &options);
 
     if (error != NULL || options.file == NULL)
@@ -259,26 +239,27 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
     uname(&machine);
     id = hf_strndup(machine.nodename, strcspn(machine.nodename, "."));
     error = read_source(options.file, options.id != NULL ? options.id : id, &own, &input.own);
+    if (error == NULL)
+        error = import_kind_of(&input.own, &kind);
     if (error != NULL)
         return error;
-    kind = kind_of(options.file, input.own.text);
-    if (kind == KIND_XML)
+    if (kind == IMPORT_CIB)
         return import_xml(session, &options, &own);
     hf_error_free(session_cib(session, &cib)); /* there need not be a cluster yet */
     configuration = hf_xml_child(xmlDocGetRootElement(cib), "configuration");
     node = options.node != NULL ? hf_strdup(options.node) : node_name(configuration, machine.nodename);
     input.node = node;
-    input.fenced =
-        kind == KIND_COMMANDS || resource_fencing_is_settled(configuration); /* commands say it themselves */
+    input.fenced = kind == IMPORT_COMMANDS ||
+                   resource_fencing_is_settled(configuration); /* commands say it themselves */
     if (options.peer != NULL) {
         error = read_source(options.peer, options.peer_id != NULL ? options.peer_id : "", &peer, &input.peer);
-    } else if (kind == KIND_HARESOURCES) {
+    } else if (kind == IMPORT_HARESOURCES) {
         error = read_ha_cf(options.file, &peer, &ha_cf);
         input.peer = (struct import_source){
             .file = ha_cf, .text = peer.length > 0 ? hf_buf_text(&peer) : NULL, .id = ""};
     }
     if (error == NULL)
-        error = readers[kind](&input, &import);
+        error = import_read(kind, &input, &import);
     if (error == NULL && options.apply)
         error = apply(session, import, options.file);
     if (error == NULL)

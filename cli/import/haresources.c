@@ -156,7 +156,10 @@ static bool write_ping(struct import *import)
 static void read_lines(struct import *import, const char *file, const char *text, struct import_item *root)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
+    HF_CLEANUP(hf_freep) char *plain = hf_strdup(text);
 
+    import_undo_typography(plain);
+    text = plain;
     for (int number = 1, first = 1; *text != '\0'; number++) {
         size_t length = strcspn(text, "\n"), used = strcspn(text, "#\n");
         const char *slash = memrchr(text, '\\', used);
@@ -562,22 +565,43 @@ static void take_line(struct import *import, struct import_item *item, bool back
     hf_buf_free(&line.members);
 }
 
+/* Other files have lines of a keyword and an address, too. */
+static bool can_be_node(const char *word)
+{
+    static const char *const keywords[] = {"address", "bind",   "iface", "listen", "nameserver",
+                                           "ping",    "server", "ucast", "ip",     "ifconfig"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(keywords); i++)
+        if (strcmp(word, keywords[i]) == 0)
+            return false;
+    return !is_address(word) && strpbrk(word, "{}=:/;") == NULL && *word != '-';
+}
+
+/* AGENT::ARGUMENT is enough.  Without it, at least half of the lines must have an address after the node. */
 bool import_is_haresources(const char *text)
 {
-    bool found = false;
+    struct import *work = import_begin(NULL);
+    size_t lines = 0, addressed = 0;
+    bool agent = false, nodes = true;
 
-    for (size_t length; *(text += strspn(text, " \t\r\n")) != '\0'; text += length) {
-        length = strcspn(text, *text == '#' || *text == '!' ? "\n" : " \t\r\n");
-        if (*text == '#' || *text == '!')
-            continue;
+    read_lines(work, "", text, work->root);
+    for (const struct import_item *item = work->root->first; item != NULL; item = item->next, lines++) {
+        bool address = false;
 
-        HF_CLEANUP(hf_freep) char *word = hf_strndup(text, length);
+        nodes = nodes && can_be_node(item->words[0]);
+        for (size_t i = 1; i < item->count; i++) {
+            const char *word = item->words[i];
 
-        if (strchr(word, '{') != NULL)
-            return false;
-        found = found || strstr(word, "::") != NULL || is_address(word);
+            address = address || is_address(word);
+            agent =
+                agent || (isalpha((unsigned char)*word) && !is_address(word) && strstr(word, "::") != NULL);
+        }
+        addressed += address;
     }
-    return found;
+    import_free(work);
+    if (agent)
+        return nodes || strchr(text, '{') == NULL;
+    return nodes && addressed > 0 && 2 * addressed >= lines;
 }
 
 struct hf_error *import_haresources(const struct import_input *input, struct import **import)

@@ -58,7 +58,7 @@ static void put_line(struct reader *reader, const char *text, enum import_fate f
 
 /* What web pages and word processors make of blanks, quotes and dashes, back in place; true if there was any.
  */
-static bool undo_typography(char *line)
+bool import_undo_typography(char *line)
 {
     static const struct {
         const char *sign, *plain;
@@ -414,8 +414,9 @@ static struct hf_error *read_text(struct reader *reader, const char *file, const
         const char *plain;
 
         reader->number++;
-        reader->typographic = undo_typography(strip(copy)); /* in a comment they are where they belong */
-        undo_typography(line);
+        reader->typographic =
+            import_undo_typography(strip(copy)); /* in a comment they are where they belong */
+        import_undo_typography(line);
         plain = strip(line);
         if (length > IMPORT_LINE_LIMIT)
             error = refuse(reader, "more than 65536 bytes");

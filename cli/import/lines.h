@@ -47,6 +47,9 @@ struct import_lines {
     size_t count, capacity;
 };
 
+/* Replaces the blanks, quotes and dashes of web pages with plain ones, in place.  Returns whether it did. */
+bool import_undo_typography(char *line);
+
 /* id: what "@ID" at the beginning of a line is compared with.  HF_REFUSED above the limits, naming the line.
  * The texts are the arena's, the lines the caller's (free(lines->line)), also on error. */
 struct hf_error *import_lines_read(struct hf_arena *arena, const struct import_host *host, const char *id,

@@ -1,0 +1,107 @@
+/* kind.c - see kind.h.  The content decides, because files are renamed and come through pipes. */
+#include "cli/import/kind.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "cli/import/words.h"
+
+#define BLANKS " \t\r\v\f"
+
+typedef bool line_test(const char *line);
+
+/* Whether a line that is neither blank nor a comment passes the test. */
+static bool has_line(const char *text, line_test *test)
+{
+    for (size_t length; *(text += strspn(text, BLANKS "\n")) != '\0'; text += length) {
+        length = strcspn(text, "\n");
+
+        HF_CLEANUP(hf_freep) char *line = hf_strndup(text, length);
+
+        if (*line != '#' && *line != '!' && test(line))
+            return true;
+    }
+    return false;
+}
+
+static bool is_anything(const char *line)
+{
+    return true;
+}
+
+static bool starts_with(const char *line, const char *start)
+{
+    return strncasecmp(line, start, strlen(start)) == 0;
+}
+
+static bool opens_keepalived_block(const char *line)
+{
+    return starts_with(line, "vrrp_instance") || starts_with(line, "virtual_server") ||
+           starts_with(line, "global_defs");
+}
+
+/* A part of a keepalived.conf counts, too.  Other programs share some keywords, but they end a line with ';'
+ * or put '=' before the value. */
+static bool has_keepalived_keyword(const char *line)
+{
+    if (*line == '@')
+        line += strcspn(line, BLANKS);
+    line += strspn(line, BLANKS);
+
+    size_t length = strcspn(line, BLANKS "{");
+    HF_CLEANUP(hf_freep) char *word = hf_strndup(line, length);
+
+    if (strchr(line, ';') != NULL || line[length + strspn(line + length, BLANKS)] == '=')
+        return false;
+    return starts_with(word, "include") || starts_with(word, "~SEQ") || opens_keepalived_block(word) ||
+           import_word_in(BLOCK_TOP, word) != NULL ||
+           (strchr(word, '_') != NULL && import_word_anywhere(word) != NULL);
+}
+
+static bool recognise(const char *file, const char *text, enum import_kind *kind)
+{
+    const char *slash = strrchr(file, '/');
+
+    if (text[strspn(text, BLANKS "\n")] == '<')
+        *kind = IMPORT_CIB;
+    else if (strstr(slash == NULL ? file : slash + 1, "haresources") != NULL)
+        *kind = IMPORT_HARESOURCES;
+    else if (has_line(text, opens_keepalived_block))
+        *kind = IMPORT_KEEPALIVED;
+    else if (import_is_commands(text))
+        *kind = IMPORT_COMMANDS;
+    else if (has_line(text, has_keepalived_keyword))
+        *kind = IMPORT_KEEPALIVED;
+    else if (import_is_haresources(text))
+        *kind = IMPORT_HARESOURCES;
+    else
+        return false;
+    return true;
+}
+
+struct hf_error *import_kind_of(const struct import_source *source, enum import_kind *kind)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(source->text);
+
+    import_undo_typography(text);
+    if (!has_line(text, is_anything))
+        return hf_error_new(HF_REFUSED, "%s is empty%s", source->file,
+                            text[strspn(text, BLANKS "\n")] == '\0' ? "" : " except for comments");
+    if (recognise(source->file, text, kind))
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "%s is of an unknown kind\n"
+                        "hint: import reads keepalived.conf, haresources, a CIB, and commands of crm and pcs",
+                        source->file);
+}
+
+struct hf_error *import_read(enum import_kind kind, const struct import_input *input, struct import **import)
+{
+    static struct hf_error *(*const readers[])(const struct import_input *, struct import **) = {
+        [IMPORT_KEEPALIVED] = import_keepalived,
+        [IMPORT_HARESOURCES] = import_haresources,
+        [IMPORT_COMMANDS] = import_commands,
+    };
+
+    return readers[kind](input, import);
+}
