@@ -1,0 +1,72 @@
+"""Recognizes intended differences.
+
+The list is the table "What is different" in doc/from-keepalived.md.  A function here has the name of a key in that table and
+says whether a difference is of that kind.  It has no effect unless the table has the key.
+"""
+import re
+from pathlib import Path
+
+from .topology import NODES, instance_addresses
+
+MANUAL = Path(__file__).resolve().parents[2] / "doc" / "from-keepalived.md"
+RULES = {}
+
+
+def listed_keys():
+    section = MANUAL.read_text().partition("\n## What is different\n")[2].partition("\n## ")[0]
+    return re.findall(r"^\| `([a-z0-9-]+)` \|", section, re.M)
+
+
+KEYS = listed_keys()
+
+
+def rule(function):
+    RULES[function.__name__.replace("_", "-")] = function
+    return function
+
+
+def explain(difference, situation):
+    """The key of the row that describes the difference, or None."""
+    return next((key for key in KEYS if key in RULES and RULES[key](difference, situation)), None)
+
+
+def owner_counts(case, facts):
+    """For each instance, the largest number of nodes that have one of its addresses."""
+    return {instance: max((sum(("address", node, str(address.ip)) in facts for node in NODES)
+                           for address, _ in instance_addresses(instance)), default=0)
+            for instance in case.instances.values()}
+
+
+def concerns(difference, case, instances):
+    """Whether the difference is about one of the instances.  Routes and forwarding count for any instance."""
+    if difference.topic == "hooks":
+        blocks = [block for name, block in case.scripts.items() if name.partition(".")[0] == difference.subject]
+        return any(instance in instances for block in blocks for instance in case.team(block))
+    if difference.topic in ("route", "rule", "forwarding"):
+        return bool(instances)
+    return case.instance_of(difference.subject) in instances
+
+
+def while_and_after(affected, difference, situation):
+    """The products disagree about the instances that `affected` finds in a step, so they also differ in the way back."""
+    case = situation.case
+    if concerns(difference, case, affected(case, situation.step, situation.facts)):
+        return True
+    return bool(situation.history) and difference.topic in ("hooks", "announcement") and \
+        concerns(difference, case, affected(case, *situation.history[-1]))
+
+
+@rule
+def all_faulty(difference, situation):
+    def affected(case, step, facts):
+        theirs, ours = (owner_counts(case, each) for each in facts)
+        return [instance for instance in theirs if step.faults_both and theirs[instance] == 0 and ours[instance] <= 1]
+    return while_and_after(affected, difference, situation)
+
+
+@rule
+def split_brain(difference, situation):
+    def affected(case, _, facts):
+        theirs, ours = (owner_counts(case, each) for each in facts)
+        return [instance for instance in theirs if theirs[instance] == 2 and ours[instance] == 1]
+    return while_and_after(affected, difference, situation)
