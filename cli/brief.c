@@ -5,6 +5,7 @@
 
 #include "cli/status.h"
 #include "cli/until.h"
+#include "cli/vip_status.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
@@ -131,6 +132,11 @@ static void add_machine(void *context, const char *node, const char *text)
     add(context, BRIEF_TROUBLE, BRIEF_BAD, node, hf_strdup(text));
 }
 
+static void add_vip_fault(void *context, const char *id, const char *text, bool serious)
+{
+    add(context, BRIEF_TROUBLE, serious ? BRIEF_BAD : BRIEF_NOTE, id, hf_strdup(text));
+}
+
 static void add_why(struct brief *brief, struct sched_output *output)
 {
     int count = 0;
@@ -187,6 +193,7 @@ struct hf_error *brief_read(const xmlDoc *cib, int64_t now, const char *locks, s
             hf_strdup("the cluster is in maintenance: nothing is started, stopped or recovered"));
     add_nodes(brief, cib, model, now);
     status_each_trouble(cib, add_machine, brief);
+    vip_status_each_fault(cib, add_vip_fault, brief);
     add_why(brief, output);
     add_failures(brief, model);
     for (int i = 0; i < model->n_resources; i++)

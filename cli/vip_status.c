@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "daemon/node/node.h"
+#include "daemon/sched/history.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
@@ -228,6 +229,55 @@ void vip_status_write(struct hf_writer *writer, const xmlDoc *cib)
                 hf_xml_child(root, "status"), &any);
     if (any)
         hf_write_end(writer);
+}
+
+static bool is_online(const xmlNode *state)
+{
+    return strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0;
+}
+
+static bool is_master(const xmlNode *state, const char *id)
+{
+    HF_CLEANUP(hf_freep) char *role = value_of(line_of(state, id), "state");
+
+    return is_online(state) && strcmp(role, "MASTER") == 0;
+}
+
+/* The attribute's value is the kind of the fault, a blank, and its description. */
+static char *describe_fault(const xmlNode *status, const xmlNode *state, const char *id, const char *value,
+                            bool *serious)
+{
+    const char *node = hf_xml_get_or(state, "uname", ""), *fault = value + strcspn(value, " ");
+
+    *serious = true;
+    if (is_master(state, id))
+        return hf_asprintf("its owner %s has a fault:%s", node, fault);
+    HF_XML_EACH (other, status, "node_state")
+        *serious = *serious && !is_master(other, id);
+    return hf_asprintf("%s %s has a fault:%s", *serious ? "no node has it, and" : "backup node", node, fault);
+}
+
+void vip_status_each_fault(const xmlDoc *cib,
+                           void (*report)(void *context, const char *id, const char *text, bool serious),
+                           void *context)
+{
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
+    const size_t prefix = strlen(HISTORY_UNFIT);
+
+    HF_XML_EACH (state, status, "node_state") {
+        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
+            HF_XML_EACH (pair, set, "nvpair") {
+                const char *name = hf_xml_get_or(pair, "name", "");
+                HF_CLEANUP(hf_freep) char *text = NULL;
+                bool serious;
+
+                if (!is_online(state) || strncmp(name, HISTORY_UNFIT, prefix) != 0)
+                    continue;
+                text = describe_fault(status, state, name + prefix, hf_xml_get_or(pair, "value", ""), &serious);
+                report(context, name + prefix, text, serious);
+            }
+        }
+    }
 }
 
 bool vip_status_is_leased(const xmlNode *state, const char *id)

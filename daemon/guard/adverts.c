@@ -85,13 +85,24 @@ static void adverts_refuse(struct guard *guard, const struct family *family, con
     agenda_touch(guard, family->vip->group);
 }
 
+/* The master of one VIP is the master of its whole group, even if the other networks carry no adverts. */
+static void adverts_follow_master(struct guard *guard, struct group *group)
+{
+    for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
+        /* A promotion stands for as long as its agent waits. */
+        bool promoting = answers_overtaken(guard, vip) && vip->role == ROLE_PROMOTED;
+
+        if (!promoting && vip->role != ROLE_CANDIDATE)
+            role_step(guard, vip, ROLE_ON_MASTER_HEARD);
+    }
+}
+
 static void adverts_hear(struct guard *guard, const struct family *family, const struct vrrp_address *from,
                          const struct vrrp_advert *advert)
 {
     struct vip *vip = family->vip;
-    bool promoting;
 
-    vip->state.master_heard = true;
+    vip->state.master_heard = vip->group->master_heard = true;
     vip->state.master = guard_address_from_vrrp(from);
     vip->state.master_priority = advert->priority;
     family_step(guard, vip->group, family,
@@ -99,12 +110,8 @@ static void adverts_hear(struct guard *guard, const struct family *family, const
     if (family_any_master(vip->group))
         return;
     vip->master_heard_at = guard->now;
-    if (advert->priority == 0)
-        return;
-    /* A promotion stands for as long as its agent waits. */
-    promoting = answers_overtaken(guard, vip);
-    if (!promoting || vip->role != ROLE_PROMOTED)
-        role_step(guard, vip, ROLE_ON_MASTER_HEARD);
+    if (advert->priority != 0)
+        adverts_follow_master(guard, vip->group);
 }
 
 static void adverts_with_same_vrid(struct guard *guard, struct vip *vip, const struct arrival *arrival)

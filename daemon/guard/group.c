@@ -7,7 +7,8 @@
 
 enum {
     UNSOUND_MASTER_RANK = 32, /* the place in the queue for a lock, behind all sound nodes */
-    UNSOUND_RANK = 40,
+    UNSOUND_RANK = 40,        /* with one fault; each further one costs a place */
+    UNSOUND_RANK_MAX = 48,
 };
 
 /* --- members --- */
@@ -213,13 +214,22 @@ static bool group_may_take_over(const struct guard *guard, const struct group *g
     return any && (all || promoted) && !guard->retiring;
 }
 
+static unsigned group_unsound_rank(const struct group *group)
+{
+    unsigned rank = UNSOUND_RANK - 1;
+
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        rank += vip->health.faults;
+    return rank < UNSOUND_RANK_MAX ? rank : UNSOUND_RANK_MAX;
+}
+
 /* Its place among the nodes that bid for its lock. */
 static unsigned group_rank(const struct group *group)
 {
     unsigned rank = 0;
 
     if (!group_is_sound(group))
-        return group->served_unsound ? UNSOUND_MASTER_RANK : UNSOUND_RANK;
+        return group->served_unsound ? UNSOUND_MASTER_RANK : group_unsound_rank(group);
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         if (vip->role == ROLE_PROMOTED)
             return 0;

@@ -130,7 +130,7 @@ void health_probe(struct guard *guard, struct vip *vip)
 {
     const struct lock *lock = vip->group->lock;
     bool serves = family_all_master(vip), first = vip->claim.probe_at == 0;
-    bool has_master = vip->state.master_heard || (vip_is_silent(vip) && lock != NULL && lock->taken);
+    bool has_master = vip->group->master_heard || (vip_is_silent(vip) && lock != NULL && lock->taken);
 
     if (guard->now < vip->claim.probe_at || (!serves && has_master))
         return;
@@ -168,7 +168,7 @@ static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
      */
     if (vip->role != ROLE_PROMOTED && guard->now - vip->claim.since < silence)
         return false;
-    return !vip->state.master_heard && group->tenure == TENURE_NONE &&
+    return !group->master_heard && group->tenure == TENURE_NONE &&
            locks_holder(guard, group->lock)[0] == '\0' && !family_any_master(group);
 }
 
@@ -230,6 +230,22 @@ static const char *health_weigh_tracks(struct vip *vip)
     return down;
 }
 
+/* A VIP that tracks its own interface does not count that interface twice. */
+static uint8_t health_count_faults(const struct vip *vip, bool interface_failed)
+{
+    const struct vip_config *config = &vip->config;
+    uint8_t count = interface_failed;
+
+    for (unsigned i = 0; i < config->track_count; i++) {
+        const struct vip_track *track = &config->tracks[i];
+        bool own = track->kind == VIP_TRACK_INTERFACE && strcmp(track->name, config->interface) == 0;
+
+        if (track->weight == 0 && vip->health.track_down[i] && !own)
+            count++;
+    }
+    return count;
+}
+
 void health_judge(struct guard *guard, struct vip *vip)
 {
     struct health *health = &vip->health;
@@ -238,7 +254,10 @@ void health_judge(struct guard *guard, struct vip *vip)
 
     health->sound = health->up && health->carrier && down == NULL;
     health->fit = health->sound || vip->group->right == VRRP_RIGHT_LOCK;
-    if (health_interface_fails(vip, fault)) {
+    bool unusable = health_interface_fails(vip, fault);
+
+    health->faults = health_count_faults(vip, unusable || !health->carrier);
+    if (unusable) {
         health->fit = false;
     } else if (!health->carrier) {
         snprintf(fault, sizeof(fault), "%s has no carrier", vip->config.interface);

@@ -78,6 +78,7 @@ static void news_refresh_vip(const struct guard *guard, struct vip *vip)
     state->priority = role_takes_over(vip) || state->state == VRRP_MASTER ? vrrp->priority : 0;
     state->token = state->state == VRRP_MASTER && lock != NULL ? lock->token : 0;
     state->poor = !vip->health.sound || fault[0] != '\0';
+    state->faults = vip->health.faults > 0 ? vip->health.faults : state->poor;
     COPY_TEXT(state->fault, fault[0] != '\0' ? fault : vip->warning);
     news_count_adverts(vip);
 }
@@ -88,9 +89,10 @@ static bool news_same_vip(const struct vip_state *a, const struct vip_state *b)
     return a->state == b->state && a->has_right == b->has_right && a->promoted == b->promoted &&
            a->stands_back == b->stands_back && a->vrid == b->vrid && a->priority == b->priority &&
            a->track_weight == b->track_weight && a->token == b->token && a->poor == b->poor &&
-           a->master_heard == b->master_heard && a->master_priority == b->master_priority &&
-           guard_address_equal(&a->master, &b->master) && strcmp(a->fault, b->fault) == 0 &&
-           strcmp(a->interface, b->interface) == 0 && a->address_count == b->address_count &&
+           a->faults == b->faults && a->master_heard == b->master_heard &&
+           a->master_priority == b->master_priority && guard_address_equal(&a->master, &b->master) &&
+           strcmp(a->fault, b->fault) == 0 && strcmp(a->interface, b->interface) == 0 &&
+           a->address_count == b->address_count &&
            memcmp(a->addresses, b->addresses, a->address_count * sizeof(*a->addresses)) == 0;
 }
 
@@ -100,6 +102,14 @@ static void news_tell_fitness(struct guard *guard, const uint64_t *client, const
 
     COPY_TEXT(fitness.id, vip->state.id);
     update_tell(guard, client, GUARD_FITNESS, &fitness, sizeof(fitness));
+}
+
+static void news_tell_faults(struct guard *guard, const uint64_t *client, const struct vip *vip)
+{
+    struct guard_faults faults = {.count = vip->state.faults};
+
+    COPY_TEXT(faults.id, vip->state.id);
+    update_tell(guard, client, GUARD_FAULTS, &faults, sizeof(faults));
 }
 
 static void news_tell_failover(struct guard *guard, const uint64_t *client, const struct vip *vip)
@@ -118,6 +128,8 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
         if (vip->state.failover_ms != vip->told.failover_ms)
             news_tell_failover(guard, NULL, vip);
         update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
+        if (vip->state.faults != vip->told.faults)
+            news_tell_faults(guard, NULL, vip);
         if (vip->state.poor != vip->told.poor)
             news_tell_fitness(guard, NULL, vip);
         vip->told = vip->state;
@@ -310,6 +322,8 @@ void news_tell_all(struct guard *guard, uint64_t client)
         news_count_adverts(vip);
         update_tell(guard, &client, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
         news_tell_fitness(guard, &client, vip);
+        if (vip->state.faults > 0)
+            news_tell_faults(guard, &client, vip);
         news_tell_failover(guard, &client, vip);
         for (unsigned k = 0; k < vip->config.address_count; k++)
             update_tell(guard, &client, GUARD_ADDRESS, &vip->addresses[k]->state,

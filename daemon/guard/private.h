@@ -54,6 +54,7 @@ struct health {
     bool track_down[VIP_TRACKS_MAX];
     bool fit;         /* it can serve */
     bool sound;       /* it has a carrier, and all that it needs of what it tracks */
+    uint8_t faults;   /* how many of the things that it needs have failed */
     uint8_t priority; /* with the weights of what it tracks */
     char fault[TEXT_SIZE];
 };
@@ -109,6 +110,7 @@ struct group {
     enum vrrp_right right;
     struct lock *lock; /* VRRP_RIGHT_LOCK */
     enum tenure tenure;
+    bool master_heard;   /* another node has advertised one of its VIPs */
     bool served_unsound; /* it was MASTER when it became unsound */
     int64_t open_until;  /* its gates may be; 0: they are to be shut */
     int64_t shut_again_at;

@@ -57,6 +57,8 @@ static const char *state_fault(const struct guard_frame *frame)
         return vip_state_fault(&frame->vip_state);
     case GUARD_FITNESS:
         return guard_name_ok(frame->fitness.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
+    case GUARD_FAULTS:
+        return guard_name_ok(frame->faults.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_FAILOVER:
         return guard_name_ok(frame->failover.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_LOCK:
@@ -182,6 +184,10 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
     case GUARD_FITNESS:
         hf_put_string(buf, frame->fitness.id);
         hf_put_u8(buf, frame->fitness.poor);
+        break;
+    case GUARD_FAULTS:
+        hf_put_string(buf, frame->faults.id);
+        hf_put_u8(buf, frame->faults.count);
         break;
     case GUARD_FAILOVER:
         hf_put_string(buf, frame->failover.id);
@@ -396,6 +402,10 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_FITNESS:
         guard_get_text(reader, frame->fitness.id, sizeof(frame->fitness.id));
         frame->fitness.poor = guard_get_bool(reader);
+        return true;
+    case GUARD_FAULTS:
+        guard_get_text(reader, frame->faults.id, sizeof(frame->faults.id));
+        frame->faults.count = hf_get_u8(reader);
         return true;
     case GUARD_FAILOVER:
         guard_get_text(reader, frame->failover.id, sizeof(frame->failover.id));

@@ -69,6 +69,7 @@ enum guard_frame_type {
     GUARD_CLOCK = 75,     /* clock */
     GUARD_FITNESS = 76,   /* fitness: after each VIP_STATE that it changes with; to who hears it */
     GUARD_RIGHT = 77,     /* right; to who hears it */
+    GUARD_FAULTS = 90,    /* faults: after each VIP_STATE that it changes with; to who hears it */
     GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
     GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
 };
@@ -78,6 +79,7 @@ enum guard_frame_type {
 enum guard_hears {
     GUARD_HEARS_FITNESS = 1,
     GUARD_HEARS_RIGHT = 2,
+    GUARD_HEARS_FAULTS = 1 << 7,
     GUARD_HEARS_FAILOVER = 4,
     GUARD_HEARS_BOOT = 8,
 };
@@ -190,6 +192,11 @@ struct guard_fitness {
     bool poor; /* it can serve, but not as it should: no carrier, or something tracked is down */
 };
 
+struct guard_faults {
+    char id[GUARD_NAME_MAX + 1];
+    uint8_t count; /* how many of its interface, its addresses and its tracked items without a weight have failed */
+};
+
 struct guard_failover {
     char id[GUARD_NAME_MAX + 1];
     uint32_t ms; /* from the former master's last advert until the VIP last became MASTER here; 0: there was
@@ -248,6 +255,7 @@ struct guard_frame {
         struct vip_state vip_state;
         struct guard_answer answer;
         struct guard_fitness fitness;
+        struct guard_faults faults;
         struct guard_failover failover;
         struct guard_right right;
         char text[GUARD_TEXT_MAX + 1];

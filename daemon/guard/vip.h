@@ -203,6 +203,7 @@ struct vip_state {
     char fault[GUARD_TEXT_MAX + 1];   /* what is wrong, "" if nothing */
     /* The rest is no part of the frame VIP_STATE. */
     bool poor;            /* FITNESS says it */
+    uint8_t faults;       /* FAULTS says it */
     uint32_t failover_ms; /* FAILOVER says it */
     bool taken; /* another node is known to be MASTER: holdfastd concludes it, with the news of the lock */
 };

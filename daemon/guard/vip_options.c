@@ -85,6 +85,13 @@ static bool parse_time(const char *text, uint64_t *us)
     return true;
 }
 
+uint32_t vip_options_milliseconds(const char *text)
+{
+    uint64_t us;
+
+    return text != NULL && parse_time(text, &us) ? (uint32_t)(us / 1000) : 0;
+}
+
 static struct hf_error *expected(const char *name, const char *what, const char *value)
 {
     return hf_error_new(HF_REFUSED, "%s: expected %s, found '%s'", name, what, value);

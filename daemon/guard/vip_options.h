@@ -19,6 +19,9 @@ static inline struct vip_address *vip_options_address(struct vip_options *option
                                      : &options->more[place - VIP_ADDRESSES_MAX];
 }
 
+/* The value of a parameter that is a time; 0 if it is NULL or invalid. */
+uint32_t vip_options_milliseconds(const char *text);
+
 /* id: the resource's.  words: count of NAME=VALUE; an empty value is as if it were not there.  HF_REFUSED,
  * with the parameter's name and what was expected.  The interface is "" if nic is not given. */
 struct hf_error *vip_options_parse(const char *id, char *const *words, int count,

@@ -104,8 +104,10 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "0",
         .example = "30",
         .wrong = "-1",
-        .summary = "With lock=none: how long to leave it alone before",
-        .description = "With lock=none: how long to leave a master of lower priority alone, in seconds.",
+        .summary = "Time before a preferred node takes the VIP back, in seconds",
+        .description = "How long a preferred node must have been free of faults before it takes the VIP from "
+                       "a working owner, in seconds. A takeover from an owner that is dead or has a fault is "
+                       "not delayed, and neither is resource move. In a sync group the longest delay counts.",
     },
     {
         .name = "lock",

@@ -153,6 +153,7 @@ static void status_set_vip(struct guard_status *status, const struct vip_state *
         known = &status->vips[status->vip_count++];
     } else {
         next.poor = known->poor;
+        next.faults = known->faults;
         next.failover_ms = known->failover_ms;
     }
     *known = next;
@@ -557,6 +558,11 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
         if (vip != NULL)
             vip->poor = frame->fitness.poor;
         return true;
+    case GUARD_FAULTS:
+        vip = status_vip(status, frame->faults.id);
+        if (vip != NULL)
+            vip->faults = frame->faults.count;
+        return true;
     case GUARD_FAILOVER:
         vip = status_vip(status, frame->failover.id);
         if (vip != NULL)
@@ -661,7 +667,7 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
 static bool try_to_connect(struct guard_client *client)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
-                                      .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT |
+                                      .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};

@@ -50,6 +50,7 @@ static void say(struct peer *peer, const struct guard_frame *frame)
     struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
 
     if (peer->broken || (frame->type == GUARD_FITNESS && !(peer->hears & GUARD_HEARS_FITNESS)) ||
+        (frame->type == GUARD_FAULTS && !(peer->hears & GUARD_HEARS_FAULTS)) ||
         (frame->type == GUARD_FAILOVER && !(peer->hears & GUARD_HEARS_FAILOVER)) ||
         (frame->type == GUARD_BOOT && !(peer->hears & GUARD_HEARS_BOOT)) ||
         (frame->type == GUARD_RIGHT && !(peer->hears & GUARD_HEARS_RIGHT)))

@@ -55,9 +55,7 @@ static bool handover_is_due(const struct controller *controller, const struct gr
 /* What it has in common with the VIPs that its guard moves along; NULL if there are none. */
 static const char *handover_group(const struct graph_action *demotion)
 {
-    const char *lock = operation_param(&demotion->op, "lock");
-
-    return lock != NULL && strcmp(lock, "none") != 0 ? lock : operation_param(&demotion->op, "sync_group");
+    return operation_param(&demotion->op, "sync_group");
 }
 
 static bool handover_same_group(const struct graph_action *one, const struct graph_action *other)

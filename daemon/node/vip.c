@@ -20,10 +20,14 @@
  * What a VIP tracks by track_attribute is looked at by its agent's monitor.  When an attribute of this node
  * changes, the monitors have a turn at once (attributes_changed).
  *
+ * A VIP with a preempt_delay is published as ready (HISTORY_READY) once this node has been free of faults for
+ * that long.  Until then the scheduler does not take the VIP from a working owner for this node's sake.
+ *
  * The other way round, the coordinator tells each node which chances its instances have (vip_distribute),
  * and their guards make VRRP priorities of it. */
 #include <stdio.h>
 
+#include "daemon/guard/vip_options.h"
 #include "daemon/node/coordinator.h"
 #include "daemon/sched/history.h"
 
@@ -32,6 +36,7 @@ enum {
     GUARD_LIMIT_MS = 2000, /* this node's state is not published before the guard spoke, for so long */
     MOVE_LIMIT_MS = 1000,  /* a VIP that one node lost may be taken by another meanwhile */
     CONTESTED_MS = 10000,  /* a VIP is called contested for so long after the last sign of it */
+    RESCORE_MS = 1000,     /* the least time between two monitors that are run for the sake of the score */
     PRIORITY_BEST = 250,   /* of the node where the scheduler wants the VIP most */
     PRIORITY_STEP = 10,
     LOOKED_AT_PER_MS = 10, /* VIPs: a look at a thousand is followed by 100 ms without one */
@@ -61,6 +66,12 @@ struct vip {
     char *line;                   /* what status shows of it, as the guard says */
     char *unfit;                  /* that, and why, the guard here cannot serve it; NULL: it can */
     char *line_said, *unfit_said; /* what of these is in the CIB; NULL: nothing, unsaid: not known */
+    char *ready_said;
+    uint32_t delay_ms;     /* its preempt_delay */
+    int64_t fit_since;     /* ms: when that delay began */
+    int64_t ready_at;      /* ms: when it ends; 0 if it is not running */
+    bool rescore;          /* its promotion score is out of date */
+    int64_t rescore_after; /* ms: no monitor is hurried for that until then; 0: at any time */
 };
 
 /* A monitor's result that speaks of another role than the guard: one of the two is late. */
@@ -143,6 +154,7 @@ static struct vip *ensure(struct node *node, const char *resource)
     *vip = (struct vip){.resource = hf_strdup(resource),
                         .priority = -1,
                         .line_said = hf_strdup(unsaid),
+                        .ready_said = hf_strdup(unsaid),
                         .unfit_said = hf_strdup(unsaid)};
     return vip;
 }
@@ -349,9 +361,13 @@ static char *line_of(const struct vip_state *state, const struct node_event *eve
 /* What the coordinator must know before it promotes it here. */
 static char *unfit_of(const struct vip_state *state)
 {
+    const char *kind = state->state == VRRP_FAULT ? HISTORY_UNFIT_NO : HISTORY_UNFIT_POOR;
+
     if (state->state != VRRP_FAULT && !state->poor)
         return NULL;
-    return hf_asprintf("%s %s", state->state == VRRP_FAULT ? HISTORY_UNFIT_NO : HISTORY_UNFIT_POOR, state->fault);
+    if (state->faults > 1)
+        return hf_asprintf("%s:%u %s", kind, state->faults, state->fault);
+    return hf_asprintf("%s %s", kind, state->fault);
 }
 
 static void order_priority(struct node *node, const struct vip *vip)
@@ -373,19 +389,61 @@ static void hurry_backstop(struct node *node, const struct vip *vip)
         node_effect_add(node, NODE_HURRY)->resource = hf_strdup(vip->resource);
 }
 
+/* The agent's monitor sets the promotion score.  A stale score would move the VIP late, or back and forth.
+ * The pause keeps a tracked command that alternates from being run in a loop. */
+static void rescore(struct node *node, struct vip *vip)
+{
+    if (vip->rescore_after <= node->now)
+        vip->rescore_after = 0;
+    if (!vip->rescore || vip->rescore_after != 0)
+        return;
+    vip->rescore = false;
+    vip->rescore_after = node->now + RESCORE_MS;
+    if (vip->there && node->executor.attached)
+        node_effect_add(node, NODE_HURRY)->resource = hf_strdup(vip->resource);
+}
+
+static const char *parameter_of(const struct node *node, const struct vip *vip, const char *name)
+{
+    const struct operation *start = started_with(node, vip->resource);
+
+    return start == NULL ? NULL : operation_param(start, name);
+}
+
+/* A sync group is only as fit as its worst member, so the delays of all members begin again. */
+static void restart_delay(struct node *node, struct vip *vip)
+{
+    const char *group = parameter_of(node, vip, "sync_group");
+
+    vip->fit_since = node->now;
+    for (size_t i = 0; i < node->vips->n && group != NULL && *group != '\0'; i++) {
+        struct vip *other = &node->vips->list[i];
+        const char *its;
+
+        if (other->delay_ms == 0 || other->fit_since == node->now)
+            continue;
+        its = parameter_of(node, other, "sync_group");
+        if (its != NULL && strcmp(its, group) == 0)
+            other->fit_since = node->now;
+    }
+}
+
 static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
                        bool again)
 {
     struct vip *vip = ensure(node, state->id);
     bool was_there = vip->there, master = state->state == VRRP_MASTER;
+    bool faulty = state->poor || state->state == VRRP_FAULT, was_faulty = vip->unfit != NULL;
 
     if (master && state->token > 0 && state->token < vip->token)
         return; /* of a lock that was lost since */
     if (!master || !vip->promoted || state->became_master != vip->promotions)
         vip->own_term = 0;
-    if (was_there && (vip->track_weight != state->track_weight ||
-                      (vip->unfit == NULL && (state->poor || state->state == VRRP_FAULT))))
-        hurry_backstop(node, vip);
+    if (was_there && (vip->track_weight != state->track_weight || faulty != was_faulty))
+        vip->rescore = true;
+    if (!was_there || (was_faulty && !faulty) || state->track_weight > vip->track_weight ||
+        (vip->promoted && !master))
+        restart_delay(node, vip);
     vip->track_weight = state->track_weight;
     vip->promotions = state->became_master;
     take_contested(vip, state, node->now);
@@ -641,6 +699,24 @@ static void publish(const struct node *node, struct hf_buf *update, const char *
     *said = now;
 }
 
+/* The value of the attribute HISTORY_READY, or NULL. */
+static char *readiness(const struct vip *vip)
+{
+    if (vip->delay_ms == 0 || !vip->there || vip->unfit != NULL || vip->ready_at != 0)
+        return NULL;
+    return hf_strdup("true");
+}
+
+static void time_delay(const struct node *node, struct vip *vip)
+{
+    const char *delay = parameter_of(node, vip, "preempt_delay");
+
+    vip->delay_ms = vip_options_milliseconds(delay);
+    if (vip->delay_ms == 0 && delay != NULL && strtod(delay, NULL) > 0)
+        vip->delay_ms = 1; /* the scheduler waits for any delay above 0 */
+    vip->ready_at = vip->fit_since + vip->delay_ms > node->now ? vip->fit_since + vip->delay_ms : 0;
+}
+
 static void publish_lines(struct node *node)
 {
     struct vips *vips = node->vips;
@@ -653,6 +729,7 @@ static void publish_lines(struct node *node)
         bool contested = vip->contested_until > node->now;
 
         publish(node, &update, HISTORY_UNFIT, vip->resource, hf_strdup(vip->unfit), &vip->unfit_said);
+        publish(node, &update, HISTORY_READY, vip->resource, readiness(vip), &vip->ready_said);
         publish(node, &update, NODE_VIP_ATTRIBUTE, vip->resource,
                 vip->line == NULL ? NULL
                                   : hf_asprintf("contested=%s %s", contested ? "yes" : "no", vip->line),
@@ -668,6 +745,9 @@ void vip_publish_again(struct node *node)
 
         free(vip->line_said);
         free(vip->unfit_said);
+        free(vip->ready_said);
+        vip->ready_said = hf_strdup(unsaid);
+        vip->fit_since = node->now; /* this node may have been out of the cluster */
         vip->line_said = hf_strdup(unsaid);
         vip->unfit_said = hf_strdup(unsaid);
     }
@@ -803,7 +883,8 @@ int64_t vip_moving_until(const struct node *node)
 
 bool vip_is_own_attribute(const char *name)
 {
-    static const char *const prefixes[] = {NODE_VIP_ATTRIBUTE, NODE_TROUBLE_ATTRIBUTE, HISTORY_UNFIT, HISTORY_PLACED};
+    static const char *const prefixes[] = {NODE_VIP_ATTRIBUTE, NODE_TROUBLE_ATTRIBUTE, HISTORY_UNFIT, HISTORY_PLACED,
+                                           HISTORY_READY};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++)
         if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
@@ -886,6 +967,8 @@ void vip_run(struct node *node)
         struct vip *vip = &vips->list[i];
 
         vips->look = (vip->settle_at != 0 && vip->settle_at <= node->now) ||
+                     (vip->ready_at != 0 && vip->ready_at <= node->now) ||
+                     (vip->rescore && vip->rescore_after <= node->now) ||
                      (vip->contested_until != 0 && vip->contested_until <= node->now);
     }
     if (vips->wait_until != 0 && vips->wait_until <= node->now) {
@@ -903,6 +986,8 @@ void vip_run(struct node *node)
             vips->list[i].settle_at = 0;
         if (vips->list[i].contested_until <= node->now)
             vips->list[i].contested_until = 0;
+        time_delay(node, &vips->list[i]);
+        rescore(node, &vips->list[i]);
     }
     publish_lines(node); /* before the coordinator learns that the guard let a VIP go */
     compare(node);
@@ -929,6 +1014,9 @@ int64_t vip_deadline(const struct node *node)
     for (size_t i = 0; i < vips->n && !waits; i++) {
         sooner(&deadline, vips->list[i].settle_at);
         sooner(&deadline, vips->list[i].contested_until);
+        sooner(&deadline, vips->list[i].ready_at);
+        if (vips->list[i].rescore)
+            sooner(&deadline, vips->list[i].rescore_after);
     }
     for (size_t i = 0; i < vips->n_doubts; i++)
         sooner(&deadline, vips->doubts[i].until);
@@ -950,6 +1038,7 @@ void vip_free(struct node *node)
         free(vips->list[i].unfit);
         free(vips->list[i].line_said);
         free(vips->list[i].unfit_said);
+        free(vips->list[i].ready_said);
     }
     for (size_t i = 0; i < vips->n_doubts; i++)
         operation_result_clear(&vips->doubts[i].result);

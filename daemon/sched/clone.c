@@ -6,6 +6,7 @@ struct node *sc_assign_clone(struct run *run, struct resource *rsc, struct node 
     if (!(rsc->flags & RSC_UNASSIGNED) || (rsc->flags & RSC_ASSIGNING))
         return NULL;
     rsc->flags |= RSC_ASSIGNING;
+    bool synced = rsc->clone->sync != NULL, first = synced && sc_sync_group_begin(rsc);
     if (rsc->flags & RSC_PROMOTABLE)
         sc_add_promotion_scores(run, rsc);
     struct colocations list = sc_this_with(run, rsc);
@@ -18,9 +19,13 @@ struct node *sc_assign_clone(struct run *run, struct resource *rsc, struct node 
     sc_sort(rsc->children.at, rsc->children.n, sc_compare_instances, run);
     struct clone_data *top = sc_top(rsc)->clone;
     sc_assign_instances(run, rsc, &rsc->children, top->max, top->node_max);
-    if (rsc->flags & RSC_PROMOTABLE)
-        sc_set_instance_roles(run, rsc);
+    if ((rsc->flags & RSC_PROMOTABLE) && !synced) {
+        sc_rank_instances(run, rsc);
+        sc_choose_promoted(run, rsc);
+    }
     rsc->flags &= ~(unsigned)(RSC_UNASSIGNED | RSC_ASSIGNING);
+    if (synced)
+        sc_sync_group_end(run, rsc, first);
     return NULL;
 }
 
@@ -78,6 +83,10 @@ int sc_clone_apply_colocation(struct run *run, struct resource *dependent, const
     if (primary->flags & RSC_UNASSIGNED)
         return 0;
     if ((primary->flags & RSC_PROMOTABLE) && colocation->primary_role != ROLE_UNKNOWN) {
+        if (primary->clone->roles_pending)
+            sc_sync_group_decide(run, primary->clone->sync);
+        if (primary->clone->roles_pending)
+            return 0; /* the group is deciding, and this is one of its own members */
         if (dependent->flags & RSC_UNASSIGNED) {
             sc_follow_promotable(run, primary, dependent, colocation);
             return 0;

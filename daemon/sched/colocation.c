@@ -77,6 +77,8 @@ void sc_colocation_new(struct run *run, const char *id, const char *attribute, i
                                       .primary_role = with_role,
                                       .attribute = sc_eq(attribute, "#uname") ? NULL : attribute,
                                       .flags = flags};
+    if (sc_sync_group_absorbs(run, colocation))
+        return;
     insert_sorted(run, &dependent->this_with, colocation, false);
     insert_sorted(run, &primary->with_this, colocation, true);
     if (score <= -SC_INFINITY) {

@@ -29,11 +29,13 @@ struct history_place {
 
 /* Transient attributes of a node about the VIP whose id is behind these: its guard cannot serve it (the value
  * is HISTORY_UNFIT_POOR if it could, but badly, or HISTORY_UNFIT_NO; a blank, and why), and an operator moved
- * it there. */
+ * it there.  With more than one fault, a colon and their number come before the blank. */
 #define HISTORY_UNFIT "holdfast-unfit-"
 #define HISTORY_UNFIT_POOR "poor"
 #define HISTORY_UNFIT_NO "no"
 #define HISTORY_PLACED "holdfast-placed-"
+/* Likewise, for a VIP with a preempt_delay: the node has been free of faults for that long. */
+#define HISTORY_READY "holdfast-ready-"
 
 /* An attribute of a node: who put the node aside or moved something there, and why; behind it what it is about. */
 #define HISTORY_NOTE "holdfast-note-"

@@ -271,7 +271,8 @@ void sc_order_removed(struct run *run);
 
 /* --- promotable.c --- */
 void sc_add_promotion_scores(struct run *run, struct resource *rsc);
-void sc_set_instance_roles(struct run *run, struct resource *rsc);
+void sc_rank_instances(struct run *run, struct resource *rsc);
+void sc_choose_promoted(struct run *run, struct resource *rsc);
 void sc_create_promotable_actions(struct run *run, struct resource *clone);
 void sc_order_restart(struct run *run, struct resource *rsc);
 void sc_order_promotable(struct run *run, struct resource *clone);
@@ -477,7 +478,23 @@ void sc_order_utilization(struct run *run, struct resource *rsc, const struct no
 void sc_note_capacities(struct run *run, const char *what);
 void sc_note_utilization(struct run *run, const struct resource *rsc, const struct node *node);
 
+/* --- sync_group.c --- */
+void sc_find_sync_groups(struct run *run);
+/* Whether the colocation only repeats that two VIPs are in one sync group; the group then takes care of it. */
+bool sc_sync_group_absorbs(struct run *run, struct colocation *colocation);
+bool sc_sync_group_holds_lock(const struct resource *clone, const struct node *node);
+/* Called before and after a member's instances are assigned; first is what the former returned. */
+bool sc_sync_group_begin(struct resource *clone);
+void sc_sync_group_end(struct run *run, struct resource *clone, bool first);
+/* Sets the roles of the members that are assigned so far, unless the group has decided already. */
+void sc_sync_group_decide(struct run *run, struct sync_group *group);
+
 /* --- vip.c --- */
+bool sc_is_vip(const struct resource *rsc);
+int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node *node);
+struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node);
+/* Whether it has a preempt_delay, and the node has not been free of faults for that long. */
+bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node);
 enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, const struct node *node);
 bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node *node);
 

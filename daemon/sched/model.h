@@ -449,6 +449,7 @@ enum rsc_flag {
 enum multiply_active { MULTI_RESTART, MULTI_STOP, MULTI_BLOCK, MULTI_UNEXPECTED };
 
 struct notification;
+struct sync_group;
 
 struct clone_data {
     int max, node_max, promoted_max, promoted_node_max;
@@ -457,6 +458,8 @@ struct clone_data {
     bool promotion_added, promotion_constrained;
     struct notification *stop_notify, *start_notify, *demote_notify, *promote_notify;
     xmlNode *child_xml;
+    struct sync_group *sync; /* of a clone of a VIP, else NULL */
+    bool roles_pending;      /* its instances are assigned, and its sync group has not decided yet */
 };
 
 struct replica {
@@ -502,6 +505,11 @@ struct params_on_node {
 /* Whether a node can serve a VIP, as its guard says: the worse, the later it is promoted there. */
 enum vip_fitness { VIP_SOUND, VIP_POOR, VIP_UNFIT /* not at all */ };
 
+/* When an operator moved a VIP to a node; the time is 0 if nobody did. */
+struct vip_placed {
+    int64_t time, number;
+};
+
 struct resource {
     int index;
     enum kind kind;
@@ -525,6 +533,8 @@ struct resource {
     enum role orig_role, next_role;
     int64_t promoted_term;    /* of the lock by which it is promoted, 0: none */
     enum vip_fitness fitness; /* to be promoted where it is assigned */
+    bool unscored;            /* its agent has set no promotion score there */
+    bool passed_over;         /* its sync group is promoted on another node, or nowhere */
     enum multiply_active multiply;
     struct resource *launcher; /* the container that this runs in */
     struct resources launched;

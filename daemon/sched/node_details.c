@@ -10,7 +10,7 @@ static bool is_internal(const char *name)
 {
     static const char *const prefixes[] = {"fail-count-", "last-failure-", "shutdown",
                                            "terminate",   "standby",       "#",
-                                           HISTORY_UNFIT, HISTORY_PLACED,
+                                           HISTORY_UNFIT, HISTORY_PLACED, HISTORY_READY,
                                            HISTORY_PRIVATE, HISTORY_DAMPENED,
                                            HISTORY_NOTE};
 

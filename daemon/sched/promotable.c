@@ -192,6 +192,7 @@ static void set_priority(struct run *run, struct resource *instance, struct reso
     case ROLE_STARTED:
     case ROLE_UNKNOWN:
         instance->priority = promotion_score(run, instance, chosen, &is_default);
+        instance->unscored = is_default;
         if (is_default)
             instance->priority = -1; /* wants no promotion */
         break;
@@ -210,8 +211,10 @@ static void set_priority(struct run *run, struct resource *instance, struct reso
         if (added != 0)
             sc_note_promotion_with(run, instance, chosen, added, list.at[i]);
     }
-    if (instance->orig_role == ROLE_PROMOTED && instance->promoted_term > 0 && instance->priority >= 0 &&
-        sc_nodes_have(&instance->active, chosen))
+    bool holds_lock = clone->clone->sync != NULL
+                          ? sc_sync_group_holds_lock(clone, chosen)
+                          : instance->orig_role == ROLE_PROMOTED && instance->promoted_term > 0;
+    if (holds_lock && instance->priority >= 0 && sc_nodes_have(&instance->active, chosen))
         instance->priority = sc_add(instance->priority, lock_stickiness(run, instance, clone, chosen));
     instance->fitness = sc_vip_fitness(run, instance, chosen);
     if (instance->priority >= 0 && sc_vip_moved(run, instance, chosen))
@@ -284,7 +287,8 @@ static struct placement *promotable_on(struct run *run, const struct resource *r
     if (node == NULL)
         return NULL;
     if (!managed ? sc_role(rsc, true) != ROLE_PROMOTED
-                 : rsc->priority < 0 || rsc->fitness == VIP_UNFIT || !sc_available(run, node, NULL, true))
+                 : rsc->priority < 0 || rsc->fitness == VIP_UNFIT || rsc->passed_over ||
+                       !sc_available(run, node, NULL, true))
         return NULL;
     struct resource *top = sc_top(rsc);
     struct placement *placement = sc_placement(&top->allowed, node);
@@ -352,7 +356,15 @@ static void set_role(struct run *run, struct resource *instance, int doubtful, i
     ++*promoted;
 }
 
-void sc_set_instance_roles(struct run *run, struct resource *rsc)
+/* Scores the instances for a promotion, and sorts them: the best comes first. */
+void sc_rank_instances(struct run *run, struct resource *rsc)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        set_priority(run, rsc->children.at[i], rsc);
+    sort_instances(run, rsc);
+}
+
+void sc_choose_promoted(struct run *run, struct resource *rsc)
 {
     int promoted = 0, doubtful = 0;
 
@@ -361,9 +373,6 @@ void sc_set_instance_roles(struct run *run, struct resource *rsc)
                     may_be_promoted_still(run, rsc->children.at[i]);
     for (int i = 0; i < rsc->allowed.n; i++)
         rsc->allowed.at[i].count = 0;
-    for (int i = 0; i < rsc->children.n; i++)
-        set_priority(run, rsc->children.at[i], rsc);
-    sort_instances(run, rsc);
     for (int i = 0; i < rsc->children.n; i++)
         set_role(run, rsc->children.at[i], doubtful, &promoted);
     for (int i = 0; i < rsc->children.n; i++)

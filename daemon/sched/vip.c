@@ -4,15 +4,24 @@
  * so at once, long before the agent's next monitor lowers the promotion score: such a node comes behind all
  * others, whatever its scores are, or is not promoted at all.  An operator who moved a VIP to a node is as
  * good as a location constraint with an infinite score, and leaves none. */
+#include <stdlib.h>
+
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+
+enum { FAULTS_MAX = 255 };
+
+bool sc_is_vip(const struct resource *rsc)
+{
+    return sc_ieq(rsc->type, "VIP") && sc_ieq(rsc->provider, "holdfast");
+}
 
 static const char *said_of(struct run *run, const struct resource *rsc, const struct node *node,
                            const char *prefix)
 {
     const char *name = rsc->history_id != NULL ? rsc->history_id : sc_base_name(run, rsc->id);
 
-    if (!sc_ieq(rsc->type, "VIP") || !sc_ieq(rsc->provider, "holdfast"))
+    if (!sc_is_vip(rsc))
         return NULL;
     return sc_node_attr(node, hf_arena_printf(run->arena, "%s%s", prefix, name), NULL, false);
 }
@@ -36,6 +45,41 @@ enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, con
                                 worst == VIP_POOR ? " as it should" : "", why + strcspn(why, " ")),
                 NULL);
     return worst;
+}
+
+int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const char *why = said_of(run, rsc, node, HISTORY_UNFIT);
+    long count;
+
+    if (why == NULL)
+        return 0;
+    why += strcspn(why, ": ");
+    count = *why == ':' ? strtol(why + 1, NULL, 10) : 1;
+    return count < 1 ? 1 : count > FAULTS_MAX ? FAULTS_MAX : (int)count;
+}
+
+bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node)
+{
+    const char *delay = sc_attr(sc_params(run, rsc, node), "preempt_delay");
+
+    return delay != NULL && strtod(delay, NULL) > 0 && said_of(run, rsc, node, HISTORY_READY) == NULL;
+}
+
+struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const char *value = said_of(run, rsc, node, HISTORY_PLACED);
+    struct vip_placed placed = {0};
+    char *end;
+
+    if (value == NULL)
+        return placed;
+    placed.time = strtoll(value, &end, 10);
+    if (placed.time < 1)
+        placed.time = 1;
+    if (*end == '.')
+        placed.number = strtoll(end + 1, NULL, 10);
+    return placed;
 }
 
 bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node *node)

@@ -29,7 +29,7 @@ struct rig {
     struct guard_address gates[GATE_VIPS_MAX];
     size_t gate_count;
     unsigned counts[GUARD_DO_LOG + 1];
-    struct guard_frame told[GUARD_BOOT + 1]; /* the last of each type */
+    struct guard_frame told[UINT8_MAX + 1]; /* the last of each type */
     struct orders saved;
     size_t reservations; /* how often guard_reserve() has allocated */
 

@@ -82,6 +82,8 @@ enum hf_error_kind cluster_request(struct cluster *cluster, unsigned node, const
 const char *cluster_reply(const struct cluster *cluster);
 /* The interface of node's VIPs. */
 void cluster_link(struct cluster *cluster, unsigned node, bool up);
+/* The carrier of node's eth1.  That network carries no adverts. */
+void cluster_carrier(struct cluster *cluster, unsigned node, bool up);
 /* The service ends by itself; its next monitor says so. */
 void cluster_break(struct cluster *cluster, unsigned node, const char *resource);
 /* Its monitors fail, though it runs, until it is stopped or demoted. */

@@ -99,6 +99,7 @@ static void faults_ail(struct machine *machine, const int64_t *has)
             world_disk_full(cluster->world, machine->number, has[FAULT_FULL_DISK] != 0);
         world_disk_slow(cluster->world, machine->number, has[FAULT_SLOW_DISK]);
         cluster_link(cluster, machine->number, !has[FAULT_LINK]);
+        cluster_carrier(cluster, machine->number, !has[FAULT_CARRIER]);
     }
     machine->ailments = (struct ailments){
         .server_disk_ms = has[FAULT_SLOW_DISK],

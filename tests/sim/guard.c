@@ -119,6 +119,8 @@ static void guard_advertise(struct machine *machine, const struct guard_update *
     if (update->advert.priority == 0)
         owners_resign(machine, (unsigned)vip_agent_index(cluster, update->advert.vip));
     world_note_bytes(cluster->world, update->advert.bytes, update->advert.length);
+    if (strcmp(update->advert.interface, "eth0") != 0)
+        return;
     for (struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
          other++) {
         const struct cable *cable = &cluster->cables[machine->number][other->number];
@@ -268,8 +270,10 @@ static const char *guard_perform(struct machine *machine, const struct guard_upd
 static void guard_event(struct machine *machine, struct guard_event event)
 {
     const struct gate_address own = {{[10] = 0xff, 0xff, 192, 0, 2, (uint8_t)(machine->number + 1)}};
-    const struct guard_interface eth0 = {"eth0", 2, !machine->link_down, !machine->link_down, &own, 1};
-    const struct guard_network network = {&eth0, 1};
+    const bool up = !machine->link_down;
+    const struct guard_interface interfaces[] = {{"eth0", 2, up, up, &own, 1},
+                                                 {"eth1", 3, up, up && !machine->no_carrier, &own, 1}};
+    const struct guard_network network = {interfaces, HF_ARRAY_LENGTH(interfaces)};
     struct sim_guard *guard = machine->guard;
     struct guard_update update;
 
@@ -313,6 +317,16 @@ void cluster_link(struct cluster *cluster, unsigned node, bool up)
     machine->link_down = !up;
     for (unsigned vip = 0; vip < SIM_VIPS; vip++)
         owners_vip(machine, vip);
+    process_post(&machine->guard_process, SIM_LOCAL_DELAY, guard_on_network, machine, NULL, 0);
+}
+
+void cluster_carrier(struct cluster *cluster, unsigned node, bool up)
+{
+    struct machine *machine = &cluster->machines[node];
+
+    if (machine->no_carrier == !up)
+        return;
+    machine->no_carrier = !up;
     process_post(&machine->guard_process, SIM_LOCAL_DELAY, guard_on_network, machine, NULL, 0);
 }
 

@@ -1,4 +1,6 @@
 /* load.c - what the clusters of random runs are configured to run. */
+#include <string.h>
+
 #include "lib/buf.h"
 #include "tests/sim/run.h"
 
@@ -39,6 +41,8 @@ static void load_promotable(struct hf_buf *xml, const char *id, bool vip, const 
                   vip ? "provider='holdfast' type='VIP'" : "provider='heartbeat' type='Stateful'");
     if (sync_group != NULL)
         load_pair(xml, "instance_attributes", id, "sync_group", sync_group);
+    if (strcmp(id, "outer") == 0)
+        load_pair(xml, "instance_attributes", id, "nic", "eth1");
     hf_buf_puts(xml, "<operations>");
     if (vip) /* as `holdfast configure vip' has it */
         hf_buf_printf(xml, "<op id='%s-promote' name='promote' interval='0' timeout='30s'/>", id);
@@ -80,6 +84,8 @@ char *load_configuration(const struct plan *plan)
     if (plan->load[LOAD_VIP_PAIR]) {
         load_promotable(&xml, "inner", true, "pair");
         load_promotable(&xml, "outer", true, "pair");
+    }
+    if (plan->load[LOAD_VIP_PAIR] && plan->seed % 2 == 0) { /* a sync group works with and without this */
         hf_buf_puts(&xml,
                     "<create into='constraints'><rsc_colocation id='pair' score='INFINITY' rsc='outer-clone' "
                     "rsc-role='Promoted' with-rsc='inner-clone' with-rsc-role='Promoted'/></create>");

@@ -78,6 +78,7 @@ struct machine {
     char *arranged; /* the lock servers that the nodes have arranged; NULL: none */
     bool has_key;   /* its lock server lets the nodes in */
 
+    bool no_carrier;    /* on eth1, the second interface for VIPs */
     bool link_down;     /* the interface of its VIPs */
     bool first_release; /* its guard knows nothing of arranged servers */
     unsigned shots;

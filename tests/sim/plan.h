@@ -44,7 +44,8 @@
     X(FAULT_WRITE, "write", "a client of @ changes the configuration")                                       \
     X(FAULT_STANDBY, "standby", "an operator on & has @ in standby")                                         \
     X(FAULT_MAINTENANCE, "maintenance", "an operator on & has @ in maintenance")                             \
-    X(FAULT_LEAVE, "leave", "an operator has stopped holdfastd on @")
+    X(FAULT_LEAVE, "leave", "an operator has stopped holdfastd on @")                                        \
+    X(FAULT_CARRIER, "carrier", "the outer interface of the sync group has no carrier on @")
 
 enum fault_kind {
 #define FAULT_ENUM(kind, name, meaning) kind,

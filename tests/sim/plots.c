@@ -260,6 +260,8 @@ int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct clus
         scene.third = between(plotter, 1, cluster->n_machines);
     while (scene.third == scene.victim || scene.third == scene.peer);
     plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
+    if (plan->load[LOAD_VIP_PAIR] && one_in(plotter, 2))
+        add(&scene, FAULT_CARRIER, between(plotter, 1, plan->nodes), a_while(&scene));
     return --plotter->draws == 0 ? INT64_MAX : scene.at + between(plotter, 1, plotter->pause_ms);
 }
 
@@ -284,7 +286,7 @@ struct plotter plots_begin(int64_t seed, struct plan *plan)
     plan->load[LOAD_PLAIN] = !plan->load[LOAD_LEASED];
     plan->load[LOAD_GROUP] = one_in(&plotter, 6);
     plan->load[LOAD_PROMOTABLE] = one_in(&plotter, 6);
-    for (unsigned kind = 0; kind < FAULTS; kind++)
+    for (unsigned kind = 0; kind < FAULT_CARRIER; kind++) /* plots_draw() adds that one */
         plotter.kinds |= (uint64_t)one_in(&plotter, 4) << kind;
     for (int i = 0; i < 3; i++)
         plotter.plots |= UINT64_C(1) << between(&plotter, 0, HF_ARRAY_LENGTH(plots) - 1);

@@ -50,7 +50,11 @@ static void vip_agent_configure(struct cluster *cluster, const struct operation 
     HF_CLEANUP(hf_freep) char *ip = hf_asprintf("ip=192.0.2.%d/24", SIM_FIRST_VIP + index);
     HF_CLEANUP(hf_freep) char *group = hf_asprintf("sync_group=%s", agent_param(operation, "sync_group"));
     HF_CLEANUP(hf_freep) char *interval = hf_asprintf("advert_int=%s", agent_param(operation, "advert_int"));
-    char *words[] = {ip, group, interval, (char *)"nic=eth0"};
+    const char *interface = agent_param(operation, "nic"),
+               *tracked = agent_param(operation, "track_interface");
+    HF_CLEANUP(hf_freep) char *nic = hf_asprintf("nic=%s", *interface == '\0' ? "eth0" : interface);
+    HF_CLEANUP(hf_freep) char *track = hf_asprintf("track_interface=%s", tracked);
+    char *words[] = {ip, group, interval, nic, track};
     struct vip_options options;
 
     if (vip_options_parse(operation->resource, words, HF_ARRAY_LENGTH(words), &options) != NULL)

@@ -433,6 +433,38 @@ static void vips_of_a_group_move_together(void **state)
     did("shut b/1; release vip/gate to ''; remove route; " RESIGN "done; ");
 }
 
+static void an_advert_of_one_member_speaks_for_the_group(void **state)
+{
+    struct vip_config second = second_vip("b", "vip/gate");
+
+    guard_copy(second.interface, sizeof(second.interface), "eth1");
+    rig_rival(rig, "vip/gate", true);
+    start(vip("a", "vip/gate"));
+    start(second);
+    hear(200);
+    rig_rival(rig, "vip/gate", false);
+    await(VRRP_MASTER);
+    says(hf_buf_text(&rig->done), "open b/1; open a/1; ");
+}
+
+static void faults_are_counted(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_INTERFACE, "eth0", 0};
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_INTERFACE, "eth1", 0};
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_INTERFACE, "eth2", -10};
+    start(config);
+    for (unsigned down = 1; down <= 2; down++) {
+        rig->eth[down - 1].carrier = false;
+        network_changed();
+        assert_int_equal(rig->told[GUARD_FAULTS].faults.count, down);
+    }
+    rig->eth[0].carrier = rig->eth[1].carrier = true;
+    network_changed();
+    assert_int_equal(rig->told[GUARD_FAULTS].faults.count, 0);
+}
+
 static void a_silent_server_is_not_blamed_for_an_earlier_trouble(void **state)
 {
     rig_step(rig, (struct guard_event){.type = GUARD_ON_LINK_DOWN, .text = "the key is wrong"});
@@ -1182,6 +1214,8 @@ int main(void)
         STORY(a_restarted_guard_goes_on),
         STORY(peers_may_name_this_node),
         STORY(vips_of_a_group_move_together),
+        STORY(an_advert_of_one_member_speaks_for_the_group),
+        STORY(faults_are_counted),
         STORY(without_a_lock_each_advert_opens_the_gate),
         STORY(a_parting_advert_opens_no_gate),
         STORY(a_resignation_waits_for_a_gate_that_does_not_shut),

@@ -150,6 +150,8 @@ static void who_does_not_ask_for_news_of_later_hears_none(void **state)
     control_tell(w.control, &(struct guard_frame){.type = GUARD_FAILOVER, .failover = {.id = "web"}});
     assert_int_equal(count_frames(before, GUARD_FAILOVER), 0);
     assert_int_equal(count_frames(today, GUARD_FAILOVER), 1);
+    control_tell(w.control, &(struct guard_frame){.type = GUARD_FAULTS, .faults = {.id = "web"}});
+    assert_int_equal(count_frames(today, GUARD_FAULTS), 0); /* as a client of version 0.2.0 */
     close(before);
     close(today);
     close_world(&w);

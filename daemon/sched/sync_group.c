@@ -1,0 +1,346 @@
+/* sync_group.c - chooses the node on which a sync group of VIPs is promoted.
+ *
+ * The guards move all VIPs of a sync group together, whatever the constraints say.  The scheduler therefore
+ * ranks the nodes once for the whole group, and every member uses that ranking.  It selects the owner, and it
+ * becomes the priorities by which the guards take over.  A VIP without sync_group is a group of one.
+ *
+ * The instances of all members are assigned first.  The roles follow when the last member has its nodes. */
+#include "daemon/sched/history.h"
+#include "daemon/sched/model.h"
+
+/* What one node offers to a group. */
+struct candidate {
+    int instances;  /* members that are assigned to the node */
+    int scored;     /* those of them that have a promotion score */
+    int64_t score;  /* the sum of their scores */
+    int faults;     /* of all members; a member that runs only on other nodes counts as one */
+    int order;      /* breaks ties: the position among the instances of the first member */
+    bool unfit;     /* the guard cannot serve a member at all */
+    bool banned;    /* a member must not be promoted here */
+    bool starting;  /* a member has not finished starting */
+    bool delayed;   /* a member's preempt_delay has not passed */
+    bool requested; /* `resource move` has left a constraint for this node */
+    bool owns;      /* the group is promoted here now */
+    struct vip_placed placed;
+};
+
+struct sync_group {
+    struct resources members; /* clones */
+    struct colocations ties;  /* mandatory colocations between the promoted roles of members */
+    struct candidate *nodes;  /* by node index; NULL until the ranking begins */
+    const struct node *owner, *chosen;
+    int64_t term; /* of the owner's lock */
+    bool gathering;
+};
+
+/* --- members --- */
+
+static struct resource *vip_of(const struct resource *clone)
+{
+    if (clone->kind != KIND_CLONE || !(clone->flags & RSC_PROMOTABLE) || (clone->flags & RSC_UNIQUE) ||
+        clone->clone->promoted_max != 1 || clone->children.n == 0)
+        return NULL;
+    return sc_is_vip(clone->children.at[0]) ? clone->children.at[0] : NULL;
+}
+
+/* The lock's term tells the present owner from one that has not yet recorded its loss. */
+static void find_owner(struct sync_group *group, const struct resource *clone)
+{
+    for (int i = 0; i < clone->children.n; i++) {
+        const struct resource *instance = clone->children.at[i];
+
+        if (instance->orig_role != ROLE_PROMOTED || instance->active.n == 0 ||
+            (group->owner != NULL && instance->promoted_term <= group->term))
+            continue;
+        group->owner = instance->active.at[0];
+        group->term = instance->promoted_term;
+    }
+}
+
+void sc_find_sync_groups(struct run *run)
+{
+    struct names by_name = {0};
+
+    for (int i = 0; i < run->resources.n; i++) {
+        struct resource *clone = run->resources.at[i], *vip = vip_of(clone);
+        const char *name = vip == NULL ? NULL : sc_attr(sc_params(run, vip, NULL), "sync_group");
+        bool named = name != NULL && *name != '\0';
+        struct sync_group *group = named ? sc_names_get(&by_name, name) : NULL;
+
+        if (vip == NULL)
+            continue;
+        if (group == NULL) {
+            group = HF_ARENA_NEW(run->arena, struct sync_group);
+            if (named)
+                sc_names_put(run, &by_name, name, group, false);
+        }
+        SC_PUSH(run, &group->members, clone);
+        clone->clone->sync = group;
+        find_owner(group, clone);
+    }
+}
+
+static struct sync_group *group_of(const struct resource *rsc)
+{
+    return rsc->kind == KIND_CLONE ? rsc->clone->sync : NULL;
+}
+
+/* Applied as usual, such a colocation would ban the dependent from all backup nodes, and their guards could
+ * not take over. */
+bool sc_sync_group_absorbs(struct run *run, struct colocation *colocation)
+{
+    struct sync_group *group = group_of(colocation->dependent);
+
+    if (group == NULL || group != group_of(colocation->primary) || colocation->score < 0 ||
+        colocation->dependent_role != ROLE_PROMOTED || colocation->primary_role != ROLE_PROMOTED)
+        return false;
+    if (colocation->score >= SC_INFINITY)
+        SC_PUSH(run, &group->ties, colocation);
+    return true;
+}
+
+bool sc_sync_group_holds_lock(const struct resource *clone, const struct node *node)
+{
+    return clone->clone->sync->owner == node && clone->clone->sync->term > 0;
+}
+
+/* --- the ranking --- */
+
+static bool has_move_constraint(const struct resource *clone, const struct node *node)
+{
+    for (int i = 0; i < clone->locations.n; i++) {
+        const struct location *location = clone->locations.at[i];
+
+        for (int n = 0; n < location->nodes.n; n++)
+            if (location->nodes.at[n].node == node && location->nodes.at[n].score > 0 &&
+                location->id != NULL && sc_prefix(location->id, "cli-prefer-"))
+                return true;
+    }
+    return false;
+}
+
+static int compare_placed(struct vip_placed a, struct vip_placed b)
+{
+    if (a.time != b.time)
+        return a.time > b.time ? -1 : 1;
+    return a.number == b.number ? 0 : a.number > b.number ? -1 : 1;
+}
+
+static void add_instance(struct run *run, struct candidate *candidate, struct resource *instance, int order)
+{
+    const struct node *node = instance->assigned;
+    struct vip_placed placed = sc_vip_placed(run, instance, node);
+    /* An agent sets its score when it starts.  Until then the member has no opinion. */
+    bool silent = instance->unscored && instance->priority < 0 && instance->priority > -SC_INFINITY;
+
+    if (candidate->instances++ == 0)
+        candidate->order = order;
+    if (!silent && instance->promotion_priority >= 0) {
+        candidate->scored++;
+        candidate->score += instance->promotion_priority;
+    }
+    candidate->banned |= !silent && instance->promotion_priority < 0;
+    candidate->unfit |= instance->fitness == VIP_UNFIT;
+    candidate->starting |= silent || !sc_nodes_have(&instance->active, node);
+    candidate->delayed |= sc_vip_is_delayed(run, instance, node);
+    candidate->requested |= has_move_constraint(instance->parent, node);
+    candidate->faults += sc_vip_faults(run, instance, node);
+    if (compare_placed(placed, candidate->placed) < 0)
+        candidate->placed = placed;
+}
+
+static struct resource *instance_on(const struct resource *clone, const struct node *node)
+{
+    for (int i = 0; i < clone->children.n; i++)
+        if (clone->children.at[i]->assigned == node)
+            return clone->children.at[i];
+    return NULL;
+}
+
+static void collect_candidates(struct run *run, struct sync_group *group)
+{
+    int running = 0;
+
+    for (int m = 0; m < group->members.n; m++) {
+        struct resource *clone = group->members.at[m];
+        bool runs = false;
+
+        if (!clone->clone->roles_pending)
+            continue;
+        sc_rank_instances(run, clone);
+        for (int i = 0; i < clone->children.n; i++) {
+            struct resource *instance = clone->children.at[i];
+
+            if (instance->assigned == NULL)
+                continue;
+            runs = true;
+            add_instance(run, &group->nodes[instance->assigned->index], instance, i);
+        }
+        running += runs;
+    }
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+        const struct node *node = run->nodes.at[n];
+
+        candidate->faults += running - candidate->instances;
+        candidate->owns = node == group->owner;
+        for (int i = 0; i < group->ties.n; i++) {
+            const struct colocation *tie = group->ties.at[i];
+
+            candidate->banned |= tie->primary->clone->roles_pending &&
+                                 instance_on(tie->primary, node) == NULL &&
+                                 instance_on(tie->dependent, node) != NULL;
+        }
+    }
+}
+
+static bool is_eligible(const struct candidate *candidate)
+{
+    return candidate->scored > 0 && !candidate->banned;
+}
+
+/* A node that is not ready cannot take the group away by its scores.  It still wins by having fewer faults.
+ */
+static void hold_back(struct run *run, struct sync_group *group)
+{
+    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
+
+    if (owner == NULL || !is_eligible(owner))
+        return;
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+        bool incomplete = group->members.n > 1 && (candidate->starting || owner->starting);
+
+        candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
+                             candidate->placed.time == 0 && candidate->faults == owner->faults &&
+                             candidate->score > owner->score;
+        if (candidate->delayed || (incomplete && candidate->score > owner->score))
+            candidate->score = owner->score;
+    }
+}
+
+static int compare_candidates(const struct candidate *a, const struct candidate *b)
+{
+    int placed = compare_placed(a->placed, b->placed);
+
+    if (is_eligible(a) != is_eligible(b))
+        return is_eligible(a) ? -1 : 1;
+    if (a->unfit != b->unfit)
+        return a->unfit ? 1 : -1;
+    if (a->faults != b->faults)
+        return a->faults < b->faults ? -1 : 1;
+    if (placed != 0)
+        return placed;
+    if (a->score != b->score)
+        return a->score > b->score ? -1 : 1;
+    if (a->owns != b->owns)
+        return a->owns ? -1 : 1;
+    return a->order - b->order;
+}
+
+static void choose_node(struct run *run, struct sync_group *group)
+{
+    for (int n = 0; n < run->nodes.n; n++) {
+        const struct candidate *candidate = &group->nodes[n];
+
+        if (!is_eligible(candidate) || candidate->unfit ||
+            (!sc_available(run, run->nodes.at[n], NULL, true) && !run->nodes.at[n]->maintenance))
+            continue;
+        if (group->chosen == NULL || compare_candidates(candidate, &group->nodes[group->chosen->index]) < 0)
+            group->chosen = run->nodes.at[n];
+    }
+}
+
+/* --- roles --- */
+
+static int by_candidate(const void *a, const void *b, void *context)
+{
+    const struct sync_group *group = context;
+    const struct node *x = ((const struct resource *)a)->assigned,
+                      *y = ((const struct resource *)b)->assigned;
+
+    if (x == NULL || y == NULL)
+        return (x == NULL) - (y == NULL);
+    return compare_candidates(&group->nodes[x->index], &group->nodes[y->index]);
+}
+
+static void explain(struct run *run, const struct sync_group *group, const struct resource *instance)
+{
+    const struct node *node = instance->assigned;
+    const struct candidate *candidate = &group->nodes[node->index];
+
+    if (candidate->delayed)
+        sc_note(run, instance, node, -1, "the node has not been free of faults for preempt_delay yet", NULL);
+    if (candidate->banned && instance->promotion_priority >= 0)
+        sc_note(run, instance, node, -SC_INFINITY, "another VIP of its sync group cannot be promoted there",
+                NULL);
+    if (candidate->faults > 0 && instance->fitness == VIP_SOUND && node != group->chosen)
+        sc_note(run, instance, node, -SC_INFINITY,
+                "another VIP of its sync group has a fault there, or does not run there", NULL);
+}
+
+/* The group's verdict replaces the instance's own.  A score that is not negative lets the guard take over. */
+static void follow_group(struct run *run, const struct sync_group *group, struct resource *instance)
+{
+    const struct candidate *candidate = &group->nodes[instance->assigned->index];
+
+    explain(run, group, instance);
+    if (!(instance->flags & RSC_MANAGED))
+        return;
+    instance->passed_over = instance->assigned != group->chosen;
+    if (is_eligible(candidate)) {
+        int64_t mean = candidate->score / candidate->scored;
+
+        instance->priority = instance->promotion_priority = mean < SC_INFINITY ? (int)mean : SC_INFINITY;
+    } else if (instance->promotion_priority >= 0) {
+        instance->promotion_priority = -SC_INFINITY;
+    }
+}
+
+static void set_roles(struct run *run, struct sync_group *group, struct resource *clone)
+{
+    for (int i = 0; i < clone->children.n; i++)
+        if (clone->children.at[i]->assigned != NULL)
+            follow_group(run, group, clone->children.at[i]);
+    sc_sort(clone->children.at, clone->children.n, by_candidate, group);
+    sc_choose_promoted(run, clone);
+    clone->clone->roles_pending = false;
+}
+
+void sc_sync_group_decide(struct run *run, struct sync_group *group)
+{
+    if (group->nodes != NULL)
+        return;
+    group->nodes = hf_arena_alloc(run->arena, (size_t)run->nodes.n * sizeof(*group->nodes));
+    collect_candidates(run, group);
+    hold_back(run, group);
+    choose_node(run, group);
+    for (int m = 0; m < group->members.n; m++)
+        if (group->members.at[m]->clone->roles_pending)
+            set_roles(run, group, group->members.at[m]);
+}
+
+bool sc_sync_group_begin(struct resource *clone)
+{
+    bool first = !clone->clone->sync->gathering;
+
+    clone->clone->sync->gathering = true;
+    return first;
+}
+
+void sc_sync_group_end(struct run *run, struct resource *clone, bool first)
+{
+    struct sync_group *group = clone->clone->sync;
+
+    clone->clone->roles_pending = true;
+    if (group->nodes != NULL) {
+        /* The member depends on a resource that needed the group's decision first. */
+        sc_rank_instances(run, clone);
+        set_roles(run, group, clone);
+    }
+    if (!first)
+        return;
+    for (int m = 0; m < group->members.n; m++)
+        sc_assign(run, group->members.at[m], NULL, true);
+    sc_sync_group_decide(run, group);
+}
