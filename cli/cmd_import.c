@@ -9,6 +9,7 @@
 #include "cli/balancers.h"
 #include "cli/command.h"
 #include "cli/import/kind.h"
+#include "cli/import/nodes.h"
 #include "cli/import/report.h"
 #include "cli/resources.h"
 #include "cli/statements.h"
@@ -17,6 +18,7 @@
 
 struct options {
     const char *file, *peer, *node, *id, *peer_id;
+    struct hf_buf node_map; /* all --map-node, with commas between them */
     bool explain, apply;
 };
 
@@ -80,11 +82,13 @@ static const struct import_host host = {.match = match_files,
 
 static struct hf_error *read_options(int argc, char **argv, struct options *options)
 {
+    const char *pair = NULL;
     const struct {
         const char *name;
         const char **value;
     } values[] = {{"--peer", &options->peer},
                   {"--node", &options->node},
+                  {"--map-node", &pair},
                   {"--id", &options->id},
                   {"--peer-id", &options->peer_id}};
 
@@ -102,6 +106,9 @@ static struct hf_error *read_options(int argc, char **argv, struct options *opti
                 return hf_error_new(HF_USAGE, "%s has no value, expected one behind it", values[n].name);
             *values[n].value = argv[i][length] == '=' ? argv[i] + length + 1 : argv[++i];
         }
+        if (pair != NULL)
+            hf_buf_printf(&options->node_map, "%s%s", options->node_map.length > 0 ? "," : "",
+                          HF_STEAL(pair));
         if (taken)
             continue;
         if (strcmp(argv[i], "--explain") == 0)
@@ -171,28 +178,17 @@ static struct hf_error *read_source(const char *file, const char *id, struct hf_
     return error;
 }
 
-/* A CIB of Pacemaker's: what it says in the words of today. */
-static struct hf_error *import_xml(struct session *session, const struct options *options,
-                                   const struct hf_buf *text)
+/* A CIB as statements of the crm language. */
+static struct hf_error *print_cib(struct session *session, const struct import *import, const char *file)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf upgraded = {0};
     HF_CLEANUP(hf_freep) char *statements = NULL;
-    struct crm_statements read = {0};
-    struct statements_edit edit = {
-        .session = session, .statements = &read, .scope = STATEMENTS_UPDATE, .foreign = true};
+    const char *text = import_statements(import);
     struct cib_document *document = NULL;
-    struct hf_error *error;
+    struct hf_error *error =
+        cib_document_read(session_schema(session), text, strlen(text), file, true, &upgraded, &document);
     xmlDoc *cib;
 
-    if (options->apply) {
-        error = statements_read(hf_buf_text(text), text->length, options->file, &read);
-        if (error == NULL)
-            error = statements_change(&edit, NULL);
-        crm_statements_free(&read);
-        return error;
-    }
-    error = cib_document_read(session_schema(session), hf_buf_text(text), text->length, options->file, true,
-                              &upgraded, &document);
     if (error != NULL)
         return error;
     cib = xmlNewDoc((const xmlChar *)"1.0");
@@ -201,11 +197,45 @@ static struct hf_error *import_xml(struct session *session, const struct options
     write_upgraded(session->writer, hf_buf_text(&upgraded));
     error = configure_text(session, cib, NULL, 0, &statements);
     if (error == NULL) {
+        import_write_doubts(session->writer, import);
         hf_write_string(session->writer, "statements", NULL, statements);
         if (!session->json)
             hf_write_raw(session->writer, statements);
     }
     xmlFreeDoc(cib);
+    return error;
+}
+
+static struct hf_error *apply_cib(struct session *session, const struct import *import, const char *file)
+{
+    const char *text = import_statements(import);
+    struct crm_statements statements = {0};
+    struct statements_edit edit = {
+        .session = session, .statements = &statements, .scope = STATEMENTS_UPDATE, .foreign = true};
+    struct hf_error *error = statements_read(text, strlen(text), file, &statements);
+
+    if (error == NULL)
+        error = statements_change(&edit, NULL);
+    if (error == NULL)
+        import_write_doubts(session->writer, import);
+    crm_statements_free(&statements);
+    return error;
+}
+
+static struct hf_error *import_xml(struct session *session, const struct options *options,
+                                   const struct import_input *input, const xmlNode *configuration)
+{
+    bool strict = options->apply && !session->force;
+    /* A CIB file may be meant for the simulator, which does know remote nodes. */
+    const struct import_target target = {.configuration = configuration,
+                                         .refuses_unmapped = strict,
+                                         .refuses_remote = strict && session->file == NULL};
+    struct import *import;
+    struct hf_error *error = import_cib(input, &target, &import);
+
+    if (error == NULL)
+        error = (options->apply ? apply_cib : print_cib)(session, import, options->file);
+    import_free(import);
     return error;
 }
 
@@ -232,6 +262,11 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
     enum import_kind kind;
     struct hf_error *error = read_options(argc, argv, &options);
 
+    HF_CLEANUP(hf_freep) char *node_map = options.node_map.data;
+
+    input.node_map = node_map;
+    if (error == NULL)
+        error = node_map_check(node_map);
     if (error != NULL || options.file == NULL)
         return error;
     if (strcmp(basename(options.file), "ha.cf") == 0)
@@ -243,10 +278,10 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
         error = import_kind_of(&input.own, &kind);
     if (error != NULL)
         return error;
-    if (kind == IMPORT_CIB)
-        return import_xml(session, &options, &own);
     hf_error_free(session_cib(session, &cib)); /* there need not be a cluster yet */
     configuration = hf_xml_child(xmlDocGetRootElement(cib), "configuration");
+    if (kind == IMPORT_CIB)
+        return import_xml(session, &options, &input, configuration);
     node = options.node != NULL ? hf_strdup(options.node) : node_name(configuration, machine.nodename);
     input.node = node;
     input.fenced = kind == IMPORT_COMMANDS ||

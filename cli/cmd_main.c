@@ -8,6 +8,7 @@
 #include "cli/constraints.h"
 #include "cli/locks.h"
 #include "cli/moves.h"
+#include "cli/import/nodes.h"
 #include "cli/options.h"
 #include "cli/rules.h"
 #include "cli/simulate.h"
@@ -169,6 +170,11 @@ static void write_absent(void *context, const xmlNode *element, const char *attr
     write_warning(context, text);
 }
 
+static void write_remote(void *context, const xmlNode *element, const char *text)
+{
+    write_warning(context, text);
+}
+
 /* What the command line would refuse, were it written here. */
 static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
 {
@@ -190,6 +196,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     }
     write_doubt(writer, topology_check(&edit, hf_xml_child(configuration, "fencing-topology")));
     cib_configuration_each_absent(configuration, write_absent, writer);
+    nodes_report_remote(hf_xml_child(configuration, "resources"), write_remote, writer);
     crm_edit_end(&edit);
 }
 

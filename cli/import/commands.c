@@ -3,13 +3,14 @@
 #include <string.h>
 
 #include "cli/crm/print.h"
+#include "cli/import/nodes.h"
 #include "cli/import/replay.h"
 #include "lib/xml.h"
 
 #define PROGRAMS "crm|pcs"
 #define TOOLS "cibadmin|crm_attribute|crm_resource|crm_shadow|stonith_admin"
 
-/* Whether it may lead to one of the programs in a way that is not followed: timeout, xargs, $PCS. */
+/* Whether it may lead to one of the programs in a way that is not followed: xargs, $PCS. */
 static bool hides_program(const struct script_command *command)
 {
     const char *const *words = command->words.word;
@@ -30,7 +31,7 @@ static const char *find_unknown(const struct script_command *command)
         return command->place.unknown;
     for (size_t i = 1; i < command->words.count && found == NULL && !replay_is(words[1], "cluster|host"); i++)
         if (!replay_is(words[i - 1], "-f") && !(i > 2 && replay_is(words[i - 2], "load")))
-            found = strpbrk(words[i], "$`");
+            found = strpbrk(words[i], *command->place.unknown == '<' ? "$`<" : "$`");
     return found;
 }
 
@@ -45,6 +46,8 @@ static void take_command(void *context, struct script *script, const struct scri
     if (command->followed) {
         replay->left = 0;
         import_is(replay->import, replay->item, IMPORT_DONE, "followed as a shell would");
+        if (unknown != NULL && *unknown == '<')
+            import_look(replay->import, replay->item, "the placeholder %s is not filled in", unknown);
         replay_end(replay, NULL);
     } else if (unknown != NULL && (replay_is(program, PROGRAMS) || command->lost || *program == '$')) {
         replay_end(replay, replay_unknown(unknown));
@@ -97,12 +100,25 @@ static void finish_operations(xmlNode *resource, crm_id_set *ids)
         finish_operations(inner, ids);
 }
 
+/* The remark belongs to the command that made the object. */
+static void look_at_object(void *context, const xmlNode *element, const char *text)
+{
+    struct replay *replay = context;
+    const struct import_item *item = NULL;
+
+    for (; item == NULL && element != NULL && element->type == XML_ELEMENT_NODE; element = element->parent)
+        item = xmlHashLookup(replay->makers, (const xmlChar *)hf_xml_get_or(element, "id", ""));
+    import_look(replay->import, item != NULL ? item : replay->item, "%s", text);
+}
+
 static void print(struct replay *replay)
 {
     struct hf_buf *text = &replay->import->resources;
     crm_id_set *ids = crm_id_set_new();
 
     hf_error_free(crm_edit_finish(&replay->edit)); /* what is named and not there may be in the cluster */
+    nodes_report_remote(replay->edit.configuration, look_at_object, replay);
+    nodes_rename(replay->edit.configuration, replay->import->input->node_map, look_at_object, replay);
     forget_nodes(hf_xml_child(replay->edit.configuration, "nodes"));
     crm_id_set_collect(ids, replay->edit.configuration);
     finish_operations(hf_xml_child(replay->edit.configuration, "resources"), ids);
@@ -135,6 +151,7 @@ bool import_is_commands(const char *text)
     for (; *(text += strspn(text, " \t\r\n")) != '\0'; text += strcspn(text, "\n")) {
         if (strncmp(text, "vrrp_", 5) == 0 || strncmp(text, "virtual_server", 14) == 0)
             return false; /* where crm is something's name */
+        text += script_prompt_length(text);
         found = found || is_command(text, strcspn(text, "\r\n"));
     }
     return found;
@@ -143,7 +160,10 @@ bool import_is_commands(const char *text)
 struct hf_error *import_commands(const struct import_input *input, struct import **import)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
-    struct replay replay = {.import = import_begin(input), .level = "configure"};
+    struct replay replay = {.import = import_begin(input),
+                            .level = "configure",
+                            .references = xmlHashCreate(0),
+                            .makers = xmlHashCreate(0)};
     struct hf_arena *arena = replay.import->arena;
     const struct script_text text = {
         .file = hf_arena_strdup(arena, input->own.file), .at = input->own.text, .line = 1};
@@ -158,6 +178,8 @@ struct hf_error *import_commands(const struct import_input *input, struct import
     else
         import_free(replay.import);
     crm_edit_end(&replay.edit);
+    xmlHashFree(replay.references, NULL);
+    xmlHashFree(replay.makers, NULL);
     crm_statements_free(&replay.waiting);
     *import = error == NULL ? import_end(replay.import) : NULL;
     return error;

@@ -46,9 +46,12 @@ static struct hf_error *change_node(struct replay *replay, const char *set)
 
 static struct hf_error *rename_object(struct replay *replay, const char *detail)
 {
-    const char *from = replay_next(replay);
+    const char *from = replay_next(replay), *to = replay_next(replay);
+    struct hf_error *error = crm_edit_rename(&replay->edit, from, to);
 
-    return crm_edit_rename(&replay->edit, from, replay_next(replay));
+    if (error == NULL)
+        replay_move_constraints(replay, from, to);
+    return error;
 }
 
 static const struct replay_command commands[] = {
@@ -193,6 +196,7 @@ static struct script_text read_line(struct replay *replay, struct script *script
     HF_CLEANUP(crm_words_free) struct crm_words words = {0};
     struct crm_lexer lexer;
     struct hf_error *error;
+    const char *placeholder = memmem(text.at, (size_t)(end.at - text.at), "=<", 2);
     bool more = false;
 
     if (text.at[strspn(text.at, " \t")] == '#') /* in whatever encoding */
@@ -205,6 +209,8 @@ static struct script_text read_line(struct replay *replay, struct script *script
         expand_add(&scope, &kept, words.word[i].text);
     if (error != NULL)
         expand_add(&scope, &kept, "crm");
+    else if (placeholder != NULL && expand_placeholder_length(placeholder + 1) > 0)
+        error = replay_unknown(placeholder + 1);
     else if (text.unknown != NULL && find_unknown(&words) != NULL)
         error = replay_unknown(find_unknown(&words));
     replay_begin(replay, &text, kept.word, kept.count);

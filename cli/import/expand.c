@@ -124,6 +124,34 @@ static bool look_up(struct expand_scope *scope, const char **at, struct expand_w
 
 /* --- words --- */
 
+size_t expand_placeholder_length(const char *text)
+{
+    enum { LONGEST = 100 };
+    size_t end = 1;
+
+    if (*text != '<' || !isalpha((unsigned char)text[1]))
+        return 0;
+    while (end < LONGEST && strchr("<>\n;&|$\"=@", text[end]) == NULL)
+        end++;
+    /* "<in >out" and "<in 2>out" are redirections, and "<op/>" is XML. */
+    if (text[end] != '>' || strchr(" /", text[end - 1]) != NULL ||
+        (text[end - 2] == ' ' && isdigit((unsigned char)text[end - 1]) &&
+         strchr("/&", text[end + 1]) != NULL && text[end + 1] != '\0'))
+        return 0;
+    return end + 1;
+}
+
+/* Returns the end of the placeholder. */
+static const char *put_placeholder(struct field *field, const char *at)
+{
+    size_t length = expand_placeholder_length(at);
+
+    hf_buf_add(&field->text, at, length);
+    if (field->scope->unknown == NULL)
+        field->scope->unknown = hf_arena_strndup(field->scope->arena, at, length);
+    return at + length;
+}
+
 static void end_field(struct field *field)
 {
     if (field->text.length > 0 || field->quoted || field->whole)
@@ -226,9 +254,12 @@ static bool is_reference(const char *at)
 
 static const char *put_quoted(struct field *field, const char *at)
 {
+    size_t placeholder = expand_placeholder_length(at + 1);
     const char *end;
 
     field->quoted = true;
+    if (placeholder > 0 && at[1 + placeholder] == *at)
+        return put_placeholder(field, at + 1) + 1;
     end = *at == '"' ? put_text(field, at + 1, "\"", true) : strchr(at + 1, '\'');
     if (end == NULL || *end != *at)
         return NULL;
@@ -240,8 +271,12 @@ static const char *put_quoted(struct field *field, const char *at)
 /* Up to one of ends; NULL if a quote has no end. */
 static const char *put_text(struct field *field, const char *at, const char *ends, bool quoted)
 {
-    while (at != NULL && *at != '\0' && strchr(ends, *at) == NULL) {
-        if (*at == '\\' && at[1] == '\n' && *ends != '\0') {
+    while (at != NULL && *at != '\0') {
+        if (!quoted && expand_placeholder_length(at) > 0) {
+            at = put_placeholder(field, at);
+        } else if (strchr(ends, *at) != NULL) {
+            break;
+        } else if (*at == '\\' && at[1] == '\n' && *ends != '\0') {
             at += 2;
         } else if (*at == '\\' && at[1] != '\0' &&
                    (!quoted || strchr("$`\\", at[1]) != NULL || at[1] == *ends)) {

@@ -26,6 +26,8 @@ void expand_add(struct expand_scope *scope, struct expand_words *words, const ch
 const char *expand_join(struct expand_scope *scope, const struct expand_words *words, size_t from);
 /* Of the variable's name that text begins with; 0 if there is none. */
 size_t expand_name_length(const char *text);
+/* Of the "<your address>" that text begins with, as guides write it; 0 if there is none. */
+size_t expand_placeholder_length(const char *text);
 /* values NULL: it is not known any more. */
 void expand_set(struct expand_scope *scope, const char *name, const struct expand_words *values);
 /* Adds what the word at text becomes, and returns its end; NULL if a quote has none.  whole: it is not split.

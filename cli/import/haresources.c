@@ -11,6 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "cli/import/nodes.h"
 #include "cli/import/work.h"
 #include "lib/xml.h"
 
@@ -427,10 +428,15 @@ static void write_script(struct line *line, struct import_item *item, const char
     import_pair(&import->resources, "start",
                 hf_arena_printf(import->arena, "%s start", hf_buf_text(&command)));
     import_pair(&import->resources, "stop", hf_arena_printf(import->arena, "%s stop", hf_buf_text(&command)));
+    hf_buf_puts(&import->resources, " strict=true");
+    import_pair(&import->resources, "status",
+                hf_arena_printf(import->arena, "%s status", hf_buf_text(&command)));
     hf_buf_puts(&import->resources,
                 " \\\n    op start interval=0s timeout=60s op stop interval=0s timeout=60s\n");
     add_member(line, item, id);
-    import_look(import, item, "%s%s has to stay on every node; as under heartbeat, nothing watches it",
+    import_look(import, item,
+                "%s%s must be on every node.  As under heartbeat, a failed start or stop counts, but there "
+                "is no monitor",
                 folder, parts[0]);
 }
 
@@ -535,7 +541,8 @@ static void look_at_node(struct import *import, const struct import_item *line)
 static void take_line(struct import *import, struct import_item *item, bool back, bool pinged)
 {
     struct line line = {.import = import, .item = item, .vip = "", .group = ""};
-    const char *node = import_name(import, import_item_word(item, 0));
+    const char *mapped = node_map_find(import->arena, import->input->node_map, import_item_word(item, 0));
+    const char *node = mapped != NULL ? mapped : import_name(import, import_item_word(item, 0));
     bool addressed = false;
 
     for (size_t i = 1; i < item->count; i++) {

@@ -18,6 +18,7 @@ struct import_input {
     struct import_source own, peer; /* peer: of the other machine of the pair */
     const char *node;               /* the name in the cluster of the machine whose file it is */
     bool fenced;                    /* the cluster has fence devices, or says itself that it does without */
+    const char *node_map;           /* "OLD=NEW,..." (nodes.h), or NULL */
     const struct import_host *host;
 };
 
@@ -36,6 +37,17 @@ struct hf_error *import_haresources(const struct import_input *input, struct imp
 /* A script of commands of crm and pcs. */
 bool import_is_commands(const char *text);
 struct hf_error *import_commands(const struct import_input *input, struct import **import) HF_MUST_CHECK;
+
+/* The cluster that a CIB is imported into. */
+struct import_target {
+    const xmlNode *configuration; /* NULL: there is none yet */
+    bool refuses_unmapped;        /* settings for nodes that it does not have are an error, not a doubt */
+    bool refuses_remote;          /* so are resources that need Pacemaker Remote */
+};
+
+/* A CIB.  Its statements are XML. */
+struct hf_error *import_cib(const struct import_input *input, const struct import_target *target,
+                            struct import **import) HF_MUST_CHECK;
 /* NULL is fine. */
 void import_free(struct import *import);
 

@@ -52,13 +52,22 @@ static struct hf_error *set_options(struct replay *replay, const char *statement
 static struct hf_error *set_node(struct replay *replay, const char *keyword)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf pairs = {0};
-    const char *node = replay_quote(replay, replay_next(replay));
+    const char *node = replay_next(replay);
 
-    replay_put_pairs(replay, keyword, &pairs);
-    if (pairs.length > 0)
-        return replay_state(replay, CRM_CREATE, "node %s %s", node, pairs.data);
-    import_is(replay->import, replay->item, IMPORT_NEEDLESS, REPLAY_LOOKS);
-    return NULL;
+    if (replay->left == 0)
+        import_is(replay->import, replay->item, IMPORT_NEEDLESS, REPLAY_LOOKS);
+    for (const char *name, *value; replay_pair(replay, &name, &value);) {
+        xmlNode *known = *value == '\0' ? crm_edit_find(&replay->edit, node) : NULL;
+
+        import_pair(&pairs, name, value);
+        if (hf_xml_is(known, "node"))
+            crm_edit_set_attribute(&replay->edit, known,
+                                   replay_is(keyword, "attributes") ? "instance_attributes" : keyword, name,
+                                   NULL);
+    }
+    if (pairs.length == 0)
+        return NULL;
+    return replay_state(replay, CRM_CREATE, "node %s %s%s", replay_quote(replay, node), keyword, pairs.data);
 }
 
 /* LEVEL [node%]NODE|regexp%PATTERN|attrib%NAME=VALUE DEVICE... */
@@ -124,11 +133,34 @@ static struct hf_error *create_tag(struct replay *replay, const char *detail)
     return replay_state(replay, CRM_CREATE, "tag%s", hf_buf_text(&ids));
 }
 
+static struct hf_error *refuse(struct replay *replay, const char *why)
+{
+    return hf_error_new(HF_REFUSED, "%s", why);
+}
+
+/* A file that no command of the script has written brings a configuration of its own. */
+static struct hf_error *push_cib(struct replay *replay, const char *detail)
+{
+    if (!replay->has_draft)
+        return refuse(replay, "it loads a CIB that the script has not made: import that file separately");
+    import_is(replay->import, replay->item, IMPORT_NEEDLESS, REPLAY_AT_ONCE);
+    return NULL;
+}
+
+#define NO_REMOTE "Holdfast does not support Pacemaker Remote, so it has no remote or guest nodes"
+#define RESTORES "it restores a saved configuration: import that CIB separately"
+
 /* An empty choice stands for the command's end. */
 static const struct replay_command commands[] = {
     {"resource|stonith|constraint|property|alert|tag |show|list|config|status|describe", NULL, REPLAY_LOOKS},
+    {"config restore", refuse, RESTORES},
+    {"config checkpoint restore", refuse, RESTORES},
+    {"cluster node add-remote|add-guest", refuse, NO_REMOTE},
+    {"cluster remote-node add", refuse, NO_REMOTE},
+    {"cluster edit", refuse, "the changes that were made in the editor are unknown"},
+    {"cluster cib-push|push", push_cib, ""},
     {"status|config|", NULL, REPLAY_LOOKS},
-    {"cluster cib|cib-push|push|verify", NULL, REPLAY_AT_ONCE},
+    {"cluster cib|cib-upgrade|verify", NULL, REPLAY_AT_ONCE},
     {"node|cluster standby|unstandby|maintenance|unmaintenance", NULL,
      "the nodes stay as they are: 'holdfast node' changes that"},
     {"cluster|host|quorum|qdevice|pcsd|client", NULL, REPLAY_SETS_UP},
@@ -152,6 +184,24 @@ static const struct replay_command commands[] = {
     {NULL, NULL, NULL},
 };
 
+/* Options that are understood, or that do not change what is configured. */
+#define OPTIONS                                                                                              \
+    "-f|--group|--before|--after|--node|--request-timeout|--force|--wait|--debug|--disabled|--clone|--"      \
+    "master|--promoted|--no-default-ops|--monitor|--autocorrect|--agent-validation|--future|--safe|--brief|" \
+    "--no-strict|--strict|--all|--"
+
+static void look_at_options(struct replay *replay)
+{
+    for (size_t i = 1; replay->item->fate == IMPORT_OPEN && i < replay->item->count; i++) {
+        const char *word = replay->item->words[i];
+        HF_CLEANUP(hf_freep) char *name = hf_strndup(word, strcspn(word, "="));
+
+        if (strncmp(name, "--", 2) == 0 && !replay_is(name, OPTIONS))
+            import_look(replay->import, replay->item, "the option %s is not known here and is left out",
+                        name);
+    }
+}
+
 struct hf_error *pcs_command(struct replay *replay)
 {
     const char **words = hf_arena_alloc(replay->import->arena, (replay->left + 1) * sizeof(*words));
@@ -161,6 +211,16 @@ struct hf_error *pcs_command(struct replay *replay)
     for (size_t i = 0; i <= replay->left; i++)
         words[i] = replay->words[i] + (creates && replay_is(replay->words[i], "--clone|--master") ? 2 : 0);
     replay->words = words;
-    replay_drop_options(replay, "-f|--group|--before|--after|--node|--request-timeout");
-    return replay_run(replay, commands);
+    replay_drop_options(replay, "-f|--group|--before|--after|--node|--request-timeout|--name");
+    replay->has_draft = replay->has_draft || replay_option(replay, "-f") != NULL;
+    if (replay_option(replay, "--simulate|--expired|--help|-h|--version") != NULL) {
+        import_is(replay->import, replay->item, IMPORT_NEEDLESS, REPLAY_PASSES);
+        return NULL;
+    }
+
+    struct hf_error *error = replay_run(replay, commands);
+
+    if (error == NULL)
+        look_at_options(replay);
+    return error;
 }

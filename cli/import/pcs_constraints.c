@@ -35,6 +35,11 @@ static bool is_score(const char *text)
            (strcmp(number, "INFINITY") == 0 || number[strspn(number, "0123456789")] == '\0');
 }
 
+static bool has(const xmlNode *element, const char *attribute, const char *value)
+{
+    return strcmp(hf_xml_get_or(element, attribute, ""), value) == 0;
+}
+
 static xmlNode *new_element(const char *name)
 {
     return xmlNewNode(NULL, (const xmlChar *)name);
@@ -54,6 +59,17 @@ static void take_options(struct replay *replay, xmlNode *element, const char *na
         else
             hf_xml_set(element, name,
                        strstr(name, "role") != NULL && role_of(value) != NULL ? role_of(value) : value);
+    }
+}
+
+/* With --autocorrect, pcs 0.9 takes the clone in place of the resource that is in it. */
+static void correct_to_clones(struct replay *replay)
+{
+    for (size_t i = 0; i < replay->item->count; i++) {
+        const xmlNode *resource = crm_edit_find(&replay->edit, replay->item->words[i]);
+
+        if (resource != NULL && hf_xml_is(resource->parent, "clone"))
+            replay_move_constraints(replay, replay->item->words[i], hf_xml_get(resource->parent, "id"));
     }
 }
 
@@ -163,6 +179,58 @@ static struct hf_error *add_ticket(struct replay *replay, const char *detail)
     hf_xml_set(element, "ticket", ticket);
     take_options(replay, element, "id|loss-policy");
     return add(replay, element, "ticket-%s-%s", ticket, resource);
+}
+
+/* Takes a resource out of a constraint's sets.  Returns whether that left the constraint empty. */
+static bool leave_sets(struct replay *replay, xmlNode *constraint, const char *resource)
+{
+    xmlNode *set = hf_xml_child(constraint, "resource_set");
+
+    if (set == NULL)
+        return false;
+    for (xmlNode *next; set != NULL; set = next) {
+        xmlNode *member = hf_xml_child_by_id(set, "resource_ref", resource);
+
+        next = hf_xml_next(set, "resource_set");
+        if (member != NULL)
+            hf_xml_remove(member);
+        if (hf_xml_child(set, "resource_ref") == NULL)
+            crm_edit_remove(&replay->edit, set);
+    }
+    return hf_xml_child(constraint, "resource_set") == NULL;
+}
+
+/* other: the second resource of a colocation, or the ticket. */
+static bool is_to_go(struct replay *replay, xmlNode *constraint, const char *resource, const char *other)
+{
+    if (hf_xml_is(constraint, "rsc_colocation"))
+        return (has(constraint, "rsc", resource) && has(constraint, "with-rsc", other)) ||
+               (has(constraint, "rsc", other) && has(constraint, "with-rsc", resource));
+    if (hf_xml_is(constraint, "rsc_ticket") && !has(constraint, "ticket", other))
+        return false;
+    return has(constraint, "rsc", resource) || has(constraint, "first", resource) ||
+           has(constraint, "then", resource) || leave_sets(replay, constraint, resource);
+}
+
+/* Of orders: RESOURCE...; of colocations: RESOURCE RESOURCE; of tickets: TICKET RESOURCE. */
+static struct hf_error *remove_constraints(struct replay *replay, const char *kind)
+{
+    const char *other = strcmp(kind, "rsc_order") == 0 ? "" : replay_next(replay);
+
+    if (replay->left == 0)
+        return expected(replay, "a resource");
+    while (replay->left > 0) {
+        const char *resource = replay_next(replay);
+
+        for (const struct replay_reference *each = replay_references(replay, resource); each != NULL;
+             each = each->next) {
+            xmlNode *constraint = crm_edit_find(&replay->edit, each->constraint);
+
+            if (hf_xml_is(constraint, kind) && is_to_go(replay, constraint, resource, other))
+                crm_edit_remove(&replay->edit, constraint);
+        }
+    }
+    return NULL;
 }
 
 /* --- rules --- */
@@ -305,13 +373,13 @@ static struct hf_error *add_preference(struct replay *replay, const char *resour
     if (avoids)
         score = *score == '-' ? score + 1
                               : hf_arena_printf(replay->import->arena, "-%s", score + (*score == '+'));
-    HF_XML_EACH (old, hf_xml_child(replay->edit.configuration, "constraints"), "rsc_location")
-        if (strcmp(hf_xml_get_or(old, "rsc", ""), resource) == 0 &&
-            strcmp(hf_xml_get_or(old, "node", ""), node) == 0) {
-            hf_xml_remove(old);
-            replay_reindex(replay);
-            break;
-        }
+    for (const struct replay_reference *each = replay_references(replay, resource); each != NULL;
+         each = each->next) {
+        xmlNode *old = crm_edit_find(&replay->edit, each->constraint);
+
+        if (hf_xml_is(old, "rsc_location") && has(old, "rsc", resource) && has(old, "node", node))
+            crm_edit_remove(&replay->edit, old);
+    }
     hf_xml_set(element, "node", node);
     hf_xml_set(element, "score", score);
     return add(replay, element, "location-%s-%s-%s", resource, node, score);
@@ -354,6 +422,9 @@ static const struct replay_command commands[] = {
     {"ref", NULL, REPLAY_LOOKS},
     {"delete|remove", replay_delete, ""},
     {"location delete|remove", replay_delete, ""},
+    {"order delete|remove", remove_constraints, "rsc_order"},
+    {"colocation delete|remove", remove_constraints, "rsc_colocation"},
+    {"ticket delete|remove", remove_constraints, "rsc_ticket"},
     {"location add", add_named_location, ""},
     {"location", add_location, ""},
     {"colocation add", add_colocation, ""},
@@ -367,5 +438,9 @@ static const struct replay_command commands[] = {
 
 struct hf_error *pcs_constraint(struct replay *replay, const char *detail)
 {
-    return replay_run(replay, commands);
+    struct hf_error *error = replay_run(replay, commands);
+
+    if (replay_option(replay, "--autocorrect") != NULL)
+        correct_to_clones(replay);
+    return error;
 }

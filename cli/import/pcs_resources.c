@@ -51,10 +51,8 @@ static void take_operations(struct replay *replay, xmlNode *primitive, bool repl
             else if (strcmp(name, "id") != 0)
                 add_parameter(op, name, value);
         old = find_operation(primitive, action, hf_xml_get_or(op, "role", ""));
-        if (replaces && old != op) {
-            hf_xml_remove(old);
-            replay_reindex(replay);
-        }
+        if (replaces && old != op)
+            crm_edit_remove(&replay->edit, old);
     }
 }
 
@@ -128,22 +126,32 @@ static struct hf_error *add_operation(struct replay *replay, const char *detail)
     return error;
 }
 
+/* Whether an operation has all the NAME=VALUE that are left of the command. */
+static bool has_properties(struct replay command, const xmlNode *op)
+{
+    for (const char *name, *value; replay_pair(&command, &name, &value);) {
+        const char *own = hf_xml_get_or(op, name, crm_attribute(op, "instance_attributes", name));
+
+        if (own == NULL || strcmp(own, value) != 0)
+            return false;
+    }
+    return true;
+}
+
 /* RESOURCE NAME [NAME=VALUE]... */
 static struct hf_error *remove_operation(struct replay *replay, const char *detail)
 {
     xmlNode *primitive, *next;
     struct hf_error *error = take_resource(replay, "primitive", &primitive);
-    const char *name = replay_next(replay), *interval = replay_option(replay, "interval");
+    const char *name = replay_next(replay);
 
     if (error != NULL)
         return error;
     for (xmlNode *op = find_operation(primitive, name, NULL); op != NULL; op = next) {
         next = hf_xml_next(op, "op");
-        if (strcmp(hf_xml_get_or(op, "name", ""), name) == 0 &&
-            (interval == NULL || strcmp(hf_xml_get_or(op, "interval", ""), interval) == 0))
-            hf_xml_remove(op);
+        if (strcmp(hf_xml_get_or(op, "name", ""), name) == 0 && has_properties(*replay, op))
+            crm_edit_remove(&replay->edit, op);
     }
-    replay_reindex(replay);
     replay->left = 0;
     return NULL;
 }
@@ -234,8 +242,14 @@ static struct hf_error *put_in_clone(struct replay *replay, const char *kind, co
     do
         replay_put_pairs(replay, "", &meta);
     while (replay_take(replay, "meta"));
-    return replay_state(replay, CRM_CREATE, "%s %s %s meta%s", replay_is(kind, "clone") ? "clone" : "ms",
-                        replay_quote(replay, id), replay_quote(replay, resource), hf_buf_text(&meta));
+
+    struct hf_error *error =
+        replay_state(replay, CRM_CREATE, "%s %s %s meta%s", replay_is(kind, "clone") ? "clone" : "ms",
+                     replay_quote(replay, id), replay_quote(replay, resource), hf_buf_text(&meta));
+
+    if (error == NULL)
+        replay_move_constraints(replay, resource, id);
+    return error;
 }
 
 /* RESOURCE [ID]; a master has [ID] RESOURCE. */
@@ -388,16 +402,18 @@ static const struct replay_command commands[] = {
     {"promotable", make_clone, "promotable"},
     {"master", make_clone, "master"},
     {"unclone", unclone, ""},
-    {"enable", replay_mark, "target-role="},
-    {"disable", replay_mark, "target-role=Stopped"},
-    {"manage", replay_mark, "is-managed="},
-    {"unmanage", replay_mark, "is-managed=false"},
+    {"enable", pcs_manage, "enable"},
+    {"disable|safe-disable", pcs_manage, "disable"},
+    {"manage", pcs_manage, "manage"},
+    {"unmanage", pcs_manage, "unmanage"},
     {"move-with-constraint", replay_move, "prefer"},
     {"ban", replay_move, "ban"},
     {"clear", replay_clear, ""},
     {"move|relocate", NULL, "it is about the running cluster: 'holdfast resource move' does it there"},
-    {"cleanup|refresh|restart|failcount|debug-start|debug-stop|fence|confirm", NULL, REPLAY_PASSES},
-    {"standards|providers|agents|history", NULL, REPLAY_LOOKS},
+    {"cleanup|refresh|restart|failcount|debug-start|debug-stop|debug-promote|debug-demote|debug-monitor|"
+     "fence|confirm",
+     NULL, REPLAY_PASSES},
+    {"standards|providers|agents|history|relations", NULL, REPLAY_LOOKS},
     {"group|level |list|config|verify", NULL, REPLAY_LOOKS},
     {NULL, NULL, NULL},
 };

@@ -138,6 +138,9 @@ void replay_end(struct replay *replay, struct hf_error *error)
 
 struct hf_error *replay_unknown(const char *what)
 {
+    if (expand_placeholder_length(what) > 0)
+        return hf_error_new(HF_REFUSED, "the placeholder %.*s is not filled in",
+                            (int)expand_placeholder_length(what), what);
     return hf_error_new(
         HF_REFUSED,
         "only the running script knows %s: write it out, or give a variable its value in the environment",
@@ -185,6 +188,10 @@ struct hf_error *replay_apply(struct replay *replay, struct crm_statement *state
 
     if (replay->item->id == NULL && id != NULL)
         replay->item->id = hf_arena_strdup(replay->import->arena, id);
+    if (id != NULL)
+        xmlHashUpdateEntry(replay->makers, (const xmlChar *)id, replay->item, NULL);
+    if (strcmp(statement->section, "constraints") == 0)
+        replay_note_references(replay, statement->element);
     if (misses_member(replay, statement)) {
         hf_grow(&waiting->statement, &waiting->capacity, waiting->count + 1, sizeof(*statement));
         waiting->statement[waiting->count++] = *statement;
@@ -311,15 +318,15 @@ struct hf_error *replay_move(struct replay *replay, const char *detail)
 struct hf_error *replay_clear(struct replay *replay, const char *detail)
 {
     const char *id = replay_next(replay), *node = replay_next(replay);
-    xmlNode *next = hf_xml_child(hf_xml_child(replay->edit.configuration, "constraints"), "rsc_location");
 
-    for (xmlNode *each; (each = next) != NULL;) {
-        next = hf_xml_next(each, "rsc_location");
-        if (strncmp(hf_xml_get_or(each, "id", ""), "cli-", 4) == 0 &&
-            strcmp(hf_xml_get_or(each, "rsc", ""), id) == 0 &&
-            (*node == '\0' || strcmp(hf_xml_get_or(each, "node", ""), node) == 0))
-            hf_xml_remove(each);
+    for (const struct replay_reference *each = replay_references(replay, id); each != NULL;
+         each = each->next) {
+        xmlNode *location = crm_edit_find(&replay->edit, each->constraint);
+
+        if (hf_xml_is(location, "rsc_location") && strncmp(each->constraint, "cli-", 4) == 0 &&
+            strcmp(hf_xml_get_or(location, "rsc", ""), id) == 0 &&
+            (*node == '\0' || strcmp(hf_xml_get_or(location, "node", ""), node) == 0))
+            crm_edit_remove(&replay->edit, location);
     }
-    replay_reindex(replay);
     return NULL;
 }

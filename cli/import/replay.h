@@ -14,11 +14,19 @@ struct replay {
     struct crm_statements waiting; /* containers whose members come later, or are in the cluster */
     const char *level;             /* of the crm shell: "resource" ...; at its top "configure" */
     int loads;                     /* files within each other */
+    xmlHashTable *references;      /* a resource's id -> struct replay_reference */
+    xmlHashTable *makers;          /* an object's id -> the item of the command that made it */
+    bool has_draft; /* a command has written a CIB file, which `pcs cluster cib-push' may name */
     /* The command at hand. */
     bool conditional;
     struct import_item *item;
     const char *const *words; /* those that are left, without options; "" behind the last */
     size_t left;
+};
+
+struct replay_reference {
+    const char *constraint; /* its id */
+    const struct replay_reference *next;
 };
 
 typedef struct hf_error *replay_function(struct replay *replay, const char *detail);
@@ -78,6 +86,12 @@ void replay_reindex(struct replay *replay);
 /* Takes all NAME=VALUE into a set of an object; an empty value removes. */
 void replay_set_pairs(struct replay *replay, xmlNode *object, const char *set);
 
+void replay_note_references(struct replay *replay, const xmlNode *constraint);
+/* The constraints that have named this resource.  Some of them may be gone. */
+const struct replay_reference *replay_references(const struct replay *replay, const char *resource);
+/* Makes all constraints on one resource name another. */
+void replay_move_constraints(struct replay *replay, const char *from, const char *to);
+
 replay_function replay_delete; /* ID... */
 replay_function replay_mark;   /* ID...: they get the meta attribute NAME=VALUE of detail */
 replay_function replay_move;   /* ID NODE; detail: "prefer" or "ban" */
@@ -89,6 +103,6 @@ void crmsh_command(struct replay *replay, struct script *script, const struct sc
 /* A line as it is typed into the crm shell: how many bytes it has, 0 if it is none. */
 size_t crmsh_line(struct replay *replay, struct script *script, const struct script_text *text);
 struct hf_error *pcs_command(struct replay *replay) HF_MUST_CHECK;
-replay_function pcs_create, pcs_resource, pcs_constraint;
+replay_function pcs_create, pcs_resource, pcs_manage, pcs_constraint;
 
 #endif

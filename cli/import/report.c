@@ -168,12 +168,15 @@ void import_write_comments(struct hf_writer *writer, const struct import *import
     free_remarks(&remarks);
 }
 
-static void write_values(struct hf_writer *writer, const struct import *import)
+void import_write_doubts(struct hf_writer *writer, const struct import *import)
 {
     size_t count;
     const struct import_doubt *doubts = import_doubts(import, &count);
 
-    hf_write_string(writer, "statements", NULL, import_statements(import));
+    if (!hf_writer_is_json(writer)) {
+        import_write_comments(writer, import);
+        return;
+    }
     hf_write_list(writer, "doubts");
     for (size_t i = 0; i < count; i++) {
         hf_write_object(writer, NULL);
@@ -183,6 +186,12 @@ static void write_values(struct hf_writer *writer, const struct import *import)
         hf_write_end(writer);
     }
     hf_write_end(writer);
+}
+
+static void write_values(struct hf_writer *writer, const struct import *import)
+{
+    hf_write_string(writer, "statements", NULL, import_statements(import));
+    import_write_doubts(writer, import);
     hf_write_list(writer, "lines");
     for (const struct import_item *item = import_items(import); (item = import_item_next(item)) != NULL;) {
         HF_CLEANUP(hf_freep) char *text = shown_text(item);

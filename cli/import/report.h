@@ -13,4 +13,7 @@ void import_write_comments(struct hf_writer *writer, const struct import *import
 /* Each line of the file beside what became of it. */
 void import_explain(struct hf_writer *writer, const struct import *import);
 
+/* Only what needs a look: as comments, or as the list "doubts". */
+void import_write_doubts(struct hf_writer *writer, const struct import *import);
+
 #endif

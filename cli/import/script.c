@@ -4,6 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#define SSH_VALUED "BbcDEeFIiJLlmOopQRSWw"
+
 enum {
     DEPTH_LIMIT = 32 /* blocks, calls and files within each other */,
     COMMAND_BYTES = 32 /* what each counts at least */
@@ -64,23 +66,50 @@ static void add_named(struct script *script, struct named **list, const char *na
     *list = named;
 }
 
-/* Without what copying from a web page adds: blanks at the lines' ends, and no-break spaces outside of
- * quotes. */
-static const char *tidy(struct hf_arena *arena, const char *text)
+/* Copies the character at *text.  If it only looks like a blank or a dash, the plain one is copied. */
+static char *copy_plainly(const char **text, char *to)
 {
-    char *copy = hf_arena_strdup(arena, text), *to = copy, quote = '\0';
+    char sign[4] = {**text};
+    size_t length = 1;
 
-    for (; *text != '\0'; text++) {
+    for (; length < 3 && ((unsigned char)(*text)[length] & 0xc0) == 0x80; length++)
+        sign[length] = (*text)[length];
+    *text += length;
+    if (strncmp(sign, "\xe2\x80", 2) != 0 || strchr("\x98\x99\x9c\x9d", sign[2]) == NULL)
+        import_undo_typography(sign);
+    /* Word processors turn the two hyphens of a long option into a dash. */
+    if (length > 1 && *sign == '-' && islower((unsigned char)**text) && islower((unsigned char)(*text)[1]) &&
+        (*text)[-(ptrdiff_t)length - 1] == ' ')
+        *to++ = '-';
+    return mempcpy(to, sign, strlen(sign));
+}
+
+static bool is_curly_quote(const char *text)
+{
+    return strncmp(text, "\xe2\x80\x9c", 3) == 0 || strncmp(text, "\xe2\x80\x9d", 3) == 0;
+}
+
+/* Without what copying from a web page adds: blanks at the lines' ends, and typographic blanks, dashes and
+ * double quotes outside of plain quotes. */
+static const char *tidy(struct hf_arena *arena, const char *original)
+{
+    char *copy = hf_arena_strdup(arena, original), *to = copy, quote = '\0';
+    HF_CLEANUP(hf_freep) char *padded = hf_asprintf(" %s", original);
+
+    for (const char *text = padded + 1; *text != '\0';) {
         while (*text == '\n' && to > copy && strchr(" \t\r", to[-1]) != NULL)
             to--;
         if (*text == '\n' || *text == quote)
             quote = '\0';
         else if (quote == '\0' && (*text == '"' || *text == '\''))
             quote = *text;
-        *to++ = *text;
-        if (quote == '\0' && strncmp(text, "\xc2\xa0", 2) == 0) {
-            to[-1] = ' ';
-            text++;
+        if (quote == '\0' && is_curly_quote(text)) {
+            *to++ = '"';
+            text += 3;
+        } else if (quote == '\0' && (unsigned char)*text >= 0xc0) {
+            to = copy_plainly(&text, to);
+        } else {
+            *to++ = *text++;
         }
     }
     *to = '\0';
@@ -130,16 +159,22 @@ static char skip_blanks(struct cursor *cursor)
     return *cursor->text.at;
 }
 
-/* "[root@a ~]# ", "root@a:~# ", "crm(live)configure# ", "$ " */
-static void skip_prompt(struct cursor *cursor)
+/* "[root@a ~]# ", "root@a:~# ", "a:~ # ", "crm(live)configure# ", "$ "; the last blank may be missing. */
+size_t script_prompt_length(const char *line)
 {
-    const char *at = cursor->text.at, *end = at;
+    bool bracketed = *line == '[' && isalpha((unsigned char)line[1]);
+    size_t end = bracketed ? strcspn(line, "]\n") : 0;
 
-    if (*at == '[' && isalpha((unsigned char)at[1]))
-        end += strcspn(at, "]\n");
-    end += strcspn(end, " \t\n=\"'");
-    if (end > at && (end[-1] == '#' || end[-1] == '$') && *end == ' ')
-        move(cursor, end + strspn(end, " "));
+    end += strcspn(line + end, " \t\n=\"'#$;");
+
+    bool has_host = bracketed || memchr(line, '@', end) != NULL || memmem(line, end, ":~", 2) != NULL ||
+                    memmem(line, end, ":/", 2) != NULL;
+
+    if (has_host && line[end] == ' ' && line[end + 1] != '\0' && line[end + 2] == ' ')
+        end++;
+    if ((line[end] == '#' && end > 0) || (line[end] == '$' && (has_host || line[end + 1] == ' ')))
+        return end + 1 + strspn(line + end + 1, " ");
+    return 0;
 }
 
 /* To where a command begins; false at the end. */
@@ -147,8 +182,12 @@ static bool next_command(struct cursor *cursor)
 {
     for (char next; (next = skip_blanks(cursor)) != '\0';) {
         if (strchr("\n;&|()", next) == NULL) {
-            skip_prompt(cursor);
-            return true;
+            size_t prompt = script_prompt_length(cursor->text.at);
+
+            if (prompt == 0)
+                return true;
+            move(cursor, cursor->text.at + prompt);
+            continue;
         }
         move(cursor, cursor->text.at + 1);
         if (next == '\n' && cursor->resume != NULL)
@@ -209,7 +248,7 @@ static bool read_redirection(struct script *script, struct cursor *cursor, struc
     size_t length = strspn(sign, "<>");
     struct expand_words words = {0};
 
-    if (length == 0)
+    if (length == 0 || expand_placeholder_length(sign) > 0)
         return false;
     move(cursor, sign + length + (sign[length] == '&' || sign[length] == '-'));
     literal = strchr("'\"\\", skip_blanks(cursor)) != NULL;
@@ -257,6 +296,7 @@ static bool read_assignment(struct script *script, struct cursor *cursor)
         for (move(cursor, cursor->text.at + 1); strchr("\n;&|<>()", skip_blanks(cursor)) == NULL;)
             read_word(script, cursor, false, &values);
     name = hf_arena_strndup(scope->arena, name, length);
+    command.place.unknown = scope->unknown;
     if (!script->skips)
         expand_set(scope, name, scope->unknown == NULL && !adds ? &values : NULL);
     expand_add(scope, &command.words, hf_arena_printf(scope->arena, "%s=", name));
@@ -290,15 +330,58 @@ static void drop(struct expand_words *words, size_t count)
         *words = (struct expand_words){.word = words->word + count, .count = words->count - count};
 }
 
-/* Takes a program away with its options, if it is that one; valued: the letters of those that have a value.
- */
+/* valued: the letters of the options that have a value. */
+static void drop_options(struct expand_words *words, const char *valued)
+{
+    for (bool last = false; !last && words->count > 0 && words->word[0][0] == '-';) {
+        const char *letters = words->word[0] + 1;
+
+        last = strcmp(letters, "-") == 0;
+        drop(words, *letters != '-' && strcspn(letters, valued) + 1 == strlen(letters) ? 2 : 1);
+    }
+}
+
+/* Takes a program away with its options, if it is that one. */
 static bool drop_program(struct expand_words *words, const char *program, const char *valued)
 {
-    if (words->count < 2 || strcmp(words->word[0], program) != 0)
+    if (words->count < 2 || strcmp(basename(words->word[0]), program) != 0)
         return false;
-    for (drop(words, 1); words->count > 0 && words->word[0][0] == '-';)
-        drop(words, strlen(words->word[0]) == 2 && strchr(valued, words->word[0][1]) != NULL ? 2 : 1);
+    drop(words, 1);
+    drop_options(words, valued);
     return true;
+}
+
+/* Takes away a program that only runs the rest of the line. */
+static bool drop_wrapper(struct expand_words *words)
+{
+    if (drop_program(words, "timeout", "ks")) {
+        drop(words, 1);
+        return true;
+    }
+    if (!drop_program(words, "sudo", "ug") && !drop_program(words, "env", "u"))
+        return drop_program(words, "command", "v") || drop_program(words, "exec", "") ||
+               drop_program(words, "nohup", "") || drop_program(words, "nice", "n");
+    while (words->count > 0 && words->word[0][expand_name_length(words->word[0])] == '=')
+        drop(words, 1);
+    return true;
+}
+
+/* The argument of -c in a call of a shell or of su, or NULL. */
+static const char *shell_argument(const struct expand_words *words)
+{
+    const char *program = words->word[0];
+
+    if (strcmp(program, "sh") != 0 && strcmp(program, "bash") != 0 && strcmp(program, "su") != 0)
+        return NULL;
+    for (size_t i = 1; i + 1 < words->count; i++) {
+        const char *word = words->word[i];
+
+        if (*word == '-' && word[1] != '-' && word[strlen(word) - 1] == 'c')
+            return words->word[i + 1];
+        if (*word != '-' && strcmp(program, "su") != 0)
+            break;
+    }
+    return NULL;
 }
 
 static void run_text(struct script *script, const struct script_text *text, const char *closer)
@@ -314,15 +397,22 @@ static struct script_text inner_script(struct script *script, const struct scrip
 {
     struct expand_words words = command->words;
     struct script_text text = command->place;
-    bool has_text = strcmp(words.word[1], "-c") == 0;
 
     if (drop_program(&words, ".", "") || drop_program(&words, "source", ""))
         return script_file(script, words.word[0]);
-    if (drop_program(&words, "ssh", "ilopFJ"))
+    if ((text.at = shell_argument(&words)) != NULL) {
+        script->piped = command->input;
+        return text;
+    }
+    if (drop_program(&words, "ssh", SSH_VALUED)) {
         drop(&words, 1);
-    else if (!drop_program(&words, "eval", "") &&
-             !(has_text && (drop_program(&words, "sh", "") || drop_program(&words, "bash", ""))))
-        return (struct script_text){0};
+        drop_options(&words, SSH_VALUED);
+    } else if (!drop_program(&words, "eval", "")) {
+        bool reads_input = (strcmp(words.word[0], "sh") == 0 || strcmp(words.word[0], "bash") == 0) &&
+                           (words.count == 1 || words.word[1][0] == '-');
+
+        return reads_input ? command->input : (struct script_text){0};
+    }
     if (words.count == 0)
         return command->input;
     script->piped = command->input;
@@ -378,8 +468,7 @@ static void run_simple(struct script *script, struct cursor *cursor)
     struct script_text inner;
     struct named *function;
 
-    while (drop_program(words, "sudo", "ug") || drop_program(words, "command", "v") ||
-           drop_program(words, "exec", ""))
+    while (drop_wrapper(words))
         ;
     if (words->count == 0 || script->skips)
         return;

@@ -35,6 +35,8 @@ struct script_hooks {
 /* HF_REFUSED, with the line, for a quote without an end and above the limits of lines.h. */
 struct hf_error *script_read(struct hf_arena *arena, const struct import_host *host,
                              const struct script_text *text, const struct script_hooks *hooks) HF_MUST_CHECK;
+/* The length of the prompt that a line begins with, and of the blanks after it; 0 if there is none. */
+size_t script_prompt_length(const char *line);
 /* What the script wrote into a file, else what the machine has there, or beside the script. */
 struct script_text script_file(struct script *script, const char *path);
 

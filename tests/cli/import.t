@@ -124,7 +124,7 @@ $ holdfast import resources | grep -v '^ *op '
 #
 # Needs a look:
 #   line 2: ha.cf has no node a
-#   line 2: /etc/ha.d/resource.d/own-script has to stay on every node; as under heartbeat, nothing watches it
+#   line 2: /etc/ha.d/resource.d/own-script must be on every node.  As under heartbeat, a failed start or stop counts, but there is no monitor
 #
 # Not needed:
 #   ha.cf line 1 node: a node has its name from corosync.conf
@@ -140,7 +140,7 @@ clone vip-2-clone vip-2 \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true resource-stickiness=200
 primitive LVM ocf:heartbeat:LVM params volgrpname=vg0 op monitor interval=20s timeout=40s
 primitive ldirectord ocf:heartbeat:ldirectord params configfile=/etc/ha.d/shop.cf op monitor interval=20s timeout=40s
-primitive own-script ocf:holdfast:command params start="/etc/ha.d/resource.d/own-script x start" stop="/etc/ha.d/resource.d/own-script x stop" \
+primitive own-script ocf:holdfast:command params start="/etc/ha.d/resource.d/own-script x start" stop="/etc/ha.d/resource.d/own-script x stop" strict=true status="/etc/ha.d/resource.d/own-script x status" \
 group services LVM ldirectord own-script
 colocation vip-2-with-vip inf: vip-2-clone:Promoted vip-clone:Promoted
 location vip-prefers vip-clone role=Promoted 100: a
