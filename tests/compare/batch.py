@@ -47,7 +47,7 @@ def published():
         print("0 passed, 0 failed, 1 skipped")
         return 77
     paths = [path for path in sorted(directory.glob(options.pattern)) if not options.no_balancer or b"vrrp_instance" in path.read_bytes()]
-    return run_all({path.name: [path] + ["--no-balancer"] * options.no_balancer for path in paths}, options)
+    return run_all({path.name: [path, "--may-be-invalid"] + ["--no-balancer"] * options.no_balancer for path in paths}, options)
 
 
 def random():

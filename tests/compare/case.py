@@ -4,7 +4,7 @@ Both products get the same files, in which
 - every script is a stand-in, with the original arguments and user, and every tracked file is in /run;
 - intervals, counts and delays are shortened, so that an event takes a second or two;
 - virtual servers are left out, because tests/compare/balancer compares them.
-Only keepalived's copy is changed further, to VRRP version 3 with short adverts.
+Only keepalived's copy is changed further, to VRRP version 3 with short adverts, and to poll for processes.
 """
 import re
 from collections import namedtuple
@@ -18,7 +18,7 @@ COMMANDS = ("script", "notify", "notify_master", "notify_backup", "notify_fault"
             "notify_master_rx_lower_pri", "startup_script", "shutdown_script", "notify_fifo_script", "vrrp_notify_fifo_script")
 PATHS = ("file", "notify_fifo", "vrrp_notify_fifo")
 LIMITS = {"interval": 1, "timeout": 1, "fall": 2, "rise": 2, "preempt_delay": 2, "vrrp_startup_delay": 1,
-          "delay": 1, "fork_delay": 1, "terminate_delay": 1}
+          "delay": 0, "fork_delay": 0, "terminate_delay": 0}
 BALANCER = ("virtual_server", "virtual_server_group")
 TRACKED = {"vrrp_script": "script", "vrrp_track_file": "file", "track_file": "file", "vrrp_track_process": "process"}
 
@@ -48,8 +48,22 @@ def plain(text):
     return re.sub(r"[^\w-]", "_", text)
 
 
-def hasten(conf):
+def poll_processes(conf):
+    """The kernel sends no process events into a namespace, so keepalived gets a script, whose weight means the same."""
+    for item in conf.root.walk():
+        if item.keyword == "track_process":
+            conf.replace(item, ["track_script"])
+        elif item.keyword == "vrrp_track_process":
+            conf.replace(item, ["vrrp_script", item.name])
+            conf.append(item, f'script "/usr/bin/pgrep -r S -x {Path(item.value("process", "")).name[:15]}"', "user root")
+            for child in item.children:
+                if child.keyword != "weight":
+                    conf.remove(child)
+
+
+def for_keepalived(conf):
     fast = conf.copy()
+    poll_processes(fast)
     for instance in fast.root.all("vrrp_instance"):
         for item in instance.all("version", "advert_int", "authentication"):
             fast.remove(item)

@@ -28,8 +28,8 @@ def describe(difference):
 
 
 class Comparison:
-    def __init__(self, case, verbose):
-        self.case, self.verbose = case, verbose
+    def __init__(self, case, options):
+        self.case, self.verbose, self.may_be_invalid = case, options.verbose, options.may_be_invalid
         self.sites = self.keepalived, self.holdfast = Keepalived(case), Holdfast(case)
         self.pool = ThreadPoolExecutor(2)
         self.facts = [{}, {}]
@@ -57,9 +57,10 @@ class Comparison:
 
     def least_time(self):
         """How long keepalived can take to begin reacting to the step."""
-        delay = self.case.longest("preempt_delay", "vrrp_startup_delay", "delay", "fork_delay", "terminate_delay")
+        delay = self.case.longest("preempt_delay", "vrrp_startup_delay")
+        polls = self.step.method == "set_tracked" and self.step.arguments[0].kind == "process"
         starts = self.step.method in ("first_start", "boot", "resume")
-        return 0 if self.step.method == "power_on" else QUIET + delay + 0.5 * starts
+        return 0 if self.step.method == "power_on" else QUIET + delay + 0.5 * starts + 1 * polls
 
     def checks_have_run(self):
         """Whether each product has run the script that the step changed often enough to know."""
@@ -143,6 +144,8 @@ class Comparison:
             print(self.holdfast.report.stdout)
         if active:
             self.verdict("the import succeeds", [] if imported else self.holdfast.report.stdout.splitlines())
+        elif not self.may_be_invalid:
+            self.verdict("keepalived runs the file", ["no node has an address, and no hook has run"])
         else:
             self.verdict("keepalived runs nothing, and the import says so",
                          [] if not imported or "needs a look" in self.holdfast.report.stdout.lower() else ["no warning"])
@@ -195,10 +198,11 @@ def main():
     parser.add_argument("--sample", type=int, metavar="COUNT", help="a random selection of that many events")
     parser.add_argument("--seed", type=int, default=0, help="of that selection")
     parser.add_argument("--no-balancer", action="store_true", help="do not compare the virtual servers")
+    parser.add_argument("--may-be-invalid", action="store_true", help="accept a file that keepalived does not run")
     parser.add_argument("--verbose", action="store_true", help="print every observation that changes, and the import's report")
     options = parser.parse_args()
     case = Case(options.file, options.peer_file)
-    comparison = Comparison(case, options.verbose)
+    comparison = Comparison(case, options)
     passed = failed = 0
     with installed():
         if case.instances:

@@ -55,7 +55,8 @@ class Conf:
         self.root = parse(self.lines)
 
     def replace(self, item, words):
-        self.lines[item.line] = "    " + " ".join(words)
+        opens = "{" in WORD.findall(self.lines[item.line])
+        self.lines[item.line] = "    " + " ".join(words) + " {" * opens
         item.words = list(words)
 
     def remove(self, item):

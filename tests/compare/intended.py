@@ -47,6 +47,14 @@ def concerns(difference, case, instances):
     return case.instance_of(difference.subject) in instances
 
 
+def calls(hooks):
+    return hooks.split(", ") if hooks else []
+
+
+def is_state(call, state):
+    return call.startswith(f"notify_{state}.") or call.startswith("notify.") and f"[{state.upper()}]" in call
+
+
 def while_and_after(affected, difference, situation):
     """The products disagree about the instances that `affected` finds in a step, so they also differ in the way back."""
     case = situation.case
@@ -70,3 +78,21 @@ def split_brain(difference, situation):
         theirs, ours = (owner_counts(case, each) for each in facts)
         return [instance for instance in theirs if theirs[instance] == 2 and ours[instance] == 1]
     return while_and_after(affected, difference, situation)
+
+
+@rule
+def ipv6_source(difference, _):
+    return difference.topic == "deprecated" and difference.holdfast is not None
+
+
+@rule
+def vmac_route(difference, _):
+    return difference.topic == "route" and re.fullmatch(r"IPv. \S+ dev \S+/00:00:5e:\S+( scope link)?( src \S+)?( metric \d+)?",
+                                                        difference.subject)
+
+
+@rule
+def backup_before_stop(difference, situation):
+    if difference.topic != "hooks" or situation.step.method not in ("leave", "stop") or difference.place != situation.step.node:
+        return False
+    return [call for call in calls(difference.holdfast) if not is_state(call, "backup")] == calls(difference.keepalived)

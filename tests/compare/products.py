@@ -1,7 +1,7 @@
 """How an administrator starts, stops and reloads keepalived, and does the same with Holdfast."""
 from pathlib import Path
 
-from .case import hasten
+from .case import for_keepalived
 from .site import PATIENCE, Site, wait_for
 from .topology import NODES
 
@@ -13,7 +13,7 @@ class Keepalived(Site):
         super().build()
         for node in NODES:
             (self.nodes[node].root / "etc/keepalived").mkdir(exist_ok=True)
-            self.nodes[node].write("/etc/keepalived/keepalived.conf", hasten(self.case.confs[node]).text())
+            self.nodes[node].write("/etc/keepalived/keepalived.conf", for_keepalived(self.case.confs[node]).text())
 
     def parent(self, node):
         return self.nodes[node].pids("keepalived")[:1]
@@ -30,12 +30,6 @@ class Keepalived(Site):
 
     def reload(self, node):
         self.signal(node, "HUP", self.parent(node))
-
-    def set_tracked(self, node, tracked, result):
-        super().set_tracked(node, tracked, result)
-        if tracked.kind == "process":
-            # The kernel sends process events only to the host's namespaces.  A reload makes keepalived read /proc.
-            self.reload(node)
 
     def is_idle(self):
         return True

@@ -4,7 +4,6 @@ The lab's own network, renamed to `cluster`, carries only corosync and the locks
 further cable from both nodes to a bridge, on which there is also a host.
 """
 import os
-import shutil
 import subprocess
 import time
 from pathlib import Path
@@ -161,9 +160,8 @@ class Site:
             self.nodes[node].write(tracked.name, {"passes": "0", "fails": "1"}.get(result, result) + "\n")
         elif result == "passes":
             program = f"/run/{Path(tracked.name).name}"
-            shutil.copy("/bin/sleep", self.nodes[node].root / program[1:])
             for _ in range(tracked.block.number("quorum", 1)):
-                self.lab("exec", node, "sh", "-c", 'setsid "$0" 3600 >/dev/null 2>&1 &', program)
+                self.lab("exec", node, "sh", "-c", 'ln -sf /bin/sleep "$0"; setsid "$0" 3600 >/dev/null 2>&1 &', program)
         else:
             self.terminate(node, Path(tracked.name).name)
 
@@ -210,8 +208,10 @@ class Site:
                              other.network.first(HOST, vip.version)})
         listeners = {name: node.listener for name, node in self.nodes.items()}
         facts = wire.connect(attempts, listeners | {f"host on {name}": host.listener for name, host in self.hosts.items()})
-        for name, host in self.hosts.items():
+        for host in self.hosts.values():
             host.ask()
+        time.sleep(0.02)  # An interface with a virtual MAC address receives broadcasts from a work queue.
+        for name, host in self.hosts.items():
             host.read()
             facts.update({("resolution", name, address): ", ".join(sorted(claims)) for address, claims in host.answers.items()})
         return facts
