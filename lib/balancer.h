@@ -14,4 +14,11 @@
 #define HF_BALANCER_NEWS "ipvs-news-"
 #define HF_BALANCER_IDLE "ipvs-idle-"
 
+/* The most bytes that the parameter values of one service may take together.  They have to fit into one agent
+ * call (RUNNER_FRAME_MAX), with room for the parameters that the cluster adds. */
+#define HF_BALANCER_BYTES_MAX (120 * 1024)
+/* A format for the size (size_t) and the limit. */
+#define HF_BALANCER_TOO_LARGE                                                                                \
+    "the service has too many servers: its parameters take %zu bytes, and the limit is %d"
+
 #endif

@@ -39,7 +39,7 @@ static bool hear_word(struct agent_state *state, const char *word)
         state->down = false;
         return true;
     }
-    if (strcasecmp(word, "down") == 0 || strcasecmp(word, "failed") == 0 ||
+    if (strcasecmp(word, "down") == 0 || strcasecmp(word, "fail") == 0 || strcasecmp(word, "failed") == 0 ||
         strcasecmp(word, "stopped") == 0) {
         state->down = true;
         return true;

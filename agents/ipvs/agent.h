@@ -1,7 +1,7 @@
 /* agent.h - what a server says of itself: HAProxy's agent-check protocol.
  *
- * One line of words: `ready', `drain', `maint'; `up', `down', `failed', `stopped'; `50%' of its weight.  What
- * it does not mention stays as it was. */
+ * One line of words: `ready', `drain', `maint'; `up', `down', `fail', `failed', `stopped'; `50%' of its
+ * weight.  What it does not mention stays as it was. */
 #ifndef HF_IPVS_AGENT_H
 #define HF_IPVS_AGENT_H
 

@@ -14,6 +14,7 @@
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/ini.h"
+#include "lib/xml.h"
 
 enum { INTERVAL_MS = 2000, TIMEOUT_MS = 1000, RETRY_MS = 500 };
 
@@ -21,7 +22,10 @@ enum { INTERVAL_MS = 2000, TIMEOUT_MS = 1000, RETRY_MS = 500 };
 
 #define OF(kind) (1U << (kind))
 #define ALL (~0U)
-#define STREAMS (OF(CHECK_TCP) | OF(CHECK_HTTP) | OF(CHECK_SMTP))
+#define COMMANDS (OF(CHECK_SCRIPT) | OF(CHECK_COMMAND))
+#define SQL (OF(CHECK_MYSQL) | OF(CHECK_POSTGRES))
+#define DATABASES (SQL | OF(CHECK_REDIS))
+#define STREAMS (OF(CHECK_TCP) | OF(CHECK_HTTP) | OF(CHECK_SMTP) | DATABASES)
 #define PORTS (STREAMS | OF(CHECK_DNS) | OF(CHECK_UDP))
 #define NETWORK (PORTS | OF(CHECK_PING))
 #define PLAIN (OF(CHECK_TCP) | OF(CHECK_UDP))
@@ -59,6 +63,10 @@ static struct hf_error *take_type(struct check *check, struct words *words);
 static struct hf_error *take_file(struct check *check, struct words *words);
 static struct hf_error *take_agent(struct check *check, struct words *words);
 static struct hf_error *take_via(struct check *check, struct words *words);
+static struct hf_error *take_proxy(struct check *check, struct words *words);
+static struct hf_error *take_factor(struct check *check, struct words *words);
+static struct hf_error *take_role(struct check *check, struct words *words);
+static struct hf_error *take_password(struct check *check, struct words *words);
 
 #define IN(member) offsetof(struct check, member)
 
@@ -69,13 +77,14 @@ static const struct field fields[] = {
     {"retry-after", ALL, VALUE_TIME, IN(retry_ms), 10, 0, NULL, NULL},
     {"rise", ALL, VALUE_NUMBER, IN(rise), 1, 1000, NULL, NULL},
     {"fall", ALL, VALUE_NUMBER, IN(fall), 1, 1000, NULL, NULL},
-    {"at", NETWORK | OF(CHECK_SCRIPT), VALUE_OTHER, IN(at), 0, 0, NULL, take_at},
-    {"port", PORTS | OF(CHECK_SCRIPT), VALUE_OTHER, 0, 0, 0, NULL, take_port},
+    {"at", NETWORK | COMMANDS, VALUE_OTHER, IN(at), 0, 0, NULL, take_at},
+    {"port", PORTS | COMMANDS, VALUE_OTHER, 0, 0, 0, NULL, take_port},
     {"from", NETWORK, VALUE_ADDRESS, IN(from), 0, 0, "an address of this machine", NULL},
     {"interface", NETWORK, VALUE_NAME, IN(interface), 0, 0, "the name of an interface", take_interface},
     {"fwmark", NETWORK, VALUE_NUMBER, IN(mark), 1, UINT32_MAX, NULL, NULL},
     {"via", PORTS, VALUE_OTHER, IN(via), 0, 0, NULL, take_via},
     {"reset", STREAMS, VALUE_FLAG, IN(reset), 0, 0, NULL, NULL},
+    {"proxy", STREAMS, VALUE_OTHER, IN(proxy), 0, 0, NULL, take_proxy},
     {"tls", STREAMS, VALUE_FLAG, IN(tls), 0, 0, NULL, NULL},
     {"sni", STREAMS, VALUE_NAME, IN(sni), 0, 0, "the name that the certificate has", NULL},
     {"ca", STREAMS, VALUE_TEXT, IN(ca), 0, 0, "a file of certificates, or system", NULL},
@@ -94,7 +103,16 @@ static const struct field fields[] = {
     {"type", OF(CHECK_DNS), VALUE_NAME, IN(type), 0, 0, "a type such as A", take_type},
     {"exists", OF(CHECK_FILE), VALUE_OTHER, IN(file), 0, 0, NULL, take_file},
     {"missing", OF(CHECK_FILE), VALUE_OTHER, IN(file), 0, 0, NULL, take_file},
-    {"agent", NETWORK | OF(CHECK_NONE) | OF(CHECK_SCRIPT), VALUE_OTHER, IN(agent), 0, 0, NULL, take_agent},
+    {"nonzero", OF(CHECK_FILE), VALUE_OTHER, IN(file), 0, 0, NULL, take_file},
+    {"add-weight", OF(CHECK_FILE), VALUE_OTHER, IN(factor), 0, 0, NULL, take_factor},
+    {"user", COMMANDS | DATABASES, VALUE_NAME, IN(user), 0, 0, "a user name", NULL},
+    {"dynamic", OF(CHECK_SCRIPT), VALUE_FLAG, IN(dynamic), 0, 0, NULL, NULL},
+    {"password", DATABASES, VALUE_TEXT, IN(password), 0, 0, "a password", take_password},
+    {"password-file", DATABASES, VALUE_TEXT, IN(password_file), 0, 0, "a file", take_password},
+    {"database", SQL, VALUE_TEXT, IN(database), 0, 0, "the name of a database", NULL},
+    {"primary", DATABASES, VALUE_OTHER, IN(role), 0, 0, NULL, take_role},
+    {"replica", DATABASES, VALUE_OTHER, IN(role), 0, 0, NULL, take_role},
+    {"agent", NETWORK | OF(CHECK_NONE) | COMMANDS, VALUE_OTHER, IN(agent), 0, 0, NULL, take_agent},
 };
 
 static const struct {
@@ -112,6 +130,13 @@ static const struct {
     {"icmp", NULL, CHECK_PING, false},
     {"file", "a path", CHECK_FILE, false},
     {"script", "a command", CHECK_SCRIPT, false},
+    {"command", "a command", CHECK_COMMAND, false},
+    {"mysql", NULL, CHECK_MYSQL, false},
+    {"mariadb", NULL, CHECK_MYSQL, false},
+    {"postgres", NULL, CHECK_POSTGRES, false},
+    {"postgresql", NULL, CHECK_POSTGRES, false},
+    {"pgsql", NULL, CHECK_POSTGRES, false},
+    {"redis", NULL, CHECK_REDIS, false},
     {"none", NULL, CHECK_NONE, false},
 };
 
@@ -330,7 +355,55 @@ static struct hf_error *take_type(struct check *check, struct words *words)
 
 static struct hf_error *take_file(struct check *check, struct words *words)
 {
-    check->file = strcmp(words->word, "exists") == 0 ? FILE_EXISTS : FILE_MISSING;
+    check->file = strcmp(words->word, "exists") == 0    ? FILE_EXISTS
+                  : strcmp(words->word, "missing") == 0 ? FILE_MISSING
+                                                        : FILE_NONZERO;
+    return NULL;
+}
+
+static struct hf_error *take_factor(struct check *check, struct words *words)
+{
+    char *text;
+    int64_t factor;
+    struct hf_error *error = words_argument(words, "a factor such as 1 or -10", &text);
+
+    if (error != NULL)
+        return error;
+    if (!hf_parse_int64(text, &factor) || factor == 0 || factor < -INT32_MAX || factor > INT32_MAX)
+        return hf_error_new(HF_USAGE, "add-weight '%s', expected a factor other than 0, such as 1 or -10",
+                            text);
+    check->file = FILE_WEIGHT;
+    check->factor = (int32_t)factor;
+    return NULL;
+}
+
+static struct hf_error *take_proxy(struct check *check, struct words *words)
+{
+    char *version;
+    struct hf_error *error = words_argument(words, "v1 or v2", &version);
+
+    if (error != NULL)
+        return error;
+    check->proxy = strcasecmp(version, "v1") == 0 ? 1 : strcasecmp(version, "v2") == 0 ? 2 : 0;
+    return check->proxy != 0 ? NULL : hf_error_new(HF_USAGE, "proxy '%s', expected v1 or v2", version);
+}
+
+static struct hf_error *take_role(struct check *check, struct words *words)
+{
+    enum database_role role = strcmp(words->word, "primary") == 0 ? ROLE_PRIMARY : ROLE_REPLICA;
+
+    if (check->role != ROLE_ANY && check->role != role)
+        return hf_error_new(HF_USAGE, "a check cannot have both 'primary' and 'replica'");
+    check->role = role;
+    return NULL;
+}
+
+static struct hf_error *take_password(struct check *check, struct words *words)
+{
+    if (check->password != NULL && check->password_file != NULL)
+        return hf_error_new(HF_USAGE, "a check cannot have both 'password' and 'password-file'");
+    if (check->password_file != NULL && *check->password_file != '/')
+        return hf_error_new(HF_USAGE, "password-file '%s' is not an absolute path", check->password_file);
     return NULL;
 }
 
@@ -386,13 +459,18 @@ bool check_has_word(const char *word)
     return field_of(word) != NULL;
 }
 
+static bool is_database_alias(size_t i)
+{
+    return (OF(kinds[i].kind) & DATABASES) != 0 && kind_name(kinds[i].kind) != kinds[i].name;
+}
+
 static struct hf_error *wrong_kind(const struct check *check, const struct field *field)
 {
     struct hf_buf names = {0};
     struct hf_error *error;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++)
-        if ((field->kinds & OF(kinds[i].kind)) != 0)
+        if ((field->kinds & OF(kinds[i].kind)) != 0 && !is_database_alias(i))
             hf_buf_printf(&names, "%s%s", names.length == 0 ? "" : ", ", kinds[i].name);
     error = hf_error_new(HF_USAGE, "'%s' is not for a check by %s, but for %s", field->name,
                          kind_name(check->kind), hf_buf_text(&names));
@@ -442,7 +520,8 @@ struct hf_error *check_take_word(struct check *check, struct words *words)
 
 struct hf_error *check_parse(struct words *words, struct check **check)
 {
-    static const char expected[] = "tcp, http, https, smtp, dns, udp, ping, file, script or none";
+    static const char expected[] =
+        "tcp, http, https, smtp, dns, udp, ping, mysql, postgres, redis, file, command, script or none";
     char *name, *value = NULL;
     struct hf_error *error = words_argument(words, expected, &name);
 
@@ -467,6 +546,16 @@ struct hf_error *check_parse(struct words *words, struct check **check)
 bool check_needs_port(const struct check *check)
 {
     return check->at.port == 0 && (OF(check->kind) & PORTS) != 0;
+}
+
+bool check_runs_command(const struct check *check)
+{
+    return (OF(check->kind) & COMMANDS) != 0;
+}
+
+bool check_negotiates_tls(const struct check *check)
+{
+    return check->tls && (OF(check->kind) & SQL) != 0;
 }
 
 bool check_status_is_good(const struct check *check, int status)
@@ -593,8 +682,16 @@ char *check_text(const struct check *check)
         hf_buf_puts(&text, " status");
         put_word(&text, statuses);
     }
-    if (check->file != FILE_ZERO)
-        hf_buf_puts(&text, check->file == FILE_EXISTS ? " exists" : " missing");
+    if (check->file == FILE_WEIGHT)
+        hf_buf_printf(&text, " add-weight %d", check->factor);
+    else if (check->file != FILE_ZERO)
+        hf_buf_puts(&text, check->file == FILE_EXISTS    ? " exists"
+                           : check->file == FILE_MISSING ? " missing"
+                                                         : " nonzero");
+    if (check->role != ROLE_ANY)
+        hf_buf_puts(&text, check->role == ROLE_PRIMARY ? " primary" : " replica");
+    if (check->proxy != 0)
+        hf_buf_printf(&text, " proxy v%d", check->proxy);
     if (check->via)
         hf_buf_puts(&text, " via service");
     if (check->agent != NULL)

@@ -22,9 +22,15 @@ enum check_kind {
     CHECK_UDP,
     CHECK_PING,
     CHECK_FILE,
-    CHECK_SCRIPT,
+    CHECK_SCRIPT,  /* its exit status may be a weight */
+    CHECK_COMMAND, /* only exit status 0 is good */
+    CHECK_MYSQL,
+    CHECK_POSTGRES,
+    CHECK_REDIS,
     CHECK_AGENT, /* beside another: the server itself says how it is */
 };
+
+enum database_role { ROLE_ANY, ROLE_PRIMARY, ROLE_REPLICA };
 
 enum { CHECK_STATUS_FIRST = 100, CHECK_STATUS_COUNT = 500 }; /* of HTTP: 100 to 599 */
 
@@ -36,14 +42,15 @@ struct check {
     uint32_t interval_ms, timeout_ms;
     uint32_t retries, retry_ms; /* of one check, before it has failed, and the time between them */
     uint32_t rise, fall;        /* checks in a row that make a server good, or bad */
-    char *argument;             /* http: the path; dns: the name; file: its path; script: the command */
+    char *argument; /* http: the path; dns: the name; file: its path; script, command: the command */
 
     struct endpoint at;   /* family or port 0: the server's own */
     struct endpoint from; /* family 0: any */
     char *interface;
     uint32_t mark;
-    bool reset; /* TCP ends by RST */
-    bool via;   /* it goes through the service: detour.h */
+    bool reset;    /* TCP ends by RST */
+    bool via;      /* it goes through the service: detour.h */
+    uint8_t proxy; /* version of the PROXY protocol header that is sent first; 0: none */
 
     bool tls;
     char *sni;               /* the name asked for, which the certificate must have */
@@ -56,7 +63,13 @@ struct check {
     char *send, *expect; /* tcp and udp: %XX is a byte */
     struct pattern *match, *no_match;
     char *helo, *type;
-    enum { FILE_ZERO, FILE_EXISTS, FILE_MISSING } file;
+    enum { FILE_ZERO, FILE_EXISTS, FILE_MISSING, FILE_NONZERO, FILE_WEIGHT } file;
+    int32_t factor; /* FILE_WEIGHT: the file's number times this is added to the server's weight */
+
+    char *user;   /* script, command: USER[:GROUP] to run as; databases: the account to log in with */
+    bool dynamic; /* script: the user has confirmed that exit statuses are weights */
+    char *password, *password_file, *database;
+    enum database_role role;
 
     struct check *agent; /* that goes with it, or NULL */
 };
@@ -79,6 +92,9 @@ struct hf_error *check_take_word(struct check *check, struct words *words) HF_MU
 char *check_text(const struct check *check);
 /* It takes a port, and names none. */
 bool check_needs_port(const struct check *check);
+bool check_runs_command(const struct check *check);
+/* Whether TLS starts in the middle of the dialogue, not right after connecting. */
+bool check_negotiates_tls(const struct check *check);
 bool check_status_is_good(const struct check *check, int status);
 /* "200-399", "200 301-302".  The caller frees. */
 char *check_statuses(const struct check *check);

@@ -179,7 +179,7 @@ static struct check_job *new_job(struct checks *checks, struct check_way *way, c
 
     *job = (struct check_job){.check = way->check,
                               .at = *at,
-                              .weight = -1,
+                              .weight = check->file == FILE_WEIGHT ? 0 : -1,
                               .said = AGENT_STATE_NEW,
                               .since = now,
                               .its_way = way,

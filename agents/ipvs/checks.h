@@ -21,9 +21,9 @@ struct check_job {
     struct endpoint at;
     struct detour detour;
     enum verdict verdict;
-    int weight;       /* that a script said; -1: nothing about it */
-    char *reason;     /* of the last failure; NULL: there was none since it is good */
-    int64_t since;    /* of the verdict, ms */
+    int weight;    /* that a script said, or -1; of a file with add-weight: what is added, may be negative */
+    char *reason;  /* of the last failure; NULL: there was none since it is good */
+    int64_t since; /* of the verdict, ms */
     int64_t answered; /* when the last answer came, ms; 0: none did */
     uint32_t took_ms; /* that one */
     void *probe;      /* the shell's, while it is being asked */
@@ -63,7 +63,7 @@ struct check_job *checks_next(struct checks *checks, int64_t now);
 /* When to call it again; INT64_MAX for never. */
 int64_t checks_deadline(const struct checks *checks);
 
-/* What came of asking: reason NULL is a success.  weight: -1, or what a script wants.  Of an agent the reason
+/* What came of asking: reason NULL is a success.  weight: as in struct check_job.  Of an agent the reason
  * is what it said, and weight 0; with -1 it said nothing.  True if users see a difference. */
 bool checks_result(struct checks *checks, struct check_job *job, const char *reason, int weight, int64_t now);
 /* This machine could not ask, for a reason that says nothing about the server: its verdict stays. */

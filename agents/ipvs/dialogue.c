@@ -6,24 +6,43 @@
 #include <string.h>
 
 static const struct protocol *const protocols[] = {
-    [CHECK_TCP] = &plain_protocol,   [CHECK_HTTP] = &http_protocol, [CHECK_SMTP] = &smtp_protocol,
-    [CHECK_DNS] = &dns_protocol,     [CHECK_UDP] = &plain_protocol, [CHECK_PING] = &ping_protocol,
-    [CHECK_AGENT] = &agent_protocol,
+    [CHECK_TCP] = &plain_protocol,   [CHECK_HTTP] = &http_protocol,   [CHECK_SMTP] = &smtp_protocol,
+    [CHECK_DNS] = &dns_protocol,     [CHECK_UDP] = &plain_protocol,   [CHECK_PING] = &ping_protocol,
+    [CHECK_AGENT] = &agent_protocol, [CHECK_MYSQL] = &mysql_protocol, [CHECK_POSTGRES] = &postgres_protocol,
+    [CHECK_REDIS] = &redis_protocol,
 };
 
-bool dialogue_is_needed(const struct check *check)
+enum { MYSQL_PORT = 3306 };
+
+static bool only_connects(const struct check *check)
 {
-    return check->kind != CHECK_TCP || check->send != NULL || check->expect != NULL || check->match != NULL ||
-           check->no_match != NULL;
+    return check->kind == CHECK_TCP && check->send == NULL && check->expect == NULL && check->match == NULL &&
+           check->no_match == NULL;
+}
+
+/* MySQL and MariaDB block a host after max_connect_errors unfinished handshakes, so even a plain TCP check of
+ * their port finishes the handshake. */
+static bool owes_handshake(const struct check *check, const struct endpoint *at)
+{
+    return only_connects(check) && at->port == MYSQL_PORT && !check->tls && !check->reset;
+}
+
+bool dialogue_is_needed(const struct check *check, const struct endpoint *at)
+{
+    return !only_connects(check) || owes_handshake(check, at);
 }
 
 void dialogue_begin(struct dialogue *dialogue, const struct check *check, const struct endpoint *at,
-                    uint16_t number)
+                    uint16_t number, const struct dialogue_secrets *secrets)
 {
-    *dialogue = (struct dialogue){.protocol = protocols[check->kind],
+    bool optional = owes_handshake(check, at);
+
+    *dialogue = (struct dialogue){.protocol = protocols[optional ? CHECK_MYSQL : check->kind],
                                   .check = check,
                                   .at = *at,
                                   .number = number,
+                                  .secrets = secrets != NULL ? *secrets : (struct dialogue_secrets){0},
+                                  .optional = optional,
                                   .awaits = "no answer"};
     dialogue->protocol->begin(dialogue);
 }
@@ -40,6 +59,7 @@ void dialogue_clear(struct dialogue *dialogue)
     if (dialogue->protocol->clear != NULL)
         dialogue->protocol->clear(dialogue);
     hf_buf_free(&dialogue->out);
+    hf_buf_free(&dialogue->after_tls);
     hf_buf_free(&dialogue->in);
     free(HF_STEAL(dialogue->reason));
 }

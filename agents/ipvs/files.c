@@ -2,38 +2,89 @@
 #include "agents/ipvs/files.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include "agents/ipvs/account.h"
 #include "agents/ipvs/secure.h"
 #include "lib/alloc.h"
+#include "lib/text.h"
 
-/* A command that begins with a path is a script; what others may write runs with nobody's rights, but decides
- * who gets clients. */
-static struct hf_error *check_script(const char *command)
+enum { PASSWORD_FILE_MOST = 4096 };
+
+static bool may_run(const struct stat *status, const struct hf_child_user *user)
+{
+    mode_t bits = user->uid == 0                ? S_IXUSR | S_IXGRP | S_IXOTH
+                  : user->uid == status->st_uid ? S_IXUSR
+                  : user->gid == status->st_gid ? S_IXGRP
+                                                : S_IXOTH;
+
+    return S_ISREG(status->st_mode) && (status->st_mode & bits) != 0;
+}
+
+/* A command that begins with a path is a script.  Anyone who can write it gains its user's rights and decides
+ * which servers get clients. */
+static struct hf_error *check_script(const char *command, const char *account)
 {
     HF_CLEANUP(hf_freep) char *path = hf_strndup(command, strcspn(command, " \t\n;|&<>"));
+    struct hf_child_user user;
+    struct hf_error *error = account_find(account, &user);
     struct stat status;
 
-    if (*path != '/')
-        return NULL;
+    if (error != NULL || *path != '/')
+        return error;
     if (stat(path, &status) != 0)
         return hf_error_new(HF_FAILED, "script %s: %s", path, strerror(errno));
-    if (!S_ISREG(status.st_mode) || (status.st_mode & S_IXOTH) == 0)
+    if (!may_run(&status, &user))
         return hf_error_new(
-            HF_FAILED, "script %s: expected a file that everybody may run (chmod o+rx), as it runs as nobody",
-            path);
+            HF_FAILED, "script %s: user %s may not run it; change its mode (chmod o+rx), or add 'user NAME'",
+            path, account == NULL ? "nobody" : account);
     if ((status.st_mode & S_IWOTH) != 0 || (status.st_gid != 0 && (status.st_mode & S_IWGRP) != 0))
         return hf_error_new(HF_FAILED,
                             "script %s: others may write it, expected its owner alone (chmod go-w)", path);
     return NULL;
 }
 
-static struct hf_error *check_commands(char *const commands[2])
+static struct hf_error *check_commands(const struct notify notify[2])
 {
-    struct hf_error *error = commands[false] == NULL ? NULL : check_script(commands[false]);
+    struct hf_error *error = NULL;
 
-    return error != NULL || commands[true] == NULL ? error : check_script(commands[true]);
+    for (int up = 0; up < 2 && error == NULL; up++)
+        if (notify[up].command != NULL)
+            error = check_script(notify[up].command, notify[up].user);
+    return error;
+}
+
+struct hf_error *files_password(const struct check *check, char **password)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    struct hf_error *error;
+    int fd;
+
+    *password = hf_strdup(check->password);
+    if (check->password_file == NULL)
+        return NULL;
+    fd = open(check->password_file, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0)
+        return hf_error_new(HF_FAILED, "password-file %s: %s", check->password_file, strerror(errno));
+    error = hf_text_read(fd, PASSWORD_FILE_MOST, check->password_file, &text);
+    close(fd);
+    if (error == NULL)
+        *password = hf_strndup(hf_buf_text(&text), strcspn(hf_buf_text(&text), "\r\n"));
+    return error;
+}
+
+static struct hf_error *check_files_of(const struct check *check)
+{
+    HF_CLEANUP(hf_freep) char *password = NULL;
+    struct hf_error *error;
+
+    if (check_runs_command(check))
+        return check_script(check->argument, check->user);
+    error = files_password(check, &password);
+    return error == NULL && check->tls ? secure_check_files(check) : error;
 }
 
 struct hf_error *files_check(const struct service *service)
@@ -55,10 +106,7 @@ struct hf_error *files_check(const struct service *service)
         if (check == last) /* the service's, as usual */
             continue;
         last = check;
-        if (check->kind == CHECK_SCRIPT)
-            error = check_script(check->argument);
-        else if (check->tls)
-            error = secure_check_files(check);
+        error = check_files_of(check);
         if (error != NULL)
             return error;
     }

@@ -22,12 +22,13 @@
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/socket.h"
+#include "lib/text.h"
 #include "lib/xml.h"
 
 #define NAME "holdfast-checkd"
 #define USUAL_FOLDER HF_RUNDIR "/ipvs"
 
-enum { GOODBYE_MS = 100 };
+enum { GOODBYE_MS = 100, INPUT_MOST = 64 * 1024 * 1024 };
 
 static const char usage_text[] =
     "usage: holdfast-checkd [-d FOLDER] [-f] [-v]   keep the services whose statements are in FOLDER\n"
@@ -38,6 +39,7 @@ static const char usage_text[] =
     "       holdfast-checkd check STATEMENT...      say whether a statement is a good one\n"
     "       holdfast-checkd try [--json] STATEMENT... ask its servers once, and say what came of it\n"
     "       holdfast-checkd parameters STATEMENT... the parameters of ocf:holdfast:IPVS that it comes to\n"
+    "  A STATEMENT of - is read from standard input.\n"
     "  -d, --folder FOLDER  [" USUAL_FOLDER "]\n"
     "  -f, --foreground     log to standard error instead of syslog\n"
     "  -v, --verbose        log more\n"
@@ -240,22 +242,25 @@ static struct hf_error *run_status(bool json)
     return error;
 }
 
-static char *join(char *const *words)
+/* "-" is standard input: an argument is limited to 128 KiB, and other users can read a password in it. */
+static struct hf_error *read_statement(char *const *words, struct hf_buf *statement)
 {
-    struct hf_buf statement = {0};
-
+    if (words[0] != NULL && strcmp(words[0], "-") == 0 && words[1] == NULL)
+        return hf_text_read(STDIN_FILENO, INPUT_MOST, "standard input", statement);
     for (; *words != NULL; words++)
-        hf_buf_printf(&statement, "%s ", *words);
-    return hf_buf_take(&statement);
+        hf_buf_printf(statement, "%s ", *words);
+    return NULL;
 }
 
 /* Which parameters of the agent a statement comes to. */
 static struct hf_error *run_parameters(char *const *words)
 {
-    HF_CLEANUP(hf_freep) char *statement = join(words);
-    char *values[PARAMETERS];
-    struct hf_error *error = parameters_parse(statement, values);
+    HF_CLEANUP(hf_buf_free) struct hf_buf statement = {0};
+    char *values[PARAMETERS] = {0};
+    struct hf_error *error = read_statement(words, &statement);
 
+    if (error == NULL)
+        error = parameters_parse(hf_buf_text(&statement), values);
     for (enum parameter i = 0; i < PARAMETERS && error == NULL; i++) {
         for (char *c = values[i]; c != NULL && *c != '\0'; c++)
             *c = *c == '\n' ? ' ' : *c;
@@ -269,10 +274,12 @@ static struct hf_error *run_parameters(char *const *words)
 /* Whether a statement is a good one on this machine; with a writer, also what its servers say. */
 static struct hf_error *run_check(char *const *words, struct hf_writer *writer)
 {
-    HF_CLEANUP(hf_freep) char *statement = join(words);
-    struct service *service;
-    struct hf_error *error = service_parse(statement, &service);
+    HF_CLEANUP(hf_buf_free) struct hf_buf statement = {0};
+    struct service *service = NULL;
+    struct hf_error *error = read_statement(words, &statement);
 
+    if (error == NULL)
+        error = service_parse(hf_buf_text(&statement), &service);
     if (error == NULL)
         error = files_check(service);
     if (error == NULL && writer != NULL)

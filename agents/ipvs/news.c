@@ -65,10 +65,10 @@ static bool has_clients(struct telling *telling, const struct service *service)
 
 /* --- commands --- */
 
-static void run_command(const struct telling *telling, char *command, const char *server, const char *state,
-                        const char *reason)
+static void run_command(const struct telling *telling, const struct notify *notify, const char *server,
+                        const char *state, const char *reason)
 {
-    HF_CLEANUP(hf_freep) char *all = hf_asprintf("exec >/dev/null\n%s", command);
+    HF_CLEANUP(hf_freep) char *all = hf_asprintf("exec >/dev/null\n%s", notify->command);
     char *argv[] = {(char *)"sh", (char *)"-c", all, NULL};
     const char *path = getenv("PATH");
     char *environment[] = {
@@ -85,7 +85,8 @@ static void run_command(const struct telling *telling, char *command, const char
                                                         .path = "/bin/sh",
                                                         .argv = argv,
                                                         .environment = environment,
-                                                        .unprivileged = true});
+                                                        .unprivileged = true,
+                                                        .user = notify->user});
     for (size_t i = 0; environment[i] != NULL; i++)
         free(environment[i]);
 }
@@ -99,8 +100,8 @@ static void tell_server(struct telling *telling, const struct pool *pool, const 
     bool up = member->state == SERVER_UP, down = member->state == SERVER_DOWN;
     const char *reason = up ? "" : member_reason(member);
     const char *state = server_state_name(member->state);
-    char *command =
-        member->server->notify[up] != NULL ? member->server->notify[up] : pool->service->notify[up];
+    const struct notify *notify =
+        member->server->notify[up].command != NULL ? &member->server->notify[up] : &pool->service->notify[up];
     char address[ENDPOINT_TEXT];
     HF_CLEANUP(hf_freep) char *what = NULL;
 
@@ -110,8 +111,8 @@ static void tell_server(struct telling *telling, const struct pool *pool, const 
            *reason == '\0' ? "" : ": ", reason);
     if (first && up)
         return;
-    if (command != NULL && (up || down))
-        run_command(telling, command, address, state, reason);
+    if (notify->command != NULL && (up || down))
+        run_command(telling, notify, address, state, reason);
     if (has_clients(telling, pool->service))
         cluster_tell(telling->news->cluster, telling->resource, what, state, up, reason);
 }
@@ -120,12 +121,12 @@ static void tell_service(struct telling *telling, const struct pool *pool, bool 
 {
     bool good = pool->mode == POOL_QUORATE;
     const char *text = pool_mode_text(pool->mode), *state = pool_mode_name(pool->mode);
-    char *command = pool->service->quorum[good];
+    const struct notify *notify = &pool->service->quorum[good];
     HF_CLEANUP(hf_freep) char *what = hf_asprintf("service %s", telling->service);
 
     hf_log(good ? LOG_NOTICE : LOG_WARNING, "%s: %s", telling->resource, text);
-    if (command != NULL)
-        run_command(telling, command, "", state, text);
+    if (notify->command != NULL)
+        run_command(telling, notify, "", state, text);
     if (!(first && good) && has_clients(telling, pool->service))
         cluster_tell(telling->news->cluster, telling->resource, what, state, good, text);
 }

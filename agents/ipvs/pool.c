@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/ipvs/hashing.h"
 #include "lib/alloc.h"
 
 enum {
@@ -155,10 +156,20 @@ static enum server_state state_of(const struct pool *pool, const struct member *
     return member->job->verdict == VERDICT_GOOD || pool->service->initial_up ? SERVER_UP : SERVER_CHECKING;
 }
 
-/* The weight that it has while it is up: a script may say another, and the server itself a part of it. */
+/* A script may replace the configured weight, and a file may add to it. */
+static uint32_t checked_weight(const struct member *member)
+{
+    int64_t sum = (int64_t)member->server->weight + member->job->weight;
+
+    if (member->job->check->file == FILE_WEIGHT)
+        return sum < 0 ? 0 : sum > WEIGHT_MOST ? WEIGHT_MOST : (uint32_t)sum;
+    return member->job->weight >= 0 ? (uint32_t)member->job->weight : member->server->weight;
+}
+
+/* The weight that it has while it is up.  The server's agent may ask for a percentage of it. */
 static uint32_t full_weight(const struct member *member)
 {
-    uint32_t weight = member->job->weight >= 0 ? (uint32_t)member->job->weight : member->server->weight;
+    uint32_t weight = checked_weight(member);
     uint64_t part;
 
     if (member->job->agent == NULL)
@@ -382,6 +393,21 @@ static void plan_leavers(struct pool *pool, const struct table_service *is, int6
     free(before);
 }
 
+/* The highest weight that the kernel may remember of a server that has left. */
+static uint32_t heaviest(const struct pool *pool)
+{
+    uint64_t most = 1;
+
+    for (size_t i = 0; i < pool->service->count; i++) {
+        uint32_t configured = pool->service->servers[i].weight, full = full_weight(&pool->members[i]);
+
+        most = most > configured ? most : configured;
+        most = most > full ? most : full;
+    }
+    most *= pool->scale;
+    return most > WEIGHT_MOST ? WEIGHT_MOST : (uint32_t)most;
+}
+
 void pool_plan(struct pool *pool, const struct table_service *is, int64_t now, struct table_service *wanted)
 {
     const struct service *service = pool->service;
@@ -400,6 +426,7 @@ void pool_plan(struct pool *pool, const struct table_service *is, int64_t now, s
                  .at = service->sorry, .forward = service->forward, .tunnel = service->tunnel},
              1);
     plan_leavers(pool, is, now, wanted);
+    hashing_adjust(wanted, heaviest(pool), pool->mode == POOL_SORRY ? &service->sorry : NULL);
 }
 
 /* --- time --- */

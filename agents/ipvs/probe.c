@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,9 +15,12 @@
 #include <unistd.h>
 
 #include "agents/ipvs/dialogue.h"
+#include "agents/ipvs/file_check.h"
+#include "agents/ipvs/files.h"
 #include "agents/ipvs/script.h"
 #include "agents/ipvs/wire.h"
 #include "lib/alloc.h"
+#include "lib/random.h"
 
 enum { AT_ONCE = 256, ROUNDS_MOST = 64, READ_AT_ONCE = 16 * 1024, UNREAD_MOST = 64 * 1024 };
 
@@ -40,6 +44,7 @@ struct probe {
     struct wire wire;
     struct dialogue *dialogue; /* NULL: there is nothing to say */
     struct script *script;
+    char *password, *nonce; /* of a login; NULL: there is no password */
 };
 
 /* --- beginning and end --- */
@@ -57,11 +62,17 @@ static void drop(struct prober *prober, struct probe *probe)
     *probe->at = probe->next;
     if (probe->next != NULL)
         probe->next->at = probe->at;
+    /* A MySQL server that hangs would later find each closed connection in its queue, and count it as an
+     * unfinished handshake.  It does not count connections that were reset. */
+    if (probe->dialogue != NULL && probe->dialogue->protocol == &mysql_protocol && !probe->dialogue->judged)
+        wire_abort(&probe->wire);
     wire_close(&probe->wire); /* which takes it out of the epoll set */
     script_free(probe->script);
     if (probe->dialogue != NULL)
         dialogue_clear(probe->dialogue);
     free(probe->dialogue);
+    free(probe->password);
+    free(probe->nonce);
     free(probe);
 }
 
@@ -85,8 +96,19 @@ static void tell(struct prober *prober, struct probe *probe, enum probe_outcome 
     struct check_job *job = probe->job;
     HF_CLEANUP(hf_freep) char *reason = why;
 
+    if (outcome == PROBE_BAD && probe->dialogue != NULL && probe->dialogue->optional) {
+        outcome = PROBE_GOOD;
+        free(HF_STEAL(reason));
+    }
     end(prober, probe);
     prober->result(prober->context, job, outcome, reason, weight);
+}
+
+/* Takes the error, which is this machine's fault. */
+static void tell_impossible(struct prober *prober, struct probe *probe, struct hf_error *error)
+{
+    tell(prober, probe, PROBE_IMPOSSIBLE, hf_strdup(hf_error_text(error)), -1);
+    hf_error_free(error);
 }
 
 static bool watch(struct prober *prober, struct probe *probe, int fd, uint32_t events, int operation)
@@ -141,9 +163,14 @@ static bool say(struct prober *prober, struct probe *probe)
         memmove(out->data, out->data + length, out->length - length);
         out->length -= length;
     }
-    if (!probe->dialogue->judged)
+    if (probe->dialogue->judged) {
+        tell_verdict(prober, probe);
+    } else if (probe->dialogue->after_tls.length > 0) {
+        probe->stage = STAGE_TLS;
+        watch(prober, probe, probe->wire.fd, EPOLLOUT, EPOLL_CTL_MOD);
+    } else {
         return true;
-    tell_verdict(prober, probe);
+    }
     return false;
 }
 
@@ -167,12 +194,18 @@ static void begin_talk(struct prober *prober, struct probe *probe)
     const struct check_job *job = probe->job;
 
     probe->stage = STAGE_TALK;
-    if (!dialogue_is_needed(job->check)) {
+    if (!dialogue_is_needed(job->check, &job->at)) {
         tell(prober, probe, PROBE_GOOD, NULL, -1);
         return;
     }
-    probe->dialogue = hf_calloc(1, sizeof(*probe->dialogue));
-    dialogue_begin(probe->dialogue, job->check, &job->at, ++prober->number);
+    if (probe->dialogue == NULL) {
+        probe->dialogue = hf_calloc(1, sizeof(*probe->dialogue));
+        dialogue_begin(probe->dialogue, job->check, &job->at, ++prober->number,
+                       &(struct dialogue_secrets){probe->password, probe->nonce});
+    } else { /* it has started TLS, and goes on */
+        hf_buf_add(&probe->dialogue->out, probe->dialogue->after_tls.data, probe->dialogue->after_tls.length);
+        hf_buf_reset(&probe->dialogue->after_tls);
+    }
     if (say(prober, probe))
         watch(prober, probe, probe->wire.fd, EPOLLIN, EPOLL_CTL_MOD);
 }
@@ -191,19 +224,37 @@ static void on_socket(struct prober *prober, struct probe *probe, uint32_t event
         if ((events & (EPOLLERR | EPOLLHUP)) != 0 &&
             !go_on(prober, probe, wire_connected(&probe->wire, &why), &why))
             return;
+        if (job->check->proxy != 0 &&
+            !go_on(prober, probe, wire_announce(&probe->wire, job->check->proxy, &why), &why))
+            return;
         probe->stage = STAGE_TLS;
     }
-    if (!job->check->tls ||
+    if (!job->check->tls || (check_negotiates_tls(job->check) && probe->dialogue == NULL) ||
         go_on(prober, probe, wire_secure(&probe->wire, prober->secure, job->check, &job->at, &why), &why))
         begin_talk(prober, probe);
 }
 
+static char *new_nonce(void)
+{
+    uint64_t bits[2];
+
+    hf_random(bits, sizeof(bits));
+    return hf_asprintf("%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
+}
+
 static void begin_connection(struct prober *prober, struct probe *probe)
 {
+    struct hf_error *error = files_password(probe->job->check, &probe->password);
     char *why = NULL;
-    enum wire_result result =
-        wire_open(&probe->wire, probe->job->check, &probe->job->at, &probe->job->detour, &why);
+    enum wire_result result;
 
+    if (error != NULL) {
+        tell_impossible(prober, probe, error);
+        return;
+    }
+    if (probe->password != NULL)
+        probe->nonce = new_nonce();
+    result = wire_open(&probe->wire, probe->job->check, &probe->job->at, &probe->job->detour, &why);
     if (result == WIRE_BAD || result == WIRE_IMPOSSIBLE)
         go_on(prober, probe, result, &why);
     else if (watch(prober, probe, probe->wire.fd, result == WIRE_DONE ? EPOLLIN : EPOLLOUT, EPOLL_CTL_ADD) &&
@@ -231,10 +282,11 @@ static void on_script(struct prober *prober, struct probe *probe)
 
 static void begin_script(struct prober *prober, struct probe *probe)
 {
-    int fds[3], error = script_begin(probe->job->check->argument, &probe->job->at, &probe->script);
+    struct hf_error *error = script_begin(probe->job->check, &probe->job->at, &probe->script);
+    int fds[3];
 
-    if (error != 0) {
-        tell(prober, probe, PROBE_IMPOSSIBLE, hf_asprintf("cannot start a script: %s", strerror(error)), -1);
+    if (error != NULL) {
+        tell_impossible(prober, probe, error);
         return;
     }
     probe->stage = STAGE_SCRIPT;
@@ -244,13 +296,11 @@ static void begin_script(struct prober *prober, struct probe *probe)
             return;
 }
 
-/* As keepalived's FILE_CHECK: a number other than 0 takes the server out; no file, or nothing in it, does
- * not. */
 static void read_file(struct prober *prober, struct probe *probe)
 {
     const struct check *check = probe->job->check;
-    int fd = open(check->argument, O_RDONLY | O_NONBLOCK | O_CLOEXEC), error = errno;
-    char text[32] = "", *reason = NULL;
+    int fd = open(check->argument, O_RDONLY | O_NONBLOCK | O_CLOEXEC), error = errno, weight;
+    char text[128] = "", *reason;
     bool missing = fd < 0 && (error == ENOENT || error == ENOTDIR);
 
     if (fd >= 0) {
@@ -260,15 +310,8 @@ static void read_file(struct prober *prober, struct probe *probe)
         tell(prober, probe, PROBE_IMPOSSIBLE, hf_asprintf("%s: %s", check->argument, strerror(error)), -1);
         return;
     }
-    text[strcspn(text, "\r\n")] = '\0';
-    if (check->file == FILE_EXISTS    ? missing
-        : check->file == FILE_MISSING ? !missing
-                                      : strtol(text, NULL, 10) != 0)
-        reason = hf_asprintf(check->file == FILE_EXISTS    ? "there is no file %s"
-                             : check->file == FILE_MISSING ? "there is a file %s"
-                                                           : "%s has '%s'",
-                             check->argument, text);
-    tell(prober, probe, reason == NULL ? PROBE_GOOD : PROBE_BAD, reason, -1);
+    reason = file_check_judge(check, missing ? NULL : text, &weight);
+    tell(prober, probe, reason == NULL ? PROBE_GOOD : PROBE_BAD, reason, weight);
 }
 
 /* --- the loop --- */
@@ -323,7 +366,7 @@ void probe_begin(struct prober *prober, struct check_job *job)
         probe->next->at = &probe->next;
     prober->probes = probe;
     job->probe = probe;
-    if (job->check->kind == CHECK_SCRIPT)
+    if (check_runs_command(job->check))
         begin_script(prober, probe);
     else if (job->check->kind == CHECK_FILE)
         read_file(prober, probe);

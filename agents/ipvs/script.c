@@ -7,13 +7,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agents/ipvs/account.h"
 #include "lib/alloc.h"
 #include "lib/child.h"
 
 enum {
     LINE_MOST = 200,
     READS_MOST = 16 /* then it is others' turn */,
-    NOBODY = 65534,
     CANNOT_RUN = 126,
     NOT_FOUND = 127,
 };
@@ -21,6 +21,7 @@ enum {
 struct script {
     struct hf_child child; /* pid 0: reaped */
     int status;
+    bool weighs;                 /* exit statuses from 2 on are weights */
     char line[2][LINE_MOST + 1]; /* the last that came from output and errors */
     size_t length[2];
 };
@@ -29,25 +30,30 @@ struct script {
  * slow. */
 #define USUAL_LIMIT "ulimit -Sn 1024 2>/dev/null\n"
 
-int script_begin(const char *command, const struct endpoint *at, struct script **result)
+struct hf_error *script_begin(const struct check *check, const struct endpoint *at, struct script **result)
 {
-    struct script *script = hf_calloc(1, sizeof(*script));
     char address[ENDPOINT_TEXT];
     struct endpoint bare = *at;
     HF_CLEANUP(hf_freep)
-    char *copy = hf_asprintf(USUAL_LIMIT "%s", command), *port = hf_asprintf("%u", at->port);
+    char *copy = hf_asprintf(USUAL_LIMIT "%s", check->argument), *port = hf_asprintf("%u", at->port);
     char *argv[] = {"sh", "-c", copy, "check", address, port, NULL};
-    struct hf_child_user nobody = {NOBODY, NOBODY, NULL, 0};
-    struct hf_child_spec spec = {.path = "/bin/sh", .argv = argv, .user = getuid() == 0 ? &nobody : NULL};
-    int error;
+    struct hf_child_user user;
+    struct hf_child_spec spec = {.path = "/bin/sh", .argv = argv, .user = getuid() == 0 ? &user : NULL};
+    struct hf_error *error = account_find(check->user, &user);
+    struct hf_child child;
+    int failed;
 
+    *result = NULL;
+    if (error != NULL)
+        return error;
     bare.port = 0;
     endpoint_text(&bare, address);
-    error = hf_child_start(&spec, &script->child);
-    if (error != 0)
-        free(HF_STEAL(script));
-    *result = script;
-    return error;
+    failed = hf_child_start(&spec, &child);
+    if (failed != 0)
+        return hf_error_new(HF_FAILED, "cannot start a script: %s", strerror(failed));
+    *result = hf_calloc(1, sizeof(**result));
+    **result = (struct script){.child = child, .weighs = check->kind == CHECK_SCRIPT};
+    return NULL;
 }
 
 void script_fds(const struct script *script, int fds[3])
@@ -102,15 +108,16 @@ bool script_turn(struct script *script)
     return true;
 }
 
-/* keepalived's MISC_CHECK: 0 is good, 1 is not, and from 2 on it is good with that much less 2 as weight.
- * What the shell says of a command that it cannot run is no weight. */
+/* `check script' works like keepalived's MISC_CHECK with misc_dynamic: a status from 2 on is good, and the
+ * weight is the status minus 2.  The statuses with which the shell reports that it cannot run a command are
+ * not weights. */
 char *script_verdict(const struct script *script, int *weight)
 {
     int code = WIFEXITED(script->status) ? WEXITSTATUS(script->status) : 1;
     const char *said = script->line[1][0] != '\0' ? script->line[1] : script->line[0];
 
     *weight = -1;
-    if (code != 1 && code != CANNOT_RUN && code != NOT_FOUND) {
+    if (code == 0 || (script->weighs && code != 1 && code != CANNOT_RUN && code != NOT_FOUND)) {
         *weight = code >= 2 ? code - 2 : -1;
         return NULL;
     }

@@ -1,7 +1,7 @@
 /* script.h - a script that checks a server.
  *
- * It runs as nobody, in a process group of its own that ends with it.  What it says is read all the time, so
- * that it never waits for us, and the last line kept. */
+ * It runs as the check's user, in a process group of its own that ends with it.  What it says is read all the
+ * time, so that it never waits for us, and the last line kept. */
 #ifndef HF_IPVS_SCRIPT_H
 #define HF_IPVS_SCRIPT_H
 
@@ -9,8 +9,9 @@
 
 struct script;
 
-/* Starts it; 0, or the errno value of what this machine lacks. */
-int script_begin(const char *command, const struct endpoint *at, struct script **script) HF_MUST_CHECK;
+/* Starts the command of a check.  An error is this machine's fault, not the server's. */
+struct hf_error *script_begin(const struct check *check, const struct endpoint *at,
+                              struct script **script) HF_MUST_CHECK;
 /* Descriptors that are readable when script_turn() has something to do; -1: none (any more). */
 void script_fds(const struct script *script, int fds[3]);
 /* True once it has ended. */

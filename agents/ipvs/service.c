@@ -21,19 +21,24 @@ const struct real_server *service_server(const struct service *service, const st
     return bsearch(at, service->servers, service->count, sizeof(*service->servers), compare_with_server);
 }
 
+static void free_notifies(struct notify notify[2])
+{
+    for (int up = 0; up < 2; up++) {
+        free(notify[up].command);
+        free(notify[up].user);
+    }
+}
+
 void service_free(struct service *service)
 {
     if (service == NULL)
         return;
     for (size_t i = 0; i < service->count; i++) {
         check_release(service->servers[i].check);
-        free(service->servers[i].notify[false]);
-        free(service->servers[i].notify[true]);
+        free_notifies(service->servers[i].notify);
     }
-    for (int up = 0; up < 2; up++) {
-        free(service->notify[up]);
-        free(service->quorum[up]);
-    }
+    free_notifies(service->notify);
+    free_notifies(service->quorum);
     reaches_free(&service->reaches);
     free(service->attribute);
     free(service->servers);

@@ -41,6 +41,12 @@ struct timeouts {
 #define SYNC_AUTO "auto" /* over the interface that has the service's network */
 #define SYNC_NONE "none"
 
+/* A command that is run when a server or the service changes its state. */
+struct notify {
+    char *command; /* NULL: none */
+    char *user;    /* USER[:GROUP]; NULL: nobody */
+};
+
 struct real_server {
     struct endpoint at;
     int64_t orders[ORDERS]; /* until when, in seconds since 1970; 0: there is none; or ORDER_STANDS */
@@ -49,7 +55,7 @@ struct real_server {
     uint32_t weight;
     uint32_t most, least; /* connections: from most on it gets none until it has fewer than least; 0: any */
     struct check *check;  /* the service's, or its own */
-    char *notify[2];      /* what is run when it is down, and up again; NULL: as the service has it */
+    struct notify notify[2]; /* what is run when it is down, and up again; none: as the service has it */
 };
 
 struct service {
@@ -70,14 +76,14 @@ struct service {
     struct endpoint sorry; /* family 0: none */
     /* Sums of weights: it has its quorum from enough on, and until it has less than least. */
     uint32_t enough, least;
-    bool initial_up;   /* servers get clients before their first check has ended */
-    bool panic;        /* when they fail together, they all get clients */
-    bool cut;          /* who is down loses its connections */
-    uint32_t drain_ms; /* how long a server that leaves keeps them */
-    uint32_t slow_ms;  /* in which the weight of a server that comes back grows; 0: at once */
-    char *notify[2];   /* for each server: when it is down, and up again; or NULL */
-    char *quorum[2];   /* when the quorum is lost, and reached; or NULL */
-    char *attribute;   /* of the node: 1 while there is a quorum, else 0; or NULL */
+    bool initial_up;         /* servers get clients before their first check has ended */
+    bool panic;              /* when they fail together, they all get clients */
+    bool cut;                /* who is down loses its connections */
+    uint32_t drain_ms;       /* how long a server that leaves keeps them */
+    uint32_t slow_ms;        /* in which the weight of a server that comes back grows; 0: at once */
+    struct notify notify[2]; /* for each server: when it is down, and up again */
+    struct notify quorum[2]; /* when the quorum is lost, and reached */
+    char *attribute;         /* of the node: 1 while there is a quorum, else 0; or NULL */
 };
 
 /* A whole statement; *service is the caller's (service_free()).  HF_USAGE names the word, and what was

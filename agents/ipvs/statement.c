@@ -38,6 +38,7 @@ struct reader {
     struct words words;
     struct service *service;
     struct check *common, *check; /* check: the one that is described */
+    struct notify *notify;        /* the command that the previous word gave, or NULL */
     enum part part;
     struct standing_order *orders;
     size_t count, capacity;
@@ -268,7 +269,8 @@ static struct hf_error *take_slow_start(struct reader *reader)
 static struct hf_error *take_command(struct reader *reader)
 {
     bool up = strcmp(strchr(reader->words.word, '-'), "-up") == 0, quorum = *reader->words.word == 'q';
-    char *command, **to = quorum ? reader->service->quorum : reader->service->notify;
+    char *command;
+    struct notify *to = quorum ? reader->service->quorum : reader->service->notify;
     struct hf_error *error = words_argument(&reader->words, "a command", &command);
 
     if (error != NULL)
@@ -278,8 +280,26 @@ static struct hf_error *take_command(struct reader *reader)
                             strlen(command), COMMAND_MOST);
     if (reader->part == PART_SERVER)
         to = reader->service->servers[reader->service->count - 1].notify;
-    free(to[up]);
-    to[up] = hf_strdup(command);
+    reader->notify = &to[up];
+    free(to[up].command);
+    free(HF_STEAL(to[up].user));
+    to[up].command = hf_strdup(command);
+    return NULL;
+}
+
+static struct hf_error *take_user(struct reader *reader, struct notify *notify)
+{
+    char *user;
+    struct hf_error *error = words_argument(&reader->words, "a user name", &user);
+
+    if (error != NULL)
+        return error;
+    if (notify == NULL)
+        return hf_error_new(HF_USAGE, "'user' must follow a check, or come directly after the command of "
+                                      "notify-up, notify-down, quorum-up or quorum-down");
+    if (*user == '\0')
+        return hf_error_new(HF_USAGE, "user '', expected a user name");
+    notify->user = hf_strdup(user);
     return NULL;
 }
 
@@ -352,7 +372,8 @@ static struct hf_error *take_to(struct reader *reader)
     struct real_server *server;
 
     if (service->count == SERVICE_SERVERS_MAX)
-        return hf_error_new(HF_REFUSED, "more than %d servers", SERVICE_SERVERS_MAX);
+        return hf_error_new(HF_USAGE, "the service has too many servers; the limit is %d",
+                            SERVICE_SERVERS_MAX);
     hf_grow(&service->servers, &service->capacity, service->count + 1, sizeof(*service->servers));
     server = &service->servers[service->count++];
     *server = (struct real_server){.weight = 1, .forward = service->forward, .tunnel = service->tunnel};
@@ -507,8 +528,12 @@ static const char *const part_names[] = {"the service", "a server ('to ADDRESS')
 
 static struct hf_error *take_word(struct reader *reader)
 {
+    struct notify *previous = HF_STEAL(reader->notify);
+
     if (reader->part == PART_CHECK && check_has_word(reader->words.word))
         return check_take_word(reader->check, &reader->words);
+    if (strcmp(reader->words.word, "user") == 0)
+        return take_user(reader, previous);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++) {
         if (strcmp(words[i].name, reader->words.word) != 0)
             continue;

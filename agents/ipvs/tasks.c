@@ -8,15 +8,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agents/ipvs/account.h"
 #include "lib/buf.h"
 #include "lib/child.h"
 #include "lib/log.h"
 
-enum { TIMEOUT_MS = 60 * 1000, RUNNING_MOST = 32, WAITING_MOST = 1000, WORDS_MOST = 200, NOBODY = 65534 };
+enum { TIMEOUT_MS = 60 * 1000, RUNNING_MOST = 32, WAITING_MOST = 1000, WORDS_MOST = 200 };
 
 struct task {
     struct tasks *tasks;
-    char *name, *path, **argv, **environment, *input;
+    char *name, *path, **argv, **environment, *input, *user;
     bool unprivileged, running, late;
     tasks_ended *ended;
     void *context;
@@ -64,6 +65,7 @@ static void free_task(struct task *task)
     free(task->name);
     free(task->path);
     free(task->input);
+    free(task->user);
     free_list(task->argv);
     free_list(task->environment);
     free(task);
@@ -137,15 +139,22 @@ static void on_late(void *context)
 
 static void start(struct task *task)
 {
-    const struct hf_child_user nobody = {NOBODY, NOBODY, NULL, 0};
+    struct hf_child_user user;
+    struct hf_error *unknown = account_find(task->user, &user);
     const struct hf_child_spec spec = {.path = task->path,
                                        .argv = task->argv,
                                        .environment = task->environment,
                                        .input = task->input,
-                                       .user = task->unprivileged && getuid() == 0 ? &nobody : NULL};
+                                       .user = task->unprivileged && getuid() == 0 ? &user : NULL};
     struct tasks *tasks = task->tasks;
-    int error = hf_child_start(&spec, &task->child);
+    int error;
 
+    if (unknown != NULL) {
+        finish(task, hf_error_text(unknown));
+        hf_error_free(unknown);
+        return;
+    }
+    error = hf_child_start(&spec, &task->child);
     if (error != 0) {
         finish(task, strerror(error));
         return;
@@ -197,6 +206,7 @@ void tasks_add(struct tasks *tasks, const struct task_spec *spec)
                           .argv = copy_list(spec->argv),
                           .environment = copy_list(spec->environment),
                           .input = hf_strdup(spec->input),
+                          .user = hf_strdup(spec->user),
                           .unprivileged = spec->unprivileged,
                           .ended = spec->ended,
                           .context = spec->context};

@@ -22,6 +22,7 @@ struct task_spec {
     char *const *environment; /* copied; NULL: this program's */
     const char *input;        /* what it reads; NULL: nothing */
     bool unprivileged;        /* as nobody, if this program is root */
+    const char *user;         /* unprivileged: USER[:GROUP] in place of nobody; may be NULL */
     tasks_ended *ended;       /* may be NULL: a failure is logged then */
     void *context;
 };

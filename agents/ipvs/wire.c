@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agents/ipvs/proxy.h"
 #include "lib/alloc.h"
 
 static socklen_t address_of(const struct endpoint *at, struct sockaddr_storage *storage)
@@ -60,14 +61,20 @@ static bool is_datagram(const struct check *check)
     return check->kind == CHECK_UDP || check->kind == CHECK_DNS || check->kind == CHECK_PING;
 }
 
+static bool reset_on_close(int fd)
+{
+    const struct linger at_once = {.l_onoff = 1};
+
+    return setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once)) == 0;
+}
+
 /* What the check says of this end; NULL: all is set, else the word that could not be. */
 static const char *set_options(int fd, const struct check *check)
 {
-    const struct linger at_once = {.l_onoff = 1};
     struct sockaddr_storage from;
     int one = 1;
 
-    if (check->reset && setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once)) != 0)
+    if (check->reset && !reset_on_close(fd))
         return "reset";
     if (check->mark != 0 && setsockopt(fd, SOL_SOCKET, SO_MARK, &check->mark, sizeof(check->mark)) != 0)
         return "fwmark";
@@ -136,6 +143,39 @@ enum wire_result wire_connected(const struct wire *wire, wire_reason *why)
         return WIRE_DONE;
     *why = hf_strdup(strerror(error));
     return WIRE_BAD;
+}
+
+static struct endpoint endpoint_of(const struct sockaddr_storage *storage)
+{
+    struct sockaddr_in four;
+    struct sockaddr_in6 six;
+    struct endpoint at = {.family = storage->ss_family};
+
+    memcpy(&four, storage, sizeof(four));
+    memcpy(&six, storage, sizeof(six));
+    at.port = ntohs(at.family == AF_INET ? four.sin_port : six.sin6_port);
+    if (at.family == AF_INET)
+        memcpy(at.address, &four.sin_addr, 4);
+    else
+        memcpy(at.address, &six.sin6_addr, 16);
+    return at;
+}
+
+/* The header always fits into the empty buffer of a new socket. */
+enum wire_result wire_announce(struct wire *wire, int version, wire_reason *why)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf header = {0};
+    struct sockaddr_storage own = {0}, peer = {0};
+    socklen_t own_length = sizeof(own), peer_length = sizeof(peer);
+    struct endpoint from, to;
+
+    if (getsockname(wire->fd, (struct sockaddr *)&own, &own_length) != 0 ||
+        getpeername(wire->fd, (struct sockaddr *)&peer, &peer_length) != 0)
+        return blame(errno, why);
+    from = endpoint_of(&own);
+    to = endpoint_of(&peer);
+    proxy_header(&header, version, &from, &to);
+    return send(wire->fd, header.data, header.length, MSG_NOSIGNAL) >= 0 ? WIRE_DONE : blame(errno, why);
 }
 
 /* --- TLS --- */
@@ -237,6 +277,11 @@ enum wire_result wire_read(struct wire *wire, char *bytes, size_t size, size_t *
         return WIRE_WAITS_TO_READ;
     *why = hf_strdup(strerror(errno));
     return WIRE_BAD;
+}
+
+void wire_abort(struct wire *wire)
+{
+    reset_on_close(wire->fd);
 }
 
 void wire_close(struct wire *wire)

@@ -30,6 +30,8 @@ enum wire_result wire_open(struct wire *wire, const struct check *check, const s
                            const struct detour *detour, wire_reason *why);
 /* Once it is connected: whether it is, or why not. */
 enum wire_result wire_connected(const struct wire *wire, wire_reason *why);
+/* Once it is connected: sends the PROXY protocol header of that version. */
+enum wire_result wire_announce(struct wire *wire, int version, wire_reason *why);
 /* The TLS handshake, to be called until it is done. */
 enum wire_result wire_secure(struct wire *wire, struct secure *secure, const struct check *check,
                              const struct endpoint *at, wire_reason *why);
@@ -38,6 +40,8 @@ enum wire_result wire_send(struct wire *wire, const char *bytes, size_t *length,
 /* Reads; *length 0 is the end of a stream.  *more: there is more, of which poll() does not know. */
 enum wire_result wire_read(struct wire *wire, char *bytes, size_t size, size_t *length, bool *more,
                            wire_reason *why);
+/* Makes wire_close() reset the connection. */
+void wire_abort(struct wire *wire);
 /* Fine if it was never opened. */
 void wire_close(struct wire *wire);
 

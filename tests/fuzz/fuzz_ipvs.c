@@ -38,9 +38,9 @@ static void talk(const struct check *check, const struct endpoint *at, const uin
     struct dialogue dialogue;
     size_t piece = length == 0 ? 1 : answer[0] + 1U;
 
-    if (check->kind == CHECK_NONE || check->kind == CHECK_FILE || check->kind == CHECK_SCRIPT)
+    if (check->kind == CHECK_NONE || check->kind == CHECK_FILE || check_runs_command(check))
         return;
-    dialogue_begin(&dialogue, check, at, 0x4142);
+    dialogue_begin(&dialogue, check, at, 0x4142, &(struct dialogue_secrets){check->password, "nonce"});
     for (size_t from = 1; from < length && !dialogue.judged; from += piece) {
         size_t part = length - from < piece ? length - from : piece;
         char *copy = hf_memdup(answer + from, part); /* so that reading beyond it is seen */

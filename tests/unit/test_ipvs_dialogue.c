@@ -37,7 +37,7 @@ static char *talk(const struct check *check, const char *answer, size_t length, 
     struct dialogue dialogue;
     char *result;
 
-    dialogue_begin(&dialogue, check, &server, 0x1234);
+    dialogue_begin(&dialogue, check, &server, 0x1234, NULL);
     for (size_t at = 0; at < length && !dialogue.judged; at += piece)
         dialogue_take(&dialogue, answer + at, length - at < piece ? length - at : piece);
     if (!dialogue.judged && closes)
@@ -161,7 +161,7 @@ static void a_body_without_end(void **state)
         struct check *check = read_check(cases[i].check);
         struct dialogue dialogue;
 
-        dialogue_begin(&dialogue, check, &server, 1);
+        dialogue_begin(&dialogue, check, &server, 1, NULL);
         dialogue_take(&dialogue, OK "\r\n", strlen(OK "\r\n"));
         for (int k = 0; k < 1024 && !dialogue.judged; k++)
             dialogue_take(&dialogue, bytes, sizeof(bytes));
@@ -181,7 +181,7 @@ static void endless_headers(void **state)
     struct dialogue dialogue;
 
     (void)state;
-    dialogue_begin(&dialogue, check, &server, 1);
+    dialogue_begin(&dialogue, check, &server, 1, NULL);
     dialogue_take(&dialogue, OK, strlen(OK));
     for (int i = 0; i < 100000 && !dialogue.judged; i++)
         dialogue_take(&dialogue, "A: b\r\n", 6);
@@ -219,7 +219,7 @@ static void smtp_without_end(void **state)
     struct dialogue dialogue;
 
     (void)state;
-    dialogue_begin(&dialogue, check, &server, 1);
+    dialogue_begin(&dialogue, check, &server, 1, NULL);
     for (int i = 0; i < 100000 && !dialogue.judged; i++)
         dialogue_take(&dialogue, "220-more\r\n", 10);
     assert_non_null(strstr(dialogue.reason, "longer than"));
@@ -240,7 +240,7 @@ static void plain_answers(void **state)
 
     (void)state;
     try_all(closed, HF_ARRAY_LENGTH(closed), true);
-    dialogue_begin(&dialogue, check, &server, 1);
+    dialogue_begin(&dialogue, check, &server, 1, NULL);
     assert_int_equal(dialogue.out.length, 4);
     assert_memory_equal(dialogue.out.data, "\0\x7f%x", 4);
     assert_false(dialogue.patient);
@@ -288,7 +288,7 @@ static void dns_answers(void **state)
         struct check *check = read_check(cases[i].check);
         struct dialogue dialogue;
 
-        dialogue_begin(&dialogue, check, &server, 0x1234);
+        dialogue_begin(&dialogue, check, &server, 0x1234, NULL);
         assert_false(dialogue_take(&dialogue, "\x12\x34", 2));
         assert_false(dialogue_take(&dialogue, "\x12\x35........................", 26));
         assert_false(dialogue_take(&dialogue, dialogue.out.data, dialogue.out.length)); /* our own question */
@@ -311,7 +311,7 @@ static void ping_answers(void **state)
     size_t length;
 
     (void)state;
-    dialogue_begin(&dialogue, check, &server, 0x1234);
+    dialogue_begin(&dialogue, check, &server, 0x1234, NULL);
     length = dialogue.out.length;
     memcpy(packet, dialogue.out.data, length);
     assert_false(dialogue_take(&dialogue, packet, length)); /* a request is no answer */

@@ -1,0 +1,12 @@
+/* proxy.h - the header of HAProxy's PROXY protocol, for servers that accept no connection without it.  Pure.
+ */
+#ifndef HF_IPVS_PROXY_H
+#define HF_IPVS_PROXY_H
+
+#include "agents/ipvs/endpoint.h"
+#include "lib/buf.h"
+
+/* Appends the header of version 1 or 2 for a TCP connection.  Both endpoints have the same family. */
+void proxy_header(struct hf_buf *out, int version, const struct endpoint *from, const struct endpoint *to);
+
+#endif
