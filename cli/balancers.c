@@ -109,9 +109,9 @@ static void take_lines(struct balancer *balancer, const char *text)
 static struct hf_error *ask_program(struct balancer *balancer, const char *statement)
 {
     const char *path = getenv("HOLDFAST_CHECKD");
-    char *argv[] = {(char *)"holdfast-checkd", (char *)"parameters", (char *)"--", (char *)statement, NULL};
-    const struct hf_child_spec spec = {.path = path != NULL ? path : HF_SBINDIR "/holdfast-checkd",
-                                       .argv = argv};
+    char *argv[] = {(char *)"holdfast-checkd", (char *)"parameters", (char *)"-", NULL};
+    const struct hf_child_spec spec = {
+        .path = path != NULL ? path : HF_SBINDIR "/holdfast-checkd", .argv = argv, .input = statement};
     struct program_result result;
     struct hf_error *error = command_check_features(COMMAND_IPVS);
     const char *said;

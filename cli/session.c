@@ -13,6 +13,7 @@
 #include "cli/changes.h"
 #include "cli/merge.h"
 #include "cli/outcome.h"
+#include "cli/review.h"
 #include "cli/secrets.h"
 #include "daemon/cib/document.h"
 #include "daemon/cib/schema-upgrade.h"
@@ -397,11 +398,15 @@ static struct hf_error *change_once(struct session *session, const struct sessio
         return error;
     after = xmlCopyDoc(before, 1);
     error = edit_copy(after, edit);
+    if (error == NULL)
+        error = review_refuse(configuration_of(before), configuration_of(after));
     if (error != NULL)
         return error;
     change = change_text(session, before, after);
     *changed = change != NULL;
     error = change != NULL ? send_change(session, change) : change_nothing(session, before);
+    if (error == NULL)
+        review_warn(configuration_of(before), configuration_of(after));
     *again = hf_error_kind(error) == HF_CONFLICT;
     return error;
 }

@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/alloc.h"
+#include "lib/balancer.h"
+#include "lib/buf.h"
 
 static const char *const names[] = {
     [PARAMETER_SERVICE] = "service",         [PARAMETER_SCHEDULER] = "scheduler",
@@ -17,16 +18,6 @@ static const char *const names[] = {
 const char *parameter_name(enum parameter parameter)
 {
     return names[parameter];
-}
-
-static void add(char **values, enum parameter parameter, const char *separator, const char *text,
-                size_t length)
-{
-    char *before = values[parameter];
-
-    values[parameter] = before == NULL ? hf_strndup(text, length)
-                                       : hf_asprintf("%s%s%.*s", before, separator, (int)length, text);
-    free(before);
 }
 
 static enum parameter parameter_of(enum phrase about, const char *word)
@@ -49,10 +40,21 @@ static enum parameter parameter_of(enum phrase about, const char *word)
     return service_is_scheduler(word) ? PARAMETER_SCHEDULER : PARAMETER_OPTIONS;
 }
 
+/* Also skips the blanks or the = after the word. */
+static void skip_word(const char *word, const char **text, size_t *length)
+{
+    size_t skipped = strlen(word) + 1;
+
+    skipped += strspn(*text + skipped, " \t\r\n");
+    skipped = skipped < *length ? skipped : *length;
+    *text += skipped;
+    *length -= skipped;
+}
+
 static void take_phrase(void *context, enum phrase about, const char *word, const char *text, size_t length)
 {
     static const char *const named[] = {"to", "check", "sorry", "drained", "maintenance"};
-    char **values = context;
+    struct hf_buf *values = context;
     enum parameter parameter = parameter_of(about, word);
     size_t blanks = strspn(text, " \t\r\n");
 
@@ -61,30 +63,36 @@ static void take_phrase(void *context, enum phrase about, const char *word, cons
     while (length > 0 && strchr(" \t\r\n", text[length - 1]) != NULL)
         length--;
     /* The parameter's name says it already. */
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(named); i++) {
-        if (strcmp(word, named[i]) != 0)
-            continue;
-        length -= strlen(word) + 1; /* with the blank or = behind it */
-        text += strlen(word) + 1;
-        length -= strspn(text, " \t\r\n");
-        text += strspn(text, " \t\r\n");
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(named); i++)
+        if (strcmp(word, named[i]) == 0)
+            skip_word(word, &text, &length);
+    if (values[parameter].length > 0)
+        hf_buf_puts(&values[parameter], strcmp(word, "to") == 0 ? ", " : " ");
+    /* Reports and logs hide a password only in the form password=VALUE (lib/secret.h). */
+    if (strcmp(word, "password") == 0) {
+        hf_buf_puts(&values[parameter], "password=");
+        skip_word(word, &text, &length);
     }
-    add(values, parameter, strcmp(word, "to") == 0 ? ", " : " ", text, length);
+    hf_buf_add(&values[parameter], text, length);
 }
 
 struct hf_error *parameters_parse(const char *statement, char *values[PARAMETERS])
 {
+    struct hf_buf texts[PARAMETERS] = {0};
     struct service *service;
-    struct hf_error *error;
+    struct hf_error *error = service_parse_phrases(statement, &service, take_phrase, texts);
+    size_t size = 0;
 
-    memset(values, 0, PARAMETERS * sizeof(*values));
-    error = service_parse_phrases(statement, &service, take_phrase, values);
-    if (error != NULL) {
-        parameters_free(values);
-        return error;
-    }
     service_free(service);
-    return NULL;
+    for (enum parameter i = 0; i < PARAMETERS; i++) {
+        size += texts[i].length;
+        values[i] = texts[i].data;
+    }
+    if (error == NULL && size > (size_t)HF_BALANCER_BYTES_MAX)
+        error = hf_error_new(HF_USAGE, HF_BALANCER_TOO_LARGE, size, HF_BALANCER_BYTES_MAX);
+    if (error != NULL)
+        parameters_free(values);
+    return error;
 }
 
 void parameters_free(char *values[PARAMETERS])

@@ -22,7 +22,7 @@ enum parameter {
 const char *parameter_name(enum parameter parameter);
 
 /* The values, each the caller's, or NULL for one that the statement does not mention.  HF_USAGE if it is not
- * a good one; then all are NULL. */
+ * a good one or too large for a resource; then all are NULL. */
 struct hf_error *parameters_parse(const char *statement, char *values[PARAMETERS]) HF_MUST_CHECK;
 void parameters_free(char *values[PARAMETERS]);
 

@@ -45,6 +45,8 @@ primitive ipvs ocf:holdfast:IPVS \
 	op monitor interval=10s timeout=20s \
 	params service=10.0.0.20:80 scheduler=wlc method=dr real_servers="10.0.0.21:80 weight 2, 10.0.0.22:80" check="http /health" options="quorum 1 attribute ipvs-quorum"
 $ holdfast configure ipvs 10.0.0.20:80 sh sh-port quorum-up "logger up, a" to 10.0.0.21 own-check script "/bin/a b,c" to 10.0.0.22; holdfast configure show ipvs
+holdfast: warning: ipvs: 'check script' treats most exit statuses from 2 on as "up" with a weight, so a failing command such as curl leaves the server in use
+hint: use 'check command', or add 'dynamic' after the script if the weights are intended
 ipvs, in the clone ipvs-clone, is changed.
 No resource has its address: holdfast configure vip 10.0.0.20 track_attribute=ipvs-quorum
 primitive ipvs ocf:holdfast:IPVS \
@@ -87,3 +89,25 @@ uplink:-20 mx
 	params service=10.0.0.20:25 real_servers=10.0.0.21 options="attribute=mx quorum-up=\"logger up\"" check=smtp
 $ printf 'virtual_server 192.0.2.1 80 {\n quorum 5\n real_server 10.0.0.1 80 { } }\n' | holdfast import - | grep 'not start'
 #   line 1: the service will not start like this: quorum 5, but all servers together weigh 1
+$ holdfast configure ipvs id=db 10.0.0.40:3306 quorum-up /bin/true user root to 10.0.0.41 notify-down /bin/true user bob:staff check mysql user shop password "a word" primary proxy v2 >/dev/null; holdfast configure show db | tail -1
+	params service=10.0.0.40:3306 real_servers="10.0.0.41 notify-down /bin/true user bob:staff" check="mysql user shop password=\"a word\" primary proxy v2" options="quorum-up /bin/true user root attribute db-quorum"
+$ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 check command "curl -f x" >/dev/null
+$ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 own-check script load dynamic to 10.0.0.42 check script load dynamic >/dev/null
+$ holdfast resource param db set check 'script "curl -f x"'
+holdfast: warning: db: 'check script' treats most exit statuses from 2 on as "up" with a weight, so a failing command such as curl leaves the server in use
+hint: use 'check command', or add 'dynamic' after the script if the weights are intended
+$ holdfast resource param db set scheduler rr
+$ servers() { for i in $(seq 0 $(($1 - 1))); do printf "$2" 10.1.$((i / 250)).$((i % 250 + 1)):80; done; }
+$ holdfast configure ipvs id=large 10.0.0.50:80 $(servers 7500 'to %s ') | sed -n 1p
+large, in the clone large-clone.
+$ holdfast configure ipvs id=large 10.0.0.50:80 $(servers 10000 'to %s ')
+holdfast: the service has too many servers: its parameters take 153190 bytes, and the limit is 122880
+[2]
+$ holdfast configure ipvs id=large 10.0.0.50:80 $(servers 10001 'to %s ')
+holdfast: the service has too many servers; the limit is 10000
+[2]
+$ echo "primitive huge ocf:holdfast:IPVS params service=10.0.0.51:80 real_servers=\"$(servers 10000 '%s, ')\"" | holdfast --force configure load update -
+holdfast: standard input: huge: the service has too many servers: its parameters take 153192 bytes, and the limit is 122880
+[3]
+$ echo "primitive huge ocf:holdfast:Dummy params state=\"$(servers 10000 '%s, ')\"" | holdfast --force configure load update -
+holdfast: warning: huge will not start: its parameters take 153180 bytes, and the limit is 130048
