@@ -124,11 +124,12 @@ static bool has_account(struct import *import, const char *name)
 {
     const struct import_host *host = import->input->host;
     HF_CLEANUP(hf_buf_free) struct hf_buf accounts = {0};
-    HF_CLEANUP(hf_freep) char *entry = hf_asprintf("\n%s:", name);
 
     hf_error_free(host->read(host->context, "/etc/passwd", IMPORT_TEXT_LIMIT, &accounts));
-    return strstr(hf_buf_text(&accounts), entry) != NULL ||
-           strncmp(hf_buf_text(&accounts), entry + 1, strlen(entry + 1)) == 0;
+    for (char *rest = accounts.data, *line; (line = strsep(&rest, "\n")) != NULL;)
+        if (strcmp(strsep(&line, ":"), name) == 0)
+            return true;
+    return false;
 }
 
 static const char *default_user(struct import *import)

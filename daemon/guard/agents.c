@@ -89,7 +89,12 @@ static void agents_track(struct guard *guard, struct vip *vip, const struct vip_
 
         if (track->kind != VIP_TRACK_SCRIPT || strcmp(track->name, order->track) != 0)
             continue;
+        if (order->amount < -253 || order->amount > 253) {
+            answers_refuse(request, "a tracked thing's weight is -253 to 253");
+            return;
+        }
         vip->health.track_down[i] = !order->up;
+        vip->health.track_amount[i] = (int16_t)(order->up && track->weight == 0 ? order->amount : 0);
         health_check(guard, vip);
         answers_accept(request);
         return;

@@ -220,6 +220,9 @@ static const char *health_weigh_tracks(struct vip *vip)
     vip->state.track_weight = 0;
     for (unsigned i = 0; i < config->track_count; i++) {
         tracks[i] = (struct vrrp_track){.weight = config->tracks[i].weight, .up = !vip->health.track_down[i]};
+        if (vip->health.track_amount[i] != 0)
+            tracks[i] = (struct vrrp_track){.weight = vip->health.track_amount[i],
+                                            .up = vip->health.track_amount[i] > 0};
         if (tracks[i].weight == 0 && !tracks[i].up && down == NULL)
             down = config->tracks[i].name;
         if ((tracks[i].weight > 0) == tracks[i].up)

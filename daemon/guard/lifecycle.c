@@ -136,8 +136,10 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
     for (unsigned i = 0; i < draft->config.track_count; i++)
         for (unsigned k = 0; k < old->config.track_count; k++)
             if (old->config.tracks[k].kind == VIP_TRACK_SCRIPT &&
-                strcmp(draft->config.tracks[i].name, old->config.tracks[k].name) == 0)
+                strcmp(draft->config.tracks[i].name, old->config.tracks[k].name) == 0) {
                 draft->health.track_down[i] = old->health.track_down[k];
+                draft->health.track_amount[i] = old->health.track_amount[k];
+            }
 }
 
 /* The part of its state that the configuration says.  A VRID that was chosen stays. */

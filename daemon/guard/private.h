@@ -52,6 +52,7 @@ struct health {
     int ifindex; /* of its interface; 0: there is none */
     bool up, carrier;
     bool track_down[VIP_TRACKS_MAX];
+    int16_t track_amount[VIP_TRACKS_MAX]; /* the weight that a tracked file has now */
     bool fit;         /* it can serve */
     bool sound;       /* it has a carrier, and all that it needs of what it tracks */
     uint8_t faults;   /* how many of the things that it needs have failed */

@@ -149,7 +149,10 @@ struct vip_order {
     char node[GUARD_NAME_MAX + 1];  /* DEMOTE, REMOVE: the successor, "" for whoever comes */
     char track[GUARD_NAME_MAX + 1]; /* TRACK: the script */
     bool up;                        /* TRACK */
-    uint32_t wait_ms;               /* PROMOTE: answered once it is MASTER, or refused after so long */
+    union {
+        uint32_t wait_ms; /* PROMOTE: answered once it is MASTER, or refused after so long */
+        int32_t amount;   /* TRACK, up and without a weight: added to the priority, -253 to 253 */
+    };
 };
 
 /* From holdfastd: what the scheduler's scores say. */

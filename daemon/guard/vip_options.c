@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/guard/track.h"
 #include "daemon/guard/vip_parameters.h"
 
 enum { VALUE_MAX = 4096, ADDRESSES_VALUE_MAX = 64 * GATE_VIPS_MAX };
@@ -373,30 +374,22 @@ static struct hf_error *take_track_attribute(struct parser *parser, const char *
                         "names of node attributes, each with :WEIGHT or without");
 }
 
-/* [weight=N] COMMAND; ...: the n-th is known as script-n; the agent runs them. */
+/* The guard knows the n-th entry as script-n; the agent or its watcher runs them. */
 static struct hf_error *take_track_script(struct parser *parser, const char *name, char *value)
 {
-    unsigned number = 0;
-    char *part;
-
-    while ((part = next_part(&value)) != NULL) {
+    for (unsigned number = 1; track_has_next(&value); number++) {
         struct vip_track *track = add_track(&parser->options->vip);
-        struct hf_error *error = NULL;
+        struct track_entry entry;
+        struct hf_error *error;
 
         if (track == NULL)
             return too_many(name, VIP_TRACKS_MAX, "tracked things");
-        track->kind = VIP_TRACK_SCRIPT;
-        snprintf(track->name, sizeof(track->name), "script-%u", ++number);
-        if (strncmp(part, "weight=", 7) == 0) {
-            char *weight = next_word(&part, " \t");
-
-            error = parse_weight(name, weight + 7, &track->weight);
-            part += strspn(part, " \t");
-        }
+        error = track_parse_next(&value, &entry);
         if (error != NULL)
-            return error;
-        if (*part == '\0')
-            return expected(name, "a command behind the weight", "none");
+            return hf_error_wrap(error, "%s", name);
+        track->kind = VIP_TRACK_SCRIPT;
+        track->weight = (int16_t)entry.weight;
+        snprintf(track->name, sizeof(track->name), "script-%u", number);
     }
     return NULL;
 }

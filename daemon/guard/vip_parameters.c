@@ -263,11 +263,15 @@ const struct vip_parameter vip_parameters[] = {
         .example = "weight=20 /usr/local/bin/check",
         .wrong = "weight=20",
         .summary = "Commands to track",
-        .description = "Commands, separated by semicolons, that the monitor action runs: [weight=N] "
-                       "[fall=N] [rise=N] [timeout=SECONDS] COMMAND. What ends with 0 within its time (5 "
-                       "s) is up. It is down after fall (1) failures in a row, and up again after rise (1) "
-                       "good ends. A command with quotes, pipes or the like is the shell's. Weights are "
-                       "those of track_interface.",
+        .description = "Commands, files and processes, separated by semicolons. A command is [weight=N] "
+                       "[fall=N] [rise=N] [timeout=SECONDS] COMMAND. It is up if it exits with 0 within its "
+                       "timeout (5 s). It goes down after fall (1) failures in a row, and up after rise (1) "
+                       "successes. The monitor action runs it, through the shell if it has quotes or pipes. "
+                       "With interval=SECONDS or user=USER[:GROUP] it runs on its own schedule and without a "
+                       "shell. file=PATH is up while the number in the file is not 0; with times=N, N times "
+                       "the number is a weight. process=NAME is up while such a process exists. A ! "
+                       "reverses these three. Weights are those of track_interface. See vip.md for all "
+                       "options.",
     },
     {
         .name = "track_attribute",

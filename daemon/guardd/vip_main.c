@@ -10,6 +10,8 @@
 
 #include "daemon/guardd/agent.h"
 #include "daemon/guardd/report.h"
+#include "daemon/guardd/tracked.h"
+#include "daemon/guardd/watch.h"
 #include "daemon/guard/vip_options.h"
 #include "lib/program.h"
 
@@ -49,6 +51,7 @@ static const char usage_text[] =
     "       check ID NAME=VALUE...      what start would refuse\n"
     "       validate ID NAME=VALUE...   and what this machine cannot do as it is now\n"
     "       track ID WHAT up|down       whether a tracked script or attribute is up\n"
+    "       watch start|keep|stop|list|check   for the agent: the watcher of track_script\n"
     "       status [--json]             everything the guard says\n";
 
 static int complain(int code, struct hf_error *error)
@@ -244,6 +247,49 @@ static int run_track(const struct command *command)
     return give_order(command, &frame);
 }
 
+/* Prints the entries that the monitor action runs, as "NUMBER LINE".  check: also fails for a command of the
+ * watcher that this machine cannot run. */
+static struct hf_error *list_tracked(const char *script, bool check)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(script);
+    struct hf_error *error = NULL;
+    char *rest = text;
+
+    for (unsigned number = 1; error == NULL && track_has_next(&rest); number++) {
+        struct track_entry entry;
+
+        error = track_parse_next(&rest, &entry);
+        if (error == NULL && entry.kind == TRACK_BY_MONITOR && !check)
+            printf("%u %s\n", number, entry.subject);
+        if (error == NULL && entry.kind == TRACK_COMMAND && check)
+            error = tracked_check(&entry);
+    }
+    return error;
+}
+
+/* The id and the script come from the agent's environment.  On the watcher's command line they would be found
+ * by a tracked command such as "pgrep -f nginx". */
+static int run_watch(const struct command *command)
+{
+    const char *verb = command->count == 1 ? command->words[0] : "";
+    const char *script = getenv("OCF_RESKEY_track_script"), *instance = getenv("OCF_RESOURCE_INSTANCE");
+    HF_CLEANUP(hf_freep) char *id = instance == NULL ? hf_strdup("vip") : hf_strndup(instance, strcspn(instance, ":"));
+    const struct watch_order order = {.socket = command->socket,
+                                      .id = id,
+                                      .script = script == NULL || strcmp(verb, "stop") == 0 ? "" : script,
+                                      .starting = strcmp(verb, "start") == 0,
+                                      .wait_ms = command->timeout_ms};
+    struct hf_error *error;
+
+    if (strcmp(verb, "list") == 0 || strcmp(verb, "check") == 0)
+        error = list_tracked(order.script, strcmp(verb, "check") == 0);
+    else if (order.starting || strcmp(verb, "keep") == 0 || strcmp(verb, "stop") == 0)
+        error = watch_ensure(&order);
+    else
+        error = hf_error_new(HF_USAGE, "expected start, keep, stop, list or check, found '%s'", verb);
+    return error == NULL ? OCF_SUCCESS : complain(OCF_ERR_GENERIC, hf_error_wrap(error, "track_script"));
+}
+
 static int run_monitor(const struct command *command)
 {
     struct guard_agent *agent = NULL;
@@ -348,6 +394,7 @@ static const struct {
     {"start", run_start, true},       {"stop", run_stop, true},       {"promote", run_promote, true},
     {"demote", run_demote, true},     {"monitor", run_monitor, true}, {"track", run_track, true},
     {"validate", run_validate, true}, {"status", run_status, false},  {"check", run_check, true},
+    {"watch", run_watch, false},
 };
 
 static int misuse(void)

@@ -1,0 +1,60 @@
+/* track_state.c - how the results of a tracked command, file or process become its state; see track.h. */
+#include <string.h>
+
+#include "daemon/guard/track.h"
+
+int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
+                          int64_t now_ms)
+{
+    int64_t due;
+
+    if (!state->known)
+        state->good = good && !entry->starts_failed;
+    state->known = true;
+    if (good == state->good) {
+        state->streak = 0;
+        return 0;
+    }
+    if (state->streak == 0)
+        state->since_ms = now_ms;
+    state->streak += state->streak < INT32_MAX;
+    due = state->since_ms + (good ? entry->up_delay_ms : entry->down_delay_ms);
+    if (now_ms < due)
+        return due;
+    if (state->streak >= (good ? entry->rise : entry->fall)) {
+        state->good = good;
+        state->streak = 0;
+    }
+    return 0;
+}
+
+struct track_verdict track_verdict(const struct track_entry *entry, const struct track_state *state)
+{
+    int64_t amount = state->number * entry->times;
+
+    /* Before the first result an entry without a weight is a fault, and a weight does not count. */
+    if (!state->known)
+        return (struct track_verdict){.up = entry->weight < 0 || entry->times != 0};
+    if (entry->times == 0)
+        return (struct track_verdict){.up = state->good != entry->reversed};
+    if (amount < -TRACK_WEIGHT_MAX)
+        return (struct track_verdict){.up = false};
+    return (struct track_verdict){.up = true,
+                                  .amount = amount > TRACK_WEIGHT_MAX ? TRACK_WEIGHT_MAX : (int32_t)amount};
+}
+
+bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length)
+{
+    const char *word = entry->subject;
+
+    for (size_t i = 0; word != NULL; word = entry->words[i++]) {
+        bool may_go_on = entry->match == TRACK_ARGS_PREFIX && i > 0 && entry->words[i] == NULL;
+        size_t size = strlen(word) + !may_go_on;
+
+        if (length < size || memcmp(line, word, size) != 0)
+            return false;
+        line += size;
+        length -= size;
+    }
+    return entry->match != TRACK_ARGS_EXACT || length == 0;
+}

@@ -1,0 +1,295 @@
+/* watch.c - the loop of a VIP's watcher; see watch.h. */
+#include "daemon/guardd/watch.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "daemon/guardd/agent.h"
+#include "daemon/guardd/tracked.h"
+#include "lib/log.h"
+#include "lib/pidfd.h"
+
+enum {
+    GUARD_MS = 500,   /* for an answer of the guard */
+    REPEAT_MS = 2000, /* a guard that was restarted has forgotten the states, so they are sent again */
+    KILL_MS = 2000,   /* between SIGTERM and SIGKILL for a command that has timed out */
+    EMPTY_MS = 100,   /* a file is empty for a moment while it is being rewritten */
+    FDS_EACH = 3,
+};
+
+struct item {
+    struct track_entry entry;
+    unsigned number; /* the guard calls it script-NUMBER */
+    struct track_state state;
+    int64_t next_ms;       /* of the next run */
+    struct hf_child child; /* the running command; for a process, only the pidfd of one that matches */
+    int64_t signal_ms;     /* when the running command gets a signal */
+    unsigned signals; /* sent to it since it timed out */
+    bool was_empty;
+    char result[160]; /* the last one, in words, for the log */
+};
+
+struct watcher {
+    const struct watch_order *order;
+    struct item items[VIP_TRACKS_MAX];
+    size_t count;
+    int signals;
+    int64_t now, tell_ms;
+    bool tells_unknown; /* entries without a result are reported, too */
+};
+
+static int64_t clock_ms(void)
+{
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static void close_fd(int *fd)
+{
+    if (*fd >= 0)
+        close(*fd);
+    *fd = -1;
+}
+
+/* --- results --- */
+
+static void take_result(struct watcher *watcher, struct item *item, bool good, int64_t number)
+{
+    struct track_verdict before = track_verdict(&item->entry, &item->state), after;
+    bool first = !item->state.known;
+    int64_t due = track_take_result(&item->entry, &item->state, good, watcher->now);
+
+    item->state.number = number;
+    after = track_verdict(&item->entry, &item->state);
+    if (due != 0)
+        item->next_ms = earlier(item->next_ms, due);
+    if (!first && before.up == after.up && before.amount == after.amount)
+        return;
+    watcher->tell_ms = watcher->now;
+    hf_notice("VIP %s: script-%u (%s) is %s: %s", watcher->order->id, item->number,
+              item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject,
+              after.up ? "up" : "down", item->result);
+}
+
+/* Returns false if the guard no longer has the VIP. */
+static bool tell_guard(struct watcher *watcher)
+{
+    const struct watch_order *order = watcher->order;
+    struct guard_agent *agent = NULL;
+    struct hf_error *error = guard_agent_open(order->socket, order->id, GUARD_MS, &agent);
+    bool gone = error == NULL && guard_agent_vip(agent, order->id) == NULL;
+
+    for (size_t i = 0; i < watcher->count && error == NULL && !gone; i++) {
+        const struct item *item = &watcher->items[i];
+        struct track_verdict verdict = track_verdict(&item->entry, &item->state);
+        struct guard_frame frame = {.type = GUARD_VIP_TRACK};
+
+        guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
+        snprintf(frame.vip_order.track, sizeof(frame.vip_order.track), "script-%u", item->number);
+        frame.vip_order.up = verdict.up;
+        frame.vip_order.amount = verdict.amount;
+        if (item->state.known || watcher->tells_unknown)
+            error = guard_agent_post(agent, &frame);
+    }
+    if (error == NULL)
+        error = guard_agent_post(agent, NULL);
+    watcher->tell_ms = watcher->now + (error == NULL ? REPEAT_MS : GUARD_MS);
+    hf_error_free(error);
+    guard_agent_close(agent);
+    return !gone;
+}
+
+/* --- commands --- */
+
+static void start_command(struct watcher *watcher, struct item *item)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = tracked_start(&item->entry, &item->child);
+
+    item->signals = 0;
+    item->signal_ms = watcher->now + item->entry.timeout_ms;
+    if (error == NULL)
+        return;
+    guard_copy(item->result, sizeof(item->result), hf_error_text(error));
+    take_result(watcher, item, false, 0);
+}
+
+static void discard_output(int *fd)
+{
+    char bytes[16384];
+    ssize_t length = *fd < 0 ? 0 : read(*fd, bytes, sizeof(bytes));
+
+    if (length == 0 || (length < 0 && errno != EAGAIN))
+        close_fd(fd);
+}
+
+/* A timeout counts at once, so that a command that cannot be killed is still a failure. */
+static void follow_command(struct watcher *watcher, struct item *item, bool ended)
+{
+    int status;
+
+    discard_output(&item->child.output);
+    discard_output(&item->child.errors);
+    if (ended && item->signals > 0)
+        hf_child_signal(&item->child, SIGKILL); /* for its children */
+    if (ended && hf_child_reap(&item->child, &status)) {
+        close_fd(&item->child.pidfd);
+        close_fd(&item->child.output);
+        close_fd(&item->child.errors);
+        item->child.pid = -1;
+        if (item->signals > 0)
+            return;
+        snprintf(item->result, sizeof(item->result), "%s %d", WIFEXITED(status) ? "exit status" : "signal",
+                 WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+        take_result(watcher, item, status == 0, 0);
+    } else if (watcher->now >= item->signal_ms) {
+        hf_child_signal(&item->child, item->signals++ == 0 ? SIGTERM : SIGKILL);
+        item->signal_ms = watcher->now + KILL_MS;
+        if (item->signals == 2)
+            return; /* The timeout has been counted already. */
+        guard_copy(item->result, sizeof(item->result), "timed out");
+        take_result(watcher, item, false, 0);
+    }
+}
+
+/* --- files and processes --- */
+
+static void read_file(struct watcher *watcher, struct item *item)
+{
+    int64_t number;
+    enum tracked_content content = tracked_read_file(&item->entry, &number);
+    bool newly_empty = content == TRACKED_EMPTY && !item->was_empty;
+
+    item->was_empty = content == TRACKED_EMPTY;
+    if (newly_empty) {
+        item->next_ms = watcher->now + EMPTY_MS;
+        return;
+    }
+    if (content == TRACKED_OUT_OF_RANGE)
+        number = item->state.number;
+    snprintf(item->result, sizeof(item->result), "its number is %lld", (long long)number);
+    take_result(watcher, item, number != 0, number);
+}
+
+static void count_processes(struct watcher *watcher, struct item *item)
+{
+    pid_t first;
+    int32_t count = tracked_count_processes(&item->entry, &first);
+
+    close_fd(&item->child.pidfd);
+    if (first > 0)
+        item->child.pidfd = hf_pidfd_open(first);
+    snprintf(item->result, sizeof(item->result), "%d found", count);
+    take_result(watcher, item, count >= item->entry.least && count <= item->entry.most, 0);
+}
+
+/* --- the loop --- */
+
+/* ended: the item's pidfd is readable. */
+static void step(struct watcher *watcher, struct item *item, bool ended)
+{
+    if (item->child.pid > 0)
+        follow_command(watcher, item, ended);
+    if (ended && item->entry.kind == TRACK_PROCESS)
+        item->next_ms = watcher->now;
+    if (item->child.pid > 0 || watcher->now < item->next_ms)
+        return;
+    item->next_ms = watcher->now + item->entry.interval_ms;
+    if (item->entry.kind == TRACK_COMMAND)
+        start_command(watcher, item);
+    else if (item->entry.kind == TRACK_FILE)
+        read_file(watcher, item);
+    else
+        count_processes(watcher, item);
+}
+
+/* Waits for the next event, but not past until, and handles it.  Returns false on SIGTERM. */
+static bool turn(struct watcher *watcher, int64_t until)
+{
+    struct pollfd fds[1 + FDS_EACH * VIP_TRACKS_MAX] = {{.fd = watcher->signals, .events = POLLIN}};
+    int64_t left;
+
+    for (size_t i = 0; i < watcher->count; i++) {
+        const struct item *item = &watcher->items[i];
+        const int own[FDS_EACH] = {item->child.pidfd, item->child.output, item->child.errors};
+
+        for (size_t n = 0; n < FDS_EACH; n++)
+            fds[1 + FDS_EACH * i + n] = (struct pollfd){.fd = own[n], .events = POLLIN};
+        until = earlier(until, item->child.pid > 0 ? item->signal_ms : item->next_ms);
+    }
+    left = until - clock_ms();
+    poll(fds, 1 + FDS_EACH * watcher->count, left > 0 ? (int)left : 0);
+    if (fds[0].revents != 0)
+        return false;
+    watcher->now = clock_ms();
+    for (size_t i = 0; i < watcher->count; i++)
+        step(watcher, &watcher->items[i], fds[1 + FDS_EACH * i].revents != 0);
+    return true;
+}
+
+static void read_entries(struct watcher *watcher, char *rest)
+{
+    for (unsigned number = 1; number <= VIP_TRACKS_MAX && track_has_next(&rest); number++) {
+        struct item *item = &watcher->items[watcher->count];
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = track_parse_next(&rest, &item->entry);
+
+        if (error != NULL)
+            return; /* The agent has validated the script. */
+        if (item->entry.kind == TRACK_BY_MONITOR)
+            continue;
+        item->number = number;
+        item->entry.starts_failed = item->entry.starts_failed && watcher->order->starting;
+        item->child = (struct hf_child){.pid = -1, .pidfd = -1, .output = -1, .errors = -1};
+        watcher->count++;
+        error = tracked_prepare_file(&item->entry, watcher->order->starting);
+        if (error != NULL)
+            hf_warn("VIP %s: %s", watcher->order->id, hf_error_text(error));
+    }
+}
+
+static bool knows_all(const struct watcher *watcher)
+{
+    for (size_t i = 0; i < watcher->count; i++)
+        if (!watcher->items[i].state.known)
+            return false;
+    return true;
+}
+
+void watch_run(const struct watch_order *order, int ready)
+{
+    HF_CLEANUP(hf_freep) char *script = hf_strdup(order->script);
+    struct watcher watcher = {.order = order, .now = clock_ms()};
+    int64_t ready_ms = watcher.now + order->wait_ms;
+    sigset_t blocked;
+
+    sigprocmask(SIG_SETMASK, NULL, &blocked);
+    watcher.signals = signalfd(-1, &blocked, SFD_CLOEXEC);
+    watcher.tell_ms = watcher.now + REPEAT_MS;
+    read_entries(&watcher, script);
+    while (turn(&watcher, ready >= 0 ? earlier(ready_ms, watcher.tell_ms) : watcher.tell_ms)) {
+        bool is_ready = ready >= 0 && (knows_all(&watcher) || watcher.now >= ready_ms);
+
+        if (is_ready)
+            watcher.tells_unknown = order->starting;
+        if ((is_ready || watcher.now >= watcher.tell_ms) && !tell_guard(&watcher))
+            break;
+        if (is_ready)
+            close_fd(&ready);
+    }
+    for (size_t i = 0; i < watcher.count; i++)
+        if (watcher.items[i].child.pid > 0)
+            hf_child_signal(&watcher.items[i].child, SIGKILL);
+}

@@ -1,0 +1,132 @@
+/* watch_process.c - starting and stopping the watcher of a VIP; see watch.h.
+ *
+ * A watcher holds a lock on the file watch-ID in the runtime directory, and the file holds its script.  The
+ * kernel releases the lock when the watcher dies, and tells who holds it, so there is no stale process id. */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemon/guardd/watch.h"
+#include "lib/log.h"
+#include "lib/pidfd.h"
+
+enum { STOP_MS = 2000, MARGIN_MS = 1000, LOCK_FD = 3, READY_FD = 4 };
+
+static char *lock_path(const char *id)
+{
+    const char *directory = getenv("HOLDFAST_RUNDIR");
+    char *path = hf_asprintf("%s/watch-%s", directory != NULL ? directory : "/run/holdfast", id);
+
+    for (char *at = path + strlen(path) - strlen(id); (at = strchr(at, '/')) != NULL;)
+        *at = '%';
+    return path;
+}
+
+static bool needs_watcher(const char *script)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(script);
+    struct track_entry entry;
+
+    for (char *rest = text; track_has_next(&rest);) {
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = track_parse_next(&rest, &entry);
+
+        if (error != NULL || entry.kind != TRACK_BY_MONITOR)
+            return error == NULL;
+    }
+    return false;
+}
+
+/* Returns the running watcher, or 0.  *same: it has this script. */
+static pid_t find_watcher(const char *path, const char *script, bool *same)
+{
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    size_t length = strlen(script);
+    HF_CLEANUP(hf_freep) char *text = hf_calloc(length + 1, 1);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    bool held = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+
+    *same = held && read(fd, text, length + 1) == (ssize_t)length && memcmp(text, script, length) == 0;
+    if (fd >= 0)
+        close(fd);
+    return held ? lock.l_pid : 0;
+}
+
+static void stop_watcher(pid_t pid)
+{
+    struct pollfd end = {.fd = hf_pidfd_open(pid), .events = POLLIN};
+
+    if (end.fd < 0)
+        return;
+    hf_pidfd_signal(end.fd, SIGTERM);
+    if (poll(&end, 1, STOP_MS) <= 0)
+        hf_pidfd_signal(end.fd, SIGKILL);
+    close(end.fd);
+}
+
+/* In the child.  The agent's caller waits until every copy of its pipes is closed. */
+static void __attribute__((noreturn)) become_watcher(const struct watch_order *order, int file, int ready)
+{
+    int high_file = fcntl(file, F_DUPFD, READY_FD + 1), high_ready = fcntl(ready, F_DUPFD, READY_FD + 1);
+    int null = open("/dev/null", O_RDWR);
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    sigset_t stop;
+
+    sigemptyset(&stop);
+    sigaddset(&stop, SIGTERM);
+    sigprocmask(SIG_SETMASK, &stop, NULL);
+    setsid();
+    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+        dup2(null, fd);
+    dup2(high_file, LOCK_FD);
+    dup2(high_ready, READY_FD);
+    close_range(READY_FD + 1, ~0U, 0);
+    if (chdir("/") != 0 || fcntl(LOCK_FD, F_SETLK, &lock) != 0 ||
+        write(LOCK_FD, order->script, strlen(order->script)) < 0)
+        _exit(1);
+    hf_log_open("holdfast-vip", false, false);
+    watch_run(order, READY_FD);
+    hf_log_close();
+    _exit(0);
+}
+
+static struct hf_error *start_watcher(const struct watch_order *order, const char *path)
+{
+    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600), ready[2];
+    struct hf_error *error = NULL;
+    pid_t pid;
+
+    if (file < 0)
+        return hf_error_errno(errno, "cannot create %s", path);
+    if (pipe2(ready, O_CLOEXEC) != 0) {
+        error = hf_error_errno(errno, "cannot create a pipe");
+        close(file);
+        return error;
+    }
+    pid = fork();
+    if (pid == 0)
+        become_watcher(order, file, ready[1]);
+    if (pid < 0)
+        error = hf_error_errno(errno, "cannot start the watcher of track_script");
+    close(file);
+    close(ready[1]);
+    poll(&(struct pollfd){.fd = ready[0], .events = POLLIN}, 1, order->wait_ms + MARGIN_MS);
+    close(ready[0]);
+    return error;
+}
+
+struct hf_error *watch_ensure(const struct watch_order *order)
+{
+    HF_CLEANUP(hf_freep) char *path = lock_path(order->id);
+    bool same;
+    pid_t running = find_watcher(path, order->script, &same);
+
+    if (same && !order->starting)
+        return NULL;
+    if (running > 0)
+        stop_watcher(running);
+    unlink(path);
+    return needs_watcher(order->script) ? start_watcher(order, path) : NULL;
+}
