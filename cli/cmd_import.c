@@ -206,6 +206,30 @@ static struct hf_error *print_cib(struct session *session, const struct import *
     return error;
 }
 
+/* Prints what needs a look before anything changes, and asks at a terminal whether to go on. */
+static struct hf_error *confirm(struct session *session, const struct import *import,
+                                void (*write)(struct hf_writer *writer, const struct import *import))
+{
+    size_t count;
+    bool asks;
+    struct hf_error *error;
+
+    import_doubts(import, &count);
+    asks = count > 0 && session->interactive && !session->force && *import_statements(import) != '\0';
+    if (session->json && !asks)
+        return NULL;
+    if (session->json) {
+        hf_writer_free(session->writer);
+        session->writer = hf_writer_new(HF_WRITER_TEXT);
+    }
+    write(session->writer, import);
+    error = command_flush(session);
+    session->writer = hf_writer_new(session->json ? HF_WRITER_JSON : HF_WRITER_TEXT);
+    if (error == NULL && asks && !ask_yes(session, "Some lines need a look. Apply the configuration?"))
+        error = hf_error_new(HF_REFUSED, "nothing was imported");
+    return error;
+}
+
 static struct hf_error *apply_cib(struct session *session, const struct import *import, const char *file)
 {
     const char *text = import_statements(import);
@@ -215,8 +239,10 @@ static struct hf_error *apply_cib(struct session *session, const struct import *
     struct hf_error *error = statements_read(text, strlen(text), file, &statements);
 
     if (error == NULL)
-        error = statements_change(&edit, NULL);
+        error = confirm(session, import, import_write_doubts);
     if (error == NULL)
+        error = statements_change(&edit, NULL);
+    if (error == NULL && session->json)
         import_write_doubts(session->writer, import);
     crm_statements_free(&statements);
     return error;
@@ -243,9 +269,7 @@ static void report(struct session *session, const struct options *options, const
 {
     if (options->explain)
         import_explain(session->writer, import);
-    else if (options->apply && !session->json)
-        import_write_comments(session->writer, import);
-    else
+    else if (!options->apply || session->json)
         import_write(session->writer, import);
 }
 
@@ -295,6 +319,8 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
     }
     if (error == NULL)
         error = import_read(kind, &input, &import);
+    if (error == NULL && options.apply)
+        error = confirm(session, import, import_write_comments);
     if (error == NULL && options.apply)
         error = apply(session, import, options.file);
     if (error == NULL)

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "cli/import/hooks.h"
-#include "cli/import/work.h"
+#include "cli/import/tracking.h"
 
 enum { ADDRESSES_MOST = 32 /* of one resource */ };
 
@@ -24,8 +24,8 @@ struct vip {
     const char *together; /* the name of its sync group, "" if it moves alone */
     struct address *addresses;
     size_t count, capacity;
-    long gap, interval;
-    bool elsewhere; /* keepalived's adverts were on another interface than nic */
+    const char *meta; /* of the clone of its first resource */
+    bool elsewhere;   /* keepalived's adverts were on another interface than nic */
 };
 
 /* --- addresses --- */
@@ -80,6 +80,8 @@ static bool is_nic(const char *name)
     return strlen(name) < IF_NAMESIZE && strpbrk(name, "/: @{$<") == NULL;
 }
 
+#define BROADCAST "the broadcast address cannot be set: the prefix determines it"
+
 /* What ip(8) would take behind an address: "dev X" is returned, the rest is named. */
 static const char *take_address_words(struct import *import, struct import_item *item)
 {
@@ -91,10 +93,10 @@ static const char *take_address_words(struct import *import, struct import_item 
     } words[] = {
         {"label", 2, IMPORT_MISSING, "the address has no label: 'ip address' shows it, ifconfig does not"},
         {"peer", 2, IMPORT_MISSING, "the address has no peer: virtual_routes can lead there"},
-        {"brd", 2, IMPORT_NEEDLESS, "the prefix says it"},
-        {"broadcast", 2, IMPORT_NEEDLESS, "the prefix says it"},
-        {"scope", 2, IMPORT_NEEDLESS, "the address says it"},
-        {"preferred_lft", 2, IMPORT_NEEDLESS, "an IPv6 address that moves is no source address anyway"},
+        {"brd", 2, IMPORT_MISSING, BROADCAST},
+        {"broadcast", 2, IMPORT_MISSING, BROADCAST},
+        {"scope", 2, IMPORT_MISSING, "the scope cannot be set: it is global, or link for an fe80:: address"},
+        {"preferred_lft", 2, IMPORT_MISSING, "the preferred lifetime of an address cannot be set"},
         {"no_track", 1, IMPORT_NEEDLESS, "an address that somebody takes away is put back"},
     };
     const char *nic = "";
@@ -106,6 +108,9 @@ static const char *take_address_words(struct import *import, struct import_item 
             n++;
         if (strcmp(item->words[i], "dev") == 0 && is_nic(import_item_word(item, i + 1))) {
             nic = import_item_word(item, i + 1);
+            i += 2;
+        } else if (strcmp(item->words[i], "scope") == 0 &&
+                   strcmp(import_item_word(item, i + 1), "global") == 0) {
             i += 2;
         } else if (n < HF_ARRAY_LENGTH(words)) {
             import_is(import, import_part(import, item, i, words[n].count), words[n].fate, "%s",
@@ -168,6 +173,8 @@ static void take_address(struct vip *vip, struct import_item *item)
         import_look(
             vip->import, item,
             "keepalived leaves out an address of another family than the first one's; here it moves with it");
+    if (strchr(text, '/') == NULL) /* keepalived's default; ours is the prefix of the interface's network */
+        text = hf_arena_printf(vip->import->arena, "%s/%d", text, family == AF_INET ? 32 : 128);
     hf_grow(&vip->addresses, &vip->capacity, vip->count + 1, sizeof(*vip->addresses));
     vip->addresses[vip->count++] =
         (struct address){.text = text, .nic = take_address_words(vip->import, item)};
@@ -175,7 +182,7 @@ static void take_address(struct vip *vip, struct import_item *item)
     if (vip->twin != NULL && !import_has_address(vip->twin, text))
         import_look(vip->import, item,
                     "%s is only in this file, not in %s: under keepalived it vanished with this machine",
-                    text, vip->import->input->peer.file);
+                    import_item_word(item, 0), vip->import->input->peer.file);
 }
 
 static void take_addresses(struct vip *vip)
@@ -192,22 +199,6 @@ static void take_addresses(struct vip *vip)
 
 /* --- the pair --- */
 
-static struct import_item *find_twin(struct import *import, struct import_item *instance)
-{
-    struct import_item *twin = import_twin(import, instance),
-                       *vrid = import_find(import, instance, "virtual_router_id");
-
-    for (struct import_item *item = NULL;
-         twin == NULL && import->peer != NULL && vrid != NULL &&
-         (item = import_each(import->peer, "vrrp_instance", item)) != NULL;) {
-        struct import_item *other = import_find(import, item, "virtual_router_id");
-
-        if (other != NULL && strcmp(import_item_word(other, 1), import_item_word(vrid, 1)) == 0)
-            twin = item;
-    }
-    return twin;
-}
-
 /* What has to be the same on both machines, or keepalived has two masters. */
 static void compare(struct vip *vip, const char *word, const char *harm)
 {
@@ -218,104 +209,6 @@ static void compare(struct vip *vip, const char *word, const char *harm)
     if (own != NULL && other != NULL && strcmp(import_item_word(own, 1), import_item_word(other, 1)) != 0)
         import_look(import, own, "%s is %s here and %s in %s (line %d): %s", word, import_item_word(own, 1),
                     import_item_word(other, 1), import->input->peer.file, other->line, harm);
-}
-
-static bool is_master(struct import *import, struct import_item *instance)
-{
-    struct import_item *state = import_find(import, instance, "state");
-
-    return state != NULL && strcmp(import_item_word(state, 1), "MASTER") == 0;
-}
-
-static bool stays(struct vip *vip)
-{
-    return import_find(vip->import, vip->instance, "nopreempt") != NULL ||
-           import_find(vip->import, vip->twin, "nopreempt") != NULL;
-}
-
-/* Who is preferred, and by how much: *better is true if it is this file's machine. */
-static void weigh(struct vip *vip, bool *better)
-{
-    struct import *import = vip->import;
-    struct import_item *own = import_find(import, vip->instance, "priority"),
-                       *other = import_find(import, vip->twin, "priority");
-    long priority[2] = {100, 100}; /* as keepalived has it */
-
-    vip->gap = -1;
-    *better = false;
-    if (own != NULL)
-        import_number(import, own, 1, 255, &priority[0]);
-    if (other != NULL)
-        import_number(import, other, 1, 255, &priority[1]);
-    if (vip->twin == NULL) {
-        import_is(
-            import, own, IMPORT_NEEDLESS,
-            "the address stays where it is; --peer FILE, the other machine's file, tells who was preferred");
-        return;
-    }
-    if (stays(vip)) {
-        vip->gap = 0;
-        import_is(import, own, IMPORT_NEEDLESS,
-                  "with nopreempt the address stays where it is, whoever is better");
-        return;
-    }
-    *better = priority[0] > priority[1];
-    vip->gap = labs(priority[0] - priority[1]);
-    import_is(import, own, vip->gap == 0 ? IMPORT_NEEDLESS : IMPORT_DONE, "%ld here, %ld in %s: %s",
-              priority[0], priority[1], import->input->peer.file,
-              vip->gap == 0 ? "nobody is preferred" : "the location constraint of the address");
-    if (vip->gap == 0)
-        import_look(import, own == NULL ? vip->instance : own,
-                    "both machines have the priority %ld: under keepalived the higher address decided",
-                    priority[0]);
-}
-
-/* Another one of the team may say who is preferred. */
-static void ask_team(struct vip *vip, bool *better)
-{
-    for (size_t i = 1; i < vip->n_team && vip->team[0] == vip->instance && vip->gap == 0 && !stays(vip);
-         i++) {
-        struct vip other = {
-            .import = vip->import, .instance = vip->team[i], .twin = find_twin(vip->import, vip->team[i])};
-
-        weigh(&other, better);
-        vip->gap = other.gap < 0 ? 0 : other.gap;
-    }
-}
-
-static void write_preference(struct vip *vip, bool better)
-{
-    if (vip->gap <= 0 || vip->team[0] != vip->instance)
-        return;
-    hf_buf_printf(&vip->import->constraints, "location %s %s-clone rule $role=Promoted %ld: #uname %s",
-                  import_id(vip->import, hf_arena_printf(vip->import->arena, "%s-prefers", vip->id)), vip->id,
-                  vip->gap, better ? "eq" : "ne");
-    hf_buf_printf(&vip->import->constraints, " %s\n", vip->import->input->node);
-}
-
-static void look_at_state(struct vip *vip)
-{
-    struct import *import = vip->import;
-    struct import_item *state = import_find(import, vip->instance, "state"),
-                       *stay = import_find(import, vip->instance, "nopreempt"),
-                       *delay = import_find(import, vip->instance, "preempt_delay");
-    const char *value = state == NULL ? "BACKUP" : import_item_word(state, 1);
-
-    import_is(import, state, IMPORT_NEEDLESS, "the cluster decides who begins");
-    if (strcmp(value, "MASTER") != 0 && strcmp(value, "BACKUP") != 0)
-        import_look(import, state, "'%s' is neither MASTER nor BACKUP: keepalived begins as BACKUP", value);
-    if (stay != NULL) {
-        import_is(import, stay, IMPORT_DONE, "the address stays where it is when the other node comes back");
-        if (is_master(import, vip->instance))
-            import_look(
-                import, stay,
-                "keepalived ignores nopreempt with 'state MASTER', and takes the address back; here it stays "
-                "where it is");
-    }
-    if (vip->twin != NULL && is_master(import, vip->instance) && is_master(import, vip->twin))
-        import_look(import, state,
-                    "both files say MASTER: under keepalived both machines began with the address");
-    import_is(import, delay, IMPORT_NEEDLESS, "an address moves back once the node can serve it");
 }
 
 /* --- parameters --- */
@@ -383,45 +276,41 @@ static void put_peers(struct vip *vip, struct hf_buf *parameters)
     }
     if (any)
         import_pair(parameters, "unicast_peer", hf_buf_text(&peers));
-    else
-        import_is(import, import_find(import, vip->instance, "unicast_src_ip"), IMPORT_NEEDLESS,
-                  "without peers adverts go to all in the network");
+    else if (!vip->elsewhere)
+        import_is(import, import_find(import, vip->instance, "unicast_src_ip"), IMPORT_MISSING,
+                  "without peers, adverts are multicast from the interface's own address");
 }
 
-/* The instance's own value, else that of global_defs. */
+/* The instance's own value, else that of global_defs, else keepalived's default where ours differs. */
 static void put_announcements(struct vip *vip, struct hf_buf *parameters)
 {
     static const struct {
-        const char *name;
-        long most;
-    } names[] = {{"garp_master_delay", 3600},
-                 {"garp_master_repeat", 255},
-                 {"garp_master_refresh", 86400},
-                 {"garp_master_refresh_repeat", 255},
-                 {"garp_interval", 10}};
+        const char *name, *usual, *least; /* least: the default with vrrp_min_garp */
+    } names[] = {{"garp_master_delay", "", "0"},
+                 {"garp_master_repeat", "", "1"},
+                 {"garp_master_refresh", "0", "0"},
+                 {"garp_master_refresh_repeat", "", ""},
+                 {"garp_interval", "", ""}};
     struct import *import = vip->import;
-    struct import_item *global = import_find(import, import->root, "global_defs");
+    struct import_item *least = import_global(import, "vrrp_min_garp");
 
+    import_is(import, least, IMPORT_DONE, "garp_master_repeat and garp_master_delay");
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
-        const char *general = hf_arena_printf(import->arena, "vrrp_%s", names[i].name);
         struct import_item *item = import_find(import, vip->instance, names[i].name);
+        const char *usual = import_is_on(least) ? names[i].least : names[i].usual;
         HF_CLEANUP(hf_buf_free) struct hf_buf taken = {0};
         double value;
 
         if (item == NULL)
-            item = import_find(import, global, general);
-        if (item == NULL || item->fate == IMPORT_IGNORED || !import_seconds(import, item, &value))
-            continue;
-        if (value > (double)names[i].most || (value < 1 && strstr(names[i].name, "repeat") != NULL)) {
-            import_is(import, item, IMPORT_NEEDLESS, "the usual value is taken");
-            continue;
+            item = import_global(import, hf_arena_printf(import->arena, "vrrp_%s", names[i].name));
+        if (item != NULL && item->fate != IMPORT_IGNORED && import_seconds(import, item, &value)) {
+            if (value == 0 && strcmp(names[i].name, "garp_interval") == 0)
+                import_is(import, item, IMPORT_NEEDLESS, "0 is the default");
+            else /* keepalived sends at least one */
+                import_vip_add(import, item, NULL, names[i].name, &taken,
+                               value < 1 && strstr(names[i].name, "repeat") != NULL ? "1" : item->words[1]);
         }
-        if (value == 0 && strcmp(names[i].name, "garp_interval") == 0) {
-            import_is(import, item, IMPORT_NEEDLESS, "0 is usual");
-            continue;
-        }
-        import_vip_add(import, item, NULL, names[i].name, &taken, import_item_word(item, 1));
-        import_pair(parameters, names[i].name, hf_buf_text(&taken));
+        import_pair(parameters, names[i].name, taken.length > 0 ? hf_buf_text(&taken) : usual);
     }
 }
 
@@ -438,14 +327,14 @@ static void put_interval(struct vip *vip, struct hf_buf *parameters)
         import_is(import, item, IMPORT_DONE, "advert_int");
         return;
     }
-    import_is(import, item, IMPORT_NEEDLESS,
-              "adverts come each 0.1 s, so that a dead owner is noticed sooner");
-    if (seconds >= 5)
-        import_look(
-            import, item,
-            "under keepalived the others took over %.0f s after the owner's death; here it is a third "
-            "of a second with leases",
-            3 * seconds);
+    if (seconds <= 1)
+        import_is(import, item, IMPORT_NEEDLESS,
+                  "adverts come every 0.1 s, so a dead owner is noticed sooner");
+    else
+        import_is(import, item, IMPORT_MISSING,
+                  "keepalived tolerated %g s of silence before a failover; here the lease decides, and a "
+                  "shorter outage can move the address",
+                  3 * seconds);
 }
 
 /* Whether another instance has the same number on the same interface, before this one. */
@@ -488,25 +377,16 @@ static void put_vrid(struct vip *vip, struct hf_buf *parameters)
     }
     hf_buf_printf(parameters, " vrid=%ld", vrid);
     import_is(import, item, IMPORT_DONE, "vrid=%ld", vrid);
+    if (vmac != NULL && vmac->count > 1)
+        import_look(
+            import, vmac,
+            "'%s' is not kept: Holdfast names the interface itself and uses the standard MAC address; "
+            "check firewall rules that use them",
+            import_item_rest(import->arena, vmac, 1));
     if (vmac != NULL) {
         hf_buf_puts(parameters, " use_vmac=true");
         import_is(import, vmac, IMPORT_DONE, "use_vmac=true");
     }
-}
-
-/* The services of its addresses: it leaves a node that sees too few of their servers. */
-static void put_services(struct vip *vip, struct hf_buf *parameters)
-{
-    enum { MOST_SERVICES = 8 }; /* a VIP tracks 16 things */
-    struct hf_buf names = {0};
-    unsigned count = 0;
-
-    for (const struct import_balanced *each = vip->import->balanced; each != NULL; each = each->next)
-        for (size_t i = 0; i < vip->n_team; i++)
-            if (import_has_address(vip->team[i], each->address) && count++ < MOST_SERVICES)
-                hf_buf_printf(&names, "%s%s", names.length > 0 ? " " : "", each->attribute);
-    import_pair(parameters, "track_attribute", hf_buf_text(&names));
-    hf_buf_free(&names);
 }
 
 /* --- the resources --- */
@@ -526,9 +406,9 @@ static void write_resources(struct vip *vip, const char *id, const char *nic, co
         import_pair(&parameters, "nic", nic);
         import_pair(&parameters, "sync_group", vip->together);
         hf_buf_puts(&parameters, more);
-        /* without stickiness it goes back to who is preferred */
-        import_write_vip(vip->import, id, hf_buf_text(&parameters), vip->interval > 0 ? vip->interval : 10,
-                         vip->gap > 0 ? " resource-stickiness=0" : "");
+        /* The first resource decides for all that move with it, so the others must not hold it back. */
+        import_write_vip(vip->import, id, hf_buf_text(&parameters), 10,
+                         strcmp(id, vip->team[0]->id) == 0 ? vip->meta : " resource-stickiness=0");
         hf_buf_free(&parameters);
         if (strcmp(id, vip->id) != 0)
             hf_buf_printf(&vip->import->constraints,
@@ -555,21 +435,21 @@ static void write_vip(struct vip *vip)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf parameters = {0};
     struct import *import = vip->import;
-    bool better;
 
-    weigh(vip, &better);
-    ask_team(vip, &better);
-    look_at_state(vip);
     compare(vip, "virtual_router_id", "neither machine heard the other, and both had the address");
     compare(vip, "advert_int", "the machines disagreed about when the other is dead");
     put_vrid(vip, &parameters);
     put_interval(vip, &parameters);
     put_peers(vip, &parameters);
-    put_announcements(vip, &parameters);
     if (vip->team[0] == vip->instance) {
-        import_tracking(import, vip->team, vip->n_team, vip->group, vip->gap, &parameters, &vip->interval);
-        put_services(vip, &parameters);
+        const struct import_team team = {vip->team, vip->n_team, vip->group};
+        struct import_preference preference = import_preference(import, &team);
+
+        import_pair(&parameters, "preempt_delay", preference.delay);
+        import_tracking(import, &team, &preference, &parameters);
+        vip->meta = import_write_preference(import, &preference, vip->id);
     }
+    put_announcements(vip, &parameters);
     import_routes(import, vip->instance, &parameters);
     import_hooks(import,
                  &(struct import_hooked){.instance = vip->instance,
@@ -579,7 +459,6 @@ static void write_vip(struct vip *vip)
                  &parameters);
     write_resources(vip, vip->id, vip->nic, hf_buf_text(&parameters));
     write_others(vip);
-    write_preference(vip, better);
 }
 
 /* --- instances and groups --- */
@@ -648,6 +527,8 @@ static const char *common_nic(struct vip *vip)
                        *other = import_find(import, vip->twin, "interface");
     const char *nic;
 
+    if (own == NULL && other == NULL)
+        own = import_global(import, "default_interface");
     if (own == NULL)
         return "";
     nic = import_item_word(own, 1);
@@ -711,8 +592,10 @@ static void leave_out(struct import *import, struct import_item *instance, const
 
 static void take_instance(struct import *import, struct import_item *instance)
 {
-    struct vip vip = {
-        .import = import, .instance = instance, .twin = find_twin(import, instance), .together = ""};
+    struct vip vip = {.import = import,
+                      .instance = instance,
+                      .twin = import_instance_twin(import, instance),
+                      .together = ""};
 
     vip.name = import_item_word(instance, 1);
     if (*vip.name == '\0') {

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "cli/import/tracking.h"
 #include "cli/import/tree.h"
-#include "cli/import/work.h"
 
 static void look(void *context, const struct import_item *item, const char *text)
 {
@@ -71,6 +71,8 @@ static void name_words(struct import *import, struct import_item *parent, enum i
         }
         item->fate = item->known->fate;
         item->note = item->known->note;
+        if (item->fate == IMPORT_MISSING && item->count == 2 && !import_is_on(item))
+            import_is(import, item, IMPORT_NEEDLESS, "it is turned off");
         if (item->known->opens == BLOCK_NONE)
             look_at_rest(import, item, block);
         if (item->known->opens != BLOCK_NONE)
@@ -95,6 +97,29 @@ static struct hf_error *read_source(struct import *import, const struct import_s
     return error;
 }
 
+static int by_item(const void *one, const void *other)
+{
+    uintptr_t a = (uintptr_t)((const struct import_doubt *)one)->item,
+              b = (uintptr_t)((const struct import_doubt *)other)->item;
+
+    return a < b ? -1 : a > b;
+}
+
+/* Whatever Holdfast cannot do changes the meaning of the file, so it needs a look. */
+static void look_at_missing(struct import *import)
+{
+    size_t count = import->n_doubts;
+
+    if (count > 0)
+        qsort(import->doubts, count, sizeof(*import->doubts), by_item);
+    for (const struct import_item *item = import->root; (item = import_item_next(item)) != NULL;)
+        if (item->fate == IMPORT_MISSING && item->parent->fate != IMPORT_MISSING &&
+            (count == 0 || bsearch(&(struct import_doubt){.item = item}, import->doubts, count,
+                                   sizeof(*import->doubts), by_item) == NULL))
+            import_look(import, item, "%s%s%s", import_item_word(item, 0), item->count > 0 ? ": " : "",
+                        item->note);
+}
+
 struct hf_error *import_keepalived(const struct import_input *input, struct import **import)
 {
     struct import *work = import_begin(input);
@@ -114,6 +139,8 @@ struct hf_error *import_keepalived(const struct import_input *input, struct impo
     import_services(work);
     import_addresses(work);
     import_machine(work);
+    import_differences(work);
+    look_at_missing(work);
     *import = import_end(work);
     return NULL;
 }

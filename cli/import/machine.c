@@ -47,6 +47,27 @@ static void put_recipients(struct import *import, struct import_item *list, stru
     }
 }
 
+/* The alert reports every event, whereas keepalived sends VRRP mails only on request. */
+static void look_at_switches(struct import *import, const struct import_item *list,
+                             const struct import_item *server)
+{
+    bool any = false;
+
+    for (struct import_item *item = import->root; (item = import_item_next(item)) != NULL;) {
+        if (item->known == NULL || strncmp(item->known->name, "smtp_alert", strlen("smtp_alert")) != 0)
+            continue;
+        any = true;
+        if (!import_is_on(item))
+            import_is(import, item, IMPORT_MISSING, "the alert sends a mail for every event");
+    }
+    if (server == NULL)
+        import_look(import, list, "without smtp_server keepalived sent no mail; here mail is sent");
+    else if (!any)
+        import_look(import, list,
+                    "without smtp_alert keepalived sent no mail when an address moved; here every event is "
+                    "mailed");
+}
+
 static void write_mails(struct import *import, struct import_item *global)
 {
     struct import_item *list = import_find(import, global, "notification_email"),
@@ -64,6 +85,7 @@ static void write_mails(struct import *import, struct import_item *global)
         hf_buf_free(&recipients);
         return;
     }
+    look_at_switches(import, list, server);
     if (server != NULL && *import_item_word(server, 1) != '\0') {
         const char *port = import_item_word(server, 2);
 

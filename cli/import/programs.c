@@ -140,11 +140,24 @@ static const char *default_user(struct import *import)
         import_is(import, item, IMPORT_DONE, "the user of commands that name none");
         return user_of(import, item, 1);
     }
-    return has_account(import, "keepalived_script") ? "keepalived_script" : "root";
+    if (has_account(import, "keepalived_script"))
+        return "keepalived_script";
+    item = import_global(import, "enable_script_security");
+    if (item != NULL)
+        import_look(
+            import, item,
+            "this machine has no user keepalived_script, so keepalived did not run commands that name "
+            "no user; here they run as root");
+    return "root";
 }
 
 const char *import_script_user(struct import *import, const struct import_item *item, size_t at)
 {
+    struct import_item *security = import_global(import, "enable_script_security");
+
+    if (security != NULL && security->fate == IMPORT_NEEDLESS)
+        import_is(import, security, IMPORT_MISSING,
+                  "Holdfast does not check who can write a script: make sure that only its user can");
     if (item != NULL && item->count > at)
         return user_of(import, item, at);
     if (import->script_user == NULL)

@@ -257,7 +257,7 @@ static void explain_item(struct hf_writer *writer, const struct import *import,
                   used < COLUMN ? (int)(COLUMN - used) : 0, "", *item->note == '\0' ? "" : marks[item->fate],
                   item->note);
     for (size_t i = first_doubt(doubts, count, item); i < count && doubts[i].item == item; i++)
-        if (strcmp(doubts[i].text, item->note) != 0)
+        if (*item->note == '\0' || strstr(doubts[i].text, item->note) == NULL)
             hf_write_line(writer, "%*s   look: %s", COLUMN + 8, "", doubts[i].text);
 }
 

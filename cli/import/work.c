@@ -38,6 +38,13 @@ struct import_item *import_find(struct import *import, struct import_item *paren
     return found;
 }
 
+bool import_is_on(const struct import_item *item)
+{
+    const char *value = item == NULL ? "off" : import_item_word(item, 1);
+
+    return strcmp(value, "off") != 0 && strcmp(value, "false") != 0 && strcmp(value, "no") != 0;
+}
+
 struct import_item *import_global(struct import *import, const char *name)
 {
     struct import_item *found = NULL, *item;
@@ -214,9 +221,8 @@ void import_pair(struct hf_buf *text, const char *name, const char *value)
 bool import_vip_add(struct import *import, struct import_item *item, const char *ip, const char *name,
                     struct hf_buf *values, const char *value)
 {
-    const char *between = values->length == 0                                  ? ""
-                          : strncmp(name, "virtual_", strlen("virtual_")) == 0 ? "; "
-                                                                               : " ";
+    bool has_words = strncmp(name, "virtual_", strlen("virtual_")) == 0 || strcmp(name, "track_script") == 0;
+    const char *between = values->length == 0 ? "" : has_words ? "; " : " ";
     HF_CLEANUP(hf_freep) char *addresses = hf_asprintf("ip=%s", ip != NULL ? ip : "192.0.2.1 2001:db8::1");
     HF_CLEANUP(hf_freep) char *pair = hf_asprintf("%s=%s%s%s", name, hf_buf_text(values), between, value);
     struct vip_options options;

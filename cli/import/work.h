@@ -47,6 +47,8 @@ bool import_seconds(struct import *import, struct import_item *item, double *sec
 /* The command behind an item's name, quoted or not; "" for NULL. */
 const char *import_command(const struct import_item *item);
 
+/* Whether a switch is there, and not followed by off, false or no. */
+bool import_is_on(const struct import_item *item);
 /* The last item of this name in any global_defs, or NULL. */
 struct import_item *import_global(struct import *import, const char *name);
 
@@ -99,11 +101,6 @@ void import_services(struct import *import);  /* virtual_server */
 void import_addresses(struct import *import); /* vrrp_instance, vrrp_sync_group; after the services */
 void import_machine(struct import *import);   /* mails, static routes */
 
-/* What the addresses of a team track, and their group (NULL): parameters of the first one's resource.  gap:
- * how much better one machine's priority is, -1 if that is not known.  *interval: seconds between two looks
- * at its scripts, 0 if it has none. */
-void import_tracking(struct import *import, struct import_item *const *team, size_t count,
-                     struct import_item *group, long gap, struct hf_buf *parameters, long *interval);
 /* Appends the parameters virtual_routes and virtual_rules of an instance. */
 void import_routes(struct import *import, struct import_item *instance, struct hf_buf *parameters);
 /* The check of a real server as words of a statement; service and server have what it does not say itself. */

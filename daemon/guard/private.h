@@ -53,10 +53,10 @@ struct health {
     bool up, carrier;
     bool track_down[VIP_TRACKS_MAX];
     int16_t track_amount[VIP_TRACKS_MAX]; /* the weight that a tracked file has now */
-    bool fit;         /* it can serve */
-    bool sound;       /* it has a carrier, and all that it needs of what it tracks */
-    uint8_t faults;   /* how many of the things that it needs have failed */
-    uint8_t priority; /* with the weights of what it tracks */
+    bool fit;                             /* it can serve */
+    bool sound;                           /* it has a carrier, and all that it needs of what it tracks */
+    uint8_t faults;                       /* how many of the things that it needs have failed */
+    uint8_t priority;                     /* with the weights of what it tracks */
     char fault[TEXT_SIZE];
 };
 

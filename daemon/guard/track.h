@@ -1,7 +1,8 @@
 /* track.h - the entries of a VIP's track_script: their syntax, and how results become a state.  Pure.
  *
  * An entry with only the options of version 0.1.0 (weight, fall, rise, timeout) is run by the agent's monitor
- * action.  Any other entry is run by the VIP's watcher (daemon/guardd/watch.h).  doc/vip.md has the syntax. */
+ * action.  Any other entry is run by the VIP's watcher (daemon/guardd/watch.h).  doc/vip.md has the syntax.
+ */
 #ifndef GUARD_TRACK_H
 #define GUARD_TRACK_H
 

@@ -16,7 +16,7 @@ enum syntax { NUMBER, SECONDS, USER, INIT, PATH, CREATE, RESET, NAME, ARGS };
 static const struct track_option {
     const char *name;
     enum syntax syntax;
-    unsigned kinds; /* of the entries that may have it */
+    unsigned kinds;  /* of the entries that may have it */
     bool by_monitor; /* the agent knows it, too */
     size_t offset;
     int32_t least, most;
@@ -64,8 +64,7 @@ static struct hf_error *take_number(const struct track_option *option, const cha
 {
     int32_t *member = (int32_t *)(void *)((char *)entry + option->offset);
     char *end;
-    double number =
-        option->syntax == SECONDS ? strtod(value, &end) * 1000 : (double)strtoll(value, &end, 10);
+    double number = option->syntax == SECONDS ? strtod(value, &end) * 1000 : (double)strtoll(value, &end, 10);
 
     if (option->syntax == SECONDS && strcmp(end, "s") == 0)
         end++;
@@ -217,7 +216,8 @@ static struct hf_error *check_entry(const struct track_entry *entry, uint32_t gi
 
 static struct hf_error *parse_for_watcher(char **rest, struct track_entry *entry)
 {
-    static const int32_t intervals_ms[] = {[TRACK_COMMAND] = 2000, [TRACK_FILE] = 200, [TRACK_PROCESS] = 1000};
+    static const int32_t intervals_ms[] = {
+        [TRACK_COMMAND] = 2000, [TRACK_FILE] = 200, [TRACK_PROCESS] = 1000};
     struct hf_error *error = NULL;
     uint32_t given = 0;
     size_t count = 0;

@@ -63,7 +63,8 @@ static int start_as(const struct hf_child_user *user, const char *path, char *co
                            hf_asprintf("HOME=%s", account != NULL ? account->pw_dir : "/"),
                            hf_asprintf("USER=%s", name), hf_asprintf("LOGNAME=%s", name), NULL};
     int number = hf_child_start(
-        &(struct hf_child_spec){.path = path, .argv = words, .environment = environment, .user = user}, child);
+        &(struct hf_child_spec){.path = path, .argv = words, .environment = environment, .user = user},
+        child);
 
     for (char **each = environment; *each != NULL; each++)
         free(*each);

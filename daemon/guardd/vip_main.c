@@ -273,7 +273,8 @@ static int run_watch(const struct command *command)
 {
     const char *verb = command->count == 1 ? command->words[0] : "";
     const char *script = getenv("OCF_RESKEY_track_script"), *instance = getenv("OCF_RESOURCE_INSTANCE");
-    HF_CLEANUP(hf_freep) char *id = instance == NULL ? hf_strdup("vip") : hf_strndup(instance, strcspn(instance, ":"));
+    HF_CLEANUP(hf_freep)
+    char *id = instance == NULL ? hf_strdup("vip") : hf_strndup(instance, strcspn(instance, ":"));
     const struct watch_order order = {.socket = command->socket,
                                       .id = id,
                                       .script = script == NULL || strcmp(verb, "stop") == 0 ? "" : script,

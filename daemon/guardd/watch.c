@@ -31,7 +31,7 @@ struct item {
     int64_t next_ms;       /* of the next run */
     struct hf_child child; /* the running command; for a process, only the pidfd of one that matches */
     int64_t signal_ms;     /* when the running command gets a signal */
-    unsigned signals; /* sent to it since it timed out */
+    unsigned signals;      /* sent to it since it timed out */
     bool was_empty;
     char result[160]; /* the last one, in words, for the log */
 };

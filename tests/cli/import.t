@@ -22,23 +22,24 @@ $ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a
 # --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
 #
 # Needs a look:
+#   line 1: without smtp_alert keepalived sent no mail when an address moved; here every event is mailed
 #   line 4: there is no /no/such/check here: it has to be on every node, and executable
 #   line 7: 'rise' is in one line with 'fall': keepalived ignores it there
 #   line 9: both files say MASTER: under keepalived both machines began with the address
-#   line 15: the weight 5 of chk is smaller than the gap of the priorities, 11: when it fails the address stays where it is. Without a weight, or with one above 11, it moves
+#   line 15: the weight 5 of chk does not exceed the gap of the priorities, 11, so its failure alone does not move the address
 #   line 16: keepalived ignores 'intreface': is 'interface' meant?
 #
 # Not needed:
 #   line 2 router_id: a node has its name from corosync.conf
-#   line 9 state: the cluster decides who begins
+#   line 9 state: the cluster decides which node has the address first
 #   line 13: not for this machine, which is 'a' (--id says another)
 #
 primitive VI_1 ocf:holdfast:VIP \
-    params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 /no/such/check" \
+    params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 interval=3 timeout=3 /no/such/check" garp_master_refresh=0 \
     op start interval=0s timeout=20s op stop interval=0s timeout=20s \
     op promote interval=0s timeout=30s op demote interval=0s timeout=20s \
-    op monitor interval=3s timeout=20s role=Promoted \
-    op monitor interval=4s timeout=20s role=Unpromoted
+    op monitor interval=10s timeout=20s role=Promoted \
+    op monitor interval=11s timeout=20s role=Unpromoted
 clone VI_1-clone VI_1 \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true resource-stickiness=0
 location VI_1-prefers VI_1-clone rule $role=Promoted 11: #uname eq a
@@ -47,41 +48,55 @@ property stonith-enabled=false
 $ holdfast import pair.conf --id b --explain
    1  global_defs {                                 
    1    notification_email {                        -> recipients of the alert
+                                                       look: without smtp_alert keepalived sent no mail when an address moved; here every event is mailed
    1      admin@example.org                         -> a recipient of the alert
    1    smtp_server 10.0.0.5 25                     -> server of the alert
    2    router_id A                                    not needed: a node has its name from corosync.conf
    3  vrrp_script chk {                             -> track_script of the address
    4    script "/no/such/check"                     -> track_script of the address
                                                        look: there is no /no/such/check here: it has to be on every node, and executable
-   5    interval 3                                  -> the monitor of the address runs it, each 3 s or sooner
-   6    weight 5                                    -> weight=5 in track_script
+   5    interval 3                                  -> interval=3 in track_script
+   6    weight 5                                    -> the weight in track_script
    7    fall 2 rise 2                               -> fall=2 in track_script
                                                        look: 'rise' is in one line with 'fall': keepalived ignores it there
    8  vrrp_instance VI_1 {                          -> VI_1 and its clone VI_1-clone
-   9    state MASTER                                   not needed: the cluster decides who begins
+   9    state MASTER                                   not needed: the cluster decides which node has the address first
   10    interface eth0                              -> nic=eth0
   11    virtual_router_id 51                        -> vrid=51
   12    @a priority 101                                not needed: not for this machine, which is 'b' (--id says another)
-  13    priority 90                                    not needed: the address stays where it is; --peer FILE, the other machine's file, tells who was preferred
+  13    priority 90                                    not here: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
   14    virtual_ipaddress {                         -> ip of VI_1
   14      192.0.2.10/24                             -> an address of VI_1
   15    track_script {                              
   15      chk                                       -> track_script
-                                                       look: the weight 5 of chk moves the address only if the other machine's priority is less than 5 lower; --peer FILE, its file, tells
+                                                       look: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
   16    intreface eth1                                 without effect: keepalived ignores 'intreface': is 'interface' meant?
 $ holdfast --force import pair.conf --id a --apply >/dev/null; holdfast configure show VI_1 mail
 primitive VI_1 ocf:holdfast:VIP \
-	params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 /no/such/check" \
+	params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 interval=3 timeout=3 /no/such/check" garp_master_refresh=0 \
 	op start interval=0s timeout=20s \
 	op stop interval=0s timeout=20s \
 	op promote interval=0s timeout=30s \
 	op demote interval=0s timeout=20s \
-	op monitor interval=3s timeout=20s role=Promoted \
-	op monitor interval=4s timeout=20s role=Unpromoted
+	op monitor interval=10s timeout=20s role=Promoted \
+	op monitor interval=11s timeout=20s role=Unpromoted
 alert mail smtp \
 	attributes server=10.0.0.5:25 \
 	to { admin@example.org }
 $ holdfast import pair.conf --id a --apply
+# Needs a look:
+#   line 1: without smtp_alert keepalived sent no mail when an address moved; here every event is mailed
+#   line 4: there is no /no/such/check here: it has to be on every node, and executable
+#   line 7: 'rise' is in one line with 'fall': keepalived ignores it there
+#   line 12: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
+#   line 15: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
+#   line 16: keepalived ignores 'intreface': is 'interface' meant?
+#
+# Not needed:
+#   line 2 router_id: a node has its name from corosync.conf
+#   line 9 state: the cluster decides which node has the address first
+#   line 13: not for this machine, which is 'a' (--id says another)
+#
 holdfast: line 1: primitive VI_1 exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
 [3]
 $ printf 'virtual_server 192.0.2.10 80 {\n lb_kind DR\n real_server 10.0.0.1 8080 {\n TCP_CHECK { nb_get_retry 3\n connect_timeout 3 } }\n real_server 10.0.0.2 80 { HTTP_GET { url { path / } } } }\n' | holdfast import -
@@ -99,7 +114,7 @@ primitive ipvs-192.0.2.10-80 ocf:holdfast:IPVS \
     op start interval=0s timeout=20s op stop interval=0s timeout=20s op monitor interval=10s timeout=20s
 clone ipvs-192.0.2.10-80-clone ipvs-192.0.2.10-80 meta interleave=true
 $ printf '\xef\xbb\xbfvrrp_instance V {\r\n virtual_ipaddress {\r\n 192.0.2.1\r\n }\r\n}\r\n' | holdfast import - | grep params
-    params ip=192.0.2.1 \
+    params ip=192.0.2.1/32 garp_master_refresh=0 \
 $ holdfast import
 holdfast: 'import' has 0 arguments, expected: import FILE [--peer FILE] [--explain] [--apply]
 [2]
@@ -110,8 +125,7 @@ $ holdfast import pair.conf --pear x
 holdfast: found '--pear', expected one file, --peer FILE, --explain or --apply
 [2]
 $ printf 'vrrp_instance crm {\n virtual_ipaddress { 192.0.2.1 label eth0:1 scope global } }\n' | holdfast import - | grep 'line 2'
-#   line 2 label: the address has no label: 'ip address' shows it, ifconfig does not
-#   line 2 scope: the address says it
+#   line 2: label: the address has no label: 'ip address' shows it, ifconfig does not
 $ cat >resources <<'X'
 > # {of the shop}
 > a 192.0.2.10/eth0 IPv6addr::2001:db8::10/64/eth0 \

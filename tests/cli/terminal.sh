@@ -57,5 +57,13 @@ END
 expect '(q ends)'
 expect 'coordinator none'
 expect "$(printf '\033[?1049l')"
+printf 'vrrp_instance V {\n virtual_ipaddress { 192.0.2.1 }\n}\n' >keepalived.conf
+program="$program import keepalived.conf --apply" session <<'END'
+n\n
+END
+expect '# Needs a look:'
+expect 'Apply the configuration? [y/n]'
+expect 'nothing was imported'
+! grep -q 192.0.2.1 cib.xml || { echo "imported although the answer was no"; failed=1; }
 [ $failed = 0 ] || cat output
 exit $failed

@@ -184,12 +184,12 @@ static const struct {
      "ip=", "nic=", NULL},
     {"vrrp_script s {\n script /bin/good\n weight 5\n}\nvrrp_instance A {\n priority 100\n track_script "
      "{\n s\n }\n" VIP "}\n",
-     "vrrp_instance A {\n priority 90\n" VIP "}\n", "weight=5 /bin/good", NULL,
-     "smaller than the gap of the priorities, 10"},
+     "vrrp_instance A {\n priority 90\n" VIP "}\n", "weight=5 interval=1 timeout=1 /bin/good", NULL,
+     "does not exceed the gap of the priorities, 10"},
     {"vrrp_script s {\n script /bin/stops\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n", NULL,
-     "track_script=/bin/stops", NULL, "let it end with 'exit 1'"},
+     "timeout=1 /bin/stops", NULL, "let it end with 'exit 1'"},
     {"vrrp_instance A {\n track_script {\n s\n }\n" VIP "}\nvrrp_script s {\n script /bin/good\n}\n", NULL,
-     "track_script=/bin/good", NULL, "keepalived does not find it"},
+     "ip=", "track_script", "keepalived does not find it"},
     {"vvrp_script s {\n script /bin/good\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n", NULL,
      "ip=", "track_script", "is 'vrrp_script' meant?"},
     {"vrrp_instance A {\n state MASTER\n nopreempt\n" VIP "}\n", NULL, "ip=", NULL,
@@ -232,21 +232,21 @@ static const struct {
      NULL},
     {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST({A, B}, {1,2},{3,4}) ~SEQ(N, 9, "
      "-2, 7) 10.${A}.${B}.$N\n}\n}\n",
-     NULL, "10.1.2.9 10.1.2.7 10.3.4.9 10.3.4.7\"", NULL, NULL},
+     NULL, "10.1.2.9/32 10.1.2.7/32 10.3.4.9/32 10.3.4.7/32\"", NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n~LST(A, 1) ~SEQx(N, 9, 0xa) "
      "fd0${A}::$N\n}\n}\n",
-     NULL, "fd01::9 fd01::a\"", NULL, NULL},
+     NULL, "fd01::9/128 fd01::a/128\"", NULL, NULL},
     {"$ONE= \\\n 10.0.0.$N\n$TWO= \\\n $N=1 \\\n $ONE \\\n\n $N=2 \\\n $ONE\nvrrp_instance A {\n "
      "interface eth0\n \n virtual_ipaddress {\n$TWO\n}\n}\n",
-     NULL, "10.0.0.1 10.0.0.2\"", NULL, NULL},
+     NULL, "10.0.0.1/32 10.0.0.2/32\"", NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n virtual_router_id 4\n unicast_peer { 10.0.0.2 }\n "
      "virtual_ipaddress {\n192.0.2.1 dev eth1 label eth1:0\n}\n}\n",
-     NULL, "ip=192.0.2.1 nic=eth1 vrid=4", "unicast", NULL},
+     NULL, "ip=192.0.2.1/32 nic=eth1 vrid=4", "unicast", NULL},
     {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n192.0.2.1 192.0.2.2\n}\n}\n", NULL,
-     "ip=192.0.2.1 ", NULL, "'192.0.2.2' behind the address"},
+     "ip=192.0.2.1/32 ", NULL, "'192.0.2.2' behind the address"},
     {"vrrp_instance A {\n interface eth0\n interface {{ nic }}\n priority ${P}\n virtual_ipaddress "
      "{\n192.0.2.1\n}\n}\n",
-     NULL, "ip=192.0.2.1 ", "nic=", "placeholder"},
+     NULL, "ip=192.0.2.1/32 ", "nic=", "placeholder"},
     {"vrrp_instance A {\n interface eth0\n virtual_rules {\n from all to 10.0.0.0/8 lookup isp\n from "
      "10.0.0.1\n }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
      NULL, "\"to 10.0.0.0/8 table 200\"", NULL, "needs a routing table"},
@@ -258,10 +258,10 @@ static const struct {
      NULL, "start=/bin/x ", NULL, "for a user"},
     {"vrrp_script s {\n script 'pidof x'\n weight 20 reverse\n fall 3\n timeout 60\n}\nvrrp_instance A "
      "{\n interface eth0\n track_script { s }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-     NULL, "weight=20 rise=3 timeout=15 ! (pidof x)", NULL, "at most 15"},
+     NULL, "weight=-20 fall=3 interval=1 timeout=60 ! pidof x", NULL, NULL},
     {"track_file f {\n file /run/f\n}\nvrrp_instance A {\n interface eth0\n track_file { f weight 0 }\n "
      "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-     NULL, "\"! (grep -qs '[1-9]' '/run/f')\"", NULL, "multiplies"},
+     NULL, "\"! file=/run/f\"", NULL, NULL},
     {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n HTTP_GET { url {\n path up\n "
      "status_code 200\n status_code 301 } }\n}\n}\n",
      NULL, "http /up status \\\"200 301\\\"", NULL, NULL},
@@ -278,7 +278,7 @@ static const struct {
      "A {\n interface eth0\n"
      " track_script {\n s\n }\n" VIP
      "}\nvrrp_instance B {\n interface eth1\n virtual_ipaddress {\n 192.0.3.1\n }\n}\n",
-     NULL, "ip=192.0.3.1 nic=eth1 sync_group=G track_script=/bin/good", NULL, NULL},
+     NULL, "ip=192.0.3.1/32 nic=eth1 sync_group=G track_script=\"interval=1 timeout=1 /bin/good", NULL, NULL},
     {"vrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance A {\n" VIP "}\nvrrp_instance B {\n" VIP
      "}\n",
      NULL, "primitive A ", "B", "A has the address already"},

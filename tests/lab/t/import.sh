@@ -20,7 +20,10 @@ owner() { # ADDRESS: the one node that has it
 
 # The machines as they would be where the file comes from: its interfaces with addresses in its networks, its commands.
 furnish() { # NODE NUMBER STATEMENTS
-    local nic ip command
+    local nic ip command user group
+    while IFS=: read -r user group; do
+        on "$1" sh -c "{ id $user || useradd -r -N $user; } && groupadd -f ${group:-users}" >/dev/null 2>&1 || return 1
+    done < <(grep -oE '\buser=[A-Za-z0-9_:-]+' <<<"$3" | sed 's/^user=//' | sort -u)
     while read -r nic ip; do
         on "$1" sh -c "ip link show dev $nic >/dev/null 2>&1 || ip link add link eth0 name $nic type macvlan mode bridge
             ip link set $nic up; ip address replace ${ip%.*}.$((200 + $2))/24 dev $nic" || return 1
@@ -68,6 +71,7 @@ vrrp_sync_group both {
         inside
         outside
     }
+    sync_group_tracking_weight
 }
 vrrp_instance outside {
     state MASTER
