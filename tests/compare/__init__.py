@@ -1,6 +1,6 @@
 """Runs one keepalived configuration twice, under keepalived and imported into Holdfast, and compares what users can observe.
 
-The commands are keepalived (one file), published and random.  The modules are:
+The commands are keepalived (one file), own, published and random.  The modules are:
 
     conf        reads and edits a keepalived.conf
     case        prepares a file for the lab: the second node's file, stand-in scripts, short intervals

@@ -1,4 +1,4 @@
-"""Runs many comparisons side by side: published files, or random configurations."""
+"""Runs many comparisons side by side: our own files, published files, or random configurations."""
 import argparse
 import os
 import tempfile
@@ -9,6 +9,8 @@ from .comparison import installed, run_counted
 from .generator import generate
 
 COMMAND = Path(__file__).with_name("keepalived")
+SHORT_RUN = {"gateway.conf": "power,carrier:eth1", "hooks.conf": "move,fail", "routes.conf": "link:eth1", "ipv6.conf": "move",
+             "vmac.conf": "move", "tracking.conf": "fail:drain"}
 
 
 def parser_with_options(description, sample):
@@ -16,13 +18,14 @@ def parser_with_options(description, sample):
     parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="comparisons at a time (default: two for each processor)")
     parser.add_argument("--sample", type=int, default=sample, metavar="COUNT",
                         help=f"events for each configuration, between boot and stop (default: {sample})")
+    parser.add_argument("--control", action="store_true", help="compare keepalived with itself")
     return parser
 
 
 def run_all(runs, options):
     """runs maps a name to the arguments of one comparison.  Only the output of a comparison that fails is printed."""
     def run(arguments):
-        return run_counted([COMMAND, "--sample", str(options.sample), *arguments])
+        return run_counted([COMMAND, "--sample", str(options.sample), *["--control"] * options.control, *arguments])
 
     failures = 0
     with installed(), ThreadPoolExecutor(options.jobs) as pool:
@@ -34,6 +37,16 @@ def run_all(runs, options):
                 print(f"ok      {name}: {passed} steps", flush=True)
     print(f"{len(runs) - failures} passed, {failures} failed")
     return 1 if failures or not runs else 0
+
+
+def own():
+    parser = parser_with_options("Compares Holdfast with keepalived on the files in tests/compare/files.", 100)
+    parser.add_argument("--short", action="store_true", help="only a few events for each file")
+    options = parser.parse_args()
+    directory = COMMAND.with_name("files")
+    if options.short:
+        return run_all({name: [directory / name, "--events", events] for name, events in SHORT_RUN.items()}, options)
+    return run_all({path.name: [path] for path in sorted(directory.glob("*.conf"))}, options)
 
 
 def published():

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from . import events, intended
 from .case import ADVERT_INTERVAL, Case
-from .products import Holdfast, Keepalived
+from .products import Control, Holdfast, Keepalived
 from .site import PATIENCE
 
 POLL = 0.05
@@ -30,7 +30,7 @@ def describe(difference):
 class Comparison:
     def __init__(self, case, options):
         self.case, self.verbose, self.may_be_invalid = case, options.verbose, options.may_be_invalid
-        self.sites = self.keepalived, self.holdfast = Keepalived(case), Holdfast(case)
+        self.sites = self.keepalived, self.holdfast = Keepalived(case), (Control if options.control else Holdfast)(case)
         self.pool = ThreadPoolExecutor(2)
         self.facts = [{}, {}]
         self.history = []  # the steps so far, each with the facts that it led to
@@ -199,6 +199,7 @@ def main():
     parser.add_argument("--seed", type=int, default=0, help="of that selection")
     parser.add_argument("--no-balancer", action="store_true", help="do not compare the virtual servers")
     parser.add_argument("--may-be-invalid", action="store_true", help="accept a file that keepalived does not run")
+    parser.add_argument("--control", action="store_true", help="compare keepalived with itself, to find differences that are chance")
     parser.add_argument("--verbose", action="store_true", help="print every observation that changes, and the import's report")
     options = parser.parse_args()
     case = Case(options.file, options.peer_file)

@@ -1,4 +1,5 @@
 """How an administrator starts, stops and reloads keepalived, and does the same with Holdfast."""
+import subprocess
 from pathlib import Path
 
 from .case import for_keepalived
@@ -89,3 +90,10 @@ class Holdfast(Site):
     def is_idle(self):
         running = [name for name, node in self.nodes.items() if node.pids("holdfastd")]
         return len(running) < 2 or self.holdfast(running[0], "--wait=1", "cluster", "settle", check=False).returncode == 0
+
+
+class Control(Keepalived):
+    """keepalived in Holdfast's place.  Any difference is then a race in keepalived or a fault of the comparison."""
+
+    name = "control"
+    report = subprocess.CompletedProcess([], 0, "")
