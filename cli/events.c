@@ -208,6 +208,8 @@ static struct hf_error *add_journal(struct events *events, const char *node)
                     (char *)"-t",
                     (char *)"holdfast-runner",
                     (char *)"-t",
+                    (char *)"holdfast-hookd",
+                    (char *)"-t",
                     (char *)"corosync",
                     NULL};
     HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};

@@ -167,7 +167,7 @@ static void write_owner(struct hf_writer *writer, const xmlNode *primitive, cons
     hf_write_int(writer, "overlap-ms", NULL, longest);
     if (ip != NULL && strchr(ip, '/') != NULL) /* an address's own prefix counts */
         netmask = NULL;
-    hf_write_line(writer, "  * %s (%s%s%s): %s", id, ip == NULL ? "" : ip, netmask != NULL ? "/" : "",
+    hf_write_line(writer, "  * %s (%s%s%s): %s", id, ip == NULL ? "no address" : ip, netmask != NULL ? "/" : "",
                   netmask != NULL ? netmask : "", owners.length > 0 ? hf_buf_text(&owners) : "nowhere");
     if (count > 0)
         hf_write_line(writer, "    * VRID %s, %s%s", strcmp(list[0].vrid, "0") == 0 ? "none" : list[0].vrid,

@@ -275,3 +275,30 @@ int hf_child_detach(const char *path, char *const *argv)
     close_one(&report[0]);
     return error;
 }
+
+static bool systemd_has(const char *unit)
+{
+    static const char *const places[] = {"/etc/systemd/system", "/run/systemd/system",
+                                         "/usr/lib/systemd/system", "/lib/systemd/system",
+                                         "/usr/local/lib/systemd/system"};
+
+    if (access("/run/systemd/system", F_OK) != 0)
+        return false;
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(places); i++) {
+        HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", places[i], unit);
+
+        if (access(path, F_OK) == 0)
+            return true;
+    }
+    return false;
+}
+
+int hf_child_start_daemon(const char *unit, char *const *argv)
+{
+    char *const systemctl[] = {(char *)"systemctl", (char *)"start", (char *)"--no-block", (char *)unit,
+                               NULL};
+
+    if (unit != NULL && systemd_has(unit))
+        return hf_child_detach("/usr/bin/systemctl", systemctl);
+    return hf_child_detach(argv[0], argv);
+}

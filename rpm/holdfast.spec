@@ -7,7 +7,7 @@
 # Otherwise the node's package would also own the links to the programs that it excludes.
 %global _build_id_links alldebug
 %global docs %{_defaultdocdir}/holdfast
-%global node_units holdfastd.service holdfast-runner.service holdfast-checkd.service holdfast-metrics.service holdfast-webd.service holdfast-guard.service
+%global node_units holdfastd.service holdfast-runner.service holdfast-hookd.service holdfast-checkd.service holdfast-metrics.service holdfast-webd.service holdfast-guard.service
 
 %if 0%{?suse_version}
 %global pam_stack common

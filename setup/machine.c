@@ -301,6 +301,7 @@ void machine_stop_node(bool corosync)
 {
     hf_error_free(machine_run("systemctl", "disable", "--now", "holdfastd", "holdfast-guard", NULL));
     hf_error_free(machine_run("systemctl", "stop", "holdfast-runner", "holdfast-arbiterd", NULL));
+    hf_error_free(machine_run("systemctl", "stop", "holdfast-hookd", NULL));
     if (corosync)
         hf_error_free(machine_run("systemctl", "disable", "--now", "corosync", NULL));
 }

@@ -44,7 +44,7 @@ static bool adverts_shares_address(const struct family *family, const struct vrr
         for (unsigned k = 0; k < advert->count && k < VRRP_ADDRESSES_MAX; k++)
             if (vrrp_address_equal(&config->addresses[i], &advert->addresses[k]))
                 return true;
-    return false;
+    return config->count == 0 && advert->count == 0;
 }
 
 static bool adverts_may_change_vrid(const struct vip *vip)

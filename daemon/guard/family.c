@@ -47,7 +47,7 @@ void family_init_all(const struct guard *guard, struct vip *vip, enum vrrp_right
         struct vrrp_config config = family_config(&vip->config, all[i]);
         struct family *family = &vip->families[vip->family_count];
 
-        if (config.count == 0)
+        if (!vip_has_family(&vip->config, all[i] == VRRP_IPV4))
             continue;
         config.vrid = vip->state.vrid;
         config.silent = vip_is_silent(vip);

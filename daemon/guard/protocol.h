@@ -82,6 +82,8 @@ enum guard_hears {
     GUARD_HEARS_FAULTS = 1 << 7,
     GUARD_HEARS_FAILOVER = 4,
     GUARD_HEARS_BOOT = 8,
+    /* SYNCED again whenever the news of VIPs is complete and consistent, and as a heartbeat. */
+    GUARD_HEARS_ROUNDS = 64,
 };
 
 /* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */

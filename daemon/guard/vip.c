@@ -42,8 +42,10 @@ static bool prefix_ok(const struct vip_address *address)
     return address->prefix <= (guard_address_is_ipv4(&address->address) ? 32 : 128);
 }
 
-static bool has_family(const struct vip_config *vip, bool ipv4)
+bool vip_has_family(const struct vip_config *vip, bool ipv4)
 {
+    if (vip->address_count == 0)
+        return ipv4 == (vip->peer_count == 0 || guard_address_is_ipv4(&vip->peers[0]));
     for (unsigned i = 0; i < vip_named_count(vip); i++)
         if (guard_address_is_ipv4(&vip->addresses[i].address) == ipv4)
             return true;
@@ -60,12 +62,13 @@ static bool has_peer(const struct vip_config *vip, bool ipv4)
 
 static const char *addresses_fault(const struct vip_config *vip)
 {
-    if (vip->address_count == 0 || vip->address_count > (vip->more == NULL ? VIP_ADDRESSES_MAX : GATE_VIPS_MAX))
-        return "a VIP has 1 to 1024 addresses";
+    if ((vip->address_count == 0 && vip->vrid == 0) ||
+        vip->address_count > (vip->more == NULL ? VIP_ADDRESSES_MAX : GATE_VIPS_MAX))
+        return "a VIP has 1 to 1024 addresses, or none and a VRID";
     for (unsigned i = 0; i < vip->address_count; i++) {
         const struct vip_address *one = vip_address_at(vip, i);
 
-        if (!has_family(vip, guard_address_is_ipv4(&one->address)))
+        if (!vip_has_family(vip, guard_address_is_ipv4(&one->address)))
             return "a VIP's first 32 addresses have each of its families";
         if (!prefix_ok(one))
             return "an address' prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
@@ -73,7 +76,7 @@ static const char *addresses_fault(const struct vip_config *vip)
             if (memcmp(&one->address, &vip_address_at(vip, j)->address, sizeof(one->address)) == 0)
                 return "an address is there twice";
     }
-    if (vip->version == 2 && has_family(vip, false))
+    if (vip->version == 2 && vip_has_family(vip, false))
         return "VRRP version 2 has no IPv6: expected version 3 for these addresses";
     return NULL;
 }
@@ -83,10 +86,10 @@ static const char *peers_fault(const struct vip_config *vip)
     if (vip->peer_count > VIP_PEERS_MAX)
         return "a VIP has at most 32 unicast peers";
     for (unsigned i = 0; i < vip->peer_count; i++)
-        if (!has_family(vip, guard_address_is_ipv4(&vip->peers[i])))
+        if (!vip_has_family(vip, guard_address_is_ipv4(&vip->peers[i])))
             return "a unicast peer's family is none of the addresses'";
     for (int ipv4 = 0; ipv4 < 2 && vip->peer_count > 0; ipv4++)
-        if (has_family(vip, ipv4) && !has_peer(vip, ipv4))
+        if (vip_has_family(vip, ipv4) && !has_peer(vip, ipv4))
             return "with unicast peers, each family of addresses needs a peer of its family";
     if (vip->has_source4 && !guard_address_is_ipv4(&vip->source4))
         return "the IPv4 source address is none";

@@ -108,7 +108,7 @@ struct vip_config {
     struct gate_address
         source4; /* our own address in adverts, if the interface has it; else one that it has */
     struct gate_address source6;
-    uint16_t address_count; /* 1 to GATE_VIPS_MAX: vip_address_at() */
+    uint16_t address_count; /* 0 to GATE_VIPS_MAX: vip_address_at() */
     struct vip_address addresses[VIP_ADDRESSES_MAX];
     const struct vip_address *more; /* the rest; borrowed, in a decoded frame from its bytes */
     uint8_t peer_count; /* unicast peers, maybe this node, too; none: multicast. Each family has its own */
@@ -136,6 +136,10 @@ static inline uint8_t vip_named_count(const struct vip_config *vip)
 {
     return (uint8_t)(vip->address_count < VIP_ADDRESSES_MAX ? vip->address_count : VIP_ADDRESSES_MAX);
 }
+
+/* Whether it speaks VRRP over IPv4, or over IPv6.  Without an address that is IPv4, unless its peers are
+ * IPv6. */
+bool vip_has_family(const struct vip_config *vip, bool ipv4);
 
 /* Bytes of `more'. */
 static inline size_t vip_more_size(const struct vip_config *vip)

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/guard/hooks_options.h"
 #include "daemon/guard/track.h"
 #include "daemon/guard/vip_parameters.h"
 
@@ -24,6 +25,7 @@ struct parser {
     struct deferred interval, netmask;
     bool defaults_taken;
     bool lockless;
+    bool has_hooks;
 };
 
 /* --- words --- */
@@ -577,6 +579,9 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
         return take_routes(parser, name, value);
     case VIP_SYNTAX_RULES:
         return take_rules(parser, name, value);
+    case VIP_SYNTAX_HOOK:
+        parser->has_hooks = true;
+        return hook_parse(name, value, &(struct hook){0});
     }
     abort();
 }
@@ -675,13 +680,17 @@ static void set_lock(struct parser *parser)
 }
 
 /* Everything but the interface, which may still be open. */
-static struct hf_error *check(const struct vip_config *vip)
+static struct hf_error *check(const struct vip_config *vip, bool has_hooks)
 {
     struct vip_config copy = *vip;
     const char *fault;
 
-    if (copy.address_count == 0)
+    if (copy.address_count == 0 && !has_hooks && copy.route_count + copy.rule_count == 0)
         return hf_error_new(HF_REFUSED, "ip: expected at least one address, such as 192.0.2.7/24");
+    if (copy.address_count == 0 && (copy.interface[0] == '\0' || copy.vrid == 0))
+        return hf_error_new(HF_REFUSED, "ip: expected at least one address, or else both nic and vrid");
+    if (copy.address_count == 0 && (copy.flags & VIP_VMAC))
+        return hf_error_new(HF_REFUSED, "use_vmac: expected an address in ip");
     if (copy.interface[0] == '\0')
         guard_copy(copy.interface, sizeof(copy.interface), "any");
     fault = vip_config_fault(&copy);
@@ -706,5 +715,5 @@ struct hf_error *vip_options_parse(const char *id, char *const *words, int count
         return error;
     set_more(options);
     set_lock(&parser);
-    return check(&options->vip);
+    return check(&options->vip, parser.has_hooks);
 }

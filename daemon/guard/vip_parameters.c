@@ -27,7 +27,8 @@ const struct vip_parameter vip_parameters[] = {
         .wrong = "192.0.2.300",
         .summary = "Addresses",
         .description = "IPv4 and IPv6 addresses, separated by spaces, each with /NETMASK or without. They "
-                       "move together.",
+                       "move together. Only a VIP with hooks or routes may have no address; it needs nic "
+                       "and vrid instead.",
     },
     {
         .name = "cidr_netmask",
@@ -301,6 +302,95 @@ const struct vip_parameter vip_parameters[] = {
         .summary = "Routing rules that follow the address",
         .description = "Routing rules that are there while the address is, separated by semicolons: [from "
                        "ADDRESS/BITS] [to ADDRESS/BITS] table N [priority N].",
+    },
+    {
+        .name = "notify_master",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "timeout=30 systemctl start dnsmasq",
+        .wrong = "timeout=5",
+        .summary = "Hook: this node has become MASTER",
+        .description = "Command to run when this node has become MASTER: [user=USER[:GROUP]] "
+                       "[timeout=SECONDS] COMMAND. The shell runs it, by default as root and for at most "
+                       "60 s. The hooks of a transition wait until those of the previous transition have "
+                       "ended.",
+    },
+    {
+        .name = "notify_backup",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "systemctl stop dnsmasq",
+        .wrong = "timeout=5",
+        .summary = "Hook: this node has become BACKUP",
+        .description = "Command to run when this node has become BACKUP, which includes the start of the "
+                       "VIP. The syntax is that of notify_master.",
+    },
+    {
+        .name = "notify_fault",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "user=nagios /usr/local/bin/page",
+        .wrong = "timeout=5",
+        .summary = "Hook: this node has a fault and is not MASTER",
+        .description = "Command to run when this node is not MASTER, and the interface or a tracked item "
+                       "without a weight has failed for this VIP or another one of its sync group. The "
+                       "syntax is that of notify_master.",
+    },
+    {
+        .name = "notify_stop",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/stopped",
+        .wrong = "timeout=5",
+        .summary = "Hook: the VIP has been stopped on this node",
+        .description = "Command to run when the VIP has been stopped on this node. The syntax is that of "
+                       "notify_master.",
+    },
+    {
+        .name = "notify",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/transition",
+        .wrong = "timeout=5",
+        .summary = "Hook for every transition",
+        .description = "Command to run at every transition, with the arguments INSTANCE NAME STATE "
+                       "PRIORITY. STATE is MASTER, BACKUP, FAULT or STOP. NAME is the id of the resource, "
+                       "and PRIORITY is the parameter priority plus the weights of tracked items. The "
+                       "syntax is that of notify_master; name=NAME and priority=N before the command "
+                       "replace the id and the parameter.",
+    },
+    {
+        .name = "group_notify_master",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/gateway master",
+        .wrong = "timeout=5",
+        .summary = "As notify_master, but once for the sync group",
+    },
+    {
+        .name = "group_notify_backup",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/gateway backup",
+        .wrong = "timeout=5",
+        .summary = "As notify_backup, but once for the sync group",
+    },
+    {
+        .name = "group_notify_fault",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/gateway fault",
+        .wrong = "timeout=5",
+        .summary = "As notify_fault, but once for the sync group",
+    },
+    {
+        .name = "group_notify_stop",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/gateway stop",
+        .wrong = "timeout=5",
+        .summary = "As notify_stop, but once for the sync group",
+    },
+    {
+        .name = "group_notify",
+        .syntax = VIP_SYNTAX_HOOK,
+        .example = "/usr/local/bin/transition",
+        .wrong = "timeout=5",
+        .summary = "As notify, but once for the sync group",
+        .description = "As notify, but once for the sync group, with the arguments GROUP NAME STATE 0. Set "
+                       "the hooks of a group on one of its VIPs. If several VIPs have the same hook of the "
+                       "group, the one whose id sorts first provides it.",
     },
 };
 

@@ -30,6 +30,7 @@ enum vip_syntax {
     VIP_SYNTAX_TRACKED_ATTRIBUTES,
     VIP_SYNTAX_ROUTES,
     VIP_SYNTAX_RULES,
+    VIP_SYNTAX_HOOK, /* for holdfast-hookd, not for the guard */
 };
 
 struct vip_parameter {
@@ -43,7 +44,7 @@ struct vip_parameter {
     size_t offset;           /* in struct vip_config */
     enum vip_syntax syntax;
     uint8_t least, most, flag;
-    bool identifies; /* it is required, and no two VIPs have the same value */
+    bool identifies; /* no two VIPs have the same value */
     bool restarts;   /* a change restarts the VIP, because its lock would be another */
     bool hosts;      /* the command line takes hosts' names for its addresses */
 };

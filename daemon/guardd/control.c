@@ -15,6 +15,7 @@ enum {
     PEERS_MAX = 256,
     SEND_BUFFER = 8 * 1024 * 1024, /* bytes that may wait for a client: all news at once fit */
     READS_AT_ONCE = 64,            /* frames of one client before others have their turn */
+    HEARTBEAT_NS = 250000000,      /* the least time between two rounds that are told without news */
 };
 
 struct peer {
@@ -38,6 +39,7 @@ struct control {
     struct peer *peers;
     unsigned peer_count;
     uint64_t last_number;
+    int64_t round_due;
     bool reading;  /* a peer's frames are being taken: broken peers go afterwards */
     bool dropping; /* they are going */
 };
@@ -104,8 +106,21 @@ static void drop_broken(struct control *control)
     control->dropping = false;
 }
 
+void control_end_round(struct control *control, int64_t now)
+{
+    if (now < control->round_due)
+        return;
+    control->round_due = now + HEARTBEAT_NS;
+    for (struct peer *peer = control->peers; peer != NULL; peer = peer->next)
+        if (peer->greeted && (peer->hears & GUARD_HEARS_ROUNDS))
+            say(peer, &(struct guard_frame){.type = GUARD_SYNCED});
+    drop_broken(control);
+}
+
 void control_tell(struct control *control, const struct guard_frame *frame)
 {
+    if (frame->type == GUARD_VIP_STATE || frame->type == GUARD_FITNESS)
+        control->round_due = 0;
     for (struct peer *peer = control->peers; peer != NULL; peer = peer->next)
         if (peer->greeted && peer->hears >> GUARD_HEARS_VIP_SHIFT == 0)
             say(peer, frame);

@@ -27,6 +27,8 @@ static void on_order(void *context, uint64_t client, const struct guard_frame *f
     struct guard_event event = {.type = GUARD_ON_ORDER, .client = client, .frame = frame};
     const struct vip_config *vip = NULL;
 
+    if (frame->type == GUARD_VIP_START && frame->vip.address_count == 0)
+        guardd->sockets_stale = true; /* no GUARD_DO_PROTECT opens its socket */
     if (frame->type == GUARD_VIP_START)
         vip = &frame->vip;
     else if (frame->type == GUARD_VIP_PROMOTE)
@@ -329,5 +331,6 @@ void guardd_run(struct guardd *guardd)
         }
         look_at_clock(guardd, now);
         links_tick(guardd->links, now);
+        control_end_round(guardd->control, now);
     }
 }

@@ -4,13 +4,13 @@
 #include "lib/log.h"
 
 static void perform_listen(struct guardd *guardd, struct survey *survey, const char *interface,
-                           const struct gate_address *address)
+                           enum vrrp_family family)
 {
     int ifindex = survey_interface(survey, interface)->ifindex;
     struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
 
     if (ifindex != 0)
-        error = sockets_need(guardd->sockets, interface, ifindex, guard_address_family(address));
+        error = sockets_need(guardd->sockets, interface, ifindex, family);
     if (error != NULL)
         hf_error_log("%s", hf_error_text(error));
 }
@@ -23,13 +23,15 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
     guardd->sockets_stale = false;
     sockets_begin(guardd->sockets);
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++) {
+        if (vip->address_count == 0)
+            perform_listen(guardd, survey, vip->interface, vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
         for (unsigned k = 0; k < vip->address_count; k++) {
             const struct gate_address *address = &vip_address_at(vip, k)->address;
             const char *interface = addresses_interface(guardd->addresses, address);
 
-            perform_listen(guardd, survey, vip->interface, address);
+            perform_listen(guardd, survey, vip->interface, guard_address_family(address));
             if (interface != NULL)
-                perform_listen(guardd, survey, interface, address);
+                perform_listen(guardd, survey, interface, guard_address_family(address));
         }
     }
     sockets_end(guardd->sockets);
@@ -40,8 +42,8 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
     const struct guard_address *address = &update->protect.address;
 
     addresses_protect(guardd->addresses, address, update->protect.inherited);
-    perform_listen(guardd, survey, update->protect.parent, &address->address);
-    perform_listen(guardd, survey, address->interface, &address->address);
+    perform_listen(guardd, survey, update->protect.parent, guard_address_family(&address->address));
+    perform_listen(guardd, survey, address->interface, guard_address_family(&address->address));
 }
 
 static struct hf_error *perform_check(struct guardd *guardd, struct survey *survey)

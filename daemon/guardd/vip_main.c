@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "daemon/guardd/agent.h"
+#include "daemon/guardd/hooks_client.h"
 #include "daemon/guardd/report.h"
 #include "daemon/guardd/tracked.h"
 #include "daemon/guardd/watch.h"
@@ -164,12 +165,22 @@ static int give_order(const struct command *command, struct guard_frame *frame)
     return OCF_ERR_GENERIC;
 }
 
+/* Hooks get half of the time, and the guard the rest. */
+static struct hooks_client hooks_of(const struct command *command)
+{
+    return (struct hooks_client){
+        .id = command->id, .guard_socket = command->socket, .timeout_ms = command->timeout_ms / 2};
+}
+
 static int run_start(const struct command *command)
 {
     struct vip_options options;
     int code;
     struct hf_error *error = read_options(command, &options, &code);
+    const struct hooks_client hooks = hooks_of(command);
 
+    if (error == NULL)
+        error = hooks_client_configure(&hooks, command->words, command->count);
     if (error != NULL)
         return complain(code, error);
     return give_order(command, &(struct guard_frame){.type = GUARD_VIP_START, .vip = options.vip});
@@ -190,7 +201,13 @@ static int give_named(const struct command *command, enum guard_frame_type type)
 
 static int run_stop(const struct command *command)
 {
-    return give_named(command, GUARD_VIP_STOP);
+    const struct hooks_client hooks = hooks_of(command);
+    int code = give_named(command, GUARD_VIP_STOP);
+
+    /* A failed stop would get the node fenced, and a slow hook is no reason for that. */
+    if (code == OCF_SUCCESS)
+        hf_error_free(hooks_client_stopped(&hooks));
+    return code;
 }
 
 static int run_promote(const struct command *command)
@@ -291,6 +308,19 @@ static int run_watch(const struct command *command)
     return error == NULL ? OCF_SUCCESS : complain(OCF_ERR_GENERIC, hf_error_wrap(error, "track_script"));
 }
 
+/* A problem with hooks is reported, but the address is served. */
+static void monitor_hooks(const struct command *command)
+{
+    struct hooks_client hooks = hooks_of(command);
+    struct hf_error *error;
+
+    if (hooks.timeout_ms > CHECK_MS)
+        hooks.timeout_ms = CHECK_MS;
+    error = hooks_client_monitored(&hooks);
+    if (error != NULL)
+        complain(OCF_SUCCESS, error);
+}
+
 static int run_monitor(const struct command *command)
 {
     struct guard_agent *agent = NULL;
@@ -307,6 +337,7 @@ static int run_monitor(const struct command *command)
         printf("%s %u %d %s\n", vip_state_name(state->state), state->priority,
                state->poor || state->state == VRRP_FAULT ? POOR_WEIGHT : state->track_weight, state->reason);
         fflush(stdout);
+        monitor_hooks(command);
         if (state->fault[0] != '\0')
             fprintf(stderr, "%s\n", state->fault);
         code = !master                                                    ? OCF_SUCCESS
@@ -370,6 +401,8 @@ static int run_validate(const struct command *command)
                                          "the first one; expected the name of one");
     else if (error == NULL && if_nametoindex(options.vip.interface) == 0)
         error = hf_error_new(HF_REFUSED, "nic: there is no network interface %s here", options.vip.interface);
+    if (error == NULL)
+        error = hooks_check_users(command->words, command->count);
     return error != NULL ? complain(OCF_ERR_INSTALLED, error) : OCF_SUCCESS;
 }
 

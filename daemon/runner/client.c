@@ -377,34 +377,12 @@ static int32_t socket_event(int32_t fd, int32_t revents, void *data)
 
 /* --- connecting --- */
 
-static bool under_systemd(void)
-{
-    static const char *const units[] = {"/etc/systemd/system", "/run/systemd/system",
-                                        "/usr/lib/systemd/system", "/lib/systemd/system"};
-
-    if (access("/run/systemd/system", F_OK) != 0)
-        return false;
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(units); i++) {
-        HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/holdfast-runner.service", units[i]);
-
-        if (access(path, F_OK) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* A process of our own service would be killed with it by systemd: there the runner is a unit of its own. */
 static void start_runner(struct runner_client *client)
 {
-    char *const systemctl[] = {(char *)"systemctl", (char *)"start", (char *)"--no-block",
-                               (char *)"holdfast-runner.service", NULL};
     char *const program[] = {client->program, (char *)"--socket", client->socket_path, NULL};
-    int error;
+    bool installed = strcmp(client->program, HF_SBINDIR "/holdfast-runner") == 0;
+    int error = hf_child_start_daemon(installed ? "holdfast-runner.service" : NULL, program);
 
-    if (strcmp(client->program, HF_SBINDIR "/holdfast-runner") == 0 && under_systemd())
-        error = hf_child_detach("/usr/bin/systemctl", systemctl);
-    else
-        error = hf_child_detach(client->program, program);
     if (error != 0)
         hf_error_log("the agent runner %s cannot be started: %s", client->program, strerror(error));
 }

@@ -193,8 +193,6 @@ enum vrrp_refusal vrrp_decode(const struct vrrp_received *received, struct vrrp_
         return VRRP_BAD_VERSION;
     if ((bytes[0] & 0xf) != ADVERTISEMENT)
         return VRRP_BAD_TYPE;
-    if (advert->count == 0)
-        return VRRP_BAD_COUNT;
 
     size_t expected = HEADER + advert->count * size + (advert->version == 2 ? VRRP_AUTH_LENGTH : 0);
 

@@ -68,7 +68,7 @@ enum vrrp_refusal {
     VRRP_BAD_LENGTH,    /* shorter or longer than its count of addresses says */
     VRRP_BAD_VERSION,   /* not the version that this router speaks */
     VRRP_BAD_TYPE,      /* not an advertisement */
-    VRRP_BAD_COUNT,     /* no address at all */
+    VRRP_BAD_COUNT,     /* no address at all, to a router that has some */
     VRRP_BAD_CHECKSUM,
     VRRP_BAD_INTERVAL, /* version 3: zero; version 2: not the configured one */
     VRRP_BAD_VRID,     /* another virtual router's */

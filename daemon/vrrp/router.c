@@ -30,8 +30,9 @@ static struct hf_error *check_addresses(const struct vrrp_config *config)
 {
     char text[64];
 
-    if (config->count == 0 || config->count > VRRP_ADDRESSES_MAX)
-        return hf_error_new(HF_REFUSED, "%u addresses: expected 1 to %d", config->count, VRRP_ADDRESSES_MAX);
+    if (config->count > VRRP_ADDRESSES_MAX)
+        return hf_error_new(HF_REFUSED, "%u addresses: expected at most %d", config->count,
+                            VRRP_ADDRESSES_MAX);
     for (unsigned i = 0; i < config->count; i++)
         if (config->addresses[i].family != config->family)
             return hf_error_new(HF_REFUSED, "address %s: expected only IPv%d addresses",
@@ -576,6 +577,8 @@ static enum vrrp_refusal against_config(const struct vrrp_config *config, const 
         return VRRP_BAD_VERSION;
     if (advert->vrid != config->vrid)
         return VRRP_BAD_VRID;
+    if (advert->count == 0 && config->count > 0)
+        return VRRP_BAD_COUNT;
     if (config->version == 2 && advert->auth_type != config->auth_type)
         return VRRP_BAD_AUTH_TYPE;
     if (config->version == 2 && config->auth_type == 1 &&

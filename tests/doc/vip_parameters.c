@@ -96,8 +96,6 @@ static void put_man_page(struct hf_buf *out)
 
         if (parameter->by_default != NULL)
             hf_buf_printf(out, ".TP\n.BR %s \" (default: %s)\"\n", parameter->name, parameter->by_default);
-        else if (parameter->identifies)
-            hf_buf_printf(out, ".TP\n.BR %s \" (required)\"\n", parameter->name);
         else
             hf_buf_printf(out, ".TP\n.B %s\n", parameter->name);
         put_folded(out, parameter->description != NULL ? parameter->description : parameter->summary, "\\");
@@ -113,8 +111,7 @@ static void put_table(struct hf_buf *out)
     for (size_t i = 0; i < vip_parameter_count; i++) {
         const struct vip_parameter *parameter = &vip_parameters[i];
 
-        hf_buf_printf(out, "| `%s` | %s%s%s | %s | `%s` |\n", parameter->name, parameter->summary,
-                      parameter->identifies ? "; required" : "",
+        hf_buf_printf(out, "| `%s` | %s%s | %s | `%s` |\n", parameter->name, parameter->summary,
                       parameter->restarts ? "; a change restarts the VIP" : "",
                       parameter->by_default != NULL ? parameter->by_default : "", parameter->example);
     }

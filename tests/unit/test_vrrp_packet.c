@@ -186,7 +186,7 @@ static void each_fault_has_its_name(void **state)
         enum vrrp_refusal refusal;
     } table[] = {
         {0, 0x11, VRRP_BAD_VERSION}, {0, 0x41, VRRP_BAD_VERSION}, {0, 0x32, VRRP_BAD_TYPE},
-        {0, 0x30, VRRP_BAD_TYPE},    {3, 0, VRRP_BAD_COUNT},      {3, 2, VRRP_BAD_LENGTH},
+        {0, 0x30, VRRP_BAD_TYPE},    {3, 0, VRRP_BAD_LENGTH},     {3, 2, VRRP_BAD_LENGTH},
         {3, 255, VRRP_BAD_LENGTH},   {0, 0x21, VRRP_BAD_LENGTH},  {5, 0, VRRP_BAD_INTERVAL},
         {4, 0xf0, VRRP_ACCEPTED}, /* the reserved bits are ignored, section 5.2.6 */
         {2, 0, VRRP_ACCEPTED},       {2, 255, VRRP_ACCEPTED},
