@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/check/commands.h"
 #include "cli/crm/edit.h"
 #include "cli/crm/print.h"
 #include "cli/resources.h"
@@ -624,6 +625,11 @@ static void judge_versions(const struct check_input *input, const char *word, co
             NULL);
 }
 
+static void add_commands(void *findings, char *text, char *remedy)
+{
+    find(findings, "hooks", false, "", text, remedy);
+}
+
 /* --- the whole --- */
 
 struct check_findings check_judge(const struct check_input *input)
@@ -645,6 +651,8 @@ struct check_findings check_judge(const struct check_input *input)
     judge_files(input, &findings);
     judge_clocks(input, &findings);
     judge_mtu(input, &findings);
+    if (input->cib != NULL)
+        check_commands_beside_vips(input->cib, add_commands, &findings);
     judge_versions(input, "version", "Holdfast", &findings);
     judge_versions(input, "corosync", "corosync", &findings);
     return findings;

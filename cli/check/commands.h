@@ -1,0 +1,12 @@
+/* commands.h - resources of ocf:holdfast:command that follow a VIP, which is how versions up to 0.2.0
+ * imported keepalived's notify commands.  Hooks do that work better. */
+#ifndef HF_CLI_CHECK_COMMANDS_H
+#define HF_CLI_CHECK_COMMANDS_H
+
+#include <libxml/tree.h>
+
+/* Calls found() for each such resource.  It takes over text and remedy, the commands that convert it. */
+void check_commands_beside_vips(const xmlDoc *cib, void (*found)(void *context, char *text, char *remedy),
+                                void *context);
+
+#endif
