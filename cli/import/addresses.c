@@ -397,7 +397,8 @@ static void write_resources(struct vip *vip, const char *id, const char *nic, co
 {
     const char *list;
 
-    for (size_t at = 0; *(list = next_addresses(vip, nic, &at)) != '\0'; more = "") {
+    for (size_t at = 0; *(list = next_addresses(vip, nic, &at)) != '\0' || (vip->count == 0 && id != NULL);
+         more = "") {
         struct hf_buf parameters = {0};
 
         if (id == NULL)
@@ -570,6 +571,22 @@ static void follow_addresses(struct vip *vip)
         import_is(import, own, IMPORT_NEEDLESS, "adverts go out where the address is, on %s", vip->nic);
 }
 
+/* Without an address, a node cannot find the interface by its network. */
+static void name_own_nic(struct vip *vip)
+{
+    struct import_item *own = import_find(vip->import, vip->instance, "interface");
+
+    if (*vip->nic != '\0' || !is_nic(import_item_word(own, 1)))
+        return;
+    vip->nic = import_item_word(own, 1);
+    import_is(vip->import, own, IMPORT_DONE, "nic=%s", vip->nic);
+    import_look(
+        vip->import, own,
+        "the other machine has another interface, but a VIP without an address uses %s on every node: "
+        "set nic for the other node with a rule on #uname",
+        vip->nic);
+}
+
 /* The first one of that name, if it is not this one. */
 static const struct import_item *earlier_instance(const struct import *import,
                                                   const struct import_item *instance)
@@ -605,7 +622,9 @@ static void take_instance(struct import *import, struct import_item *instance)
     }
     vip.nic = common_nic(&vip);
     take_addresses(&vip);
-    if (vip.count == 0) {
+    if (vip.count == 0 && import_works_without_address(instance)) {
+        name_own_nic(&vip);
+    } else if (vip.count == 0) {
         instance->id = NULL;
         leave_out(import, instance,
                   hf_arena_printf(import->arena, "%s has no address, so there is nothing to move", vip.name));
@@ -613,7 +632,8 @@ static void take_instance(struct import *import, struct import_item *instance)
         return;
     }
     vip.id = instance->id;
-    follow_addresses(&vip);
+    if (vip.count > 0)
+        follow_addresses(&vip);
     find_team(&vip);
     if (vip.n_team > 1)
         vip.together = import_name(import, import_item_word(vip.group, 1));
@@ -680,7 +700,7 @@ void import_addresses(struct import *import)
                           import->arena,
                           "there is a vrrp_instance %s in line %d already, and keepalived ignores this one",
                           import_item_word(item, 1), earlier->line));
-        else if (has_any_address(import, item))
+        else if (has_any_address(import, item) || import_works_without_address(item))
             item->id =
                 import_id(import, *import_item_word(item, 1) == '\0' ? "vip" : import_item_word(item, 1));
     for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)

@@ -12,7 +12,10 @@ struct import_hooked {
     bool first;                   /* the group's first member, which carries the group's hooks */
 };
 
-/* Appends " NAME=VALUE" for each hook. */
+/* Whether an instance that has no address is a VIP all the same: it has hooks, routes or rules. */
+bool import_works_without_address(const struct import_item *instance);
+/* Appends " NAME=VALUE" for each hook.  Hooks that differ between the two machines follow in sets with a
+ * rule, so no parameter may be appended afterwards. */
 void import_hooks(struct import *import, const struct import_hooked *vip, struct hf_buf *parameters);
 
 #endif

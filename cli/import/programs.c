@@ -120,7 +120,7 @@ static const char *user_of(struct import *import, const struct import_item *item
     return item->words[at];
 }
 
-static bool has_account(struct import *import, const char *name)
+bool import_has_account(struct import *import, const char *name)
 {
     const struct import_host *host = import->input->host;
     HF_CLEANUP(hf_buf_free) struct hf_buf accounts = {0};
@@ -140,7 +140,7 @@ static const char *default_user(struct import *import)
         import_is(import, item, IMPORT_DONE, "the user of commands that name none");
         return user_of(import, item, 1);
     }
-    if (has_account(import, "keepalived_script"))
+    if (import_has_account(import, "keepalived_script"))
         return "keepalived_script";
     item = import_global(import, "enable_script_security");
     if (item != NULL)

@@ -287,7 +287,7 @@ static const struct import_word words[] = {
     USED("notify_fault", INSTANCE | SYNC),
     USED("notify_stop", INSTANCE | SYNC),
     USED("notify", INSTANCE | SYNC),
-    HAS_NONE("notify_deleted", INSTANCE, "the command of notify_backup is run when the resource goes"),
+    HAS_NONE("notify_deleted", INSTANCE, "a VIP that is deleted runs notify_stop"),
     HAS_NONE("notify_master_rx_lower_pri", INSTANCE,
              "'holdfast status' says CONTESTED, and alerts tell of it"),
     {"authentication", INSTANCE, BLOCK_AUTH, IMPORT_NEEDLESS, PASSWORD},

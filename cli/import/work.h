@@ -60,6 +60,8 @@ const char *import_script_line(struct import *import, struct import_item *item);
 /* "USER" or "USER:GROUP" from the item's words from number at on.  If there are none, or item is NULL, it is
  * keepalived's default: script_user, else keepalived_script if this machine has that account, else root. */
 const char *import_script_user(struct import *import, const struct import_item *item, size_t at);
+/* Whether /etc/passwd of this machine has the user. */
+bool import_has_account(struct import *import, const char *name);
 /* The word in single quotes, if sh needs them. */
 const char *import_quoted(struct import *import, const char *word);
 

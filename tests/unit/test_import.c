@@ -209,8 +209,26 @@ static const struct {
      NULL},
     {"vrrp_sync_group G {\n group {\n A\n B\n C\n }\n}\nvrrp_instance A {\n" VIP "}\ninclude more.conf\n",
      NULL, "colocation B-with-A inf: B-clone:Promoted A-clone:Promoted", NULL, "there is no vrrp_instance C"},
+    {"vrrp_instance A {\n notify_fault \"/bin/f 'a b' $x\" root adm\n notify_stop /bin/s\n" VIP
+     "}\nglobal_defs {\n script_user keeper\n}\n",
+     NULL, "notify_fault=\"user=root:adm /bin/f 'a b' '$x'\" notify_stop=\"user=keeper /bin/s\"", NULL,
+     "no such user"},
+    {"vrrp_instance A {\n priority 150\n notify /bin/n\n" VIP "}\n", NULL, "notify=\"priority=150 /bin/n\"",
+     NULL, "priority 150 on every node"},
+    {"vrrp_instance A {\n notify_master /bin/x\n notify_master /bin/y\n" VIP "}\n", NULL,
+     "notify_master=/bin/x", "/bin/y", "only the first"},
+    {"vrrp_instance A {\n notify_backup /bin/x\n notify_stop /bin/s\n" VIP "}\n",
+     "vrrp_instance A {\n notify_backup /bin/y\n notify_stop /bin/s\n" VIP "}\n",
+     "notify_stop=/bin/s \\\n    params rule #uname eq n1 notify_backup=/bin/x \\\n"
+     "    params rule #uname ne n1 notify_backup=/bin/y",
+     NULL, "priority"},
+    {"vrrp_sync_group G {\n group {\n A\n B\n }\n notify /bin/n\n}\nvrrp_instance A {\n" VIP
+     "}\ninclude more.conf\n",
+     NULL, "group_notify=\"name=G /bin/n\"", "ocf:holdfast:command", NULL},
+    {"vrrp_instance A {\n interface eth1\n virtual_router_id 7\n notify_master /bin/x\n}\n", NULL,
+     "params nic=eth1 vrid=7 notify_master=/bin/x", NULL, NULL},
     {"vrrp_instance A {\n notify_master \"/bin/x here\"\n notify_backup /bin/y\n" VIP "}\n", NULL,
-     "params start=\"/bin/x here\" stop=/bin/y", NULL, NULL},
+     "notify_master=\"/bin/x here\" notify_backup=/bin/y", NULL, NULL},
     {"virtual_server 192.0.2.1 80 {\n lb_kind DR\n persistence_timeout 50\n real_server 10.0.0.1 80 {\n "
      "weight 3\n HTTP_GET {\n"
      " url {\n path /a,b\n status_code 200 204\n }\n connect_timeout 0.5\n }\n }\n}\n",
@@ -255,7 +273,7 @@ static const struct {
      NULL, "unicast_peer=192.0.2.3 ", NULL, "family"},
     {"vrrp_instance A {\n interface eth0\n notify_master /bin/x master\n virtual_ipaddress "
      "{\n192.0.2.1\n}\n}\n",
-     NULL, "start=/bin/x ", NULL, "for a user"},
+     NULL, "notify_master=\"user=master /bin/x\"", NULL, "for a user"},
     {"vrrp_script s {\n script 'pidof x'\n weight 20 reverse\n fall 3\n timeout 60\n}\nvrrp_instance A "
      "{\n interface eth0\n track_script { s }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
      NULL, "weight=-20 fall=3 interval=1 timeout=60 ! pidof x", NULL, NULL},
