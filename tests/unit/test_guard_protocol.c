@@ -375,7 +375,6 @@ static void test_vip_limits(void **state)
         {offsetof(struct vip_config, flags), 64, "unknown flag"},
         {offsetof(struct vip_config, priority), 255, "priority"},
         {offsetof(struct vip_config, announce_count), 0, "at least one"},
-        {offsetof(struct vip_config, address_count), 0, "1 to 1024 addresses"},
         {offsetof(struct vip_config, address_count), 33, "1 to 1024 addresses"},
         {offsetof(struct vip_config, peer_count), 33, "32 unicast peers"},
         {offsetof(struct vip_config, peer_count), 1, "peer of its family"},

@@ -159,6 +159,7 @@ static void what_is_refused_says_what_was_expected(void **state)
         const char *expected;
     } wrong[] = {
         {{"vrid=5"}, "ip: expected at least one address"},
+        {{"vrid=5", "notify=true"}, "both nic and vrid"},
         {{"ip=192.0.2.300"}, "ip: expected addresses"},
         {{"ip=192.0.2.7/33"}, "0 to 32 bits"},
         {{"ip=2001:db8::7/129"}, "0 to 128 bits"},

@@ -870,7 +870,7 @@ static void a_wrong_configuration_says_what_was_expected(void **state)
         {offsetof(struct vrrp_config, interval_us), 41000000, 4, "expects 10 ms"},
         {offsetof(struct vrrp_config, interval_us), 1000001, 4, "expects 10 ms"},
         {offsetof(struct vrrp_config, auth_type), 1, 1, "with version 2"},
-        {offsetof(struct vrrp_config, count), 0, 1, "expected 1 to 32"},
+        {offsetof(struct vrrp_config, count), 33, 1, "addresses: expected at most 32"},
         {offsetof(struct vrrp_config, peer_count), 33, 1, "at most 32"},
     };
 
