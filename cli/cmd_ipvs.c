@@ -38,6 +38,19 @@ static bool same_server(const struct endpoint *one, const struct endpoint *other
            (one->port == 0 || other->port == 0 || one->port == other->port);
 }
 
+/* The real_servers of all nodes as one list: rules can give each node its own. */
+static char *servers_of(const xmlNode *service)
+{
+    struct hf_buf list = {0};
+
+    HF_XML_EACH (set, service, "instance_attributes")
+        HF_XML_EACH (pair, set, "nvpair")
+            if (hf_xml_get(pair, "name") != NULL && hf_xml_get(pair, "value") != NULL &&
+                strcmp(hf_xml_get(pair, "name"), "real_servers") == 0)
+                hf_buf_printf(&list, "%s%s", list.length > 0 ? "," : "", hf_xml_get(pair, "value"));
+    return hf_buf_take(&list);
+}
+
 /* Whether real_servers has it. */
 static bool has_server(const char *list, const struct endpoint *server, uint16_t port)
 {
@@ -109,11 +122,11 @@ static bool is_meant(const struct order_edit *order, const xmlNode *service)
 static void order_service(struct crm_edit *edit, struct order_edit *order, xmlNode *service)
 {
     static const char *const lists[] = {"drained", "maintenance"}, *const words[] = {"drain", "maintenance"};
+    HF_CLEANUP(hf_freep) char *servers = servers_of(service);
     struct service_key own = {0};
 
     hf_error_free(service_key_parse(balancer_parameter(service, "service"), &own));
-    if (!is_meant(order, service) ||
-        !has_server(balancer_parameter(service, "real_servers"), &order->server, own.at.port))
+    if (!is_meant(order, service) || !has_server(servers, &order->server, own.at.port))
         return;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(lists); i++) {
         bool wanted = strcmp(order->word, words[i]) == 0;
@@ -287,9 +300,9 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
 static bool shows_service(void *cib, const char *id)
 {
     const xmlNode *service = resource_in(cib, id);
+    HF_CLEANUP(hf_freep) char *servers = servers_of(service);
 
-    return *balancer_parameter(service, "service") != '\0' &&
-           *balancer_parameter(service, "real_servers") != '\0';
+    return *balancer_parameter(service, "service") != '\0' && *servers != '\0';
 }
 
 /* holdfast-checkd knows nothing of ACLs. */
