@@ -1,65 +1,65 @@
 /* checks.c - a real server's check, in the words of ocf:holdfast:IPVS (doc/ipvs.md). */
 #include <string.h>
 
-#include "cli/import/work.h"
+#include "cli/import/service.h"
 
 struct writer {
     struct import *import;
-    struct import_item *service, *server, *check;
+    struct import_service *service;
+    struct import_item *server, *check;
     struct import_item *target; /* says where the check connects to: mostly the check itself */
     struct hf_buf *text;
 };
 
-/* One word of a statement: quoted if it must be. */
-static void put_word(struct hf_buf *text, const char *word)
-{
-    bool plain = *word != '\0' && strpbrk(word, " \t,\"\\") == NULL;
+/* keepalived's defaults, in milliseconds.  They are written out, because Holdfast's are much shorter. */
+enum { DELAY_LOOP_MS = 60000, CONNECT_TIMEOUT_MS = 5000, RETRY_MS = 1000, HTTP_RETRY_MS = 3000 };
 
-    hf_buf_puts(text, text->length > 0 ? " " : "");
-    if (!plain)
-        hf_buf_putc(text, '"');
-    for (; *word != '\0'; word++) {
-        if (*word == '"' || *word == '\\')
-            hf_buf_putc(text, '\\');
-        hf_buf_putc(text, *word);
-    }
-    if (!plain)
-        hf_buf_putc(text, '"');
-}
+struct kind {
+    const char *name;
+    bool (*write)(struct writer *writer);
+    const char *lacks; /* why keepalived leaves such a check out */
+    long retries;      /* keepalived's default */
+    long retry_ms;     /* the same; 0 stands for the delay_loop */
+};
 
 static void put_pair(struct writer *writer, const char *name, const char *value)
 {
-    put_word(writer->text, name);
-    put_word(writer->text, value);
+    import_put_pair(writer->text, name, value);
 }
 
 /* A word of the check, or what the server or service says for all checks. */
 static struct import_item *find_setting(struct writer *writer, const char *name)
 {
-    struct import_item *of[] = {writer->target, writer->check, writer->server, writer->service}, *item = NULL;
+    struct import_item *item = import_find(writer->import, writer->target, name);
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(of) && item == NULL; i++)
-        item = import_find(writer->import, of[i], name);
+    if (item == NULL)
+        item = import_find(writer->import, writer->check, name);
+    if (item == NULL)
+        item = import_server_find(writer->service, writer->server, name);
     return item != NULL && item->fate != IMPORT_IGNORED ? item : NULL;
 }
 
-static void put_seconds(struct writer *writer, const char *name, const char *as, double least)
+/* An item's time in milliseconds.  To keepalived, a time of 0 is the same as none. */
+static long time_of(struct writer *writer, struct import_item *item, long otherwise)
 {
-    struct import_item *item = find_setting(writer, name);
     double seconds;
-    long ms;
 
     if (!import_seconds(writer->import, item, &seconds))
-        return;
-    if (seconds < least)
-        seconds = least;
-    ms = (long)(seconds * 1000 + 0.5);
-    hf_buf_printf(writer->text, " %s %ld%s", as, ms % 1000 == 0 ? ms / 1000 : ms,
-                  ms % 1000 == 0 ? "s" : "ms");
-    import_is(writer->import, item, IMPORT_DONE, "%s of the check", as);
+        return otherwise;
+    if (item->fate != IMPORT_DONE)
+        import_is(writer->import, item, IMPORT_DONE, "a time of the check");
+    return seconds == 0 ? otherwise : (long)(seconds * 1000 + 0.5);
 }
 
-static void put_retries(struct writer *writer)
+static void put_time(struct writer *writer, const char *name, long ms, long least_ms)
+{
+    if (ms < least_ms)
+        ms = least_ms;
+    hf_buf_printf(writer->text, " %s %ld%s", name, ms % 1000 == 0 ? ms / 1000 : ms,
+                  ms % 1000 == 0 ? "s" : "ms");
+}
+
+static long retries_of(struct writer *writer, long otherwise)
 {
     static const char *const names[] = {"retry", "nb_get_retry"};
 
@@ -67,12 +67,12 @@ static void put_retries(struct writer *writer)
         struct import_item *item = find_setting(writer, names[i]);
         long count;
 
-        if (!import_number(writer->import, item, 0, 1000, &count))
-            continue;
-        hf_buf_printf(writer->text, " retries %ld", count);
-        import_is(writer->import, item, IMPORT_DONE, "retries of the check");
-        return;
+        if (import_number(writer->import, item, 0, 1000, &count)) {
+            import_is(writer->import, item, IMPORT_DONE, "retries of the check");
+            return count;
+        }
     }
+    return otherwise;
 }
 
 static void put_network(struct writer *writer)
@@ -111,9 +111,9 @@ static void put_port(struct writer *writer, size_t at)
     static const struct {
         const char *kind, *port;
     } usual[] = {{"http ", "80"}, {"https ", "443"}, {"smtp", "25"}, {"dns ", "53"}};
-    const char *ports[] = {import_item_word(writer->server, 2), import_item_word(writer->service, 2)};
-    bool marked = strcmp(import_item_word(writer->service, 1), "fwmark") == 0 ||
-                  strcmp(import_item_word(writer->service, 1), "group") == 0;
+    const char *ports[] = {import_item_word(writer->server, 2), import_item_word(writer->service->item, 2)};
+    bool marked = strcmp(import_item_word(writer->service->item, 1), "fwmark") == 0 ||
+                  strcmp(import_item_word(writer->service->item, 1), "group") == 0;
     char *text = writer->text->data + at;
 
     if (strtol(ports[0], NULL, 10) > 0 || (!marked && strtol(ports[1], NULL, 10) > 0) ||
@@ -134,12 +134,27 @@ static void put_port(struct writer *writer, size_t at)
                 "neither server nor check has a port: keepalived never finds it up; here it is pinged");
 }
 
-static void put_common(struct writer *writer)
+static void put_times(struct writer *writer, const struct kind *kind)
 {
-    put_seconds(writer, "delay_loop", "every", 0.1);
-    put_seconds(writer, "connect_timeout", "timeout", 0.01);
-    put_retries(writer);
-    put_seconds(writer, "delay_before_retry", "retry-after", 0.01);
+    struct import_item *service_loop =
+        import_service_find(writer->service, writer->server->parent, "delay_loop");
+    long every = time_of(writer, find_setting(writer, "delay_loop"), DELAY_LOOP_MS),
+         retries = retries_of(writer, kind->retries);
+    long retry_ms = time_of(writer, find_setting(writer, "delay_before_retry"),
+                            kind->retry_ms != 0 ? kind->retry_ms : every);
+
+    put_time(writer, "every", every, 100);
+    if (strcmp(kind->name, "MISC_CHECK") == 0)
+        put_time(writer, "timeout",
+                 time_of(writer, import_find(writer->import, writer->check, "misc_timeout"),
+                         time_of(writer, service_loop, DELAY_LOOP_MS)),
+                 10);
+    else
+        put_time(writer, "timeout",
+                 time_of(writer, find_setting(writer, "connect_timeout"), CONNECT_TIMEOUT_MS), 10);
+    hf_buf_printf(writer->text, " retries %ld", retries);
+    if (retries > 0)
+        put_time(writer, "retry-after", retry_ms, 10);
 }
 
 /* --- the kinds --- */
@@ -193,10 +208,17 @@ static void put_digest(struct writer *writer, struct import_item *url)
 
 static void put_tls(struct writer *writer)
 {
-    struct import_item *settings = import_find(writer->import, writer->import->root, "SSL");
+    struct import_item *settings = import_find(writer->import, writer->import->root, "SSL"),
+                       *authority = import_find(writer->import, settings, "ca");
 
+    if (authority != NULL && authority->fate == IMPORT_OPEN) {
+        import_is(writer->import, authority, IMPORT_IGNORED,
+                  "keepalived never verifies a server's certificate");
+        import_look(writer->import, authority,
+                    "%s, so the imported checks do not either; add 'ca FILE' to a check to verify it",
+                    authority->note);
+    }
     put_one(writer, writer->check, "sni_name", "sni");
-    put_one(writer, settings, "ca", "ca");
     put_one(writer, settings, "certificate", "certificate");
     put_one(writer, settings, "key", "key");
     import_is(writer->import, settings, IMPORT_DONE, "words of the checks by SSL_GET");
@@ -240,45 +262,110 @@ static bool write_http(struct writer *writer)
     return true;
 }
 
-/* MISC_CHECK: without misc_dynamic any status but 0 is bad. */
+/* MISC_CHECK: only with misc_dynamic is the exit status a weight. */
 static bool write_script(struct writer *writer)
 {
     struct import *import = writer->import;
     struct import_item *path = import_find(import, writer->check, "misc_path"),
                        *dynamic = import_find(import, writer->check, "misc_dynamic"),
-                       *timeout = import_find(import, writer->check, "misc_timeout");
-    const char *command = import_command(path);
-    double seconds;
+                       *named = import_find(import, writer->check, "user");
+    const char *command = import_script_line(import, path), *user;
 
     if (*command == '\0')
         return false;
-    put_pair(writer, "script",
-             dynamic != NULL ? command : hf_arena_printf(import->arena, "%s || exit 1", command));
-    import_is(import, path, IMPORT_DONE, "script of the check; it runs as nobody");
+    user = import_script_user(import, named, 1);
+    put_pair(writer, dynamic != NULL ? "script" : "command", command);
+    if (dynamic != NULL)
+        import_put_word(writer->text, "dynamic");
+    put_pair(writer, "user", user);
+    import_is(import, path, IMPORT_DONE, "the command of the check, which runs as %s", user);
+    import_is(import, named, IMPORT_DONE, "the user of the check");
     import_is(import, dynamic, IMPORT_DONE, "the script's status is a weight");
-    if (import_seconds(import, timeout, &seconds)) {
-        hf_buf_printf(writer->text, " timeout %.0fms", seconds < 0.01 ? 10 : seconds * 1000);
-        import_is(import, timeout, IMPORT_DONE, "timeout of the check");
-    }
     return true;
 }
 
+static struct import_item *tracked_file(struct import *import, const struct import_item *name)
+{
+    static const char *const blocks[] = {"vrrp_track_file", "track_file"};
+    struct import_item *file = NULL;
+
+    for (size_t i = 0; name != NULL && i < HF_ARRAY_LENGTH(blocks); i++)
+        for (struct import_item *each = NULL; (each = import_each(import->root, blocks[i], each)) != NULL;)
+            if (strcmp(import_item_word(each, 1), import_item_word(name, 1)) == 0)
+                file = each;
+    return file;
+}
+
+/* FILE_CHECK: the file's number times the weight is added to the server's weight.  With weight 0, a number
+ * other than 0 takes the server out. */
 static bool write_file(struct writer *writer)
 {
     struct import *import = writer->import;
-    struct import_item *name = import_find(import, writer->check, "track_file"), *file = NULL, *path;
+    struct import_item *name = import_find(import, writer->check, "track_file"),
+                       *file = tracked_file(import, name), *path = import_find(import, file, "file"),
+                       *weight = import_find(import, writer->check, "weight");
+    long factor;
+    bool reverse;
 
-    for (struct import_item *each = NULL;
-         name != NULL && (each = import_each(import->root, "vrrp_track_file", each)) != NULL;)
-        if (strcmp(import_item_word(each, 1), import_item_word(name, 1)) == 0)
-            file = each;
-    path = import_find(import, file, "file");
     if (path == NULL || *import_item_word(path, 1) == '\0')
         return false;
+    if (weight == NULL)
+        weight = import_find(import, file, "weight");
+    if (import_number(import, weight, -65535, 65535, &factor))
+        import_is(import, weight, IMPORT_DONE, "the weight of the file's number");
+    else
+        factor = 1;
+    reverse = weight != NULL && strcmp(import_item_word(weight, 2), "reverse") == 0;
     put_pair(writer, "file", import_item_word(path, 1));
+    if (factor != 0)
+        hf_buf_printf(writer->text, " add-weight %ld", reverse ? -factor : factor);
+    else if (reverse)
+        import_put_word(writer->text, "nonzero");
     import_is(import, path, IMPORT_DONE, "file of the check");
     import_is(import, file, IMPORT_DONE, "file of the check");
     import_is(import, name, IMPORT_DONE, "file of the check");
+    return true;
+}
+
+/* Appends each pair of hexadecimal digits of an item after the prefix.  any: what stands for a byte with an X
+ * in it, or NULL if there must be none.  False if the item has something else. */
+static bool put_bytes(struct import *import, struct hf_buf *text, struct import_item *item,
+                      const char *prefix, const char *any)
+{
+    const char *digits = import_item_rest(import->arena, item, 1);
+
+    for (; *(digits += strspn(digits, " ")) != '\0'; digits += 2) {
+        if (strspn(digits, "0123456789abcdefABCDEF") >= 2) {
+            hf_buf_printf(text, "%s%.2s", prefix, digits);
+        } else if (any != NULL && strspn(digits, "0123456789abcdefABCDEFxX") >= 2) {
+            hf_buf_puts(text, any);
+        } else {
+            import_is(import, item, IMPORT_IGNORED, "it is not a series of hexadecimal bytes");
+            import_look(import, item, "%s: left out", item->note);
+            return false;
+        }
+    }
+    import_is(import, item, IMPORT_DONE, "bytes of the check");
+    return true;
+}
+
+static bool write_udp(struct writer *writer)
+{
+    struct import *import = writer->import;
+    struct import_item *payload = import_find(import, writer->check, "payload"),
+                       *reply = import_find(import, writer->check, "require_reply");
+    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
+    HF_CLEANUP(hf_buf_free) struct hf_buf answer = {0};
+
+    import_put_word(writer->text, "udp");
+    if (payload != NULL && put_bytes(import, &request, payload, "%", NULL) && request.length > 0)
+        put_pair(writer, "send", request.data);
+    if (reply == NULL)
+        return true;
+    if (put_bytes(import, &answer, reply, "\\x", ".") && answer.length > 0)
+        put_pair(writer, "match", hf_arena_printf(import->arena, "(?s)^%s", answer.data));
+    else
+        put_pair(writer, "expect", "");
     return true;
 }
 
@@ -305,7 +392,7 @@ static bool write_smtp(struct writer *writer)
     import_is(writer->import, host, IMPORT_DONE, "where the check connects to");
     while (host != NULL && (host = import_each(writer->check, "host", host)) != NULL)
         import_is(writer->import, host, IMPORT_MISSING, "a check asks one question here");
-    put_word(writer->text, "smtp");
+    import_put_word(writer->text, "smtp");
     put_one(writer, writer->check, "helo_name", "helo");
     return true;
 }
@@ -314,25 +401,21 @@ static bool write_plain(struct writer *writer)
 {
     const char *name = import_item_word(writer->check, 0);
 
-    put_word(writer->text, *name == 'T' ? "tcp" : *name == 'U' ? "udp" : "ping");
+    import_put_word(writer->text, *name == 'T' ? "tcp" : "ping");
     return true;
 }
 
 /* What says the most about a server comes first: a server has one check here. */
-static const struct {
-    const char *name;
-    bool (*write)(struct writer *writer);
-    const char *lacks;
-} kinds[] = {
-    {"HTTP_GET", write_http, "it has no url"},
-    {"SSL_GET", write_http, "it has no url"},
-    {"MISC_CHECK", write_script, "it has no misc_path"},
-    {"SMTP_CHECK", write_smtp, ""},
-    {"DNS_CHECK", write_dns, ""},
-    {"FILE_CHECK", write_file, "there is no vrrp_track_file of that name"},
-    {"UDP_CHECK", write_plain, ""},
-    {"TCP_CHECK", write_plain, ""},
-    {"PING_CHECK", write_plain, ""},
+static const struct kind kinds[] = {
+    {"HTTP_GET", write_http, "it has no url", 1, HTTP_RETRY_MS},
+    {"SSL_GET", write_http, "it has no url", 1, HTTP_RETRY_MS},
+    {"MISC_CHECK", write_script, "it has no misc_path", 0, RETRY_MS},
+    {"SMTP_CHECK", write_smtp, "", 1, RETRY_MS},
+    {"DNS_CHECK", write_dns, "", 3, 0},
+    {"FILE_CHECK", write_file, "there is no vrrp_track_file of that name", 0, 0},
+    {"UDP_CHECK", write_udp, "", 1, RETRY_MS},
+    {"TCP_CHECK", write_plain, "", 1, RETRY_MS},
+    {"PING_CHECK", write_plain, "", 1, RETRY_MS},
 };
 
 /* Whether keepalived would run it. */
@@ -367,22 +450,29 @@ static bool write_check(struct writer *writer, size_t kind)
         put_port(writer, 0);
         put_network(writer);
     }
-    if (strcmp(kinds[kind].name, "MISC_CHECK") == 0) { /* its time is misc_timeout */
-        put_seconds(writer, "delay_loop", "every", 0.1);
-        put_retries(writer);
-        put_seconds(writer, "delay_before_retry", "retry-after", 0.01);
-    } else {
-        put_common(writer);
-    }
+    if (kinds[kind].write == write_file) /* keepalived notices a change of the file at once */
+        hf_buf_puts(writer->text, " every 500ms retries 0");
+    else
+        put_times(writer, &kinds[kind]);
     import_is(import, check, IMPORT_DONE, "the check of the server");
     return true;
 }
 
-void import_check(struct import *import, struct import_item *service, struct import_item *server,
-                  struct hf_buf *check)
+static bool connects_to_server(struct writer *writer, const struct kind *kind)
 {
+    struct import_item *port = import_find(writer->import, writer->target, "connect_port");
+
+    return (kind->write == write_http || kind->write == write_smtp || strcmp(kind->name, "TCP_CHECK") == 0) &&
+           import_find(writer->import, writer->target, "connect_ip") == NULL &&
+           (port == NULL || strcmp(import_item_word(port, 1), import_item_word(writer->server, 2)) == 0);
+}
+
+void import_check(struct import_service *service, struct import_item *server, struct hf_buf *check)
+{
+    struct import *import = service->import;
     struct writer writer = {.import = import, .service = service, .server = server, .text = check};
     const char *used = NULL;
+    bool connected = false; /* the check in use makes a TCP connection to the server itself */
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++)
         for (struct import_item *item = NULL; (item = import_each(server, kinds[i].name, item)) != NULL;) {
@@ -393,10 +483,12 @@ void import_check(struct import *import, struct import_item *service, struct imp
             }
             if (used == NULL) {
                 used = write_check(&writer, i) ? kinds[i].name : NULL;
+                connected = used != NULL && connects_to_server(&writer, &kinds[i]);
                 continue;
             }
             struct import_item *port = import_find(import, item, "connect_port");
             bool covered =
+                connected && import_find(import, item, "connect_ip") == NULL &&
                 (port == NULL || strcmp(import_item_word(port, 1), import_item_word(server, 2)) == 0) &&
                 (strcmp(item->known->name, "TCP_CHECK") == 0 || strcmp(item->known->name, "PING_CHECK") == 0);
 

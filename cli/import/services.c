@@ -1,216 +1,13 @@
-/* services.c - virtual_server as resources of ocf:holdfast:IPVS. */
+/* services.c - virtual_server as resources of ocf:holdfast:IPVS: their options, and the resource itself. */
 #include <arpa/inet.h>
 #include <string.h>
 #include <strings.h>
 
-#include "cli/import/work.h"
+#include "cli/import/service.h"
 
-struct service {
-    struct import *import;
-    struct import_item *item, *twin;
-    const char *id;
-    const char *address;         /* "" of a mark or group */
-    const char *port, *protocol; /* protocol: "", "/udp", "/sctp" */
-    const char *method;          /* "nat", "dr", "tun" */
-    struct hf_buf reached;       /* the parameter `service' */
-    struct hf_buf options;
-    struct hf_buf phrases;        /* its servers as a statement has them */
-    struct import_item **servers; /* of both files */
-    size_t count, capacity;
-};
+/* --- options --- */
 
-static bool is_address(const char *text)
-{
-    unsigned char bytes[16];
-
-    return inet_pton(strchr(text, ':') != NULL ? AF_INET6 : AF_INET, text, bytes) == 1;
-}
-
-/* A port may be a name to keepalived, which takes numbers. "" and "0": all. */
-static bool is_port(const char *text)
-{
-    char *end;
-    long port = strtol(text, &end, 10);
-
-    return *text == '\0' || (*end == '\0' && port >= 0 && port <= 65535);
-}
-
-static void put_endpoint(struct hf_buf *text, const char *address, const char *port)
-{
-    bool six = strchr(address, ':') != NULL, all = *port == '\0' || strcmp(port, "0") == 0;
-
-    hf_buf_printf(text, six && !all ? "[%s]" : "%s", address);
-    if (!all)
-        hf_buf_printf(text, ":%s", port);
-}
-
-/* An option of the statement, quoted where it must be. */
-static void put_option(struct service *service, const char *name, const char *value)
-{
-    bool plain = strpbrk(value, " \t\"\\,") == NULL && *value != '\0';
-
-    hf_buf_printf(&service->options, "%s%s", service->options.length > 0 ? " " : "", name);
-    if (value == name)
-        return;
-    hf_buf_puts(&service->options, plain ? " " : " \"");
-    for (; *value != '\0'; value++)
-        hf_buf_printf(&service->options, "%s%c", *value == '"' || *value == '\\' ? "\\" : "", *value);
-    hf_buf_puts(&service->options, plain ? "" : "\"");
-}
-
-/* --- what it is reached by --- */
-
-/* A line of virtual_server_group. */
-static bool put_member(struct service *service, struct import_item *item)
-{
-    const char *address = import_item_word(item, 0), *port = import_item_word(item, 1);
-    size_t length = strcspn(address, "-");
-    HF_CLEANUP(hf_freep) char *first = hf_strndup(address, length);
-
-    if (strcmp(address, "fwmark") == 0) {
-        import_is(service->import, item, IMPORT_MISSING, "a mark is a service of its own here");
-        import_look(service->import, item,
-                    "a mark is a service of its own here: 'holdfast configure ipvs mark %s ...'", port);
-        return false;
-    }
-    if (!is_address(first) || !is_port(port) || strchr(address, '/') != NULL) {
-        import_is(service->import, item, strchr(address, '/') != NULL ? IMPORT_MISSING : IMPORT_IGNORED,
-                  "'%s %s' is no address or range with a port", address, port);
-        import_look(service->import, item, "%s: left out", item->note);
-        return false;
-    }
-    hf_buf_puts(&service->reached, service->reached.length > 0 ? " also " : "");
-    put_endpoint(&service->reached, address, port);
-    hf_buf_puts(&service->reached, service->protocol);
-    import_is(service->import, item, IMPORT_DONE, "an address of %s", service->id);
-    return true;
-}
-
-static bool reach_group(struct service *service, const char *name)
-{
-    struct import *import = service->import;
-    struct import_item *group = NULL;
-    bool any = false;
-
-    for (struct import_item *each = NULL;
-         (each = import_each(import->root, "virtual_server_group", each)) != NULL;)
-        if (strcmp(import_item_word(each, 1), name) == 0)
-            group = each;
-    for (struct import_item *item = group == NULL ? NULL : group->first; item != NULL; item = item->next)
-        any = (item->count > 0 && put_member(service, item)) || any;
-    import_is(import, group, IMPORT_DONE, "what %s is reached by", service->id);
-    return any;
-}
-
-/* Fills in what clients connect to; false if that cannot be. */
-static bool reach(struct service *service)
-{
-    const char *first = import_item_word(service->item, 1), *second = import_item_word(service->item, 2);
-    char *end;
-
-    if (strcmp(first, "group") == 0) {
-        service->id = import_id(service->import, hf_arena_printf(service->import->arena, "ipvs-%s", second));
-        return reach_group(service, second);
-    }
-    if (strcmp(first, "fwmark") == 0) {
-        struct import_item *family = import_find(service->import, service->item, "ip_family");
-
-        if (strtol(second, &end, 10) < 1 || *end != '\0')
-            return false;
-        service->id =
-            import_id(service->import, hf_arena_printf(service->import->arena, "ipvs-mark-%s", second));
-        hf_buf_printf(&service->reached, "mark %s", second);
-        if (family != NULL && strcmp(import_item_word(family, 1), "inet6") == 0)
-            hf_buf_puts(&service->reached, " ipv6");
-        import_is(service->import, family, IMPORT_DONE, "the family of the mark");
-        return true;
-    }
-    if (!is_address(first) || !is_port(second))
-        return false;
-    service->address = first;
-    service->port = second;
-    service->id =
-        import_id(service->import, hf_arena_printf(service->import->arena, "ipvs-%s-%s%s", first,
-                                                   *second == '\0' ? "all" : second,
-                                                   *service->protocol == '\0' ? "" : service->protocol + 1));
-    put_endpoint(&service->reached, first, second);
-    hf_buf_puts(&service->reached, service->protocol);
-    return true;
-}
-
-/* --- its words --- */
-
-static bool is_asked_by_tcp(const struct import_item *service)
-{
-    static const char *const checks[] = {"TCP_CHECK", "HTTP_GET", "SSL_GET", "SMTP_CHECK"};
-
-    for (struct import_item *server = NULL; (server = import_each(service, "real_server", server)) != NULL;)
-        for (size_t i = 0; i < HF_ARRAY_LENGTH(checks); i++)
-            if (import_each(server, checks[i], NULL) != NULL)
-                return true;
-    return false;
-}
-
-static const char *protocol_of(struct service *service)
-{
-    static const char *const names[][2] = {{"TCP", ""}, {"UDP", "/udp"}, {"SCTP", "/sctp"}};
-    struct import_item *item = import_find(service->import, service->item, "protocol");
-
-    for (size_t i = 0; item != NULL && i < HF_ARRAY_LENGTH(names); i++)
-        if (strcasecmp(import_item_word(item, 1), names[i][0]) == 0) {
-            import_is(service->import, item, IMPORT_DONE, "protocol of the service");
-            return names[i][1];
-        }
-    if (strcmp(import_item_word(service->item, 1), "fwmark") == 0)
-        return "";
-    if (is_asked_by_tcp(service->item)) {
-        import_look(service->import, item == NULL ? service->item : item,
-                    "there is no protocol: keepalived balances UDP then; here it is TCP, by which the "
-                    "servers are checked");
-        return "";
-    }
-    import_look(service->import, item == NULL ? service->item : item,
-                "there is no protocol: it is UDP, as with keepalived; 'protocol TCP' is more usual");
-    return "/udp";
-}
-
-/* lvs_method, lb_kind: NAT, DR, or TUN with its type; into a buffer of the arena, "" if there is none. */
-static const char *method_of(struct import *import, struct import_item *parent)
-{
-    struct import_item *item = import_find(import, parent, "lvs_method");
-    const char *name, *type = "";
-    const char *port = "";
-
-    if (item == NULL)
-        item = import_find(import, parent, "lb_kind");
-    if (item == NULL)
-        return "";
-    name = import_item_word(item, 1);
-    for (size_t i = 2; i < item->count; i++) {
-        if (strcmp(item->words[i], "type") == 0)
-            type = import_item_word(item, i + 1);
-        if (strcmp(item->words[i], "port") == 0)
-            port = import_item_word(item, i + 1);
-    }
-    import_is(import, item, IMPORT_DONE, "method");
-    if (strcmp(name, "dr") == 0 || strcmp(name, "tun") == 0)
-        import_look(import, item,
-                    "keepalived does not know '%s' in small letters, and takes NAT; here it is meant", name);
-    if (strcasecmp(name, "DR") == 0)
-        return "dr";
-    if (strcasecmp(name, "TUN") == 0)
-        return strcmp(type, "gre") == 0 ? "gre"
-               : strcmp(type, "gue") == 0
-                   ? hf_arena_printf(import->arena, "gue %s", *port == '\0' ? "6080" : port)
-                   : "tun";
-    if (strcasecmp(name, "FNAT") == 0 || strcasecmp(name, "FULLNAT") == 0)
-        return "fullnat";
-    if (strcasecmp(name, "NAT") != 0)
-        import_look(import, item, "'%s' is none of NAT, DR and TUN: NAT is taken", name);
-    return "nat";
-}
-
-static const char *scheduler_of(struct service *service)
+static const char *scheduler_of(struct import_service *service)
 {
     static const char *const names[] = {"rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh",
                                         "sh", "sed", "nq", "fo",  "ovf",  "mh",    "twos"};
@@ -235,7 +32,7 @@ static const char *scheduler_of(struct service *service)
     return "wlc";
 }
 
-static void put_persistence(struct service *service)
+static void put_persistence(struct import_service *service, struct hf_buf *options)
 {
     struct import *import = service->import;
     struct import_item *timeout = import_find(import, service->item, "persistence_timeout"),
@@ -245,34 +42,36 @@ static void put_persistence(struct service *service)
     struct in_addr bits;
 
     if (timeout != NULL && (timeout->count < 2 || import_number(import, timeout, 1, 86400, &seconds))) {
-        put_option(service, "persist", hf_arena_printf(import->arena, "%lds", seconds));
+        import_put_pair(options, "persist", hf_arena_printf(import->arena, "%lds", seconds));
         import_is(import, timeout, IMPORT_DONE, "persist %lds", seconds);
-    } else if (engine != NULL || mask != NULL ||
-               (*service->address != '\0' && strtol(service->port, NULL, 10) == 0)) {
-        put_option(service, "persist", "360s");
+    } else if (engine != NULL || service->all_ports) {
+        import_put_pair(options, "persist", "360s");
         import_look(import, service->item,
                     "such a service needs persistence, and has no persistence_timeout: it is 360 s");
     }
-    if (mask != NULL && inet_pton(AF_INET, import_item_word(mask, 1), &bits) == 1 && bits.s_addr != 0) {
+    if (mask != NULL && strstr(hf_buf_text(options), "persist") == NULL) {
+        import_is(import, mask, IMPORT_IGNORED, "it has no effect without persistence_timeout");
+    } else if (mask != NULL && inet_pton(AF_INET, import_item_word(mask, 1), &bits) == 1 &&
+               bits.s_addr != 0) {
         long length = 32 - __builtin_ctz(ntohl(bits.s_addr));
 
-        put_option(service, "netmask", hf_arena_printf(import->arena, "%ld", length));
+        import_put_pair(options, "netmask", hf_arena_printf(import->arena, "%ld", length));
         import_is(import, mask, IMPORT_DONE, "netmask %ld", length);
     } else if (mask != NULL) {
         long length;
 
         if (import_number(import, mask, 1, strchr(service->address, ':') != NULL ? 128 : 32, &length)) {
-            put_option(service, "netmask", import_item_word(mask, 1));
+            import_put_pair(options, "netmask", import_item_word(mask, 1));
             import_is(import, mask, IMPORT_DONE, "netmask %ld", length);
         }
     }
     if (engine != NULL && strcmp(import_item_word(engine, 1), "sip") == 0) {
-        put_option(service, "engine", "sip");
+        import_put_pair(options, "engine", "sip");
         import_is(import, engine, IMPORT_DONE, "engine sip");
     }
 }
 
-static void put_flags(struct service *service, const char *scheduler)
+static void put_flags(struct import_service *service, struct hf_buf *options, const char *scheduler)
 {
     static const struct {
         const char *name, *scheduler, *option;
@@ -291,63 +90,137 @@ static void put_flags(struct service *service, const char *scheduler)
             import_is(service->import, item, IMPORT_IGNORED, "it is for another scheduler");
             continue;
         }
-        put_option(service, flags[i].option, flags[i].option);
+        if (flags[i].scheduler == NULL && strcmp(service->protocol, "/udp") != 0 &&
+            *service->address != '\0') {
+            import_is(service->import, item, IMPORT_IGNORED, "it is only for UDP");
+            continue;
+        }
+        import_put_word(options, flags[i].option);
         import_is(service->import, item, IMPORT_DONE, "%s", flags[i].option);
     }
 }
 
-static void put_quorum(struct service *service)
+static long total_weight(struct import_service *service)
 {
-    static const struct {
-        const char *name, *option;
-    } commands[] = {{"quorum_up", "quorum-up"}, {"quorum_down", "quorum-down"}};
+    long total = 0;
+
+    for (size_t i = 0; i < service->count; i++) {
+        long weight;
+
+        total += import_number(service->import, import_server_find(service, service->servers[i], "weight"), 0,
+                               65535, &weight)
+                     ? weight
+                     : 1;
+    }
+    return total;
+}
+
+/* keepalived lowers a quorum that the servers cannot reach, and a hysteresis that is not below the quorum. */
+static void put_quorum(struct import_service *service, struct hf_buf *options)
+{
     struct import *import = service->import;
-    struct import_item *quorum = import_find(import, service->item, "quorum"),
-                       *hysteresis = import_find(import, service->item, "hysteresis");
-    long number;
+    struct import_item *item = import_find(import, service->item, "quorum");
+    long quorum = 1, hysteresis, total = total_weight(service);
 
-    if (import_number(import, quorum, 1, INT32_MAX, &number)) {
-        put_option(service, "quorum", import_item_word(quorum, 1));
-        import_is(import, quorum, IMPORT_DONE, "quorum");
+    if (import_number(import, item, 1, INT32_MAX, &quorum)) {
+        if (quorum > total && total > 0) {
+            quorum = total;
+            import_look(import, item,
+                        "all servers together weigh %ld, so that is the quorum, as with keepalived", total);
+        }
+        import_put_pair(options, "quorum", hf_arena_printf(import->arena, "%ld", quorum));
+        import_is(import, item, IMPORT_DONE, "quorum");
+    } else {
+        quorum = 1;
     }
-    if (import_number(import, hysteresis, 0, INT32_MAX, &number)) {
-        put_option(service, "hysteresis", import_item_word(hysteresis, 1));
-        import_is(import, hysteresis, IMPORT_DONE, "hysteresis");
+    item = import_find(import, service->item, "hysteresis");
+    if (import_number(import, item, 0, INT32_MAX, &hysteresis)) {
+        if (hysteresis >= quorum) {
+            hysteresis = quorum - 1;
+            import_look(import, item,
+                        "the hysteresis must be below the quorum, so it is %ld, as with keepalived",
+                        hysteresis);
+        }
+        if (quorum + hysteresis > total && total >= quorum) {
+            hysteresis = total - quorum;
+            import_look(import, item,
+                        "under keepalived a lost quorum never came back, because the servers weigh too "
+                        "little for this hysteresis; here it is %ld",
+                        hysteresis);
+        }
+        import_put_pair(options, "hysteresis", hf_arena_printf(import->arena, "%ld", hysteresis));
+        import_is(import, item, IMPORT_DONE, "hysteresis");
     }
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {
-        struct import_item *item = import_find(import, service->item, commands[i].name);
+    import_put_command(service, options, service->item, "quorum_up", "quorum-up");
+    import_put_command(service, options, service->item, "quorum_down", "quorum-down");
+}
 
-        if (item == NULL || *import_item_word(item, 1) == '\0')
-            continue;
-        put_option(service, commands[i].option, import_item_word(item, 1));
-        import_is(import, item, IMPORT_DONE, "%s; it runs as nobody", commands[i].option);
+/* Whether a switch such as `alpha' or `alpha off' is on. */
+static bool is_on(const struct import_item *item)
+{
+    static const char *const off[] = {"off", "false", "no"};
+
+    for (size_t i = 0; item != NULL && i < HF_ARRAY_LENGTH(off); i++)
+        if (strcmp(import_item_word(item, 1), off[i]) == 0)
+            return false;
+    return item != NULL;
+}
+
+/* A switch that keepalived has for each server, and Holdfast for the service: whether any server has it. */
+static bool any_server_has(struct import_service *service, const char *name)
+{
+    struct import_item *on = NULL;
+    bool all = true;
+
+    for (size_t i = 0; i < service->count; i++) {
+        struct import_item *item = import_server_find(service, service->servers[i], name);
+
+        for (struct import_item *check = service->servers[i]->first; check != NULL && !is_on(item);
+             check = check->next)
+            if (import_each(check, name, NULL) != NULL)
+                item = import_find(service->import, check, name);
+        if (item != NULL && item->fate == IMPORT_OPEN)
+            import_is(service->import, item, IMPORT_DONE, "decides the options of the service");
+        all = all && is_on(item);
+        on = on == NULL && is_on(item) ? item : on;
     }
+    if (on != NULL && !all)
+        import_look(service->import, on,
+                    "only some servers have %s; here it applies to all servers of the service", name);
+    return on != NULL;
+}
+
+/* keepalived gives clients to a server before its first check, and drops the connections of one that fails.
+ */
+static void put_habits(struct import_service *service, struct hf_buf *options)
+{
+    if (!any_server_has(service, "alpha"))
+        import_put_pair(options, "initial", "up");
+    if (!any_server_has(service, "inhibit_on_failure"))
+        import_put_pair(options, "on-down", "cut");
 }
 
 /* lvs_timeouts [tcp N] [tcpfin N] [udp N] */
-static void put_timeouts(struct service *service)
+static void put_timeouts(struct import_service *service, struct hf_buf *options)
 {
     static const char *const names[][2] = {
         {"tcp", "tcp-timeout"}, {"tcpfin", "fin-timeout"}, {"udp", "udp-timeout"}};
     struct import *import = service->import;
-    struct import_item *item =
-        import_find(import, import_find(import, import->root, "global_defs"), "lvs_timeouts");
+    struct import_item *item = import_global(import, "lvs_timeouts");
 
     for (size_t i = 1; item != NULL && i + 1 < item->count; i += 2)
         for (size_t n = 0; n < HF_ARRAY_LENGTH(names); n++)
             if (strcmp(item->words[i], names[n][0]) == 0 && strtol(item->words[i + 1], NULL, 10) > 0)
-                put_option(service, names[n][1],
-                           hf_arena_printf(import->arena, "%lds", strtol(item->words[i + 1], NULL, 10)));
+                import_put_pair(options, names[n][1],
+                                hf_arena_printf(import->arena, "%lds", strtol(item->words[i + 1], NULL, 10)));
     import_is(import, item, IMPORT_DONE, "timeouts of the services");
 }
 
 /* The instance with its address, and what that says of connections for the other director. */
-static void put_sync(struct service *service)
+static void put_sync(struct import_service *service, struct hf_buf *options)
 {
     struct import *import = service->import;
-    struct import_item *general = import_find(import, import_find(import, import->root, "global_defs"),
-                                              "lvs_sync_daemon"),
-                       *used = general;
+    struct import_item *general = import_global(import, "lvs_sync_daemon"), *used = general;
 
     for (struct import_item *each = NULL;
          (each = import_each(import->root, "vrrp_instance", each)) != NULL;) {
@@ -358,177 +231,14 @@ static void put_sync(struct service *service)
     }
     if (used == NULL || *import_item_word(used, 1) == '\0' || strlen(import_item_word(used, 1)) > 15)
         return;
-    put_option(service, "sync", import_item_word(used, 1));
+    import_put_pair(options, "sync", import_item_word(used, 1));
     import_is(import, used, IMPORT_DONE, "sync %s of the services", import_item_word(used, 1));
-}
-
-/* --- servers --- */
-
-static struct import_item *find_server(const struct service *service, const struct import_item *like)
-{
-    for (size_t i = 0; i < service->count; i++)
-        if (strcmp(import_item_word(service->servers[i], 1), import_item_word(like, 1)) == 0 &&
-            strcmp(import_item_word(service->servers[i], 2), import_item_word(like, 2)) == 0)
-            return service->servers[i];
-    return NULL;
-}
-
-/* Those of a file that are not there yet. */
-static void take_servers(struct service *service, struct import_item *of)
-{
-    struct import *import = service->import;
-
-    for (struct import_item *item = NULL;
-         of != NULL && (item = import_each(of, "real_server", item)) != NULL;) {
-        const char *address = import_item_word(item, 1), *port = import_item_word(item, 2);
-
-        if (!is_address(address) || !is_port(port)) {
-            import_is(import, item, IMPORT_IGNORED, "'%s %s' is no address and port", address, port);
-            import_look(import, item, "%s: keepalived leaves it out, and so does this", item->note);
-            import_all_is(item, IMPORT_IGNORED, "its server is left out");
-            continue;
-        }
-        if (find_server(service, item) != NULL) {
-            if (of == service->item) {
-                import_is(import, item, IMPORT_IGNORED, "the server is there already");
-                import_look(import, item, "%s", item->note);
-                import_all_is(item, IMPORT_IGNORED, "its server is there already");
-            }
-            continue;
-        }
-        if (of == service->twin)
-            import_look(import, item, "the server %s is only in this file: it is taken for both", address);
-        hf_grow(&service->servers, &service->capacity, service->count + 1, sizeof(struct import_item *));
-        service->servers[service->count++] = item;
-    }
-}
-
-/* The same service again: the kernel has one, with the servers of both. */
-static void take_repeated(struct service *service)
-{
-    struct import *import = service->import;
-
-    for (struct import_item *item = service->item;
-         (item = import_each(import->root, "virtual_server", item)) != NULL;) {
-        struct service other = {.import = import, .item = item};
-
-        if (strcmp(import_item_word(item, 1), import_item_word(service->item, 1)) != 0 ||
-            strcmp(import_item_word(item, 2), import_item_word(service->item, 2)) != 0 ||
-            strcmp(protocol_of(&other), service->protocol) != 0)
-            continue;
-        take_servers(service, item);
-        import_is(import, item, IMPORT_DONE, "its servers are in %s, of line %d", service->id,
-                  service->item->line);
-        import_look(import, item,
-                    "the service is in line %d already: only this one's servers are added to it",
-                    service->item->line);
-    }
-}
-
-static void put_number(struct service *service, struct hf_buf *text, struct import_item *server,
-                       const char *name, const char *as, long most)
-{
-    struct import_item *item = import_find(service->import, server, name);
-    long number;
-
-    if (item == NULL && strcmp(name, "weight") == 0)
-        item = import_find(service->import, service->item, name);
-    if (!import_number(service->import, item, 0, most, &number))
-        return;
-    hf_buf_printf(text, " %s %ld", as, number);
-    import_is(service->import, item, IMPORT_DONE, "%s of the server", as);
-}
-
-static void put_server(struct service *service, struct hf_buf *text, struct import_item *server,
-                       const char *check)
-{
-    static const char *const commands[][2] = {{"notify_up", "notify-up"}, {"notify_down", "notify-down"}};
-    struct import *import = service->import;
-    const char *port = import_item_word(server, 2), *method = method_of(import, server);
-    bool same_port =
-        *service->port == '\0' || *port == '\0' || strcmp(port, "0") == 0 || strcmp(port, service->port) == 0;
-
-    if (strstr(*method == '\0' ? service->method : method, "nat") == NULL && !same_port) {
-        import_look(
-            import, server,
-            "a packet keeps its port on the way to a server by %s: the server gets it at %s, not at %s",
-            *method == '\0' ? service->method : method, service->port, port);
-        port = service->port;
-    }
-    put_endpoint(text, import_item_word(server, 1), port);
-    put_number(service, text, server, "weight", "weight", 65535);
-    put_number(service, text, server, "uthreshold", "most", INT32_MAX);
-    put_number(service, text, server, "lthreshold", "least", INT32_MAX);
-    if (*method != '\0' && strcmp(method, service->method) != 0)
-        hf_buf_printf(text, " %s", method);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {
-        struct import_item *item = import_find(import, server, commands[i][0]);
-        struct service quoted = {.import = import};
-
-        if (item == NULL || *import_item_word(item, 1) == '\0')
-            continue;
-        put_option(&quoted, commands[i][1], import_item_word(item, 1));
-        hf_buf_printf(text, " %s", hf_buf_text(&quoted.options));
-        hf_buf_free(&quoted.options);
-        import_is(import, item, IMPORT_DONE, "%s of the server; it runs as nobody", commands[i][1]);
-    }
-    if (check != NULL)
-        hf_buf_printf(text, " own-check %s", check);
-    import_is(import, server, IMPORT_DONE, "a server of %s", service->id);
-}
-
-/* The servers' checks: one for all if they are the same. */
-static void put_servers(struct service *service, struct hf_buf *text, struct hf_buf *common)
-{
-    const char **checks = hf_calloc(service->count, sizeof(*checks));
-    bool same = true;
-
-    for (size_t i = 0; i < service->count; i++) {
-        struct hf_buf check = {0};
-        struct import_item *of = service->servers[i]->parent;
-
-        import_check(service->import, of, service->servers[i], &check);
-        if (check.length == 0) {
-            hf_buf_puts(&check, "none");
-            import_look(service->import, service->servers[i],
-                        "the server is not checked: a dead one keeps its share of the clients ('check tcp' "
-                        "would see it)");
-        }
-        checks[i] = hf_arena_strdup(service->import->arena, hf_buf_text(&check));
-        hf_buf_free(&check);
-        same = same && strcmp(checks[i], checks[0]) == 0;
-    }
-    for (size_t i = 0; i < service->count; i++) {
-        HF_CLEANUP(hf_buf_free) struct hf_buf server = {0};
-
-        put_server(service, &server, service->servers[i], same ? NULL : checks[i]);
-        hf_buf_printf(text, "%s%s", i > 0 ? ", " : "", hf_buf_text(&server));
-        hf_buf_printf(&service->phrases, " to %s", hf_buf_text(&server));
-    }
-    if (same)
-        hf_buf_puts(common, checks[0]);
-    free(checks);
-}
-
-static void put_sorry(struct service *service, struct hf_buf *text)
-{
-    struct import_item *item = import_find(service->import, service->item, "sorry_server");
-
-    if (item == NULL)
-        return;
-    if (!is_address(import_item_word(item, 1)) || !is_port(import_item_word(item, 2))) {
-        import_is(service->import, item, IMPORT_IGNORED, "it has no address and port");
-        import_look(service->import, item, "sorry_server has no address and port: left out");
-        return;
-    }
-    put_endpoint(text, import_item_word(item, 1), import_item_word(item, 2));
-    import_is(service->import, item, IMPORT_DONE, "sorry_server");
 }
 
 /* --- the resource --- */
 
 /* Its address' resource looks at whether enough servers are up; whose it is is said where there is none. */
-static void tell_address(struct service *service, const char *attribute)
+static void tell_address(struct import_service *service, const char *attribute)
 {
     struct import *import = service->import;
     struct import_balanced *balanced;
@@ -548,15 +258,55 @@ static void tell_address(struct service *service, const char *attribute)
                     service->address);
 }
 
-/* Words that are good each may not fit together: what the agent would say of them is said now. */
-static void look_at_whole(struct service *service, const char *scheduler, const char *check,
-                          const char *sorry)
+/* The parameters that one machine's file gives a resource. */
+struct definition {
+    const char *values[IMPORT_PARAMETERS];
+    const char *statement; /* the same as holdfast-checkd reads it, without the entrance */
+};
+
+static struct definition define(struct import_service *service)
 {
-    HF_CLEANUP(hf_freep)
-    char *statement =
-        hf_asprintf("%s %s %s %s%s%s%s%s%s", hf_buf_text(&service->reached), scheduler, service->method,
-                    hf_buf_text(&service->options), *sorry == '\0' ? "" : " sorry ", sorry,
-                    hf_buf_text(&service->phrases), *check == '\0' ? "" : " check ", check);
+    struct hf_arena *arena = service->import->arena;
+    HF_CLEANUP(hf_buf_free) struct hf_buf options = {0};
+    HF_CLEANUP(hf_buf_free) struct hf_buf statement = {0};
+    const char *scheduler = scheduler_of(service);
+    struct definition definition = {
+        .values = {[IMPORT_SCHEDULER] = scheduler, [IMPORT_METHOD] = service->method}};
+
+    put_persistence(service, &options);
+    put_flags(service, &options, scheduler);
+    put_quorum(service, &options);
+    put_habits(service, &options);
+    put_timeouts(service, &options);
+    put_sync(service, &options);
+    import_put_pair(&options, "attribute", hf_arena_printf(arena, "%s-quorum", service->id));
+    definition.values[IMPORT_OPTIONS] = hf_arena_strdup(arena, options.data);
+    hf_buf_printf(&statement, "%s %s %s", scheduler, service->method, options.data);
+    import_write_servers(service, definition.values, &statement);
+    definition.statement = hf_arena_strdup(arena, statement.data);
+    return definition;
+}
+
+/* The same from the other machine's file.  Its remarks are dropped, like all others about that file. */
+static struct definition define_for_peer(struct import_service *peer)
+{
+    struct import *import = peer->import;
+    struct import_item *root = import->root;
+    size_t n_doubts = import->n_doubts;
+    struct definition definition;
+
+    import->root = import->peer;
+    definition = define(peer);
+    import->root = root;
+    import->n_doubts = n_doubts;
+    return definition;
+}
+
+/* Words that are good each may not fit together: what the agent would say of them is said now. */
+static void try_definition(struct import_service *service, const char *reached,
+                           const struct definition *definition)
+{
+    HF_CLEANUP(hf_freep) char *statement = hf_asprintf("%s %s", reached, definition->statement);
     const struct import_host *host = service->import->input->host;
     struct hf_error *error = host->try_service == NULL ? NULL : host->try_service(host->context, statement);
 
@@ -566,83 +316,151 @@ static void look_at_whole(struct service *service, const char *scheduler, const 
     hf_error_free(error);
 }
 
-static void write_service(struct service *service)
+/* Writes the parameters that are the same as in the other definition, or those that differ. */
+static void put_parameters(struct hf_buf *text, const struct definition *definition,
+                           const struct definition *other, bool same)
+{
+    static const char *const names[IMPORT_PARAMETERS] = {"scheduler",    "method", "options",
+                                                         "real_servers", "check",  "sorry_server"};
+
+    for (size_t i = 0; i < IMPORT_PARAMETERS; i++) {
+        if (*definition->values[i] == '\0' || (strcmp(definition->values[i], other->values[i]) == 0) != same)
+            continue;
+        if (same && (i == IMPORT_SERVERS || i == IMPORT_CHECK))
+            hf_buf_puts(text, " \\\n   ");
+        import_pair(text, names[i], definition->values[i]);
+    }
+}
+
+/* What only some nodes have; comparison is "eq" for the node whose file this is, and "ne" for the others. */
+static void put_own_parameters(struct import *import, const char *comparison,
+                               const struct definition *definition, const struct definition *other)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf pairs = {0};
+
+    put_parameters(&pairs, definition, other, false);
+    if (pairs.length > 0)
+        hf_buf_printf(&import->resources, " \\\n    params rule #uname %s %s%s", comparison,
+                      import->input->node, pairs.data);
+}
+
+/* peer: the same service in the other machine's file, or NULL. */
+static void write_resource(struct import_service *service, struct import_service *peer,
+                           const struct import_entrance *entrance)
 {
     struct import *import = service->import;
-    struct hf_buf *text = &import->resources, servers = {0}, check = {0}, sorry = {0};
-    const char *scheduler = scheduler_of(service),
-               *attribute = hf_arena_printf(import->arena, "%s-quorum", service->id);
+    struct hf_buf *text = &import->resources;
+    struct definition own, other;
 
-    put_persistence(service);
-    put_flags(service, scheduler);
-    put_quorum(service);
-    put_timeouts(service);
-    put_sync(service);
-    put_option(service, "attribute", attribute);
-    put_servers(service, &servers, &check);
-    put_sorry(service, &sorry);
-    look_at_whole(service, scheduler, hf_buf_text(&check), hf_buf_text(&sorry));
+    service->id = import_id(import, entrance->name);
+    service->with_commands = entrance == service->entrances;
+    other = own = define(service);
+    try_definition(service, entrance->reached, &own);
+    if (peer != NULL) {
+        peer->id = service->id;
+        peer->with_commands = service->with_commands;
+        other = define_for_peer(peer);
+    }
     hf_buf_printf(text, "primitive %s ocf:holdfast:IPVS \\\n    params", service->id);
-    import_pair(text, "service", hf_buf_text(&service->reached));
-    import_pair(text, "scheduler", scheduler);
-    import_pair(text, "method", service->method);
-    import_pair(text, "options", hf_buf_text(&service->options));
-    hf_buf_puts(text, " \\\n   ");
-    import_pair(text, "real_servers", hf_buf_text(&servers));
-    hf_buf_puts(text, check.length > 0 ? " \\\n   " : "");
-    import_pair(text, "check", hf_buf_text(&check));
-    import_pair(text, "sorry_server", hf_buf_text(&sorry));
+    import_pair(text, "service", entrance->reached);
+    put_parameters(text, &own, &other, true);
+    if (strcmp(own.statement, other.statement) != 0) {
+        try_definition(service, entrance->reached, &other);
+        put_own_parameters(import, "eq", &own, &other);
+        put_own_parameters(import, "ne", &other, &own);
+        import_look(import, service->item,
+                    "the two files differ in this service: %s keeps this file's servers and settings, and "
+                    "every other node gets those of the other file",
+                    import->input->node);
+    }
     hf_buf_printf(text,
                   " \\\n    op start interval=0s timeout=20s op stop interval=0s timeout=20s op monitor "
                   "interval=10s timeout=20s\n"
                   "clone %s-clone %s meta interleave=true\n",
                   service->id, service->id);
-    tell_address(service, attribute);
+    tell_address(service, hf_arena_printf(import->arena, "%s-quorum", service->id));
     import_is(import, service->item, IMPORT_DONE, "%s and its clone %s-clone", service->id, service->id);
-    hf_buf_free(&servers);
-    hf_buf_free(&check);
-    hf_buf_free(&sorry);
 }
 
-static void leave_out(struct service *service, const char *why)
+/* Returns why the service is left out, or NULL.  The caller frees service->servers. */
+static const char *read_service(struct import *import, struct import_item *item,
+                                struct import_service *service)
 {
-    import_is(service->import, service->item, IMPORT_IGNORED, "%s", why);
-    import_look(service->import, service->item, "%s: the service is left out", why);
-    import_all_is(service->item, IMPORT_IGNORED, "its service is left out");
+    *service = (struct import_service){.import = import, .item = item, .address = "", .port = ""};
+    service->protocol = import_protocol(import, item);
+    service->method = import_method_of(import, item);
+    if (*service->method == '\0')
+        service->method = "nat";
+    import_collect_servers(service);
+    if (!import_find_entrances(service))
+        return hf_arena_printf(import->arena, "'%s' is no address, mark or group",
+                               import_item_rest(import->arena, item, 1));
+    return service->count == 0 ? "it has no real_server" : NULL;
+}
+
+/* Reads the same service from the other machine's file; false if that has none. */
+static bool read_twin(const struct import_service *service, struct import_service *peer)
+{
+    struct import *import = service->import;
+    struct import_item *root = import->root;
+    size_t n_doubts = import->n_doubts;
+    bool found = false;
+
+    import->root = import->peer;
+    for (struct import_item *item = NULL;
+         !found && (item = import_each(import->peer, "virtual_server", item)) != NULL;)
+        if (item->fate == IMPORT_OPEN &&
+            strcmp(import_item_word(item, 1), import_item_word(service->item, 1)) == 0 &&
+            strcmp(import_item_word(item, 2), import_item_word(service->item, 2)) == 0 &&
+            strcmp(import_protocol(import, item), service->protocol) == 0) {
+            free(peer->servers);
+            found = read_service(import, item, peer) == NULL;
+            import_is(import, item, IMPORT_DONE, "the same service as in this file");
+        }
+    import->root = root;
+    import->n_doubts = n_doubts;
+    return found;
 }
 
 static void take_service(struct import *import, struct import_item *item)
 {
-    struct service service = {
-        .import = import, .item = item, .twin = import_twin(import, item), .address = "", .port = ""};
-    const char *rest = import_item_rest(import->arena, item, 1);
+    struct import_service service, peer = {0};
+    const char *left_out = read_service(import, item, &service);
+    bool has_twin = left_out == NULL && import->peer != NULL && import->peer != import->root &&
+                    read_twin(&service, &peer);
 
-    service.protocol = protocol_of(&service);
-    service.method = method_of(import, item);
-    if (*service.method == '\0')
-        service.method = "nat";
-    if (!reach(&service)) {
-        leave_out(&service, hf_arena_printf(import->arena, "'%s' is no address, mark or group", rest));
+    if (left_out != NULL) {
+        import_is(import, item, IMPORT_IGNORED, "%s", left_out);
+        import_look(import, item, "%s: the service is left out", left_out);
+        import_all_is(item, IMPORT_IGNORED, "its service is left out");
     } else {
-        take_servers(&service, item);
-        take_repeated(&service);
-        take_servers(&service, service.twin);
-        if (service.count == 0)
-            leave_out(&service, "it has no real_server");
-        else
-            write_service(&service);
+        if (import->peer != NULL && !has_twin)
+            import_look(import, item, "only one of the two files has this service; here every node gets it");
+        for (const struct import_entrance *entrance = service.entrances; entrance != NULL;
+             entrance = entrance->next)
+            write_resource(&service, has_twin ? &peer : NULL, entrance);
     }
-    hf_buf_free(&service.reached);
-    hf_buf_free(&service.options);
-    hf_buf_free(&service.phrases);
     free(service.servers);
+    free(peer.servers);
 }
 
-void import_services(struct import *import)
+static void take_services(struct import *import)
 {
     for (struct import_item *item = NULL; (item = import_each(import->root, "virtual_server", item)) != NULL;)
         if (item->fate == IMPORT_OPEN)
             take_service(import, item);
+}
+
+void import_services(struct import *import)
+{
+    struct import_item *root = import->root;
+
+    take_services(import);
+    if (import->peer != NULL) { /* the services that only the other file has */
+        import->root = import->peer;
+        take_services(import);
+        import->root = root;
+    }
     for (struct import_item *item = NULL;
          (item = import_each(import->root, "virtual_server_group", item)) != NULL;)
         if (item->fate == IMPORT_OPEN)

@@ -105,9 +105,6 @@ void import_machine(struct import *import);   /* mails, static routes */
 
 /* Appends the parameters virtual_routes and virtual_rules of an instance. */
 void import_routes(struct import *import, struct import_item *instance, struct hf_buf *parameters);
-/* The check of a real server as words of a statement; service and server have what it does not say itself. */
-void import_check(struct import *import, struct import_item *service, struct import_item *server,
-                  struct hf_buf *check);
 /* Whether an instance has this address, however it is written. */
 bool import_has_address(const struct import_item *instance, const char *address);
 

@@ -109,8 +109,8 @@ $ printf 'virtual_server 192.0.2.10 80 {\n lb_kind DR\n real_server 10.0.0.1 808
 #   line 4: keepalived ignores nb_get_retry here, where the word is 'retry': a server is tried once more, not 3 times
 #
 primitive ipvs-192.0.2.10-80 ocf:holdfast:IPVS \
-    params service=192.0.2.10:80 scheduler=wlc method=dr options="attribute ipvs-192.0.2.10-80-quorum" \
-    real_servers="10.0.0.1:80 own-check tcp timeout 3s, 10.0.0.2:80 own-check http / status 200-299" \
+    params service=192.0.2.10:80 scheduler=wlc method=dr options="initial up on-down cut attribute ipvs-192.0.2.10-80-quorum" \
+    real_servers="10.0.0.1:80 own-check tcp every 60s timeout 3s retries 1 retry-after 1s, 10.0.0.2:80 own-check http / status 200-299 every 60s timeout 5s retries 1 retry-after 3s" \
     op start interval=0s timeout=20s op stop interval=0s timeout=20s op monitor interval=10s timeout=20s
 clone ipvs-192.0.2.10-80-clone ipvs-192.0.2.10-80 meta interleave=true
 $ printf '\xef\xbb\xbfvrrp_instance V {\r\n virtual_ipaddress {\r\n 192.0.2.1\r\n }\r\n}\r\n' | holdfast import - | grep params

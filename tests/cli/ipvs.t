@@ -87,8 +87,8 @@ uplink:-20 relays
 $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute=mx 'quorum-up=logger up' to=10.0.0.21 check=smtp >/dev/null; tracked; holdfast configure show mail | grep params
 uplink:-20 mx
 	params service=10.0.0.20:25 real_servers=10.0.0.21 options="attribute=mx quorum-up=\"logger up\"" check=smtp
-$ printf 'virtual_server 192.0.2.1 80 {\n quorum 5\n real_server 10.0.0.1 80 { } }\n' | holdfast import - | grep 'not start'
-#   line 1: the service will not start like this: quorum 5, but all servers together weigh 1
+$ printf 'virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 { }\n real_server 10.0.0.1 { } }\n' | holdfast import - | grep 'not start'
+#   line 1: the service will not start like this: server 10.0.0.1:80 is there twice
 $ holdfast configure ipvs id=db 10.0.0.40:3306 quorum-up /bin/true user root to 10.0.0.41 notify-down /bin/true user bob:staff check mysql user shop password "a word" primary proxy v2 >/dev/null; holdfast configure show db | tail -1
 	params service=10.0.0.40:3306 real_servers="10.0.0.41 notify-down /bin/true user bob:staff" check="mysql user shop password=\"a word\" primary proxy v2" options="quorum-up /bin/true user root attribute db-quorum"
 $ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 check command "curl -f x" >/dev/null
@@ -111,3 +111,6 @@ holdfast: standard input: huge: the service has too many servers: its parameters
 [3]
 $ echo "primitive huge ocf:holdfast:Dummy params state=\"$(servers 10000 '%s, ')\"" | holdfast --force configure load update -
 holdfast: warning: huge will not start: its parameters take 153180 bytes, and the limit is 130048
+$ echo 'primitive pair ocf:holdfast:IPVS params service=10.0.0.60:3306 params rule #uname eq a real_servers=10.0.0.61 params rule #uname ne a real_servers=10.0.0.62' | holdfast --force configure load update -
+$ holdfast ipvs drain pair 10.0.0.62 && holdfast resource param pair show drained
+10.0.0.62

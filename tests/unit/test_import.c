@@ -79,6 +79,15 @@ static bool is_doubted(const struct import *import, const char *part)
 
 /* --- what has to be so of any file --- */
 
+static const char *parameter_in_any_set(const xmlNode *primitive, const char *name)
+{
+    HF_XML_EACH (set, primitive, "instance_attributes")
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get(pair, "name"), name) == 0)
+                return hf_xml_get(pair, "value");
+    return NULL;
+}
+
 /* The parameters as the agent makes a statement of them. */
 static void check_service(const xmlNode *primitive)
 {
@@ -90,7 +99,7 @@ static void check_service(const xmlNode *primitive)
     struct hf_error *error;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
-        const char *value = crm_attribute(primitive, "instance_attributes", names[i]);
+        const char *value = parameter_in_any_set(primitive, names[i]);
         bool quoted = false;
 
         if (value == NULL)
@@ -232,14 +241,14 @@ static const struct {
     {"virtual_server 192.0.2.1 80 {\n lb_kind DR\n persistence_timeout 50\n real_server 10.0.0.1 80 {\n "
      "weight 3\n HTTP_GET {\n"
      " url {\n path /a,b\n status_code 200 204\n }\n connect_timeout 0.5\n }\n }\n}\n",
-     NULL, "http \\\"/a,b\\\" status \\\"200 204\\\" timeout 500ms", NULL, NULL},
+     NULL, "http \\\"/a,b\\\" status \\\"200 204\\\" every 60s timeout 500ms", NULL, NULL},
     {"virtual_server group G {\n protocol UDP\n real_server 10.0.0.1 53 {\n MISC_CHECK {\n misc_path "
      "\"/bin/c 'a b'\"\n }\n }\n}\n"
      "virtual_server_group G {\n 192.0.2.1 53\n 192.0.2.5-7 53\n}\n",
      NULL, "service=\"192.0.2.1:53/udp also 192.0.2.5-7:53/udp\"", NULL, NULL},
     {"virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n TCP_CHECK {\n }\n }\n}\n",
      "virtual_server 192.0.2.1 80 {\n real_server 10.0.0.2 80 {\n TCP_CHECK {\n }\n }\n}\n",
-     "real_servers=\"10.0.0.1:80, 10.0.0.2:80\"", NULL, "only in this file"},
+     " real_servers=10.0.0.2:80", "10.0.0.1:80, 10.0.0.2:80", "the two files differ"},
     {"virtual_server fwmark 7 {\n real_server 10.0.0.1 {\n PING_CHECK {\n }\n }\n}\n", NULL,
      "service=\"mark 7\"", NULL, NULL},
     {"virtual_server 2001:db8::1 80 {\n real_server 2001:db8::2 80 {\n SSL_GET {\n url {\n path /\n }\n "
