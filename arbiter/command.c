@@ -14,7 +14,7 @@
 #include "lib/buf.h"
 #include "lib/socket.h"
 
-enum { ANSWER_SECONDS = 10 };
+enum { ANSWER_SECONDS = 10, START_MS = 5000, POLL_MS = 50 };
 
 static const char usual_socket[] = "/run/holdfast-arbiter/status";
 
@@ -66,6 +66,24 @@ static struct hf_error *open_socket(const char *path, int *result)
     return error;
 }
 
+/* systemctl returns before the server has created its socket.  An old socket may be left from a crash. */
+static void await_start(const char *socket_path)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s", socket_path != NULL ? socket_path : usual_socket);
+    for (int waited = 0; waited < START_MS; waited += POLL_MS) {
+        int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        bool absent = connect(fd, (struct sockaddr *)&address, sizeof(address)) != 0 &&
+                      (errno == ENOENT || errno == ECONNREFUSED);
+
+        close(fd);
+        if (!absent)
+            return;
+        usleep(POLL_MS * 1000);
+    }
+}
+
 /* Asks the lock server; *answer is what follows the line `ok'. */
 static struct hf_error *ask(const char *path, const char *request, struct hf_buf *answer)
 {
@@ -105,6 +123,12 @@ struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out)
     return error;
 }
 
+static struct hf_error *ask_patiently(const char *path, const char *request, struct hf_buf *answer)
+{
+    await_start(path);
+    return ask(path, request, answer);
+}
+
 static struct hf_error *check_name(const char *cluster)
 {
     return frame_name_ok(cluster) ? NULL
@@ -122,7 +146,7 @@ struct hf_error *arbiter_teach(const char *socket_path, const char *cluster, con
 
     if (error == NULL && (strspn(term, "0123456789") != strlen(term) || *term == '\0' || strlen(term) > 20))
         error = hf_error_new(HF_USAGE, "`%s' is no term: expected a number", term);
-    return error != NULL ? error : ask(socket_path, request, &answer);
+    return error != NULL ? error : ask_patiently(socket_path, request, &answer);
 }
 
 struct hf_error *arbiter_new_cluster(const char *socket_path, const char *cluster)
@@ -131,7 +155,7 @@ struct hf_error *arbiter_new_cluster(const char *socket_path, const char *cluste
     char *request HF_CLEANUP(hf_freep) = hf_asprintf("new %s\n", cluster);
     struct hf_error *error = check_name(cluster);
 
-    return error != NULL ? error : ask(socket_path, request, &answer);
+    return error != NULL ? error : ask_patiently(socket_path, request, &answer);
 }
 
 struct hf_error *arbiter_reload(const char *socket_path)

@@ -13,7 +13,8 @@
 struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out) HF_MUST_CHECK;
 
 /* Tells it the highest term that a cluster has reached (decimal), or that a cluster never had a lock: what it
- * cannot know when it lost its disk. HF_USAGE if one of them is no name or number. */
+ * cannot know when it lost its disk. HF_USAGE if one of them is no name or number.  Both wait up to 5 s for a
+ * server that is still starting. */
 struct hf_error *arbiter_teach(const char *socket_path, const char *cluster, const char *term) HF_MUST_CHECK;
 struct hf_error *arbiter_new_cluster(const char *socket_path, const char *cluster) HF_MUST_CHECK;
 
