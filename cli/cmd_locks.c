@@ -26,7 +26,7 @@ static struct hf_error *run_new_cluster(struct session *session, int argc, char 
 static const struct command arbiter_commands[] = {
     {"status", "[SOCKET]", "Print what the lock server on this machine has granted and refused", run_status,
      0, 1, 0, COMPLETE_FILES},
-    {"move", "HOST", "On a node: print what to type on the machine that becomes the cluster's arbiter",
+    {"move", "HOST,...", "On a node: print what to type on the machine that becomes the cluster's arbiter",
      run_move_arbiter, 1, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"teach", "CLUSTER TERM", "Tell a lock server that lost its disk the highest term of a cluster",
      run_teach, 2, 2, 0, COMPLETE_NOTHING},

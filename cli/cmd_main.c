@@ -490,7 +490,7 @@ static const struct command commands[] = {
      run_tools, 1, 2, COMMAND_WHOLE, COMPLETE_NOTHING},
     {"realserver", "[ADDRESS... [method=dr|tun|gre|gue] [port=N] | --stop [ADDRESS...] | status]",
      "Make this machine a real server of a load balancer, without a cluster", run_realserver, 0, -1, 0, COMPLETE_NOTHING},
-    {"setup", "[CLUSTER] [--arbiter HOST] [--nodes N] [--lease TIME] [--address HOST,...] [--port N]",
+    {"setup", "[CLUSTER] [--arbiter HOST,...] [--nodes N] [--lease TIME] [--address HOST,...] [--port N]",
      "Make this machine the first node of a cluster, and print what to type on the others", run_setup, 0, -1, 0,
      COMPLETE_NOTHING},
     {"join", "TOKEN", "Make this machine a node, or the arbiter, of the cluster that the token is from", run_join, 1, 1, 0,

@@ -74,6 +74,7 @@ static void write_servers(struct hf_writer *writer, const struct guard_status *s
     for (size_t i = 0; i < status->server_count; i++)
         write_server(writer, &status->servers[i], now);
     hf_write_end(writer);
+    guard_write_paths(writer, status, "  * Path", false);
 }
 
 /* --- locks and addresses --- */

@@ -9,6 +9,7 @@
 #include "cli/corosync_conf.h"
 #include "daemon/guardd/config.h"
 #include "lib/buf.h"
+#include "setup/arbiter_paths.h"
 #include "setup/aside.h"
 #include "setup/down.h"
 #include "setup/files.h"
@@ -194,7 +195,7 @@ static void give(struct setup_state *state, struct given_tokens *tokens, const c
 
     memcpy(token.secret, tokens_give(tokens, role, place, skip)->secret, sizeof(token.secret));
     state->joins[state->count].role = role;
-    state->joins[state->count].on = on == NULL ? NULL : hf_strdup(on);
+    state->joins[state->count].on = on == NULL ? NULL : hf_strndup(on, strcspn(on, ","));
     state->joins[state->count++].token = token_write(&token);
     explicit_bzero(&token, sizeof(token));
 }
@@ -260,10 +261,15 @@ static struct hf_error *invite(const struct setup_wish *wish, const char *conf, 
 
 /* --- both --- */
 
+static char *list_arbiter(const struct guard_config *guard)
+{
+    return guard_config_addresses(guard->arbiter != NULL ? guard->arbiter : "", guard->arbiter_others);
+}
+
 /* What was set up before is not what is asked for now. */
 static struct hf_error *compare(const struct setup_wish *wish, const struct guard_config *guard)
 {
-    const char *arbiter = guard->arbiter != NULL ? guard->arbiter : "";
+    HF_CLEANUP(hf_freep) char *arbiter = list_arbiter(guard);
 
     if (wish->cluster != NULL && guard->cluster != NULL && strcmp(wish->cluster, guard->cluster) != 0)
         return hf_error_new(HF_REFUSED, "this machine is a node of the cluster '%s' already", guard->cluster);
@@ -271,7 +277,8 @@ static struct hf_error *compare(const struct setup_wish *wish, const struct guar
         return hf_error_new(HF_REFUSED,
                             "the cluster '%s' has a lease of %u ms: holdfast-guard(8) tells how to change it",
                             guard->cluster, guard->lease_ms);
-    if (wish->arbiter != NULL && strcmp(wish->arbiter, arbiter) != 0)
+    if (wish->arbiter != NULL && strcmp(wish->arbiter, arbiter) != 0 &&
+        (guard->arbiter == NULL || strcmp(wish->arbiter, guard->arbiter) != 0))
         return hf_error_new(HF_REFUSED, "the cluster '%s' has %s%s%s", guard->cluster,
                             *arbiter == '\0' ? "no arbiter" : "the arbiter '", arbiter,
                             *arbiter == '\0' ? "" : "'");
@@ -284,9 +291,11 @@ static struct hf_error *check_move(const struct setup_wish *wish, const char *co
 {
     if (wish->moved_to == NULL)
         return NULL;
-    if (!frame_name_ok(wish->moved_to) || strchr(wish->moved_to, '@') != NULL)
-        return hf_error_new(HF_USAGE, "'%s' is no host's name or address", wish->moved_to);
-    if (guard->arbiter != NULL && strcmp(guard->arbiter, wish->moved_to) == 0)
+    if (strlen(wish->moved_to) >= TOKEN_PLACE_MAX)
+        return hf_error_new(HF_USAGE, "the arbiter's addresses are longer than %d characters",
+                            TOKEN_PLACE_MAX - 1);
+    if (guard->arbiter != NULL && guard->arbiter_others == NULL &&
+        strcmp(guard->arbiter, wish->moved_to) == 0)
         return hf_error_new(HF_REFUSED, "%s is the arbiter already", wish->moved_to);
     if (guard->server_count > 0 && !guard->is_arranged)
         return hf_error_new(HF_REFUSED,
@@ -323,14 +332,22 @@ static struct hf_error *replace(const char *conf, const char *node, bool *done)
     return *done ? servers_fill(conf, node) : down_check(node);
 }
 
-struct hf_error *setup_begin(const struct setup_wish *wish, struct setup_state *state)
+/* The arbiter stays the same machine, so that nothing has to be run there. */
+static struct hf_error *readdress(const char *list, const char *conf, struct guard_config *guard)
+{
+    struct hf_error *error = arbiter_paths_give(conf, guard->arbiter, list);
+
+    guard_config_free(guard);
+    return error != NULL ? error : machine_guard(guard);
+}
+
+static struct hf_error *begin(const struct setup_wish *wish, struct setup_state *state)
 {
     HF_CLEANUP(hf_freep) char *had = NULL, *conf = NULL;
     struct guard_config guard;
     struct hf_error *error = machine_check(true);
     bool done = false;
 
-    *state = (struct setup_state){0};
     if (error != NULL)
         return error;
     had = machine_conf();
@@ -351,17 +368,39 @@ struct hf_error *setup_begin(const struct setup_wish *wish, struct setup_state *
         error = compare(wish, &guard);
     if (error == NULL)
         error = check_move(wish, had, &guard);
+    if (error == NULL && wish->moved_to != NULL && arbiter_paths_overlap(wish->moved_to, &guard)) {
+        error = readdress(wish->moved_to, had, &guard);
+        done = true;
+    }
     if (error == NULL && wish->rekeys)
         error = rekey(&guard, had, &done);
     if (error == NULL) {
         conf = machine_conf();
         state->cluster = hf_strdup(guard.cluster);
-        state->arbiter = hf_strdup(guard.arbiter != NULL ? guard.arbiter : "");
+        state->arbiter = list_arbiter(&guard);
         state->nodes = list_nodes(conf);
         error = done ? NULL : invite(wish, conf, state);
     }
     guard_config_free(&guard);
     return error;
+}
+
+struct hf_error *setup_begin(const struct setup_wish *wish, struct setup_state *state)
+{
+    HF_CLEANUP(hf_freep) char *arbiter = NULL, *moved_to = NULL;
+    struct setup_wish checked = *wish;
+    struct hf_error *error = NULL;
+
+    *state = (struct setup_state){0};
+    if (wish->arbiter != NULL && *wish->arbiter != '\0') {
+        error = arbiter_paths_read(wish->arbiter, &arbiter);
+        checked.arbiter = arbiter;
+    }
+    if (error == NULL && wish->moved_to != NULL) {
+        error = arbiter_paths_read(wish->moved_to, &moved_to);
+        checked.moved_to = moved_to;
+    }
+    return error != NULL ? error : begin(&checked, state);
 }
 
 void setup_state_free(struct setup_state *state)

@@ -6,14 +6,14 @@
 
 struct setup_wish {
     const char *cluster;   /* NULL: the one that is there */
-    const char *arbiter;   /* NULL: none, or the one that is there */
+    const char *arbiter;   /* its addresses, with commas; NULL: none, or the one that is there */
     const char *addresses; /* to ask this machine at, with commas; NULL: those of its links */
     uint32_t nodes;        /* how many there are to be; 0: two, or as many as there are */
     uint32_t lease_ms;     /* 0: the usual one, or the one that is there */
     uint32_t port;         /* 0: as it is */
     const char *replaced;  /* a node that is gone, whose place another machine is to take; NULL: none */
     bool rekeys;           /* new keys for all */
-    const char *moved_to;  /* another machine that is to be the arbiter; NULL: none */
+    const char *moved_to;  /* the arbiter's addresses from now on, with commas; NULL: none */
 };
 
 enum { SETUP_TOKENS_MAX = 33 };

@@ -239,6 +239,7 @@ static struct hf_error *hello(struct channel *channel, const char *name)
     addresses = plan_addresses_write(&own);
     channel_put(&word, "version", HF_VERSION);
     channel_put(&word, "name", name);
+    channel_put(&word, "paths", "yes"); /* guard.conf may list several addresses of a lock server */
     channel_put(&word, "addresses", addresses);
     error = channel_say(channel, &word);
     channel_clear(&word);

@@ -16,6 +16,7 @@
 #include "cli/corosync_conf.h"
 #include "daemon/guardd/config.h"
 #include "lib/log.h"
+#include "setup/arbiter_paths.h"
 #include "setup/channel.h"
 #include "setup/down.h"
 #include "setup/files.h"
@@ -136,6 +137,26 @@ static struct hf_error *put_key(struct channel_word *plan, const struct guard_co
     return NULL;
 }
 
+/* Version 0.2.0 refuses a guard.conf with several addresses for one lock server. */
+static struct hf_error *adapt_paths(const struct question *question, const struct guard_config *guard,
+                                    char **text)
+{
+    if (strcmp(channel_get(&question->hello, "paths"), "yes") == 0)
+        return NULL;
+    for (unsigned i = 0; i < guard->server_count; i++)
+        if (guard->servers[i].others != NULL)
+            return hf_error_new(
+                HF_REFUSED,
+                "%s needs a newer version of Holdfast, because the lock server %s has several addresses",
+                question->joiner.name, guard->servers[i].address);
+    if (guard->arbiter_others != NULL) {
+        HF_CLEANUP(hf_freep) char *before = *text;
+
+        *text = plan_guard_set(before, "arbiter", guard->arbiter);
+    }
+    return NULL;
+}
+
 /* A new node has the same right to an address as the others: what guard.conf says of it is for all. */
 static struct hf_error *say_node(struct question *question, const char *cluster, const char *conf)
 {
@@ -148,6 +169,8 @@ static struct hf_error *say_node(struct question *question, const char *cluster,
     error = guard_config_parse(text == NULL ? "" : text, GUARD_CONF, &guard);
     if (error == NULL)
         error = put_key(&plan, &guard);
+    if (error == NULL)
+        error = adapt_paths(question, &guard, &text);
     guard_config_free(&guard);
     if (error != NULL) {
         channel_clear(&plan);
@@ -376,10 +399,11 @@ static struct hf_error *rekey_arbiter(struct question *question, const struct gu
     return error;
 }
 
-/* host: what it is to be asked at, if it comes after another one, or after the nodes; else "". */
+/* list: its addresses, if it comes after another one, or after the nodes; else "". */
 static struct hf_error *take_arbiter(struct question *question, const struct guard_config *guard,
-                                     const char *host)
+                                     const char *list)
 {
+    HF_CLEANUP(hf_freep) char *host = hf_strndup(list, strcspn(list, ","));
     HF_CLEANUP(hf_freep)
     char *conf = machine_conf(), *key = files_read(guard->key != NULL ? guard->key : ARBITER_KEY);
     struct hf_error *error = conf == NULL || key == NULL
@@ -390,6 +414,8 @@ static struct hf_error *take_arbiter(struct question *question, const struct gua
         error = hear(question, THERE_S);
     if (error == NULL && *host != '\0')
         error = servers_move_arbiter(conf, guard->arbiter, host, key);
+    if (error == NULL && strcmp(host, list) != 0)
+        error = arbiter_paths_give(conf, host, list);
     if (error == NULL && *host != '\0')
         error = say_go(question);
     if (key != NULL)

@@ -7,6 +7,7 @@
 #include "lib/log.h"
 #include "lib/program.h"
 #include "setup/address.h"
+#include "setup/arbiter_paths.h"
 #include "setup/join.h"
 #include "setup/leave.h"
 #include "setup/members.h"
@@ -19,7 +20,7 @@ static const char usage_text[] =
     "usage: holdfast-join TOKEN\n"
     "       holdfast-join --listen | --forget NODE | --follow CHANGE\n"
     "       holdfast-join --take | --taken | --blank | --servers | --arbiter | --address |\n"
-    "                     --corosync-key | --lock-key | --leave\n"
+    "                     --corosync-key | --lock-key | --leave | --arbiter-paths\n"
     "  -l, --listen   answer those who join, as long as a token is open\n"
     "      --forget   take a node out of the cluster once it has ended\n"
     "      --follow   have a node have another address once it has ended\n"
@@ -29,6 +30,8 @@ static const char usage_text[] =
     "      --blank    the lock server at that address begins anew\n"
     "      --servers  take other lock servers\n"
     "      --arbiter  take another arbiter\n"
+    "      --arbiter-paths\n"
+    "                 take other addresses of the same arbiter\n"
     "      --address  have a node have another address\n"
     "      --corosync-key, --lock-key\n"
     "                 take another key\n"
@@ -57,7 +60,7 @@ static int answer(struct hf_error *error)
 int main(int argc, char **argv)
 {
     bool listens = false, takes = false, looks = false, leaves = false, blanks = false, serves = false,
-         arbiter = false, address = false, corosync_key = false, lock_key = false;
+         arbiter = false, address = false, corosync_key = false, lock_key = false, paths = false;
     const char *gone = NULL, *change = NULL;
     const struct hf_option known[] = {{.name = "listen", .letter = 'l', .flag = &listens},
                                       {.name = "take", .flag = &takes},
@@ -65,6 +68,7 @@ int main(int argc, char **argv)
                                       {.name = "blank", .flag = &blanks},
                                       {.name = "servers", .flag = &serves},
                                       {.name = "arbiter", .flag = &arbiter},
+                                      {.name = "arbiter-paths", .flag = &paths},
                                       {.name = "address", .flag = &address},
                                       {.name = "corosync-key", .flag = &corosync_key},
                                       {.name = "lock-key", .flag = &lock_key},
@@ -109,6 +113,8 @@ int main(int argc, char **argv)
         return answer(servers_blank());
     if (serves)
         return answer(servers_take());
+    if (paths)
+        return answer(arbiter_paths_take());
     if (arbiter)
         return answer(servers_take_arbiter());
     if (optind != argc - 1) {

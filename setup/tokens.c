@@ -41,10 +41,10 @@ static struct given_token *add(struct given_tokens *tokens, const char *secret, 
     return token;
 }
 
-static void take_name(char name[FRAME_NAME_MAX + 1], const char *word)
+static void take_name(char *name, size_t size, const char *word)
 {
     if (word != NULL && strcmp(word, NOBODY) != 0)
-        snprintf(name, FRAME_NAME_MAX + 1, "%s", word);
+        snprintf(name, size, "%s", word);
 }
 
 static const char *word_of(const char *name)
@@ -65,8 +65,8 @@ static void read_line(struct given_tokens *tokens, char *line)
         return;
     token = add(tokens, first, strcmp(second, "arbiter") == 0 ? SETUP_ARBITER : SETUP_NODE,
                 strtoll(until, NULL, 10));
-    take_name(token->user, strsep(&line, " "));
-    take_name(token->replaced, strsep(&line, " "));
+    take_name(token->user, sizeof(token->user), strsep(&line, " "));
+    take_name(token->replaced, sizeof(token->replaced), strsep(&line, " "));
 }
 
 void tokens_load(struct given_tokens *tokens)
@@ -107,7 +107,7 @@ struct given_token *tokens_give(struct given_tokens *tokens, enum setup_role rol
             return &tokens->list[i];
     token_secret_new(secret);
     token = add(tokens, secret, role, now + TOKEN_SECONDS);
-    take_name(token->replaced, replaced);
+    take_name(token->replaced, sizeof(token->replaced), replaced);
     return token;
 }
 

@@ -9,15 +9,15 @@
 
 #define TOKEN_REKEY "=key" /* in the place of a host: the arbiter gets another key */
 
-enum { TOKENS_MAX = 64, TOKEN_SECONDS = 3600 };
+enum { TOKENS_MAX = 64, TOKEN_SECONDS = 3600, TOKEN_PLACE_MAX = 512 };
 
 struct given_token {
     char secret[TOKEN_SECRET + 1];
     struct lock_key key;
     enum setup_role role;
-    int64_t until;                     /* CLOCK_BOOTTIME, s */
-    char user[FRAME_NAME_MAX + 1];     /* who used it; "" for nobody yet */
-    char replaced[FRAME_NAME_MAX + 1]; /* the node whose place it is for; "" for a new one */
+    int64_t until;                  /* CLOCK_BOOTTIME, s */
+    char user[FRAME_NAME_MAX + 1];  /* who used it; "" for nobody yet */
+    char replaced[TOKEN_PLACE_MAX]; /* the node whose place it is for, or a new arbiter's addresses; or "" */
 };
 
 struct given_tokens {

@@ -124,6 +124,10 @@ static void add_status(struct hf_buf *facts, const struct guard_config *config)
         if (!status.servers[i].up || status.servers[i].reason[0] != '\0')
             CHECK_FACT(facts, "lock-server", status.servers[i].name,
                        status.servers[i].reason[0] != '\0' ? status.servers[i].reason : "it does not answer");
+    for (size_t i = 0; error == NULL && i < status.path_count; i++)
+        if (!status.paths[i].up && status.servers[status.paths[i].server].up)
+            CHECK_FACT(facts, "lock-path", status.servers[status.paths[i].server].name,
+                       status.paths[i].address, status.paths[i].reason);
     CHECK_FACT(facts, "watchdog", has ? "yes" : "no");
     CHECK_FACT(facts, "watchdog-device", glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");
     globfree(&found);

@@ -285,6 +285,11 @@ static void judge_lock_servers(const struct check_input *input, struct check_fin
         for (const char *at = input->machines[i].facts; next_fact(&at, "lock-server", &fact);)
             find(findings, "lock-server", true, input->machines[i].name,
                  hf_asprintf("lock server %s: %s", fact.field[0], fact.field[1]), NULL);
+        for (const char *at = input->machines[i].facts; next_fact(&at, "lock-path", &fact);)
+            find(findings, "lock-path", false, input->machines[i].name,
+                 hf_asprintf("path %s to lock server %s is down: %s", fact.field[1], fact.field[0],
+                             fact.field[2]),
+                 NULL);
     }
 }
 

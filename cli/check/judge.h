@@ -20,6 +20,7 @@
  *     rival UNIT                       systemd starts at boot what manages the same as the cluster
  *     haproxy FILE FAULT
  *     lock-server ADDRESS REASON       it does not answer the guard here, or grants nothing
+ *     lock-path SERVER ADDRESS REASON  a reachable lock server is unreachable at this one of its addresses
  *     file PATH DIGEST MTIME RESOURCE  what is the same on all nodes where that resource may run; DIGEST "-":
  * it is not there unread WHAT                      what could not be found out, and why */
 #ifndef HF_CLI_CHECK_JUDGE_H

@@ -16,6 +16,7 @@
 #include "daemon/copy/orders.h"
 #include "daemon/copy/remote.h"
 #include "daemon/guardd/config.h"
+#include "daemon/guardd/server_paths.h"
 #include "lib/ini.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -28,6 +29,7 @@ _Static_assert((int)GUARD_SERVERS_MAX <= (int)KEEPER_SERVERS_MAX, "the keeper ha
 struct copy {
     const char *path; /* of guard.conf */
     char *text;       /* what it said when it was read; NULL: it was not */
+    char *networks;   /* the text of GUARD_NETWORKS that the servers follow */
     struct guard_config config;
     struct tls_client_config tls;
     struct remote *servers[GUARD_SERVERS_MAX];
@@ -47,14 +49,38 @@ static int64_t now_ms(void)
 
 /* --- guard.conf --- */
 
-static void forget_servers(struct copy *copy)
+static void drop_remotes(struct copy *copy)
 {
     keeper_servers(copy->keeper, NULL, 0, "there is no lock server");
     for (unsigned i = 0; i < copy->count; i++)
         remote_free(HF_STEAL(copy->servers[i]));
     copy->count = 0;
+}
+
+static void forget_servers(struct copy *copy)
+{
+    drop_remotes(copy);
     guard_config_free(&copy->config);
     free(HF_STEAL(copy->text));
+}
+
+/* A name that could not be resolved is left out, unless the server has no other address. */
+static struct hf_error *take_server(struct copy *copy, unsigned index, const char *networks)
+{
+    struct server_paths paths HF_CLEANUP(server_paths_free) =
+        server_paths_find(&copy->config, index, networks);
+    struct remote **remote = &copy->servers[index];
+    struct hf_error *error = NULL;
+
+    for (unsigned i = 0; i < paths.count; i++) {
+        hf_error_free(error);
+        error = *remote == NULL
+                    ? remote_new(&copy->tls, paths.addresses[i], copy->config.servers[index].name, remote)
+                    : remote_add_path(*remote, paths.addresses[i]);
+    }
+    if (*remote != NULL)
+        hf_error_free(HF_STEAL(error));
+    return error;
 }
 
 static struct hf_error *take_servers(struct copy *copy)
@@ -69,8 +95,7 @@ static struct hf_error *take_servers(struct copy *copy)
                                            .private_key = config->private_key,
                                            .ca = config->ca};
     for (unsigned i = 0; i < config->server_count; i++) {
-        struct hf_error *error =
-            remote_new(&copy->tls, config->servers[i].address, config->servers[i].name, &copy->servers[i]);
+        struct hf_error *error = take_server(copy, i, copy->networks);
 
         if (error != NULL)
             return error;
@@ -164,10 +189,24 @@ static void hear_servers(struct copy *copy)
 
 /* --- holdfastd's orders --- */
 
+/* Names are not looked up again for this. */
+static struct hf_error *read_networks(struct copy *copy)
+{
+    HF_CLEANUP(hf_freep) char *before = copy->networks;
+
+    copy->networks = server_paths_read_networks();
+    if (copy->text == NULL || strcmp(before, copy->networks) == 0)
+        return NULL;
+    drop_remotes(copy);
+    return take_servers(copy);
+}
+
 static void refresh_config(struct copy *copy)
 {
-    struct hf_error *error = read_config(copy);
+    struct hf_error *error = read_networks(copy);
 
+    if (error == NULL)
+        error = read_config(copy);
     if (error != NULL && copy->text != NULL)
         hf_warn("the lock servers stay as they were: %s", hf_error_text(error));
     else if (error != NULL)
@@ -262,7 +301,9 @@ int main(int argc, char **argv)
     struct copy copy = {.path = argc > 1 ? argv[1] : GUARD_CONFIG, .keeper = keeper_new(seed())};
 
     hf_daemon_begin("holdfast-copy", false, false);
+    copy.networks = server_paths_read_networks();
     serve(&copy);
+    free(copy.networks);
     forget_servers(&copy);
     keeper_free(copy.keeper);
     keeper_updates_free(&copy.updates);

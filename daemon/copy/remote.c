@@ -7,19 +7,33 @@
 #include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "arbiter/config.h"
 #include "arbiter/copywire.h"
+#include "daemon/lease/paths.h"
 
-enum { RECORD = 16 * 1024, UNHEARD_MS = 5000 };
+enum {
+    RECORD = 16 * 1024,
+    UNHEARD_MS = 5000,
+    UNHEARD_PATH_MS = 600, /* with several paths: the keeper has time left to use another */
+    HEAD_START_MS = 100,   /* of the path that worked last; the server logs each unused connection */
+};
+
+struct path {
+    struct sockaddr_storage address;
+    socklen_t length;
+    int fd; /* of an attempt to connect; -1: none */
+};
 
 struct remote {
     const struct tls_client_config *config;
     struct tls_client *tls; /* of this connection */
     char *server, *name, *why;
-    struct sockaddr_storage address;
-    socklen_t address_length;
+    struct path paths[PATHS_MAX];
+    unsigned path_count, last_path;
+    int64_t others_at; /* ms: the other paths are tried from then on; INT64_MAX: they were */
     enum remote_state state;
     int fd;
     SSL *ssl;
@@ -29,27 +43,52 @@ struct remote {
     size_t taken, sent; /* of in, of out */
 };
 
+struct hf_error *remote_add_path(struct remote *remote, const char *server)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
+    struct path *path = &remote->paths[remote->path_count];
+    struct addrinfo *found;
+    char host[256], port[8];
+
+    if (remote->path_count == PATHS_MAX || !arbiter_address_parse(server, host, port) ||
+        getaddrinfo(host, port, &hints, &found) != 0)
+        return hf_error_new(HF_REFUSED, "lock server `%s' is no address", server);
+    memcpy(&path->address, found->ai_addr, found->ai_addrlen);
+    path->length = found->ai_addrlen;
+    path->fd = -1;
+    freeaddrinfo(found);
+    remote->path_count++;
+    if (remote->name == NULL)
+        remote->name = hf_strdup(host);
+    return NULL;
+}
+
 struct hf_error *remote_new(const struct tls_client_config *tls, const char *server, const char *name,
                             struct remote **result)
 {
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
-    struct addrinfo *found;
-    struct remote *remote;
-    char host[256], port[8];
+    struct remote *remote = hf_calloc(1, sizeof(*remote));
+    struct hf_error *error;
 
-    if (!arbiter_address_parse(server, host, port) || getaddrinfo(host, port, &hints, &found) != 0)
-        return hf_error_new(HF_REFUSED, "lock server `%s' is no address", server);
-    remote = hf_calloc(1, sizeof(*remote));
-    memcpy(&remote->address, found->ai_addr, found->ai_addrlen);
-    remote->address_length = found->ai_addrlen;
-    freeaddrinfo(found);
     remote->config = tls;
     remote->server = hf_strdup(server);
-    remote->name = hf_strdup(name != NULL ? name : host);
+    remote->name = name != NULL ? hf_strdup(name) : NULL;
     remote->why = hf_strdup("not tried yet");
     remote->fd = -1;
-    *result = remote;
-    return NULL;
+    error = remote_add_path(remote, server);
+    if (error != NULL)
+        remote_free(remote);
+    else
+        *result = remote;
+    return error;
+}
+
+static void end_attempts(struct remote *remote)
+{
+    for (unsigned i = 0; i < remote->path_count; i++) {
+        if (remote->paths[i].fd >= 0)
+            close(remote->paths[i].fd);
+        remote->paths[i].fd = -1;
+    }
 }
 
 void remote_close(struct remote *remote, const char *why)
@@ -63,6 +102,7 @@ void remote_close(struct remote *remote, const char *why)
     SSL_free(HF_STEAL(remote->ssl));
     tls_client_free(HF_STEAL(remote->tls));
     ERR_clear_error();
+    end_attempts(remote);
     if (remote->fd >= 0)
         close(remote->fd);
     remote->fd = -1;
@@ -101,39 +141,95 @@ const char *remote_name(const struct remote *remote)
 
 /* --- connecting --- */
 
+static int64_t now_ms(void)
+{
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+static void fail_attempt(struct remote *remote, struct path *path, int number)
+{
+    if (path->fd >= 0)
+        close(path->fd);
+    path->fd = -1;
+    free(remote->why);
+    remote->why = hf_strdup(strerror(number));
+}
+
+static void begin_attempt(struct remote *remote, struct path *path)
+{
+    path->fd = socket(path->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (path->fd < 0 ||
+        (connect(path->fd, (struct sockaddr *)&path->address, path->length) != 0 && errno != EINPROGRESS))
+        fail_attempt(remote, path, errno);
+}
+
+/* Starts the other paths if it is time, and gives up when all have failed. */
+static void widen_search(struct remote *remote)
+{
+    if (remote->others_at != INT64_MAX &&
+        (remote->paths[remote->last_path].fd < 0 || now_ms() >= remote->others_at)) {
+        remote->others_at = INT64_MAX;
+        for (unsigned i = 0; i < remote->path_count; i++)
+            if (i != remote->last_path)
+                begin_attempt(remote, &remote->paths[i]);
+    }
+    if (remote_poll(remote).fd < 0)
+        remote_close(remote, NULL);
+}
+
 void remote_connect(struct remote *remote)
 {
-    const int one = 1;
-    const unsigned patience = UNHEARD_MS;
-
     remote_close(remote, "no answer");
-    remote->fd = socket(remote->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (remote->fd < 0 ||
-        (connect(remote->fd, (struct sockaddr *)&remote->address, remote->address_length) != 0 &&
-         errno != EINPROGRESS)) {
-        remote_close(remote, strerror(errno));
-        return;
-    }
-    setsockopt(remote->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-    /* else what a cut cable held up comes up to two minutes after it is mended */
-    setsockopt(remote->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience, sizeof(patience));
     remote->state = REMOTE_CONNECTING;
-    remote->want_write = true;
+    remote->others_at = now_ms() + HEAD_START_MS;
+    begin_attempt(remote, &remote->paths[remote->last_path]);
+    widen_search(remote);
+}
+
+static bool is_connected(struct remote *remote, struct path *path)
+{
+    struct pollfd ready = {.fd = path->fd, .events = POLLOUT};
+    int refused = 0;
+    socklen_t length = sizeof(refused);
+
+    if (path->fd < 0 || poll(&ready, 1, 0) != 1)
+        return false;
+    getsockopt(path->fd, SOL_SOCKET, SO_ERROR, &refused, &length);
+    if (refused != 0)
+        fail_attempt(remote, path, refused);
+    return refused == 0;
+}
+
+/* Takes the first path that has connected; false if none has. */
+static bool choose_path(struct remote *remote)
+{
+    const int one = 1;
+    const unsigned patience = remote->path_count > 1 ? UNHEARD_PATH_MS : UNHEARD_MS;
+
+    for (unsigned i = 0; i < remote->path_count; i++) {
+        if (!is_connected(remote, &remote->paths[i]))
+            continue;
+        remote->last_path = i;
+        remote->fd = remote->paths[i].fd;
+        remote->paths[i].fd = -1;
+        end_attempts(remote);
+        setsockopt(remote->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
+        /* else what a cut cable held up comes up to two minutes after it is mended */
+        setsockopt(remote->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience, sizeof(patience));
+        return true;
+    }
+    widen_search(remote);
+    return false;
 }
 
 /* The server is there: with the keys and certificates of now. */
 static bool begin_tls(struct remote *remote)
 {
-    int refused = 0;
-    socklen_t length = sizeof(refused);
-    struct hf_error *error;
+    struct hf_error *error = tls_client_new(remote->config, &remote->tls);
 
-    getsockopt(remote->fd, SOL_SOCKET, SO_ERROR, &refused, &length);
-    if (refused != 0) {
-        remote_close(remote, strerror(refused));
-        return false;
-    }
-    error = tls_client_new(remote->config, &remote->tls);
     if (error != NULL) {
         remote_close(remote, hf_error_text(error));
         hf_error_free(error);
@@ -148,8 +244,6 @@ static void shake_hands(struct remote *remote)
 {
     int result, why;
 
-    if (remote->ssl == NULL && !begin_tls(remote))
-        return;
     ERR_clear_error();
     result = SSL_connect(remote->ssl);
     if (result == 1) {
@@ -212,12 +306,18 @@ static void receive(struct remote *remote)
 
 struct pollfd remote_poll(const struct remote *remote)
 {
+    for (unsigned i = 0; i < remote->path_count; i++)
+        if (remote->paths[i].fd >= 0)
+            return (struct pollfd){.fd = remote->paths[i].fd, .events = POLLOUT};
     return (struct pollfd){.fd = remote->fd, .events = (short)(POLLIN | (remote->want_write ? POLLOUT : 0))};
 }
 
 void remote_step(struct remote *remote, short events)
 {
-    if (remote->state == REMOTE_CONNECTING && events != 0)
+    if (remote->state == REMOTE_CONNECTING && remote->fd < 0) {
+        if (choose_path(remote) && begin_tls(remote))
+            shake_hands(remote);
+    } else if (remote->state == REMOTE_CONNECTING && events != 0)
         shake_hands(remote);
     else if (remote->state == REMOTE_UP && (events & ~POLLOUT) != 0)
         receive(remote);

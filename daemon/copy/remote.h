@@ -14,6 +14,8 @@ struct remote;
  * keys and certificates are changed while this runs. */
 struct hf_error *remote_new(const struct tls_client_config *tls, const char *server, const char *name,
                             struct remote **remote) HF_MUST_CHECK;
+/* Adds another address of the same server, up to PATHS_MAX in all.  HF_REFUSED if it is no address. */
+struct hf_error *remote_add_path(struct remote *remote, const char *server) HF_MUST_CHECK;
 /* NULL is fine. */
 void remote_free(struct remote *remote);
 
@@ -34,7 +36,7 @@ void remote_close(struct remote *remote, const char *why);
 
 /* What poll() is to look for. */
 struct pollfd remote_poll(const struct remote *remote);
-/* Goes on after poll(). */
+/* Goes on after poll(), which must time out now and then while the state is REMOTE_CONNECTING. */
 void remote_step(struct remote *remote, short events);
 /* Queues a whole message. */
 void remote_send(struct remote *remote, const void *message, size_t length);

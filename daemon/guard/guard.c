@@ -197,6 +197,9 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
     case GUARD_ON_LINK_WHY:
         news_server_down(guard, event->server, event->text);
         break;
+    case GUARD_ON_LINK_QUIET:
+        locks_step(guard, (struct lease_event){.type = LEASE_PING, .server = event->server});
+        break;
     case GUARD_ON_LINK_FRAME:
         locks_step(guard, (struct lease_event){.type = LEASE_FRAME,
                                                .server = event->server,

@@ -78,6 +78,7 @@ enum guard_input {
     GUARD_ON_LINK_UP,    /* server */
     GUARD_ON_LINK_DOWN,  /* server, text: why */
     GUARD_ON_LINK_WHY,   /* server, text: why it is still down */
+    GUARD_ON_LINK_QUIET, /* server: an answer is overdue */
     GUARD_ON_LINK_FRAME, /* server, bytes, length */
     /* The network. */
     GUARD_ON_PACKET,  /* interface, packet: of VRRP */

@@ -230,9 +230,15 @@ static void news_of_server(struct guard *guard, struct server *server)
     struct guard_server *told = &server->told;
     struct lease_server_status status;
     const char *trouble;
+    char alias[TEXT_SIZE];
 
     lease_server_status(guard->lease, told->index, &status);
     trouble = news_server_trouble(server, &status);
+    if (!status.up && status.same_as >= 0) {
+        snprintf(alias, sizeof(alias), "it is the same lock server as %.100s and has no vote of its own",
+                 guard->servers[status.same_as].told.name);
+        trouble = alias;
+    }
     told->last_heard = status.last_heard;
     told->ready_at = status.ready_at;
     if (told->up == status.up && told->known == status.known && strcmp(told->reason, trouble) == 0)

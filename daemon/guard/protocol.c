@@ -76,6 +76,8 @@ static const char *state_fault(const struct guard_frame *frame)
         return gated_fault(&frame->address);
     case GUARD_SERVER:
         return frame->server.index < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
+    case GUARD_PATH:
+        return frame->path.server < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
     case GUARD_WATCHDOG:
         return (unsigned)frame->watchdog.mode <= GUARD_WATCHDOG_STARVED
                    ? NULL
@@ -217,6 +219,13 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
         break;
     case GUARD_SERVER:
         put_server(buf, &frame->server);
+        break;
+    case GUARD_PATH:
+        hf_put_u8(buf, frame->path.server);
+        hf_put_u8(buf, frame->path.up);
+        hf_put_u8(buf, frame->path.active);
+        hf_put_string(buf, frame->path.address);
+        hf_put_string(buf, frame->path.reason);
         break;
     case GUARD_GATE:
         hf_put_u8(buf, frame->gate.kernel);
@@ -431,6 +440,13 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
         return true;
     case GUARD_SERVER:
         get_server(reader, &frame->server);
+        return true;
+    case GUARD_PATH:
+        frame->path.server = hf_get_u8(reader);
+        frame->path.up = guard_get_bool(reader);
+        frame->path.active = guard_get_bool(reader);
+        guard_get_text(reader, frame->path.address, sizeof(frame->path.address));
+        guard_get_text(reader, frame->path.reason, sizeof(frame->path.reason));
         return true;
     case GUARD_GATE:
         frame->gate.kernel = guard_get_bool(reader);

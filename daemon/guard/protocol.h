@@ -72,6 +72,7 @@ enum guard_frame_type {
     GUARD_FAULTS = 90,    /* faults: after each VIP_STATE that it changes with; to who hears it */
     GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
     GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
+    GUARD_PATH = 96,      /* path: only before SYNCED, and only with GUARD_HEARS_PATHS */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
@@ -84,6 +85,7 @@ enum guard_hears {
     GUARD_HEARS_BOOT = 8,
     /* SYNCED again whenever the news of VIPs is complete and consistent, and as a heartbeat. */
     GUARD_HEARS_ROUNDS = 64,
+    GUARD_HEARS_PATHS = 1 << 12,
 };
 
 /* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */
@@ -151,6 +153,15 @@ struct guard_server {
     int64_t ready_at;                /* it grants nothing before */
     char name[GUARD_TEXT_MAX + 1];   /* host:port */
     char reason[GUARD_TEXT_MAX + 1]; /* why it is not up, or grants nothing; "" if all is well */
+};
+
+/* One of several network paths to a lock server. */
+struct guard_path {
+    uint8_t server; /* guard_server.index */
+    bool up;
+    bool active; /* it carries the lock traffic */
+    char address[GUARD_TEXT_MAX + 1];
+    char reason[GUARD_TEXT_MAX + 1]; /* why it is not up */
 };
 
 /* The last time that this machine's wall clock was set. */
@@ -244,6 +255,7 @@ struct guard_frame {
         } times;
         struct guard_address address;
         struct guard_server server;
+        struct guard_path path;
         struct guard_gate gate;
         struct guard_watchdog watchdog;
         struct guard_clock clock;

@@ -78,6 +78,7 @@ static void status_clear(struct guard_status *status)
     free(status->locks);
     free(status->addresses);
     free(status->vips);
+    free(status->paths);
     *status = (struct guard_status){0};
 }
 
@@ -571,6 +572,10 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
     case GUARD_SERVER:
         status_set_server(status, &frame->server);
         return true;
+    case GUARD_PATH:
+        status->paths = hf_realloc(status->paths, status->path_count + 1, sizeof(*status->paths));
+        status->paths[status->path_count++] = frame->path;
+        return true;
     case GUARD_GATE:
         status->gate = frame->gate;
         return true;
@@ -668,7 +673,7 @@ static bool try_to_connect(struct guard_client *client)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
                                       .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
-                                                  GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT,
+                                                  GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;

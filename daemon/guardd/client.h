@@ -30,6 +30,8 @@ struct guard_status {
     size_t vip_count;
     struct guard_server servers[GUARD_SERVERS_MAX];
     size_t server_count;
+    struct guard_path *paths; /* of servers that have several, as they were when the client attached */
+    size_t path_count;
     struct guard_gate gate;
     struct guard_watchdog watchdog;
     struct guard_clock clock;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "arbiter/frame.h"
+#include "daemon/guardd/server_paths.h"
 #include "lib/ini.h"
 
 enum { CONFIG_FILE_MAX = 64 * 1024 };
@@ -61,9 +62,11 @@ void guard_config_free(struct guard_config *config)
             free(*(char **)((char *)config + options[i].offset));
     for (unsigned i = 0; i < config->server_count; i++) {
         free(config->servers[i].address);
+        free(config->servers[i].others);
         free(config->servers[i].name);
     }
     free(config->arranged);
+    free(config->arbiter_others);
     *config = (struct guard_config){0};
 }
 
@@ -75,9 +78,43 @@ static void set_text(char **member, const char *value)
     *member = hf_strdup(value);
 }
 
-static struct hf_error *take_server(const char *value, struct guard_config *config)
+char *guard_config_addresses(const char *first, const char *others)
+{
+    return others == NULL ? hf_strdup(first) : hf_asprintf("%s,%s", first, others);
+}
+
+/* The list ends at the first blank that is not next to a comma. */
+static size_t list_length(const char *value)
 {
     size_t length = strcspn(value, " \t");
+
+    for (;;) {
+        size_t next = length + strspn(value + length, " \t");
+
+        if (length == 0 || value[next] == '\0' || (value[length - 1] != ',' && value[next] != ','))
+            return length;
+        length = next + strcspn(value + next, " \t");
+    }
+}
+
+static struct hf_error *check_unused(const struct server_paths *paths, const struct guard_config *config)
+{
+    for (unsigned i = 0; i < config->server_count; i++) {
+        char *list HF_CLEANUP(hf_freep) =
+            guard_config_addresses(config->servers[i].address, config->servers[i].others);
+        struct server_paths earlier HF_CLEANUP(server_paths_free);
+
+        hf_error_free(server_paths_parse(list, &earlier));
+        for (unsigned k = 0; k < paths->count; k++)
+            if (server_paths_have(&earlier, paths->addresses[k]))
+                return hf_error_new(HF_REFUSED, "%s is there twice", paths->addresses[k]);
+    }
+    return NULL;
+}
+
+static struct hf_error *take_server(const char *value, struct guard_config *config)
+{
+    size_t length = list_length(value);
     const char *name = value + length + strspn(value + length, " \t");
 
     if (config->server_count == GUARD_SERVERS_MAX)
@@ -85,13 +122,30 @@ static struct hf_error *take_server(const char *value, struct guard_config *conf
     if (strpbrk(name, " \t") != NULL)
         return hf_error_new(HF_REFUSED, "server: expected ADDRESS[:PORT] [NAME], found '%s'", value);
 
-    char *address HF_CLEANUP(hf_freep) = hf_strndup(value, length);
+    char *list HF_CLEANUP(hf_freep) = hf_strndup(value, length);
+    struct server_paths paths HF_CLEANUP(server_paths_free);
+    struct hf_error *error = server_paths_parse(list, &paths);
 
-    for (unsigned i = 0; i < config->server_count; i++)
-        if (strcmp(config->servers[i].address, address) == 0)
-            return hf_error_new(HF_REFUSED, "server: %s is there twice", address);
-    config->servers[config->server_count].address = HF_STEAL(address);
+    if (error == NULL)
+        error = check_unused(&paths, config);
+    if (error != NULL)
+        return hf_error_wrap(error, "server");
+    config->servers[config->server_count].address = hf_strdup(paths.addresses[0]);
+    config->servers[config->server_count].others = server_paths_join(&paths, 1);
     config->servers[config->server_count++].name = *name == '\0' ? NULL : hf_strdup(name);
+    return NULL;
+}
+
+static struct hf_error *take_arbiter(const char *value, struct guard_config *config)
+{
+    struct server_paths paths HF_CLEANUP(server_paths_free);
+    struct hf_error *error = server_paths_parse(value, &paths);
+
+    if (error != NULL)
+        return hf_error_wrap(error, "arbiter");
+    set_text(&config->arbiter, paths.addresses[0]);
+    free(config->arbiter_others);
+    config->arbiter_others = server_paths_join(&paths, 1);
     return NULL;
 }
 
@@ -136,11 +190,7 @@ static struct hf_error *take_value(const struct option *option, const char *valu
         set_text(member, value);
         return NULL;
     case ARBITER:
-        if (strpbrk(value, " \t,") != NULL)
-            return hf_error_new(HF_REFUSED, "%s: expected one ADDRESS[:PORT], found '%s'", option->name,
-                                value);
-        set_text(member, value);
-        return NULL;
+        return take_arbiter(value, config);
     case PATH:
         return take_path(option, value, source, member);
     case DURATION:
@@ -242,6 +292,30 @@ struct hf_error *guard_config_parse(const char *text, const char *source, struct
     return error != NULL ? error : hf_error_wrap(check_whole(config), "%s", source);
 }
 
+/* The arranged file names the arbiter by one address, because version 0.2.0 reads that file, too. */
+static void add_arbiter_paths(struct guard_config *config)
+{
+    char *list HF_CLEANUP(hf_freep) = guard_config_addresses(config->arbiter, config->arbiter_others);
+    struct server_paths paths HF_CLEANUP(server_paths_free);
+
+    hf_error_free(server_paths_parse(list, &paths));
+    for (unsigned i = 0; i < config->server_count; i++)
+        for (unsigned k = 0; k < paths.count; k++) {
+            char *found = paths.addresses[k];
+
+            if (strcmp(config->servers[i].address, found) != 0)
+                continue;
+            paths.addresses[k] = paths.addresses[0];
+            paths.addresses[0] = found;
+            set_text(&config->arbiter, found);
+            free(config->arbiter_others);
+            free(config->servers[i].others);
+            config->arbiter_others = server_paths_join(&paths, 1);
+            config->servers[i].others = server_paths_join(&paths, 1);
+            return;
+        }
+}
+
 /* It has a key; what guard.conf may have of certificates was for other servers. */
 static struct hf_error *read_arranged(struct guard_config *config)
 {
@@ -258,6 +332,8 @@ static struct hf_error *read_arranged(struct guard_config *config)
     if (error == NULL)
         error = guard_config_parse(text, config->arranged, config);
     config->arbiter = arbiter;
+    if (error == NULL && arbiter != NULL)
+        add_arbiter_paths(config);
     config->is_arranged = true;
     return hf_error_wrap(
         error, "the lock servers that the nodes arranged (removed on this node alone, the file comes "

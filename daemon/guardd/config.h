@@ -6,12 +6,14 @@
  *     server = 192.0.2.1                # a lock server; an odd number of them, the same on all nodes
  *     server = 192.0.2.2:7433
  *     server = 192.0.2.3 arbiter.example
+ *     server = 192.0.2.4,198.51.100.4   # one server with two addresses
+ *     server = 192.0.2.5
  *     key = /etc/holdfast/lock.key      # or certificate, private-key and ca
  *     lease = 300ms
  *
  * `#' begins a comment.  Unknown sections and options and bad values are refused with file and line.
  *
- * `arbiter = ADDRESS' with its `key' is a lock server beside the nodes, for two of them.
+ * `arbiter = ADDRESS,...' with its `key' is a lock server beside the nodes, for two of them.
  *
  * Without a server, and unless `right = quorum' is there, the servers are those that the nodes have arranged
  * among themselves (daemon/node/servers.c): a second file of the same kind, GUARD_ARRANGED, which holdfastd
@@ -31,13 +33,15 @@ struct guard_config {
     char *node;
     struct {
         char *address;
-        char *name; /* whom its certificate names; NULL: the address */
+        char *others; /* its further addresses, with commas; NULL: none */
+        char *name;   /* whom its certificate names; NULL: the address */
     } servers[GUARD_SERVERS_MAX];
     unsigned server_count;
-    bool quorum;      /* the right to a VIP is wanted to be quorum */
-    bool is_arranged; /* the servers are not in guard.conf */
-    char *arranged;   /* the file that has them then */
-    char *arbiter;    /* NULL: none, or one among the servers */
+    bool quorum;          /* the right to a VIP is wanted to be quorum */
+    bool is_arranged;     /* the servers are not in guard.conf */
+    char *arranged;       /* the file that has them then */
+    char *arbiter;        /* NULL: none, or one among the servers */
+    char *arbiter_others; /* its further addresses, with commas; NULL: none */
     char *key;
     char *certificate;
     char *private_key;
@@ -63,8 +67,10 @@ struct hf_error *guard_config_parse(const char *text, const char *source,
                                     struct guard_config *config) HF_MUST_CHECK;
 /* Puts an IP address in place of each server's name; the name is then whom its certificate must name, unless
  * another is given.  While a machine boots names may not be known yet: it waits for so many seconds.
- * HF_FAILED names the one that is not found. */
+ * HF_FAILED names a server none of whose names is found; other names that are not found stay as they are. */
 struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience) HF_MUST_CHECK;
+/* Returns "first,others", or a copy of first if others is NULL. */
+char *guard_config_addresses(const char *first, const char *others);
 /* Frees what is in it. */
 void guard_config_free(struct guard_config *config);
 

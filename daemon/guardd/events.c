@@ -48,7 +48,11 @@ static void on_owner(void *context, bool present)
 
 static void on_client(void *context, uint64_t client, uint32_t only)
 {
-    guardd_step(context, (struct guard_event){.type = GUARD_ON_CLIENT, .client = client, .only = only});
+    struct guardd *guardd = context;
+
+    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_CLIENT, .client = client, .only = only});
+    if (only == 0)
+        links_describe(guardd->links, guardd->control, client);
 }
 
 /* --- the network --- */

@@ -131,6 +131,8 @@ static void fail(struct link *link, int64_t now, char *why)
     link->deadline = now + link->pause / 2 + (int64_t)(next_random(link) % (uint64_t)(link->pause / 2));
     if (was_up)
         link->handler.down(link->context, link->why);
+    else if (link->handler.failed != NULL)
+        link->handler.failed(link->context, link->why);
 }
 
 static void fail_errno(struct link *link, int64_t now, int number)
@@ -383,6 +385,12 @@ void link_step(struct link *link, int64_t now, uint32_t ready)
              hf_asprintf(
                  "lock server %s did not answer within %d ms: check that machine and the network to it",
                  link->server, ATTEMPT_MS));
+}
+
+void link_connect_at(struct link *link, int64_t at)
+{
+    close_socket(link);
+    link->deadline = at;
 }
 
 void link_reconnect(struct link *link, int64_t now)

@@ -14,6 +14,8 @@ struct link_handler {
     void (*up)(void *context);
     /* why: for people; borrowed.  Not called for link_reconnect() and link_free(). */
     void (*down)(void *context, const char *why);
+    /* An attempt to connect failed.  May be NULL. */
+    void (*failed)(void *context, const char *why);
     /* One whole frame; borrowed. */
     void (*frame)(void *context, const uint8_t *bytes, size_t length);
 };
@@ -51,6 +53,9 @@ void link_flush(struct link *link, int64_t now);
 
 /* Drops the connection, if there is one, and makes another after a short random pause. */
 void link_reconnect(struct link *link, int64_t now);
+
+/* The same, at a given time.  A handler may call it. */
+void link_connect_at(struct link *link, int64_t at);
 
 /* Connected and past TLS: frames can be sent. */
 bool link_is_up(const struct link *link);

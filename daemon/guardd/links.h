@@ -1,9 +1,12 @@
-/* links.h - the guard's connections (link.h) to all of its lock servers, on its loop. */
+/* links.h - the guard's connections (link.h) to all of its lock servers, on its loop.
+ *
+ * A server may have several paths (daemon/lease/paths.h).  The handler sees only the one in use. */
 #ifndef GUARDD_LINKS_H
 #define GUARDD_LINKS_H
 
 #include "daemon/guard/guard.h"
 #include "daemon/guardd/config.h"
+#include "daemon/guardd/control.h"
 #include "daemon/guardd/loop.h"
 
 struct links;
@@ -23,6 +26,9 @@ void links_send(struct links *links, unsigned server, const uint8_t *bytes, size
 void links_reconnect(struct links *links, unsigned server);
 /* Reads keys or certificates anew, for the connections to come. */
 void links_reload_keys(struct links *links);
+
+/* Sends a client one GUARD_PATH for each path of the servers that have several. */
+void links_describe(const struct links *links, struct control *control, uint64_t client);
 
 /* CLOCK_BOOTTIME, ns */
 int64_t links_deadline(const struct links *links);

@@ -1,8 +1,8 @@
 /* main.c - holdfast-guard: its command line, its log, and real time.
  *
- * After the start it opens no file but the orders (under /run), resolves no name and starts no process; its
- * memory is locked, its log is written by a thread of its own, so that neither a full disk nor a stuck syslog
- * holds a lease up. */
+ * After the start it opens no file but the orders and the networks (under /run), resolves no name and starts
+ * no process; its memory is locked, its log is written by a thread of its own, so that neither a full disk
+ * nor a stuck syslog holds a lease up. */
 #include <errno.h>
 #include <limits.h>
 #include <malloc.h>

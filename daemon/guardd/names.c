@@ -7,7 +7,10 @@
 #include <unistd.h>
 
 #include "arbiter/config.h"
+#include "daemon/guardd/server_paths.h"
 #include "lib/log.h"
+
+enum { SPARE_PATIENCE_S = 5 }; /* for a name of a server that has other addresses */
 
 static int look_up(const char *host, const char *port, int flags, struct addrinfo **found)
 {
@@ -47,27 +50,68 @@ static struct hf_error *resolve(const char *given, const char *host, const char 
     return NULL;
 }
 
-struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience)
+/* Replaces *given if it is a name. */
+static struct hf_error *resolve_path(char **given, unsigned *patience)
 {
-    for (unsigned i = 0; i < config->server_count; i++) {
-        char host[256], port[8], *address = NULL;
-        char **given = &config->servers[i].address, **name = &config->servers[i].name;
-        struct addrinfo *found = NULL;
-        struct hf_error *error;
+    char host[256], port[8], *address = NULL;
+    struct addrinfo *found = NULL;
+    struct hf_error *error;
 
-        if (!arbiter_address_parse(*given, host, port) || host[0] == '\0')
-            continue; /* link_new() says what is wrong with it */
-        if (look_up(host, port, AI_NUMERICHOST, &found) == 0) {
-            freeaddrinfo(found);
-            continue;
-        }
-        error = resolve(*given, host, port, &patience, &address);
-        if (error != NULL)
-            return error;
-        if (*name == NULL)
-            *name = hf_strdup(host);
+    if (!arbiter_address_parse(*given, host, port) || host[0] == '\0')
+        return NULL; /* link_new() says what is wrong with it */
+    if (look_up(host, port, AI_NUMERICHOST, &found) == 0) {
+        freeaddrinfo(found);
+        return NULL;
+    }
+    error = resolve(*given, host, port, patience, &address);
+    if (address != NULL) {
         free(*given);
         *given = address;
+    }
+    return error;
+}
+
+/* The name server may be on the network that has failed, so one address is enough.  Two names that have the
+ * same address become one path. */
+static struct hf_error *resolve_paths(struct server_paths *paths, unsigned *patience, unsigned *spare,
+                                      struct server_paths *resolved)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < paths->count; i++) {
+        bool needed = !found && i + 1 == paths->count;
+        struct hf_error *error = resolve_path(&paths->addresses[i], needed ? patience : spare);
+
+        if (error != NULL && needed)
+            return error;
+        found = found || error == NULL;
+        hf_error_free(error);
+        if (!server_paths_have(resolved, paths->addresses[i]))
+            resolved->addresses[resolved->count++] = HF_STEAL(paths->addresses[i]);
+    }
+    return NULL;
+}
+
+struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience)
+{
+    unsigned spare = patience < SPARE_PATIENCE_S ? patience : SPARE_PATIENCE_S;
+
+    for (unsigned i = 0; i < config->server_count; i++) {
+        char **given = &config->servers[i].address, **others = &config->servers[i].others;
+        char *list HF_CLEANUP(hf_freep) = guard_config_addresses(*given, *others), host[256], port[8];
+        struct server_paths paths HF_CLEANUP(server_paths_free), resolved HF_CLEANUP(server_paths_free) = {0};
+        struct hf_error *error = server_paths_parse(list, &paths);
+
+        if (error == NULL)
+            error = resolve_paths(&paths, &patience, &spare, &resolved);
+        if (error != NULL)
+            return error;
+        if (config->servers[i].name == NULL && arbiter_address_parse(*given, host, port))
+            config->servers[i].name = hf_strdup(host);
+        free(*given);
+        free(*others);
+        *others = server_paths_join(&resolved, 1);
+        *given = HF_STEAL(resolved.addresses[0]);
     }
     return NULL;
 }

@@ -39,6 +39,7 @@ void guard_status_clear(struct guard_status *status)
     free(status->locks);
     free(status->addresses);
     free(status->vips);
+    free(status->paths);
     *status = (struct guard_status){0};
 }
 
@@ -48,6 +49,9 @@ static void status_copy(struct guard_status *copy, const struct guard_status *st
     copy->locks = hf_calloc(status->lock_count + 1, sizeof(*copy->locks));
     copy->addresses = hf_calloc(status->address_count + 1, sizeof(*copy->addresses));
     copy->vips = hf_calloc(status->vip_count + 1, sizeof(*copy->vips));
+    copy->paths = hf_calloc(status->path_count + 1, sizeof(*copy->paths));
+    for (size_t i = 0; i < status->path_count; i++)
+        copy->paths[i] = status->paths[i];
     for (size_t i = 0; i < status->vip_count; i++)
         copy->vips[i] = status->vips[i];
     for (size_t i = 0; i < status->lock_count; i++)
@@ -144,6 +148,32 @@ static void write_watchdog(struct hf_writer *writer, const struct guard_watchdog
         hf_write_line(writer, "watchdog: %s", mode);
     else
         hf_write_line(writer, "watchdog: %s (%s)", mode, watchdog->reason);
+}
+
+void guard_write_paths(struct hf_writer *writer, const struct guard_status *status, const char *prefix, bool all)
+{
+    if (status->path_count == 0)
+        return;
+    hf_write_list(writer, "paths");
+    for (size_t i = 0; i < status->path_count; i++) {
+        const struct guard_path *path = &status->paths[i];
+        const struct guard_server *server = &status->servers[path->server];
+
+        hf_write_object(writer, NULL);
+        hf_write_string(writer, "server", NULL, server->name);
+        hf_write_string(writer, "address", NULL, path->address);
+        hf_write_bool(writer, "up", NULL, path->up);
+        hf_write_bool(writer, "active", NULL, path->active);
+        hf_write_string(writer, "problem", NULL, path->reason);
+        hf_write_end(writer);
+        if (!path->up && (all || server->up))
+            hf_write_line(writer, "%s %s to lock server %s DOWN: %s", prefix, path->address, server->name,
+                          path->reason);
+        else if (all)
+            hf_write_line(writer, "%s %s to lock server %s: %s", prefix, path->address, server->name,
+                          path->active ? "active" : "standby");
+    }
+    hf_write_end(writer);
 }
 
 static void write_server(struct hf_writer *writer, const struct guard_server *server, int64_t now)
@@ -310,6 +340,7 @@ static void write_status(struct hf_writer *writer, const struct guard_status *st
     for (size_t i = 0; i < status->server_count; i++)
         write_server(writer, &status->servers[i], now);
     hf_write_end(writer);
+    guard_write_paths(writer, status, "path", true);
     hf_write_list(writer, "locks");
     for (size_t i = 0; i < status->lock_count; i++)
         write_lock(writer, &status->locks[i], now);

@@ -31,6 +31,7 @@ static const struct answer {
                {"write-lock-server-blank", HF_LIBEXECDIR "/holdfast-join", "--blank"},
                {"write-lock-servers", HF_LIBEXECDIR "/holdfast-join", "--servers"},
                {"write-arbiter", HF_LIBEXECDIR "/holdfast-join", "--arbiter"},
+               {"write-arbiter-paths", HF_LIBEXECDIR "/holdfast-join", "--arbiter-paths"},
                {"write-address", HF_LIBEXECDIR "/holdfast-join", "--address"},
                {"write-corosync-key", HF_LIBEXECDIR "/holdfast-join", "--corosync-key"},
                {"write-lock-key", HF_LIBEXECDIR "/holdfast-join", "--lock-key"},

@@ -18,6 +18,7 @@ enum {
     RECONNECT_MS = 500,
     SEND_RETRY_MS = 1,
     DISPATCH_MAX = 64, /* messages in one turn of the loop */
+    LINKS_MAX = 8,
     DEFAULT_TOKEN_MS = 3000,
     QUORUM_WAIT_MS = 3000, /* libquorum silent for so long after a change: not quorate */
 };
@@ -314,6 +315,23 @@ char *corosync_string(uint64_t cmap, const char *key)
     return cmap_get_string(cmap, key, &value) == CS_OK ? value : NULL;
 }
 
+static void read_links(const struct corosync *link, int index, struct corosync_node *node)
+{
+    char key[CMAP_KEYNAME_MAXLEN + 1];
+    size_t used = 0;
+
+    node->links[0] = '\0';
+    for (int i = 0; i < LINKS_MAX; i++) {
+        HF_CLEANUP(hf_freep) char *address = NULL;
+
+        snprintf(key, sizeof(key), "nodelist.node.%d.ring%d_addr", index, i);
+        address = corosync_string(link->cmap, key);
+        if (address != NULL && used + 1 + strlen(address) < sizeof(node->links))
+            used += (size_t)snprintf(node->links + used, sizeof(node->links) - used, "%s%s",
+                                     used > 0 ? " " : "", address);
+    }
+}
+
 static bool read_node(const struct corosync *link, int index, struct corosync_node *node)
 {
     HF_CLEANUP(hf_freep) char *address = NULL;
@@ -323,6 +341,7 @@ static bool read_node(const struct corosync *link, int index, struct corosync_no
     snprintf(key, sizeof(key), "nodelist.node.%d.nodeid", index);
     if (cmap_get_uint32(link->cmap, key, &node->id) != CS_OK)
         return false;
+    read_links(link, index, node);
     snprintf(key, sizeof(key), "nodelist.node.%d.ring0_addr", index);
     address = corosync_string(link->cmap, key);
     snprintf(key, sizeof(key), "nodelist.node.%d.name", index);

@@ -39,6 +39,7 @@ struct corosync_node {
     uint32_t id;
     char name[256];
     char address[256]; /* ring0_addr: an address or a host's name; "" if it is not there */
+    char links[1024];  /* every ringN_addr, separated by spaces */
 };
 
 /* All are called from the loop, never from inside corosync_send(). */

@@ -26,6 +26,7 @@
 #include "daemon/holdfastd/givenup.h"
 #include "daemon/holdfastd/guard.h"
 #include "daemon/holdfastd/kept.h"
+#include "daemon/holdfastd/networks.h"
 #include "daemon/holdfastd/plans.h"
 #include "daemon/holdfastd/readers.h"
 #include "daemon/holdfastd/vote.h"
@@ -60,6 +61,7 @@ struct daemon {
     struct fence_runner *fences;
     struct vote *vote; /* NULL until there is a node */
     struct guard_side *guard;
+    struct networks *networks;
     struct arrange *arrange; /* NULL until there is a node */
     struct copies *copies;
     struct cib_schema *schema;
@@ -340,6 +342,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->runner = runner_client_new(daemon->loop, &settings, &runner_hooks, daemon);
     daemon->copies = copies_start(daemon->loop, daemon->schema, daemon->options.guard_config, on_event, daemon);
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
+    daemon->networks = networks_start(daemon->loop);
     daemon->arrange = arrange_start(daemon->loop, daemon->guard, on_event, daemon);
     guard_side_measure(daemon->guard, on_lease_extended);
     guard_side_start(daemon->guard);
@@ -390,6 +393,7 @@ static void on_nodes(void *context, const struct corosync_node *nodes, int count
     alerter_cluster(daemon->alerter, cluster);
     consent_attach(daemon->consent);
     step(daemon, &event);
+    networks_set(daemon->networks, nodes, count);
     arrange_nodes(daemon->arrange, nodes, count, corosync_notice_ms(daemon->corosync));
 }
 
@@ -757,6 +761,7 @@ static void finish(struct daemon *daemon)
     consent_close(daemon->consent);
     kept_close(daemon->kept);
     runner_client_free(daemon->runner);
+    networks_stop(daemon->networks);
     arrange_stop(daemon->arrange);
     guard_side_close(daemon->guard);
     copies_stop(daemon->copies);

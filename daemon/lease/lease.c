@@ -18,6 +18,8 @@ enum { BUCKETS = 128 };   /* in which locks are found by name */
 #define BID_LEASES 4
 
 #define HOLD_DOWN_MAX (INT64_C(60000) * NS_PER_MS)
+/* How long a second connection to one server stays unused, before it is asked again whom it reaches. */
+#define PARKED_TIME (INT64_C(10000) * NS_PER_MS)
 
 enum bid { BID_NONE, BID_ASKED, BID_GRANTED, BID_DENIED };
 
@@ -91,6 +93,11 @@ struct server {
     int64_t unknown_since; /* when we first heard that this incarnation has no record */
     int64_t ready_at;
     enum frame_answer refusal;
+    /* which of the other entries are other servers */
+    int64_t alive_from, alive_to; /* this incarnation began before the first, and ran at the second */
+    unsigned distinct;            /* a bit for each entry that is proven to be another server */
+    int same_as;                  /* an entry with the same incarnation, or -1 */
+    int64_t parked_until;         /* connected, but unused while same_as is up; 0 if not */
     bool writing; /* a REQUEST is being put together in out */
     struct frame_writer out;
 };
@@ -285,21 +292,52 @@ static void sort(int64_t *times, unsigned count)
         }
 }
 
+static bool are_distinct(const struct lease *lease, unsigned set)
+{
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        if ((set >> i & 1) != 0 && (set & ~(lease->servers[i].distinct | 1U << i)) != 0)
+            return HF_MUTANT(MUTANT_ALIAS_COUNTS);
+    return true;
+}
+
+/* The latest time that a majority of distinct servers has reached, or 0.  Sorts times. */
+static int64_t majority_time(const struct lease *lease, int64_t *times)
+{
+    unsigned majority = HF_MUTANT(MUTANT_MINORITY) ? 1 : lease->majority, voters = 0;
+    int64_t best = 0;
+
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        voters |= (unsigned)(times[i] > 0) << i;
+    if (are_distinct(lease, voters)) {
+        sort(times, lease->config.servers);
+        return times[majority - 1];
+    }
+    for (unsigned set = voters; set != 0; set = (set - 1) & voters) {
+        int64_t least = NEVER;
+
+        if ((unsigned)__builtin_popcount(set) != majority || !are_distinct(lease, set))
+            continue;
+        for (unsigned i = 0; i < lease->config.servers; i++)
+            if ((set >> i & 1) != 0 && times[i] < least)
+                least = times[i];
+        best = least > best ? least : best;
+    }
+    return best;
+}
+
 /* With grants at exactly term (a bid), or at term and above (an owner: a server that joins late may have
  * seen higher terms).  A bid must be won at one term, so that the majority which stored it makes every
  * later owner's term higher. */
 static int64_t majority_until(const struct lease *lease, const struct lock *lock, uint64_t term, bool exact)
 {
     int64_t times[LEASE_SERVERS_MAX] = {0};
-    unsigned majority = HF_MUTANT(MUTANT_MINORITY) ? 1 : lease->majority;
 
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct view *view = &lock->views[i];
 
         times[i] = view->term == term || (!exact && view->term > term) ? view->until : 0;
     }
-    sort(times, lease->config.servers);
-    return times[majority - 1];
+    return majority_time(lease, times);
 }
 
 /* When a majority of the servers that we reach is free for us, as far as they said. */
@@ -827,8 +865,8 @@ static int64_t words_since(const struct lease *lease)
  * ever granted anything.  False if it is not known yet. */
 static bool find_floor(const struct lease *lease, uint64_t *floor)
 {
-    int64_t since = unknown_since(lease), enough = words_since(lease);
-    unsigned knowing = 0, unknown = 0, fresh = 0;
+    int64_t since = unknown_since(lease), enough = words_since(lease), knowing[LEASE_SERVERS_MAX] = {0};
+    unsigned unknown = 0, fresh = 0;
     bool granted = false;
 
     *floor = lease->config.floor;
@@ -843,12 +881,12 @@ static bool find_floor(const struct lease *lease, uint64_t *floor)
         fresh++;
         if (!server->known)
             continue;
-        knowing++;
+        knowing[i] = 1;
         granted = granted || server->granted;
         if (server->top > *floor)
             *floor = server->top;
     }
-    return unknown == lease->config.servers || knowing >= lease->majority ||
+    return unknown == lease->config.servers || majority_time(lease, knowing) > 0 ||
            (!granted && fresh == lease->config.servers);
 }
 
@@ -868,6 +906,67 @@ static void teach(const struct step *step)
     }
 }
 
+/* --- one vote for each server --- */
+
+static void link_down(const struct step *step, unsigned index);
+
+/* Two incarnations that ran at the same time are two servers.  That they differ is no proof, because one
+ * server may have restarted between two answers. */
+static void note_alive(const struct step *step, unsigned index, int64_t sent)
+{
+    struct server *server = &step->lease->servers[index];
+
+    if (sent > server->alive_to)
+        server->alive_to = sent;
+    for (unsigned i = 0; i < step->lease->config.servers; i++) {
+        struct server *other = &step->lease->servers[i];
+
+        if ((server->distinct >> i & 1) != 0 || other->incarnation == server->incarnation ||
+            server->alive_to < other->alive_from || other->alive_to < server->alive_from)
+            continue;
+        server->distinct |= 1U << i;
+        other->distinct |= 1U << index;
+        if (server->same_as == (int)i)
+            server->same_as = -1;
+        if (other->same_as == (int)index)
+            other->same_as = -1;
+        touch_all(step);
+    }
+}
+
+/* The server has ended the session of the other entry, since it allows each node only one. */
+static void note_incarnation(const struct step *step, unsigned index, uint64_t incarnation)
+{
+    struct server *server = &step->lease->servers[index];
+
+    if (server->alive_from == NEVER || server->incarnation != incarnation) {
+        server->alive_from = step->now;
+        server->alive_to = 0;
+    }
+    server->incarnation = incarnation;
+    for (unsigned i = 0; i < step->lease->config.servers && !HF_MUTANT(MUTANT_ALIAS_COUNTS); i++) {
+        struct server *other = &step->lease->servers[i];
+
+        if (i == index || other->alive_from == NEVER || other->incarnation != incarnation)
+            continue;
+        server->distinct &= ~(1U << i);
+        other->distinct &= ~(1U << index);
+        server->same_as = (int)i;
+        other->same_as = (int)index;
+        if (other->up) {
+            link_down(step, i);
+            add_update(step, LEASE_RECONNECT)->server = i;
+        }
+    }
+}
+
+static bool alias_is_up(const struct lease *lease, const struct server *server)
+{
+    return server->same_as >= 0 && lease->servers[server->same_as].up;
+}
+
+/* --- frames --- */
+
 static void take_welcome(const struct step *step, unsigned index, const struct frame *frame, int64_t sent)
 {
     struct lease *lease = step->lease;
@@ -882,7 +981,8 @@ static void take_welcome(const struct step *step, unsigned index, const struct f
     touch_all(step);
     server->known = frame->known;
     server->granted = frame->granted;
-    server->incarnation = frame->incarnation;
+    note_incarnation(step, index, frame->incarnation);
+    note_alive(step, index, sent);
     server->top = frame->top;
     server->ready_at = step->now + frame->ready_ms * NS_PER_MS;
     if (news) {
@@ -917,6 +1017,8 @@ static void take_frame(const struct step *step, const struct lease_event *event)
     server->last_heard = step->now;
     if (frame.type == FRAME_WELCOME)
         take_welcome(step, event->server, &frame, sent);
+    else if (server->welcomed && frame.seq != 0)
+        note_alive(step, event->server, sent);
     if (frame.type == FRAME_SUM)
         take_sum(step, event->server, &frame);
     for (unsigned i = 0; frame.type == FRAME_REPLY && i < frame.items; i++)
@@ -931,6 +1033,7 @@ static void link_down(const struct step *step, unsigned index)
 
     server->up = server->welcomed = false;
     server->sum_seq = 0;
+    server->parked_until = 0;
     touch_all(step);
     for (size_t i = 0; i < step->lease->lock_count; i++) {
         struct lock *lock = step->lease->slots[i].lock;
@@ -942,7 +1045,7 @@ static void link_down(const struct step *step, unsigned index)
     }
 }
 
-static void link_up(const struct step *step, unsigned index)
+static void begin_session(const struct step *step, unsigned index)
 {
     struct lease *lease = step->lease;
     struct server *server = &lease->servers[index];
@@ -958,6 +1061,19 @@ static void link_up(const struct step *step, unsigned index)
         ask_at(step, lease->slots[i].lock, index);
 }
 
+/* Two sessions with one server would end each other in turn. */
+static void link_up(const struct step *step, unsigned index)
+{
+    struct server *server = &step->lease->servers[index];
+
+    if (!alias_is_up(step->lease, server)) {
+        begin_session(step, index);
+        return;
+    }
+    link_down(step, index);
+    server->parked_until = step->now + PARKED_TIME;
+}
+
 /* Heartbeats, and servers that have fallen silent. */
 static void beat(const struct step *step)
 {
@@ -966,6 +1082,8 @@ static void beat(const struct step *step)
     for (unsigned i = 0; i < lease->config.servers; i++) {
         struct server *server = &lease->servers[i];
 
+        if (server->parked_until != 0 && (step->now >= server->parked_until || !alias_is_up(lease, server)))
+            begin_session(step, i);
         if (!server->up)
             continue;
         if (step->now - server->last_heard > lease->config.lease_ms * NS_PER_MS) {
@@ -1156,8 +1274,11 @@ struct lease *lease_new(const struct lease_config *config)
     lease->majority = config->servers / 2 + 1;
     lease->renew = config->lease_ms * NS_PER_MS / 4;
     lease->random = config->seed;
-    for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++)
+    for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++) {
         lease->servers[i].seq = FIRST_SEQ;
+        lease->servers[i].alive_from = NEVER;
+        lease->servers[i].same_as = -1;
+    }
     resize_rings(lease, SENT_RING);
     lease->open_until = config->open_until != 0
                             ? config->open_until
@@ -1207,6 +1328,9 @@ void lease_step(struct lease *lease, const struct lease_event *event, struct lea
     case LEASE_FRAME:
         take_frame(&step, event);
         break;
+    case LEASE_PING:
+        lease->servers[event->server].next_beat = event->now;
+        break;
     case LEASE_WANT:
     case LEASE_UNWANT:
     case LEASE_HANDOVER:
@@ -1233,6 +1357,8 @@ int64_t lease_deadline(const struct lease *lease)
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct server *server = &lease->servers[i];
 
+        if (server->parked_until != 0 && !alias_is_up(lease, server))
+            deadline = 0;
         if (!server->up)
             continue;
         deadline = earlier(deadline, server->next_beat);
@@ -1286,6 +1412,7 @@ void lease_server_status(const struct lease *lease, unsigned index, struct lease
 
     *status = (struct lease_server_status){.up = server->up && server->welcomed,
                                            .known = server->known,
+                                           .same_as = server->same_as,
                                            .last_heard = server->last_heard,
                                            .ready_at = server->ready_at,
                                            .refusal = server->refusal};

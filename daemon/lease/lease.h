@@ -7,7 +7,9 @@
  * A grant counts from when its request was sent, and for 0.9 of what the server holds: whatever the network
  * does to the answer, the holder lets go first.  The node owns a lock while grants of a majority of the
  * servers count; majority_until is the time until which they do.  The gate in the kernel is given that
- * time as an absolute deadline, so that it closes without this code being run. */
+ * time as an absolute deadline, so that it closes without this code being run.
+ *
+ * A server that is configured twice has one vote: see "One vote for each server" in doc/protocol.md. */
 #ifndef LEASE_LEASE_H
 #define LEASE_LEASE_H
 
@@ -44,6 +46,7 @@ enum lease_input {
     LEASE_LINK_UP,     /* a new connection to a server stands */
     LEASE_LINK_DOWN,   /* it is gone */
     LEASE_FRAME,       /* a whole frame came from a server */
+    LEASE_PING,        /* send a server a heartbeat now */
     LEASE_WANT,        /* take part in a lock: rank 0 bids first, the others a little later each */
     LEASE_UNWANT,      /* give the lock up, and take part no more */
     LEASE_HANDOVER,    /* give the lock to successor, and wait for the next turn */
@@ -55,7 +58,7 @@ enum lease_input {
 struct lease_event {
     enum lease_input type;
     int64_t now;           /* CLOCK_BOOTTIME, ns; never goes back */
-    unsigned server;       /* LINK_UP, LINK_DOWN, FRAME: 0 to servers - 1 */
+    unsigned server;       /* LINK_UP, LINK_DOWN, FRAME, PING: 0 to servers - 1 */
     const uint8_t *bytes;  /* FRAME */
     size_t length;         /* FRAME */
     const char *lock;      /* WANT, UNWANT, HANDOVER, URGE, GATE_CLOSED */
@@ -143,6 +146,7 @@ struct lease_lock_status {
 struct lease_server_status {
     bool up;            /* connected and welcomed */
     bool known;         /* it has its record of this cluster */
+    int same_as;        /* another index that leads to the same server, or -1 */
     int64_t last_heard; /* CLOCK_BOOTTIME, ns; 0 for never */
     int64_t ready_at;   /* grants nothing before */
     enum frame_answer

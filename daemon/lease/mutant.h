@@ -32,6 +32,7 @@ enum hf_mutant {
     MUTANT_COPY_ONE_READ,      /* keeper: what one server has is all there is */
     MUTANT_COPY_ONE_KEPT,      /* keeper: what one server has on disk is kept */
     MUTANT_COPY_BLANK_COUNTS,  /* keeper: a server that lost its disk counts as one that said what it has */
+    MUTANT_ALIAS_COUNTS,       /* holder: a server that is configured twice has two votes */
     MUTANTS,
 };
 

@@ -1,6 +1,7 @@
 /* locksim.c - runs the simulation of world.h over many seeds.
  *
- *     locksim [--runs N] [--from SEED]     N runs (1,000); the first failing seed is printed, exit 1
+ *     locksim [--runs N] [--from SEED]     N runs (1,000), and N/4 of each variant in world.h; the first
+ *                                          failing seed is printed, exit 1
  *     locksim --seed SEED                  that one run, told event by event
  *     locksim-mutants [--runs N]           each broken variant of daemon/lease/mutant.h must be found
  *
@@ -108,7 +109,15 @@ static int campaign(uint64_t first, uint64_t runs)
 
 static int hunt(uint64_t first, uint64_t runs)
 {
-    return campaign(first, runs);
+    if (first >= WORLD_PATH_SEEDS)
+        return campaign(first, runs);
+    if (campaign(first, runs) != 0)
+        return 1;
+    puts("locksim: with two networks");
+    if (campaign(WORLD_PATH_SEEDS + first, runs / 4 + 1) != 0)
+        return 1;
+    puts("locksim: with one server under two names");
+    return campaign(WORLD_ALIAS_SEEDS + first, runs / 4 + 1);
 }
 #else
 
@@ -136,14 +145,16 @@ static const char *const mutant_names[MUTANTS] = {
     [MUTANT_COPY_ONE_READ] = "what one server has of the configuration is all there is",
     [MUTANT_COPY_ONE_KEPT] = "a change that one server has is acknowledged",
     [MUTANT_COPY_BLANK_COUNTS] = "a server without its copy says that there is none",
+    [MUTANT_ALIAS_COUNTS] = "a server under two names has two votes",
 };
 
 /* What shows once in thousands of runs is looked for from the seed on that found it last. */
 static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 7904,
-                                             [MUTANT_RENEW_AFTER_FAILURE] = 30447,
+                                             [MUTANT_RENEW_AFTER_FAILURE] = 44282,
                                              [MUTANT_REVOKE_ANY_BOOT] = 2018,
                                              [MUTANT_ANY_SUM] = 503334,
-                                             [MUTANT_COPY_BLANK_COUNTS] = 604};
+                                             [MUTANT_COPY_BLANK_COUNTS] = 604,
+                                             [MUTANT_ALIAS_COUNTS] = WORLD_ALIAS_SEEDS};
 
 /* Runs seeds from first on; returns the first that was unsafe, or 0. */
 static uint64_t run_many(uint64_t first, uint64_t runs, struct world_result *last)

@@ -9,13 +9,14 @@
 #include "arbiter/table.h"
 #include "daemon/lease/lease.h"
 #include "daemon/lease/mutant.h"
+#include "daemon/lease/paths.h"
 #include "tests/locksim/copying.h"
 #include "tests/locksim/gate.h"
 
 #define MS INT64_C(1000000)
 #define NEVER INT64_MAX
 
-enum { NODES_MAX = 3, SERVERS_MAX = 5, HOSTS_MAX = 5, LOCKS = 2, CONNS_MAX = 4096 };
+enum { NODES_MAX = 3, SERVERS_MAX = 5, HOSTS_MAX = 5, LOCKS = 2, CONNS_MAX = 4096, NETWORKS = 2 };
 
 static const char *const lock_names[LOCKS] = {"cluster", "vip/web"};
 static const char *const node_names[NODES_MAX] = {"n1", "n2", "n3"};
@@ -25,7 +26,7 @@ enum event_kind {
     EV_TO_NODE,
     EV_SERVER_CLOSED, /* the server's end of a connection learns that it is closed */
     EV_NODE_CLOSED,
-    EV_CONNECT, /* node a tries server b */
+    EV_CONNECT, /* node a tries entry b of its configuration; with several networks, over network c */
     EV_COMMIT,  /* server a's disk is done */
     EV_FAULT,
     EV_UNDO,        /* fault a, on b and c, is over */
@@ -65,7 +66,9 @@ struct node {
     int64_t paused_until;         /* true time; 0 if it runs */
     struct lease_updates updates; /* of the last step; not yet performed if deferred */
     bool deferred;
-    int64_t conn[SERVERS_MAX]; /* or -1 */
+    int64_t conn[SERVERS_MAX]; /* by entry; or -1 */
+    struct paths paths[SERVERS_MAX];
+    uint32_t attempts[SERVERS_MAX][NETWORKS]; /* only the latest EV_CONNECT counts */
     struct gate gates[LOCKS];
     bool owns[LOCKS];
 };
@@ -91,6 +94,7 @@ struct server {
 
 struct conn {
     int node, server;
+    int entry, network;
     uint64_t node_life, server_life;
     bool at_node, at_server; /* open there */
 };
@@ -114,6 +118,9 @@ struct world {
     int node_count;
     struct server servers[SERVERS_MAX];
     int server_count;
+    bool has_paths, has_alias;
+    int alias; /* with has_alias: the server that the last entry of n1's configuration leads to */
+    bool network_down[NETWORKS];
     struct conn conns[CONNS_MAX];
     uint32_t conn_count;
     struct link links[NODES_MAX][SERVERS_MAX];
@@ -263,6 +270,11 @@ static bool passes(struct world *w, int node, int server, bool to_server)
     return !link->cut[to_server ? 0 : 1] && pick(w, 1000) >= link->loss;
 }
 
+static bool network_passes(const struct world *w, int node, int server, int network)
+{
+    return !w->network_down[network] || is_local(w, node, server);
+}
+
 /* Sends a frame (or, without bytes, the news that the connection is closed) over a connection. */
 static void transmit(struct world *w, uint32_t number, bool to_server, const uint8_t *bytes, size_t length)
 {
@@ -274,7 +286,8 @@ static void transmit(struct world *w, uint32_t number, bool to_server, const uin
     for (; copies > 0; copies--) {
         struct event event = {.conn = number, .length = (uint16_t)length};
 
-        if (!passes(w, conn->node, conn->server, to_server))
+        if (!network_passes(w, conn->node, conn->server, conn->network) ||
+            !passes(w, conn->node, conn->server, to_server))
             continue;
         if (bytes != NULL) {
             event.bytes = hf_memdup(bytes, length);
@@ -287,8 +300,33 @@ static void transmit(struct world *w, uint32_t number, bool to_server, const uin
     }
 }
 
+static int server_of(const struct world *w, int node, int entry)
+{
+    return w->has_alias && node == 0 && entry == w->server_count - 1 ? w->alias : entry;
+}
+
+static void schedule_path(struct world *w, int node, int entry, int network, int64_t time)
+{
+    int server = server_of(w, node, entry);
+    int64_t handshake = 2 * (delay_of(w, node, server, true) + delay_of(w, node, server, false));
+
+    push(w, (struct event){.kind = EV_CONNECT,
+                           .time = time + handshake,
+                           .a = node,
+                           .b = entry,
+                           .c = network,
+                           .conn = ++w->nodes[node].attempts[entry][network],
+                           .life = w->nodes[node].life});
+}
+
 static void schedule_connect(struct world *w, int node, int server)
 {
+    if (w->has_paths) {
+        paths_step(&w->nodes[node].paths[server], PATHS_RESET, 0, 0);
+        for (int i = 0; i < NETWORKS; i++)
+            schedule_path(w, node, server, i, w->now + (1 + pick(w, 30)) * MS);
+        return;
+    }
     push(w, (struct event){.kind = EV_CONNECT,
                            .time = w->now + (1 + pick(w, 30)) * MS,
                            .a = node,
@@ -386,6 +424,18 @@ static void drop_at_node(struct world *w, int node, int server, bool tell)
         transmit(w, (uint32_t)number, true, NULL, 0);
 }
 
+/* Returns what is left for the lease. */
+static struct paths_actions step_paths(struct world *w, int index, int entry, enum paths_input input, int network)
+{
+    struct node *node = &w->nodes[index];
+    struct paths_actions actions = paths_step(&node->paths[entry], input, network, local_now(w, node->host));
+
+    for (int i = 0; i < NETWORKS; i++)
+        if (actions.connect_at[i] != 0)
+            schedule_path(w, index, entry, i, true_time(w, node->host, actions.connect_at[i]));
+    return actions;
+}
+
 static void perform_node(struct world *w, int index)
 {
     struct node *node = &w->nodes[index];
@@ -396,6 +446,7 @@ static void perform_node(struct world *w, int index)
 
         switch (update->action) {
         case LEASE_SEND:
+            step_paths(w, index, (int)update->server, PATHS_SENT, 0);
             if (node->conn[update->server] >= 0)
                 transmit(w, (uint32_t)node->conn[update->server], true,
                          (const uint8_t *)node->updates.bytes.data + update->offset, update->length);
@@ -472,6 +523,9 @@ static void start_node(struct world *w, int index)
     node->deferred = false;
     for (int i = 0; i < w->server_count; i++) {
         node->conn[i] = -1;
+        node->paths[i] = paths_new(w->lease_ms);
+        for (int k = 0; k < NETWORKS && w->has_paths; k++)
+            step_paths(w, index, i, PATHS_ADDED, k);
         schedule_connect(w, index, i);
     }
     for (int i = 0; i < w->locks; i++)
@@ -901,7 +955,7 @@ static void fault_on_server(struct world *w, enum fault fault, int index, int64_
             server->paused_until = until;
         break;
     case FAULT_DISK_LOST:
-        if (!others_intact(w, index))
+        if (w->has_alias || !others_intact(w, index)) /* n1 could not teach it */
             break;
         kill_server(w, index, false);
         hf_buf_reset(&server->disk);
@@ -1079,6 +1133,8 @@ static void start_fault(struct world *w)
         for (int i = 0; i < w->node_count; i++)
             if (w->nodes[i].owns[0])
                 node = i;
+    if (w->has_paths && pick(w, 2) == 0)
+        w->network_down[pick(w, NETWORKS)] ^= true;
     w->result->faults++;
     w->last_node = node;
     w->last_server = server;
@@ -1180,12 +1236,13 @@ static void frame_at_node(struct world *w, struct event *event)
     struct conn *conn = &w->conns[event->conn];
     struct node *node = &w->nodes[conn->node];
 
-    if (!conn->at_node || node->lease == NULL || node->conn[conn->server] != event->conn ||
+    if (!conn->at_node || node->lease == NULL || node->conn[conn->entry] != event->conn ||
         postponed(w, event, node->paused_until))
         return;
+    step_paths(w, conn->node, conn->entry, PATHS_HEARD, 0);
     step_node(w, conn->node,
               (struct lease_event){.type = LEASE_FRAME,
-                                   .server = (unsigned)conn->server,
+                                   .server = (unsigned)conn->entry,
                                    .bytes = event->bytes,
                                    .length = event->length});
 }
@@ -1206,37 +1263,69 @@ static void closed_at_node(struct world *w, struct event *event)
     struct conn *conn = &w->conns[event->conn];
     struct node *node = &w->nodes[conn->node];
 
-    if (!conn->at_node || node->lease == NULL || node->conn[conn->server] != event->conn ||
+    if (!conn->at_node || node->lease == NULL || node->conn[conn->entry] != event->conn ||
         postponed(w, event, node->paused_until))
         return;
-    drop_at_node(w, conn->node, conn->server, false);
-    step_node(w, conn->node, (struct lease_event){.type = LEASE_LINK_DOWN, .server = (unsigned)conn->server});
-    schedule_connect(w, conn->node, conn->server);
+    drop_at_node(w, conn->node, conn->entry, false);
+    step_node(w, conn->node, (struct lease_event){.type = LEASE_LINK_DOWN, .server = (unsigned)conn->entry});
+    schedule_connect(w, conn->node, conn->entry);
+}
+
+static bool can_connect(struct world *w, const struct event *event)
+{
+    int server = server_of(w, event->a, event->b);
+
+    return server_runs(w, server) && network_passes(w, event->a, server, event->c) &&
+           passes(w, event->a, server, true) && passes(w, event->a, server, false) && w->conn_count < CONNS_MAX;
+}
+
+static void open_conn(struct world *w, const struct event *event)
+{
+    struct node *node = &w->nodes[event->a];
+    int server = server_of(w, event->a, event->b);
+
+    w->conns[w->conn_count] = (struct conn){.node = event->a,
+                                            .server = server,
+                                            .entry = event->b,
+                                            .network = event->c,
+                                            .at_node = true,
+                                            .at_server = true,
+                                            .server_life = w->servers[server].life,
+                                            .node_life = node->life};
+    node->conn[event->b] = w->conn_count++;
+    step_node(w, event->a, (struct lease_event){.type = LEASE_LINK_UP, .server = (unsigned)event->b});
+}
+
+static void try_path(struct world *w, struct event *event)
+{
+    const struct node *node = &w->nodes[event->a];
+
+    if (event->conn != node->attempts[event->b][event->c] || postponed(w, event, node->paused_until))
+        return;
+    if (!can_connect(w, event)) {
+        step_paths(w, event->a, event->b, PATHS_FAILED, event->c);
+        schedule_path(w, event->a, event->b, event->c, w->now + (1 + pick(w, 30)) * MS);
+    } else if (step_paths(w, event->a, event->b, PATHS_CONNECTED, event->c).up) {
+        say(w, "%s uses network %d for entry %d", node_names[event->a], event->c, event->b);
+        drop_at_node(w, event->a, event->b, true);
+        open_conn(w, event);
+    }
 }
 
 static void try_connect(struct world *w, struct event *event)
 {
     struct node *node = &w->nodes[event->a];
-    struct server *server = &w->servers[event->b];
-    uint32_t number = w->conn_count;
 
-    if (node->lease == NULL || node->life != event->life || node->conn[event->b] >= 0 ||
-        postponed(w, event, node->paused_until))
+    if (node->lease == NULL || node->life != event->life)
         return;
-    if (!server_runs(w, event->b) || !passes(w, event->a, event->b, true) ||
-        !passes(w, event->a, event->b, false) || number == CONNS_MAX) {
+    if (w->has_paths)
+        try_path(w, event);
+    else if (node->conn[event->b] >= 0 || postponed(w, event, node->paused_until))
+        return;
+    else if (can_connect(w, event))
+        open_conn(w, event);
+    else
         schedule_connect(w, event->a, event->b);
-        return;
-    }
-    w->conn_count++;
-    w->conns[number] = (struct conn){.node = event->a,
-                                     .server = event->b,
-                                     .at_node = true,
-                                     .at_server = true,
-                                     .server_life = server->life,
-                                     .node_life = node->life};
-    node->conn[event->b] = number;
-    step_node(w, event->a, (struct lease_event){.type = LEASE_LINK_UP, .server = (unsigned)event->b});
 }
 
 static void gate_closed(struct world *w, struct event *event)
@@ -1322,6 +1411,11 @@ static int64_t next_time(struct world *w)
             time = true_time(w, w->nodes[i].host, lease_deadline(w->nodes[i].lease));
         else if (w->nodes[i].lease != NULL)
             time = w->nodes[i].paused_until;
+        for (int k = 0; k < w->server_count && node_runs(w, i); k++) {
+            int64_t overdue = true_time(w, w->nodes[i].host, paths_deadline(&w->nodes[i].paths[k]));
+
+            time = overdue < time ? overdue : time;
+        }
         next = time < next ? time : next;
     }
     for (int i = 0; i < w->server_count; i++) {
@@ -1338,6 +1432,10 @@ static int64_t next_time(struct world *w)
 
 static void tick_all(struct world *w)
 {
+    for (int i = 0; i < w->node_count && w->has_paths; i++)
+        for (int k = 0; k < w->server_count; k++)
+            if (node_runs(w, i) && step_paths(w, i, k, PATHS_TICK, 0).ping)
+                step_node(w, i, (struct lease_event){.type = LEASE_PING, .server = (unsigned)k});
     for (int i = 0; i < w->node_count; i++)
         if (node_runs(w, i) && lease_deadline(w->nodes[i].lease) <= local_now(w, w->nodes[i].host))
             step_node(w, i, (struct lease_event){.type = LEASE_TICK});
@@ -1397,7 +1495,9 @@ static void set_up(struct world *w)
         w->servers[i].latency = MS;
         w->servers[i].lost = false;
     }
-    known = pick(w, 4) > 0; /* else a new cluster, which the nodes have to introduce */
+    if (w->has_alias)
+        w->alias = (int)pick(w, w->server_count - 1);
+    known = w->has_alias || pick(w, 4) > 0; /* else a new cluster, which the nodes have to introduce */
     w->copying = copying_new(w, w->node_count, w->server_count, known);
     if (known)
         for (int i = 0; i < w->server_count; i++) {
@@ -1423,6 +1523,7 @@ static void calm(struct world *w)
 {
     w->quiet = true;
     say(w, "all faults are over");
+    memset(w->network_down, 0, sizeof(w->network_down));
     for (int i = 0; i < w->node_count; i++)
         for (int k = 0; k < w->server_count; k++)
             w->links[i][k] = (struct link){.delay = {2 * MS, 2 * MS}};
@@ -1561,6 +1662,22 @@ static void fence_in_vain(struct world *w)
     run_until(w, w->now + 2 * TABLE_OBJECTION_MS * MS, -1);
 }
 
+/* The owner keeps its lease when either network fails.  The network stays down for the failover. */
+static void lose_network(struct world *w)
+{
+    int network = (int)pick(w, NETWORKS), owner;
+    uint64_t token;
+
+    run_until(w, w->now + 4 * w->lease_ms * MS, -1);
+    owner = owner_of(w, 0);
+    token = w->top_token[0];
+    say(w, "network %d fails", network);
+    w->network_down[network] = true;
+    run_until(w, w->now + 3 * w->lease_ms * MS, -1);
+    if (owner >= 0 && (owner_of(w, 0) != owner || w->top_token[0] != token))
+        fail(w, false, "%s lost %s with one of two networks", node_names[owner], lock_names[0]);
+}
+
 static void check_liveness(struct world *w)
 {
     int64_t lease = w->lease_ms * MS, off;
@@ -1575,10 +1692,14 @@ static void check_liveness(struct world *w)
         if (owner_of(w, i) < 0)
             fail(w, false, "no owner of %s although all faults are over", lock_names[i]);
     }
+    if (w->has_alias) /* n1 has too few servers to lose another */
+        return;
     run_until(w, w->now + 2 * lease, -1);
     if (pick(w, 8) == 0)
         fence_in_vain(w);
     check_copies(w, true);
+    if (w->has_paths)
+        lose_network(w);
     if (w->result->failed || (owner = owner_of(w, 0)) < 0)
         return;
     w->result->slow_disks = pick(w, 2) == 0;
@@ -1683,6 +1804,8 @@ void world_run(uint64_t seed, bool verbose, struct world_result *result)
     w->random = seed * UINT64_C(0x9e3779b97f4a7c15) + 1;
     w->verbose = verbose;
     w->result = result;
+    w->has_paths = seed >= WORLD_PATH_SEEDS;
+    w->has_alias = seed >= WORLD_ALIAS_SEEDS;
     set_up(w);
     result->lease = w->lease_ms * MS;
     w->faults_left = 1 + (int)pick(w, 10);

@@ -6,6 +6,10 @@
  * and restarted.  The gate is the kernel's: it keeps the deadline that it was given when its process does
  * not run, and is gone when its machine is.
  *
+ * From WORLD_PATH_SEEDS on, each server is reached over two networks (daemon/lease/paths.h), which fail
+ * separately.  From WORLD_ALIAS_SEEDS on, one of n1's names for the servers also leads to the wrong server,
+ * which n1 then has twice.
+ *
  * One seed is one run; the same seed is the same run.  Checked at every step: never two open gates for one
  * lock; fencing tokens only rise.  Checked at the end, when all faults are over: there is an owner, and
  * when its machine is switched off there is another in time. */
@@ -14,6 +18,9 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+
+#define WORLD_PATH_SEEDS (UINT64_C(1) << 48)
+#define WORLD_ALIAS_SEEDS (UINT64_C(1) << 49)
 
 struct world_result {
     bool failed;

@@ -652,6 +652,69 @@ static void a_silent_server_gets_a_new_connection(void **state)
     end(&w);
 }
 
+static void one_server_under_two_names_has_one_vote(void **state)
+{
+    struct lease_server_status status;
+    struct world w;
+
+    begin(&w, 0);
+    bid(&w);
+    answer(&w, 0, FRAME_GRANTED, 5);
+    step(&w, (struct lease_event){.type = LEASE_LINK_UP, .server = 1});
+    welcome(&w, 1, true, 1, 4); /* server 0's incarnation */
+    assert_int_equal(find(&w, LEASE_RECONNECT)->server, 0);
+    tick(&w, L / 2 * MS);
+    answer(&w, 1, FRAME_GRANTED, 5);
+    assert_null(find(&w, LEASE_OWNED));
+    /* The other name is left unused, because it would end this session. */
+    step(&w, (struct lease_event){.type = LEASE_LINK_UP, .server = 0});
+    assert_null(find(&w, LEASE_SEND));
+    lease_server_status(w.lease, 0, &status);
+    assert_false(status.up);
+    assert_int_equal(status.same_as, 1);
+    step(&w, (struct lease_event){.type = LEASE_LINK_DOWN, .server = 1});
+    assert_int_equal(w.head[0].type, FRAME_HELLO);
+    end(&w);
+}
+
+/* Server 1 may be server 0 after a restart, until server 0 answers again. */
+static void servers_must_have_run_at_the_same_time(void **state)
+{
+    struct lease_config config = {.servers = SERVERS, .lease_ms = L, .now = 1000 * MS, .open_until = 1};
+    struct world w = {.now = 1000 * MS, .lease = lease_new(&config)};
+
+    step(&w, (struct lease_event){.type = LEASE_WANT, .lock = "k"});
+    for (unsigned i = 0; i < 2; i++)
+        step(&w, (struct lease_event){.type = LEASE_LINK_UP, .server = i});
+    welcome(&w, 0, true, 1, 4);
+    answer(&w, 0, FRAME_FREE, 4);
+    step(&w, (struct lease_event){.type = LEASE_LINK_UP, .server = 2});
+    welcome(&w, 2, true, 3, 4);
+    answer(&w, 2, FRAME_FREE, 4);
+    answer(&w, 0, FRAME_GRANTED, 5);
+    w.now += 10 * MS;
+    welcome(&w, 1, true, 2, 4);
+    answer(&w, 1, FRAME_GRANTED, 5);
+    assert_null(find(&w, LEASE_OWNED));
+    tick(&w, L / 2 * MS); /* the bid is repeated */
+    answer(&w, 1, FRAME_GRANTED, 5);
+    assert_null(find(&w, LEASE_OWNED));
+    answer(&w, 0, FRAME_GRANTED, 5);
+    assert_non_null(find(&w, LEASE_OWNED));
+    end(&w);
+}
+
+static void a_ping_is_a_heartbeat(void **state)
+{
+    struct world w;
+
+    begin(&w, 0);
+    step(&w, (struct lease_event){.type = LEASE_PING, .server = 1});
+    assert_int_equal(w.updates.count, 1);
+    assert_int_equal(find(&w, LEASE_SEND)->server, 1);
+    end(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -678,6 +741,9 @@ int main(void)
         cmocka_unit_test(a_server_without_its_record_is_taught_by_fresh_words),
         cmocka_unit_test(a_new_cluster_is_introduced_at_once),
         cmocka_unit_test(a_silent_server_gets_a_new_connection),
+        cmocka_unit_test(one_server_under_two_names_has_one_vote),
+        cmocka_unit_test(servers_must_have_run_at_the_same_time),
+        cmocka_unit_test(a_ping_is_a_heartbeat),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
