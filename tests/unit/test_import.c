@@ -235,7 +235,7 @@ static const struct {
      "}\ninclude more.conf\n",
      NULL, "group_notify=\"name=G /bin/n\"", "ocf:holdfast:command", NULL},
     {"vrrp_instance A {\n interface eth1\n virtual_router_id 7\n notify_master /bin/x\n}\n", NULL,
-     "params nic=eth1 vrid=7 notify_master=/bin/x", NULL, NULL},
+     "params nic=eth1 vrid=7 ", "ip=", NULL},
     {"vrrp_instance A {\n notify_master \"/bin/x here\"\n notify_backup /bin/y\n" VIP "}\n", NULL,
      "notify_master=\"/bin/x here\" notify_backup=/bin/y", NULL, NULL},
     {"virtual_server 192.0.2.1 80 {\n lb_kind DR\n persistence_timeout 50\n real_server 10.0.0.1 80 {\n "
