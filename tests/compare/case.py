@@ -11,7 +11,7 @@ from collections import namedtuple
 from pathlib import Path
 
 from . import conf as confs
-from .topology import NODES, Topology, instance_addresses
+from .topology import NODES, UNOBSERVED, Topology, instance_addresses
 
 ADVERT_INTERVAL = 0.1
 COMMANDS = ("script", "notify", "notify_master", "notify_backup", "notify_fault", "notify_stop", "notify_deleted",
@@ -64,7 +64,9 @@ def poll_processes(conf):
 def for_keepalived(conf):
     fast = conf.copy()
     poll_processes(fast)
-    for instance in fast.root.all("vrrp_instance"):
+    for number, instance in enumerate(fast.root.all("vrrp_instance"), 1):
+        if not any(instance_addresses(instance)):  # Version 3 requires an address.
+            fast.append(instance, "virtual_ipaddress {", f"{UNOBSERVED}{number}", "}")
         for item in instance.all("version", "advert_int", "authentication"):
             fast.remove(item)
         fast.append(instance, "version 3", f"advert_int {ADVERT_INTERVAL}")

@@ -140,8 +140,11 @@ class Generator:
         count = self.random.choice((1, 1, 2, 2, 3))
         grouped, election = count > 1 and self.chance(60), self.election()
         if grouped:
-            lines += block("vrrp_sync_group VG", block("group", ["VI_1", "VI_2"]) + self.tracking(25) + self.hooks("VG", 50) +
+            tracking = self.tracking(25)
+            lines += block("vrrp_sync_group VG", block("group", ["VI_1", "VI_2"]) + tracking + self.hooks("VG", 50) +
                            [self.maybe(20, "sync_group_tracking_weight")])
+            # keepalived never starts a group that tracks the same script as one of its members.
+            self.trackable = [(kind, name) for kind, name in self.trackable if not any(name in line for line in tracking)]
         for number in range(1, count + 1):
             lines += self.instance(number, election if grouped and number <= 2 else self.election())
         return lines

@@ -5,6 +5,7 @@ import socket
 import time
 
 from .netns import drain
+from .topology import UNOBSERVED
 
 CHANGES = 0x1 | 0x10 | 0x40 | 0x80 | 0x100 | 0x400 | 1 << 18  # links; IPv4 and IPv6 addresses, routes and rules
 UNSEEN = re.compile(r" (proto \S+|linkdown|pref medium|expires \S+|\[detached\])")
@@ -53,7 +54,7 @@ class Kernel:
 
     def address_facts(self, link, address):
         ip = address["local"]
-        if ip.startswith("fe80:") and ip not in self.vips:
+        if ip.startswith(("fe80:", UNOBSERVED)) and ip not in self.vips:
             return
         yield ("address", self.node, ip), f"/{address['prefixlen']} on {device_name(link)}"
         for detail in "label", "broadcast", "address", "scope", "deprecated":

@@ -11,6 +11,7 @@ import re
 
 NODES = ("n1", "n2")
 HOST = "host"
+UNOBSERVED = "169.254.77."  # the prefix of addresses that are not compared
 ADDRESS_BLOCKS = ("virtual_ipaddress", "virtual_ipaddress_excluded")
 ROUTE_BLOCKS = ("virtual_routes", "static_routes")
 
