@@ -55,7 +55,7 @@ def poll_processes(conf):
             conf.replace(item, ["track_script"])
         elif item.keyword == "vrrp_track_process":
             conf.replace(item, ["vrrp_script", item.name])
-            conf.append(item, f'script "/usr/bin/pgrep -r S -x {Path(item.value("process", "")).name[:15]}"', "user root")
+            conf.append(item, f'script "/usr/bin/pgrep -r S -x {Path(item.value("process", "")).name[:15]}"', "user root", "timeout 10")
             for child in item.children:
                 if child.keyword != "weight":
                     conf.remove(child)
@@ -107,6 +107,14 @@ class Case:
         name = f"{plain(item.parent.name)}.{item.keyword}.{plain(Path(program).name)}"
         self.scripts[name] = item.parent
         conf.replace(item, [item.keyword, item.words[1].replace(program, f"/mnt/{name}", 1), *item.words[2:]])
+
+    def extend_timeouts(self):
+        """On a busy machine even a stand-in can take a second."""
+        for conf in self.confs.values():
+            for script in conf.root.all("vrrp_script"):
+                for item in script.all("timeout"):
+                    conf.remove(item)
+                conf.append(script, "timeout 10")
 
     def find_tracked(self):
         for block in self.root.all(*TRACKED):

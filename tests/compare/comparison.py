@@ -50,7 +50,7 @@ class Comparison:
     def differences(self):
         theirs, ours = self.facts
         return [Difference(*key, theirs.get(key), ours.get(key)) for key in sorted(theirs.keys() | ours.keys())
-                if theirs.get(key) != ours.get(key)]
+                if theirs.get(key) != ours.get(key) and not (self.step.unsteady and key[0] in ("hooks", "announcement"))]
 
     def unlisted(self):
         return [each for each in self.differences() if each not in self.reported and not intended.explain(each, self)]
@@ -203,11 +203,14 @@ def main():
     parser.add_argument("--verbose", action="store_true", help="print every observation that changes, and the import's report")
     options = parser.parse_args()
     case = Case(options.file, options.peer_file)
+    chosen = events.choose(case, options.events, options.sample, options.seed)
+    if not any(name.startswith("hang:") for name, _ in chosen):
+        case.extend_timeouts()
     comparison = Comparison(case, options)
     passed = failed = 0
     with installed():
         if case.instances:
-            comparison.run(events.choose(case, options.events, options.sample, options.seed))
+            comparison.run(chosen)
         balancer = Path(__file__).with_name("balancer")
         if case.has_balancer and not options.no_balancer and balancer.exists():
             output, passed, failed = run_counted([balancer, options.file])

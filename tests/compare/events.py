@@ -8,7 +8,9 @@ from collections import namedtuple
 from .topology import NODES
 
 # method: of a site, which is called with the node and the arguments.  faults_both: neither node is healthy afterwards.
-Step = namedtuple("Step", "text method node arguments faults_both", defaults=((), False))
+# unsteady: keepalived may flap on its way, so the hooks are not compared.  It sometimes counts the death of a script that
+# timed out as a further failure, after the next run has succeeded.
+Step = namedtuple("Step", "text method node arguments faults_both unsteady", defaults=((), False, False))
 
 
 def other(node):
@@ -42,7 +44,7 @@ def outage(method, subject, name, bad, good, both):
         def step(node, state):
             return Step(f"{name} on {node}: {state}", method, node, (subject, state))
         between = [step(other(owner), bad)._replace(faults_both=True), step(other(owner), good)] if both else []
-        return [step(owner, bad), *between, step(owner, good)]
+        return [step(owner, bad), *between, step(owner, good)._replace(unsteady=bad == "hangs")]
     return steps
 
 
