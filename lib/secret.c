@@ -64,6 +64,7 @@ struct masker {
     const char *text, *at;
     const char *word; /* the last one that was read */
     size_t word_length;
+    bool in_check; /* this line has a database check of the load balancer, whose values follow a blank */
     struct hf_buf out;
 };
 
@@ -128,7 +129,7 @@ static const char *value_of(const struct masker *masker, const char *name, const
     if (*next == ':' && (quoted || line == masker->text || line[-1] == '\n'))
         return skip_blanks(next + 1);
     if (next > end && !quoted && *next != '-' && *next != '\n' && *next != '\0' &&
-        (strncmp(name, "--", 2) == 0 || is_word(masker, "set")))
+        (strncmp(name, "--", 2) == 0 || is_word(masker, "set") || masker->in_check))
         return next;
     return NULL;
 }
@@ -184,9 +185,38 @@ static void mask_url(struct masker *masker)
     masker->at = at;
 }
 
+/* A value in quotes inside another quoted value: check="mysql password=\"a b\"".  False if it is not one. */
+static bool mask_nested_value(struct masker *masker, const char *start)
+{
+    const char *quote = *start == '&' ? "&quot;" : "\\\"", *end;
+
+    if (strncmp(start, quote, strlen(quote)) != 0)
+        return false;
+    start += strlen(quote);
+    for (end = start; *end != '\0' && *end != '\n'; end++)
+        if (strncmp(end, quote, strlen(quote)) == 0 && end[-1] != '\\')
+            break;
+    copy_to(masker, start);
+    hf_buf_puts(&masker->out, HF_SECRET_MASK);
+    masker->at = end;
+    return true;
+}
+
+static bool is_database(const struct masker *masker)
+{
+    static const char *const kinds[] = {"mysql", "mariadb", "postgres", "postgresql", "pgsql", "redis"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++)
+        if (is_word(masker, kinds[i]))
+            return true;
+    return false;
+}
+
 static void read_word(struct masker *masker)
 {
     const char *name = masker->at, *end = name, *value;
+    bool kind_follows = masker->word == NULL || is_word(masker, "check") || is_word(masker, "own-check") ||
+                        is_word(masker, "value");
 
     while (is_name_character(*end))
         end++;
@@ -194,7 +224,8 @@ static void read_word(struct masker *masker)
     copy_to(masker, end);
     masker->word = name;
     masker->word_length = (size_t)(end - name);
-    if (value != NULL)
+    masker->in_check |= kind_follows && *end == ' ' && is_database(masker);
+    if (value != NULL && !mask_nested_value(masker, value))
         mask_value(masker, name, (size_t)(end - name), value);
 }
 
@@ -203,6 +234,7 @@ char *hf_secret_masked(const char *text)
     struct masker masker = {.text = text, .at = text};
 
     while (*masker.at != '\0') {
+        masker.in_check &= *masker.at != '\n';
         if (*masker.at == '<' && isalpha((unsigned char)masker.at[1]))
             mask_tag(&masker);
         else if (strncmp(masker.at, "://", 3) == 0)
@@ -227,6 +259,9 @@ static char *secret_in(int i, char *const *words)
     if (i > 0 && is_secret_piece(words[i - 1], strlen(words[i - 1])) &&
         (strncmp(words[i - 1], "--", 2) == 0 || (i > 1 && strcmp(words[i - 2], "set") == 0)))
         return words[i];
+    for (int k = 0; k < i - 1 && strcmp(words[i - 1], "password") == 0; k++)
+        if (strcmp(words[k], "check") == 0 || strcmp(words[k], "own-check") == 0)
+            return words[i];
     return NULL;
 }
 

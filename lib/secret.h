@@ -17,8 +17,8 @@
 /* By its name. */
 bool hf_secret_name(const char *name);
 /* A copy of any text (a log, a command, XML, JSON) with the values of such names masked: NAME=VALUE, --NAME
- * VALUE, set NAME VALUE, <nvpair name= value=>, "NAME": "VALUE", NAME: VALUE at the start of a line, and what
- * stands before @ in a URL.  The caller's. */
+ * VALUE, set NAME VALUE, <nvpair name= value=>, "NAME": "VALUE", NAME: VALUE at the start of a line, what
+ * stands before @ in a URL, and "password VALUE" in a database check of the load balancer.  The caller's. */
 char *hf_secret_masked(const char *text);
 /* The words of a command with a blank between them, masked; here a value may have blanks. */
 void hf_secret_put_words(struct hf_buf *out, int count, char *const *words);

@@ -68,11 +68,6 @@ static void take_phrase(void *context, enum phrase about, const char *word, cons
             skip_word(word, &text, &length);
     if (values[parameter].length > 0)
         hf_buf_puts(&values[parameter], strcmp(word, "to") == 0 ? ", " : " ");
-    /* Reports and logs hide a password only in the form password=VALUE (lib/secret.h). */
-    if (strcmp(word, "password") == 0) {
-        hf_buf_puts(&values[parameter], "password=");
-        skip_word(word, &text, &length);
-    }
     hf_buf_add(&values[parameter], text, length);
 }
 

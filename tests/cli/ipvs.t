@@ -90,7 +90,7 @@ uplink:-20 mx
 $ printf 'virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 { }\n real_server 10.0.0.1 { } }\n' | holdfast import - | grep 'not start'
 #   line 1: the service will not start like this: server 10.0.0.1:80 is there twice
 $ holdfast configure ipvs id=db 10.0.0.40:3306 quorum-up /bin/true user root to 10.0.0.41 notify-down /bin/true user bob:staff check mysql user shop password "a word" primary proxy v2 >/dev/null; holdfast configure show db | tail -1
-	params service=10.0.0.40:3306 real_servers="10.0.0.41 notify-down /bin/true user bob:staff" check="mysql user shop password=\"a word\" primary proxy v2" options="quorum-up /bin/true user root attribute db-quorum"
+	params service=10.0.0.40:3306 real_servers="10.0.0.41 notify-down /bin/true user bob:staff" check="mysql user shop password \"a word\" primary proxy v2" options="quorum-up /bin/true user root attribute db-quorum"
 $ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 check command "curl -f x" >/dev/null
 $ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 own-check script load dynamic to 10.0.0.42 check script load dynamic >/dev/null
 $ holdfast resource param db set check 'script "curl -f x"'

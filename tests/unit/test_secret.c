@@ -33,6 +33,12 @@ static void no_text_has_them(void **state)
     static const struct {
         const char *text, *masked;
     } cases[] = {
+        {"check=\"mysql user a password b primary\"", "check=\"mysql user a password ****** primary\""},
+        {"check=\"redis password \\\"a b\\\" primary\"", "check=\"redis password \\\"******\\\" primary\""},
+        {"<nvpair name=\"check\" value=\"postgres password=&quot;a b&quot; tls\"/>",
+         "<nvpair name=\"check\" value=\"postgres password=&quot;******&quot; tls\"/>"},
+        {"check mysql password-file /a\nwrong password for b",
+         "check mysql password-file /a\nwrong password for b"},
         {"params ip=10.0.0.1 password=hunter2 user=x", "params ip=10.0.0.1 password=****** user=x"},
         {"params password=\"two words\" user=x", "params password=\"******\" user=x"},
         {"resource param db set password hunter2", "resource param db set password ******"},
