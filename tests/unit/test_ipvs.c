@@ -11,6 +11,7 @@
 #include <cmocka.h>
 #include <linux/ip_vs.h>
 
+#include "agents/ipvs/file_check.h"
 #include "agents/ipvs/pool.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
@@ -112,6 +113,14 @@ static void a_mistake_is_named(void **state)
         {"10.0.0.1:80 to 10.0.0.2 check ping port 3", "'port' is not for a check by ping"},
         {"10.0.0.1:80 to 10.0.0.2 check tcp from here", "from: 'here' is no address"},
         {"10.0.0.1 to 10.0.0.2", "no port"},
+        {"10.0.0.1:80 quorum-up x quorum 1 user root to 10.0.0.2", "directly after the command"},
+        {"10.0.0.1:80 to 10.0.0.2 check command x dynamic", "but for script"},
+        {"10.0.0.1:80 to 10.0.0.2 check redis database 1", "but for mysql, postgres"},
+        {"10.0.0.1:80 to 10.0.0.2 check mysql primary replica", "both 'primary' and 'replica'"},
+        {"10.0.0.1:80 to 10.0.0.2 check mysql password a password-file /b", "both 'password' and"},
+        {"10.0.0.1:80 to 10.0.0.2 check mysql password-file b", "not an absolute path"},
+        {"10.0.0.1:80 to 10.0.0.2 check tcp proxy 3", "expected v1 or v2"},
+        {"10.0.0.1:80 to 10.0.0.2 check file /a add-weight 0", "other than 0"},
         {"10.0.0.1:80-70 to 10.0.0.2", "'10.0.0.1:80-70': the port is '80-70'"},
         {"10.0.0.9-3:80 to 10.0.0.2", "expected a first and a last"},
         {"10.0.0.1:80 also [fd00::1]:80 to 10.0.0.2", "a service for each"},
@@ -650,6 +659,12 @@ static void a_check_reads_what_it_writes(void **state)
         "udp send %00%01 no-match x",
         "ping at 10.0.0.3 retries 0",
         "file /run/x exists",
+        "file /run/x nonzero",
+        "file /run/x add-weight -10",
+        "command /bin/x user bob:staff",
+        "mariadb user a password \"b c\" database d primary tls proxy v1",
+        "postgres password-file /etc/p replica",
+        "redis proxy v2",
         "script \"/bin/x -a\" every 1min",
         "tcp match \"^\\d+\\\\ \\\"$\"",
     };
@@ -755,6 +770,77 @@ static void an_agent_speaks_for_its_server(void **state)
     checks_free(checks);
 }
 
+static void haproxys_word_for_failure(void **state)
+{
+    struct agent_state said = AGENT_STATE_NEW;
+
+    assert_true(agent_hear(&said, "fail #disk full"));
+    assert_true(said.down);
+}
+
+/* The first server dies while it has connections. */
+static void hashing_refuses_nobody(void **state)
+{
+    static const struct {
+        const char *words, *weights;
+        uint32_t flags;
+    } cases[] = {
+        {"sh to 10.0.0.2 to 10.0.0.3", "0 1", IP_VS_SVC_F_SCHED_SH_FALLBACK},
+        {"mh mh-port to 10.0.0.2 to 10.0.0.3", "0 1", IP_VS_SVC_F_SCHED1 | IP_VS_SVC_F_SCHED2},
+        {"mh to 10.0.0.2 weight 1000 to 10.0.0.3", "- 1", IP_VS_SVC_F_SCHED1},
+        {"dh to 10.0.0.2 to 10.0.0.3", "- 1", 0},
+        {"dh to 10.0.0.2 to 10.0.0.3 to 10.0.0.4 weight 0", "- 1 -", 0},
+        {"dh to 10.0.0.2", "0", 0},
+        {"rr to 10.0.0.2 weight 1000 to 10.0.0.3", "0 1", 0},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_freep) char *statement = hf_asprintf("10.0.0.1:80 %s", cases[i].words);
+        struct story story;
+
+        begin(&story, statement);
+        elapse(&story, 3000, -1);
+        weights(&story);
+        set_connections(&story, 0, 7);
+        elapse(&story, 5000, 0);
+        assert_string_equal(weights(&story), cases[i].weights);
+        assert_int_equal(story.table.services[0].flags, cases[i].flags);
+        end(&story);
+    }
+}
+
+static void a_file_adds_to_the_weight(void **state)
+{
+    static const struct {
+        const char *contents, *weights;
+    } cases[] = {{NULL, "10"},
+                 {"5\r\n", "20"},
+                 {"-3", "4"},
+                 {"-30", "0"},
+                 {"0x10", "42"},
+                 {"\xef\xbb\xbf"
+                  "1",
+                  "12"},
+                 {"nonsense", "10"},
+                 {"99999999999999999999", "65535"}};
+    struct story story;
+    struct check_job *job;
+    int weight;
+
+    begin(&story, "10.0.0.1:80 to 10.0.0.2 weight 10 check file /run/x add-weight 2");
+    job = checks_next(story.checks, story.now);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        assert_null(file_check_judge(job->check, cases[i].contents, &weight));
+        checks_result(story.checks, job, NULL, weight, story.now);
+        assert_string_equal(weights(&story), cases[i].weights);
+    }
+
+    HF_CLEANUP(hf_freep) char *reason = file_check_judge(job->check, "-2147483648\n", &weight);
+
+    assert_string_equal(reason, "/run/x has '-2147483648'");
+    end(&story);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -782,6 +868,9 @@ int main(void)
         cmocka_unit_test(rise_and_fall),
         cmocka_unit_test(who_cannot_ask_knows_nothing),
         cmocka_unit_test(an_agent_speaks_for_its_server),
+        cmocka_unit_test(haproxys_word_for_failure),
+        cmocka_unit_test(hashing_refuses_nobody),
+        cmocka_unit_test(a_file_adds_to_the_weight),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

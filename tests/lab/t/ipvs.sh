@@ -74,6 +74,16 @@ lab cut "$other" client >/dev/null
 within 60 "the address goes to the one that sees them" has_vip "$owner"
 lab heal "$other" client >/dev/null
 
+story "a service just below the size limit starts, and a larger one is refused"
+many() { for i in $(seq 0 $(($1 - 1))); do echo "to 10.1.$((i / 250)).$((i % 250 + 1)):80"; done; }
+has_many() { [ "$(hf "$1" ipvs status | grep -cE '^ *10\.1\..* up ')" = 7900 ]; }
+mapfile -t servers < <(many 10000 | tr ' ' '\n')
+check "10,000 servers are refused with the limit" grep -q 'the limit is 122880' \
+    <<<"$(hf n1 configure ipvs id=large 10.77.0.101:80 "${servers[@]}" check none 2>&1)"
+check "7,900 are accepted" hf n1 --wait=60 configure ipvs id=large 10.77.0.101:80 "${servers[@]:0:15800}" check none
+within 30 "and are in use" has_many n1
+check "that service is deleted" hf n1 --wait=60 configure delete large large-clone
+
 story "it is deleted"
 check "by its names" hf n1 --wait=60 configure delete ipvs ipvs-clone
 within 20 "the daemon has ended" sh -c '! lab exec n1 pgrep -f "^/usr/sbin/holdfast-checkd"'
