@@ -1,6 +1,7 @@
 /* cmd_import.c - `holdfast import': configurations of other programs. */
 #include <errno.h>
 #include <glob.h>
+#include <netdb.h>
 #include <string.h>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -67,6 +68,13 @@ static xmlDoc *metadata(void *context, const char *agent)
     return found;
 }
 
+static long port(void *context, const char *name, const char *protocol)
+{
+    const struct servent *entry = getservbyname(name, protocol);
+
+    return entry == NULL ? 0 : ntohs((uint16_t)entry->s_port);
+}
+
 static struct hf_error *try_service(void *context, const char *statement)
 {
     return balancer_try(statement);
@@ -76,6 +84,7 @@ static const struct import_host host = {.match = match_files,
                                         .read = read_file,
                                         .variable = variable,
                                         .metadata = metadata,
+                                        .port = port,
                                         .try_service = try_service};
 
 /* --- options --- */

@@ -379,6 +379,8 @@ static const struct command commands[] = {
     {"maintenance", "SERVICE|all SERVER [--for TIME]", "The same, because somebody works on it", run_order, 2,
      4, COMMAND_IPVS, COMPLETE_RESOURCES},
     {"ready", "SERVICE|all SERVER", "Use a server again", run_order, 2, 2, COMMAND_IPVS, COMPLETE_RESOURCES},
+    {"save", "", "Print the configured services as rules for ipvsadm -R", run_ipvs_save, 0, 0, COMMAND_IPVS,
+     COMPLETE_NOTHING},
 };
 
 const struct command_area area_ipvs = {"ipvs", "The load balancer's services and real servers", commands,

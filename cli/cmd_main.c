@@ -482,7 +482,7 @@ static const struct command commands[] = {
      "Write what is known of this cluster and its machines into a .tar.gz, for whoever is to help", run_report, 1,
      1, 0, COMPLETE_FILES},
     {"import", "FILE [--peer FILE] [--explain] [--apply]",
-     "Make a configuration of a keepalived.conf, haresources, CIB, or script of crm or pcs", run_import_foreign, 1, -1, 0,
+     "Convert a configuration of keepalived, Pacemaker, heartbeat, ipvsadm, ldirectord or ucarp", run_import_foreign, 1, -1, 0,
      COMPLETE_FILES},
     {"export", "[FILE] [--plain]", "Write the configuration as a CIB for Pacemaker", run_export, 0, 2,
      COMMAND_WHOLE, COMPLETE_FILES},

@@ -105,6 +105,7 @@ command_function run_backup, run_restore; /* cmd_backup.c */
 command_function run_load_files;     /* `resource reload', cmd_haproxy.c */
 command_function run_realserver; /* cmd_realserver.c */
 command_function run_ipvs;   /* `configure ipvs', cmd_ipvs.c */
+command_function run_ipvs_save; /* ipvs_save.c */
 /* What somebody should know of a CIB that is valid: options and constraints without effect, the scheduler's
  * doubts. */
 struct hf_error *write_warnings(struct hf_writer *writer, const xmlDoc *cib) HF_MUST_CHECK;

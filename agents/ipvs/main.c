@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agents/ipvs/client.h"
@@ -15,6 +16,7 @@
 #include "agents/ipvs/director.h"
 #include "agents/ipvs/files.h"
 #include "agents/ipvs/parameters.h"
+#include "agents/ipvs/save.h"
 #include "agents/ipvs/try.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
@@ -299,6 +301,22 @@ static struct hf_error *run_try(char *const *words, bool json)
     return error;
 }
 
+/* For `holdfast ipvs save': statements on standard input, one in a line. */
+static struct hf_error *run_save(void)
+{
+    enum { BYTES_MOST = 64 * 1024 * 1024 };
+    HF_CLEANUP(hf_buf_free) struct hf_buf statements = {0}, rules = {0}, warnings = {0};
+    struct hf_error *error = hf_text_read(STDIN_FILENO, BYTES_MOST, "standard input", &statements);
+
+    if (error == NULL)
+        error = services_save(hf_buf_text(&statements), time(NULL), &rules, &warnings);
+    if (error == NULL) {
+        fputs(hf_buf_text(&rules), stdout);
+        fputs(hf_buf_text(&warnings), stderr);
+    }
+    return error;
+}
+
 int main(int argc, char **argv)
 {
     const char *folder = USUAL_FOLDER;
@@ -334,6 +352,8 @@ int main(int argc, char **argv)
         return hf_program_fail(NAME, run_try(argv + optind + 1, json));
     if (strcmp(command, "parameters") == 0)
         return hf_program_fail(NAME, run_parameters(argv + optind + 1));
+    if (strcmp(command, "save") == 0)
+        return hf_program_fail(NAME, run_save());
     if (strcmp(command, "reload") == 0)
         return hf_program_fail(NAME, ipvs_reload());
     if (strcmp(command, "state") == 0 && argv[optind + 1] != NULL)

@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-enum { RANGE_LIMIT = 1024, DEFAULTS_LIMIT = 8 /* ${A:-${B:-...}} */ };
+enum { BUCKETS = 4096, RANGE_LIMIT = 1024, DEFAULTS_LIMIT = 8 /* ${A:-${B:-...}} */ };
 
 struct expand_variable {
     const char *name;
@@ -56,9 +56,18 @@ size_t expand_name_length(const char *text)
     return length;
 }
 
+static size_t bucket_of(const char *name)
+{
+    size_t hash = 0;
+
+    for (; *name != '\0'; name++)
+        hash = (hash * 31 + (unsigned char)*name) % BUCKETS;
+    return hash;
+}
+
 static struct expand_variable *find_variable(const struct expand_scope *scope, const char *name)
 {
-    struct expand_variable *each = scope->variables;
+    struct expand_variable *each = scope->variables == NULL ? NULL : scope->variables[bucket_of(name)];
 
     while (each != NULL && strcmp(each->name, name) != 0)
         each = each->next;
@@ -69,10 +78,12 @@ void expand_set(struct expand_scope *scope, const char *name, const struct expan
 {
     struct expand_variable *variable = find_variable(scope, name);
 
+    if (scope->variables == NULL)
+        scope->variables = hf_arena_alloc(scope->arena, BUCKETS * sizeof(struct expand_variable *));
     if (variable == NULL) {
         variable = HF_ARENA_NEW(scope->arena, struct expand_variable);
-        *variable = (struct expand_variable){.name = name, .next = scope->variables};
-        scope->variables = variable;
+        *variable = (struct expand_variable){.name = name, .next = scope->variables[bucket_of(name)]};
+        scope->variables[bucket_of(name)] = variable;
     }
     variable->known = values != NULL;
     if (values != NULL)

@@ -14,11 +14,11 @@ struct expand_words {
 
 struct expand_scope {
     struct hf_arena *arena;
-    const struct import_host *host; /* its variables stand in for those that the script does not know */
-    struct expand_variable *variables;
-    struct expand_words arguments; /* $1 and on */
-    const char *unknown;           /* the first thing without a value since the caller cleared this */
-    size_t bytes;                  /* of all values so far; above IMPORT_TEXT_LIMIT variables are empty */
+    const struct import_host *host;     /* its variables stand in for those that the script does not know */
+    struct expand_variable **variables; /* buckets by the hash of the name, or NULL */
+    struct expand_words arguments;      /* $1 and on */
+    const char *unknown;                /* the first thing without a value since the caller cleared this */
+    size_t bytes; /* of all values so far; above IMPORT_TEXT_LIMIT variables are empty */
 };
 
 void expand_add(struct expand_scope *scope, struct expand_words *words, const char *word);

@@ -599,6 +599,7 @@ bool import_is_haresources(const char *text)
         for (size_t i = 1; i < item->count; i++) {
             const char *word = item->words[i];
 
+            nodes = nodes && (isalnum((unsigned char)*word) || *word == '/' || *word == '_');
             address = address || is_address(word);
             agent =
                 agent || (isalpha((unsigned char)*word) && !is_address(word) && strstr(word, "::") != NULL);

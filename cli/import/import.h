@@ -37,6 +37,16 @@ struct hf_error *import_haresources(const struct import_input *input, struct imp
 /* A script of commands of crm and pcs. */
 bool import_is_commands(const char *text);
 struct hf_error *import_commands(const struct import_input *input, struct import **import) HF_MUST_CHECK;
+/* The output of `ipvsadm -S', or a script that calls ipvsadm.  A rule is a line without the program's name.
+ */
+bool import_is_ipvsadm_rule(const char *line);
+struct hf_error *import_ipvsadm(const struct import_input *input, struct import **import) HF_MUST_CHECK;
+struct hf_error *import_ldirectord(const struct import_input *input, struct import **import) HF_MUST_CHECK;
+/* A script that calls ucarp, Red Hat's vip-NNN.conf, or Debian's interfaces.  The last two are known by a
+ * line. */
+bool import_sets_ucarp_address(const char *line);
+bool import_is_ucarp_option(const char *line);
+struct hf_error *import_ucarp(const struct import_input *input, struct import **import) HF_MUST_CHECK;
 
 /* The cluster that a CIB is imported into. */
 struct import_target {

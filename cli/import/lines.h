@@ -29,6 +29,8 @@ struct import_host {
     const char *(*variable)(void *context, const char *name);
     /* The meta-data of ocf:PROVIDER:TYPE, the caller's; NULL if it is not installed.  May be NULL itself. */
     xmlDoc *(*metadata)(void *context, const char *agent);
+    /* The number of a port's name for "tcp", "udp" or "sctp"; 0 if it has none.  May be NULL itself. */
+    long (*port)(void *context, const char *name, const char *protocol);
     /* HF_USAGE if ocf:holdfast:IPVS would refuse this statement.  May be NULL itself. */
     struct hf_error *(*try_service)(void *context, const char *statement);
 };

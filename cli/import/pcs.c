@@ -12,8 +12,7 @@ static void unset_option(struct replay *replay, const char *statement, const cha
     HF_XML_EACH_ANY (set, hf_xml_child(replay->edit.configuration, section))
         HF_XML_EACH (pair, set, "nvpair")
             if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0) {
-                hf_xml_remove(xmlChildElementCount(set) == 1 ? set : pair);
-                replay_reindex(replay);
+                crm_edit_remove(&replay->edit, xmlChildElementCount(set) == 1 ? set : pair);
                 return;
             }
 }
@@ -93,7 +92,7 @@ static struct hf_error *add_level(struct replay *replay, const char *detail)
     } else {
         hf_xml_set(level, "target", target + (strncmp(target, "node%", 5) == 0 ? 5 : 0));
     }
-    replay_reindex(replay);
+    replay_index(replay, level);
     return NULL;
 }
 
@@ -114,7 +113,7 @@ static struct hf_error *add_alert(struct replay *replay, const char *kind)
     element = hf_xml_add(parent, kind);
     hf_xml_set(element, "id", replay_free_id(replay, id != NULL ? id : kind));
     hf_xml_set(element, needed, value);
-    replay_reindex(replay);
+    replay_index(replay, element);
     for (const char *name; replay_pair(replay, &name, &value);)
         if (strcmp(name, "description") == 0)
             hf_xml_set(element, name, value);

@@ -172,6 +172,14 @@ struct hf_error *replay_run(struct replay *replay, const struct replay_command *
 
 /* --- the configuration --- */
 
+static void reindex(struct replay *replay)
+{
+    xmlNode *configuration = replay->edit.configuration;
+
+    crm_edit_end(&replay->edit);
+    crm_edit_begin(&replay->edit, configuration);
+}
+
 static bool misses_member(const struct replay *replay, const struct crm_statement *statement)
 {
     HF_XML_EACH (member, statement->element, "member")
@@ -200,7 +208,7 @@ struct hf_error *replay_apply(struct replay *replay, struct crm_statement *state
     error = crm_edit_apply(&replay->edit, statement, mode);
     crm_statement_free(statement);
     if (error != NULL)
-        replay_reindex(replay);
+        reindex(replay);
     return error;
 }
 
@@ -236,6 +244,9 @@ struct hf_error *replay_object(struct replay *replay, xmlNode **object)
 
 const char *replay_free_id(struct replay *replay, const char *wanted)
 {
+    enum {
+        PROBES = 32
+    }; /* pcs takes the first free number, but searching further would take quadratic time */
     char *plain = hf_arena_strdup(replay->import->arena, wanted);
     const char *id = plain;
 
@@ -243,16 +254,14 @@ const char *replay_free_id(struct replay *replay, const char *wanted)
         if (!isalnum((unsigned char)*at) && strchr("._-", *at) == NULL)
             *at = '_';
     for (int i = 1; crm_edit_find(&replay->edit, id) != NULL; i++)
-        id = hf_arena_printf(replay->import->arena, "%s-%d", plain, i);
+        id = hf_arena_printf(replay->import->arena, "%s-%d", plain,
+                             i < PROBES ? i : PROBES + replay->serial++);
     return id;
 }
 
-void replay_reindex(struct replay *replay)
+void replay_index(struct replay *replay, xmlNode *element)
 {
-    xmlNode *configuration = replay->edit.configuration;
-
-    crm_edit_end(&replay->edit);
-    crm_edit_begin(&replay->edit, configuration);
+    xmlHashAddEntry(replay->edit.index, (const xmlChar *)hf_xml_get(element, "id"), element);
 }
 
 void replay_set_pairs(struct replay *replay, xmlNode *object, const char *set)

@@ -17,6 +17,7 @@ struct replay {
     xmlHashTable *references;      /* a resource's id -> struct replay_reference */
     xmlHashTable *makers;          /* an object's id -> the item of the command that made it */
     bool has_draft; /* a command has written a CIB file, which `pcs cluster cib-push' may name */
+    int serial;     /* the last number that made an id unique after many collisions */
     /* The command at hand. */
     bool conditional;
     struct import_item *item;
@@ -81,8 +82,8 @@ struct hf_error *replay_state(struct replay *replay, enum crm_mode mode, const c
 struct hf_error *replay_object(struct replay *replay, xmlNode **object) HF_MUST_CHECK;
 /* An id like this one that nothing has. */
 const char *replay_free_id(struct replay *replay, const char *wanted);
-/* After elements were added or removed by hand. */
-void replay_reindex(struct replay *replay);
+/* After an element with an id was added by hand. */
+void replay_index(struct replay *replay, xmlNode *element);
 /* Takes all NAME=VALUE into a set of an object; an empty value removes. */
 void replay_set_pairs(struct replay *replay, xmlNode *object, const char *set);
 

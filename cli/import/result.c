@@ -9,6 +9,7 @@ struct import *import_begin(const struct import_input *input)
 
     work->arena = hf_arena_new();
     work->input = input;
+    work->ids = xmlHashCreate(0);
     work->root = import_item_root(work->arena);
     return work;
 }
@@ -75,7 +76,7 @@ void import_free(struct import *import)
     hf_buf_free(&import->others);
     hf_arena_free(import->arena);
     free(import->doubts);
-    free(import->ids);
+    xmlHashFree(import->ids, NULL);
     free(import);
 }
 

@@ -420,6 +420,11 @@ static struct script_text inner_script(struct script *script, const struct scrip
     return text;
 }
 
+static bool is_echo_option(const char *word)
+{
+    return *word == '-' && word[1] != '\0' && word[1 + strspn(word + 1, "neE")] == '\0';
+}
+
 /* What cat and echo print goes to a file, or to the next command. */
 static void pass_output(struct script *script, const struct simple *simple, bool piped)
 {
@@ -430,8 +435,8 @@ static void pass_output(struct script *script, const struct simple *simple, bool
 
     if (strcmp(words.word[0], "cat") == 0)
         text = words.count == 2 && piped ? script_file(script, words.word[1]) : simple->command.input;
-    else if (drop_program(&words, "echo", ""))
-        text.at = expand_join(&script->scope, &words, 0);
+    else if (strcmp(words.word[0], "echo") == 0 && words.count > 1)
+        text.at = expand_join(&script->scope, &words, 1 + is_echo_option(words.word[1]));
     else
         return;
     if (before != NULL && before->text.at != NULL && text.at != NULL) {

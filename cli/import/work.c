@@ -176,9 +176,8 @@ void import_all_is(struct import_item *item, enum import_fate fate, const char *
 
 static bool is_taken(const struct import *import, const char *id)
 {
-    for (size_t i = 0; i < import->n_ids; i++)
-        if (strcmp(import->ids[i], id) == 0)
-            return true;
+    if (xmlHashLookup(import->ids, (const xmlChar *)id) != NULL)
+        return true;
     return strcasecmp(id, "meta") == 0 ||
            strcasecmp(id, "params") == 0; /* keywords among a group's members */
 }
@@ -202,11 +201,13 @@ const char *import_name(struct import *import, const char *name)
 const char *import_id(struct import *import, const char *name)
 {
     const char *plain = import_name(import, name), *id = plain;
+    int *last = xmlHashLookup(import->ids, (const xmlChar *)plain), first = 1;
 
-    for (int i = 2; is_taken(import, id); i++)
-        id = hf_arena_printf(import->arena, "%s-%d", plain, i);
-    hf_grow(&import->ids, &import->ids_capacity, import->n_ids + 1, sizeof(*import->ids));
-    import->ids[import->n_ids++] = id;
+    for (last = last != NULL ? last : &first; is_taken(import, id);)
+        id = hf_arena_printf(import->arena, "%s-%d", plain, ++*last);
+    last = HF_ARENA_NEW(import->arena, int);
+    *last = 1;
+    xmlHashAddEntry(import->ids, (const xmlChar *)id, last);
     return id;
 }
 

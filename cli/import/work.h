@@ -3,6 +3,8 @@
 #ifndef HF_CLI_IMPORT_WORK_H
 #define HF_CLI_IMPORT_WORK_H
 
+#include <libxml/hash.h>
+
 #include "cli/import/import.h"
 #include "cli/import/words.h"
 
@@ -12,8 +14,7 @@ struct import {
     struct import_item *root, *peer; /* peer: NULL without the other file */
     struct import_doubt *doubts;
     size_t n_doubts, capacity;
-    const char **ids; /* taken */
-    size_t n_ids, ids_capacity;
+    xmlHashTable *ids; /* those that are taken -> the last number that was appended to make another */
     struct import_balanced *balanced;             /* the latest first */
     struct hf_buf resources, constraints, others; /* statements */
     const char *script_user;                      /* of commands that name none; NULL: not known yet */

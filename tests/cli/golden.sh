@@ -3,7 +3,10 @@
 top=${srcdir:-.}
 set --
 for transcript in "$top"/tests/cli/*.t; do
-    # ipvs.t is about commands that a build with --disable-ipvs does not have.
-    [ "${HOLDFAST_WITH_IPVS:-1} ${transcript##*/}" = "0 ipvs.t" ] || set -- "$@" "$transcript"
+    # ipvs*.t are about commands that a build with --disable-ipvs does not have.
+    case "${HOLDFAST_WITH_IPVS:-1} ${transcript##*/}" in
+    "0 ipvs"*.t) ;;
+    *) set -- "$@" "$transcript" ;;
+    esac
 done
 exec "$top/tests/cli/run" ./holdfast "$@"

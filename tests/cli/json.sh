@@ -85,7 +85,7 @@ table() {
 0 none maintenance off a
 2 json maintenance action a start
 1 json report /nowhere/report.tar.gz
-0 json import /dev/null
+3 json import /dev/null
 0 json export
 2 json tools sideways
 1 json import /nowhere

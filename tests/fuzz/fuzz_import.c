@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "cli/crm/parse.h"
-#include "cli/import/import.h"
+#include "cli/import/kind.h"
 #include "lib/xml.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -52,6 +52,23 @@ static void check(struct hf_error *error, struct import *import)
     import_free(import);
 }
 
+/* Detection and the renaming of nodes have no result that could be checked, but must not crash. */
+static void check_detection(const struct import_input *input)
+{
+    struct import_input mapped = *input;
+    struct import *import;
+    enum import_kind kind;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = import_kind_of(&input->own, &kind);
+
+    if (error != NULL || (kind != IMPORT_CIB && kind != IMPORT_COMMANDS))
+        return;
+    mapped.node_map = "n1=n2,n2=x";
+    hf_xml_init();
+    error = kind == IMPORT_CIB ? import_cib(&mapped, &(struct import_target){0}, &import)
+                               : import_read(kind, &mapped, &import);
+    import_free(import);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strndup((const char *)data, size);
@@ -69,5 +86,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check(error, import);
     error = import_commands(&input, &import);
     check(error, import);
+    for (enum import_kind kind = IMPORT_IPVSADM; kind <= IMPORT_UCARP; kind++) {
+        error = import_read(kind, &input, &import);
+        check(error, import);
+    }
+    check_detection(&input);
     return 0;
 }
