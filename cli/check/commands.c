@@ -63,29 +63,31 @@ static void put_setting(struct hf_buf *remedy, const struct pair *pair, const ch
 
     if (command == NULL || *command == '\0')
         return;
-    hf_buf_printf(remedy, "holdfast resource param %s set %s '", hf_xml_get_or(pair->vip, "id", ""),
+    hf_buf_printf(remedy, " && holdfast resource param %s set %s '", hf_xml_get_or(pair->vip, "id", ""),
                   hook_parameter(scope_of(pair), state));
     for (; *command != '\0'; command++)
         if (*command == '\'')
             hf_buf_puts(remedy, "'\\''");
         else
             hf_buf_putc(remedy, *command);
-    hf_buf_puts(remedy, "' && ");
+    hf_buf_putc(remedy, '\'');
 }
 
-/* The stop command is disarmed first, because the deletion would run it on the node that has the address. */
+/* The stop command is disarmed first, because the deletion would run it on the node that has the address. The
+ * hooks come last, because a change of the VIP restarts what is ordered after it. */
 static char *remedy_for(const struct pair *pair)
 {
     const char *id = hf_xml_get_or(pair->command, "id", "");
     struct hf_buf remedy = {0};
 
+    hf_buf_printf(
+        &remedy,
+        "holdfast --wait resource param %s set stop true && holdfast --wait --force configure delete %s", id,
+        id);
     if (!has_hooks(pair->vip, scope_of(pair))) {
         put_setting(&remedy, pair, "start", HOOK_MASTER);
         put_setting(&remedy, pair, "stop", HOOK_BACKUP);
     }
-    hf_buf_printf(&remedy,
-                  "holdfast --wait resource param %s set stop true && holdfast --force configure delete %s",
-                  id, id);
     return hf_buf_take(&remedy);
 }
 

@@ -295,7 +295,8 @@ static void test_order(void **state)
     "score='INFINITY' rsc='v-notify' with-rsc='v-clone' with-rsc-role='Promoted'/></constraints>"            \
     "</configuration></cib>"
 #define DELETION                                                                                             \
-    "holdfast --wait resource param v-notify set stop true && holdfast --force configure delete v-notify"
+    "holdfast --wait resource param v-notify set stop true && "                                              \
+    "holdfast --wait --force configure delete v-notify"
 
 static void test_commands_beside_a_vip(void **state)
 {
@@ -303,8 +304,8 @@ static void test_commands_beside_a_vip(void **state)
 
     FOUND(BESIDE_VIP(""), machines,
           {"hooks", "", "v-notify runs commands where the VIP v is.",
-           "holdfast resource param v set notify_master 'say '\\''up'\\''' && "
-           "holdfast resource param v set notify_backup 'down' && " DELETION});
+           DELETION " && holdfast resource param v set notify_master 'say '\\''up'\\''' && "
+                    "holdfast resource param v set notify_backup 'down'"});
     FOUND(BESIDE_VIP("<nvpair id='h' name='notify' value='x'/>"), machines,
           {"hooks", "", "although the VIP has hooks", DELETION});
 }
