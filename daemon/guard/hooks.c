@@ -6,6 +6,7 @@
 #include "daemon/guard/hooks_view.h"
 
 #define SILENCE (HOOKS_SILENCE_MS * INT64_C(1000000))
+#define RETOLD (HOOKS_RETOLD_MS * INT64_C(1000000))
 
 enum { PRIORITY_DEFAULT = 100, PRIORITY_MAX = 254, PRIORITY_OWNER = 255 };
 
@@ -21,6 +22,7 @@ struct subject {
     int weight;
     int64_t master_until; /* after the loss of a guard; 0 once a guard has confirmed the state */
     bool fault_stands;    /* the same for FAULT */
+    bool monitored;       /* the guard has been told about what it tracks */
     /* A group's: the states of its members, a bit each. */
     unsigned members;
 };
@@ -29,7 +31,8 @@ struct hooks {
     struct sorted subjects[HOOK_SCOPES];
     struct hooks_view view;
     bool have_guard;
-    int64_t heard_at;
+    bool in_round; /* some news has come, and its GUARD_SYNCED has not */
+    int64_t heard_at, returned_at;
 };
 
 /* --- subjects --- */
@@ -147,6 +150,8 @@ static void follow_members(struct hooks *hooks)
             group->members |= 1U << vip->state;
     }
     for (size_t i = 0; (group = subject_at(hooks, HOOK_GROUP, i)) != NULL; i++) {
+        if (group->state == HOOK_NONE && group_state(group->members) == HOOK_MASTER)
+            enter(group, HOOK_BACKUP);
         enter(group, group_state(group->members));
         group->leaving = group->members == 0;
         group->members = 0;
@@ -158,7 +163,8 @@ static void follow_members(struct hooks *hooks)
 static void follow_guard(struct subject *vip, struct hooks_sight sight, int64_t now)
 {
     bool doubtful = (vip->state == HOOK_MASTER && now < vip->master_until && !sight.taken) ||
-                    (vip->state == HOOK_FAULT && vip->fault_stands);
+                    (vip->state == HOOK_FAULT && vip->fault_stands) ||
+                    (vip->state == HOOK_NONE && vip->set.tracks && !vip->monitored);
 
     if (sight.present)
         vip->weight = sight.weight;
@@ -166,24 +172,36 @@ static void follow_guard(struct subject *vip, struct hooks_sight sight, int64_t 
         return;
     vip->master_until = 0;
     vip->fault_stands = false;
+    if (vip->state == HOOK_NONE && sight.state == HOOK_MASTER)
+        enter(vip, HOOK_BACKUP); /* every VIP begins as BACKUP */
     enter(vip, sight.present ? sight.state : HOOK_STOP);
 }
 
-void hooks_hear(struct hooks *hooks, const struct guard_frame *frame, int64_t now)
+static void follow_all(struct hooks *hooks, int64_t now)
 {
     struct subject *vip;
 
-    hooks->heard_at = now;
-    if (frame->type == GUARD_HELLO)
-        hooks_view_clear(&hooks->view);
-    hooks_view_take(&hooks->view, frame);
-    if (frame->type != GUARD_SYNCED)
-        return;
-    hooks->have_guard = true;
     for (size_t i = 0; (vip = subject_at(hooks, HOOK_INSTANCE, i)) != NULL; i++)
         if (!vip->leaving)
             follow_guard(vip, hooks_view_of(&hooks->view, vip->name), now);
     follow_members(hooks);
+}
+
+void hooks_hear(struct hooks *hooks, const struct guard_frame *frame, int64_t now)
+{
+    hooks->heard_at = now;
+    if (frame->type == GUARD_HELLO)
+        hooks_view_clear(&hooks->view);
+    if (frame->type == GUARD_VIP_STATE || frame->type == GUARD_FITNESS)
+        hooks->in_round = true;
+    hooks_view_take(&hooks->view, frame);
+    if (frame->type != GUARD_SYNCED)
+        return;
+    if (!hooks->have_guard)
+        hooks->returned_at = now;
+    hooks->have_guard = true;
+    hooks->in_round = false;
+    follow_all(hooks, now);
 }
 
 void hooks_lose_guard(struct hooks *hooks, int64_t alive_at)
@@ -261,8 +279,10 @@ void hooks_configure(struct hooks *hooks, const char *id, struct hook_set *set)
 
     if (vip == NULL)
         vip = subject_add(hooks, HOOK_INSTANCE, id);
-    if (is_new)
+    if (is_new) {
         vip->state = present;
+        vip->monitored = false;
+    }
     guard_copy(former_group, sizeof(former_group), group_name(vip));
     hook_set_clear(&vip->set);
     vip->set = *set;
@@ -284,12 +304,17 @@ void hooks_stopped(struct hooks *hooks, const char *id)
     follow_members(hooks);
 }
 
-void hooks_monitored(struct hooks *hooks, const char *id)
+void hooks_monitored(struct hooks *hooks, const char *id, int64_t now)
 {
     struct subject *vip = sorted_find(&hooks->subjects[HOOK_INSTANCE], id);
 
-    if (vip != NULL && hooks->have_guard)
+    if (vip == NULL || !hooks->have_guard)
+        return;
+    vip->monitored = true;
+    if (now - hooks->returned_at >= RETOLD)
         vip->fault_stands = false;
+    if (!hooks->in_round && (vip->state == HOOK_NONE || vip->state == HOOK_FAULT))
+        follow_all(hooks, now);
 }
 
 static bool is_busy(const struct hooks *hooks, const struct subject *vip)

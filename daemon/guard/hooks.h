@@ -13,6 +13,7 @@
 
 enum {
     HOOKS_SILENCE_MS = 3000, /* a guard that says nothing for so long serves no VIP */
+    HOOKS_RETOLD_MS = 3000,  /* by then the watchers of scripts have told a new guard their states */
     HOOKS_WAITING_MAX = 64,  /* with so many hooks in a queue, transitions are merged until it has room */
 };
 
@@ -37,8 +38,9 @@ bool hooks_have_guard(const struct hooks *hooks);
 void hooks_configure(struct hooks *hooks, const char *id, struct hook_set *set);
 /* The VIP has been stopped, and its hooks end with those of the stop. */
 void hooks_stopped(struct hooks *hooks, const char *id);
-/* A monitor has told the guard about all that the VIP tracks. */
-void hooks_monitored(struct hooks *hooks, const char *id);
+/* A start or a monitor has told the guard about all that the VIP tracks.  The first BACKUP of a VIP waits for
+ * this, so that a node whose script fails from the beginning runs only the hooks of FAULT. */
+void hooks_monitored(struct hooks *hooks, const char *id, int64_t now);
 /* Whether hooks of this VIP, or of a group that it was the last member of, run or wait.  NULL: any hooks. */
 bool hooks_are_busy(const struct hooks *hooks, const char *id);
 

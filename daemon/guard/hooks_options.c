@@ -151,12 +151,23 @@ static bool take_hook(char **kept, const char *parameter, const char *value)
     return true;
 }
 
+static bool tracks_something(const char *word)
+{
+    const char *script = value_of(word, "track_script"), *attribute = value_of(word, "track_attribute");
+
+    return (script != NULL && *script != '\0') || (attribute != NULL && *attribute != '\0');
+}
+
 bool hook_set_take(struct hook_set *set, const char *word)
 {
     const char *value = value_of(word, "sync_group");
 
     if (value != NULL && guard_name_ok(value)) {
         guard_copy(set->group, sizeof(set->group), value);
+        return true;
+    }
+    if (tracks_something(word)) {
+        set->tracks = true;
         return true;
     }
     value = value_of(word, "priority");

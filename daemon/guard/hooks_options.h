@@ -25,6 +25,7 @@ struct hook_set {
     char *values[HOOK_SCOPES][HOOK_STATES]; /* NULL: there is no such hook */
     char group[GUARD_NAME_MAX + 1];         /* sync_group; "" for none */
     unsigned priority;
+    bool tracks; /* scripts or attributes, whose states the guard learns only after the start */
 };
 
 /* "notify_master", "group_notify" */

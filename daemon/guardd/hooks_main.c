@@ -133,7 +133,7 @@ static bool carry_out(struct hooks *hooks, const char *request)
     hooks_file_read(id, &set); /* for a monitor too: it restores what a damaged file of states has lost */
     hooks_configure(hooks, id, &set);
     if (request[0] == HOOKS_MONITORED)
-        hooks_monitored(hooks, id);
+        hooks_monitored(hooks, id, loop_now());
     return true;
 }
 

@@ -284,9 +284,32 @@ static void a_fault_outlasts_the_guard_until_a_monitor(void **state)
     restart_guard();
     become("a", VRRP_BACKUP);
     assert_ran("");
-    hooks_monitored(hooks, "a");
+    hooks_monitored(hooks, "a", now);
+    assert_ran("");
+    now += HOOKS_RETOLD_MS * MS;
     end_round();
+    hooks_monitored(hooks, "a", now);
     assert_ran("n a BACKUP 100");
+}
+
+static void the_first_hook_waits_for_tracked_scripts(void **state)
+{
+    CONFIGURE("a", "notify=n", "track_script=x");
+    become("a", VRRP_BACKUP);
+    hear_fitness("a", true);
+    end_round();
+    hooks_monitored(hooks, "a", now);
+    assert_ran("n a FAULT 100");
+    hear_fitness("a", false);
+    CONFIGURE("b", "notify=n", "track_attribute=x");
+    CONFIGURE("c", "notify=n", "track_script=x");
+    hear(news("b", VRRP_BACKUP));
+    become("c", VRRP_BACKUP);
+    assert_ran("n a BACKUP 100");
+    hooks_monitored(hooks, "b", now);
+    assert_ran("n b BACKUP 100");
+    become("c", VRRP_MASTER);
+    assert_ran("n c BACKUP 100, n c MASTER 100");
 }
 
 static void read_hooks(const char *id, struct hook_set *set)
@@ -331,6 +354,7 @@ int main(void)
         TEST(a_dead_guard_is_master_until_its_lease_ends),
         TEST(a_frozen_guard_is_not_master),
         TEST(a_fault_outlasts_the_guard_until_a_monitor),
+        TEST(the_first_hook_waits_for_tracked_scripts),
         TEST(the_next_daemon_runs_what_was_missed),
     };
 
