@@ -448,6 +448,7 @@ static void write_vip(struct vip *vip)
 
         import_pair(&parameters, "preempt_delay", preference.delay);
         import_tracking(import, &team, &preference, &parameters);
+        import_track_services(import, vip->team, vip->n_team, &parameters);
         vip->meta = import_write_preference(import, &preference, vip->id);
     }
     put_announcements(vip, &parameters);

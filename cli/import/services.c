@@ -237,18 +237,11 @@ static void put_sync(struct import_service *service, struct hf_buf *options)
 
 /* --- the resource --- */
 
-/* Its address' resource looks at whether enough servers are up; whose it is is said where there is none. */
-static void tell_address(struct import_service *service, const char *attribute)
+static void look_for_address(struct import_service *service)
 {
     struct import *import = service->import;
-    struct import_balanced *balanced;
-    bool found = false;
+    bool found = *service->address == '\0';
 
-    if (*service->address == '\0')
-        return;
-    balanced = HF_ARENA_NEW(import->arena, struct import_balanced);
-    *balanced = (struct import_balanced){service->address, attribute, import->balanced};
-    import->balanced = balanced;
     for (struct import_item *each = NULL; (each = import_each(import->root, "vrrp_instance", each)) != NULL;)
         found = found || import_has_address(each, service->address);
     if (!found)
@@ -256,6 +249,41 @@ static void tell_address(struct import_service *service, const char *attribute)
                     "no vrrp_instance in this file has the address: import the file that has it, too, or "
                     "'holdfast configure vip %s'",
                     service->address);
+}
+
+static bool has_down_command(const struct import_service *service)
+{
+    for (size_t i = 0; i < service->count; i++)
+        if (import_each(service->servers[i], "notify_down", NULL) != NULL)
+            return true;
+    return import_each(service->item, "quorum_down", NULL) != NULL;
+}
+
+/* In an active/passive pair each director lists only its own server, and a script stops keepalived when that
+ * server fails.  Here that script moves nothing, so the address tracks the service instead. */
+static void follow_service(struct import_service *service)
+{
+    struct import *import = service->import;
+    struct import_balanced *balanced = HF_ARENA_NEW(import->arena, struct import_balanced);
+
+    *balanced = (struct import_balanced){
+        service->address, hf_arena_printf(import->arena, "%s-quorum", service->id), import->balanced};
+    import->balanced = balanced;
+    import_look(import, service->item,
+                "the address leaves a node whose own servers are down; a script that stopped keepalived for "
+                "that purpose is no longer needed");
+}
+
+void import_track_services(struct import *import, struct import_item *const *instances, size_t count,
+                           struct hf_buf *parameters)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
+
+    for (const struct import_balanced *each = import->balanced; each != NULL; each = each->next)
+        for (size_t i = 0; i < count; i++)
+            if (import_has_address(instances[i], each->address))
+                import_put_word(&names, each->attribute);
+    import_pair(parameters, "track_attribute", hf_buf_text(&names));
 }
 
 /* The parameters that one machine's file gives a resource. */
@@ -378,7 +406,10 @@ static void write_resource(struct import_service *service, struct import_service
                   "interval=10s timeout=20s\n"
                   "clone %s-clone %s meta interleave=true\n",
                   service->id, service->id);
-    tell_address(service, hf_arena_printf(import->arena, "%s-quorum", service->id));
+    if (strcmp(own.values[IMPORT_SERVERS], other.values[IMPORT_SERVERS]) != 0 && *service->address != '\0' &&
+        has_down_command(service))
+        follow_service(service);
+    look_for_address(service);
     import_is(import, service->item, IMPORT_DONE, "%s and its clone %s-clone", service->id, service->id);
 }
 

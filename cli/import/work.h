@@ -20,7 +20,7 @@ struct import {
     const char *script_user;                      /* of commands that name none; NULL: not known yet */
 };
 
-/* An address that has a balanced service. */
+/* An address that has to leave a node whose servers are down. */
 struct import_balanced {
     const char *address, *attribute; /* attribute: of a node, 1 while enough servers are up */
     struct import_balanced *next;
@@ -106,6 +106,9 @@ void import_machine(struct import *import);   /* mails, static routes */
 
 /* Appends the parameters virtual_routes and virtual_rules of an instance. */
 void import_routes(struct import *import, struct import_item *instance, struct hf_buf *parameters);
+/* Appends track_attribute for the services that these instances have to follow. */
+void import_track_services(struct import *import, struct import_item *const *instances, size_t count,
+                           struct hf_buf *parameters);
 /* Whether an instance has this address, however it is written. */
 bool import_has_address(const struct import_item *instance, const char *address);
 

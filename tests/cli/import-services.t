@@ -48,7 +48,9 @@ $ service '' 'TCP_CHECK { }\n HTTP_GET { url { path / } }' | grep -c '^#'
 [1]
 $ # In an active/passive database pair, each director has only its own server.  A service of one file alone is kept, too.
 $ cat >pair.conf <<'X'
+> vrrp_instance DB { virtual_ipaddress { 192.0.2.10/24 } }
 > virtual_server 192.0.2.10 3306 {
+>     quorum_down "/usr/bin/pkill keepalived"
 >     protocol TCP
 >     lb_kind DR
 > @a  real_server 192.0.2.1 3306 { TCP_CHECK { } }
@@ -56,12 +58,14 @@ $ cat >pair.conf <<'X'
 > }
 > @b virtual_server 192.0.2.10 25 { real_server 192.0.2.2 25 { SMTP_CHECK { } } }
 > X
-$ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a | grep 'real_servers\|two files'
-#   line 1: the two files differ in this service: a keeps this file's servers and settings, and every other node gets those of the other file
-#   line 7: only one of the two files has this service; here every node gets it
+$ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a | grep -o '.*\(real_servers\|two files\|own servers\).*\|track_attribute=[^ ]*'
+#   line 2: the address leaves a node whose own servers are down; a script that stopped keepalived for that purpose is no longer needed
+#   line 2: the two files differ in this service: a keeps this file's servers and settings, and every other node gets those of the other file
+#   line 9: only one of the two files has this service; here every node gets it
     params rule #uname eq a real_servers=192.0.2.1:3306 \
     params rule #uname ne a real_servers=192.0.2.2:3306 \
     real_servers=192.0.2.2:25 \
+track_attribute=ipvs-192.0.2.10-3306-quorum
 $ # With persistence, a group cannot change the port, so its members become services; a mark always does.
 $ cat >group.conf <<'X'
 > virtual_server_group g {

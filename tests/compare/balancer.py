@@ -25,6 +25,8 @@ STAND_IN = '#!/bin/bash\necho "${0##*/} uid=$UID $*" >>"${0%/*}/log"\n[[ $0 != *
 SCRIPTS = "misc_path", "notify_up", "notify_down", "quorum_up", "quorum_down"
 # With the other schedulers, the choice depends on the order in which the servers entered the table.
 SPREADING = "rr", "wrr", "lc", "wlc", "sed", "nq"
+with open(HERE + "/from-keepalived.md") as manual:
+    INTENDED = set(re.findall(r"(?m)^\| `([a-z-]+)` \|", manual.read()))  # the keys of "What is different"
 
 
 def prepare(path, directory):
@@ -87,24 +89,23 @@ class Side:
         self.site, self.directory, self.resources = Site(name, *machines(resources)), directory, resources
 
     def table(self):
-        """Each service with its options and the servers that get clients.
-
-        Holdfast keeps a dead server at weight 0 and sets the fallback flag, where keepalived removes the server.
-        """
+        """Each service with its options and the servers that get clients."""
         services = {}
         for line in self.site.run("ipvsadm", "-Sn").stdout.splitlines():
-            line = re.sub(r" -b$", "", re.sub(r"[sm]h-fallback,?", "", line).rstrip(", "))
+            if "dead-server" in INTENDED:
+                line = re.sub(r" -b$", "", re.sub(r"[sm]h-fallback,?", "", line).rstrip(", "))
             action, kind, address, rest = line.split(None, 3)
             key = kind + " " + address + (" -6" if " -6" in line else "")
             if action == "-A":
                 services[key] = [rest]
-            elif not re.search(r"-w 0\b", rest):
+            elif "dead-server" not in INTENDED or not re.search(r"-w 0\b", rest):
                 services[key].append(rest)
         return {key: (rows[0], *sorted(rows[1:])) for key, rows in services.items()}
 
     def comparable_table(self):
         """A group of addresses is one service with a firewall mark in Holdfast, so only the servers are compared there."""
-        if not any(re.search(r" also |-\w+\]?:|-\w+$", resource["service"]) for resource in self.resources.values()):
+        grouped = any(re.search(r" also |-", resource["service"]) for resource in self.resources.values())
+        if not grouped or "service-group" not in INTENDED:
             return self.table()
         return {re.sub(r":\d+ ", " ", row) for rows in self.table().values() for row in rows[1:]}
 
@@ -135,8 +136,8 @@ class Side:
 
 class Keepalived(Side):
     def start(self):
-        # Holdfast sets this itself.  Without it, persistent clients stay with a dead server that has inhibit_on_failure.
-        self.site.set("director", "ipv4/vs/expire_quiescent_template=1")
+        if "persistent-clients" in INTENDED:
+            self.site.set("director", "ipv4/vs/expire_quiescent_template=1")
         with self.site.inside("director"):
             self.process = subprocess.Popen(["keepalived", "--dont-fork", "--check", "--use-file", self.directory + "/keepalived.conf"])
 
@@ -225,8 +226,7 @@ def compare(path):
         wait_until_steady(sides[0])
         agree("%s, %s: the same table" % (name, event), sides, Side.comparable_table)
         agree("%s, %s: clients reach the same servers" % (name, event), sides, Side.clients)
-        # Holdfast also reports the first state of each service.
-        first = ("quorum_up", "notify_up") if event == "the start" else ()
+        first = ("quorum_up", "notify_up") if event == "the start" and "first-quorum" in INTENDED else ()
         agree("%s, %s: the same scripts ran" % (name, event), sides,
               lambda side: [line for line in side.scripts() if not line.startswith(first)])
     for side in sides:
