@@ -25,7 +25,7 @@ struct vip {
     struct address *addresses;
     size_t count, capacity;
     const char *meta; /* of the clone of its first resource */
-    bool elsewhere;   /* keepalived's adverts were on another interface than nic */
+    const char *advert_nic; /* the instance's interface, "" if the machines call it differently */
 };
 
 /* --- addresses --- */
@@ -241,14 +241,8 @@ static bool add_peer(struct vip *vip, struct import_item *item, const char *word
 
     if (item->fate != IMPORT_OPEN || *address == '\0')
         return false;
-    if (vip->elsewhere)
-        import_is(
-            import, item, IMPORT_MISSING,
-            "adverts go to all on %s; without multicast there, give unicast_peer the nodes' addresses on it",
-            vip->nic);
-    else if (strstr(all, one) != NULL ||
-             import_vip_add(import, item, next_addresses(vip, vip->nic, &(size_t){0}), "unicast_peer", peers,
-                            address))
+    if (strstr(all, one) != NULL || import_vip_add(import, item, next_addresses(vip, vip->nic, &(size_t){0}),
+                                                   "unicast_peer", peers, address))
         import_is(import, item, IMPORT_DONE, "unicast_peer, the same list on all nodes");
     return item->fate == IMPORT_DONE;
 }
@@ -276,7 +270,7 @@ static void put_peers(struct vip *vip, struct hf_buf *parameters)
     }
     if (any)
         import_pair(parameters, "unicast_peer", hf_buf_text(&peers));
-    else if (!vip->elsewhere)
+    else
         import_is(import, import_find(import, vip->instance, "unicast_src_ip"), IMPORT_MISSING,
                   "without peers, adverts are multicast from the interface's own address");
 }
@@ -368,9 +362,9 @@ static void put_vrid(struct vip *vip, struct hf_buf *parameters)
         import_is(import, vmac, IMPORT_MISSING, "a virtual MAC address is made of virtual_router_id");
         return;
     }
-    if (is_taken(import, vip->instance, vip->nic, import_item_word(item, 1))) {
+    if (is_taken(import, vip->instance, vip->advert_nic, import_item_word(item, 1))) {
         import_is(import, item, IMPORT_IGNORED, "another instance on %s has %ld: here a number is chosen",
-                  vip->nic, vrid);
+                  vip->advert_nic, vrid);
         import_look(import, item, "%s", item->note);
         import_is(import, vmac, IMPORT_MISSING, "a virtual MAC address is made of virtual_router_id");
         return;
@@ -405,6 +399,8 @@ static void write_resources(struct vip *vip, const char *id, const char *nic, co
             id = import_id(vip->import, hf_arena_printf(vip->import->arena, "%s-%s", vip->id, nic));
         import_pair(&parameters, "ip", list);
         import_pair(&parameters, "nic", nic);
+        if (*nic != '\0' && strcmp(nic, vip->advert_nic) != 0)
+            import_pair(&parameters, "advert_nic", vip->advert_nic);
         import_pair(&parameters, "sync_group", vip->together);
         hf_buf_puts(&parameters, more);
         /* The first resource decides for all that move with it, so the others must not hold it back. */
@@ -549,8 +545,7 @@ static const char *common_nic(struct vip *vip)
     return "";
 }
 
-/* Keepalived may speak VRRP on an interface that has none of the addresses; the guard speaks where they are.
- */
+/* The instance's interface may have none of the addresses. */
 static void follow_addresses(struct vip *vip)
 {
     struct import *import = vip->import;
@@ -566,10 +561,9 @@ static void follow_addresses(struct vip *vip)
                 vip->addresses[i].nic = "";
         return;
     }
-    vip->elsewhere = *vip->nic != '\0';
     vip->nic = vip->addresses[0].nic;
-    if (vip->elsewhere)
-        import_is(import, own, IMPORT_NEEDLESS, "adverts go out where the address is, on %s", vip->nic);
+    if (*vip->advert_nic != '\0')
+        import_is(import, own, IMPORT_DONE, "advert_nic=%s", vip->advert_nic);
 }
 
 /* Without an address, a node cannot find the interface by its network. */
@@ -621,7 +615,7 @@ static void take_instance(struct import *import, struct import_item *instance)
         import_look(import, instance,
                     "the instance has no name: keepalived leaves it out; here it is called %s", vip.name);
     }
-    vip.nic = common_nic(&vip);
+    vip.nic = vip.advert_nic = common_nic(&vip);
     take_addresses(&vip);
     if (vip.count == 0 && import_works_without_address(instance)) {
         name_own_nic(&vip);

@@ -293,6 +293,8 @@ void import_tracking(struct import *import, const struct import_team *team,
         preference->weighted = true;
         look_at_weight(&tracker, tracked);
     }
+    for (size_t i = 0; i < team->count; i++)
+        import_route_interfaces(import, team->members[i], &tracker.interfaces);
     import_pair(parameters, "track_interface", hf_buf_text(&tracker.interfaces));
     import_pair(parameters, "track_script", hf_buf_text(&tracker.scripts));
     hf_buf_free(&tracker.interfaces);

@@ -15,6 +15,7 @@ struct import {
     struct import_doubt *doubts;
     size_t n_doubts, capacity;
     xmlHashTable *ids; /* those that are taken -> the last number that was appended to make another */
+    unsigned unordered_rules[2];                  /* routing rules without a priority so far: IPv4, IPv6 */
     struct import_balanced *balanced;             /* the latest first */
     struct hf_buf resources, constraints, others; /* statements */
     const char *script_user;                      /* of commands that name none; NULL: not known yet */
@@ -109,6 +110,8 @@ void import_routes(struct import *import, struct import_item *instance, struct h
 /* Appends track_attribute for the services that these instances have to follow. */
 void import_track_services(struct import *import, struct import_item *const *instances, size_t count,
                            struct hf_buf *parameters);
+/* Adds the interfaces that they name to the value of track_interface, because keepalived tracks those. */
+void import_route_interfaces(struct import *import, struct import_item *instance, struct hf_buf *names);
 /* Whether an instance has this address, however it is written. */
 bool import_has_address(const struct import_item *instance, const char *address);
 

@@ -2,6 +2,7 @@
 #include "daemon/guard/address.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <string.h>
 
 static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
@@ -24,6 +25,34 @@ struct hf_error *guard_address_parse(const char *text, struct gate_address *addr
     if (inet_pton(AF_INET6, text, address->bytes) == 1 && !guard_address_is_ipv4(address))
         return NULL;
     return hf_error_new(HF_USAGE, "'%s' is no address; expected one such as 192.0.2.7 or 2001:db8::7", text);
+}
+
+bool guard_prefix_parse(const char *text, bool ipv4, uint8_t *prefix)
+{
+    struct in_addr mask;
+    char *end;
+    unsigned long number = strtoul(text, &end, 10);
+
+    if (isdigit((unsigned char)text[0]) && *end == '\0' && number <= (ipv4 ? 32 : 128)) {
+        *prefix = (uint8_t)number;
+        return true;
+    }
+    if (!ipv4 || strchr(text, '.') == NULL || inet_pton(AF_INET, text, &mask) != 1)
+        return false;
+
+    uint32_t bits = ntohl(mask.s_addr);
+
+    *prefix = bits == 0 ? 0 : (uint8_t)(32 - __builtin_ctz(bits));
+    return *prefix == 0 || bits == ~UINT32_C(0) << (32 - *prefix);
+}
+
+bool guard_address_in(const struct gate_address *address, const struct gate_address *network, uint8_t prefix)
+{
+    unsigned bits = prefix + (guard_address_is_ipv4(network) ? 96U : 0);
+
+    return guard_address_is_ipv4(address) == guard_address_is_ipv4(network) &&
+           memcmp(address, network, bits / 8) == 0 &&
+           (bits % 8 == 0 || (address->bytes[bits / 8] ^ network->bytes[bits / 8]) >> (8 - bits % 8) == 0);
 }
 
 void guard_address_text(const struct gate_address *address, char text[46])

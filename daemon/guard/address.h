@@ -21,4 +21,9 @@ bool guard_address_equal(const struct gate_address *a, const struct gate_address
 struct vrrp_address guard_address_to_vrrp(const struct gate_address *address);
 struct gate_address guard_address_from_vrrp(const struct vrrp_address *address);
 
+/* Reads the length of a prefix, written as "24" or "255.255.255.0". */
+bool guard_prefix_parse(const char *text, bool ipv4, uint8_t *prefix);
+/* Whether an address is in the network that another address and a prefix length name. */
+bool guard_address_in(const struct gate_address *address, const struct gate_address *network, uint8_t prefix);
+
 #endif

@@ -16,13 +16,12 @@ struct arrival {
     struct vrrp_advert advert; /* if it is */
 };
 
-/* The VIP's instance that hears it, or NULL.  A frame from the MAC address of a macvlan interface comes in by
- * that one alone. */
+/* The VIP's instance that hears it, or NULL. */
 static struct family *adverts_listener(struct vip *vip, const struct arrival *arrival)
 {
     struct family *family = family_of(vip, arrival->packet->source.family);
 
-    if (family == NULL || (strcmp(vip->config.interface, arrival->interface) != 0 &&
+    if (family == NULL || (strcmp(vip_advert_interface(&vip->config), arrival->interface) != 0 &&
                            strcmp(family->interface, arrival->interface) != 0))
         return NULL;
     return family;
@@ -61,7 +60,7 @@ static bool adverts_evade(struct guard *guard, struct vip *vip, const struct vrr
     char text[TEXT_SIZE], source[46];
 
     snprintf(text, sizeof(text), "%s uses VRID %u on %s for other addresses%s",
-             vrrp_address_text(stranger, source), vip->state.vrid, vip->config.interface,
+             vrrp_address_text(stranger, source), vip->state.vrid, vip_advert_interface(&vip->config),
              moves ? "" : ": expected a VRID of its own for each VIP");
     health_warn(guard, vip, text);
     if (moves)

@@ -68,6 +68,12 @@ struct family *family_of(struct vip *vip, enum vrrp_family which)
     return NULL;
 }
 
+bool family_is_silent(const struct family *family)
+{
+    return vip_is_silent(family->vip) ||
+           (family->vrrp.config.right == VRRP_RIGHT_LOCK && !family->had_source);
+}
+
 bool family_all_master(const struct vip *vip)
 {
     for (unsigned i = 0; i < vip->family_count; i++)
@@ -104,11 +110,11 @@ static struct guard_update *family_routing(struct guard *guard, enum guard_actio
     struct guard_update *update = update_add(guard, action, UPDATE_SIZE(routing));
 
     COPY_TEXT(update->routing.vip, vip->config.id);
+    COPY_TEXT(update->routing.interface, vip->config.interface);
     update->routing.add = vip->routed;
     return update;
 }
 
-/* The route that came last is the first to go: it may lead through an earlier one. */
 void family_route(struct guard *guard, struct vip *vip, bool add)
 {
     const struct vip_config *config = &vip->config;
@@ -116,13 +122,8 @@ void family_route(struct guard *guard, struct vip *vip, bool add)
     if (vip->routed == add)
         return;
     vip->routed = add;
-    for (unsigned i = 0; i < config->route_count; i++) {
-        struct vip_route *route = &family_routing(guard, GUARD_DO_ROUTE, vip)->routing.route;
-
-        *route = config->routes[add ? i : config->route_count - 1 - i];
-        if (route->interface[0] == '\0')
-            COPY_TEXT(route->interface, config->interface);
-    }
+    for (unsigned i = 0; i < config->route_count; i++)
+        family_routing(guard, GUARD_DO_ROUTE, vip)->routing.route = config->routes[i];
     for (unsigned i = 0; i < config->rule_count; i++)
         family_routing(guard, GUARD_DO_RULE, vip)->routing.rule = config->rules[i];
 }
@@ -130,13 +131,14 @@ void family_route(struct guard *guard, struct vip *vip, bool add)
 static void family_send(struct guard *guard, const struct family *family, const struct vrrp_advert *advert,
                         struct vrrp_address to)
 {
+    const char *apart = family->vip->config.advert_interface;
     uint8_t bytes[VRRP_PACKET_MAX];
     size_t length = vrrp_encode(advert, &family->vrrp.config.primary, &to, bytes);
     struct guard_update *update =
         update_add(guard, GUARD_DO_ADVERT, offsetof(struct guard_update, advert.bytes) + length);
 
     COPY_TEXT(update->advert.vip, family->vip->config.id);
-    COPY_TEXT(update->advert.interface, family->interface);
+    COPY_TEXT(update->advert.interface, apart[0] != '\0' ? apart : family->interface);
     update->advert.source = family->vrrp.config.primary;
     update->advert.destination = to;
     update->advert.priority = advert->priority;
@@ -166,7 +168,7 @@ void family_resign_if_shut(struct guard *guard, struct vip *vip)
         if (!family->resigning || !gates_vip_is_shut(vip))
             continue;
         family->resigning = false;
-        if (!vip_is_silent(vip))
+        if (!family->vrrp.config.silent)
             family_advertise(guard, family, 0);
     }
 }

@@ -244,7 +244,7 @@ static unsigned group_rank(const struct group *group)
 static bool group_watches_lock(const struct guard *guard, const struct group *group)
 {
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-        if (vip->config.vrid == 0)
+        if (vip->config.vrid == 0 || vip_is_mute(vip))
             return !guard->retiring && !group->lock->owned;
     return false;
 }

@@ -219,6 +219,10 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
     case GUARD_ON_BACKLOG:
         guard_note_backlog(guard, event->present);
         break;
+    case GUARD_ON_ROUTING:
+        if (guard_vip(guard, event->vip) != NULL)
+            health_warn(guard, sorted_find(&guard->vips, event->vip), event->text);
+        break;
     case GUARD_ON_ADDRESS:
         gates_report(guard, event->address);
         break;

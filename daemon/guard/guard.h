@@ -85,6 +85,7 @@ enum guard_input {
     GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine speaks for an address */
     GUARD_ON_NETWORK, /* an interface, an address or a filter has changed */
     GUARD_ON_ADDRESS, /* address: its `protected' or its `fault' has changed */
+    GUARD_ON_ROUTING, /* vip, text: one of its routes or rules cannot be added; repeated while that lasts */
     GUARD_ON_BACKLOG, /* present: addresses have yet to follow their gates onto interfaces, or off them */
 };
 
@@ -120,6 +121,7 @@ struct guard_event {
         };
         const struct vrrp_received *packet;
         const struct guard_address *address;
+        const char *vip;
         int64_t wall; /* CLOCK_REALTIME, ns */
         bool present;
     };
@@ -162,7 +164,8 @@ struct guard_update {
             struct guard_address address; /* until: what the kernel has already */
             char parent[GUARD_INTERFACE_MAX +
                         1]; /* the VIP's interface; the address' may be a macvlan on it */
-            bool inherited; /* an earlier guard may have put it on its interface */
+            char adverts[GUARD_INTERFACE_MAX + 1]; /* the interface for adverts */
+            bool inherited;                        /* an earlier guard may have put it on its interface */
         } protect;
         struct {
             struct gate_address address;
@@ -180,8 +183,9 @@ struct guard_update {
         } advert;
         struct {
             char vip[GUARD_NAME_MAX + 1];
+            char interface[GUARD_INTERFACE_MAX + 1]; /* the VIP's */
             bool add;
-            struct vip_route route; /* with its interface */
+            struct vip_route route;
             struct vip_rule rule;
         } routing;
         struct {

@@ -61,6 +61,8 @@ static const struct gate_address *health_source(const struct guard *guard, const
     bool is_configured = which == VRRP_IPV4 ? config->has_source4 : config->has_source6;
     bool link_local = which == VRRP_IPV6;
 
+    if (strcmp(interface->name, "lo") == 0 && config->lock[0] != '\0' && guard->lease != NULL)
+        return NULL; /* no other node would hear the adverts */
     for (size_t i = 0; is_configured && i < interface->address_count; i++)
         if (guard_address_equal(configured, &interface->addresses[i]))
             return configured;
@@ -81,15 +83,20 @@ void health_look(const struct guard *guard, struct vip *vip, const struct guard_
 {
     const struct vip_config *config = &vip->config;
     const struct guard_interface *interface = health_interface(network, config->interface);
+    const struct guard_interface *adverts = health_interface(network, vip_advert_interface(config));
 
     vip->health.ifindex = interface->ifindex;
     vip->health.up = interface->up;
-    vip->health.carrier = interface->carrier;
+    vip->health.carrier = interface->carrier && adverts->carrier;
+    vip->health.adverts_fail = !adverts->up || (interface->carrier && !adverts->carrier);
+    vip->health.adverts_up = adverts->up;
     for (unsigned i = 0; i < vip->family_count; i++) {
         struct vrrp_config *vrrp = &vip->families[i].vrrp.config;
-        const struct gate_address *source = health_source(guard, config, interface, vrrp->family);
+        const struct gate_address *source = health_source(guard, config, adverts, vrrp->family);
 
         vip->families[i].has_source = source != NULL;
+        vip->families[i].had_source |= source != NULL;
+        vrrp->silent = family_is_silent(&vip->families[i]);
         if (source != NULL)
             vrrp->primary = guard_address_to_vrrp(source);
     }
@@ -113,12 +120,18 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
         snprintf(fault, TEXT_SIZE, "there is no network interface %s", name);
     else if (!vip->health.up)
         snprintf(fault, TEXT_SIZE, "%s is down", name);
+    else if (!vip->health.adverts_up)
+        snprintf(fault, TEXT_SIZE, "%s is down", vip_advert_interface(&vip->config));
     for (unsigned i = 0; i < vip->family_count && fault[0] == '\0'; i++) {
         enum vrrp_family which = vip->families[i].vrrp.config.family;
 
-        if (!vip->families[i].has_source)
-            snprintf(fault, TEXT_SIZE, "%s has no IPv%d address of its own to send adverts from%s", name,
-                     (int)which, which == VRRP_IPV6 ? " (a link-local one)" : "");
+        if (!vip->families[i].has_source &&
+            (vip->families[i].had_source || vip->group->right != VRRP_RIGHT_LOCK))
+            snprintf(fault, TEXT_SIZE,
+                     "%s has no IPv%d address of its own to send adverts from%s; advert_nic can name another "
+                     "interface",
+                     vip_advert_interface(&vip->config), (int)which,
+                     which == VRRP_IPV6 ? " (a link-local one)" : "");
     }
     return fault[0] != '\0';
 }
@@ -130,7 +143,7 @@ void health_probe(struct guard *guard, struct vip *vip)
 {
     const struct lock *lock = vip->group->lock;
     bool serves = family_all_master(vip), first = vip->claim.probe_at == 0;
-    bool has_master = vip->group->master_heard || (vip_is_silent(vip) && lock != NULL && lock->taken);
+    bool has_master = vip->group->master_heard || (vip_is_mute(vip) && lock != NULL && lock->taken);
 
     if (guard->now < vip->claim.probe_at || (!serves && has_master))
         return;
@@ -159,8 +172,8 @@ static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE
 static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
 {
     const struct group *group = vip->group;
-    int64_t silence = vip_is_silent(vip) ? guard->settings.lease.lease_ms * MS
-                                         : SILENT_ADVERTS * US * vip->config.interval_us;
+    int64_t silence = vip_is_mute(vip) ? guard->settings.lease.lease_ms * MS
+                                       : SILENT_ADVERTS * US * vip->config.interval_us;
 
     if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
         return false;
@@ -263,7 +276,8 @@ void health_judge(struct guard *guard, struct vip *vip)
     if (unusable) {
         health->fit = false;
     } else if (!health->carrier) {
-        snprintf(fault, sizeof(fault), "%s has no carrier", vip->config.interface);
+        snprintf(fault, sizeof(fault), "%s has no carrier",
+                 health->adverts_fail ? vip_advert_interface(&vip->config) : vip->config.interface);
     } else if (down != NULL) {
         snprintf(fault, sizeof(fault), "%s, which is tracked, is down", down);
     } else if (health_is_claimed(guard, vip)) {

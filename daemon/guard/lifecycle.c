@@ -78,7 +78,7 @@ static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
         return lifecycle_refuse(
             why,
             "VIP %s: VRID %u on %s is VIP %s's already; expected another one, or none to have one chosen",
-            config->id, config->vrid, config->interface, user->config.id);
+            config->id, config->vrid, vip_advert_interface(config), user->config.id);
     return lifecycle_group_admits(guard, old, config, why) &&
            lifecycle_addresses_free(guard, old, config, why);
 }
@@ -250,8 +250,10 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
         address = vip->addresses[place] = lifecycle_new_address(guard, vip, place);
     address->vip = vip;
     if (address->state.flags == flags && address->state.prefix == wish->prefix &&
-        strcmp(address->state.interface, interface) == 0)
+        strcmp(address->state.interface, interface) == 0 &&
+        strcmp(address->adverts, vip->config.advert_interface) == 0)
         return;
+    COPY_TEXT(address->adverts, vip->config.advert_interface);
     address->state.flags = flags;
     address->state.prefix = wish->prefix;
     COPY_TEXT(address->state.interface, interface);
@@ -261,6 +263,7 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     update = update_await(guard, GUARD_DO_PROTECT, UPDATE_SIZE(protect));
     update->protect.address = address->state;
     COPY_TEXT(update->protect.parent, vip->config.interface);
+    COPY_TEXT(update->protect.adverts, vip_advert_interface(&vip->config));
     update->protect.inherited = inherited != NULL;
     if (vip->group->open_until > guard->now)
         gates_open_address(guard, address, vip->group->open_until);

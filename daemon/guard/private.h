@@ -30,9 +30,10 @@ struct address {
     bool changed;               /* since clients were told */
     struct vip *vip;
     enum gate_state gate;
-    int64_t until;                     /* what the gate was told last */
-    uint64_t ticket;                   /* of the last GUARD_DO_SHUT */
-    unsigned probe_turn, refresh_turn; /* gates_has_turn() */
+    int64_t until;                         /* what the gate was told last */
+    uint64_t ticket;                       /* of the last GUARD_DO_SHUT */
+    unsigned probe_turn, refresh_turn;     /* gates_has_turn() */
+    char adverts[GUARD_INTERFACE_MAX + 1]; /* its VIP's advert_interface, as the shell was told */
 };
 
 /* The VRRP instance for a VIP's addresses of one family. */
@@ -41,6 +42,7 @@ struct family {
     struct vrrp_router vrrp;
     char interface[GUARD_INTERFACE_MAX + 1]; /* the VIP's, or the macvlan on it */
     bool has_source;                         /* the interface has an address to send adverts from */
+    bool had_source;                         /* it has had one since the VIP was started */
     bool resigning;                          /* an advert of priority 0 waits for the gates */
 };
 
@@ -49,8 +51,9 @@ enum role { ROLE_STANDING_BACK, ROLE_CANDIDATE, ROLE_PROMOTED, ROLE_STOPPING };
 
 /* Whether a VIP can serve here (health.c). */
 struct health {
-    int ifindex; /* of its interface; 0: there is none */
-    bool up, carrier;
+    int ifindex;                   /* of its interface; 0: there is none */
+    bool up, carrier;              /* the carrier is that of the interface for adverts, too */
+    bool adverts_up, adverts_fail; /* that interface is up; it is the reason for a missing carrier */
     bool track_down[VIP_TRACKS_MAX];
     int16_t track_amount[VIP_TRACKS_MAX]; /* the weight that a tracked file has now */
     bool fit;                             /* it can serve */
@@ -227,6 +230,15 @@ static inline bool vip_is_silent(const struct vip *vip)
     return vip->state.vrid == 0;
 }
 
+/* It lacks a VRID, or an address to send adverts from, and learns of its master from the lock. */
+static inline bool vip_is_mute(const struct vip *vip)
+{
+    for (unsigned i = 0; i < vip->family_count; i++)
+        if (vip->families[i].vrrp.config.silent)
+            return true;
+    return vip_is_silent(vip);
+}
+
 /* --- updates.c: the list of updates --- */
 
 /* Bytes of an update up to the end of a member. */
@@ -308,6 +320,8 @@ bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
 void family_init_all(const struct guard *guard, struct vip *vip, enum vrrp_right right);
 /* NULL if it has no such addresses. */
 struct family *family_of(struct vip *vip, enum vrrp_family which);
+/* Under a lock it can do without adverts, if its interface has never had an address to send them from. */
+bool family_is_silent(const struct family *family);
 bool family_all_master(const struct vip *vip);
 bool family_any_master(const struct group *group);
 /* An event for one instance of a group (NULL: for each); the others follow. */

@@ -131,6 +131,12 @@ static const char *routes_fault(const struct vip_config *vip)
             return "a route's destination, gateway and source are of one family";
         if (route->interface[0] != '\0' && !guard_interface_ok(route->interface))
             return "a route's interface has no acceptable name";
+        if (route->type > VIP_ROUTE_LOCAL)
+            return "a route has an unknown type";
+        if (route->type != VIP_ROUTE_UNICAST && route->has_gateway)
+            return "a blackhole, unreachable, prohibit, throw or local route has no gateway";
+        if (route->onlink && !route->has_gateway)
+            return "an onlink route needs a gateway";
     }
     for (unsigned i = 0; i < vip->rule_count; i++) {
         const struct vip_rule *rule = &vip->rules[i];
@@ -142,8 +148,13 @@ static const char *routes_fault(const struct vip_config *vip)
         if (rule->has_from && rule->has_to &&
             guard_address_is_ipv4(&rule->from.address) != guard_address_is_ipv4(&rule->to.address))
             return "a rule's from and to are of one family";
-        if (rule->table == 0)
+        if (rule->type > VIP_ROUTE_PROHIBIT)
+            return "a rule has an unknown type";
+        if (rule->type == VIP_ROUTE_UNICAST && rule->table == 0)
             return "a rule needs a routing table, 1 or above";
+        if ((rule->input[0] != '\0' && !guard_interface_ok(rule->input)) ||
+            (rule->output[0] != '\0' && !guard_interface_ok(rule->output)))
+            return "a rule's interface has no acceptable name";
     }
     return NULL;
 }
@@ -177,7 +188,7 @@ const char *vip_config_fault(const struct vip_config *vip)
         return "a VIP's lock is vip/ and its name or its group's: others are not the gate's to open";
     if (vip->group[0] != '\0' && !guard_name_ok(vip->group))
         return "a sync group's name has to be " GUARD_NAME_RULE;
-    if (!guard_interface_ok(vip->interface))
+    if (!guard_interface_ok(vip->interface) || !guard_interface_ok(vip_advert_interface(vip)))
         return "a VIP needs the name of a network interface, 1 to 15 printable characters without / and :";
     if (vip->priority > 254)
         return "a VIP's priority is 1 to 254, or 0 for never by itself";
@@ -398,6 +409,96 @@ static void get_head(struct hf_reader *reader, struct vip_config *vip)
     get_optional(reader, &vip->has_source6, &vip->source6);
 }
 
+/* Extensions end the frame.  Each is a tag and its fields, and is written only if it is used, so that a guard
+ * of version 0.2.0 accepts every VIP that it can serve.  No tag is 0, which is the first byte of `more'. */
+enum extension { EXTENSION_ROUTE = 1, EXTENSION_RULE, EXTENSION_ADVERT_INTERFACE };
+
+static void put_route_extension(struct hf_buf *buf, const struct vip_route *route, uint8_t place)
+{
+    if (route->type == VIP_ROUTE_UNICAST && !route->onlink && route->mtu == 0 && route->advmss == 0)
+        return;
+    hf_put_u8(buf, EXTENSION_ROUTE);
+    hf_put_u8(buf, place);
+    hf_put_u8(buf, route->type);
+    hf_put_u8(buf, route->onlink);
+    hf_put_u32(buf, route->mtu);
+    hf_put_u32(buf, route->advmss);
+}
+
+static void get_route_extension(struct hf_reader *reader, struct vip_route *route)
+{
+    route->type = hf_get_u8(reader);
+    route->onlink = guard_get_bool(reader);
+    route->mtu = hf_get_u32(reader);
+    route->advmss = hf_get_u32(reader);
+}
+
+static void put_rule_extension(struct hf_buf *buf, const struct vip_rule *rule, uint8_t place)
+{
+    if (rule->type == VIP_ROUTE_UNICAST && !rule->inverted && !rule->suppresses && rule->mark_mask == 0 &&
+        rule->input[0] == '\0' && rule->output[0] == '\0')
+        return;
+    hf_put_u8(buf, EXTENSION_RULE);
+    hf_put_u8(buf, place);
+    hf_put_u8(buf, rule->type);
+    hf_put_u8(buf, rule->inverted);
+    hf_put_u8(buf, rule->suppresses);
+    hf_put_u32(buf, rule->suppressed_prefix);
+    hf_put_u32(buf, rule->mark);
+    hf_put_u32(buf, rule->mark_mask);
+    hf_put_string(buf, rule->input);
+    hf_put_string(buf, rule->output);
+}
+
+static void get_rule_extension(struct hf_reader *reader, struct vip_rule *rule)
+{
+    rule->type = hf_get_u8(reader);
+    rule->inverted = guard_get_bool(reader);
+    rule->suppresses = guard_get_bool(reader);
+    rule->suppressed_prefix = hf_get_u32(reader);
+    rule->mark = hf_get_u32(reader);
+    rule->mark_mask = hf_get_u32(reader);
+    guard_get_text(reader, rule->input, sizeof(rule->input));
+    guard_get_text(reader, rule->output, sizeof(rule->output));
+}
+
+static void put_extensions(struct hf_buf *buf, const struct vip_config *vip)
+{
+    for (uint8_t i = 0; i < vip->route_count; i++)
+        put_route_extension(buf, &vip->routes[i], i);
+    for (uint8_t i = 0; i < vip->rule_count; i++)
+        put_rule_extension(buf, &vip->rules[i], i);
+    if (vip->advert_interface[0] != '\0') {
+        hf_put_u8(buf, EXTENSION_ADVERT_INTERFACE);
+        hf_put_string(buf, vip->advert_interface);
+    }
+}
+
+/* Accepts only what put_extensions() would write.  The buffer is too large ever to grow. */
+static void get_extensions(struct hf_reader *reader, struct vip_config *vip)
+{
+    const struct hf_reader start = *reader;
+    char bytes[sizeof(*vip)];
+    struct hf_buf again = {.data = bytes, .capacity = sizeof(bytes)};
+
+    while (reader->left > 0 && !reader->failed) {
+        uint8_t tag = hf_get_u8(reader);
+
+        if (tag == EXTENSION_ROUTE && vip->route_count > 0)
+            get_route_extension(reader, &vip->routes[get_count(reader, vip->route_count - 1U)]);
+        else if (tag == EXTENSION_RULE && vip->rule_count > 0)
+            get_rule_extension(reader, &vip->rules[get_count(reader, vip->rule_count - 1U)]);
+        else if (tag == EXTENSION_ADVERT_INTERFACE)
+            guard_get_text(reader, vip->advert_interface, sizeof(vip->advert_interface));
+        else
+            reader->failed = true;
+    }
+    if (reader->failed || start.left == 0)
+        return;
+    put_extensions(&again, vip);
+    reader->failed = again.length != start.left || memcmp(bytes, start.at, start.left) != 0;
+}
+
 void vip_config_put(struct hf_buf *buf, const struct vip_config *vip)
 {
     vip_config_put_as(buf, vip, (struct vip_standing){vip->priority, vip->flags});
@@ -424,14 +525,15 @@ void vip_config_put_as(struct hf_buf *buf, const struct vip_config *vip, struct 
         put_rule(buf, &vip->rules[i]);
     if (vip_more_size(vip) > 0)
         hf_put_bytes(buf, vip->more, vip_more_size(vip));
+    put_extensions(buf, vip);
 }
 
-/* They are last in their frame, which the first release ends before them. */
+/* Version 0.1.0 ends the frame before them. */
 static void get_more(struct hf_reader *reader, struct vip_config *vip)
 {
     size_t size;
 
-    if (vip->address_count < VIP_ADDRESSES_MAX || reader->left == 0)
+    if (vip->address_count < VIP_ADDRESSES_MAX || reader->left == 0 || reader->at[0] != 0)
         return;
     vip->more = hf_get_bytes(reader, &size);
     if (size == 0 || size % sizeof(*vip->more) != 0 || size / sizeof(*vip->more) > VIP_MORE_MAX)
@@ -460,6 +562,7 @@ void vip_config_get(struct hf_reader *reader, struct vip_config *vip)
     for (unsigned i = 0; i < vip->rule_count; i++)
         get_rule(reader, &vip->rules[i]);
     get_more(reader, vip);
+    get_extensions(reader, vip);
 }
 
 /* By their encodings, which have no padding and no unused places.  The buffers are too large ever to grow. */

@@ -55,6 +55,16 @@ struct vip_track {
     int16_t weight; /* -253 to 253 */
 };
 
+/* What a route or a rule does with a packet.  Rules have the first four; the first looks up a table. */
+enum vip_route_type {
+    VIP_ROUTE_UNICAST,
+    VIP_ROUTE_BLACKHOLE,
+    VIP_ROUTE_UNREACHABLE,
+    VIP_ROUTE_PROHIBIT,
+    VIP_ROUTE_THROW,
+    VIP_ROUTE_LOCAL,
+};
+
 /* A route that is there while this node is MASTER. */
 struct vip_route {
     struct vip_address destination; /* prefix 0: the default route of the address' family */
@@ -63,7 +73,10 @@ struct vip_route {
     struct gate_address source;
     uint32_t table;                          /* 0: main */
     uint32_t metric;                         /* 0: the kernel's default */
-    char interface[GUARD_INTERFACE_MAX + 1]; /* "": the VIP's */
+    char interface[GUARD_INTERFACE_MAX + 1]; /* "": the VIP's, or the one that leads to the gateway */
+    uint8_t type;                            /* enum vip_route_type */
+    bool onlink;
+    uint32_t mtu, advmss; /* 0: not set */
 };
 
 /* A routing rule that is there while this node is MASTER. */
@@ -72,8 +85,18 @@ struct vip_rule {
     struct vip_address from;
     struct vip_address to;
     uint32_t table;
-    uint32_t priority; /* 0: the kernel chooses */
+    uint32_t priority; /* 0: before all other rules but the first */
+    uint8_t type;      /* enum vip_route_type */
+    bool inverted, suppresses;
+    uint32_t suppressed_prefix;
+    uint32_t mark, mark_mask; /* a mask of 0 matches all packets */
+    char input[GUARD_INTERFACE_MAX + 1], output[GUARD_INTERFACE_MAX + 1];
 };
+
+static inline bool vip_rule_is_ipv4(const struct vip_rule *rule)
+{
+    return guard_address_is_ipv4(rule->has_from ? &rule->from.address : &rule->to.address);
+}
 
 enum vip_flag {
     VIP_PREEMPT = 1,       /* plain VRRP: take over from a master of lower priority */
@@ -119,7 +142,13 @@ struct vip_config {
     struct vip_route routes[VIP_ROUTES_MAX];
     uint8_t rule_count;
     struct vip_rule rules[VIP_RULES_MAX];
+    char advert_interface[GUARD_INTERFACE_MAX + 1]; /* "": adverts use `interface' */
 };
+
+static inline const char *vip_advert_interface(const struct vip_config *vip)
+{
+    return vip->advert_interface[0] != '\0' ? vip->advert_interface : vip->interface;
+}
 
 /* What the file of orders has in place of a configuration's own. */
 struct vip_standing {

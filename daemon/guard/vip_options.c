@@ -1,7 +1,6 @@
 /* vip_options.c - see vip_options.h. */
 #include "daemon/guard/vip_options.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
@@ -10,6 +9,7 @@
 #include "daemon/guard/hooks_options.h"
 #include "daemon/guard/track.h"
 #include "daemon/guard/vip_parameters.h"
+#include "daemon/guard/vip_routes.h"
 
 enum { VALUE_MAX = 4096, ADDRESSES_VALUE_MAX = 64 * GATE_VIPS_MAX };
 
@@ -42,16 +42,6 @@ static char *next_word(char **rest, const char *separators)
     if (**rest != '\0')
         *(*rest)++ = '\0';
     return word;
-}
-
-/* The next part of a list, without blanks before it; those with nothing else in them are passed over. */
-static char *next_part(char **rest)
-{
-    char *part = next_word(rest, ";\n");
-
-    while (part != NULL && part[strspn(part, " \t")] == '\0')
-        part = next_word(rest, ";\n");
-    return part == NULL ? NULL : part + strspn(part, " \t");
 }
 
 static bool parse_number(const char *text, long least, long most, long *number)
@@ -117,25 +107,6 @@ static struct hf_error *parse_address(const char *name, const char *text, struct
     return expected(name, "addresses such as 192.0.2.7 or 2001:db8::7", text);
 }
 
-/* "24" or "255.255.255.0" */
-static bool parse_prefix(const char *text, bool ipv4, uint8_t *prefix)
-{
-    struct in_addr mask;
-    long number;
-
-    if (parse_number(text, 0, ipv4 ? 32 : 128, &number)) {
-        *prefix = (uint8_t)number;
-        return true;
-    }
-    if (!ipv4 || strchr(text, '.') == NULL || inet_pton(AF_INET, text, &mask) != 1)
-        return false;
-
-    uint32_t bits = ntohl(mask.s_addr);
-
-    *prefix = bits == 0 ? 0 : (uint8_t)(32 - __builtin_ctz(bits));
-    return *prefix == 0 || bits == ~UINT32_C(0) << (32 - *prefix);
-}
-
 /* ADDRESS[/PREFIX]; *given: it had one. Without, the prefix is the address' length. */
 static struct hf_error *parse_prefixed(const char *name, char *text, struct vip_address *result,
                                        bool *given)
@@ -153,7 +124,7 @@ static struct hf_error *parse_prefixed(const char *name, char *text, struct vip_
 
     *given = slash != NULL;
     result->prefix = ipv4 ? 32 : 128;
-    if (slash != NULL && !parse_prefix(slash, ipv4, &result->prefix))
+    if (slash != NULL && !guard_prefix_parse(slash, ipv4, &result->prefix))
         return expected(name, ipv4 ? "a netmask of 0 to 32 bits" : "a prefix of 0 to 128 bits", slash);
     return NULL;
 }
@@ -236,13 +207,11 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
     return NULL;
 }
 
-static struct hf_error *take_nic(struct parser *parser, const char *name, char *value)
+static struct hf_error *take_nic(const char *name, const char *value, char member[GUARD_INTERFACE_MAX + 1])
 {
-    struct vip_config *vip = &parser->options->vip;
-
     if (!guard_interface_ok(value))
         return expected(name, "the name of a network interface, at most 15 characters", value);
-    guard_copy(vip->interface, sizeof(vip->interface), value);
+    guard_copy(member, GUARD_INTERFACE_MAX + 1, value);
     return NULL;
 }
 
@@ -396,138 +365,6 @@ static struct hf_error *take_track_script(struct parser *parser, const char *nam
     return NULL;
 }
 
-/* --- routes and rules --- */
-
-static struct hf_error *parse_table(const char *name, const char *text, uint32_t *member)
-{
-    long number;
-
-    if (text == NULL || !parse_number(text, 1, INT32_MAX, &number))
-        return expected(name, "a number of 1 or above", text == NULL ? "" : text);
-    *member = (uint32_t)number;
-    return NULL;
-}
-
-static struct hf_error *optional_address(const char *name, const char *text, bool *has,
-                                         struct gate_address *address)
-{
-    *has = true;
-    return parse_address(name, text == NULL ? "" : text, address);
-}
-
-/* What follows the destination: via ADDRESS, dev NIC, src ADDRESS, table N, metric N. */
-static struct hf_error *parse_route_words(const char *name, char *rest, struct vip_route *route)
-{
-    char *key;
-
-    while ((key = next_word(&rest, " \t")) != NULL) {
-        char *value = next_word(&rest, " \t");
-        struct hf_error *error = NULL;
-
-        if (strcmp(key, "via") == 0)
-            error = optional_address(name, value, &route->has_gateway, &route->gateway);
-        else if (strcmp(key, "src") == 0)
-            error = optional_address(name, value, &route->has_source, &route->source);
-        else if (strcmp(key, "table") == 0)
-            error = parse_table(name, value, &route->table);
-        else if (strcmp(key, "metric") == 0)
-            error = parse_table(name, value, &route->metric);
-        else if (strcmp(key, "dev") == 0 && value != NULL && guard_interface_ok(value))
-            guard_copy(route->interface, sizeof(route->interface), value);
-        else
-            error = expected(name, "via, dev, src, table or metric, each with a value", key);
-        if (error != NULL)
-            return error;
-    }
-    return NULL;
-}
-
-static struct hf_error *parse_route(const char *name, char *text, struct vip_route *route)
-{
-    char *destination = next_word(&text, " \t");
-    struct hf_error *error;
-    bool given, standard = strcmp(destination, "default") == 0;
-
-    if (!standard) {
-        error = parse_prefixed(name, destination, &route->destination, &given);
-        if (error != NULL)
-            return error;
-    }
-    error = parse_route_words(name, text, route);
-    if (error != NULL)
-        return error;
-    /* The family of a default route is its gateway's. */
-    if (standard && !route->has_gateway)
-        return expected(name, "default via ADDRESS", "default");
-    if (standard)
-        error = guard_address_parse(guard_address_is_ipv4(&route->gateway) ? "0.0.0.0" : "::",
-                                    &route->destination.address);
-    return error;
-}
-
-static struct hf_error *take_routes(struct parser *parser, const char *name, char *value)
-{
-    struct vip_config *vip = &parser->options->vip;
-    char *part;
-
-    while ((part = next_part(&value)) != NULL) {
-        struct hf_error *error;
-
-        if (vip->route_count == VIP_ROUTES_MAX)
-            return too_many(name, VIP_ROUTES_MAX, "routes");
-        error = parse_route(name, part, &vip->routes[vip->route_count++]);
-        if (error != NULL)
-            return error;
-    }
-    return NULL;
-}
-
-/* from ADDRESS[/PREFIX], to ADDRESS[/PREFIX], table N, priority N */
-static struct hf_error *parse_rule(const char *name, char *rest, struct vip_rule *rule)
-{
-    char *key;
-    bool given;
-
-    while ((key = next_word(&rest, " \t")) != NULL) {
-        char *value = next_word(&rest, " \t");
-        struct hf_error *error;
-
-        if (strcmp(key, "from") == 0 && value != NULL) {
-            rule->has_from = true;
-            error = parse_prefixed(name, value, &rule->from, &given);
-        } else if (strcmp(key, "to") == 0 && value != NULL) {
-            rule->has_to = true;
-            error = parse_prefixed(name, value, &rule->to, &given);
-        } else if (strcmp(key, "table") == 0) {
-            error = parse_table(name, value, &rule->table);
-        } else if (strcmp(key, "priority") == 0) {
-            error = parse_table(name, value, &rule->priority);
-        } else {
-            error = expected(name, "from, to, table or priority, each with a value", key);
-        }
-        if (error != NULL)
-            return error;
-    }
-    return NULL;
-}
-
-static struct hf_error *take_rules(struct parser *parser, const char *name, char *value)
-{
-    struct vip_config *vip = &parser->options->vip;
-    char *part;
-
-    while ((part = next_part(&value)) != NULL) {
-        struct hf_error *error;
-
-        if (vip->rule_count == VIP_RULES_MAX)
-            return too_many(name, VIP_RULES_MAX, "rules");
-        error = parse_rule(name, part, &vip->rules[vip->rule_count++]);
-        if (error != NULL)
-            return error;
-    }
-    return NULL;
-}
-
 /* --- by the table --- */
 
 static struct hf_error *take_value(struct parser *parser, const struct vip_parameter *parameter,
@@ -556,7 +393,7 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
     case VIP_SYNTAX_ADDRESSES:
         return take_ip(parser, name, value);
     case VIP_SYNTAX_INTERFACE:
-        return take_nic(parser, name, value);
+        return take_nic(name, value, member);
     case VIP_SYNTAX_LOCK:
         return take_lock(parser, name, value);
     case VIP_SYNTAX_GROUP:
@@ -576,9 +413,9 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
     case VIP_SYNTAX_TRACKED_ATTRIBUTES:
         return take_track_attribute(parser, name, value);
     case VIP_SYNTAX_ROUTES:
-        return take_routes(parser, name, value);
+        return vip_routes_parse(name, value, vip);
     case VIP_SYNTAX_RULES:
-        return take_rules(parser, name, value);
+        return vip_rules_parse(name, value, vip);
     case VIP_SYNTAX_HOOK:
         parser->has_hooks = true;
         return hook_parse(name, value, &(struct hook){0});
@@ -620,7 +457,7 @@ static struct hf_error *set_netmask(struct parser *parser)
 
         if (options->prefix_given[i])
             continue;
-        if (!parse_prefix(parser->netmask.value, guard_address_is_ipv4(&address->address), &address->prefix))
+        if (!guard_prefix_parse(parser->netmask.value, guard_address_is_ipv4(&address->address), &address->prefix))
             return expected(parser->netmask.name,
                             "a netmask such as 24 or 255.255.255.0 that fits the addresses",
                             parser->netmask.value);

@@ -43,11 +43,22 @@ const struct vip_parameter vip_parameters[] = {
     {
         .name = "nic",
         .syntax = VIP_SYNTAX_INTERFACE,
+        .offset = offsetof(struct vip_config, interface),
         .example = "eth1",
         .wrong = "a/b",
         .summary = "Network interface",
         .description = "Network interface. By default the one that has an address in the first address' "
                        "network.",
+    },
+    {
+        .name = "advert_nic",
+        .syntax = VIP_SYNTAX_INTERFACE,
+        .offset = offsetof(struct vip_config, advert_interface),
+        .example = "eth0",
+        .wrong = "a/b",
+        .summary = "Network interface for adverts, if it is not nic",
+        .description = "Network interface on which adverts are sent and received, if it is not nic. The VIP "
+                       "needs both interfaces. Use it where nic is lo or has no address of its own.",
     },
     {
         .name = "vrid",
@@ -195,8 +206,8 @@ const struct vip_parameter vip_parameters[] = {
     {
         .name = "local_clients",
         FLAG(VIP_CLIENTS),
-        .by_default = "false",
-        .example = "true",
+        .by_default = "true",
+        .example = "false",
         .wrong = "2",
         .summary = "Let programs of a backup node reach the address",
         .description = "Let programs of a node that does not have the address speak with it where it "
@@ -291,8 +302,10 @@ const struct vip_parameter vip_parameters[] = {
         .example = "default via 192.0.2.254 table 7",
         .wrong = "default",
         .summary = "Routes that follow the address",
-        .description = "Routes that are there while the address is, separated by semicolons: DESTINATION "
-                       "[via ADDRESS] [dev NIC] [src ADDRESS] [table N] [metric N].",
+        .description =
+            "Routes that are there while the address is, separated by semicolons: "
+            "[blackhole|unreachable|prohibit|throw|local] DESTINATION [via ADDRESS] [dev NIC] [src "
+            "ADDRESS] [table N] [metric N] [onlink] [mtu N] [advmss N].",
     },
     {
         .name = "virtual_rules",
@@ -300,8 +313,10 @@ const struct vip_parameter vip_parameters[] = {
         .example = "from 192.0.2.10 table 7",
         .wrong = "from 192.0.2.10 table",
         .summary = "Routing rules that follow the address",
-        .description = "Routing rules that are there while the address is, separated by semicolons: [from "
-                       "ADDRESS/BITS] [to ADDRESS/BITS] table N [priority N].",
+        .description = "Routing rules that are there while the address is, separated by semicolons: [not] "
+                       "[inet6] [from ADDRESS/BITS] [to ADDRESS/BITS] [iif NIC] [oif NIC] [fwmark N[/MASK]] "
+                       "[priority N] [suppress_prefixlength N], and one of table N, blackhole, unreachable "
+                       "and prohibit.",
     },
     {
         .name = "notify_master",

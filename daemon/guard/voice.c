@@ -48,7 +48,7 @@ void voice_follow_lock(struct guard *guard, struct group *group)
         return;
     renewed = guard->now - group->lock->taken_at > 2 * MS * guard->settings.lease.lease_ms;
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
-        bool heard = vip_is_silent(vip) || (renewed && vip->config.vrid == 0);
+        bool heard = vip_is_mute(vip) || (renewed && vip->config.vrid == 0);
 
         if (heard && (vip->role != ROLE_PROMOTED || !answers_overtaken(guard, vip)))
             role_step(guard, vip, ROLE_ON_MASTER_HEARD);

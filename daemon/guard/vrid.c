@@ -18,7 +18,8 @@ static uint8_t vrid_of_sequence(const char *cluster, const char *id, unsigned at
 const struct vip *vrid_user(const struct guard *guard, const struct vip_config *config, uint8_t vrid)
 {
     for (const struct vip *vip = guard->by_vrid[vrid]; vip != NULL; vip = vip->same_vrid)
-        if (strcmp(vip->config.id, config->id) != 0 && strcmp(vip->config.interface, config->interface) == 0)
+        if (strcmp(vip->config.id, config->id) != 0 &&
+            strcmp(vip_advert_interface(&vip->config), vip_advert_interface(config)) == 0)
             return vip;
     return NULL;
 }
@@ -59,7 +60,7 @@ void vrid_change(struct guard *guard, struct vip *vip, uint8_t vrid)
     vrid_enter(guard, vip);
     for (unsigned i = 0; i < vip->family_count; i++) {
         vip->families[i].vrrp.config.vrid = vrid;
-        vip->families[i].vrrp.config.silent = vip_is_silent(vip);
+        vip->families[i].vrrp.config.silent = family_is_silent(&vip->families[i]);
     }
     vip->warning[0] = '\0';
     agenda_touch_vip(guard, vip);

@@ -2,6 +2,7 @@
 #include "daemon/guardd/addresses.h"
 
 #include <net/if.h>
+#include <net/if_arp.h>
 #include <string.h>
 
 #include "daemon/guard/containers.h"
@@ -36,12 +37,13 @@ struct interface {
 struct entry {
     struct guard_address state; /* begins with the key; as the handler heard it last */
     struct interface *interface;
-    bool assigned;    /* the address may be on the interface */
-    uint64_t version; /* of the interface, when a check last saw to the address */
-    bool behind;      /* it has yet to follow its gate */
-    bool doubted;     /* it has yet to be looked at */
-    bool renewed;     /* its gate was written since the last check */
-    unsigned owed;    /* announcements */
+    struct interface *outer; /* by which clients reach it, too; may be the same */
+    bool assigned;           /* the address may be on the interface */
+    uint64_t version;        /* of the interface, when a check last saw to the address */
+    bool behind;             /* it has yet to follow its gate */
+    bool doubted;            /* it has yet to be looked at */
+    bool renewed;            /* its gate was written since the last check */
+    unsigned owed;           /* announcements */
     int64_t put_back_at;
     size_t announcements_left;
     char fault[GUARD_TEXT_MAX + 1];
@@ -143,6 +145,8 @@ static void interface_check(struct addresses *addresses, struct interface *inter
     interface->found = found;
     interface->version =
         found.ifindex == 0 ? 0 : network_version(addresses->network, interface->name, found.ifindex);
+    if (found.ifindex != 0)
+        network_forwards_ipv6(addresses->network, &found); /* so that an announcement need not ask */
     if (found.ifindex == 0)
         interface_set_fault(interface, "there is no such network interface");
     else if (gate_mode(addresses->gate) == GATE_USER_SPACE)
@@ -194,9 +198,26 @@ static struct hf_error *entry_error(const struct entry *entry)
     return hf_error_new(HF_FAILED, "VIP %s: %s", entry->state.id, entry->fault);
 }
 
-static void entry_report(const struct addresses *addresses, struct entry *entry)
+/* An interface that does not exist lets nothing in. */
+static bool entry_is_gated(const struct entry *entry)
+{
+    return entry->interface->attached && (entry->outer->attached || entry->outer->found.ifindex == 0);
+}
+
+/* ARP on any interface answers for an IPv4 address on lo, so the neighbours there have to learn of it. */
+static struct hf_error *entry_announce(struct addresses *addresses, const struct entry *entry)
 {
     const struct interface *interface = entry->interface;
+
+    if (interface->found.link_type == ARPHRD_LOOPBACK && guard_address_is_ipv4(&entry->state.address))
+        interface = entry->outer;
+    return network_announce(addresses->network, &interface->found, &entry->state.address);
+}
+
+static void entry_report(const struct addresses *addresses, struct entry *entry)
+{
+    const struct interface *interface =
+        entry->interface->attached && !entry_is_gated(entry) ? entry->outer : entry->interface;
     const char *fault = interface->fault[0] != '\0' ? interface->fault : entry->fault;
 
     if (entry->state.protected == interface->attached && strcmp(entry->state.fault, fault) == 0)
@@ -309,7 +330,7 @@ static void slice_soon(struct addresses *addresses)
 /* False if the caller is to put it on its interface, or take it off, now. */
 static bool slice_takes(struct addresses *addresses, struct entry *entry)
 {
-    if (!slices_are_needed(addresses) || !entry->interface->attached)
+    if (!slices_are_needed(addresses) || !entry_is_gated(entry))
         return false;
     if (!addresses->backlog)
         addresses->backlog_since = loop_now();
@@ -329,8 +350,7 @@ static void slice_serve(struct addresses *addresses, struct entry *entry, int64_
     entry->behind = entry->doubted = false;
     if (entry->owed > 0) {
         entry->owed--;
-        entry_note(entry,
-                   network_announce(addresses->network, &entry->interface->found, &entry->state.address));
+        entry_note(entry, entry_announce(addresses, entry));
     }
     entry_report(addresses, entry);
 }
@@ -399,22 +419,14 @@ static void slice_review(struct addresses *addresses, int64_t now)
     }
 }
 
-static bool entry_leads_to(const struct entry *entry, const struct gate_address *to)
-{
-    const struct gate_address *own = &entry->state.address;
-    unsigned bits = entry->state.prefix + (guard_address_is_ipv4(own) ? 96U : 0);
-
-    return memcmp(own, to, bits / 8) == 0 &&
-           (bits % 8 == 0 || (own->bytes[bits / 8] ^ to->bytes[bits / 8]) >> (8 - bits % 8) == 0);
-}
-
 void addresses_hurry_for(struct addresses *addresses, const struct vip_route *route, int64_t now)
 {
     bool reached = !route->has_gateway;
 
     for (size_t i = 0; i < addresses->entries.count && addresses->backlog; i++) {
         struct entry *entry = addresses->entries.items[i];
-        bool leads = !reached && now < entry->state.until && entry_leads_to(entry, &route->gateway);
+        bool leads = !reached && now < entry->state.until &&
+                     guard_address_in(&route->gateway, &entry->state.address, entry->state.prefix);
 
         reached = reached || leads;
         if (entry->behind &&
@@ -468,10 +480,11 @@ static void poll_start(struct addresses *addresses, struct interface *interface)
 
 /* --- updates --- */
 
-void addresses_protect(struct addresses *addresses, const struct guard_address *address, bool inherited)
+void addresses_protect(struct addresses *addresses, const struct guard_address *address, const char *outer,
+                       bool inherited)
 {
     struct entry *entry = sorted_find(&addresses->entries, &address->address);
-    struct interface *before = NULL;
+    struct interface *before = NULL, *outer_before = NULL;
 
     if (entry == NULL) {
         entry = hf_calloc(1, sizeof(*entry));
@@ -480,14 +493,18 @@ void addresses_protect(struct addresses *addresses, const struct guard_address *
         sorted_insert(&addresses->entries, entry);
     } else if (entry_unassign(addresses, entry)) {
         before = entry->interface; /* one that keeps the address keeps the gate */
+        outer_before = entry->outer;
     }
     entry->state = *address;
     entry->assigned = inherited;
     entry->version = 0;
     entry_note(entry, entry_arm(addresses->gate, entry));
     entry->interface = interface_use(addresses, address->interface);
-    if (before != NULL)
+    entry->outer = interface_use(addresses, outer);
+    if (before != NULL) {
         interface_unuse(addresses, before);
+        interface_unuse(addresses, outer_before);
+    }
     entry_report(addresses, entry);
 }
 
@@ -498,6 +515,7 @@ void addresses_unprotect(struct addresses *addresses, const struct gate_address 
     if (entry_unassign(addresses, entry)) {
         entry_note(entry, gate_disarm(addresses->gate, key));
         interface_unuse(addresses, entry->interface);
+        interface_unuse(addresses, entry->outer);
     } else {
         hf_error_log("VIP %s is kept shut: its address is still on %s", entry->state.id,
                      entry->state.interface);
@@ -540,7 +558,7 @@ struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_a
     entry->state.until =
         0; /* also if the gate is open still, or addresses_check() would put the address back */
     entry_report(addresses, entry);
-    return gone || (shut && entry->interface->attached) ? NULL : entry_error(entry);
+    return gone || (shut && entry_is_gated(entry)) ? NULL : entry_error(entry);
 }
 
 void addresses_announce(struct addresses *addresses, const struct gate_address *key, unsigned times,
@@ -554,7 +572,7 @@ void addresses_announce(struct addresses *addresses, const struct gate_address *
         return;
     }
     for (unsigned i = 0; i < times && now < entry->state.until; i++)
-        entry_note(entry, network_announce(addresses->network, &entry->interface->found, key));
+        entry_note(entry, entry_announce(addresses, entry));
     entry_report(addresses, entry);
 }
 
@@ -574,7 +592,7 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
             error == NULL)
             error = entry_error(entry);
         entry->renewed = false;
-        if (!slices_are_needed(addresses) || !entry->interface->attached)
+        if (!slices_are_needed(addresses) || !entry_is_gated(entry))
             entry_check_address(addresses, entry, now);
         entry_report(addresses, entry);
     }

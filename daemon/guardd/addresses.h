@@ -20,8 +20,10 @@ struct addresses *addresses_new(struct gate *gate, struct network *network, stru
 /* Leaves gates and addresses as they are.  NULL is fine. */
 void addresses_free(struct addresses *addresses);
 
-/* First its entry in the gate, then the gate on its interface.  inherited: it may be on that already. */
-void addresses_protect(struct addresses *addresses, const struct guard_address *address, bool inherited);
+/* First its entry in the gate, then the gate on its interface and on outer, by which clients reach it, too:
+ * the parent of a macvlan, or the interface for adverts.  inherited: it may be on its interface already. */
+void addresses_protect(struct addresses *addresses, const struct guard_address *address, const char *outer,
+                       bool inherited);
 
 /* These are for addresses that are protected. */
 void addresses_unprotect(struct addresses *addresses, const struct gate_address *key);

@@ -49,7 +49,21 @@ static struct hf_error *clear_orders(struct network *network, const struct order
     return error;
 }
 
-static struct hf_error *clear_addresses(const struct guard_config *config)
+static void clear_routes(struct network *network, const struct gate *gate, const struct orders *orders)
+{
+    struct routing *routing = routing_new(network, NULL, NULL);
+
+    for (size_t i = 0; i < orders->vip_count; i++) {
+        struct gate_entry entry = {0};
+
+        gate_look(gate, &orders->vips[i].addresses[0].address, &entry);
+        routing_inherit(routing, &orders->vips[i], (int64_t)entry.deadline);
+    }
+    routing_check(routing, INT64_MAX);
+    routing_free(routing);
+}
+
+static struct hf_error *clear_addresses(const struct guard_config *config, const struct gate *gate)
 {
     uint8_t boot[ORDERS_BOOT_BYTES];
     struct orders orders = {0};
@@ -60,8 +74,10 @@ static struct hf_error *clear_addresses(const struct guard_config *config)
         error = network_new(&network);
     if (error == NULL)
         error = orders_load(config->orders, boot, &orders);
-    if (error == NULL)
+    if (error == NULL) {
+        clear_routes(network, gate, &orders);
         error = clear_orders(network, &orders);
+    }
     orders_clear(&orders);
     network_free(network);
     return error;
@@ -86,7 +102,7 @@ static struct hf_error *clear_claimed(const struct guard_config *config)
     if (gate_mode(gate) == GATE_USER_SPACE)
         error = hf_error_new(HF_FAILED, "no gate in the kernel: %s", gate_reason(gate));
     if (error == NULL)
-        error = clear_addresses(config);
+        error = clear_addresses(config, gate);
     if (error == NULL)
         error = clear_gates(gate);
     gate_close(gate);

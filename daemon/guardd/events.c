@@ -34,7 +34,7 @@ static void on_order(void *context, uint64_t client, const struct guard_frame *f
     else if (frame->type == GUARD_VIP_PROMOTE)
         vip = guard_vip(guardd->guard, frame->vip_order.id);
     if (vip != NULL) {
-        network_forget(guardd->network, survey_interface(&survey, vip->interface)->ifindex);
+        network_forget(guardd->network, survey_interface(&survey, vip_advert_interface(vip))->ifindex);
         survey_vip(&survey, vip);
         event.network = &survey.seen;
     }
@@ -82,6 +82,11 @@ static void on_claim(void *context, int ifindex, const struct gate_address *addr
 static void on_address(void *context, const struct guard_address *address)
 {
     guardd_step(context, (struct guard_event){.type = GUARD_ON_ADDRESS, .address = address});
+}
+
+static void on_routing(void *context, const char *vip, const char *text)
+{
+    guardd_step(context, (struct guard_event){.type = GUARD_ON_ROUTING, .vip = vip, .text = text});
 }
 
 static void on_network(void *context, uint32_t events)
@@ -231,6 +236,10 @@ static void start_guard(struct guardd *guardd)
             gate_look(guardd->gate, &vip_address_at(&orders.vips[i], k)->address, &entry);
             deadlines[count++] = (int64_t)entry.deadline;
         }
+        /* A VIP without an address has no gate, so it gets a lease's time to become MASTER again. */
+        routing_inherit(guardd->routing, &orders.vips[i],
+                        orders.vips[i].address_count > 0 ? deadlines[count - 1]
+                                                         : loop_now() + guardd->config.lease_ms * (SECOND / 1000));
     }
     if (watchdog_left_running(guardd->watchdog))
         hf_error_free(watchdog_feed(guardd->watchdog));
@@ -271,6 +280,7 @@ struct hf_error *guardd_open(struct guardd *guardd)
     if (gate_mode(guardd->gate) == GATE_USER_SPACE)
         hf_warn("gate: user space only: %s", gate_reason(guardd->gate));
     guardd->addresses = addresses_new(guardd->gate, guardd->network, guardd->errands, on_address, guardd);
+    guardd->routing = routing_new(guardd->network, on_routing, guardd);
     guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
     guardd->sockets = sockets_new(guardd->loop, on_packet, guardd);
     guardd->probe = probe_new(guardd->loop, guardd->errands, on_claim, guardd);
@@ -289,6 +299,7 @@ void guardd_close(struct guardd *guardd)
     guard_free(guardd->guard);
     guard_updates_free(&guardd->updates);
     addresses_free(guardd->addresses);
+    routing_free(guardd->routing);
     watchdog_free(guardd->watchdog);
     gate_close(guardd->gate);
     network_free(guardd->network);

@@ -11,6 +11,7 @@
 #include "daemon/guardd/links.h"
 #include "daemon/guardd/orders_file.h"
 #include "daemon/guardd/probe.h"
+#include "daemon/guardd/routing.h"
 #include "daemon/guardd/sockets.h"
 #include "daemon/guardd/watchdog.h"
 
@@ -28,6 +29,7 @@ struct guardd {
     struct gate *gate;
     struct network *network;
     struct addresses *addresses;
+    struct routing *routing;
     struct watchdog *watchdog;
     struct control *control;
     struct sockets *sockets;
@@ -72,7 +74,7 @@ void guardd_close(struct guardd *guardd);
 
 /* --- clear.c --- */
 
-/* Takes away what a guard has left: its addresses and macvlan interfaces, then the gates, then the file of
+/* Takes away what a guard has left: its routes, addresses and macvlans, then the gates, then the file of
  * orders. HF_REFUSED if a guard runs; HF_FAILED if something could not be done: then the gates stay shut. */
 struct hf_error *clear_all(const struct guard_config *config) HF_MUST_CHECK;
 

@@ -1,6 +1,8 @@
 /* network-private.h - what the parts of network.h share; nobody else includes it.
  *
- * network.c          interfaces, routes, rules, announcements; requests to rtnetlink
+ * network.c          interfaces and announcements; requests to rtnetlink
+ * network_link.c     settings of interfaces; macvlans
+ * network_route.c    routes and rules of VIPs
  * network_address.c  addresses on and off
  * network_cache.c    what is known of interfaces, and the events that outdate it */
 #ifndef GUARDD_NETWORK_PRIVATE_H
@@ -8,11 +10,21 @@
 
 #include <linux/rtnetlink.h>
 
+#include "daemon/guard/protocol.h"
 #include "daemon/guardd/network.h"
 
 enum {
     PROTOCOL_GUARD = 72
 }; /* IFA_PROTO of our addresses, and rtm_protocol of the routes to their networks */
+
+enum { PROTOCOL_VIP = 18 }; /* RTPROT_KEEPALIVED, of virtual_routes and virtual_rules */
+
+/* A routing rule as the kernel had it when it was last asked. */
+struct held_rule {
+    struct vip_rule rule;
+    uint8_t protocol;
+    bool foreign; /* it has attributes that a VIP's rule cannot have */
+};
 
 /* An address as the kernel had it when it was last asked. */
 struct held_address {
@@ -35,6 +47,12 @@ struct network {
     struct cached_interface *cached;
     struct ifaddrs *listing; /* until any interface changes; NULL: not asked */
     uint64_t last_version;
+    struct network_changes changes;
+    struct held_rule *rules;
+    size_t rule_count, rule_capacity;
+    bool rules_listed;
+    int table_ifindex; /* the interface whose VRF was asked for last; 0 after a change */
+    uint32_t table;
 };
 
 /* A netlink request, built from front to back. */
@@ -51,9 +69,23 @@ void network_put_address(struct network_request *request, unsigned short type,
 /* 0 or errno, as the kernel acknowledges it. */
 int network_ask(struct network *network, struct network_request *request);
 
+/* Sends a question, and passes each message of the answer to reader.  Returns 0 or errno. */
+typedef void network_reader(struct network *network, const struct nlmsghdr *message, void *context);
+int network_query(struct network *network, struct network_request *request, network_reader *reader,
+                  void *context);
+/* The attributes between these two calls are nested in one of this type. */
+uint32_t network_begin_nest(struct network_request *request, unsigned short type);
+void network_end_nest(struct network_request *request, uint32_t start);
+struct gate_address network_get_address(const struct rtattr *attribute);
+
+/* The routing table for the networks of an interface: that of its VRF, or the main one. */
+uint32_t network_table_of(struct network *network, int ifindex);
+bool network_ask_ipv6_forwarding(struct network *network, int ifindex);
+
 void network_forget_held(struct network *network);
-/* Of the events about routes, of which a router has thousands, only that one of the guard's went gets
- * through. */
+void network_forget_rules(struct network *network);
+/* A router has thousands of events about routes.  The filter passes only the deletion of one of the guard's
+ * routes, and a replacement by an administrator or a network manager. */
 bool network_filter_events(int fd);
 
 #endif

@@ -2,8 +2,6 @@
 #include "daemon/guardd/network-private.h"
 
 #include <errno.h>
-#include <linux/fib_rules.h>
-#include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <net/ethernet.h>
 #include <net/if.h>
@@ -34,8 +32,10 @@ struct hf_error *network_new(struct network **result)
     struct network *network = hf_calloc(1, sizeof(*network));
     const struct timeval limit = {.tv_sec = 1};
 
-    network->events = open_netlink(
-        RTMGRP_LINK | RTMGRP_TC | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE, SOCK_NONBLOCK);
+    network->events =
+        open_netlink(RTMGRP_LINK | RTMGRP_TC | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE |
+                         RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_RULE | 1U << (RTNLGRP_IPV6_RULE - 1) | 1U << (RTNLGRP_IPV6_NETCONF - 1),
+                     SOCK_NONBLOCK);
     network->request = open_netlink(0, 0);
     network->packet = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (network->events < 0 || network->request < 0 || network->packet < 0 ||
@@ -63,6 +63,7 @@ void network_free(struct network *network)
         close(network->packet);
     network_forget_held(network);
     network_forget(network, 0);
+    free(network->rules);
     free(network);
 }
 
@@ -80,6 +81,7 @@ bool network_find(struct network *network, const char *name, struct network_inte
     if (ioctl(network->packet, SIOCGIFINDEX, &request) != 0)
         return false;
     interface->ifindex = request.ifr_ifindex;
+    guard_copy(interface->name, sizeof(interface->name), name);
     if (ioctl(network->packet, SIOCGIFFLAGS, &request) != 0)
         return false;
     interface->up = (request.ifr_flags & IFF_UP) != 0;
@@ -130,6 +132,31 @@ void network_put_address(struct network_request *request, unsigned short type,
         network_put(request, type, address->bytes, 16);
 }
 
+uint32_t network_begin_nest(struct network_request *request, unsigned short type)
+{
+    uint32_t start = NLMSG_ALIGN(request->header.nlmsg_len);
+
+    network_put(request, type, NULL, 0);
+    return start;
+}
+
+void network_end_nest(struct network_request *request, uint32_t start)
+{
+    ((struct rtattr *)(void *)((char *)request + start))->rta_len =
+        (uint16_t)(request->header.nlmsg_len - start);
+}
+
+struct gate_address network_get_address(const struct rtattr *attribute)
+{
+    struct gate_address address = {.bytes = {[10] = 0xff, [11] = 0xff}};
+
+    if (RTA_PAYLOAD(attribute) == 4)
+        memcpy(&address.bytes[12], RTA_DATA(attribute), 4);
+    else
+        memcpy(address.bytes, RTA_DATA(attribute), 16);
+    return address;
+}
+
 int network_ask(struct network *network, struct network_request *request)
 {
     char bytes[4096] __attribute__((aligned(8)));
@@ -153,126 +180,43 @@ int network_ask(struct network *network, struct network_request *request)
     return EIO;
 }
 
-/* --- routes and rules --- */
-
-enum { PROTOCOL_KEEPALIVED = 18 /* RTPROT_KEEPALIVED: routes that come and go with a virtual router */ };
-
-struct hf_error *network_route(struct network *network, bool add, int ifindex, const struct vip_route *route)
+/* Passes the messages of one datagram to the handler.  Returns -1 if more follow, else 0 or errno. */
+static int take_answer(struct network *network, const char *bytes, size_t length, network_reader *reader,
+                       void *context)
 {
-    bool ipv4 = guard_address_is_ipv4(&route->destination.address);
-    const struct rtmsg fixed = {.rtm_family = ipv4 ? AF_INET : AF_INET6,
-                                .rtm_dst_len = route->destination.prefix,
-                                .rtm_table = RT_TABLE_UNSPEC,
-                                .rtm_protocol = add ? PROTOCOL_KEEPALIVED : RTPROT_UNSPEC,
-                                .rtm_scope =
-                                    add ? (route->has_gateway || !ipv4 ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK)
-                                        : RT_SCOPE_NOWHERE,
-                                .rtm_type = add ? RTN_UNICAST : RTN_UNSPEC};
-    struct network_request request = network_request(
-        add ? RTM_NEWROUTE : RTM_DELROUTE, add ? NLM_F_CREATE | NLM_F_REPLACE : 0, &fixed, sizeof(fixed));
-    int result;
-
-    if (route->destination.prefix > 0)
-        network_put_address(&request, RTA_DST, &route->destination.address);
-    network_put_number(&request, RTA_TABLE, route->table == 0 ? RT_TABLE_MAIN : route->table);
-    network_put_number(&request, RTA_OIF, (uint32_t)ifindex);
-    if (route->has_gateway)
-        network_put_address(&request, RTA_GATEWAY, &route->gateway);
-    if (route->has_source)
-        network_put_address(&request, RTA_PREFSRC, &route->source);
-    if (route->metric > 0)
-        network_put_number(&request, RTA_PRIORITY, route->metric);
-    result = network_ask(network, &request);
-    if (result == 0 || (!add && (result == ESRCH || result == ENODEV)))
-        return NULL;
-    return hf_error_errno(result, "cannot %s a route that follows the VIP", add ? "add" : "remove");
+    for (const struct nlmsghdr *message = (const void *)bytes; NLMSG_OK(message, length);
+         message = NLMSG_NEXT(message, length)) {
+        if (message->nlmsg_seq != network->sequence)
+            continue;
+        if (message->nlmsg_type == NLMSG_DONE)
+            return 0;
+        if (message->nlmsg_type == NLMSG_ERROR)
+            return -((const struct nlmsgerr *)NLMSG_DATA(message))->error;
+        reader(network, message, context);
+    }
+    return -1;
 }
 
-struct hf_error *network_rule(struct network *network, bool add, const struct vip_rule *rule)
+int network_query(struct network *network, struct network_request *request, network_reader *reader,
+                  void *context)
 {
-    const struct vip_address *one = rule->has_from ? &rule->from : &rule->to;
-    const struct fib_rule_hdr fixed = {.family = guard_address_is_ipv4(&one->address) ? AF_INET : AF_INET6,
-                                       .src_len = rule->has_from ? rule->from.prefix : 0,
-                                       .dst_len = rule->has_to ? rule->to.prefix : 0,
-                                       .action = FR_ACT_TO_TBL};
-    struct network_request request = network_request(
-        add ? RTM_NEWRULE : RTM_DELRULE, add ? NLM_F_CREATE | NLM_F_EXCL : 0, &fixed, sizeof(fixed));
-    int result;
+    char bytes[32768] __attribute__((aligned(8)));
+    int result = -1;
 
-    if (rule->has_from && rule->from.prefix > 0)
-        network_put_address(&request, FRA_SRC, &rule->from.address);
-    if (rule->has_to && rule->to.prefix > 0)
-        network_put_address(&request, FRA_DST, &rule->to.address);
-    network_put_number(&request, FRA_TABLE, rule->table);
-    if (rule->priority > 0)
-        network_put_number(&request, FRA_PRIORITY, rule->priority);
-    result = network_ask(network, &request);
-    if (result == 0 || (add && result == EEXIST) || (!add && result == ENOENT))
-        return NULL;
-    return hf_error_errno(result, "cannot %s a routing rule that follows the VIP", add ? "add" : "remove");
-}
+    if (request->header.nlmsg_flags & NLM_F_DUMP)
+        request->header.nlmsg_flags &= (uint16_t)~NLM_F_ACK;
+    request->header.nlmsg_seq = ++network->sequence;
+    if (send(network->request, request, request->header.nlmsg_len, 0) < 0)
+        return errno;
+    while (result < 0) {
+        ssize_t length = recv(network->request, bytes, sizeof(bytes), 0);
 
-/* --- interfaces with the virtual router's MAC --- */
-
-static bool set_up(struct network *network, const char *name)
-{
-    struct ifreq request = {0};
-
-    memccpy(request.ifr_name, name, '\0', sizeof(request.ifr_name) - 1);
-    if (ioctl(network->packet, SIOCGIFFLAGS, &request) != 0)
-        return false;
-    request.ifr_flags |= IFF_UP;
-    return ioctl(network->packet, SIOCSIFFLAGS, &request) == 0;
-}
-
-/* 0 or errno */
-static int add_macvlan(struct network *network, int parent, const char *name, const uint8_t mac[6])
-{
-    const struct ifinfomsg fixed = {.ifi_family = AF_UNSPEC};
-    struct network_request request =
-        network_request(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, &fixed, sizeof(fixed));
-    char *start = (char *)&request;
-    uint32_t information, data;
-
-    network_put(&request, IFLA_IFNAME, name, strlen(name) + 1);
-    network_put_number(&request, IFLA_LINK, (uint32_t)parent);
-    network_put(&request, IFLA_ADDRESS, mac, 6);
-    /* Attributes within attributes: the outer one's length is known at the end. */
-    information = NLMSG_ALIGN(request.header.nlmsg_len);
-    network_put(&request, IFLA_LINKINFO, NULL, 0);
-    network_put(&request, IFLA_INFO_KIND, "macvlan", sizeof("macvlan"));
-    data = NLMSG_ALIGN(request.header.nlmsg_len);
-    network_put(&request, IFLA_INFO_DATA, NULL, 0);
-    network_put_number(&request, IFLA_MACVLAN_MODE, MACVLAN_MODE_PRIVATE);
-    ((struct rtattr *)(void *)(start + data))->rta_len = (uint16_t)(request.header.nlmsg_len - data);
-    ((struct rtattr *)(void *)(start + information))->rta_len =
-        (uint16_t)(request.header.nlmsg_len - information);
-    return network_ask(network, &request);
-}
-
-struct hf_error *network_macvlan_add(struct network *network, int parent, const char *name,
-                                     const uint8_t mac[6])
-{
-    int result = add_macvlan(network, parent, name, mac);
-
-    if (result != 0 && result != EEXIST)
-        return hf_error_errno(result, "cannot make the macvlan interface %s", name);
-    if (!set_up(network, name))
-        return hf_error_errno(errno, "cannot set the macvlan interface %s up", name);
-    return NULL;
-}
-
-struct hf_error *network_macvlan_remove(struct network *network, const char *name)
-{
-    const struct ifinfomsg fixed = {.ifi_family = AF_UNSPEC};
-    struct network_request request = network_request(RTM_DELLINK, 0, &fixed, sizeof(fixed));
-    int result;
-
-    network_put(&request, IFLA_IFNAME, name, strlen(name) + 1);
-    result = network_ask(network, &request);
-    if (result == 0 || result == ENODEV)
-        return NULL;
-    return hf_error_errno(result, "cannot remove the macvlan interface %s", name);
+        if (length > 0)
+            result = take_answer(network, bytes, (size_t)length, reader, context);
+        else if (length == 0 || errno != EINTR)
+            result = length == 0 ? EIO : errno;
+    }
+    return result;
 }
 
 /* --- announcements --- */
@@ -297,7 +241,7 @@ struct hf_error *network_announce(struct network *network, const struct network_
     if (interface->link_type != ARPHRD_ETHER)
         return NULL;
     if (told.family == VRRP_IPV6) {
-        vrrp_unsolicited_na(&told, interface->mac, false, advertisement);
+        vrrp_unsolicited_na(&told, interface->mac, network_forwards_ipv6(network, interface), advertisement);
         return send_frame(network, interface->ifindex, advertisement, sizeof(advertisement));
     }
     /* Some neighbours learn from a request only, some from a reply. */

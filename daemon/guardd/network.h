@@ -13,6 +13,7 @@
 struct network;
 
 struct network_interface {
+    char name[GUARD_INTERFACE_MAX + 1];
     int ifindex;
     unsigned link_type; /* ARPHRD_... */
     bool up;
@@ -25,7 +26,7 @@ struct hf_error *network_new(struct network **network) HF_MUST_CHECK;
 /* Leaves addresses, routes, rules and interfaces as they are. NULL is fine. */
 void network_free(struct network *network);
 
-/* Readable when an interface, its addresses, qdiscs or filters changed, or a route to a VIP's network went.
+/* Readable when an interface, its addresses, qdiscs or filters, a rule or one of the guard's routes changed.
  */
 int network_fd(const struct network *network);
 /* Reads all that is there. */
@@ -37,6 +38,8 @@ uint64_t network_version(struct network *network, const char *name, int ifindex)
 
 /* False if there is no interface of this name. */
 bool network_find(struct network *network, const char *name, struct network_interface *interface);
+
+bool network_forwards_ipv6(struct network *network, const struct network_interface *interface);
 
 /* Whether an interface of this machine has it. */
 bool network_is_own_mac(struct network *network, const uint8_t mac[6]);
@@ -60,16 +63,39 @@ struct hf_error *network_unassign(struct network *network, int ifindex, const st
 struct hf_error *network_announce(struct network *network, const struct network_interface *interface,
                                   const struct gate_address *address) HF_MUST_CHECK;
 
-/* Adds a route (in place of one with the same destination, table and metric) or removes it; one that is not
- * there is fine. ifindex: of the interface that it leads through. */
-struct hf_error *network_route(struct network *network, bool add, int ifindex,
-                               const struct vip_route *route) HF_MUST_CHECK;
-/* Adds or removes a routing rule; one that is there, or is not, is fine. */
-struct hf_error *network_rule(struct network *network, bool add, const struct vip_rule *rule) HF_MUST_CHECK;
-/* Makes a macvlan interface with this MAC address on interface parent, and sets it up, or removes it. One
- * that is there already (and is one) is used. */
-struct hf_error *network_macvlan_add(struct network *network, int parent, const char *name,
-                                     const uint8_t mac[6]) HF_MUST_CHECK;
+/* Counters of the events that network_drain() has read. */
+struct network_changes {
+    uint64_t any;
+    uint64_t routing; /* about rules or the routes of VIPs */
+    uint64_t ipv6_replaced, addresses_removed;
+};
+struct network_changes network_changes(const struct network *network);
+
+/* Where a route is in the kernel.  0 means any interface, and a metric that is not known yet. */
+struct network_placement {
+    int ifindex;
+    uint32_t metric;
+};
+
+/* The functions for routes and rules return 0 or errno.  Adding returns EEXIST for one that is there, and
+ * never replaces another.  Deleting one that is not there is no error, and never hits the machine's own. */
+int network_route_add(struct network *network, const struct vip_route *route,
+                      struct network_placement *place);
+int network_route_delete(struct network *network, const struct vip_route *route,
+                         struct network_placement place);
+uint32_t network_route_table(const struct vip_route *route);
+/* Fills in the priority if the rule has none. */
+int network_rule_add(struct network *network, struct vip_rule *rule);
+int network_rule_delete(struct network *network, const struct vip_rule *rule);
+/* Marks a rule as the guard's that a guard of version 0.2.0 or earlier has added without a mark. */
+void network_rule_adopt(struct network *network, const struct vip_rule *rule);
+/* Compares everything but the priority. */
+bool network_rule_same(const struct vip_rule *a, const struct vip_rule *b);
+
+/* Makes a macvlan interface with this virtual MAC address, or takes an existing one over, and sets it up.
+ * The parent's ARP settings are changed until its last such interface is removed. */
+struct hf_error *network_macvlan_add(struct network *network, const struct network_interface *parent,
+                                     const char *name, const uint8_t mac[6]) HF_MUST_CHECK;
 struct hf_error *network_macvlan_remove(struct network *network, const char *name) HF_MUST_CHECK;
 
 #endif

@@ -9,13 +9,14 @@
  * its network, except where no other address of the interface does: then one that any other route there is
  * preferred to.
  *
+ * In both families, a VIP that is the only address in its network is the source for that network alone.
+ *
  * The guard marks its addresses, so that it and its successor can tell them from the machine's own.  The mark
  * is IFA_PROTO.  Kernels before 5.18 ignore that attribute, so an IPv4 address also gets the metric
  * ROUTE_METRIC until the kernel has been seen to report IFA_PROTO.  The metric has no other effect, because
  * the address has no prefix route. */
 #include <errno.h>
 #include <linux/if_link.h>
-#include <linux/ip.h>
 #include <net/if.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -25,6 +26,8 @@
 
 enum {
     ROUTE_METRIC = 100000, /* of the routes to our addresses' networks: behind all others */
+    ROUTE_METRIC6 = 255,   /* IPv6: before the kernel's route to the network, which names no source */
+    LOOPBACK = 1,          /* the index of lo in every network namespace */
     ADDRESS_PROTOCOL = 11, /* IFA_PROTO, which older kernel headers lack */
 };
 
@@ -43,7 +46,7 @@ static void add_held(struct network *network, const struct held_address *held)
     network->held[network->held_count++] = *held;
 }
 
-static void take_address(struct network *network, const struct nlmsghdr *message)
+static void take_address(struct network *network, const struct nlmsghdr *message, void *context)
 {
     const struct ifaddrmsg *fixed = NLMSG_DATA(message);
     struct held_address held = {
@@ -66,30 +69,12 @@ static void take_address(struct network *network, const struct nlmsghdr *message
     }
     if (metric == ROUTE_METRIC && (held.flags & IFA_F_NOPREFIXROUTE))
         held.ours = true;
+    if (!network->has_address_protocol && (held.flags & IFA_F_NODAD) && (held.flags & IFA_F_DEPRECATED))
+        held.ours = true;
     if (local == NULL)
         return;
-    if (fixed->ifa_family == AF_INET) {
-        held.address = (struct gate_address){.bytes = {[10] = 0xff, [11] = 0xff}};
-        memcpy(&held.address.bytes[12], RTA_DATA(local), 4);
-    } else {
-        memcpy(held.address.bytes, RTA_DATA(local), 16);
-    }
+    held.address = network_get_address(local);
     add_held(network, &held);
-}
-
-/* False when the answer is at its end. */
-static bool take_answer(struct network *network, const char *bytes, size_t length)
-{
-    for (const struct nlmsghdr *message = (const void *)bytes; NLMSG_OK(message, length);
-         message = NLMSG_NEXT(message, length)) {
-        if (message->nlmsg_seq != network->sequence)
-            continue;
-        if (message->nlmsg_type == NLMSG_DONE || message->nlmsg_type == NLMSG_ERROR)
-            return false;
-        if (message->nlmsg_type == RTM_NEWADDR)
-            take_address(network, message);
-    }
-    return true;
 }
 
 /* All addresses of this machine.  What cannot be read is as if it were not there. */
@@ -97,20 +82,12 @@ static void ask_held(struct network *network)
 {
     const struct ifaddrmsg fixed = {.ifa_family = AF_UNSPEC};
     struct network_request request = network_request(RTM_GETADDR, NLM_F_DUMP, &fixed, sizeof(fixed));
-    char bytes[32768] __attribute__((aligned(8)));
-    ssize_t length;
 
     if (network->held != NULL)
         return;
     network->asked_addresses = true;
     hf_grow(&network->held, &network->held_capacity, 1, sizeof(*network->held));
-    request.header.nlmsg_flags &= (uint16_t)~NLM_F_ACK;
-    request.header.nlmsg_seq = ++network->sequence;
-    if (send(network->request, &request, request.header.nlmsg_len, 0) < 0)
-        return;
-    do
-        length = recv(network->request, bytes, sizeof(bytes), 0);
-    while ((length < 0 && errno == EINTR) || (length > 0 && take_answer(network, bytes, (size_t)length)));
+    network_query(network, &request, take_address, NULL);
 }
 
 static bool is_address(const struct held_address *held, int ifindex, const struct gate_address *address,
@@ -127,16 +104,6 @@ static struct held_address *find_held(const struct network *network, int ifindex
         if (is_address(&network->held[i], ifindex, address, prefix))
             return &network->held[i];
     return NULL;
-}
-
-/* Whether two IPv4 addresses have their first bits in common. */
-static bool share(const struct gate_address *a, const struct gate_address *b, uint8_t prefix)
-{
-    uint32_t differ = 0;
-
-    for (int i = 12; i < 16; i++)
-        differ = differ << 8 | (uint32_t)(a->bytes[i] ^ b->bytes[i]);
-    return prefix == 0 || differ >> (32 - prefix) == 0;
 }
 
 /* One of this machine's own IPv4 addresses on an interface. */
@@ -205,68 +172,88 @@ static int remove_address(struct network *network, int ifindex, const struct gat
     return result;
 }
 
-/* The route to the VIP's network, added (again) or removed. */
-static void change_route(struct network *network, bool add, int ifindex, const struct gate_address *address,
-                         uint8_t prefix)
-{
-    const struct rtmsg fixed = {.rtm_family = AF_INET,
-                                .rtm_dst_len = prefix,
-                                .rtm_table = RT_TABLE_MAIN,
-                                .rtm_protocol = PROTOCOL_GUARD,
-                                .rtm_scope = RT_SCOPE_LINK,
-                                .rtm_type = RTN_UNICAST};
-    struct network_request request = network_request(
-        add ? RTM_NEWROUTE : RTM_DELROUTE, add ? NLM_F_CREATE | NLM_F_REPLACE : 0, &fixed, sizeof(fixed));
-    struct gate_address to = *address;
+/* --- the route to the VIP's network --- */
 
-    for (int bit = prefix; bit < 32; bit++)
-        to.bytes[12 + bit / 8] &= ~(0x80 >> bit % 8);
-    network_put_address(&request, RTA_DST, &to);
-    network_put_number(&request, RTA_OIF, (uint32_t)ifindex);
-    network_put_number(&request, RTA_PRIORITY, ROUTE_METRIC);
-    for (size_t i = 0; add && i < network->held_count; i++) {
-        if (!is_own(&network->held[i], ifindex))
-            continue;
-        network_put_address(&request, RTA_PREFSRC, &network->held[i].address);
-        break;
-    }
-    network_ask(network, &request); /* without it clients of that network are answered by the default route */
-}
-
-/* By rtnetlink: /proc/sys may be read-only for the guard. */
-void network_keep_neighbours(struct network *network, int ifindex)
-{
-    const struct ifinfomsg fixed = {.ifi_family = AF_UNSPEC, .ifi_index = ifindex};
-    struct network_request request = network_request(RTM_SETLINK, 0, &fixed, sizeof(fixed));
-    const unsigned short nested[] = {IFLA_AF_SPEC, AF_INET, IFLA_INET_CONF};
-    uint32_t starts[HF_ARRAY_LENGTH(nested)];
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(nested); i++) {
-        starts[i] = NLMSG_ALIGN(request.header.nlmsg_len);
-        network_put(&request, nested[i], NULL, 0);
-    }
-    network_put_number(&request, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(nested); i++)
-        ((struct rtattr *)(void *)((char *)&request + starts[i]))->rta_len =
-            (uint16_t)(request.header.nlmsg_len - starts[i]);
-    network_ask(network, &request);
-}
-
-/* --- IPv4 --- */
-
-/* Whether another address of the interface leads to all of the VIP's network. */
+/* Whether one of the machine's own addresses leads to all of the VIP's network.  IPv6 takes its source from
+ * any interface. */
 static bool is_covered(const struct network *network, int ifindex, const struct gate_address *address,
                        uint8_t prefix)
 {
+    bool ipv4 = guard_address_is_ipv4(address);
+
     for (size_t i = 0; i < network->held_count; i++) {
         const struct held_address *held = &network->held[i];
+        bool routed =
+            !ipv4 || (held->ifindex == ifindex && !(held->flags & (IFA_F_SECONDARY | IFA_F_NOPREFIXROUTE)));
 
-        if (is_own(held, ifindex) && !(held->flags & (IFA_F_SECONDARY | IFA_F_NOPREFIXROUTE)) &&
-            held->prefix <= prefix && share(&held->address, address, held->prefix))
+        if (!held->ours && routed && held->prefix <= prefix &&
+            guard_address_in(address, &held->address, held->prefix))
             return true;
     }
     return false;
 }
+
+/* The first address of an interface in a network: a VIP with that prefix, or one of the machine's own. */
+static const struct held_address *find_in(const struct network *network, int ifindex,
+                                          const struct gate_address *address, uint8_t prefix, bool vip)
+{
+    for (size_t i = 0; i < network->held_count; i++) {
+        const struct held_address *held = &network->held[i];
+
+        if (held->ifindex == ifindex && held->ours == vip && (!vip || held->prefix == prefix) &&
+            guard_address_in(&held->address, address, prefix))
+            return held;
+    }
+    return NULL;
+}
+
+/* Adds the route (again) with this source, or removes it if that is NULL. */
+static void change_route(struct network *network, int ifindex, const struct gate_address *address,
+                         uint8_t prefix, const struct held_address *source)
+{
+    bool ipv4 = guard_address_is_ipv4(address);
+    const struct rtmsg fixed = {.rtm_family = ipv4 ? AF_INET : AF_INET6,
+                                .rtm_dst_len = prefix,
+                                .rtm_protocol = PROTOCOL_GUARD,
+                                .rtm_scope = RT_SCOPE_LINK,
+                                .rtm_type = RTN_UNICAST};
+    struct network_request request =
+        network_request(source != NULL ? RTM_NEWROUTE : RTM_DELROUTE,
+                        source != NULL ? NLM_F_CREATE | NLM_F_REPLACE : 0, &fixed, sizeof(fixed));
+    struct gate_address to = *address;
+
+    for (int bit = prefix + (ipv4 ? 96 : 0); bit < 128; bit++)
+        to.bytes[bit / 8] &= ~(0x80 >> bit % 8);
+    network_put_address(&request, RTA_DST, &to);
+    network_put_number(&request, RTA_TABLE, network_table_of(network, ifindex));
+    network_put_number(&request, RTA_OIF, (uint32_t)ifindex);
+    network_put_number(&request, RTA_PRIORITY, ipv4 ? ROUTE_METRIC : ROUTE_METRIC6);
+    if (source != NULL)
+        network_put_address(&request, RTA_PREFSRC, &source->address);
+    network_ask(network, &request); /* without it clients of that network are answered by the default route */
+}
+
+/* Called after a VIP came or went.  The route exists while a VIP needs it.  Its source is an address in the
+ * network, because the hosts there may have no route to any other. */
+static void see_to_route(struct network *network, int ifindex, const struct gate_address *address,
+                         uint8_t prefix)
+{
+    bool ipv4 = guard_address_is_ipv4(address);
+    const struct gate_address link_local = {.bytes = {0xfe, 0x80}};
+    const struct held_address *vip, *own;
+
+    if (prefix == (ipv4 ? 32 : 128) || ifindex == LOOPBACK || guard_address_in(address, &link_local, 10))
+        return;
+    ask_held(network);
+    vip = find_in(network, ifindex, address, prefix, true);
+    own = find_in(network, ifindex, address, prefix, false);
+    if (vip == NULL || is_covered(network, ifindex, address, prefix))
+        change_route(network, ifindex, address, prefix, NULL);
+    else
+        change_route(network, ifindex, address, prefix, own != NULL ? own : vip);
+}
+
+/* --- IPv4 --- */
 
 /* Whether the kernel would take a VIP for this machine's own traffic: it is before one of its own addresses,
  * or was put there by somebody else, with a route that says so. */
@@ -279,34 +266,9 @@ static bool may_be_source(const struct network *network, const struct held_addre
     for (const struct held_address *held = vip + 1; held < network->held + network->held_count; held++)
         if (is_own(held, vip->ifindex) &&
             (!(held->flags & IFA_F_SECONDARY) ||
-             (held->prefix == vip->prefix && share(&held->address, &vip->address, vip->prefix))))
+             (held->prefix == vip->prefix && guard_address_in(&held->address, &vip->address, vip->prefix))))
             return true;
     return false;
-}
-
-/* The network of a VIP that is on the interface is reached. */
-static void see_to_route(struct network *network, int ifindex, const struct gate_address *address,
-                         uint8_t prefix)
-{
-    if (prefix == 32)
-        return;
-    ask_held(network);
-    change_route(network, !is_covered(network, ifindex, address, prefix), ifindex, address, prefix);
-}
-
-/* After a VIP went: the route goes with the last one that needed it. */
-static void drop_route(struct network *network, int ifindex, const struct gate_address *address,
-                       uint8_t prefix)
-{
-    ask_held(network);
-    for (size_t i = 0; i < network->held_count; i++) {
-        const struct held_address *held = &network->held[i];
-
-        if (held->ours && held->ifindex == ifindex && guard_address_is_ipv4(&held->address) &&
-            held->prefix == prefix && share(&held->address, address, prefix))
-            return;
-    }
-    change_route(network, false, ifindex, address, prefix);
 }
 
 /* --- on and off --- */
@@ -316,7 +278,7 @@ static void drop_route(struct network *network, int ifindex, const struct gate_a
 static int settle_address(struct network *network, int ifindex, const struct gate_address *address,
                           uint8_t prefix)
 {
-    const struct held_address *held;
+    struct held_address *held;
     bool anew;
 
     ask_held(network);
@@ -329,6 +291,7 @@ static int settle_address(struct network *network, int ifindex, const struct gat
         remove_address(network, ifindex, address, prefix);
         return add_address(network, ifindex, address, prefix);
     }
+    held->ours = true;
     if (!guard_address_is_ipv4(address) && !(held->flags & IFA_F_DEPRECATED))
         return change_address(network, RTM_NEWADDR, NLM_F_REPLACE, ifindex, address, prefix);
     return 0;
@@ -344,7 +307,7 @@ struct hf_error *network_assign(struct network *network, int ifindex, const stru
     *added = result == 0;
     if (result == EEXIST)
         result = settle_address(network, ifindex, address, prefix);
-    if (result == 0 && ipv4)
+    if (result == 0)
         see_to_route(network, ifindex, address, prefix);
     if (result == 0)
         return NULL;
@@ -356,10 +319,13 @@ struct hf_error *network_assign(struct network *network, int ifindex, const stru
 struct hf_error *network_unassign(struct network *network, int ifindex, const struct gate_address *address,
                                   uint8_t prefix)
 {
-    int result = remove_address(network, ifindex, address, prefix);
+    int result;
 
-    if (guard_address_is_ipv4(address) && prefix < 32)
-        drop_route(network, ifindex, address, prefix);
+    /* With the last IPv6 address the kernel removes the first route to its network, which must be its own. */
+    if (!guard_address_is_ipv4(address))
+        change_route(network, ifindex, address, prefix, NULL);
+    result = remove_address(network, ifindex, address, prefix);
+    see_to_route(network, ifindex, address, prefix);
     if (result == 0 || result == EADDRNOTAVAIL || result == ENODEV)
         return NULL;
     return hf_error_errno(result, "cannot take the VIP off interface %d", ifindex);

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <linux/filter.h>
+#include <linux/netconf.h>
 #include <net/if.h>
 #include <netpacket/packet.h>
 #include <stddef.h>
@@ -21,6 +22,7 @@ struct cached_interface {
     char name[IF_NAMESIZE]; /* an interface may have several */
     int ifindex;
     uint64_t version;
+    bool forwarding_known, forwards_ipv6;
     bool listed; /* its addresses are known */
     struct gate_address *addresses;
     size_t count, capacity;
@@ -49,15 +51,30 @@ bool network_filter_events(int fd)
     struct sock_filter code[] = {
         BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWROUTE), 4, 0),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 0, 2),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 0, 8),
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_LENGTH(offsetof(struct rtmsg, rtm_protocol))),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PROTOCOL_GUARD, 0, 1),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PROTOCOL_GUARD, 6, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PROTOCOL_VIP, 5, 6),
+        /* A new route. */
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_flags)),
+        BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_REPLACE), 0, 4),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_LENGTH(offsetof(struct rtmsg, rtm_protocol))),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_DHCP, 1, 0),
+        BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, RTPROT_STATIC, 1, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
     const struct sock_fprog program = {.len = HF_ARRAY_LENGTH(code), .filter = code};
 
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) == 0;
+}
+
+/* NETCONFA_IFINDEX is the first attribute. */
+static int netconf_ifindex(const struct nlmsghdr *event)
+{
+    const struct rtattr *first = (const void *)((const char *)event + NLMSG_SPACE(sizeof(struct netconfmsg)));
+
+    return first->rta_type == NETCONFA_IFINDEX ? *(const int32_t *)RTA_DATA(first) : 0;
 }
 
 /* The interface that an event is about; not positive if it may be any. */
@@ -70,6 +87,9 @@ static int event_ifindex(const struct nlmsghdr *event)
     case RTM_NEWADDR:
     case RTM_DELADDR:
         return (int)((const struct ifaddrmsg *)NLMSG_DATA(event))->ifa_index;
+    case RTM_NEWNETCONF:
+    case RTM_DELNETCONF:
+        return netconf_ifindex(event);
     case RTM_NEWQDISC:
     case RTM_DELQDISC:
     case RTM_NEWTCLASS:
@@ -84,11 +104,36 @@ static int event_ifindex(const struct nlmsghdr *event)
     }
 }
 
+/* Routes and rules say nothing about interfaces, except that the route to a VIP's network may be gone. */
+static void take_event(struct network *network, const struct nlmsghdr *event)
+{
+    const struct rtmsg *route = NLMSG_DATA(event);
+    uint16_t type = event->nlmsg_type;
+
+    if (type == RTM_NEWRULE || type == RTM_DELRULE) {
+        network_forget_rules(network);
+        network->changes.routing++;
+    } else if (type == RTM_NEWROUTE || (type == RTM_DELROUTE && route->rtm_protocol == PROTOCOL_VIP)) {
+        network->changes.ipv6_replaced += type == RTM_NEWROUTE && route->rtm_family == AF_INET6;
+        network->changes.routing++;
+    } else {
+        network->changes.addresses_removed += type == RTM_DELADDR;
+        network_forget(network, event_ifindex(event));
+    }
+}
+
+struct network_changes network_changes(const struct network *network)
+{
+    return network->changes;
+}
+
 void network_drain(struct network *network)
 {
     char bytes[16384] __attribute__((aligned(8)));
 
     network_forget_held(network);
+    network->table_ifindex = 0;
+    network->changes.any++;
     for (int i = 0; i < READS_AT_ONCE; i++) {
         ssize_t length = recv(network->events, bytes, sizeof(bytes), MSG_DONTWAIT);
 
@@ -96,9 +141,12 @@ void network_drain(struct network *network)
             return;
         for (const struct nlmsghdr *event = (const void *)bytes; NLMSG_OK(event, length);
              event = NLMSG_NEXT(event, length))
-            network_forget(network, event_ifindex(event));
-        if (length != 0) /* events were lost, or cut short */
+            take_event(network, event);
+        if (length != 0) { /* events were lost, or cut short */
             network_forget(network, 0);
+            network_forget_rules(network);
+            network->changes.routing++;
+        }
     }
 }
 
@@ -144,6 +192,16 @@ static void cache_address(struct cached_interface *cached, const struct sockaddr
 uint64_t network_version(struct network *network, const char *name, int ifindex)
 {
     return cache_interface(network, name, ifindex)->version;
+}
+
+bool network_forwards_ipv6(struct network *network, const struct network_interface *interface)
+{
+    struct cached_interface *cached = cache_interface(network, interface->name, interface->ifindex);
+
+    if (!cached->forwarding_known)
+        cached->forwards_ipv6 = network_ask_ipv6_forwarding(network, interface->ifindex);
+    cached->forwarding_known = true;
+    return cached->forwards_ipv6;
 }
 
 size_t network_addresses(struct network *network, const char *name, int ifindex,

@@ -1,6 +1,8 @@
 /* perform.c - steps the guard, carries out its updates in their order, and tells it what became of them. */
 #include "daemon/guardd/guardd.h"
 
+#include <string.h>
+
 #include "lib/log.h"
 
 static void perform_listen(struct guardd *guardd, struct survey *survey, const char *interface,
@@ -24,12 +26,12 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
     sockets_begin(guardd->sockets);
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++) {
         if (vip->address_count == 0)
-            perform_listen(guardd, survey, vip->interface, vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
+            perform_listen(guardd, survey, vip_advert_interface(vip), vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
         for (unsigned k = 0; k < vip->address_count; k++) {
             const struct gate_address *address = &vip_address_at(vip, k)->address;
             const char *interface = addresses_interface(guardd->addresses, address);
 
-            perform_listen(guardd, survey, vip->interface, guard_address_family(address));
+            perform_listen(guardd, survey, vip_advert_interface(vip), guard_address_family(address));
             if (interface != NULL)
                 perform_listen(guardd, survey, interface, guard_address_family(address));
         }
@@ -40,9 +42,12 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
 static void perform_protect(struct guardd *guardd, struct survey *survey, const struct guard_update *update)
 {
     const struct guard_address *address = &update->protect.address;
+    const char *parent = update->protect.parent;
 
-    addresses_protect(guardd->addresses, address, update->protect.inherited);
-    perform_listen(guardd, survey, update->protect.parent, guard_address_family(&address->address));
+    addresses_protect(guardd->addresses, address,
+                      strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts,
+                      update->protect.inherited);
+    perform_listen(guardd, survey, update->protect.adverts, guard_address_family(&address->address));
     perform_listen(guardd, survey, address->interface, guard_address_family(&address->address));
 }
 
@@ -51,6 +56,7 @@ static struct hf_error *perform_check(struct guardd *guardd, struct survey *surv
     struct hf_error *error = addresses_check(guardd->addresses, loop_now());
     const struct vip_config *vip;
 
+    routing_check(guardd->routing, loop_now());
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++)
         survey_vip(survey, vip);
     perform_listen_anew(guardd, survey);
@@ -65,18 +71,6 @@ static void perform_probe(struct guardd *guardd, const struct gate_address *addr
         probe_ask(guardd->probe, &found, address);
 }
 
-static struct hf_error *perform_routing(struct network *network, const struct guard_update *update)
-{
-    struct hf_error *error = NULL;
-    struct network_interface found;
-
-    if (update->action == GUARD_DO_RULE)
-        error = network_rule(network, update->routing.add, &update->routing.rule);
-    else if (network_find(network, update->routing.route.interface, &found))
-        error = network_route(network, update->routing.add, found.ifindex, &update->routing.route);
-    return hf_error_wrap(error, "VIP %s", update->routing.vip);
-}
-
 static struct hf_error *perform_macvlan(struct network *network, const struct guard_update *update)
 {
     struct network_interface parent;
@@ -85,7 +79,7 @@ static struct hf_error *perform_macvlan(struct network *network, const struct gu
         return network_macvlan_remove(network, update->macvlan.name);
     if (!network_find(network, update->macvlan.parent, &parent))
         return hf_error_new(HF_FAILED, "there is no network interface %s", update->macvlan.parent);
-    return network_macvlan_add(network, parent.ifindex, update->macvlan.name, update->macvlan.mac);
+    return network_macvlan_add(network, &parent, update->macvlan.name, update->macvlan.mac);
 }
 
 static struct hf_error *perform_save(const struct guardd *guardd)
@@ -96,11 +90,21 @@ static struct hf_error *perform_save(const struct guardd *guardd)
     return orders_save(guardd->config.orders, &bytes);
 }
 
+/* When a VIP's parameters change, only these come between the removal of its routes and their return. */
+static bool perform_defers_removals(enum guard_action action)
+{
+    return action == GUARD_DO_ROUTE || action == GUARD_DO_RULE || action == GUARD_DO_PROTECT ||
+           action == GUARD_DO_UNPROTECT || action == GUARD_DO_OPEN || action == GUARD_DO_SHUT ||
+           action == GUARD_DO_TELL || action == GUARD_DO_LOG;
+}
+
 static struct hf_error *perform(struct guardd *guardd, const struct guard_update *update,
                                 struct survey *survey)
 {
     if (update->action != GUARD_DO_OPEN)
         gate_flush(guardd->gate);
+    if (!perform_defers_removals(update->action))
+        routing_flush(guardd->routing);
     switch (update->action) {
     case GUARD_DO_PROTECT:
         perform_protect(guardd, survey, update);
@@ -127,9 +131,10 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
     case GUARD_DO_ROUTE:
         if (update->routing.add)
             addresses_hurry_for(guardd->addresses, &update->routing.route, loop_now());
-        return perform_routing(guardd->network, update);
+        /* fall through */
     case GUARD_DO_RULE:
-        return perform_routing(guardd->network, update);
+        routing_change(guardd->routing, update, loop_now());
+        break;
     case GUARD_DO_MACVLAN:
         guardd->sockets_stale = true;
         return perform_macvlan(guardd->network, update);
@@ -193,6 +198,7 @@ void guardd_step(struct guardd *guardd, struct guard_event event)
     while (guard_updates_take(&guardd->updates, &update))
         perform_and_report(guardd, &update);
     gate_flush(guardd->gate);
+    routing_flush(guardd->routing);
     guardd->performing = false;
     if (guardd->sockets_stale) {
         struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};

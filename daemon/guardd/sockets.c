@@ -156,7 +156,8 @@ static bool set_ipv6(int fd, int ifindex)
            set(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, VRRP_TTL) &&
            set(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, VRRP_TTL) &&
            set(fd, IPPROTO_IPV6, IPV6_RECVHOPLIMIT, 1) && set(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1) &&
-           set(fd, IPPROTO_IPV6, IPV6_TCLASS, 0xc0);
+           set(fd, IPPROTO_IPV6, IPV6_TCLASS, 0xc0) &&
+           set(fd, IPPROTO_IPV6, IPV6_FREEBIND, 1); /* a macvlan sends from its parent's link-local address */
 }
 
 static struct hf_error *open_port(const char *interface, int ifindex, enum vrrp_family family, int *result)

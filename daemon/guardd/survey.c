@@ -23,8 +23,10 @@ struct guard_interface *survey_interface(struct survey *survey, const char *name
 
 void survey_vip(struct survey *survey, const struct vip_config *config)
 {
-    struct guard_interface *interface = survey_interface(survey, config->interface);
+    struct guard_interface *interface;
 
+    survey_interface(survey, config->interface);
+    interface = survey_interface(survey, vip_advert_interface(config));
     if (interface->ifindex != 0 && interface->addresses == NULL) {
         const struct gate_address *addresses;
 

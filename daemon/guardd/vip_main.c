@@ -383,7 +383,9 @@ static int run_check(const struct command *command)
 
     if (error != NULL)
         return complain(code, error);
-    return options.vip.vrid == 0 ? OCF_SUCCESS : check_vrid(command, &options.vip);
+    return options.vip.vrid == 0 || options.vip.advert_interface[0] != '\0'
+               ? OCF_SUCCESS
+               : check_vrid(command, &options.vip);
 }
 
 /* And what this one cannot do now. */
@@ -401,6 +403,9 @@ static int run_validate(const struct command *command)
                                          "the first one; expected the name of one");
     else if (error == NULL && if_nametoindex(options.vip.interface) == 0)
         error = hf_error_new(HF_REFUSED, "nic: there is no network interface %s here", options.vip.interface);
+    else if (error == NULL && if_nametoindex(vip_advert_interface(&options.vip)) == 0)
+        error = hf_error_new(HF_REFUSED, "advert_nic: there is no network interface %s here",
+                             options.vip.advert_interface);
     if (error == NULL)
         error = hooks_check_users(command->words, command->count);
     return error != NULL ? complain(OCF_ERR_INSTALLED, error) : OCF_SUCCESS;

@@ -213,22 +213,26 @@ static void a_network_of_its_own_is_reached_while_it_is_there(void **state)
 {
     netlab_run("ip addr add 10.8.0.1/24 dev v0");
     change(true, "10.9.0.7", 24);
-    netlab_run("ip route get 10.9.0.55 | grep -q 'dev v0 src 10.8.0.1 '");
+    netlab_run("ip route get 10.9.0.55 | grep -q 'dev v0 src 10.9.0.7 '");
+    netlab_run("ip route get 10.8.0.55 | grep -q 'dev v0 src 10.8.0.1 '");
+    netlab_run("ip addr add 10.9.0.1/32 dev v0");
+    change(true, "10.9.0.7", 24);
+    netlab_run("ip route get 10.9.0.55 | grep -q 'dev v0 src 10.9.0.1 '");
     change(false, "10.9.0.7", 24);
     netlab_run("! ip route show dev v0 | grep -q 10.9.0");
 }
 
-/* A VIP that is mistaken for one of the machine's own addresses becomes a route's source, and loses its route
- * when another VIP of its network goes. */
+/* A VIP that is mistaken for one of the machine's own addresses loses its route when another VIP of its
+ * network goes. */
 static void the_next_guard_recognises_its_vips(void **state)
 {
     change(true, "10.9.0.7", 24);
     change(true, "10.9.0.8", 24);
     assert_int_equal(restart(state), 0);
     change(true, "10.9.0.7", 24);
-    netlab_run("ip route show dev v0 | grep 10.9.0.0/24 | grep -qv src");
+    netlab_run("ip route show dev v0 | grep 10.9.0.0/24 | grep -q 'src 10.9.0.7'");
     change(false, "10.9.0.7", 24);
-    netlab_run("ip route show dev v0 | grep -q 10.9.0.0/24");
+    netlab_run("ip route show dev v0 | grep 10.9.0.0/24 | grep -q 'src 10.9.0.8'");
     if (old_kernel)
         netlab_run("ip addr show dev v0 | grep 10.9.0.8 | grep -q 'metric 100000'");
     change(false, "10.9.0.8", 24);

@@ -135,7 +135,7 @@ static size_t examples(struct guard_frame *frames)
     for (int type = GUARD_VIP_STOP; type <= GUARD_VIP_TRACK; type++)
         frames[count++] = (struct guard_frame){.type = (enum guard_frame_type)type,
                                                .serial = 78,
-                                               .vip_order = {"web", "node2", "chk", true, 5000}};
+                                               .vip_order = {"web", "node2", "chk", true, {5000}}};
     frames[count++] =
         (struct guard_frame){.type = GUARD_VIP_PRIORITY, .vip_priority = {"web", 254, 31}};
     frames[count++] = (struct guard_frame){.type = GUARD_QUORUM, .quorum = {true, 1500}};

@@ -62,7 +62,7 @@ static void one_address_is_enough(void **state)
     assert_int_equal(vip->interval_us, 100000);
     assert_int_equal(vip->min_ttl, 255);
     assert_int_equal(vip->announce_count, 5);
-    assert_int_equal(vip->flags, VIP_PREEMPT | VIP_PSEUDO_HEADER);
+    assert_int_equal(vip->flags, VIP_PREEMPT | VIP_CLIENTS | VIP_PSEUDO_HEADER);
     assert_int_equal(vip->address_count, 1);
     assert_int_equal(vip->addresses[0].prefix, 24);
     assert_true(options.prefix_given[0]);
@@ -152,6 +152,44 @@ static void routes_and_rules(void **state)
     assert_int_equal(vip->rules[0].priority, 70);
 }
 
+static void assert_frame_ends(const struct vip_config *vip, const char *tail, size_t length)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    struct guard_frame frame = {.type = GUARD_VIP_START, .vip = *vip}, decoded;
+
+    assert_null(guard_encode(&frame, &bytes));
+    assert_memory_equal(bytes.data + bytes.length - length, tail, length);
+    assert_null(guard_decode(bytes.data, bytes.length, &decoded));
+    assert_true(vip_config_same(vip, &decoded.vip));
+}
+
+/* The bytes are those of doc/protocol.md. */
+static void only_new_options_extend_the_frame(void **state)
+{
+    static const char old[] = "\0\0\0\7"
+                              "\0\0\0\106",
+                      new[] = "\1\1\1\0"
+                              "\0\0\5\170"
+                              "\0\0\0\0"
+                              "\2\0\3\1\0"
+                              "\0\0\0\0"
+                              "\0\0\0\20"
+                              "\0\0\0\360"
+                              "\0\0\0\1a"
+                              "\0\0\0\0"
+                              "\3\0\0\0\4eth0";
+    struct vip_options options = PARSED("ip=192.0.2.7", "nic=lo", "virtual_routes=default dev ppp0",
+                                        "virtual_rules=from all table 7 priority 70");
+
+    assert_frame_ends(&options.vip, old, sizeof(old) - 1);
+    options = PARSED("ip=192.0.2.7", "nic=lo", "advert_nic=eth0",
+                     "virtual_routes=10.0.0.0/8 table main\r\n blackhole default6 mtu 1400",
+                     "virtual_rules=not inet6 fwmark 0x10/240 iif a prohibit");
+    assert_frame_ends(&options.vip, new, sizeof(new) - 1);
+    is_address(&options.vip.routes[1].destination.address, "::");
+    assert_false(vip_rule_is_ipv4(&options.vip.rules[0]));
+}
+
 static void what_is_refused_says_what_was_expected(void **state)
 {
     static const struct {
@@ -183,6 +221,11 @@ static void what_is_refused_says_what_was_expected(void **state)
         {{"ip=192.0.2.7", "track_script=weight=2"}, "a command"},
         {{"ip=192.0.2.7", "virtual_routes=default"}, "default via"},
         {{"ip=192.0.2.7", "virtual_routes=10.0.0.0/8 over there"}, "via, dev"},
+        {{"ip=192.0.2.7", "virtual_routes=10.0.0.0/8 onlink"}, "needs a gateway"},
+        {{"ip=192.0.2.7", "virtual_routes=blackhole 10.0.0.0/8 via 192.0.2.1"}, "has no gateway"},
+        {{"ip=192.0.2.7", "virtual_routes=blackhole"}, "addresses such as"},
+        {{"ip=192.0.2.7", "virtual_rules=fwmark 1/x table 7"}, "a number"},
+        {{"ip=192.0.2.7", "virtual_rules=inet6 from 10.0.0.1 table 7"}, "after inet6"},
         {{"ip=192.0.2.7", "virtual_rules=table 7"}, "a from or a to"},
         {{"ip=192.0.2.7", "virtual_rules=from 10.0.0.1"}, "routing table"},
         {{"ip=192.0.2.7", "ipp=3"}, "no such parameter"},
@@ -267,6 +310,7 @@ int main(void)
         cmocka_unit_test(netmasks),
         cmocka_unit_test(every_parameter_arrives),
         cmocka_unit_test(routes_and_rules),
+        cmocka_unit_test(only_new_options_extend_the_frame),
         cmocka_unit_test(what_is_refused_says_what_was_expected),
         cmocka_unit_test(each_example_reaches_the_guard),
         cmocka_unit_test(each_default_is_what_holds_without_it),

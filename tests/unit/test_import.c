@@ -14,6 +14,11 @@
 #include "daemon/guard/vip_options.h"
 #include "lib/xml.h"
 
+#define ROUTED(block, address)                                                                               \
+    "vrrp_instance A {\n interface eth0\n virtual_router_id 4\n" block "\n virtual_ipaddress {\n" address    \
+    "\n}\n}\n"
+#define ROUTES(lines) ROUTED("virtual_routes {\n" lines "\n}", "192.0.2.1")
+
 /* --- a machine with a few files --- */
 
 static const char *const files[][2] = {
@@ -214,8 +219,10 @@ static const struct {
     {"vrrp_instance A {\n interface ${_ENV NIC}\n" VIP "}\n", NULL, "nic=eth7", NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n virtual_ipaddress {\n 192.0.2.1/24\n 198.51.100.1/24 dev "
      "eth1\n }\n}\n",
-     NULL, "primitive A-eth1 ocf:holdfast:VIP \\\n    params ip=198.51.100.1/24 nic=eth1 sync_group=A", NULL,
-     NULL},
+     NULL,
+     "primitive A-eth1 ocf:holdfast:VIP \\\n    params ip=198.51.100.1/24 nic=eth1 advert_nic=eth0 "
+     "sync_group=A",
+     NULL, NULL},
     {"vrrp_sync_group G {\n group {\n A\n B\n C\n }\n}\nvrrp_instance A {\n" VIP "}\ninclude more.conf\n",
      NULL, "colocation B-with-A inf: B-clone:Promoted A-clone:Promoted", NULL, "there is no vrrp_instance C"},
     {"vrrp_instance A {\n notify_fault \"/bin/f 'a b' $x\" root adm\n notify_stop /bin/s\n" VIP
@@ -268,7 +275,7 @@ static const struct {
      NULL, "10.0.0.1/32 10.0.0.2/32\"", NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n virtual_router_id 4\n unicast_peer { 10.0.0.2 }\n "
      "virtual_ipaddress {\n192.0.2.1 dev eth1 label eth1:0\n}\n}\n",
-     NULL, "ip=192.0.2.1/32 nic=eth1 vrid=4", "unicast", NULL},
+     NULL, "ip=192.0.2.1/32 nic=eth1 advert_nic=eth0 vrid=4 unicast_peer=10.0.0.2", NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n192.0.2.1 192.0.2.2\n}\n}\n", NULL,
      "ip=192.0.2.1/32 ", NULL, "'192.0.2.2' behind the address"},
     {"vrrp_instance A {\n interface eth0\n interface {{ nic }}\n priority ${P}\n virtual_ipaddress "
@@ -276,7 +283,27 @@ static const struct {
      NULL, "ip=192.0.2.1/32 ", "nic=", "placeholder"},
     {"vrrp_instance A {\n interface eth0\n virtual_rules {\n from all to 10.0.0.0/8 lookup isp\n from "
      "10.0.0.1\n }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
-     NULL, "\"to 10.0.0.0/8 table 200\"", NULL, "needs a routing table"},
+     NULL, "\"from all to 10.0.0.0/8 table 200 priority 16384\"", NULL, "needs a routing table"},
+    {ROUTED("", "203.0.113.9/32 dev lo"), NULL, "nic=lo advert_nic=eth0 ", NULL, NULL},
+    {ROUTES("default via 192.0.2.9 dev eth0 onlink table 7"), NULL,
+     "\"default via 192.0.2.9 dev eth0 onlink table 7\"", "track_interface", NULL},
+    {ROUTES("blackhole 10.0.0.0/8\n src 192.0.2.1 to 10.1.0.0/16 gw 192.0.2.9 scope global mtu lock 1400"),
+     NULL, "\"blackhole 10.0.0.0/8; 10.1.0.0/16 src 192.0.2.1 via 192.0.2.9 mtu 1400\"", NULL, NULL},
+    {ROUTES("inet6 default dev eth1\n 10.0.0.0/8 dev eth2 no_track\n 10.1.0.0/16 dev eth1"), NULL,
+     "track_interface=eth1 garp_master_refresh=0 virtual_routes=\"default6 dev eth1; ", NULL, NULL},
+    {ROUTES("10.0.0.0/8 via 192.0.2.8 or 192.0.2.9"), NULL, "\"10.0.0.0/8 via 192.0.2.8\"", NULL,
+     "only the first gateway"},
+    {ROUTES("10.0.0.0/8 nexthop via 192.0.2.8 weight 2 nexthop via 192.0.2.9"), NULL,
+     "\"10.0.0.0/8 via 192.0.2.8\"", NULL, "only the first gateway"},
+    {ROUTES("10.0.0.0/8 via 192.0.2.8 initcwnd 20"), NULL, "\"10.0.0.0/8 via 192.0.2.8\"", NULL,
+     "'initcwnd'"},
+    {ROUTES("10.0.0.0/8 tos 4 via 192.0.2.8"), NULL, "ip=192.0.2.1/32 ", "virtual_routes", "'tos'"},
+    {ROUTED("virtual_rules {\n fwmark 0x10 lookup 7\n not to 10.0.0.0/8 prohibit preference 5\n table 8\n}",
+            "192.0.2.1"),
+     NULL,
+     "\"from all fwmark 0x10 table 7 priority 16384; not to 10.0.0.0/8 prohibit priority 5; from all table 8 "
+     "priority 16383\"",
+     NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n unicast_peer {\n 192.0.2.3/24\n fd00::1\n }\n "
      "virtual_ipaddress {\n192.0.2.1\n}\n}\n",
      NULL, "unicast_peer=192.0.2.3 ", NULL, "family"},
