@@ -224,6 +224,19 @@ static void test_members_arrive(void **state)
 }
 
 /* Cut anywhere, or longer by a byte, no frame is accepted. */
+static void test_path_bytes(void **state)
+{
+    static const char expected[] = "\1\140\2\0\1\0\0\0\3::1\0\0\0\4down";
+    struct guard_frame frame = {.type = GUARD_PATH, .path = {2, false, true, "::1", "down"}}, read;
+    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
+
+    encode(&frame, &bytes);
+    assert_int_equal(bytes.length, sizeof(expected) - 1);
+    assert_memory_equal(bytes.data, expected, bytes.length);
+    assert_null(guard_decode(expected, sizeof(expected) - 1, &read));
+    assert_memory_equal(&read.path, &frame.path, sizeof(read.path));
+}
+
 static void test_cut_and_long(void **state)
 {
     struct guard_frame frames[32];
@@ -454,7 +467,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_round_trip),
         cmocka_unit_test(test_members_arrive),
-        cmocka_unit_test(test_cut_and_long),
+        cmocka_unit_test(test_cut_and_long), cmocka_unit_test(test_path_bytes),
         cmocka_unit_test(test_malformed),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_addresses),

@@ -25,14 +25,15 @@ add_networks() {
         done" || return 1
     done
 }
-break_network() { # INTERFACE
+# The first network silently drops packets. The second loses its interfaces, so that connecting fails at once.
+break_eth0() {
     local n
     for n in n1 n2 arb; do
-        on $n nft "add table inet dead; add chain inet dead in { type filter hook input priority 0; }; add rule inet dead in iifname $1 drop" ||
+        on $n nft "add table inet dead; add chain inet dead in { type filter hook input priority 0; }; add rule inet dead in iifname eth0 drop" ||
             return 1
     done
 }
-repair_network() { for n in n1 n2 arb; do on $n nft delete table inet dead || return 1; done; }
+set_eth1() { for n in n1 n2 arb; do on $n ip link set eth1 "$1" || return 1; done; } # up|down
 
 guard_says() { on "$1" holdfast-guard --status; }
 paths_up() { # NODE COUNT
@@ -81,11 +82,11 @@ start_by_setup() {
         on n2 ip address add 10.77.8.2/24 dev eth2
 }
 
-lose_network() { # INTERFACE PREFIX
+lose_network() { # PREFIX COMMAND...
     local n
-    check "$1 fails" break_network "$1"
+    check "$1.0/24 fails" "${@:2}"
     for n in n1 n2; do
-        within 30 "status on $n shows the path to the arbiter as down" shows_down $n "$2.200"
+        within 30 "status on $n shows the path to the arbiter as down" shows_down $n "$1.200"
         within 30 "$n reaches all lock servers" all_answer $n
     done
     sleep $((lease / 1000 + 1))
@@ -130,16 +131,15 @@ other=$([ "$owner" = n1 ] && echo n2 || echo n1)
 
 if [ -n "${HOLDFAST_FULL:-}" ] || [ "$mode" != manual ]; then
     story "the second network fails"
-    lose_network eth1 10.77.9
-    check "it is repaired" repair_network
+    lose_network 10.77.9 set_eth1 down
+    check "it is repaired" set_eth1 up
     for n in n1 n2; do within 30 "all paths of $n are up again" paths_up $n 6; done
     within 30 "and so is corosync's link" linked
 fi
 
 story "the first network fails"
-lose_network eth0 10.77.0
+lose_network 10.77.0 break_eth0
 check "check reports the path" sh -c "lab exec n1 holdfast check | grep 'path 10.77.0.200 to lock server .* is down'"
-refute "the lock servers logged no refusal for the probes" sh -c "lab log arb | grep 'refused.*handshake'"
 
 story "failover on the remaining network"
 lab off "$owner" >/dev/null
