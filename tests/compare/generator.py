@@ -1,7 +1,8 @@
 """Generates a random pair of configuration files from keepalived's grammar.  The same seed gives the same files.
 
 The files are valid, and a keyword is left out more often than not, so that the defaults are compared too.  They avoid what
-has no single result under keepalived, such as members of a sync group that prefer different nodes.
+has no single result under keepalived, such as members of a sync group that prefer different nodes, and the keywords
+that the manual lists as not kept.
 """
 import random
 
@@ -43,18 +44,18 @@ class Generator:
         return f'"/usr/local/bin/{name}{self.random.choice(ARGUMENTS)}"'
 
     def global_defs(self):
+        account, user = self.maybe(30, "# lab: user keepalived_script"), self.numbered(30, "script_user", *USERS)
         return block("global_defs", [
-            self.maybe(40, ("router_id one", "router_id two")), self.numbered(30, "script_user", *USERS),
-            self.maybe(20, "enable_script_security"), self.numbered(20, "vrrp_version", 2, 3),
+            self.maybe(40, ("router_id one", "router_id two")), user,
+            (account or user) and self.maybe(40, "enable_script_security"), self.numbered(20, "vrrp_version", 2, 3),
             self.numbered(15, "vrrp_garp_master_repeat", 1, 3), self.numbered(10, "vrrp_garp_master_refresh", 30),
-            self.maybe(15, "vrrp_skip_check_adv_addr")])
+            self.maybe(15, "vrrp_skip_check_adv_addr")]) + [account]
 
     def script(self, name):
         self.trackable.append(("track_script", name))
         return block(f"vrrp_script {name}", [
             f"script {self.command(name)}", self.numbered(60, "interval", 1, 2, 5), self.numbered(25, "timeout", 1, 3),
-            self.weight(50), self.numbered(20, "fall", 1, 2), self.numbered(20, "rise", 1, 2), self.numbered(25, "user", *USERS),
-            self.maybe(10, "init_fail")])
+            self.weight(50), self.numbered(20, "fall", 1, 2), self.numbered(20, "rise", 1, 2), self.numbered(25, "user", *USERS)])
 
     def file(self, name):
         self.trackable.append(("track_file", name))

@@ -40,7 +40,7 @@ def owner_counts(case, facts):
 def concerns(difference, case, instances):
     """Whether the difference is about one of the instances.  Routes and forwarding count for any instance."""
     if difference.topic == "hooks":
-        blocks = [block for name, block in case.scripts.items() if name.partition(".")[0] == difference.subject]
+        blocks = [block for name, block in case.scripts.items() if name.partition(".")[0] == difference.subject.split()[0]]
         return any(instance in instances for block in blocks for instance in case.team(block))
     if difference.topic in ("route", "rule", "forwarding"):
         return bool(instances)

@@ -90,6 +90,9 @@ class Site:
             self.add_network(network)
         for node in NODES:
             self.plug(node)
+            for number, user in enumerate(self.topology.directive("user"), 5000):
+                with (self.nodes[node].root / "etc/passwd").open("a") as accounts:
+                    accounts.write(f"{user}:x:{number}:{number}::/:/usr/sbin/nologin\n")
 
     def add_network(self, network):
         namespace = Namespace()
@@ -190,7 +193,8 @@ class Site:
         for run in self.scripts.since(node, self.began):
             if ".script." not in run.name:
                 block, _, script = run.name.partition(".")
-                key = ("hooks", node, block)
+                # The two hooks of one transition run at the same time, so `notify` has a sequence of its own.
+                key = ("hooks", node, block + " notify" * script.startswith("notify."))
                 facts[key] = (facts[key] + ", " if key in facts else "") + f"{script} {run.call}"
         return facts
 

@@ -4,6 +4,7 @@ Comments in the file can add to that:
 
     # lab: ip route add default via 192.0.2.254     runs on both nodes whenever their interfaces come up
     # lab: sysctl net.ipv4.conf.all.rp_filter=1     is set on both nodes
+    # lab: user keepalived_script                   both nodes have this account
     # lab: unnumbered eth2                          the nodes have no address on this interface
 """
 import ipaddress
