@@ -64,8 +64,8 @@ static void check_detection(const struct import_input *input)
         return;
     mapped.node_map = "n1=n2,n2=x";
     hf_xml_init();
-    error = kind == IMPORT_CIB ? import_cib(&mapped, &(struct import_target){0}, &import)
-                               : import_read(kind, &mapped, &import);
+    hf_error_free(kind == IMPORT_CIB ? import_cib(&mapped, &(struct import_target){0}, &import)
+                                     : import_read(kind, &mapped, &import));
     import_free(import);
 }
 
