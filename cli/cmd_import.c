@@ -258,15 +258,14 @@ static struct hf_error *apply_cib(struct session *session, const struct import *
 }
 
 static struct hf_error *import_xml(struct session *session, const struct options *options,
-                                   const struct import_input *input, const xmlNode *configuration)
+                                   const struct import_input *input)
 {
     bool strict = options->apply && !session->force;
     /* A CIB file may be meant for the simulator, which does know remote nodes. */
-    const struct import_target target = {.configuration = configuration,
-                                         .refuses_unmapped = strict,
+    const struct import_policy policy = {.refuses_unmapped = strict,
                                          .refuses_remote = strict && session->file == NULL};
     struct import *import;
-    struct hf_error *error = import_cib(input, &target, &import);
+    struct hf_error *error = import_cib(input, &policy, &import);
 
     if (error == NULL)
         error = (options->apply ? apply_cib : print_cib)(session, import, options->file);
@@ -313,8 +312,9 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
         return error;
     hf_error_free(session_cib(session, &cib)); /* there need not be a cluster yet */
     configuration = hf_xml_child(xmlDocGetRootElement(cib), "configuration");
+    input.members = hf_xml_child(configuration, "nodes");
     if (kind == IMPORT_CIB)
-        return import_xml(session, &options, &input, configuration);
+        return import_xml(session, &options, &input);
     node = options.node != NULL ? hf_strdup(options.node) : node_name(configuration, machine.nodename);
     input.node = node;
     input.fenced = kind == IMPORT_COMMANDS ||

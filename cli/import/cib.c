@@ -141,7 +141,7 @@ static struct hf_error *refuse_missed(const struct fitting *fitting, const char 
                         fitting->import->root->file, hf_buf_text(&members), missed);
 }
 
-static struct hf_error *fit(struct fitting *fitting, const struct import_target *target)
+static struct hf_error *fit(struct fitting *fitting, const struct import_policy *policy)
 {
     struct import *import = fitting->import;
     const char *map = import->input->node_map;
@@ -149,7 +149,7 @@ static struct hf_error *fit(struct fitting *fitting, const struct import_target 
     struct hf_error *error;
 
     nodes_report_remote(fitting->configuration, look, import);
-    if (target->refuses_remote && import->n_doubts > 0)
+    if (policy->refuses_remote && import->n_doubts > 0)
         return hf_error_new(HF_REFUSED,
                             "%s: line %d: %s\nhint: remove the resource from the file.  With --force it is "
                             "imported, and its failure can cause fencing",
@@ -160,11 +160,11 @@ static struct hf_error *fit(struct fitting *fitting, const struct import_target 
         return error;
     nodes_rename(fitting->configuration, map, look, import);
     fit_nodes(fitting, &missed);
-    return target->refuses_unmapped && missed.length > 0 ? refuse_missed(fitting, hf_buf_text(&missed))
+    return policy->refuses_unmapped && missed.length > 0 ? refuse_missed(fitting, hf_buf_text(&missed))
                                                          : NULL;
 }
 
-struct hf_error *import_cib(const struct import_input *input, const struct import_target *target,
+struct hf_error *import_cib(const struct import_input *input, const struct import_policy *policy,
                             struct import **import)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
@@ -179,12 +179,12 @@ struct hf_error *import_cib(const struct import_input *input, const struct impor
     xmlNode *root = xmlDocGetRootElement(document), *configuration = hf_xml_child(root, "configuration");
     struct fitting fitting = {.import = import_begin(input),
                               .configuration = configuration != NULL ? configuration : root,
-                              .members = hf_xml_child(target->configuration, "nodes"),
+                              .members = input->members,
                               .named = xmlHashCreate(0),
                               .changed = input->node_map != NULL};
 
     fitting.import->root->file = hf_arena_strdup(fitting.import->arena, input->own.file);
-    error = fit(&fitting, target);
+    error = fit(&fitting, policy);
     xmlHashFree(fitting.named, NULL);
     if (error != NULL) {
         import_free(fitting.import);

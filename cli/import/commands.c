@@ -1,6 +1,7 @@
 /* commands.c - commands of crm and pcs, as people keep them in scripts, as one configuration: script.c finds
  * them, they are replayed on an empty configuration, and that is printed. */
 #include <string.h>
+#include <strings.h>
 
 #include "cli/crm/print.h"
 #include "cli/import/nodes.h"
@@ -107,8 +108,33 @@ static void look_at_object(void *context, const xmlNode *element, const char *te
     const struct import_item *item = NULL;
 
     for (; item == NULL && element != NULL && element->type == XML_ELEMENT_NODE; element = element->parent)
-        item = xmlHashLookup(replay->makers, (const xmlChar *)hf_xml_get_or(element, "id", ""));
+        item =
+            xmlHashLookup(replay->makers,
+                          (const xmlChar *)hf_xml_get_or(element, "uname", hf_xml_get_or(element, "id", "")));
     import_look(replay->import, item != NULL ? item : replay->item, "%s", text);
+}
+
+/* A node that corosync does not know would stay offline for ever, and the cluster would try to fence it. */
+static void drop_strangers(struct replay *replay, xmlNode *nodes)
+{
+    const xmlNode *members = replay->import->input->members;
+
+    for (xmlNode *node = hf_xml_child(nodes, "node"), *next; node != NULL; node = next) {
+        const char *name = hf_xml_get_or(node, "uname", "");
+        bool known = hf_xml_child(members, "node") == NULL;
+
+        next = hf_xml_next(node, "node");
+        HF_XML_EACH (member, members, "node")
+            known = known || strcasecmp(hf_xml_get_or(member, "uname", ""), name) == 0;
+        if (known)
+            continue;
+        look_at_object(replay, node,
+                       hf_arena_printf(replay->import->arena,
+                                       "node %s is not in this cluster and is left out; to keep its "
+                                       "settings, add --map-node %s=NODE",
+                                       name, name));
+        hf_xml_remove(node);
+    }
 }
 
 static void print(struct replay *replay)
@@ -119,6 +145,7 @@ static void print(struct replay *replay)
     hf_error_free(crm_edit_finish(&replay->edit)); /* what is named and not there may be in the cluster */
     nodes_report_remote(replay->edit.configuration, look_at_object, replay);
     nodes_rename(replay->edit.configuration, replay->import->input->node_map, look_at_object, replay);
+    drop_strangers(replay, hf_xml_child(replay->edit.configuration, "nodes"));
     forget_nodes(hf_xml_child(replay->edit.configuration, "nodes"));
     crm_id_set_collect(ids, replay->edit.configuration);
     finish_operations(hf_xml_child(replay->edit.configuration, "resources"), ids);

@@ -19,6 +19,7 @@ struct import_input {
     const char *node;               /* the name in the cluster of the machine whose file it is */
     bool fenced;                    /* the cluster has fence devices, or says itself that it does without */
     const char *node_map;           /* "OLD=NEW,..." (nodes.h), or NULL */
+    const xmlNode *members;         /* <nodes> of this cluster, or NULL */
     const struct import_host *host;
 };
 
@@ -48,15 +49,14 @@ bool import_sets_ucarp_address(const char *line);
 bool import_is_ucarp_option(const char *line);
 struct hf_error *import_ucarp(const struct import_input *input, struct import **import) HF_MUST_CHECK;
 
-/* The cluster that a CIB is imported into. */
-struct import_target {
-    const xmlNode *configuration; /* NULL: there is none yet */
-    bool refuses_unmapped;        /* settings for nodes that it does not have are an error, not a doubt */
-    bool refuses_remote;          /* so are resources that need Pacemaker Remote */
+/* What is an error in a CIB, and not only a doubt. */
+struct import_policy {
+    bool refuses_unmapped; /* settings for nodes that the cluster does not have */
+    bool refuses_remote;   /* resources that need Pacemaker Remote */
 };
 
 /* A CIB.  Its statements are XML. */
-struct hf_error *import_cib(const struct import_input *input, const struct import_target *target,
+struct hf_error *import_cib(const struct import_input *input, const struct import_policy *policy,
                             struct import **import) HF_MUST_CHECK;
 /* NULL is fine. */
 void import_free(struct import *import);

@@ -48,6 +48,14 @@ static bool is_udp(const struct check *check)
 
 /* --- checktype=negotiate --- */
 
+/* ldirectord applies the expression to each line or record of the answer. */
+static void put_line_match(struct check *check)
+{
+    put(check, "match",
+        hf_arena_printf(check->import->arena, "%s%s", strpbrk(check->receive, "^$") != NULL ? "(?m)" : "",
+                        check->receive));
+}
+
 /* The request of a real server may be a whole URL. */
 static const char *take_url(struct check *check, const struct protocol *protocol, const char **at)
 {
@@ -103,7 +111,7 @@ static void write_dns(struct check *check, const struct protocol *protocol)
                       parts[0]);
     else
         hf_buf_printf(&check->text, "dns %s", virtual_quote(check->import, name));
-    put(check, "match", check->receive);
+    put_line_match(check);
     if (*check->receive == '\0')
         look(check, "service",
              "without receive, ldirectord counts every DNS server as down; now any answer is enough");
@@ -111,7 +119,7 @@ static void write_dns(struct check *check, const struct protocol *protocol)
         look(check, "service", "the DNS check uses UDP, although the service uses TCP");
 }
 
-/* ldirectord matches line by line, and knows one escape in the request. */
+/* The request has one escape, \n. */
 static void write_simple(struct check *check, const struct protocol *protocol)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
@@ -131,9 +139,7 @@ static void write_simple(struct check *check, const struct protocol *protocol)
     if (*check->receive == '\0')
         hf_buf_puts(&check->text, " expect \"\"");
     else
-        put(check, "match",
-            hf_arena_printf(check->import->arena, "%s%s", strpbrk(check->receive, "^$") != NULL ? "(?m)" : "",
-                            check->receive));
+        put_line_match(check);
 }
 
 static void write_database(struct check *check, const struct protocol *protocol)

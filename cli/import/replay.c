@@ -196,8 +196,8 @@ struct hf_error *replay_apply(struct replay *replay, struct crm_statement *state
 
     if (replay->item->id == NULL && id != NULL)
         replay->item->id = hf_arena_strdup(replay->import->arena, id);
-    if (id != NULL)
-        xmlHashUpdateEntry(replay->makers, (const xmlChar *)id, replay->item, NULL);
+    xmlHashUpdateEntry(replay->makers, (const xmlChar *)hf_xml_get_or(statement->element, "uname", id),
+                       replay->item, NULL);
     if (strcmp(statement->section, "constraints") == 0)
         replay_note_references(replay, statement->element);
     if (misses_member(replay, statement)) {

@@ -161,10 +161,10 @@ $ one 'virtual = 192.0.2.10:https' ' real = 10.0.0.1 masq'
     params service=192.0.2.10:443 scheduler=wrr method=nat options="on-down cut attribute ipvs-192.0.2.10-443-quorum" \
     real_servers=10.0.0.1:443 \
     check="https / every 10s timeout 30s retries 0" \
-$ one virtual=192.0.2.10:53 ' real=10.0.0.1 gate' ' request="192.0.2.7"' ' receive="web"' ' ops=yes' ' failurecount=3'
+$ one virtual=192.0.2.10:53 ' real=10.0.0.1 gate' ' request="192.0.2.7"' ' receive="^web"' ' ops=yes' ' failurecount=3'
     params service=192.0.2.10:53/udp scheduler=wrr method=dr options="one-packet on-down cut attribute ipvs-192.0.2.10-53udp-quorum" \
     real_servers=10.0.0.1:53 \
-    check="dns 7.2.0.192.in-addr.arpa type PTR match web every 10s timeout 30s retries 0 fall 3" \
+    check="dns 7.2.0.192.in-addr.arpa type PTR match (?m)^web every 10s timeout 30s retries 0 fall 3" \
 $ one negotiatetimeout=9 fork=yes virtual=192.0.2.10:22 ' real=10.0.0.1 ipip' ' checktype=connect' ' checkinterval=20'
     params service=192.0.2.10:22 scheduler=wrr method=tun options="on-down cut attribute ipvs-192.0.2.10-22-quorum" \
     real_servers=10.0.0.1:22 \

@@ -78,6 +78,14 @@ location cli-ban-app-on-n1 app -inf: n1
 location r pdu \
 $ holdfast --json import plain.xml | grep -c 'is not in this cluster'
 2
+$ printf 'node 1: old-a attributes rack=7\nnode 2: old-b attributes rack=8\nproperty a=b\n' >shown.crm
+$ holdfast import shown.crm --map-node old-a=n2 --apply 2>/dev/null && holdfast configure show type:node
+# Needs a look:
+#   line 2: node old-b is not in this cluster and is left out; to keep its settings, add --map-node old-b=NODE
+#
+node 1: n1
+node 2: n2 \
+	attributes $id=old-a-instance_attributes rack=7
 $ wrap >remote.xml <<'X'
 > <nodes/><resources><primitive id="far1" class="ocf" provider="pacemaker" type="remote"/>
 > <primitive id="vm" class="systemd" type="vm"><meta_attributes id="m"><nvpair id="m-r" name="remote-node" value="guest1"/></meta_attributes></primitive>

@@ -1,4 +1,4 @@
-/* fuzz_import.c - libFuzzer target: any text is a keepalived.conf of which every word has an answer, and what
+/* fuzz_import.c - libFuzzer policy: any text is a keepalived.conf of which every word has an answer, and what
  * is made of it is statements of the crm language; or it is refused for its size. */
 #include <stdint.h>
 #include <stdlib.h>
@@ -64,7 +64,7 @@ static void check_detection(const struct import_input *input)
         return;
     mapped.node_map = "n1=n2,n2=x";
     hf_xml_init();
-    hf_error_free(kind == IMPORT_CIB ? import_cib(&mapped, &(struct import_target){0}, &import)
+    hf_error_free(kind == IMPORT_CIB ? import_cib(&mapped, &(struct import_policy){0}, &import)
                                      : import_read(kind, &mapped, &import));
     import_free(import);
 }
