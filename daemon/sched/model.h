@@ -533,6 +533,7 @@ struct resource {
     enum role orig_role, next_role;
     int64_t promoted_term;    /* of the lock by which it is promoted, 0: none */
     enum vip_fitness fitness; /* to be promoted where it is assigned */
+    bool superseded;          /* its history still says promoted, but another node has a newer term */
     bool unscored;            /* its agent has set no promotion score there */
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */
     enum multiply_active multiply;

@@ -18,6 +18,7 @@ struct candidate {
     bool unfit;     /* the guard cannot serve a member at all */
     bool banned;    /* a member must not be promoted here */
     bool starting;  /* a member has not finished starting */
+    bool promoted;  /* the history of a member says so, rightly or not */
     bool delayed;   /* a member's preempt_delay has not passed */
     bool requested; /* `resource move` has left a constraint for this node */
     bool owns;      /* the group is promoted here now */
@@ -142,6 +143,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->banned |= !silent && instance->promotion_priority < 0;
     candidate->unfit |= instance->fitness == VIP_UNFIT;
     candidate->starting |= silent || !sc_nodes_have(&instance->active, node);
+    candidate->promoted |= instance->superseded || instance->orig_role == ROLE_PROMOTED;
     candidate->delayed |= sc_vip_is_delayed(run, instance, node);
     candidate->requested |= has_move_constraint(instance->parent, node);
     candidate->faults += sc_vip_faults(run, instance, node);
@@ -199,26 +201,6 @@ static bool is_eligible(const struct candidate *candidate)
     return candidate->scored > 0 && !candidate->banned;
 }
 
-/* A node that is not ready cannot take the group away by its scores.  It still wins by having fewer faults.
- */
-static void hold_back(struct run *run, struct sync_group *group)
-{
-    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
-
-    if (owner == NULL || !is_eligible(owner))
-        return;
-    for (int n = 0; n < run->nodes.n; n++) {
-        struct candidate *candidate = &group->nodes[n];
-        bool incomplete = group->members.n > 1 && (candidate->starting || owner->starting);
-
-        candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
-                             candidate->placed.time == 0 && candidate->faults == owner->faults &&
-                             candidate->score > owner->score;
-        if (candidate->delayed || (incomplete && candidate->score > owner->score))
-            candidate->score = owner->score;
-    }
-}
-
 static int compare_candidates(const struct candidate *a, const struct candidate *b)
 {
     int placed = compare_placed(a->placed, b->placed);
@@ -236,6 +218,32 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
     if (a->owns != b->owns)
         return a->owns ? -1 : 1;
     return a->order - b->order;
+}
+
+/* A node that is not ready cannot take the group away by its scores.  It still wins by having fewer faults.
+ */
+static void hold_back(struct run *run, struct sync_group *group)
+{
+    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
+
+    if (owner == NULL || !is_eligible(owner))
+        return;
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+        bool incomplete = group->members.n > 1 && (candidate->starting || owner->starting);
+
+        candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
+                             candidate->placed.time == 0 && candidate->faults == owner->faults &&
+                             candidate->score > owner->score;
+        if (candidate->delayed || (incomplete && candidate->score > owner->score))
+            candidate->score = owner->score;
+        if (candidate->promoted && !candidate->owns && compare_candidates(candidate, owner) < 0) {
+            /* This node has just lost the group, and its report of the cause is still on its way. */
+            candidate->faults = owner->faults;
+            candidate->placed = owner->placed;
+            candidate->score = owner->score;
+        }
+    }
 }
 
 static void choose_node(struct run *run, struct sync_group *group)

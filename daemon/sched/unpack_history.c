@@ -1063,8 +1063,10 @@ void sc_settle_promotions(struct resource *rsc)
     for (int i = 0; (rsc->flags & RSC_PROMOTABLE) && i < rsc->children.n; i++) {
         struct resource *child = rsc->children.at[i];
 
-        if (child->orig_role == ROLE_PROMOTED && child->promoted_term < newest)
+        if (child->orig_role == ROLE_PROMOTED && child->promoted_term < newest) {
             child->orig_role = ROLE_UNPROMOTED;
+            child->superseded = true;
+        }
     }
 }
 

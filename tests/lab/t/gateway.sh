@@ -56,6 +56,16 @@ within 10 "a node without faults wins" serves "$second"
 plug_wan "$first"
 within 10 "all is well again" brief_says '^Well'
 
+story "an operator moves one member"
+check "a service that follows the WAN address" hf n1 --wait=30 configure primitive nat ocf:heartbeat:Dummy
+check "its colocation" hf n1 --wait=30 configure colocation nat-with-wan inf: nat wan-clone:Promoted
+check "wan is moved" hf n1 --wait=30 resource move wan "$first"
+check "the whole group follows" rests_on "$first"
+check "and so does the service" located n1 nat "$first"
+check "lan is moved back" hf n1 --wait=30 resource move lan "$second"
+check "the later move wins" rests_on "$second"
+check "the move is cleared" hf n1 --wait=30 resource clear lan
+
 story "the promoted roles are colocated, and a node is preferred after a delay"
 check "the colocation" hf n1 --wait=30 configure colocation together inf: wan-clone:Promoted lan-clone:Promoted
 check "a long delay" hf n1 --wait=30 resource param lan set preempt_delay 1000
@@ -74,6 +84,24 @@ on "$first" ip link set eth1 up
 within 20 "and returns after the delay" serves "$first"
 check "the cluster follows" rests_on "$first"
 within 20 "the other node stands by" stands_by "$second"
+
+if [ -n "${HOLDFAST_FULL:-}" ]; then
+    story "weights, standby, and a member that is stopped"
+    check "a weight that outweighs the preference" hf n1 --wait=30 resource param lan set track_interface up1:-200
+    tracked "$first" up1 down
+    within 10 "moves the group" serves "$second"
+    tracked "$first" up1 up
+    within 20 "and lets it return" serves "$first"
+    check "the owner goes into standby" hf n1 --wait=30 node standby "$first"
+    within 10 "the group leaves it" serves "$second"
+    check "it is online again" hf n1 --wait=30 node online "$first"
+    within 20 "the group returns" serves "$first"
+    check "wan is stopped" hf n1 --wait=30 resource stop wan-clone
+    within 20 "lan stays in service" has_address "$first" "$vip"
+    check "wan is started" hf n1 --wait=30 resource start wan-clone
+    check "the group is whole again" rests_on "$first"
+    within 20 "the other node stands by" stands_by "$second"
+fi
 
 story "the owner loses its power, and the cluster cannot help"
 on "$second" pkill -STOP -x holdfastd
