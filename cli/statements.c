@@ -15,6 +15,7 @@
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/cib/schema.h"
 #include "daemon/sched/sched.h"
+#include "cli/resources.h"
 #include "lib/xml.h"
 
 enum { LONGEST_ID = 200 };
@@ -132,6 +133,10 @@ static struct hf_error *check_agent(agent_cache *cache, const struct crm_edit *e
         error = known.error;
         if (error == NULL && hf_xml_is(resource, "primitive"))
             error = agent_check_required(metadata, &name, is_set, &parameters);
+        /* The agent cannot mark ip as required, because a VIP with hooks may have vrid instead. */
+        if (error == NULL && hf_xml_is(resource, "primitive") && resource_is_vip(resource) &&
+            !is_set(&parameters, "ip") && !is_set(&parameters, "vrid"))
+            error = hf_error_new(HF_REFUSED, "agent ocf:holdfast:VIP needs the parameter 'ip', which is not set");
     }
     return hf_error_wrap(error, "%s %s", (const char *)resource->name, hf_xml_get_or(resource, "id", ""));
 }

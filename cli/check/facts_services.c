@@ -11,6 +11,8 @@
 #include "cli/program.h"
 #include "cli/resources.h"
 #include "cli/session.h"
+#include "daemon/guard/hooks_options.h"
+#include "daemon/guardd/hooks_client.h"
 #include "lib/xml.h"
 
 #define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
@@ -158,6 +160,21 @@ static void look_at(struct hf_buf *facts, const xmlNode *primitive, const struct
         ask_agent(facts, primitive, path);
 }
 
+/* Such a hook would never run, and only the log would say so. */
+static void look_at_hook_users(struct hf_buf *facts, const xmlNode *vip)
+{
+    for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
+        for (enum hook_state state = 0; state < HOOK_STATES; state++) {
+            const char *name = hook_parameter(scope, state),
+                       *value = crm_attribute(vip, "instance_attributes", name);
+            HF_CLEANUP(hf_error_freep)
+            struct hf_error *error = value == NULL ? NULL : hooks_check_user(name, value);
+
+            if (error != NULL)
+                CHECK_FACT(facts, "hook", hf_xml_get_or(vip, "id", ""), hf_error_text(error));
+        }
+}
+
 static void look_at_resources(struct hf_buf *facts, const xmlNode *element)
 {
     HF_XML_EACH_ANY (child, element) {
@@ -167,6 +184,8 @@ static void look_at_resources(struct hf_buf *facts, const xmlNode *element)
         look_at_resources(facts, child);
         if (!hf_xml_is(child, "primitive"))
             continue;
+        if (resource_is_vip(child))
+            look_at_hook_users(facts, child);
         if ((strcmp(class_, "systemd") == 0 || strcmp(class_, "service") == 0 ||
              strcmp(class_, "lsb") == 0) &&
             is_enabled(type))

@@ -416,6 +416,18 @@ static void judge_haproxy(const struct check_input *input, struct check_findings
     }
 }
 
+static void judge_hooks(const struct check_input *input, struct check_findings *findings)
+{
+    for (size_t i = 0; i < input->count; i++) {
+        HF_CLEANUP(fact_clear) struct fact fact = {0};
+
+        for (const char *at = input->machines[i].facts; next_fact(&at, "hook", &fact);)
+            if (!is_barred(input->cib, fact.field[0], input->machines[i].name))
+                find(findings, "hooks", true, input->machines[i].name,
+                     hf_asprintf("a hook of the VIP %s cannot run: %s", fact.field[0], fact.field[1]), NULL);
+    }
+}
+
 struct version {
     const char *node;
     char digest[68];
@@ -653,6 +665,7 @@ struct check_findings check_judge(const struct check_input *input)
     judge_firewall(input, &findings);
     judge_multicast(input, &findings);
     judge_haproxy(input, &findings);
+    judge_hooks(input, &findings);
     judge_files(input, &findings);
     judge_clocks(input, &findings);
     judge_mtu(input, &findings);

@@ -19,6 +19,7 @@
  *     unit UNIT RESOURCE CLASS         systemd starts at boot what that resource is; "": what it may become
  *     rival UNIT                       systemd starts at boot what manages the same as the cluster
  *     haproxy FILE FAULT
+ *     hook VIP FAULT                   one of its hooks cannot run here
  *     lock-server ADDRESS REASON       it does not answer the guard here, or grants nothing
  *     lock-path SERVER ADDRESS REASON  a reachable lock server is unreachable at this one of its addresses
  *     file PATH DIGEST MTIME RESOURCE  what is the same on all nodes where that resource may run; DIGEST "-":

@@ -93,7 +93,7 @@ struct hf_error *hooks_client_stopped(const struct hooks_client *client)
     return error;
 }
 
-static struct hf_error *check_user(const char *parameter, const char *value)
+struct hf_error *hooks_check_user(const char *parameter, const char *value)
 {
     struct hf_child_user user;
     struct hook hook;
@@ -114,6 +114,6 @@ struct hf_error *hooks_check_users(char *const *words, int count)
     for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
         for (enum hook_state state = 0; state < HOOK_STATES && error == NULL; state++)
             if (set.values[scope][state] != NULL)
-                error = check_user(hook_parameter(scope, state), set.values[scope][state]);
+                error = hooks_check_user(hook_parameter(scope, state), set.values[scope][state]);
     return error;
 }

@@ -66,6 +66,11 @@ equal "the conversion ran no command" up "$(on n2 cat /etc/old)"
 check "the VIP is stopped" hf n1 --wait=60 resource stop old-clone
 within 10 "its hook ran" on n2 grep -x down /etc/old
 
+story "mistakes"
+check "a hook with an unknown user" hf n1 --wait=60 resource param old set notify_fault "user=ghost true"
+check "check names it" says "hook of the VIP old cannot run: notify_fault: there is no user 'ghost'" hf n1 check
+check "a VIP with neither ip nor vrid" says "needs the parameter 'ip'" hf n1 configure primitive empty ocf:holdfast:VIP
+
 story "the owner shuts its services down"
 check "holdfastd stops" on n1 systemctl stop holdfastd holdfast-hookd holdfast-guard
 check "the restart repeated nothing, and the last hooks ran" told n1 "INSTANCE SITE BACKUP 150,INSTANCE SITE STOP 150"
