@@ -161,10 +161,21 @@ static void write_routes(struct import *import, struct import_item *list)
     import_is(import, list, IMPORT_DONE, "routes on all nodes");
 }
 
+static void look_at_spacing(struct import *import)
+{
+    struct import_item *ipv6 = import_global(import, "vrrp_gna_interval"),
+                       *ipv4 = import_global(import, "vrrp_garp_interval");
+
+    if (ipv6 != NULL && strtod(import_item_word(ipv6, 1), NULL) !=
+                            (ipv4 == NULL ? 0 : strtod(import_item_word(ipv4, 1), NULL)))
+        import_is(import, ipv6, IMPORT_MISSING, "IPv6 has no interval of its own: garp_interval applies");
+}
+
 void import_machine(struct import *import)
 {
     struct import_item *global = NULL;
 
+    look_at_spacing(import);
     while ((global = import_each(import->root, "global_defs", global)) != NULL) {
         write_mails(import, global);
         import_is(import, global, IMPORT_DONE, "%s", "");

@@ -42,6 +42,13 @@ static const char *kept(struct import *import, const struct hf_buf *options)
     return hf_arena_strdup(import->arena, hf_buf_text(options) + (options->length > 0));
 }
 
+static void look_for_keepalived(struct import *import, const struct import_item *item, const char *words)
+{
+    for (const char *at = words; (at = strstr(at, "keepalived")) != NULL; at++)
+        if ((at == words || at[-1] == ' ') && strchr(" .'", at[strlen("keepalived")]) != NULL)
+            import_look(import, item, "this refers to keepalived itself, which will no longer run");
+}
+
 /* --- scripts --- */
 
 /* Whether a script ends keepalived where its check fails, as many do. */
@@ -110,6 +117,7 @@ struct import_entry import_script_entry(struct import *import, struct import_ite
                     "keepalived ignores the words after '%s', and so does the import: put the whole command "
                     "in quotes to pass them",
                     item->words[1]);
+    look_for_keepalived(import, item, command);
     if (item->fate == IMPORT_OPEN)
         look_at_file(import, item, command);
     import_is(import, item, IMPORT_DONE, "track_script of the address");
@@ -190,6 +198,7 @@ struct import_entry import_process_entry(struct import *import, struct import_it
         import_look(import, block, "%s names no process: it is not tracked", import_item_word(block, 1));
         return (struct import_entry){0};
     }
+    look_for_keepalived(import, item, name);
     args = match_of(import, block, item->count > 2);
     if (args == NULL && strlen(name) > KERNEL_NAME_MAX)
         import_look(import, item,

@@ -103,7 +103,7 @@ static const struct import_word words[] = {
     USED("vrrp_garp_master_refresh", GLOBAL),
     USED("vrrp_garp_master_refresh_repeat", GLOBAL),
     USED("vrrp_garp_interval", GLOBAL),
-    LEFT("vrrp_gna_interval", GLOBAL, "garp_interval is for both families"),
+    LEFT("vrrp_gna_interval", GLOBAL, "garp_interval applies to both families"),
     USED("vrrp_min_garp", GLOBAL),
     HAS_NONE("vrrp_garp_extra_if", GLOBAL, "only garp_master_refresh repeats the announcements"),
     HAS_NONE("vrrp_vmac_garp_intvl", GLOBAL, "only garp_master_refresh repeats the announcements"),

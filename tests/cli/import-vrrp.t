@@ -105,6 +105,10 @@ line 12: advert_int: keepalived tolerated 9 s of silence before a failover; here
 line 13: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
 line 14: 'vm0' is not kept: Holdfast names the interface itself and uses the standard MAC address; check firewall rules that use them
 use_vmac=true garp_master_refresh=0
+$ show 'global_defs { vrrp_gna_interval 0.5 }, vrrp_script s { script "pidof keepalived" }' 'track_script { s }'
+line 1: vrrp_gna_interval: IPv6 has no interval of its own: garp_interval applies
+line 2: this refers to keepalived itself, which will no longer run
+track_script="interval=1 timeout=1 pidof keepalived" garp_master_refresh=0
 $ # An address without a prefix is a host address, and a service without servers is no fault of the VIP.
 $ printf 'vrrp_instance V {\n virtual_ipaddress { 192.0.2.1 }\n}\nvirtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n}\n}\n' | holdfast import - | grep 'params ip'
     params ip=192.0.2.1/32 garp_master_refresh=0 \
