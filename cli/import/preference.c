@@ -147,10 +147,6 @@ static struct import_preference read_pair(struct import *import, struct import_i
                     "preferred machine, %s",
                     low->delay, *high->delay == '\0' ? "0" : high->delay,
                     *high->delay == '\0' ? "0" : high->delay);
-    if (low->stays && !high->stays)
-        import_look(import, instance,
-                    "only the machine with the lower priority has nopreempt: the address goes back to the "
-                    "other one, as under keepalived, but here a weight can move it in both directions");
     return (struct import_preference){.gap = high->priority - low->priority,
                                       .own = high == &own,
                                       .stays = high->stays,

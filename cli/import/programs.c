@@ -153,11 +153,10 @@ static const char *default_user(struct import *import)
 
 const char *import_script_user(struct import *import, const struct import_item *item, size_t at)
 {
-    struct import_item *security = import_global(import, "enable_script_security");
-
-    if (security != NULL && security->fate == IMPORT_NEEDLESS)
-        import_is(import, security, IMPORT_MISSING,
+    if (!import->runs_scripts)
+        import_is(import, import_global(import, "enable_script_security"), IMPORT_MISSING,
                   "Holdfast does not check who can write a script: make sure that only its user can");
+    import->runs_scripts = true;
     if (item != NULL && item->count > at)
         return user_of(import, item, at);
     if (import->script_user == NULL)

@@ -201,6 +201,11 @@ static void look_at_weight(const struct tracker *tracker, const struct tracked *
                     "with nopreempt a weight never moves the address, here as under keepalived; remove the "
                     "weight of %s if its failure should move it",
                     tracked->name);
+    else if (preference->stays != preference->other_stays)
+        import_look(tracker->import, tracked->item,
+                    "only one machine has nopreempt, so under keepalived the weight of %s moved the address "
+                    "in one direction only; here it can move it in both",
+                    tracked->name);
     else if (preference->gap < 0)
         import_look(tracker->import, tracked->item,
                     "the weight %ld of %s moves the address here; under keepalived it did so only if the "
@@ -218,14 +223,13 @@ static bool write_entry(struct tracker *tracker, const struct tracked *tracked, 
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     long weight = tracked->reversed ? -tracked->weight : tracked->weight;
 
-    if (tracked->kind == FILES && weight != 0 && weight >= -TRACK_WEIGHT_MAX) {
-        hf_buf_printf(&text, "%s times=%ld", entry.subject, weight);
+    if (tracked->kind == FILES && weight == 0) {
+        hf_buf_printf(&text, "%s%s", tracked->reversed ? "" : "! ", entry.subject);
     } else if (tracked->kind == FILES) {
-        hf_buf_printf(&text, "%s%s", weight == 0 && tracked->reversed ? "" : "! ", entry.subject);
-        if (weight != 0)
-            import_look(tracker->import, tracked->item,
-                        "any number but 0 in the file is a fault; under keepalived a negative one raised the "
-                        "priority (times=-254 does that)");
+        /* With -254 a 1 in the file is a fault, as with weight 0, so the entry begins in the same way. */
+        bool fault = weight < -TRACK_WEIGHT_MAX;
+
+        hf_buf_printf(&text, "%s%s times=%ld", fault ? "! " : "", entry.subject, fault ? -weight : weight);
     } else {
         if (weight != 0)
             hf_buf_printf(&text, "weight=%ld ", weight);
@@ -288,10 +292,11 @@ void import_tracking(struct import *import, const struct import_team *team,
         bool written =
             tracked->kind == INTERFACE ? write_interface(&tracker, tracked) : write_block(&tracker, tracked);
 
-        if (!written || tracked->weight == 0 || labs(tracked->weight) > TRACK_WEIGHT_MAX)
+        if (!written || tracked->weight == 0)
             continue;
         preference->weighted = true;
-        look_at_weight(&tracker, tracked);
+        if (labs(tracked->weight) <= TRACK_WEIGHT_MAX)
+            look_at_weight(&tracker, tracked);
     }
     for (size_t i = 0; i < team->count; i++)
         import_route_interfaces(import, team->members[i], &tracker.interfaces);

@@ -18,6 +18,7 @@ struct import {
     unsigned unordered_rules[2];                  /* routing rules without a priority so far: IPv4, IPv6 */
     struct import_balanced *balanced;             /* the latest first */
     struct hf_buf resources, constraints, others; /* statements */
+    bool runs_scripts;                            /* import_script_user() has been called */
     const char *script_user;                      /* of commands that name none; NULL: not known yet */
 };
 

@@ -207,8 +207,8 @@ static struct hf_error *check_entry(const struct track_entry *entry, uint32_t gi
         return expected("a command after the options", "none");
     if (entry->kind != TRACK_COMMAND && first != NULL && entry->match == TRACK_NAME)
         return expected("only options", first);
-    if (entry->times != 0 && (entry->weight != 0 || entry->reversed))
-        return hf_error_new(HF_REFUSED, "times= cannot be combined with weight= or '!'");
+    if (entry->times != 0 && entry->weight != 0)
+        return hf_error_new(HF_REFUSED, "times= cannot be combined with weight=");
     if (entry->least > entry->most)
         return hf_error_new(HF_REFUSED, "min=%d is greater than max=%d", entry->least, entry->most);
     return NULL;

@@ -30,7 +30,7 @@ int64_t track_take_result(const struct track_entry *entry, struct track_state *s
 
 struct track_verdict track_verdict(const struct track_entry *entry, const struct track_state *state)
 {
-    int64_t amount = state->number * entry->times;
+    int64_t amount = state->number * (entry->reversed ? -entry->times : entry->times);
 
     /* Before the first result an entry without a weight is a fault, and a weight does not count. */
     if (!state->known)

@@ -37,8 +37,8 @@ track_script="file=/run/f times=1; file='/run/g g' reset=2 times=-3" garp_master
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ show 'track_file f { file /run/f, init_file }, track_file g { file /run/g }, track_file h { file /run/h }' 'track_file { f weight 0, g weight 0 reverse, h weight -254 }'
-line 11: any number but 0 in the file is a fault; under keepalived a negative one raised the priority (times=-254 does that)
-track_script="! file=/run/f create=0; file=/run/g; ! file=/run/h" garp_master_refresh=0
+track_script="! file=/run/f create=0; file=/run/g; ! file=/run/h times=254" garp_master_refresh=0
+resource-stickiness=0
 $ # Processes.
 $ show 'vrrp_track_process p { process queue-worker }, vrrp_track_process q { process nginx, quorum 2, quorum_max 9, delay 3, fork_delay 0.5 }, vrrp_track_process r { process backup, quorum_max 0 }' 'track_process { p, q, r }'
 track_script="process=queue-worker; process=nginx min=2 max=9 down_delay=3 up_delay=0.5; process=backup min=0 max=0" garp_master_refresh=0
@@ -62,7 +62,6 @@ preempt_delay=300 garp_master_refresh=0
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ pair '' '@a state MASTER, preempt_delay 300, nopreempt'
-line 2: only the machine with the lower priority has nopreempt: the address goes back to the other one, as under keepalived, but here a weight can move it in both directions
 line 9: keepalived ignores preempt_delay with 'state MASTER', and so does the import
 line 10: keepalived ignores nopreempt with 'state MASTER', and so does the import
 line 9: keepalived ignores preempt_delay with nopreempt, and so does the import
@@ -74,11 +73,11 @@ garp_master_refresh=0
 resource-stickiness=600
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ pair '' '@b nopreempt'
-line 2: only the machine with the lower priority has nopreempt: the address goes back to the other one, as under keepalived, but here a weight can move it in both directions
 garp_master_refresh=0
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ pair 'vrrp_script s { script a, weight -20 }' '@a nopreempt, track_script { s }'
+line 10: only one machine has nopreempt, so under keepalived the weight of s moved the address in one direction only; here it can move it in both
 track_script="weight=-20 interval=1 timeout=1 a" garp_master_refresh=0
 resource-stickiness=9
 location V-prefers V-clone rule $role=Promoted 1: #uname eq a

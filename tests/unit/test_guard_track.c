@@ -121,6 +121,9 @@ static void a_file_has_its_number_times_the_weight(void **state)
         assert_int_equal(verdict.up, cases[i].verdict.up);
         assert_int_equal(verdict.amount, cases[i].verdict.amount);
     }
+    entry = first("! file=/x times=254");
+    assert_false(track_verdict(&entry, &(struct track_state){.known = true, .number = 1}).up);
+    assert_int_equal(track_verdict(&entry, &(struct track_state){.known = true, .number = -1}).amount, 253);
 }
 
 static bool matches(const char *script)
