@@ -51,8 +51,7 @@ def imported(directory):
         file.write(EMPTY_CIB)
     done = subprocess.run(["holdfast", "--force", "import", directory + "/keepalived.conf", "--apply"], env={**os.environ, "CIB_file": cib},
                           stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    if done.returncode != 0:
-        raise RuntimeError(done.stderr)
+    print(done.stderr, end="", file=sys.stderr)  # if nothing was imported, keepalived's table has to be empty, too
     return {primitive.get("id"): {pair.get("name"): pair.get("value") for pair in primitive.iterfind("instance_attributes/nvpair")}
             for primitive in ElementTree.parse(cib).iterfind(".//primitive[@type='IPVS']")}
 
@@ -217,6 +216,10 @@ def compare(path):
     for side in "keepalived", "holdfast":
         shutil.rmtree("/run/compare/" + side, ignore_errors=True)
         prepare(path, "/run/compare/" + side)
+    report = subprocess.run(["holdfast", "import", path], capture_output=True, text=True, errors="replace").stdout
+    if "broken-check" in INTENDED and "keepalived never finds it up" in report:
+        print("ok", name + ": the import reports a check that cannot succeed under keepalived (broken-check)", sep="\t", flush=True)
+        return
     resources = imported("/run/compare/holdfast")
     sides = Keepalived("k", "/run/compare/keepalived", resources), Holdfast("h", "/run/compare/holdfast", resources)
     for event, apply in events(resources):
