@@ -24,7 +24,7 @@ struct vip {
     const char *together; /* the name of its sync group, "" if it moves alone */
     struct address *addresses;
     size_t count, capacity;
-    const char *meta; /* of the clone of its first resource */
+    const char *meta;       /* of the clone of its first resource */
     const char *advert_nic; /* the instance's interface, "" if the machines call it differently */
 };
 
@@ -179,6 +179,10 @@ static void take_address(struct vip *vip, struct import_item *item)
     vip->addresses[vip->count++] =
         (struct address){.text = text, .nic = take_address_words(vip->import, item)};
     import_is(vip->import, item, IMPORT_DONE, "an address of %s", vip->name);
+    if (strcmp(vip->addresses[vip->count - 1].nic, "lo") == 0)
+        import_look(vip->import, item,
+                    "an address on lo answers on every interface, but split-brain is prevented only on "
+                    "advert_nic: check that advert_nic is the interface by which clients reach it");
     if (vip->twin != NULL && !import_has_address(vip->twin, text))
         import_look(vip->import, item,
                     "%s is only in this file, not in %s: under keepalived it vanished with this machine",

@@ -219,10 +219,12 @@ static void entry_report(const struct addresses *addresses, struct entry *entry)
     const struct interface *interface =
         entry->interface->attached && !entry_is_gated(entry) ? entry->outer : entry->interface;
     const char *fault = interface->fault[0] != '\0' ? interface->fault : entry->fault;
+    /* A gate on lo alone does not see the clients. */
+    bool protected = interface->attached && entry->outer->found.link_type != ARPHRD_LOOPBACK;
 
-    if (entry->state.protected == interface->attached && strcmp(entry->state.fault, fault) == 0)
+    if (entry->state.protected == protected && strcmp(entry->state.fault, fault) == 0)
         return;
-    entry->state.protected = interface->attached;
+    entry->state.protected = protected;
     guard_copy(entry->state.fault, sizeof(entry->state.fault), fault);
     addresses->handler(addresses->context, &entry->state);
 }

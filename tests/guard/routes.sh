@@ -138,6 +138,9 @@ lab exec client /mnt/lab-arpprobe eth0 $vip 1 >"$scratch/probe"
 check "but only n2 answers" eval 'grep -q "overlap-ms 0" "$scratch/probe" && grep -q "changes 0" "$scratch/probe" && knows $vip "$(mac n2)"'
 guards CONT n1
 end
+check "it starts without advert_nic, too" start n1 ip=$vip/32 nic=lo
+check "status then says that the gate does not protect it" says n1 'NOT protected'
+check "n1 stops" ask n1 stop web
 
 story "the virtual MAC address with strict reverse path filtering, and without a lock"
 for n in n1 n2; do on $n 'sysctl -qw net.ipv4.conf.all.rp_filter=1'; done

@@ -284,7 +284,7 @@ static const struct {
     {"vrrp_instance A {\n interface eth0\n virtual_rules {\n from all to 10.0.0.0/8 lookup isp\n from "
      "10.0.0.1\n }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
      NULL, "\"from all to 10.0.0.0/8 table 200 priority 16384\"", NULL, "needs a routing table"},
-    {ROUTED("", "203.0.113.9/32 dev lo"), NULL, "nic=lo advert_nic=eth0 ", NULL, NULL},
+    {ROUTED("", "203.0.113.9/32 dev lo"), NULL, "nic=lo advert_nic=eth0 ", NULL, "an address on lo"},
     {ROUTES("default via 192.0.2.9 dev eth0 onlink table 7"), NULL,
      "\"default via 192.0.2.9 dev eth0 onlink table 7\"", "track_interface", NULL},
     {ROUTES("blackhole 10.0.0.0/8\n src 192.0.2.1 to 10.1.0.0/16 gw 192.0.2.9 scope global mtu lock 1400"),
