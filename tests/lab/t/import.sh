@@ -35,7 +35,7 @@ furnish() { # NODE NUMBER STATEMENTS
     while read -r command; do
         on "$1" sh -c "[ -e $command ] || { mkdir -p ${command%/*}; printf '#!/bin/sh\necho \"\$*\" >>/var/log/${command##*/}\n' >$command
             chmod 755 $command; }" || return 1
-    done < <(grep -oE '(track_script|start|stop)=.*' <<<"$3" | grep -oE '/[A-Za-z0-9/_.-]+' | sort -u)
+    done < <(grep -oE '(track_script|notify[a-z_]*)=.*' <<<"$3" | grep -oE '/[A-Za-z0-9/_.-]+' | sort -u)
 }
 
 fails_over() { # FILE [OPTION...]: imported on n1; then its owner loses power
