@@ -21,6 +21,17 @@ static bool is_command(const xmlNode *resource)
            strcmp(hf_xml_get_or(agent, "type", ""), "command") == 0;
 }
 
+/* The import appended "-notify" to the VIP's id, and cut the result.  Other command resources, such as the
+ * scripts of heartbeat's haresources, are services that the scheduler has to manage. */
+static bool has_imported_id(const struct pair *pair)
+{
+    enum { CUT_AT = 40 };
+    HF_CLEANUP(hf_freep) char *usual = hf_asprintf("%s-notify", hf_xml_get_or(pair->vip, "id", ""));
+    const char *id = hf_xml_get_or(pair->command, "id", "");
+
+    return strstr(id, "-notify") != NULL || strncmp(id, usual, CUT_AT) == 0;
+}
+
 /* Whether the colocation puts a command resource where a VIP is promoted. */
 static bool read_pair(const xmlDoc *cib, const xmlNode *colocation, struct pair *pair)
 {
@@ -35,7 +46,7 @@ static bool read_pair(const xmlDoc *cib, const xmlNode *colocation, struct pair 
         return false;
     clone = resource_in(cib, hf_xml_get_or(colocation, "with-rsc", ""));
     pair->vip = clone == NULL ? NULL : hf_xml_child(clone, "primitive");
-    return pair->vip != NULL && resource_is_vip(pair->vip);
+    return pair->vip != NULL && resource_is_vip(pair->vip) && has_imported_id(pair);
 }
 
 static bool has_hooks(const xmlNode *vip, enum hook_scope scope)

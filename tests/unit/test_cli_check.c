@@ -285,14 +285,14 @@ static void test_order(void **state)
           {"firewall", "a", "drops VRRP", "nft x"}, {"haproxy", "a", "/h: no frontend", ""});
 }
 
-#define BESIDE_VIP(HOOK)                                                                                     \
+#define BESIDE_VIP(ID, HOOK)                                                                                 \
     "<cib><configuration><resources><clone id='v-clone'><meta_attributes id='m'><nvpair id='p' "             \
     "name='promotable' value='true'/></meta_attributes><primitive id='v' class='ocf' provider='holdfast' "   \
     "type='VIP'><instance_attributes id='i'>" HOOK "</instance_attributes></primitive></clone>"              \
-    "<primitive id='v-notify' class='ocf' provider='holdfast' type='command'><instance_attributes id='j'>"   \
+    "<primitive id='" ID "' class='ocf' provider='holdfast' type='command'><instance_attributes id='j'>"     \
     "<nvpair id='s' name='start' value=\"say 'up'\"/><nvpair id='t' name='stop' value='down'/>"              \
     "</instance_attributes></primitive>" DEVICE "</resources><constraints><rsc_colocation id='c' "           \
-    "score='INFINITY' rsc='v-notify' with-rsc='v-clone' with-rsc-role='Promoted'/></constraints>"            \
+    "score='INFINITY' rsc='" ID "' with-rsc='v-clone' with-rsc-role='Promoted'/></constraints>"              \
     "</configuration></cib>"
 #define DELETION                                                                                             \
     "holdfast --wait resource param v-notify set stop true && "                                              \
@@ -302,12 +302,13 @@ static void test_commands_beside_a_vip(void **state)
 {
     const struct check_machine machines[] = {{.name = "a", .facts = ""}};
 
-    FOUND(BESIDE_VIP(""), machines,
+    FOUND(BESIDE_VIP("v-notify", ""), machines,
           {"hooks", "", "v-notify runs commands where the VIP v is.",
            DELETION " && holdfast resource param v set notify_master 'say '\\''up'\\''' && "
                     "holdfast resource param v set notify_backup 'down'"});
-    FOUND(BESIDE_VIP("<nvpair id='h' name='notify' value='x'/>"), machines,
+    FOUND(BESIDE_VIP("v-notify", "<nvpair id='h' name='notify' value='x'/>"), machines,
           {"hooks", "", "although the VIP has hooks", DELETION});
+    assert_found(BESIDE_VIP("own-script", ""), machines, 1, NULL, 0);
 }
 
 int main(void)
