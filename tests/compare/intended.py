@@ -96,3 +96,18 @@ def backup_before_stop(difference, situation):
     if difference.topic != "hooks" or situation.step.method not in ("leave", "stop") or difference.place != situation.step.node:
         return False
     return [call for call in calls(difference.holdfast) if not is_state(call, "backup")] == calls(difference.keepalived)
+
+
+@rule
+def label(difference, _):
+    return difference.topic == "label" and difference.holdfast is None
+
+
+@rule
+def route_scope(difference, situation):
+    def has_twin(facts):
+        return any(key[:2] == ("route", difference.place) and unscoped(key[2]) == unscoped(difference.subject) for key in facts)
+
+    def unscoped(route):
+        return route.replace(" scope link", "")
+    return difference.topic == "route" and all(map(has_twin, situation.facts))
