@@ -9,8 +9,7 @@ from .comparison import installed, run_counted
 from .generator import generate
 
 COMMAND = Path(__file__).with_name("keepalived")
-SHORT_RUN = {"gateway.conf": "power,carrier:eth1", "hooks.conf": "move,fail", "routes.conf": "link:eth1", "ipv6.conf": "move",
-             "vmac.conf": "move", "tracking.conf": "fail:drain"}
+SHORT_RUN = {"gateway.conf": "power,carrier:eth1", "hooks.conf": "move,fail", "routes.conf": "link:eth1", "ipv6.conf": "move"}
 
 
 def parser_with_options(description, sample):

@@ -59,8 +59,7 @@ class Comparison:
         """How long keepalived can take to begin reacting to the step."""
         delay = self.case.longest("preempt_delay", "vrrp_startup_delay")
         polls = self.step.method == "set_tracked" and self.step.arguments[0].kind == "process"
-        starts = self.step.method in ("first_start", "boot", "resume")
-        return 0 if self.step.method == "power_on" else QUIET + delay + 0.5 * starts + 1 * polls
+        return 0 if self.step.method == "power_on" else QUIET + delay + 0.5 * self.step.starts + 1 * polls
 
     def checks_have_run(self):
         """Whether each product has run the script that the step changed often enough to know."""
@@ -212,7 +211,7 @@ def main():
         if case.instances:
             comparison.run(chosen)
         balancer = Path(__file__).with_name("balancer")
-        if case.has_balancer and not options.no_balancer and balancer.exists():
+        if case.has_balancer and not options.no_balancer:
             output, passed, failed = run_counted([balancer, options.file])
             print(output)
     print(f"{passed + comparison.passed} passed, {failed + comparison.failed} failed")

@@ -7,10 +7,14 @@ from collections import namedtuple
 
 from .topology import NODES
 
+
 # method: of a site, which is called with the node and the arguments.  faults_both: neither node is healthy afterwards.
 # unsteady: keepalived may flap on its way, so the hooks are not compared.  It sometimes counts the death of a script that
 # timed out as a further failure, after the next run has succeeded.
-Step = namedtuple("Step", "text method node arguments faults_both unsteady", defaults=((), False, False))
+class Step(namedtuple("Step", "text method node arguments faults_both unsteady", defaults=((), False, False))):
+    @property
+    def starts(self):
+        return self.method in ("first_start", "boot", "resume")
 
 
 def other(node):

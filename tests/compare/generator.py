@@ -148,6 +148,9 @@ class Generator:
             self.trackable = [(kind, name) for kind, name in self.trackable if not any(name in line for line in tracking)]
         for number in range(1, count + 1):
             lines += self.instance(number, election if grouped and number <= 2 else self.election())
+        if grouped:
+            # keepalived discards weights in a sync group, and then applies `reverse` to some changes of an interface only.
+            lines = [line.removesuffix(" reverse") if isinstance(line, str) and line.lstrip().startswith("eth") else line for line in lines]
         return lines
 
 

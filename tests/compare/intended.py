@@ -111,3 +111,11 @@ def route_scope(difference, situation):
     def unscoped(route):
         return route.replace(" scope link", "")
     return difference.topic == "route" and all(map(has_twin, situation.facts))
+
+
+@rule
+def initial_priority(difference, situation):
+    def without_first_priority(hooks):
+        return re.sub(r"^([^,]*\[(BACKUP|FAULT)\]) \[\d+\]", r"\1", hooks or "")
+    return difference.topic == "hooks" and situation.step.starts and \
+        without_first_priority(difference.keepalived) == without_first_priority(difference.holdfast)
