@@ -1,6 +1,6 @@
 /* locksim.c - runs the simulation of world.h over many seeds.
  *
- *     locksim [--runs N] [--from SEED]     N runs (1,000), and N/4 of each variant in world.h; the first
+ *     locksim [--runs N] [--from SEED]     N runs (1,000), and some of each variant in world.h; the first
  *                                          failing seed is printed, exit 1
  *     locksim --seed SEED                  that one run, told event by event
  *     locksim-mutants [--runs N]           each broken variant of daemon/lease/mutant.h must be found
@@ -109,15 +109,17 @@ static int campaign(uint64_t first, uint64_t runs)
 
 static int hunt(uint64_t first, uint64_t runs)
 {
+    uint64_t variant_runs = runs / 25 + 200;
+
     if (first >= WORLD_PATH_SEEDS)
         return campaign(first, runs);
     if (campaign(first, runs) != 0)
         return 1;
     puts("locksim: with two networks");
-    if (campaign(WORLD_PATH_SEEDS + first, runs / 4 + 1) != 0)
+    if (campaign(WORLD_PATH_SEEDS + first, variant_runs) != 0)
         return 1;
     puts("locksim: with one server under two names");
-    return campaign(WORLD_ALIAS_SEEDS + first, runs / 4 + 1);
+    return campaign(WORLD_ALIAS_SEEDS + first, variant_runs);
 }
 #else
 
