@@ -2,7 +2,7 @@
  *
  * After the start it opens no file but the orders and the networks (under /run), resolves no name and starts
  * no process; its memory is locked, its log is written by a thread of its own, so that neither a full disk
- * nor a stuck syslog holds a lease up. */
+ * nor a stuck syslog holds a lease up.  To make a macvlan it also writes to /proc/sys. */
 #include <errno.h>
 #include <limits.h>
 #include <malloc.h>
