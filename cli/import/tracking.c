@@ -23,6 +23,7 @@ struct tracked {
     struct import_item *item, *block; /* the line in the list, and the definition */
     long weight;
     bool reversed;
+    size_t repeats; /* how many further lists name it */
 };
 
 struct tracker {
@@ -165,6 +166,7 @@ static void add(struct tracker *tracker, const struct tracked *tracked)
             known->weight = tracked->weight;
             known->reversed = tracked->reversed;
         }
+        known->repeats += tracked->item->parent->parent == tracker->team->group ? tracker->team->count : 1;
         import_is(tracker->import, tracked->item, IMPORT_DONE, "it is tracked already");
         return;
     }
@@ -196,7 +198,12 @@ static void look_at_weight(const struct tracker *tracker, const struct tracked *
     const struct import_preference *preference = tracker->preference;
     long size = labs(tracked->weight);
 
-    if (preference->stays && preference->other_stays)
+    if (tracked->repeats + 1 < tracker->team->count && tracked->item->parent->parent != tracker->team->group)
+        import_look(tracker->import, tracked->item,
+                    "not all members of the sync group track %s, so under keepalived its weight did not move "
+                    "the group; here it counts for the whole group",
+                    tracked->name);
+    else if (preference->stays && preference->other_stays)
         import_look(tracker->import, tracked->item,
                     "with nopreempt a weight never moves the address, here as under keepalived; remove the "
                     "weight of %s if its failure should move it",

@@ -56,6 +56,12 @@ $ pair 'vrrp_script s { script a, weight -20 }, vrrp_sync_group G { group { V },
 track_script="weight=-20 interval=1 timeout=1 a" garp_master_refresh=0
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
+$ # Under keepalived a weight that only one member tracks does not move the group.
+$ two='vrrp_script s { script a, weight -20 }, vrrp_sync_group G { group { V, W }, sync_group_tracking_weight }, vrrp_instance W { interface eth1, virtual_router_id 2, virtual_ipaddress { 198.51.100.1/24 }'
+$ pair "$two }" 'track_script { s }' | grep -o 'not all members.*'
+not all members of the sync group track s, so under keepalived its weight did not move the group; here it counts for the whole group
+$ pair "$two, track_script { s } }" 'track_script { s }' | grep -o 'not all members.*' || echo none
+none
 $ # preempt_delay and nopreempt, which keepalived ignores with state MASTER.
 $ pair '' 'preempt_delay 300'
 preempt_delay=300 garp_master_refresh=0
