@@ -68,7 +68,11 @@ class Generator:
 
     def tracking(self, percent, own=None):
         others = [f"eth{number}" for number in range(INTERFACES) if number != own]
-        lines = block("track_interface", [self.maybe(percent // 3, *(f"{name} {self.weight(40)}".strip() for name in others))])
+        interface = self.maybe(percent // 3, *(f"{name} {self.weight(40)}".strip() for name in others))
+        return block("track_interface", [interface]) + self.tracked_items(percent)
+
+    def tracked_items(self, percent):
+        lines = []
         for keyword in "track_script", "track_file", "track_process":
             lines += block(keyword, [f"{name} {self.weight(15)}".strip() for kind, name in self.trackable
                                      if kind == keyword and self.chance(percent)])
@@ -117,7 +121,7 @@ class Generator:
         states = self.maybe(70, "state BACKUP") if preemption else self.maybe(70, ("state MASTER", "state BACKUP")[::order], "state BACKUP")
         return [states, priorities, preemption]
 
-    def instance(self, number, election):
+    def instance(self, number, election, tracking):
         name, network, version = f"VI_{number}", self.random.randrange(INTERFACES), 6 if self.chance(20) else 4
         hosts, vmac = [100 + 10 * number + each for each in range(3)], self.maybe(12, "use_vmac")
         lines = [f"interface eth{network}", f"virtual_router_id {50 + number}", *election, self.numbered(50, "advert_int", 1, 2), vmac,
@@ -132,22 +136,24 @@ class Generator:
         lines += block("virtual_ipaddress_excluded", [self.maybe(12, self.vip(self.random.choice((4, 6)), network, hosts[2], True))])
         lines += self.routes(version, network, number) if self.chance(35) else []
         lines += self.rules(version, network, number) if self.chance(20) else []
-        return block(f"vrrp_instance {name}", lines + self.tracking(60, network) + self.hooks(name, 45))
+        return block(f"vrrp_instance {name}", lines + (self.tracking(60, network) if tracking is None else tracking) + self.hooks(name, 45))
 
     def configuration(self):
         lines = self.global_defs()
         for percent, kind, name in (60, self.script, "alive"), (15, self.script, "ready"), (20, self.file, "drain"), (15, self.process, "worker"):
             lines += kind(name) if self.chance(percent) else []
         count = self.random.choice((1, 1, 2, 2, 3))
-        grouped, election = count > 1 and self.chance(60), self.election()
+        grouped, election, shared = count > 1 and self.chance(60), self.election(), None
         if grouped:
-            tracking = self.tracking(25)
-            lines += block("vrrp_sync_group VG", block("group", ["VI_1", "VI_2"]) + tracking + self.hooks("VG", 50) +
-                           [self.maybe(20, "sync_group_tracking_weight")])
+            tracking, weighs = self.tracking(25), self.maybe(20, "sync_group_tracking_weight")
+            lines += block("vrrp_sync_group VG", block("group", ["VI_1", "VI_2"]) + tracking + self.hooks("VG", 50) + [weighs])
             # keepalived never starts a group that tracks the same script as one of its members.
             self.trackable = [(kind, name) for kind, name in self.trackable if not any(name in line for line in tracking)]
+            if weighs or ("track_process", "worker") in self.trackable:  # A weight must apply to all members: see `group-weight`.
+                shared = self.tracked_items(60)
         for number in range(1, count + 1):
-            lines += self.instance(number, election if grouped and number <= 2 else self.election())
+            member = grouped and number <= 2
+            lines += self.instance(number, election if member else self.election(), shared if member else None)
         if grouped:
             # keepalived discards weights in a sync group, and then applies `reverse` to some changes of an interface only.
             lines = [line.removesuffix(" reverse") if isinstance(line, str) and line.lstrip().startswith("eth") else line for line in lines]

@@ -201,7 +201,7 @@ class Site:
     def probe(self):
         """The facts that take traffic to find out."""
         attempts = {("connection", name, str(vip)): (node.namespace, vip)
-                    for name, node in self.nodes.items() for vip in self.topology.vips if not vip.is_link_local}
+                    for name, node in self.nodes.items() for vip in self.topology.vips if self.topology.is_routable(vip)}
         for name, host in self.hosts.items():
             targets = [vip for vip in host.network.vips if not vip.is_link_local]
             attempts.update({("connection", f"host on {name}", str(vip)): (host.namespace, vip) for vip in targets})

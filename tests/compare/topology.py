@@ -84,6 +84,10 @@ class Topology:
     def directive(self, kind):
         return [text.strip() for word, text in self.directives if word == kind]
 
+    def is_routable(self, vip):
+        """Whether a node can tell on which interface the address is."""
+        return not vip.is_link_local and sum(vip in subnet for network in self.networks.values() for subnet in network.subnets) < 2
+
     def network(self, name):
         if name == "lo" or not re.fullmatch(r"[\w.@-]{1,15}", name or ""):
             return None
