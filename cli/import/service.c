@@ -144,6 +144,10 @@ void import_put_command(struct import_service *service, struct hf_buf *text, str
     import_put_pair(text, option, command);
     import_put_pair(text, "user", user);
     import_is(import, item, IMPORT_DONE, "%s, which runs as %s", option, user);
+    if (strcmp(name, "quorum_up") == 0)
+        import_look(import, item,
+                    "the command runs as %s, as under keepalived, but also once when the service starts",
+                    user);
     if (omega != NULL && omega->fate != IMPORT_MISSING && strstr(name, "_down") != NULL)
         import_is(import, omega, IMPORT_MISSING,
                   "quorum-down and notify-down do not run when the service is stopped");

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "cli/import/service.h"
+#include "lib/balancer.h"
 
 /* --- options --- */
 
@@ -336,8 +337,15 @@ static void try_definition(struct import_service *service, const char *reached,
 {
     HF_CLEANUP(hf_freep) char *statement = hf_asprintf("%s %s", reached, definition->statement);
     const struct import_host *host = service->import->input->host;
-    struct hf_error *error = host->try_service == NULL ? NULL : host->try_service(host->context, statement);
+    struct hf_error *error = NULL;
+    size_t size = strlen(reached);
 
+    for (size_t i = 0; i < IMPORT_PARAMETERS; i++)
+        size += strlen(definition->values[i]);
+    if (size > (size_t)HF_BALANCER_BYTES_MAX) /* said even where holdfast-checkd is not installed */
+        error = hf_error_new(HF_USAGE, HF_BALANCER_TOO_LARGE, size, HF_BALANCER_BYTES_MAX);
+    else if (host->try_service != NULL)
+        error = host->try_service(host->context, statement);
     if (hf_error_kind(error) == HF_USAGE)
         import_look(service->import, service->item, "the service will not start like this: %s",
                     hf_error_text(error));

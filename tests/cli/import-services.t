@@ -24,6 +24,7 @@ $ service 'quorum 5\n hysteresis 5' 'weight 3\n TCP_CHECK { }' | grep -v check=
     real_servers="10.0.0.1:80 weight 3" \
 $ # Commands keep their user and their words, and only misc_dynamic makes the exit status a weight.
 $ service 'quorum_up "/bin/echo a&b"\n omega' 'notify_down "/bin/echo $HOME" nobody nogroup\n MISC_CHECK {\n misc_path "/bin/echo x;y"\n misc_dynamic\n user root\n }'
+#   line 7: the command runs as daemon, as under keepalived, but also once when the service starts
 #   line 8: omega: quorum-down and notify-down do not run when the service is stopped
     params service=192.0.2.10:80 scheduler=wlc method=nat options="quorum-up \"/bin/echo 'a&b'\" user daemon initial up on-down cut attribute ipvs-192.0.2.10-80-quorum" \
     real_servers="10.0.0.1:80 notify-down \"/bin/echo '$HOME'\" user nobody:nogroup" \
@@ -92,3 +93,5 @@ $ printf 'virtual_server 192.0.2.10 80 {\n protocol TCP\n' >many.conf
 $ { printf 'real_server %s 80 { TCP_CHECK { } }\n' 10.1.{1..160}.{1..250}; echo '}'; } >>many.conf
 $ (ulimit -t 15; holdfast import many.conf) | grep -o ' 10\.1\.[0-9.]*:80\|"10\.1\.1\.1:80' | wc -l
 40000
+$ HOLDFAST_CHECKD=/nonexistent holdfast import many.conf | grep 'not start'
+#   line 1: the service will not start like this: the service has too many servers: its parameters take 635844 bytes, and the limit is 122880
