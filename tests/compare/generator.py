@@ -133,7 +133,8 @@ class Generator:
             lines += block("authentication", ["auth_type PASS", "auth_pass secret"])
         lines += block("virtual_ipaddress", [self.vip(version, network, hosts[0], False),
                                              self.maybe(30, self.vip(version, network, hosts[1], True))])
-        lines += block("virtual_ipaddress_excluded", [self.maybe(12, self.vip(self.random.choice((4, 6)), network, hosts[2], True))])
+        excluded = self.random.choice((version, version) if vmac else (4, 6))  # See `vmac-family`.
+        lines += block("virtual_ipaddress_excluded", [self.maybe(12, self.vip(excluded, network, hosts[2], True))])
         lines += self.routes(version, network, number) if self.chance(35) else []
         lines += self.rules(version, network, number) if self.chance(20) else []
         return block(f"vrrp_instance {name}", lines + (self.tracking(60, network) if tracking is None else tracking) + self.hooks(name, 45))
