@@ -15,9 +15,11 @@ mode=${1:-manual}
 vip=10.77.8.100
 lease=${NETWORKS_LEASE:-2000}
 
+# The networks share one segment. By default eth0 would answer ARP for all of them, and take their traffic down with it.
 add_networks() {
     local machine
     for machine in n1:1 n2:2 arb:200 client:250; do
+        on "${machine%:*}" sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2 || return 1
         on "${machine%:*}" sh -ec "for n in 1:9 2:8; do
             ip link add link eth0 name eth\${n%:*} type macvlan mode bridge
             ip link set eth\${n%:*} up
