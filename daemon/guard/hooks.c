@@ -19,7 +19,7 @@ struct subject {
     struct hook_queue queue;
     bool leaving; /* it goes when its queue is empty */
     /* A VIP's. */
-    int weight;
+    int weight, parted_weight;
     int64_t master_until; /* after the loss of a guard; 0 once a guard has confirmed the state */
     bool fault_stands;    /* the same for FAULT */
     bool monitored;       /* the guard has been told about what it tracks */
@@ -97,6 +97,8 @@ static unsigned effective_priority(const struct subject *subject, const struct h
     unsigned base = hook->priority != 0 ? hook->priority : subject->set.priority;
     int sum = (int)(base != 0 ? base : PRIORITY_DEFAULT) + subject->weight;
 
+    if (subject->state == HOOK_STOP) /* the members of a group stop one after the other */
+        sum += subject->parted_weight;
     if (subject->scope == HOOK_GROUP)
         return 0;
     if (base == PRIORITY_OWNER)
@@ -166,8 +168,10 @@ static void follow_guard(struct subject *vip, struct hooks_sight sight, int64_t 
                     (vip->state == HOOK_FAULT && vip->fault_stands) ||
                     (vip->state == HOOK_NONE && vip->set.tracks && !vip->monitored);
 
-    if (sight.present)
+    if (sight.present) {
         vip->weight = sight.weight;
+        vip->parted_weight = sight.parted_weight;
+    }
     if (sight.state == HOOK_BACKUP && doubtful)
         return;
     vip->master_until = 0;

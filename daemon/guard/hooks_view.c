@@ -5,7 +5,8 @@ struct seen_lock {
     char name[GUARD_NAME_MAX + 1]; /* the key */
     int64_t until;
     bool taken;
-    int faults; /* of its VIPs, which are one sync group */
+    int faults, weight; /* sums over its VIPs, which are one sync group */
+    int parted_weight;  /* of those that have stopped, until one starts again */
 };
 
 struct seen_vip {
@@ -40,27 +41,37 @@ static bool has_fault(const struct seen_vip *vip)
     return vip->poor || vip->state == VRRP_FAULT;
 }
 
-static void count_fault(struct hooks_view *view, const struct seen_vip *vip, int change)
+/* Adds the VIP to the sums of its lock (sign 1), or takes it out (-1). */
+static void count_in_group(struct hooks_view *view, const struct seen_vip *vip, int sign)
 {
-    if (vip->lock[0] != '\0' && has_fault(vip))
-        use_lock(view, vip->lock)->faults += change;
+    struct seen_lock *lock;
+
+    if (vip->lock[0] == '\0')
+        return;
+    lock = use_lock(view, vip->lock);
+    lock->faults += has_fault(vip) ? sign : 0;
+    lock->weight += sign * vip->weight;
 }
 
 static void take_state(struct hooks_view *view, const struct vip_state *state)
 {
     struct seen_vip *vip = use(&view->vips, state->id, sizeof(*vip));
 
-    count_fault(view, vip, -1);
+    count_in_group(view, vip, -1);
     if (state->gone) {
+        if (vip->lock[0] != '\0')
+            use_lock(view, vip->lock)->parted_weight += vip->weight;
         sorted_remove(&view->vips, vip);
         free(vip);
         return;
     }
+    if (vip->lock[0] == '\0' && state->lock[0] != '\0')
+        use_lock(view, state->lock)->parted_weight = 0;
     guard_copy(vip->lock, sizeof(vip->lock), state->lock);
     vip->state = state->state;
     vip->taken = state->master_heard || state->stands_back;
     vip->weight = state->track_weight;
-    count_fault(view, vip, 1);
+    count_in_group(view, vip, 1);
 }
 
 static void take_fitness(struct hooks_view *view, const struct guard_fitness *fitness)
@@ -69,9 +80,9 @@ static void take_fitness(struct hooks_view *view, const struct guard_fitness *fi
 
     if (vip == NULL)
         return;
-    count_fault(view, vip, -1);
+    count_in_group(view, vip, -1);
     vip->poor = fitness->poor;
-    count_fault(view, vip, 1);
+    count_in_group(view, vip, 1);
 }
 
 static void take_lock(struct hooks_view *view, const struct guard_lock *report)
@@ -115,7 +126,8 @@ struct hooks_sight hooks_view_of(const struct hooks_view *view, const char *id)
     lock = sorted_find(&view->locks, vip->lock);
     return (struct hooks_sight){.present = true,
                                 .state = state_of(vip, lock),
-                                .weight = vip->weight,
+                                .weight = lock != NULL ? lock->weight : vip->weight,
+                                .parted_weight = lock != NULL ? lock->parted_weight : 0,
                                 .taken = vip->taken || (lock != NULL && lock->taken),
                                 .lease_until = lock != NULL ? lock->until : 0};
 }

@@ -14,7 +14,8 @@ struct hooks_view {
 struct hooks_sight {
     bool present;          /* the guard has the VIP; nothing else is set without it */
     enum hook_state state; /* HOOK_NONE while it starts or ends */
-    int weight;            /* of what it tracks */
+    int weight;            /* of what its whole sync group tracks */
+    int parted_weight;     /* of the members that have stopped already */
     bool taken;            /* another node is known to be MASTER, or is meant to be */
     int64_t lease_until;   /* as reported last; the guard does not report every renewal of many VIPs */
 };

@@ -125,6 +125,27 @@ static void options_are_read(void **state)
     }
 }
 
+static void a_weight_counts_for_the_whole_group(void **state)
+{
+    struct guard_frame weighted = news("a", VRRP_BACKUP);
+
+    CONFIGURE("b", "notify=n", "priority=150", "sync_group=g");
+    weighted.vip_state.track_weight = -20;
+    hear(weighted);
+    hear(weighted);
+    become("b", VRRP_BACKUP);
+    assert_ran("n b BACKUP 130");
+    hear(news("a", VRRP_MASTER));
+    become("b", VRRP_MASTER);
+    assert_ran("n b MASTER 150");
+    hear(weighted);
+    weighted.vip_state.gone = true;
+    hear(weighted);
+    end_round();
+    hooks_stopped(hooks, "b");
+    assert_ran("n b STOP 130");
+}
+
 static void each_state_has_its_hook(void **state)
 {
     struct guard_frame weighted = news("a", VRRP_MASTER);
@@ -344,6 +365,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(options_are_read),
         TEST(each_state_has_its_hook),
+        TEST(a_weight_counts_for_the_whole_group),
         TEST(half_a_round_is_no_transition),
         TEST(a_slow_hook_delays_only_later_transitions),
         TEST(a_full_queue_ends_in_the_present_state),
