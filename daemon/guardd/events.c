@@ -238,8 +238,9 @@ static void start_guard(struct guardd *guardd)
         }
         /* A VIP without an address has no gate, so it gets a lease's time to become MASTER again. */
         routing_inherit(guardd->routing, &orders.vips[i],
-                        orders.vips[i].address_count > 0 ? deadlines[count - 1]
-                                                         : loop_now() + guardd->config.lease_ms * (SECOND / 1000));
+                        orders.vips[i].address_count > 0
+                            ? deadlines[count - 1]
+                            : loop_now() + guardd->config.lease_ms * (SECOND / 1000));
     }
     if (watchdog_left_running(guardd->watchdog))
         hf_error_free(watchdog_feed(guardd->watchdog));

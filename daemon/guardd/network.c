@@ -32,10 +32,10 @@ struct hf_error *network_new(struct network **result)
     struct network *network = hf_calloc(1, sizeof(*network));
     const struct timeval limit = {.tv_sec = 1};
 
-    network->events =
-        open_netlink(RTMGRP_LINK | RTMGRP_TC | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE |
-                         RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_RULE | 1U << (RTNLGRP_IPV6_RULE - 1) | 1U << (RTNLGRP_IPV6_NETCONF - 1),
-                     SOCK_NONBLOCK);
+    network->events = open_netlink(RTMGRP_LINK | RTMGRP_TC | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR |
+                                       RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_RULE |
+                                       1U << (RTNLGRP_IPV6_RULE - 1) | 1U << (RTNLGRP_IPV6_NETCONF - 1),
+                                   SOCK_NONBLOCK);
     network->request = open_netlink(0, 0);
     network->packet = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (network->events < 0 || network->request < 0 || network->packet < 0 ||

@@ -253,8 +253,7 @@ static int make_macvlan(struct network *network, int parent, const char *name, c
 
 /* An address that the kernel derives from the virtual MAC address would be the same on all nodes, and its
  * duplicate address detection would draw the VIP's traffic to a backup node's switch port. */
-static void configure_ipv6(struct network *network, int ifindex, const char *name, int parent,
-                           bool used)
+static void configure_ipv6(struct network *network, int ifindex, const char *name, int parent, bool used)
 {
     struct network_request request = link_request(ifindex);
     uint32_t families = network_begin_nest(&request, IFLA_AF_SPEC);

@@ -26,7 +26,8 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
     sockets_begin(guardd->sockets);
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++) {
         if (vip->address_count == 0)
-            perform_listen(guardd, survey, vip_advert_interface(vip), vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
+            perform_listen(guardd, survey, vip_advert_interface(vip),
+                           vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
         for (unsigned k = 0; k < vip->address_count; k++) {
             const struct gate_address *address = &vip_address_at(vip, k)->address;
             const char *interface = addresses_interface(guardd->addresses, address);

@@ -28,7 +28,7 @@ struct routing_claim {
     struct network_placement place;
     uint32_t priority;
     struct network_changes seen; /* at the last attempt to add it */
-    uint64_t stamp; /* claim_stamp() at that time */
+    uint64_t stamp;              /* claim_stamp() at that time */
     int error;                   /* of that attempt */
     int64_t failing_since;
 };
@@ -161,7 +161,9 @@ static uint64_t interface_version(struct routing *routing, const char *name)
 {
     struct network_interface found;
 
-    return network_find(routing->network, name, &found) ? network_version(routing->network, name, found.ifindex) : 0;
+    return network_find(routing->network, name, &found)
+               ? network_version(routing->network, name, found.ifindex)
+               : 0;
 }
 
 /* A number that changes whenever the kernel may have lost it.  An IPv4 route goes without an event when its
