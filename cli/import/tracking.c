@@ -137,8 +137,7 @@ static bool restrict_weight(const struct tracker *tracker, struct tracked *track
 
     if (tracked->weight == 0 || (!in_group && !has_address_owner(tracker)))
         return true;
-    if (of_group || (tracked->kind == INTERFACE && in_group) ||
-        (tracked->kind == FILES && tracked->weight == 1)) {
+    if (of_group || (tracked->kind == FILES && tracked->weight == 1)) {
         import_look(import, tracked->item,
                     "%s keepalived ignores the weight of %s and treats a failure as a fault, and so does the "
                     "import",
@@ -247,14 +246,33 @@ static bool write_entry(struct tracker *tracker, const struct tracked *tracked, 
                           hf_buf_text(&text));
 }
 
+/* Whether it is the interface of each instance that tracks it.  keepalived then ignores a weight. */
+static bool is_own_interface(const struct tracker *tracker, const struct tracked *tracked)
+{
+    const struct import_item *owner = tracked->item->parent->parent;
+
+    for (size_t i = 0; i < tracker->team->count; i++) {
+        struct import_item *member = tracker->team->members[i],
+                           *own = import_find(tracker->import, member, "interface");
+
+        if ((owner == member || owner == tracker->team->group) &&
+            (own == NULL || strcmp(import_item_word(own, 1), tracked->name) != 0))
+            return false;
+    }
+    return true;
+}
+
 static bool write_interface(struct tracker *tracker, const struct tracked *tracked)
 {
     struct import *import = tracker->import;
-    struct import_item *own = import_find(import, tracked->item->parent->parent, "interface");
     const char *name = tracked->name;
 
     if (strlen(name) > GUARD_INTERFACE_MAX || strpbrk(name, ":/ ,{$<") != NULL) {
         leave_out(import, tracked, IMPORT_IGNORED, "that cannot be the name of an interface");
+        return false;
+    }
+    if (is_own_interface(tracker, tracked)) {
+        import_is(import, tracked->item, IMPORT_NEEDLESS, "the instance's own interface is always watched");
         return false;
     }
     if (tracked->reversed) {
@@ -263,10 +281,6 @@ static bool write_interface(struct tracker *tracker, const struct tracked *track
         return write_entry(tracker, tracked,
                            (struct import_entry){"interval=1", hf_arena_printf(import->arena, "grep -qx 1 %s",
                                                                                import_quoted(import, path))});
-    }
-    if (own != NULL && tracked->weight == 0 && strcmp(import_item_word(own, 1), name) == 0) {
-        import_is(import, tracked->item, IMPORT_NEEDLESS, "the instance's own interface is always watched");
-        return false;
     }
     return import_vip_add(
         import, tracked->item, NULL, "track_interface", &tracker->interfaces,

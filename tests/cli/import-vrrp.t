@@ -45,11 +45,16 @@ track_script="process=queue-worker; process=nginx min=2 max=9 down_delay=3 up_de
 $ show 'vrrp_track_process p { process /bin/py "a b" c }, vrrp_track_process q { process /bin/x, full_command }, vrrp_track_process r { process x -v, param_match initial }, vrrp_track_process s { process a-very-long-process-name }' 'track_process { p, q, r, s }'
 line 6: the kernel keeps 15 characters of a process name, so keepalived never found 'a-very-long-process-name'; here the first 15 are compared
 track_script="process=/bin/py args=exact 'a b' c; process=/bin/x args=first; process=x args=prefix -v; process=a-very-long-process-name" garp_master_refresh=0
+$ # A weight for the instance's own interface is ignored.
+$ pair '' 'track_interface { eth0 weight 25 }'
+garp_master_refresh=0
+resource-stickiness=0
+location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ # In a sync group the members' weights count only on request; the group's own always do.
 $ pair 'vrrp_script s { script a, weight -20 }, vrrp_script t { script b, weight -30 }, vrrp_sync_group G { group { V }, track_script { t } }' 'track_script { s }, track_interface { eth1 weight -20 }'
 line 13: s is not tracked: keepalived ignores it in a sync group without sync_group_tracking_weight, because it has a weight
-line 14: in a sync group without sync_group_tracking_weight keepalived ignores the weight of eth1 and treats a failure as a fault, and so does the import
-track_interface=eth1 track_script="weight=-30 interval=1 timeout=1 b" garp_master_refresh=0
+line 14: eth1 is not tracked: keepalived ignores it in a sync group without sync_group_tracking_weight, because it has a weight
+track_script="weight=-30 interval=1 timeout=1 b" garp_master_refresh=0
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ pair 'vrrp_script s { script a, weight -20 }, vrrp_sync_group G { group { V }, sync_group_tracking_weight }' 'track_script { s }'

@@ -119,3 +119,9 @@ def initial_priority(difference, situation):
         return re.sub(r"^([^,]*\[(BACKUP|FAULT)\]) \[\d+\]", r"\1", hooks or "")
     return difference.topic == "hooks" and situation.step.starts and \
         without_first_priority(difference.keepalived) == without_first_priority(difference.holdfast)
+
+
+@rule
+def vmac_arp(difference, _):
+    return difference.topic == "resolution" and ":" not in difference.subject and difference.holdfast is not None and \
+        [mac for mac in calls(difference.keepalived) if not mac.startswith("00:00:5e:00:02:")] == calls(difference.holdfast)
