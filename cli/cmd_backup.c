@@ -326,7 +326,8 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
     hf_write_line(session->writer, "%d files of node %s are in place%s.", putting.placed, node,
                   putting.kept > 0 ? "; what was there is kept beside them, as *" KEPT : "");
     hf_write_line(session->writer,
-                  "Next, on all nodes: systemd-tmpfiles --create; systemctl restart corosync "
+                  "Next, on all nodes:\n  systemd-sysusers && systemd-tmpfiles --create\n"
+                  "  systemctl enable corosync holdfast-guard holdfastd\n  systemctl restart corosync "
                   "holdfast-guard holdfastd\nThen, on one of them, the same command again: it loads the "
                   "configuration.");
     return NULL;
