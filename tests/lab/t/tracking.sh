@@ -9,6 +9,8 @@ has_watchers() { [ "$(watchers "$1")" = "$2" ]; }
 start_worker() { on "$1" sh -c '/usr/local/bin/queue-worker >/dev/null 2>&1 &'; }
 keepalived_pair() { hf n1 "$@" import /root/keepalived.conf --id n1 --peer /root/keepalived.conf --peer-id n2 --apply; }
 
+lock_token() { on "$1" holdfast-guard --status --json | jq -r '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
+
 story "two machines and an arbiter"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
@@ -77,6 +79,10 @@ story "a file"
 equal "it was created with its initial number" 1 "$(on n1 cat /run/load)"
 on n1 sh -c 'echo 5 >/run/load'
 within 20 "five times the weight outweighs the priority" only_on n2 n1
+held=$(lock_token n2)
+check "the preferred node leaves" hf n1 --wait=60 node standby n1
+check "and returns with that weight" hf n1 --wait=60 node online n1
+equal "it did not take the address meanwhile" "${held:-none}" "$(lock_token n2)"
 on n1 sh -c 'echo 2 >/run/load'
 within 20 "twice the weight does not" only_on n1 n2
 
@@ -85,7 +91,7 @@ on n1 pkill -x queue-worker
 within 20 "it ends: the address moves" only_on n2 n1
 start_worker n1
 within 20 "it runs again: the address comes back" only_on n1 n2
-equal "the script with a long interval has run once" ran "$(on n1 cat /tmp/rare.log)"
+equal "the script with a long interval has run once for each start" "ran ran" "$(on n1 xargs -a /tmp/rare.log)"
 
 if [ -n "${HOLDFAST_FULL:-}" ]; then
     story "a script that hangs, and a watcher that dies"
