@@ -130,7 +130,7 @@ static bool restrict_weight(const struct tracker *tracker, struct tracked *track
     struct import *import = tracker->import;
     struct import_item *group = tracker->team->group;
     bool of_group = tracked->item->parent->parent == group;
-    bool in_group = group != NULL && !of_group && tracked->kind != PROCESS &&
+    bool in_group = group != NULL && !of_group && tracked->kind != PROCESS && tracked->kind != INTERFACE &&
                     import_find(import, group, "sync_group_tracking_weight") == NULL &&
                     import_find(import, group, "global_tracking") == NULL;
     const char *where = in_group ? "in a sync group without sync_group_tracking_weight" : "with priority 255";
@@ -191,13 +191,20 @@ static void collect(struct tracker *tracker, const struct import_item *parent, e
 
 /* --- writing --- */
 
+/* Whether only some members of the sync group track it. */
+static bool is_partial(const struct tracker *tracker, const struct tracked *tracked)
+{
+    return tracked->repeats + 1 < tracker->team->count &&
+           tracked->item->parent->parent != tracker->team->group;
+}
+
 /* Reports a weight that is unlikely to do what its author intended. */
 static void look_at_weight(const struct tracker *tracker, const struct tracked *tracked)
 {
     const struct import_preference *preference = tracker->preference;
     long size = labs(tracked->weight);
 
-    if (tracked->repeats + 1 < tracker->team->count && tracked->item->parent->parent != tracker->team->group)
+    if (is_partial(tracker, tracked))
         import_look(tracker->import, tracked->item,
                     "not all members of the sync group track %s, so under keepalived its weight did not move "
                     "the group; here it counts for the whole group",
@@ -310,7 +317,15 @@ void import_tracking(struct import *import, const struct import_team *team,
             collect(&tracker, i < team->count ? team->members[i] : team->group, kind);
     for (size_t i = 0; i < tracker.count; i++) {
         const struct tracked *tracked = &tracker.all[i];
-        bool written =
+        bool written;
+
+        /* A file stays, because a large number in it is a fault. */
+        if (tracked->weight != 0 && tracked->kind != FILES && is_partial(&tracker, tracked)) {
+            leave_out(import, tracked, IMPORT_IGNORED,
+                      "a weight moves a sync group only if all its members track it");
+            continue;
+        }
+        written =
             tracked->kind == INTERFACE ? write_interface(&tracker, tracked) : write_block(&tracker, tracked);
 
         if (!written || tracked->weight == 0)

@@ -53,8 +53,7 @@ location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ # In a sync group the members' weights count only on request; the group's own always do.
 $ pair 'vrrp_script s { script a, weight -20 }, vrrp_script t { script b, weight -30 }, vrrp_sync_group G { group { V }, track_script { t } }' 'track_script { s }, track_interface { eth1 weight -20 }'
 line 13: s is not tracked: keepalived ignores it in a sync group without sync_group_tracking_weight, because it has a weight
-line 14: eth1 is not tracked: keepalived ignores it in a sync group without sync_group_tracking_weight, because it has a weight
-track_script="weight=-30 interval=1 timeout=1 b" garp_master_refresh=0
+track_interface=eth1:-20 track_script="weight=-30 interval=1 timeout=1 b" garp_master_refresh=0
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ pair 'vrrp_script s { script a, weight -20 }, vrrp_sync_group G { group { V }, sync_group_tracking_weight }' 'track_script { s }'
@@ -63,9 +62,9 @@ resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ # Under keepalived a weight that only one member tracks does not move the group.
 $ two='vrrp_script s { script a, weight -20 }, vrrp_sync_group G { group { V, W }, sync_group_tracking_weight }, vrrp_instance W { interface eth1, virtual_router_id 2, virtual_ipaddress { 198.51.100.1/24 }'
-$ pair "$two }" 'track_script { s }' | grep -o 'not all members.*'
-not all members of the sync group track s, so under keepalived its weight did not move the group; here it counts for the whole group
-$ pair "$two, track_script { s } }" 'track_script { s }' | grep -o 'not all members.*' || echo none
+$ pair "$two }" 'track_script { s }' | grep -o 's is not tracked.*'
+s is not tracked: a weight moves a sync group only if all its members track it
+$ pair "$two, track_script { s } }" 'track_script { s }' | grep -o 's is not tracked.*' || echo none
 none
 $ # preempt_delay and nopreempt, which keepalived ignores with state MASTER.
 $ pair '' 'preempt_delay 300'

@@ -125,3 +125,17 @@ def initial_priority(difference, situation):
 def vmac_arp(difference, _):
     return difference.topic == "resolution" and ":" not in difference.subject and difference.holdfast is not None and \
         [mac for mac in calls(difference.keepalived) if not mac.startswith("00:00:5e:00:02:")] == calls(difference.holdfast)
+
+
+@rule
+def group_weight(difference, situation):
+    def without_priorities(hooks):
+        return [re.sub(r" \[\d+\]$", "", call) for call in calls(hooks) if not (leaves and is_state(call, "backup"))]
+
+    def weighted(instance):
+        return {tuple(line.words) for line in instance.entries("track_interface") if "weight" in line.words}
+
+    leaves = situation.step.method in ("leave", "stop") and difference.place == situation.step.node
+    teams = [situation.case.team(instance) for name, instance in situation.case.instances.items() if difference.subject.split()[0] == name]
+    return difference.topic == "hooks" and any(weighted(member) != weighted(team[0]) for team in teams for member in team) and \
+        without_priorities(difference.keepalived) == without_priorities(difference.holdfast)
