@@ -19,9 +19,3 @@ holdfast: found 'no-such-host.invalid/24', expected an address such as 192.0.2.1
 [2]
 $ holdfast configure primitive third ocf:holdfast:VIP params ip=no-such-host.invalid 2>&1 | sed 's/ (.*//'
 holdfast: primitive third: ip: 'no-such-host.invalid' is no address, and this machine finds none for a host of that name
-$ holdfast --force configure ipvs localhost:80 sorry localhost:81 to localhost weight 2
-holdfast: localhost is 127.0.0.1: that address is used from now on
-holdfast: localhost is 127.0.0.1: that address is used from now on
-holdfast: localhost is 127.0.0.1: that address is used from now on
-ipvs, in the clone ipvs-clone.
-web has its address, and leaves a node that sees too few servers.

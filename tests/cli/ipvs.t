@@ -114,3 +114,10 @@ holdfast: warning: huge will not start: its parameters take 153180 bytes, and th
 $ echo 'primitive pair ocf:holdfast:IPVS params service=10.0.0.60:3306 params rule #uname eq a real_servers=10.0.0.61 params rule #uname ne a real_servers=10.0.0.62' | holdfast --force configure load update -
 $ holdfast ipvs drain pair 10.0.0.62 && holdfast resource param pair show drained
 10.0.0.62
+$ holdfast --force configure vip localhost/24 id=near >/dev/null 2>&1
+$ holdfast --force configure ipvs localhost:80 sorry localhost:81 to localhost weight 2 id=named
+holdfast: localhost is 127.0.0.1: that address is used from now on
+holdfast: localhost is 127.0.0.1: that address is used from now on
+holdfast: localhost is 127.0.0.1: that address is used from now on
+named, in the clone named-clone.
+near has its address, and leaves a node that sees too few servers.
