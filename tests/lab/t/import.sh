@@ -95,6 +95,9 @@ vrrp_instance inside {
     virtual_ipaddress {
         10.88.0.100/24
     }
+    track_script {
+        chk
+    }
 }
 X
 
