@@ -50,10 +50,14 @@ within 10 "the VIP without an address has an owner" ran n1 float "INSTANCE float
 check "and only one" ran n2 float "INSTANCE float BACKUP 100"
 within 10 "a hook that hangs was killed before the next transition's hook ran" ran n1 slow "began,next 0"
 
-story "a tracked script of one member fails on the backup"
+story "a hook is changed while the VIP runs"
 forget n1 n2
+check "it is accepted" hf n1 --wait=30 resource param lan set notify "name=renamed record all"
+check "a wrong option is refused" says "notify: expected timeout=SECONDS" hf n1 resource param lan set notify "timeout=soon true"
+
+story "a tracked script of one member fails on the backup"
 on n2 rm /etc/up
-within 15 "the other member runs notify_fault" ran n2 all "INSTANCE lan FAULT 150"
+within 15 "the other member runs the changed hook, and for the fault alone" ran n2 all "INSTANCE renamed FAULT 150"
 
 story "the daemons are restarted"
 for n in n1 n2; do on $n sh -c 'pkill -KILL -x "holdfast-hookd|holdfastd"'; done
@@ -72,12 +76,8 @@ on n2 touch /etc/up
 within 15 "the faulty node went from FAULT to BACKUP once" ran n2 group "GROUP GW FAULT 0,GROUP GW BACKUP 0"
 check "the owner ran no hook" ran n1 all ""
 
-story "a hook is changed while the VIP runs"
-forget n1 n2
-check "it is accepted" hf n1 --wait=30 resource param lan set notify "name=renamed record all"
-check "a wrong option is refused" says "notify: expected timeout=SECONDS" hf n1 resource param lan set notify "timeout=soon true"
-
 story "a planned move"
+forget n1 n2
 check "n2 is allowed" hf n1 --wait=30 configure delete first-lan first-wan first-float
 check "the group is moved" hf n1 --wait=30 configure location second lan-clone role=Promoted -inf: n1
 within 10 "the old owner became BACKUP" ran n1 group "GROUP GW BACKUP 0"
