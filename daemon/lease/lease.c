@@ -762,7 +762,8 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
     case FRAME_RELEASED:
         break;
     }
-    strcpy(view->holder, item->op == FRAME_FREE ? "" : item->node);
+    /* The other answers name this node itself, if any. */
+    strcpy(view->holder, item->op == FRAME_HELD || item->op == FRAME_NOT_YOURS ? item->node : "");
 }
 
 /* --- many locks in one frame --- */

@@ -21,6 +21,7 @@ struct world {
     struct frame head[SERVERS];
     struct frame_item items[SERVERS][FRAME_ITEMS_MAX];
     struct frame_item release; /* the last that server 0 got; op 0 for none */
+    char named[8];             /* the node in the next answers */
 };
 
 static void step(struct world *w, struct lease_event event)
@@ -67,6 +68,7 @@ static void answer_seq(struct world *w, unsigned server, uint32_t seq, enum fram
         .op = (uint8_t)answer, .term = term, .remaining_ms = remaining, .lease_ms = L, .lock = "k"};
     struct frame_writer writer;
 
+    strcpy(item.node, w->named);
     frame_begin(&writer, FRAME_REPLY, w->head[server].session, seq);
     frame_add(&writer, &item);
     step(w, (struct lease_event){
@@ -162,6 +164,25 @@ static void a_bid_is_won_at_its_own_term_alone(void **state)
     answer(&w, 0, FRAME_GRANTED, 5);
     answer(&w, 1, FRAME_GRANTED, 4); /* nobody asked for that */
     assert_null(find(&w, LEASE_OWNED));
+    end(&w);
+}
+
+/* A restarted guard reported its own first grant as another holder, and the VIP's hooks ran. */
+static void a_bidder_is_not_another_holder(void **state)
+{
+    struct lease_lock_status status;
+    struct world w;
+
+    begin(&w, 0);
+    bid(&w);
+    strcpy(w.named, "self");
+    answer(&w, 0, FRAME_GRANTED, 5);
+    assert_true(lease_lock_status(w.lease, "k", &status));
+    assert_string_equal(status.holder, "");
+    strcpy(w.named, "other");
+    answer_seq(&w, 1, w.head[1].seq, FRAME_HELD, 6, 900);
+    assert_true(lease_lock_status(w.lease, "k", &status));
+    assert_string_equal(status.holder, "other");
     end(&w);
 }
 
@@ -720,6 +741,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_majority_owns_and_counts_from_the_sending),
         cmocka_unit_test(a_bid_is_won_at_its_own_term_alone),
+        cmocka_unit_test(a_bidder_is_not_another_holder),
         cmocka_unit_test(a_lost_bid_is_given_back_at_once),
         cmocka_unit_test(renewals_move_the_deadline),
         cmocka_unit_test(renewals_share_a_frame),
