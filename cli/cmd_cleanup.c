@@ -1,12 +1,16 @@
 /* cmd_cleanup.c - `holdfast resource cleanup`, `refresh` and `failcount`: what failed, and forgetting it. */
 #include <inttypes.h>
 #include <string.h>
+#include <time.h>
 
 #include "cli/command.h"
 #include "cli/crm/print.h"
 #include "cli/outcome.h"
 #include "cli/resources.h"
+#include "daemon/sched/history.h"
 #include "lib/xml.h"
+
+enum { POLL_MS = 250 };
 
 /* The daemons know what histories have: primitives, and their instances by the same name. */
 static struct hf_error *clean_one(struct session *session, const char *resource, const char *node,
@@ -60,6 +64,35 @@ static struct hf_error *clean_bundle(struct session *session, const xmlDoc *cib,
     return error;
 }
 
+/* Whether the resource (NULL: any resource) is being started on some node. */
+static bool is_starting(const xmlDoc *cib, const xmlNode *resource)
+{
+    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status"), "node_state")
+        HF_XML_EACH (entry, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource") {
+            const xmlNode *last = history_last(entry);
+
+            if (strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 &&
+                strcmp(hf_xml_get_or(last, "operation", ""), "start") == 0 &&
+                (resource == NULL || resource_covers(resource, hf_xml_get_or(entry, "id", ""))))
+                return true;
+        }
+    return false;
+}
+
+/* An automatic retry may have begun before the administrator fixed the cause.  Its failure would arrive after
+ * the cleanup and undo it, so the retry gets up to half of the time to end first. */
+static void await_retry(struct session *session, const char *id)
+{
+    for (int64_t waited = 0; waited < session->wait_ms / 2; waited += POLL_MS) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = session_fresh(session, &cib);
+
+        if (error != NULL || !is_starting(cib, id == NULL ? NULL : resource_in(cib, id)))
+            return;
+        nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
+    }
+}
+
 /* resource NULL: all of them. */
 static struct hf_error *clean(struct session *session, const char *id, const char *node, bool refresh)
 {
@@ -69,6 +102,8 @@ static struct hf_error *clean(struct session *session, const char *id, const cha
 
     if (error != NULL)
         return error;
+    if (session->file == NULL)
+        await_retry(session, id);
     if (hf_xml_is(resource, "bundle"))
         error = clean_bundle(session, cib, resource, node, refresh);
     else if (resource != NULL && crm_is_resource(resource))

@@ -26,11 +26,24 @@ put n2 /etc/nginx/proxy.conf <<<'pid /run/nginx-proxy.pid; events {} http { acce
 check "with the proxy there" hf n1 --wait=60 resource cleanup proxies
 within 30 "it serves there" web_answers n2 8084
 within 30 "and its failure is forgotten" eval '! hf n1 status | grep nonsense'
+check "and its start has ended" settled n1
 check "it is moved" hf n1 --wait=60 resource move vip n2
 check "and is there" has_vip n2
 refute "and only there" has_vip n1
 equal "without a constraint" 0 "$(hf n1 configure show | grep -c cli-)"
 check "explain names the node that has the address" grep -q 'promoted on n2, which has the address' <<<"$(hf n1 explain vip)"
+
+story "a cleanup during a start that began before the cause of its failure was fixed"
+for n in n1 n2; do put $n /etc/late <<<'test -e /etc/fixed || { touch /run/doomed; sleep 3; exit 1; }; touch /run/late'; done
+put n1 /root/late.crm <<'CRM'
+primitive late ocf:holdfast:command params start='sh /etc/late' stop='rm -f /run/late' strict=true
+location late-on-n1 late -inf: n2
+CRM
+check "a resource" hf n1 configure load update /root/late.crm
+within 30 "is about to fail" on n1 test -e /run/doomed
+on n1 touch /etc/fixed
+check "the cleanup covers that failure" hf n1 --wait=60 resource cleanup late
+check "and the resource runs" on n1 test -e /run/late
 
 story "the machine to which things were moved dies, and returns"
 dummy_on() { on "$1" test -e /run/resource-agents/Dummy-d.state; }
