@@ -340,12 +340,28 @@ void executor_judged(struct node *node, const struct operation_result *result)
         end_result(node, result);
 }
 
+/* A probe's result waits for the agent's meta-data, so that the start after it knows which parameters are
+ * secret and which can be reloaded.  Later results of the resource must not overtake it. */
+static bool waits_for_metadata(struct node *node, const struct operation *op)
+{
+    if (metadata_is(op->resource) || !metadata_awaited(node, op))
+        return false;
+    if (op->interval_ms == 0 && strcmp(op->task, "monitor") == 0)
+        return true;
+    for (size_t i = 0; i < node->executor.n_late; i++)
+        if (strcmp(node->executor.late[i].op.resource, op->resource) == 0)
+            return true;
+    return false;
+}
+
+static void take_late(struct node *node);
+
 /* The result owns its texts, and its userdata is unpacked. */
 static void take_result(struct node *node, struct operation_result *result)
 {
     struct executor *executor = &node->executor;
 
-    if (executor->listing ||
+    if (executor->listing || waits_for_metadata(node, &result->op) ||
         (vip_guard_awaited(node) && vip_is(result->op.class, result->op.provider, result->op.type))) {
         hf_grow(&executor->late, &executor->late_capacity, executor->n_late + 1, sizeof(*executor->late));
         operation_result_copy(&executor->late[executor->n_late++], result);
@@ -354,6 +370,7 @@ static void take_result(struct node *node, struct operation_result *result)
     remember_call_id(node, result->op.call_id);
     if (metadata_is(result->op.resource)) {
         metadata_result(node, result);
+        take_late(node);
         return;
     }
     if (result->op.interval_ms > 0 && result->status == RUNNER_CANCELLED) {
@@ -408,6 +425,7 @@ void executor_attached(struct node *node)
     node->executor.attached = true;
     node->executor.published = false;
     node->executor.listing = false;
+    metadata_forget_questions(node);
     executor_ask_history(node);
 }
 

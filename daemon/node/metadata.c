@@ -47,6 +47,21 @@ void metadata_ask(struct node *node, const struct operation *action)
         ask(node, agent);
 }
 
+bool metadata_awaited(struct node *node, const struct operation *op)
+{
+    const struct agent_info *agent = agents_get(&node->executor.agents, op);
+
+    return agent->asked && !agent->known;
+}
+
+void metadata_forget_questions(struct node *node)
+{
+    struct agents *agents = &node->executor.agents;
+
+    for (size_t i = 0; i < agents->count; i++)
+        agents->list[i].asked = agents->list[i].known;
+}
+
 /* --- reloads --- */
 
 void metadata_reload(struct node *node, const struct operation *action)

@@ -439,6 +439,10 @@ void node_hurry(struct node *node, const char *resource);
 
 /* Asks the agent of an action that is about to run, if it is time to. */
 void metadata_ask(struct node *node, const struct operation *action);
+/* Whether the operation's agent has yet to answer for the first time. */
+bool metadata_awaited(struct node *node, const struct operation *op);
+/* A new agent runner does not answer what its predecessor was asked. */
+void metadata_forget_questions(struct node *node);
 /* Reloads by the action that the agent has for it. */
 void metadata_reload(struct node *node, const struct operation *action);
 /* Whether the runner's resource of this name stands for such a question, whose answer metadata_result()

@@ -67,7 +67,35 @@ static void what_a_runner_takes_along_is_done_again(struct report *report)
     }
 }
 
+/* Without the meta-data, a start would be recorded as not reloadable, and all its parameters as secret. */
+static void a_start_waits_for_slow_metadata(struct report *report)
+{
+    static const char question[] = "meta-data of ocf:heartbeat:Slow";
+    static const char change[] = "<change><create into='resources'>"
+                                 "<primitive id='r3' class='ocf' provider='heartbeat' type='Slow'/>"
+                                 "</create></change>";
+
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct cluster *cluster = make(report, 2, seed);
+        bool runner_dies = seed % 2 == 0;
+
+        expect_settled(report, cluster);
+        cluster_slow(cluster, 0, question, "meta-data", 3000);
+        cluster_slow(cluster, 1, question, "meta-data", 3000);
+        expect_done(report, cluster, 0, change);
+        cluster_elapse(cluster, 1500);
+        expect(report, cluster_where(cluster, "r3") == -1, "it does not start before the agent has answered");
+        if (runner_dies)
+            cluster_runner(cluster, 0);
+        cluster_elapse(cluster, 5000);
+        expect(report, cluster_where(cluster, "r3") >= 0, "it starts afterwards");
+        expect_settled(report, cluster);
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_start_waits_for_slow_metadata),
     STORY(what_a_runner_takes_along_is_done_again),
     STORY(a_result_waits_for_the_group),
     {NULL, NULL},
