@@ -35,7 +35,7 @@ const char *balancer_parameter(const xmlNode *primitive, const char *name)
     return value == NULL ? "" : value;
 }
 
-/* The node attribute that a service's options name, outside of the quotes of their commands; or NULL. */
+/* Returns the value of the `attribute' option, or NULL. Quoted commands are not searched. */
 static char *attribute_in(const char *options)
 {
     static const char word[] = "attribute";
@@ -56,9 +56,9 @@ static char *attribute_in(const char *options)
     return NULL;
 }
 
-/* --- what is said --- */
+/* --- parsing the statement --- */
 
-/* The shell took the quotes away.  Of WORD=VALUE the word stays outside of the new ones. */
+/* Restores the quotes that the shell removed. In WORD=VALUE, only the value is quoted. */
 static void put_word(struct hf_buf *statement, const char *word)
 {
     bool plain = *word != '\0' && strpbrk(word, " \t\r\n\"\\") == NULL;
@@ -81,7 +81,7 @@ static void put_word(struct hf_buf *statement, const char *word)
         hf_buf_putc(statement, '"');
 }
 
-/* A value that the statement has, or NULL. */
+/* Returns the value of a parameter, or NULL. */
 static const char *value_of(const struct balancer *balancer, const char *name)
 {
     size_t length = strlen(name);
@@ -104,8 +104,8 @@ static void take_lines(struct balancer *balancer, const char *text)
     }
 }
 
-/* holdfast-checkd knows the words of statements, and this program does without the libraries of its checks.
- */
+/* Lets holdfast-checkd parse the statement, so that this program need not link the libraries of the health
+ * checks. */
 static struct hf_error *ask_program(struct balancer *balancer, const char *statement)
 {
     const char *path = getenv("HOLDFAST_CHECKD");
@@ -151,7 +151,7 @@ struct hf_error *balancer_read(struct balancer *balancer, int count, char *const
             balancer->id = hf_strdup(words[i] + 3);
             balancer->named = true;
         } else if (count == 1) {
-            hf_buf_puts(&statement, words[i]); /* all of it as one word */
+            hf_buf_puts(&statement, words[i]); /* the whole statement in one argument */
         } else {
             put_word(&statement, words[i]);
         }
@@ -239,7 +239,7 @@ static struct hf_error *create(struct crm_edit *edit, struct balancer *balancer)
     return error;
 }
 
-/* Orders about servers are no part of the description, and stay unless it names some. */
+/* The drained and maintenance lists are kept unless the statement sets them. */
 static void set_parameters(struct crm_edit *edit, xmlNode *primitive, const struct balancer *balancer)
 {
     static const char *const names[] = {"service",      "scheduler", "method",
@@ -274,7 +274,7 @@ static bool has_word(const char *list, const char *word)
     return false;
 }
 
-/* Adds the attributes that the services below element set, with blanks between. */
+/* Appends the node attributes that the services below element set, separated by spaces. */
 static void list_attributes(const xmlNode *element, struct hf_buf *list)
 {
     HF_XML_EACH_ANY (child, element) {
@@ -333,7 +333,8 @@ void balancers_untrack(struct crm_edit *edit, const char *before)
         untrack_below(edit, hf_xml_child(edit->configuration, "resources"), before, now);
 }
 
-/* Its guard moves the address away from where it sees too few servers, if it is better elsewhere. */
+/* Makes the VIP track the service, so that it leaves a node with too few healthy servers if another node has
+ * enough. */
 static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer)
 {
     const char *attribute = balancer->attribute;

@@ -5,35 +5,35 @@
 #include "agents/ipvs/key.h"
 #include "cli/crm/edit.h"
 
-/* Whether an element is a primitive of that agent. */
+/* Whether the element is an ocf:holdfast:IPVS primitive. */
 bool balancer_is(const xmlNode *element);
-/* A parameter of it; "" if it is not set. */
+/* Returns "" if the parameter is not set. */
 const char *balancer_parameter(const xmlNode *primitive, const char *name);
 
-/* What `configure ipvs' says. */
+/* A parsed `configure ipvs' command. */
 struct balancer {
     char *id;          /* of the resource */
-    bool named;        /* by who said it; else it is that which has the service, or a new one */
-    char **parameters; /* "real_servers 10.0.0.21, 10.0.0.22", ...; NULL behind the last */
+    bool named;        /* the user gave the id; otherwise it is looked up or generated */
+    char **parameters; /* "real_servers 10.0.0.21, 10.0.0.22", ...; NULL-terminated */
     struct service_key key;
-    /* What came of it; the caller's. */
+    /* Results of balancer_edit(), owned by the caller. */
     char *clone, *vip;    /* vip: the resource that has the address, NULL if there is none */
-    char *attribute;      /* of nodes: whether enough of its servers are up */
+    char *attribute;      /* the node attribute that shows whether enough servers are up */
     bool is_new, follows; /* follows: the VIP leaves a node where too few servers are up */
 };
 
-/* Words as the shell has cut them: [id=NAME] and a statement. */
+/* Parses the command's arguments: [id=NAME] and a statement. */
 struct hf_error *balancer_read(struct balancer *balancer, int count, char *const *words) HF_MUST_CHECK;
-/* HF_USAGE, with the reason, if the words of a statement are refused. */
+/* Returns HF_USAGE, with the reason, if the statement is invalid. */
 struct hf_error *balancer_try(const char *statement) HF_MUST_CHECK;
 void balancer_clear(struct balancer *balancer);
-/* A session_editor: makes or changes the resource, its clone, and has the VIP's resource look at it. */
+/* A session_editor that creates or updates the resource and its clone, and makes the VIP track it. */
 struct hf_error *balancer_edit(struct crm_edit *edit, void *balancer) HF_MUST_CHECK;
 
-/* The node attributes that services set, for balancers_untrack(); the caller's. */
+/* Lists the node attributes that services set, for balancers_untrack(). The caller frees the result. */
 char *balancers_attributes(const struct crm_edit *edit);
-/* VIPs stop tracking those of before that no service sets any more: they would be down on every node for
- * ever, and hide the health of the other services. */
+/* Stops VIPs from tracking the attributes in `before' that no service sets any more. These would stay down on
+ * every node and hide the health of the other services. */
 void balancers_untrack(struct crm_edit *edit, const char *before);
 
 #endif

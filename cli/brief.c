@@ -10,7 +10,7 @@
 #include "lib/xml.h"
 #include "lib/zone.h"
 
-enum { NAME_WIDTH = 28 }; /* a longer name pushes what is said of it */
+enum { NAME_WIDTH = 28 }; /* a longer name shifts its description to the right */
 
 static struct brief_item *add(struct brief *brief, enum brief_kind kind, enum brief_level level,
                               const char *name, char *says)
@@ -37,7 +37,7 @@ static int count_online(const struct status_model *model)
     return online;
 }
 
-/* Until when it is aside, who said so and why: what of it is known. */
+/* Describes the end time, user and reason of a node's standby or maintenance, as far as they are known. */
 static char *node_words(const xmlDoc *cib, const struct status_node *node, int64_t now)
 {
     const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
@@ -125,7 +125,7 @@ static void add_resource(struct brief *brief, const struct status_resource *reso
     hf_buf_free(&places.other);
 }
 
-/* --- troubles --- */
+/* --- problems --- */
 
 static void add_machine(void *context, const char *node, const char *text)
 {
@@ -170,7 +170,7 @@ static void add_failures(struct brief *brief, const struct status_model *model)
     }
 }
 
-/* --- the whole --- */
+/* --- reading the status --- */
 
 struct hf_error *brief_read(const xmlDoc *cib, int64_t now, const char *locks, struct brief *brief)
 {
@@ -240,7 +240,7 @@ static int name_width(const struct brief *brief)
     return (int)width;
 }
 
-/* Why it is stopped says that it is. */
+/* Whether a problem item already explains why this resource is stopped. */
 static bool is_told(const struct brief *brief, const struct brief_item *item)
 {
     if (item->kind != BRIEF_RESOURCE || strcmp(item->says, "stopped") != 0)
@@ -280,7 +280,7 @@ void brief_write(struct hf_writer *writer, const struct brief *brief, bool colou
     hf_write_end(writer);
 }
 
-/* --- two looks --- */
+/* --- comparing two states --- */
 
 static const char *said_of(const struct brief *brief, const struct brief_item *wanted, const char *otherwise)
 {

@@ -1,7 +1,7 @@
-/* brief.h - the state of the cluster in a few lines, what is wrong first.
+/* brief.h - a short summary of the cluster's state, with problems first.
  *
- * Read from a CIB once, as a list of things with what is to be said of each; text, colours, JSON, a screen
- * and what changed between two looks are made of that list. */
+ * The CIB is read once into a list of items. The text, the JSON, the watch screen and the list of changes are
+ * all produced from that list. */
 #ifndef HF_CLI_BRIEF_H
 #define HF_CLI_BRIEF_H
 
@@ -14,7 +14,7 @@
 
 enum brief_level {
     BRIEF_GOOD,
-    BRIEF_NOTE, /* as somebody asked for it, or on its way */
+    BRIEF_NOTE, /* requested by a user, or in progress */
     BRIEF_BAD,
 };
 
@@ -34,13 +34,13 @@ struct brief {
     size_t count, capacity;
 };
 
-/* now: epoch seconds.  locks: what is wrong with the locks here, or NULL. */
+/* now is in epoch seconds. locks describes this node's lock problem, or is NULL. */
 struct hf_error *brief_read(const xmlDoc *cib, int64_t now, const char *locks,
                             struct brief *brief) HF_MUST_CHECK;
 void brief_free(struct brief *brief);
 
 void brief_write(struct hf_writer *writer, const struct brief *brief, bool colour);
-/* A line "NAME: BEFORE -> AFTER" for each node and resource of which something else is said now. */
+/* Appends a line "NAME: BEFORE -> AFTER" for each node and resource whose state changed. */
 void brief_changes(const struct brief *before, const struct brief *after, struct hf_buf *lines);
 
 #endif

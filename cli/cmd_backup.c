@@ -1,9 +1,11 @@
-/* cmd_backup.c - `holdfast backup` and `restore`: configuration, keys and settings of a whole cluster in one
- * file that a passphrase seals.
+/* cmd_backup.c - `holdfast backup` and `restore`: a cluster's configuration, keys and settings in one file,
+ * encrypted with a passphrase.
  *
- * Within is a folder as tar has it: configuration.xml; files/, what /etc/corosync and /etc/holdfast have
- * where the backup was made, keys among it, which all nodes share; nodes/NAME/, each node's own settings, in
- * which there are no keys: they come through the daemons. */
+ * The file contains a tar archive:
+ *
+ *   configuration.xml
+ *   files/        /etc/corosync and /etc/holdfast of the node that made the backup, with the shared keys
+ *   nodes/NAME/   each node's own settings, without keys, because they are sent through the daemons */
 #include <errno.h>
 #include <ftw.h>
 #include <stdio.h>
@@ -41,7 +43,7 @@ static bool ask(const char *prompt, char *text)
     return got;
 }
 
-/* From a file, or typed: twice if nothing yet can tell that it is wrong. */
+/* Reads the passphrase from a file or the terminal. A new one is typed twice to catch mistakes. */
 static struct hf_error *read_passphrase(const char *file, bool twice, char **passphrase)
 {
     char first[PASSPHRASE_MAX] = "", second[PASSPHRASE_MAX] = "";
@@ -78,7 +80,7 @@ static struct hf_error *seal(const char *action, const char *from, const char *t
 
 #define CALL(...) program_call((char *const[]){__VA_ARGS__, NULL}, NULL, WORK_MS, NULL)
 
-/* A folder that only root reads, in memory where there is one. */
+/* Creates a private temporary directory, in memory if possible. */
 static struct hf_error *make_folder(char **folder)
 {
     static const char *const places[] = {"/run/holdfast-backup-XXXXXX", "/tmp/holdfast-backup-XXXXXX"};
@@ -121,7 +123,7 @@ static struct hf_error *save_configuration(struct session *session, const char *
     return session_write_text(path, text);
 }
 
-/* "==> PATH LENGTH <==", a line end, so many bytes, a line end. */
+/* Each file in the answer is "==> PATH LENGTH <==", a newline, LENGTH bytes and a newline. */
 static struct hf_error *save_answer(const char *folder, const char *node, const char *answer)
 {
     struct hf_error *error = NULL;
@@ -203,7 +205,7 @@ static struct hf_error *write_backup(struct session *session, const char *target
     return error;
 }
 
-/* Takes NAME VALUE or NAME=VALUE out of the words. */
+/* Removes NAME VALUE or NAME=VALUE from the arguments, and returns the value. */
 static const char *take_value(const char *name, int *argc, char **argv)
 {
     size_t length = strlen(name);
@@ -249,10 +251,10 @@ struct hf_error *run_backup(struct session *session, int argc, char **argv)
 
 /* --- restore --- */
 
-/* What nftw() has no argument for. */
+/* This state is global because nftw() has no context argument. */
 static struct putting {
     struct hf_error *error;
-    const char *root, *instead; /* what is there too comes from there */
+    const char *root, *instead; /* files below `instead' override those below root */
     int placed, kept;
 } putting;
 

@@ -1,4 +1,4 @@
-/* cmd_check.c - `holdfast check': what is not ready, in the order of harm, each with what mends it. */
+/* cmd_check.c - `holdfast check': lists readiness problems and their remedies, the most serious first. */
 #include <string.h>
 #include <unistd.h>
 
@@ -9,12 +9,12 @@
 
 enum { ASK_MS = 30000 };
 
-/* --- what the machines say --- */
+/* --- collecting facts --- */
 
 struct machines {
     struct check_machine *list;
     size_t count;
-    xmlDoc *answers; /* has the texts */
+    xmlDoc *answers; /* owns the strings in list */
     char host[256], *here;
     bool all_heard;
 };
@@ -26,7 +26,7 @@ static void machines_clear(struct machines *machines)
     hf_xml_doc_freep(&machines->answers);
 }
 
-/* All nodes that the daemon knows, through it; false if it does not. */
+/* Queries all nodes through the daemon. Returns false if that is not possible. */
 static bool ask_nodes(struct session *session, struct machines *machines)
 {
     struct hf_error *error = session_call(session, "<ask what=\"check\"/>", ASK_MS, &machines->answers);
@@ -63,7 +63,7 @@ static void ask_here(const xmlDoc *cib, struct machines *machines)
     machines->all_heard = false;
 }
 
-/* --- what is printed --- */
+/* --- output --- */
 
 static void write_finding(struct hf_writer *writer, const struct check_finding *finding, bool several)
 {

@@ -1,4 +1,4 @@
-/* cmd_cleanup.c - `holdfast resource cleanup`, `refresh` and `failcount`: what failed, and forgetting it. */
+/* cmd_cleanup.c - `holdfast resource cleanup`, `refresh` and `failcount`: show and clear failures. */
 #include <inttypes.h>
 #include <string.h>
 #include <time.h>
@@ -12,7 +12,7 @@
 
 enum { POLL_MS = 250 };
 
-/* The daemons know what histories have: primitives, and their instances by the same name. */
+/* The daemons accept only names from the operation history. A primitive's name also covers its instances. */
 static struct hf_error *clean_one(struct session *session, const char *resource, const char *node,
                                   bool refresh)
 {
@@ -34,7 +34,7 @@ static struct hf_error *clean_one(struct session *session, const char *resource,
     return session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
 }
 
-/* All primitives in a group or clone. */
+/* Cleans up all primitives in a group or clone. */
 static struct hf_error *clean_below(struct session *session, const xmlNode *resource, const char *node,
                                     bool refresh)
 {
@@ -48,7 +48,7 @@ static struct hf_error *clean_below(struct session *session, const xmlNode *reso
     return error;
 }
 
-/* What a bundle is made of is only in the histories. */
+/* A bundle's implicit resources appear only in the operation history. */
 static struct hf_error *clean_bundle(struct session *session, const xmlDoc *cib, const xmlNode *bundle,
                                      const char *node, bool refresh)
 {
@@ -93,7 +93,7 @@ static void await_retry(struct session *session, const char *id)
     }
 }
 
-/* resource NULL: all of them. */
+/* Cleans up all resources if id is NULL. */
 static struct hf_error *clean(struct session *session, const char *id, const char *node, bool refresh)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -125,7 +125,7 @@ static bool has_history(const xmlNode *status, const char *resource)
     return false;
 }
 
-/* A resource that is configured, or was, so that something may be known of it; and a node that is known. */
+/* Checks that the resource is configured or has a history, and that the node exists. */
 static struct hf_error *check_cleanup(struct session *session, const char *id, const char *node)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -156,7 +156,7 @@ struct hf_error *run_cleanup(struct session *session, int argc, char **argv)
                                  strcmp(argv[0], "refresh") == 0);
 }
 
-/* "web" in "fail-count-web#start_0"; NULL if it is no such attribute. The caller's. */
+/* Returns "web" for "fail-count-web#start_0", or NULL for other attributes. The caller frees the result. */
 static char *counted(const char *name)
 {
     static const char prefix[] = "fail-count-";
@@ -168,7 +168,7 @@ static char *counted(const char *name)
     return hash == NULL ? hf_strdup(rest) : hf_strndup(rest, (size_t)(hash - rest));
 }
 
-/* Whether what is counted under this name is a failure of the resource, or of what is in it. */
+/* Whether the fail count of `name' belongs to the resource or one of its members. */
 static bool is_meant(const xmlNode *resource, const char *id, const char *name)
 {
     size_t length = strlen(id);
@@ -199,7 +199,7 @@ static int64_t fail_count(const xmlDoc *cib, const xmlNode *state, const char *i
     return sum;
 }
 
-/* The count of all operations becomes this one; what was counted by operation goes. */
+/* Sets the resource's total fail count, and clears the counts of individual operations. */
 static struct hf_error *set_failcount(struct session *session, const char *resource, const char *node,
                                       const char *count)
 {
@@ -226,7 +226,7 @@ static struct hf_error *set_failcount(struct session *session, const char *resou
     return error == NULL && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : error;
 }
 
-/* Every count that is not 0. */
+/* Lists all nonzero fail counts. */
 struct hf_error *run_all_failcounts(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;

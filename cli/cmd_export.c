@@ -6,7 +6,7 @@
 #include "cli/export.h"
 #include "lib/xml.h"
 
-/* On standard error, as the CIB may go into a file. */
+/* Notes go to standard error, because the CIB may be redirected to a file. */
 static void tell(void *context, const char *id, const char *text)
 {
     struct session *session = context;

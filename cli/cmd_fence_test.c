@@ -10,7 +10,7 @@
 
 enum {
     WAIT_MS = 10 * 60 * 1000, /* for each step, without --wait */
-    LEAVE_MS = 60 * 1000,     /* for corosync to miss a machine; its token grows with the nodes */
+    LEAVE_MS = 60 * 1000,     /* for corosync to detect the loss; larger clusters take longer */
     POLL_MS = 200,
 };
 
@@ -37,7 +37,7 @@ static const xmlNode *payload_of(const xmlDoc *reply)
     return hf_xml_child(xmlDocGetRootElement(reply), NULL);
 }
 
-/* <REQUEST NAME="VALUE"/>, which may take its time. */
+/* Sends <REQUEST NAME="VALUE"/> with a long timeout. */
 static struct hf_error *call(struct session *session, const char *request, const char *name,
                              const char *value, xmlDoc **reply)
 {
@@ -173,7 +173,7 @@ static const struct status_node *find_node(const struct status_model *model, con
     return NULL;
 }
 
-/* Until the node restarts, so that it takes resources again by itself. */
+/* This standby is transient, so the node accepts resources again after its restart. */
 static struct hf_error *set_standby(struct session *session, const char *node, bool on)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -185,7 +185,8 @@ static struct hf_error *set_standby(struct session *session, const char *node, b
     return session_call(session, hf_buf_text(&text), SESSION_CALL_MS, &reply);
 }
 
-/* Whether the service is gone, or its promoted instance.  A fence device works without being started. */
+/* Whether the resource was stopped or demoted. Fence devices are ignored, because they work without being
+ * started. */
 static bool has_lost(const struct status_resource *before, const struct status_resource *now)
 {
     if (before->agent != NULL && strncmp(before->agent, "stonith:", strlen("stonith:")) == 0)
@@ -237,7 +238,7 @@ static struct hf_error *query_members(struct session *session, xmlDoc **reply)
     return session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, reply);
 }
 
-/* How often the member has left; -1 if it is none. */
+/* Returns how often the node has left the cluster, or -1 if it is not a member. */
 static int64_t departures_of(const xmlDoc *members, const char *name)
 {
     HF_XML_EACH (member, payload_of(members), "member")
@@ -246,7 +247,7 @@ static int64_t departures_of(const xmlDoc *members, const char *name)
     return -1;
 }
 
-/* A device's word is not taken for it: this node has to go, and no other. */
+/* The device's report is not trusted. The target must leave the cluster, and no other node may leave. */
 static struct hf_error *await_departure(struct session *session, const char *name, const xmlDoc *before)
 {
     for (int64_t end = now_ms() + wait_of(session, LEAVE_MS); now_ms() < end; usleep(POLL_MS * 1000)) {
@@ -274,7 +275,7 @@ static bool has_state(const xmlNode *event, const char *state)
     return strcmp(hf_xml_get_or(event, "state", ""), state) == 0;
 }
 
-/* The history's last word on the node, or NULL. */
+/* Returns the node's latest fence event, or NULL. */
 static const xmlNode *last_fencing(const xmlDoc *cib, const char *name)
 {
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement(cib), "status"), *last = NULL;
@@ -287,8 +288,8 @@ static const xmlNode *last_fencing(const xmlDoc *cib, const char *name)
     return last;
 }
 
-/* Until the history has the success; *cib is the caller's.  A coordinator that is fenced cannot answer; the
- * member that ran the agent writes it. */
+/* Waits until the fence history records success. A fenced coordinator cannot reply, but the node that ran the
+ * agent writes the record. The caller frees *cib. */
 static struct hf_error *await_history(struct session *session, const char *name, xmlDoc **cib)
 {
     for (int64_t end = now_ms() + wait_of(session, LEAVE_MS); now_ms() < end; usleep(POLL_MS * 1000)) {
@@ -302,7 +303,7 @@ static struct hf_error *await_history(struct session *session, const char *name,
     return hf_error_new(HF_TIMED_OUT, "no device has confirmed it: see 'holdfast fence history %s'", name);
 }
 
-/* *cib: with this fencing in its history; the caller's. */
+/* On success, *cib has this fencing in its history. The caller frees it. */
 static struct hf_error *fence(struct session *session, const char *name, xmlDoc **cib)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *members = NULL;
@@ -355,7 +356,7 @@ static struct hf_error *check_devices(struct session *session, const char *name)
     return hf_error_new(HF_FAILED, "%s %s", name, hf_xml_get_or(node, "trouble", ""));
 }
 
-/* That another device stood in must not hide the one that cannot switch. */
+/* Reports a failed device even if another device succeeded in its place. */
 static void write_devices(struct session *session, const xmlNode *event)
 {
     const char *failed = hf_xml_get(event, "reason");

@@ -1,7 +1,8 @@
-/* cmd_haproxy.c - `holdfast haproxy': the servers behind HAProxy, in and out of use on all nodes; and
- * `resource reload'.
+/* cmd_haproxy.c - `holdfast haproxy', which enables and disables backend servers on all nodes, and `resource
+ * reload'.
  *
- * An order is a parameter of the resource, which its agent tells each HAProxy at every start and reload. */
+ * An order, such as "drain", is stored as a resource parameter. The agent applies it to HAProxy at every
+ * start and reload. */
 #include <string.h>
 
 #include "cli/agents.h"
@@ -21,7 +22,7 @@ static bool proxy_is(const xmlNode *element, const char *type)
            strcmp(hf_xml_get_or(element, "type", ""), type) == 0;
 }
 
-/* All primitives of HAProxy in an element, in order. */
+/* Collects the HAProxy primitives in an element, in document order. */
 static size_t proxies_find(const xmlNode *element, const xmlNode **found, size_t count)
 {
     if (proxy_is(element, "haproxy") && count < PROXIES_MOST)
@@ -31,7 +32,7 @@ static size_t proxies_find(const xmlNode *element, const xmlNode **found, size_t
     return count;
 }
 
-/* Those that are configured, or that are (or are in) the named one. */
+/* Collects the HAProxy primitives in the resource id, or all of them if id is NULL. */
 static struct hf_error *proxies_named(const xmlDoc *cib, const char *id, const xmlNode **found, size_t *count)
 {
     const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
@@ -56,7 +57,8 @@ static bool server_read(char *line, char *column[COLUMNS])
     return true;
 }
 
-/* The agent's lines, the caller's; NULL if no HAProxy of this resource answers here. */
+/* Returns the agent's server list, or NULL if this HAProxy does not answer on this node. The caller frees the
+ * result. */
 static char *servers_ask(const xmlNode *proxy)
 {
     struct agent_name name = {.class = "ocf", .provider = "holdfast", .type = "haproxy"};
@@ -148,7 +150,7 @@ static bool server_is_one(const char *text)
            strchr(slash + 1, '/') == NULL;
 }
 
-/* 0 to 256, or a percentage of what the configuration says. */
+/* Accepts 0 to 256, or a percentage of the configured weight. */
 static bool weight_is_one(const char *text)
 {
     size_t digits = strspn(text, "0123456789");
@@ -159,8 +161,8 @@ static bool weight_is_one(const char *text)
            (text[digits] == '\0' || strcmp(text + digits, "%") == 0);
 }
 
-/* The list without what it says of the server but item (NULL: nothing), which is at its end if it was not
- * there. */
+/* Returns the list with the server's entries replaced by item, or removed if item is NULL. A new item goes to
+ * the end. */
 static char *list_edited(const char *list, const char *server, const char *item)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(list);
@@ -199,8 +201,8 @@ static struct hf_error *order_give(struct session *session, const xmlNode *proxy
                             *after == '\0' ? NULL : after);
 }
 
-/* COMMAND BACKEND/SERVER [WEIGHT] [RESOURCE].  Where HAProxy does not answer here, it is not known which
- * servers there are. */
+/* COMMAND BACKEND/SERVER [WEIGHT] [RESOURCE]. The server's name cannot be verified if HAProxy does not answer
+ * on this node. */
 static struct hf_error *run_order(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -245,7 +247,7 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
 
 /* --- resource reload --- */
 
-/* Whether something in it loads changed files when its monitor has a turn. */
+/* Whether the resource contains an agent whose monitor reloads changed files. */
 static bool follows_files(const xmlNode *resource)
 {
     if (proxy_is(resource, "haproxy") || proxy_is(resource, "nginx"))

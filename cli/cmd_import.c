@@ -23,7 +23,7 @@ struct options {
     bool explain, apply;
 };
 
-/* --- what the machine knows --- */
+/* --- access to this machine --- */
 
 static char **match_files(void *context, const char *pattern)
 {
@@ -34,13 +34,13 @@ static char **match_files(void *context, const char *pattern)
         found.gl_pathc = 0;
     files = hf_calloc(found.gl_pathc + 1, sizeof(*files));
     for (size_t i = 0, count = 0; i < found.gl_pathc; i++)
-        if (*basename(found.gl_pathv[i]) != '\0') /* no folder */
+        if (*basename(found.gl_pathv[i]) != '\0') /* skip directories */
             files[count++] = hf_strdup(found.gl_pathv[i]);
     globfree(&found);
     return files;
 }
 
-/* A byte of 0 would end the text: keepalived passes over it. */
+/* Replaces NUL bytes with spaces. They would end the string here, but keepalived reads past them. */
 static struct hf_error *read_file(void *context, const char *path, size_t limit, struct hf_buf *text)
 {
     char *bytes = NULL;
@@ -135,7 +135,8 @@ static struct hf_error *read_options(int argc, char **argv, struct options *opti
                : hf_error_new(HF_USAGE, "no file, expected one such as /etc/keepalived/keepalived.conf");
 }
 
-/* The node that a machine's name stands for: its whole name or the first part, whichever the cluster has. */
+/* Returns the node name for a host name: the short name if the cluster has such a node, otherwise the full
+ * name. */
 static char *node_name(const xmlNode *configuration, const char *machine)
 {
     HF_CLEANUP(hf_freep) char *first = hf_strndup(machine, strcspn(machine, "."));
@@ -148,7 +149,7 @@ static char *node_name(const xmlNode *configuration, const char *machine)
 
 /* --- kinds of files --- */
 
-/* The ha.cf beside a haresources, if there is one. */
+/* Reads ha.cf from the directory of the haresources file, if it exists. */
 static struct hf_error *read_ha_cf(const char *file, struct hf_buf *text, char **path)
 {
     const char *slash = strrchr(file, '/');
@@ -215,7 +216,7 @@ static struct hf_error *print_cib(struct session *session, const struct import *
     return error;
 }
 
-/* Prints what needs a look before anything changes, and asks at a terminal whether to go on. */
+/* Prints the warnings before anything changes. On a terminal, asks whether to continue. */
 static struct hf_error *confirm(struct session *session, const struct import *import,
                                 void (*write)(struct hf_writer *writer, const struct import *import))
 {
@@ -318,7 +319,7 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
     node = options.node != NULL ? hf_strdup(options.node) : node_name(configuration, machine.nodename);
     input.node = node;
     input.fenced = kind == IMPORT_COMMANDS ||
-                   resource_fencing_is_settled(configuration); /* commands say it themselves */
+                   resource_fencing_is_settled(configuration); /* such a script configures fencing itself */
     if (options.peer != NULL) {
         error = read_source(options.peer, options.peer_id != NULL ? options.peer_id : "", &peer, &input.peer);
     } else if (kind == IMPORT_HARESOURCES) {

@@ -1,8 +1,7 @@
-/* cmd_ipvs.c - `holdfast ipvs': the load balancer's servers, in and out of use on all nodes; and `configure
- * ipvs'.
+/* cmd_ipvs.c - `holdfast ipvs', which enables and disables real servers on all nodes, and `configure ipvs'.
  *
- * An order is a parameter of the service's resource, so it is the same everywhere and survives every restart.
- * One that ends by itself has its time with it, and each node's balancer keeps that. */
+ * An order, such as "drain", is stored as a parameter of the service's resource, so it applies on all nodes
+ * and survives restarts. A temporary order includes its end time, which each node's balancer observes. */
 #include <inttypes.h>
 #include <string.h>
 #include <time.h>
@@ -19,14 +18,14 @@
 
 enum { POLL_MS = 500, WATCH_MS = 1000, AGREED = 2 };
 
-/* drain, maintenance, ready. */
+/* A `drain', `maintenance' or `ready' order. */
 struct order_edit {
     const char *word, *service, *name; /* as they were typed */
     struct endpoint server;
-    char *item;  /* what goes into the list of the order: the name, and @TIME */
+    char *item;  /* the list entry to add: NAME or NAME@TIME */
     int64_t now; /* seconds since 1970 */
     xmlNode *resources;
-    char **meant; /* ids of the services that have the server, NULL behind the last */
+    char **meant; /* ids of the services that have the server; NULL-terminated */
     size_t count, capacity;
 };
 
@@ -51,7 +50,7 @@ static char *servers_of(const xmlNode *service)
     return hf_buf_take(&list);
 }
 
-/* Whether real_servers has it. */
+/* Whether a real_servers list contains the server. */
 static bool has_server(const char *list, const struct endpoint *server, uint16_t port)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(list);
@@ -73,7 +72,7 @@ static bool has_server(const char *list, const struct endpoint *server, uint16_t
     return false;
 }
 
-/* A list of orders without those about the server, and without those that are over; with item, if it is not
+/* Returns the list without expired orders and without those for this server. Appends item unless it is
  * NULL. */
 static char *edited(const char *list, const struct order_edit *order, const char *item)
 {
@@ -98,7 +97,7 @@ static char *edited(const char *list, const struct order_edit *order, const char
 
 /* --- orders --- */
 
-/* The service's id, that of its clone, its address, or all. */
+/* Whether the order selects this service by its id, its clone's id, its address or "all". */
 static bool is_meant(const struct order_edit *order, const xmlNode *service)
 {
     struct service_key asked, own;
@@ -172,7 +171,7 @@ static struct hf_error *order_editor(struct crm_edit *edit, void *context)
                         strcmp(order->service, "all") == 0 ? "no service" : order->service, order->name);
 }
 
-/* --for 2h, --for=2h: takes it out of the words. */
+/* Removes "--for 2h" or "--for=2h" from the arguments. */
 static struct hf_error *take_for(int *argc, char **argv, int64_t *ms)
 {
     int kept = 0;
@@ -195,14 +194,14 @@ static struct hf_error *take_for(int *argc, char **argv, int64_t *ms)
     return error;
 }
 
-/* --- until a server has no connections --- */
+/* --- waiting for a server to drain --- */
 
 static const char *said_by(const xmlNode *state, const char *name)
 {
     return crm_attribute(hf_xml_child(state, "transient_attributes"), "instance_attributes", name);
 }
 
-/* Whether all nodes that tell of a service say that the server has no connections, and one does. */
+/* Whether at least one node reports on the service (*told), and all such nodes see the server idle. */
 static bool is_idle(const xmlDoc *cib, const char *service, const struct endpoint *server, bool *told)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s%s%s", HISTORY_PRIVATE, HF_BALANCER_IDLE, service);
@@ -305,7 +304,7 @@ static bool shows_service(void *cib, const char *id)
     return *balancer_parameter(service, "service") != '\0' && *servers != '\0';
 }
 
-/* holdfast-checkd knows nothing of ACLs. */
+/* Filters the services here, because holdfast-checkd does not apply ACLs. */
 static struct hf_error *write_status(struct session *session)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;

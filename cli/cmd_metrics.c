@@ -1,4 +1,5 @@
-/* cmd_metrics.c - `holdfast metrics`: printed, into a file for node_exporter, or on a port for Prometheus. */
+/* cmd_metrics.c - `holdfast metrics`: prints the metrics, writes them to a file for node_exporter, or serves
+ * them to Prometheus. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/in.h>
@@ -15,13 +16,13 @@
 #include "lib/xml.h"
 
 enum {
-    PORT = 9664, /* ha_cluster_exporter's */
+    PORT = 9664, /* as in ha_cluster_exporter */
     GUARD_MS = 2000,
-    CLIENT_MS = 5000, /* that a client may take for its request */
+    CLIENT_MS = 5000, /* timeout for reading a request */
     REQUEST_MAX = 8192,
 };
 
-/* What does not answer is left out; holdfast_up says so. */
+/* Omits the metrics of a daemon that does not answer; see holdfast_up. */
 static struct hf_error *gather(struct session *session, struct hf_buf *out)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *reply = NULL;
@@ -53,7 +54,7 @@ static struct hf_error *gather(struct session *session, struct hf_buf *out)
 
 /* --- a file --- */
 
-/* node_exporter, which is another user, reads it. */
+/* A new file is made world-readable, because node_exporter runs as another user. */
 static struct hf_error *write_file(const char *path, const char *text)
 {
     bool is_new = access(path, F_OK) != 0;
@@ -66,7 +67,7 @@ static struct hf_error *write_file(const char *path, const char *text)
 
 /* --- a port --- */
 
-/* [ADDRESS:]PORT or [ADDRESS], IPv4. */
+/* Parses [IPv4-ADDRESS:]PORT. An empty text selects the defaults. */
 static struct hf_error *read_address(const char *text, struct sockaddr_in *address)
 {
     const char *colon = strrchr(text, ':');
@@ -162,7 +163,7 @@ static void answer(struct session *session, int fd)
     send_all(fd, whole.data, whole.length);
 }
 
-/* One request after the other, until the program is ended. */
+/* Serves one request at a time until the process is terminated. */
 static struct hf_error *serve(struct session *session, const char *text)
 {
     int listener;
@@ -183,7 +184,7 @@ static struct hf_error *serve(struct session *session, const char *text)
 
 /* --- the command --- */
 
-/* The one option that it has in common with other commands. */
+/* --json is the only global option that this command accepts. */
 static int take_json(struct session *session, int argc, char **argv)
 {
     if (argc < 2 || strcmp(argv[argc - 1], "--json") != 0)
@@ -194,7 +195,7 @@ static int take_json(struct session *session, int argc, char **argv)
     return argc - 1;
 }
 
-/* Takes its words as they are: --file is where the metrics go, and not a CIB. */
+/* Parses its own options, because --file names the output file here, not a CIB. */
 struct hf_error *run_metrics(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};

@@ -1,4 +1,4 @@
-/* cmd_move.c - `holdfast resource move`, `ban` and `clear`: where a resource is to be, for now. */
+/* cmd_move.c - `holdfast resource move`, `ban` and `clear`: temporary placement of a resource. */
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,7 +16,7 @@
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
 
-/* Reads an ISO 8601 duration (P1DT2H, PT30M): seconds. */
+/* Parses an ISO 8601 duration (P1DT2H, PT30M) into seconds. */
 static bool parse_lifetime(const char *text, int64_t *seconds)
 {
     static const struct {
@@ -60,9 +60,9 @@ static bool parse_lifetime(const char *text, int64_t *seconds)
 
 struct move_edit {
     struct move move;
-    char until[64];   /* "" for ever */
-    const char *note; /* who and why, or NULL */
-    char *left;       /* out: the constraint in words */
+    char until[64];   /* "" if it does not expire */
+    const char *note; /* user and reason, or NULL */
+    char *left;       /* out: a description of the constraint */
 };
 
 static struct hf_error *check_names(const struct crm_edit *edit, const struct move *move)
@@ -74,7 +74,7 @@ static struct hf_error *check_names(const struct crm_edit *edit, const struct mo
     return NULL;
 }
 
-/* The words of the constraint in the crm shell's language. */
+/* Writes the constraint in crm syntax. */
 static void write_constraint(const struct move_edit *wanted, const char *id, const xmlNode *clone,
                              struct hf_buf *text)
 {
@@ -164,8 +164,8 @@ static struct hf_error *clear_editor(struct crm_edit *edit, void *context)
 
 /* --- VIPs --- */
 
-/* The coordinator makes the move, and no constraint stays; node NULL: what was asked for is forgotten.
- * *known: whether it is of a version that can. */
+/* Asks the coordinator to move a VIP without leaving a constraint. A NULL node cancels the placement. *known
+ * reports whether the coordinator's version supports this request. */
 static struct hf_error *place(struct session *session, const char *id, const char *node, bool *known)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -187,7 +187,7 @@ static struct hf_error *place(struct session *session, const char *id, const cha
     return NULL;
 }
 
-/* An older move of it would hold it where it is, or call it back. */
+/* Also clears earlier move constraints, which would hold the VIP in place or pull it back. */
 static struct hf_error *place_vip(struct session *session, const struct move *move, bool *known)
 {
     struct clear_edit old = {.id = move->id};
@@ -203,8 +203,8 @@ static struct hf_error *place_vip(struct session *session, const struct move *mo
 
 /* --- move, ban --- */
 
-/* Where the resource is now (of a promotable clone: is promoted), as the scheduler reads the status;
- * HF_REFUSED unless it is in one place. */
+/* Finds the node on which the resource runs, or on which a promotable clone is promoted. Returns HF_REFUSED
+ * unless there is exactly one. */
 static struct hf_error *current_node(const xmlDoc *cib, const char *id, char **node)
 {
     HF_CLEANUP(hf_freep) char **nodes = NULL;
@@ -224,13 +224,14 @@ static struct hf_error *current_node(const xmlDoc *cib, const char *id, char **n
     return error;
 }
 
-/* A move is an infinite score, and that is not more than another one.  cib: with the move. */
+/* Reports if another infinite score holds the resource, because a move cannot outweigh it. cib includes the
+ * move. */
 static struct hf_error *say_if_held(struct session *session, const xmlDoc *cib, const struct move *move)
 {
     const xmlNode *resource = resource_in(cib, move->id);
 
     if (hf_xml_is(resource, "bundle"))
-        return NULL; /* what is in it runs on its containers, and nowhere else */
+        return NULL; /* its primitive runs only in its containers */
     while (resource != NULL && !hf_xml_is(resource, "primitive"))
         resource = resource_member(resource);
     return resource == NULL ? NULL
@@ -252,7 +253,7 @@ static struct hf_error *read_lifetime(const char *lifetime, char *until, size_t 
     return NULL;
 }
 
-/* What is in a bundle goes where its container goes. */
+/* A resource in a bundle moves with its container. */
 static const char *moved_with(const xmlDoc *cib, const char *id)
 {
     const xmlNode *resource = resource_in(cib, id);
@@ -262,7 +263,7 @@ static const char *moved_with(const xmlDoc *cib, const char *id)
                : id;
 }
 
-/* RESOURCE [NODE] [LIFETIME].  The node that is not named is where it is now, which it has to leave. */
+/* Parses RESOURCE [NODE] [LIFETIME]. Without a node, the resource must leave its current one. */
 static struct hf_error *read_arguments(int argc, char **argv, const xmlDoc *cib, struct move_edit *wanted,
                                        char **here)
 {
@@ -283,7 +284,7 @@ static struct hf_error *read_arguments(int argc, char **argv, const xmlDoc *cib,
     return error;
 }
 
-/* A VIP that has to leave goes to the best of the others. */
+/* Chooses the best other node for a VIP that must leave its node. */
 static struct hf_error *name_goal(const xmlDoc *cib, struct move *move, char **goal)
 {
     if (!move->away)
@@ -336,20 +337,20 @@ static struct hf_error *leave_constraint(struct session *session, struct move_ed
     return error != NULL || cib == NULL ? error : say_if_held(session, cib, &wanted->move);
 }
 
-/* --- a move that does not get there --- */
+/* --- failed moves --- */
 
 enum { MOVE_WAIT_MS = 120000 };
 
-/* A request to move or ban, from its words to its end. */
+/* The state of a move or ban command. */
 struct request {
     struct move_edit wanted;
-    xmlDoc *before; /* the CIB that it was made on */
+    xmlDoc *before; /* the CIB before the change */
     bool ban, live;
-    bool placed; /* a VIP, without a constraint */
-    bool waits;  /* though nobody said --wait */
+    bool placed; /* a VIP was moved without a constraint */
+    bool waits;  /* the command waits although --wait was not given */
 };
 
-/* Undoes what the edit did to the configuration, and nothing that others did since. */
+/* Reverts this edit, but keeps later changes by others. */
 static struct hf_error *take_back(struct session *session, struct request *request)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *after = xmlCopyDoc(request->before, 1);
@@ -377,7 +378,7 @@ static struct hf_error *place_back(struct session *session, const struct request
     return error != NULL ? error : session_settle(session, session->wait_ms);
 }
 
-/* The resource is not where it was to be, for the cause in why: it goes back to where it was. */
+/* Returns the resource to its previous node after the move failed with the error `why'. */
 static struct hf_error *go_back(struct session *session, struct request *request, struct hf_error *why)
 {
     HF_CLEANUP(hf_freep) char *from = NULL;
@@ -385,7 +386,7 @@ static struct hf_error *go_back(struct session *session, struct request *request
     struct hf_error *error = current_node(request->before, move->id, &from), *told;
 
     if (from == NULL) {
-        hf_error_free(error); /* it ran nowhere, or in several places: the configuration alone goes back */
+        hf_error_free(error); /* no single previous node, so only the configuration is reverted */
         error = NULL;
     }
     error = request->placed ? place_back(session, request, from) : take_back(session, request);
@@ -401,7 +402,8 @@ static struct hf_error *go_back(struct session *session, struct request *request
     return told;
 }
 
-/* What became of a move for which nobody had to say --wait. */
+/* Handles the result of a move, and reverts a failed one. A timeout is an error only with an explicit
+ * --wait. */
 static struct hf_error *conclude(struct session *session, struct request *request, struct hf_error *error)
 {
     bool there = false;
@@ -480,7 +482,7 @@ struct hf_error *run_ban(struct session *session, int argc, char **argv)
     return move_or_ban(session, argc, argv, true);
 }
 
-/* Whether an operator's placement of a VIP is noted at some node. */
+/* Whether any node records a manual placement of the VIP. */
 static bool is_placed(const xmlDoc *cib, const xmlNode *resource)
 {
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");

@@ -1,7 +1,7 @@
-/* cmd_realserver.c - `holdfast realserver': this machine as a real server of a load balancer, without a
- * cluster.
+/* cmd_realserver.c - `holdfast realserver': configures this machine as a real server of a load balancer,
+ * without a cluster.
  *
- * The agent ocf:holdfast:realserver does it, once for each address. */
+ * It runs the agent ocf:holdfast:realserver once for each address. */
 #include <string.h>
 
 #include "cli/agents.h"
@@ -13,7 +13,7 @@ enum { OPTIONS_MOST = 2, ADDRESSES_MOST = 256 };
 
 static const struct agent_name agent = {.class = "ocf", .provider = "holdfast", .type = "realserver"};
 
-/* Has the agent do it; *output (NULL: not wanted) is the caller's. */
+/* Runs an action of the agent. output may be NULL; otherwise the caller frees *output. */
 static struct hf_error *ask_agent(const char *action, const char *address, char *const *options, size_t count,
                                   char **output)
 {
@@ -40,7 +40,7 @@ static struct hf_error *ask_agent(const char *action, const char *address, char 
     return error;
 }
 
-/* Lines of INSTANCE ADDRESS present|absent. */
+/* The agent prints lines of INSTANCE ADDRESS present|absent. */
 static struct hf_error *write_list(struct session *session)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
@@ -74,7 +74,7 @@ static struct hf_error *write_list(struct session *session)
     return NULL;
 }
 
-/* Those that were made by this command. */
+/* Stops only the instances that this command created. */
 static struct hf_error *stop_all(void)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
@@ -114,7 +114,7 @@ struct hf_error *run_realserver(struct session *session, int argc, char **argv)
     }
     if (n_addresses == 0 || (n_addresses == 1 && strcmp(addresses[0], "status") == 0))
         return stop ? stop_all() : write_list(session);
-    /* nothing is done if one of them is wrong */
+    /* Validate all addresses before changing anything. */
     for (size_t i = 0; i < n_addresses && error == NULL; i++)
         error = hosts_address(addresses[i], &found[i]);
     for (size_t i = 0; i < n_addresses && error == NULL; i++)

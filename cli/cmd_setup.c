@@ -125,7 +125,7 @@ struct hf_error *run_rekey(struct session *session, int argc, char **argv)
     return grant(session, &(struct setup_wish){.rekeys = true});
 }
 
-/* Without the newline at the end. */
+/* Returns the length without a trailing newline. */
 static int length_of_lines(const char *text)
 {
     size_t length = strlen(text);

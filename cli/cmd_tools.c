@@ -1,7 +1,7 @@
-/* cmd_tools.c - `holdfast tools': Pacemaker's commands on users' PATH, for this cluster.
+/* cmd_tools.c - `holdfast tools': puts the Pacemaker-compatible commands on the users' PATH.
  *
- * They are links to what agents have in a folder of their own.  No program of Pacemaker's is overwritten, and
- * none is shadowed that comes later in PATH. */
+ * They are symbolic links into the directory that agents use. Pacemaker's own programs are never overwritten
+ * or shadowed. */
 #include <dirent.h>
 #include <errno.h>
 #include <string.h>
@@ -19,7 +19,7 @@ static int is_tool(const struct dirent *entry)
     return entry->d_name[0] != '.' && strncmp(entry->d_name, "holdfast-", 9) != 0;
 }
 
-/* What has the name in a folder. */
+/* Checks whether the name in this directory is free, one of our links, or another file. */
 static enum place look(const char *folder, const char *name)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", folder, name);
@@ -32,7 +32,7 @@ static enum place look(const char *folder, const char *name)
                : PLACE_TAKEN;
 }
 
-/* The folder of another program of this name, the caller's; NULL if there is none. */
+/* Returns the directory of another program with this name, or NULL. The caller frees the result. */
 static char *folder_of_another(const char *folder, const char *name)
 {
     const char *path = getenv("PATH");
@@ -55,7 +55,7 @@ static struct hf_error *put(const char *folder, const char *name)
     return hf_error_errno(errno, "cannot make %s", path);
 }
 
-/* attrd_updater stays: agents call it by its path, and each boot puts it there. */
+/* attrd_updater is kept, because agents call it by its full path and each boot recreates it. */
 static struct hf_error *take(const char *folder, const char *name, bool *taken)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", folder, name);

@@ -1,5 +1,5 @@
-/* cmd_web.c - `holdfast web': holdfast-webd on and off on all nodes, its tokens and zones; and `holdfast
- * endpoints'. */
+/* cmd_web.c - `holdfast web', which enables and disables holdfast-webd on all nodes and manages its tokens
+ * and zones, and `holdfast endpoints'. */
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -18,7 +18,8 @@ enum { DAY_S = 24 * 60 * 60, USUAL_DAYS = 30, MOST_DAYS = 3650, TOKEN_BYTES = 24
 
 /* --- on, off, status --- */
 
-/* The rest of the line of a node's answer that begins with this word; the caller's, or NULL. */
+/* Returns the rest of the line after this keyword in a node's answer, or NULL. The caller frees the
+ * result. */
 static char *web_said(const xmlNode *node, const char *word)
 {
     xmlChar *text = xmlNodeGetContent(hf_xml_child(node, "answer"));
@@ -29,7 +30,7 @@ static char *web_said(const xmlNode *node, const char *word)
     return said;
 }
 
-/* Returns whether the node has done it. */
+/* Returns whether the node succeeded. */
 static bool web_write_node(struct hf_writer *writer, const xmlNode *node)
 {
     HF_CLEANUP(hf_freep) char *state = web_said(node, "\nstate\t"), *said = web_said(node, "\nproblem\t");
@@ -104,7 +105,7 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
 
 struct setting {
     const char *set, *name;
-    const char *value; /* NULL: it goes */
+    const char *value; /* NULL deletes the setting */
 };
 
 static struct hf_error *setting_editor(struct crm_edit *edit, void *context)

@@ -26,9 +26,9 @@ static bool is(const char *value, const char *word)
     return value != NULL && strcmp(value, word) == 0;
 }
 
-/* --- words --- */
+/* --- options --- */
 
-/* Cluster options of Pacemaker 3, and what 2.1.5 calls them. */
+/* Renames a cluster option of Pacemaker 3 to its name in 2.1.5. */
 static void rename_option(xmlNode *pair)
 {
     static const char *const names[][2] = {{"fencing-enabled", "stonith-enabled"},
@@ -57,7 +57,7 @@ static void export_options(const struct export *export)
             rename_option(pair);
 }
 
-/* requires=lease, of a resource or of the defaults of all. */
+/* Removes requires=lease from resources and resource defaults. */
 static void forget_lease(const struct export *export, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (child, parent)
@@ -111,7 +111,7 @@ static void add_address(xmlNode *group, const char *id, const char *address, con
     hf_xml_set(monitor, "timeout", "20s");
 }
 
-/* Which of its parameters an IPaddr2 has not. */
+/* Reports the VIP parameters that are lost in IPaddr2. */
 static void tell_address(const struct export *export, const xmlNode *vip)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf lost = {0};
@@ -130,7 +130,7 @@ static void tell_address(const struct export *export, const xmlNode *vip)
     tell(export, vip, text);
 }
 
-/* What only clones have. */
+/* Removes the meta attributes that apply only to clones. */
 static void forget_clone_options(xmlNode *group)
 {
     static const char *const names[] = {
@@ -152,7 +152,7 @@ static void forget_clone_options(xmlNode *group)
     }
 }
 
-/* The clone of a VIP becomes a group of the same id, the VIP its first address. */
+/* The VIP's clone becomes a group with the same id. Its first address keeps the VIP's id. */
 static void replace_vip(xmlNode *clone)
 {
     xmlNode *vip = hf_xml_child(clone, "primitive");
@@ -174,7 +174,7 @@ static void replace_vip(xmlNode *clone)
     hf_xml_remove(vip);
 }
 
-/* --- roles of what has none any more --- */
+/* --- roles of resources that are no longer promotable --- */
 
 static void forget_role(xmlNode *element, const char *role, const char *action)
 {
@@ -192,7 +192,8 @@ static bool is_backup(const char *role)
     return is(role, "Unpromoted") || is(role, "Slave");
 }
 
-/* False: it is about where the address is not, and says nothing of a group. */
+/* Adapts a constraint to the new group. Returns false if it refers to the unpromoted role, which a group does
+ * not have. */
 static bool refer_to(xmlNode *constraint, const char *id)
 {
     static const char *const names[][3] = {{"rsc", "rsc-role", "action"},
@@ -286,7 +287,7 @@ static void export_agents(const struct export *export, xmlNode *parent)
     }
 }
 
-/* `smtp' is no program: Holdfast itself sends these. */
+/* The alert path `smtp' is built into Holdfast, so Pacemaker cannot run it. */
 static void export_alerts(const struct export *export)
 {
     xmlNode *alerts = hf_xml_child(export->configuration, "alerts");

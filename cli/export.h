@@ -1,7 +1,7 @@
-/* export.h - a configuration as Pacemaker 2.1.5 reads it.
+/* export.h - converts a configuration for Pacemaker 2.1.5.
  *
- * Pure.  Ids stay, so that what refers to an object still does; a word that only Holdfast or a later
- * Pacemaker has becomes the older one, or is taken out and told. */
+ * This module is pure. Ids are kept, so references stay valid. A setting that only Holdfast or a later
+ * Pacemaker supports is converted, or removed and reported. */
 #ifndef HF_CLI_EXPORT_H
 #define HF_CLI_EXPORT_H
 
@@ -9,13 +9,13 @@
 #include <stdbool.h>
 
 struct export_listener {
-    /* What a person has to know of an object. */
+    /* Receives a note for the user about an object. */
     void (*tell)(void *context, const char *id, const char *text);
     void *context;
 };
 
-/* root: the <cib>, changed in place.  plain: with Pacemaker's own agents in place of Holdfast's, where it has
- * such. */
+/* Changes the <cib> element root in place. If plain is set, Pacemaker's agents replace Holdfast's where an
+ * equivalent exists. */
 void export_cib(xmlNode *root, bool plain, const struct export_listener *listener);
 
 #endif

@@ -13,15 +13,16 @@
 
 enum { PORT = 80 };
 
-/* The words, sorted by what they are for.  Those of the VIP are borrowed, in room for count; the rest is
- * owned. */
+/* The parsed arguments. The strings in vip are borrowed, and the array has room for all arguments. The
+ * buffers are owned. */
 struct request {
     char **vip;
     int n_vip, n_addresses;
     struct hf_buf servers, bind;
     const char *mode;
-    uint16_t port;   /* 0: not given */
-    uint16_t family; /* of the last address: who forgets `to' must not take a server's */
+    uint16_t port; /* 0: not given */
+    /* The last address's family, to catch a forgotten `to' before a server's address becomes a VIP. */
+    uint16_t family;
 };
 
 static void request_clear(struct request *request)
@@ -49,7 +50,7 @@ static struct hf_error *take_option(struct request *request, char *word)
     return NULL;
 }
 
-/* HAProxy wants the port of each server. */
+/* Adds a default port, because HAProxy needs one for each server. */
 static struct hf_error *take_server(struct request *request, const char *word)
 {
     HF_CLEANUP(hf_freep) char *address = NULL;
@@ -101,7 +102,7 @@ static struct hf_error *read_request(struct request *request, int count, char *c
     while (to < count && strcmp(words[to], "to") != 0)
         to++;
     request->vip = hf_calloc((size_t)count + 1, sizeof(*request->vip));
-    /* options may stand anywhere behind the addresses, and all of them count for each server */
+    /* Options may appear anywhere after the addresses, and apply to all servers. */
     for (int i = 0; error == NULL && i < count; i++)
         if (strchr(words[i], '=') != NULL)
             error = take_option(request, words[i]);
@@ -123,7 +124,7 @@ static struct hf_error *read_request(struct request *request, int count, char *c
     return error;
 }
 
-/* A HAProxy that runs on the usual configuration file, or NULL. */
+/* Returns an HAProxy resource that uses the default configuration file, or NULL. */
 static const xmlNode *find_usual(const xmlNode *element)
 {
     HF_XML_EACH_ANY (child, element) {
@@ -191,8 +192,7 @@ static struct hf_error *say_proxy(const struct request *request, const char *id,
     return sentence_end(&sentence, statements);
 }
 
-/* HAProxy runs on all nodes, and the address prefers one where it serves: cookbook and man page say why so.
- */
+/* HAProxy runs on all nodes, and the VIP prefers a node where it works. The manual explains why. */
 static struct hf_error *say_constraint(const char *vip, const char *proxy, struct crm_statements *statements)
 {
     HF_CLEANUP(hf_freep)

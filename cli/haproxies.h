@@ -1,4 +1,4 @@
-/* haproxies.h - the statements behind `configure haproxy`. */
+/* haproxies.h - generates the statements for `configure haproxy`. */
 #ifndef HF_CLI_HAPROXIES_H
 #define HF_CLI_HAPROXIES_H
 
@@ -6,11 +6,14 @@
 
 #include "cli/crm/parse.h"
 
-/* The statements that make an address with HAProxy behind it of words: ADDRESS[/PREFIX] [ADDRESS[/PREFIX]]
- * [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME].  Without servers HAProxy runs on its
- * configuration file, and one that configuration has already gets the address, too.  Where nobody has thought
- * of fencing, it is off.  The first statement is the VIP's primitive.  *proxy: the id of HAProxy's clone, the
- * caller's. The statements are the caller's, and empty on error; errors are those of vips_statements(). */
+/* Generates the statements for a VIP with HAProxy from these arguments:
+ *
+ *   ADDRESS[/PREFIX] [ADDRESS[/PREFIX]] [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME]
+ *
+ * Without servers, HAProxy uses its configuration file, and an existing resource for that file is reused.
+ * Fencing is disabled unless it has been configured. The first statement is the VIP's primitive, and *proxy
+ * is the id of HAProxy's clone. The caller frees *proxy and the statements, which are empty on error. See
+ * vips_statements() for the errors. */
 struct hf_error *haproxies_statements(const xmlNode *configuration, int count, char *const *words,
                                       struct crm_statements *statements, char **proxy) HF_MUST_CHECK;
 

@@ -17,7 +17,7 @@
 
 /* --- one name --- */
 
-/* Letters, digits, dots and dashes, at least one letter, and no more than a port or a prefix behind them. */
+/* Whether text is a host name with at least one letter, optionally followed by a port or a prefix. */
 static bool is_name(const char *text)
 {
     size_t length = 0;
@@ -69,11 +69,11 @@ struct hf_error *hosts_address(const char *text, char **address)
 
 /* --- parameters --- */
 
-/* How a parameter has its addresses. */
+/* Where the addresses are in a parameter's value. */
 enum form {
-    ALL,   /* each word is one */
-    FIRST, /* the first word is one */
-    LIST,  /* the first word behind each comma */
+    ALL,   /* every word */
+    FIRST, /* the first word */
+    LIST,  /* the first word of each comma-separated item */
 };
 
 static const struct {
@@ -138,7 +138,8 @@ struct hf_error *hosts_value(const char *provider, const char *type, const char 
     return error;
 }
 
-/* What agents of others make of a value is theirs to say. */
+/* A value that does not resolve is no error for other providers' agents, which may interpret it
+ * differently. */
 static struct hf_error *replace_pair(const xmlNode *resource, xmlNode *pair, bool lenient)
 {
     const char *provider = hf_xml_get_or(resource, "provider", ""), *name = hf_xml_get_or(pair, "name", "");
@@ -201,7 +202,7 @@ struct hf_error *hosts_statement(const char *statement, char **changed)
     return error;
 }
 
-/* --- this one --- */
+/* --- this host --- */
 
 bool hosts_interface(const char *address, char interface[IFNAMSIZ])
 {

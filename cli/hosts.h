@@ -1,7 +1,7 @@
-/* hosts.h - names of hosts where resources want addresses.
+/* hosts.h - resolves host names in resource parameters that need addresses.
  *
- * They are looked up when somebody configures them, and the configuration keeps the address: when a machine
- * has just died, nothing may wait for a name service. */
+ * Names are resolved when they are configured, and the configuration stores the address. A failover must
+ * never wait for a name service. */
 #ifndef HF_CLI_HOSTS_H
 #define HF_CLI_HOSTS_H
 
@@ -11,15 +11,17 @@
 
 #include "lib/error.h"
 
-/* HOST, HOST:PORT or HOST/PREFIX with the address in place of a name, the caller's; an address stays what it
- * is.  Tells on standard error which it is.  HF_REFUSED if there is none. */
+/* Replaces the name in HOST, HOST:PORT or HOST/PREFIX with its address, and reports that on standard error. A
+ * numeric address is unchanged. Returns HF_REFUSED for an unknown name. The caller frees *address. */
 struct hf_error *hosts_address(const char *text, char **address) HF_MUST_CHECK;
-/* The value of a parameter of an agent in the same way, the caller's; NULL: nothing in it is a name. */
+/* Resolves the names in a parameter's value. The caller frees *changed, which is NULL if there are no
+ * names. */
 struct hf_error *hosts_value(const char *provider, const char *type, const char *parameter, const char *value,
                              char **changed) HF_MUST_CHECK;
-/* All of that in a resource, and those in it.  lenient: a name without an address stays. */
+/* Resolves the names in a resource and its members. If lenient is set, unknown names are kept. */
 struct hf_error *hosts_resource(xmlNode *resource, bool lenient) HF_MUST_CHECK;
-/* Behind the words `to' and `sorry' of `configure ipvs', and at its beginning; the caller's. */
+/* Resolves the names at the start of a `configure ipvs' statement and after `to' and `sorry'. The caller
+ * frees *changed. */
 struct hf_error *hosts_statement(const char *statement, char **changed) HF_MUST_CHECK;
 
 /* Whether this machine has the numeric address, and on which interface. */

@@ -12,7 +12,7 @@
 #include "lib/xml.h"
 
 enum {
-    ANSWER_MAX = 200 * 1024, /* bytes: holdfastd takes a little more */
+    ANSWER_MAX = 200 * 1024, /* bytes; slightly below holdfastd's limit */
     FILE_MAX = 32 * 1024,
     ASK_MS = 20000,
     LOG_DAYS = 3,
@@ -123,7 +123,7 @@ static void add_log(struct hf_buf *out)
     events_free(&events);
 }
 
-/* By their names, and by the values that the configuration has of them. */
+/* Masks secrets, which are recognized by their names and by their values in the configuration. */
 static void remove_secrets(struct session *session, struct hf_buf *text)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;

@@ -88,7 +88,7 @@ static void histogram(struct hf_buf *out, const char *name, const char *help, co
     hf_buf_printf(out, "\n%s_count %" PRIu64 "\n", name, values.count);
 }
 
-/* --- what ha_cluster_exporter has --- */
+/* --- metrics compatible with ha_cluster_exporter --- */
 
 static void put_node(struct hf_buf *out, const struct status_node *node)
 {
@@ -132,7 +132,7 @@ static void put_resource_on(struct hf_buf *out, const struct status_resource *re
                states[i].is);
 }
 
-/* Instances of a clone that run nowhere have one name, and one line if none of them runs. */
+/* Stopped instances of a clone share one name. They get one line, and only if no instance runs. */
 static void put_resources(struct hf_buf *out, const struct status_resource *list, int count, bool stopped)
 {
     for (int i = 0; i < count; i++) {
@@ -234,7 +234,7 @@ static struct hf_error *put_cluster(const struct metrics_input *input, struct hf
     return NULL;
 }
 
-/* --- what it has not --- */
+/* --- Holdfast's own metrics --- */
 
 static void put_measures(const xmlNode *measures, struct hf_buf *out)
 {

@@ -1,7 +1,7 @@
-/* metrics.h - the cluster in Prometheus' text format.
+/* metrics.h - the cluster's state in the Prometheus text format.
  *
- * Names begin with ha_cluster where they mean what ha_cluster_exporter's mean, so that its dashboards and
- * alerts go on working, and with holdfast otherwise. */
+ * Metrics that match those of ha_cluster_exporter keep its ha_cluster prefix, so that existing dashboards and
+ * alerts work. The others start with holdfast. */
 #ifndef HF_CLI_METRICS_H
 #define HF_CLI_METRICS_H
 
@@ -12,7 +12,7 @@
 #include "lib/buf.h"
 #include "lib/error.h"
 
-/* What is known at one moment; any of the pointers may be NULL. */
+/* A snapshot of the state. Any pointer may be NULL. */
 struct metrics_input {
     const xmlDoc *cib;
     const xmlNode *measures;          /* holdfastd's <metrics> */

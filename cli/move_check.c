@@ -74,7 +74,7 @@ char *move_elsewhere(const xmlDoc *cib, const struct move *away)
     return node;
 }
 
-/* The first cause why it is not so. */
+/* Returns an error with the first reason why the move did not take effect. */
 static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move)
 {
     HF_CLEANUP(hf_freep) struct sched_reason *reasons = NULL;
@@ -130,8 +130,8 @@ struct hf_error *move_came_up(struct session *session, const struct move *move, 
     return error;
 }
 
-/* The cluster can have settled before it took notice of the move, and the status follows an address that has
- * moved. */
+/* Polls for a while, because the cluster may settle before it notices the move, and the status lags behind a
+ * moved address. */
 struct hf_error *move_check_done(struct session *session, const struct move *move)
 {
     for (int64_t waited = 0;; waited += LOOK_MS) {

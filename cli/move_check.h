@@ -1,4 +1,4 @@
-/* move_check.h - what a move would come to, before it is made, and whether it came to that. */
+/* move_check.h - predicts the result of a move, and verifies it afterwards. */
 #ifndef HF_CLI_MOVE_CHECK_H
 #define HF_CLI_MOVE_CHECK_H
 
@@ -7,24 +7,24 @@
 
 #include "cli/session.h"
 
-/* A resource and where it is to be; of a promotable clone, where it is to be promoted. */
+/* A resource and its target node. For a promotable clone, the target is where it should be promoted. */
 struct move {
     const char *id, *node;
     bool promoted;
-    bool away; /* anywhere but there */
+    bool away; /* move to any other node */
 };
 
-/* A copy of the CIB with the move as a constraint; the caller's. */
+/* Returns a copy of the CIB with the move added as a constraint. The caller frees the result. */
 xmlDoc *move_supposed(const xmlDoc *cib, const struct move *move);
-/* HF_REFUSED if something that is with the resource, and should be, would not be there: a VIP without its
- * proxy answers nobody. */
+/* Returns HF_REFUSED if the move would separate the resource from a colocated one. For example, a VIP is
+ * useless without its proxy. */
 struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move) HF_MUST_CHECK;
-/* Where the resource, promotable and promoted, would go if it had to leave; the caller's, NULL for nowhere.
- */
+/* Returns the node that a promoted resource would move to if it had to leave, or NULL. The caller frees the
+ * result. */
 char *move_elsewhere(const xmlDoc *cib, const struct move *away);
-/* Whether it runs now, and as the move has it. */
+/* Sets *done if the resource now runs as the move requested. */
 struct hf_error *move_came_up(struct session *session, const struct move *move, bool *done) HF_MUST_CHECK;
-/* HF_FAILED, with the cause, if the cluster has settled and it is not as the move had it. */
+/* Returns HF_FAILED, with the cause, if the cluster has settled and the move did not take effect. */
 struct hf_error *move_check_done(struct session *session, const struct move *move) HF_MUST_CHECK;
 
 #endif

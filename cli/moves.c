@@ -22,7 +22,7 @@ bool move_is_one(const xmlNode *constraint, const char *resource)
     return false;
 }
 
-/* With a lifetime node and time stand in a rule. */
+/* A move with a lifetime stores its node and end time in a rule. */
 static void read_rule(const xmlNode *rule, const char **node, const char **until)
 {
     HF_XML_EACH (expression, rule, "expression")
@@ -46,7 +46,7 @@ char *move_words(const xmlNode *constraint)
                        until != NULL ? until : "");
 }
 
-/* Its end; NULL: it has none. */
+/* Returns the constraint's end time, or NULL. */
 static const char *end_of(const xmlNode *constraint)
 {
     const char *node = NULL, *until = NULL;

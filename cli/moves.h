@@ -6,11 +6,11 @@
 
 #include "lib/writer.h"
 
-/* Whether a constraint is one of them, and about this resource (NULL: any). */
+/* Whether the constraint is a move or ban of this resource, or of any resource if it is NULL. */
 bool move_is_one(const xmlNode *constraint, const char *resource);
-/* "is to be on n2 until 2026-12-24T10:00:00Z". The caller's. */
+/* Returns a description such as "is to be on n2 until 2026-12-24T10:00:00Z". The caller frees the result. */
 char *move_words(const xmlNode *constraint);
-/* Each as a line of the status (in JSON: the list "moves"); nothing in text if there is none. */
+/* Writes one status line for each move, or the JSON list "moves". */
 void moves_write(struct hf_writer *writer, const xmlDoc *cib);
 
 #endif

@@ -11,7 +11,7 @@
 #include "lib/zone.h"
 
 enum {
-    TOLD = 3, /* of several that do not run */
+    TOLD = 3, /* how many failed resources are named */
     LOOK_MS = 250,
     NOTICED_MS = 3000,
 };
@@ -50,7 +50,8 @@ static void view_clear(struct view *view)
     *view = (struct view){0};
 }
 
-/* Whether the user may see the state of any node (doc/access.md); who may not cannot tell what runs. */
+/* Whether ACLs let the user see any node's state (doc/access.md). Without that, the outcome cannot be
+ * checked. */
 static bool sees_states(const xmlDoc *cib)
 {
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
@@ -73,8 +74,8 @@ static bool has_more_to_do(struct view *view)
     return false;
 }
 
-/* What the cluster came to.  It can have settled before it took notice of the change, or of what a guard
- * says, and what failed is tried again by itself: what is only on its way says nothing yet. */
+/* Reads the state once no actions are pending. The cluster may settle before it notices the change or a
+ * guard's report, and failed actions are retried, so an earlier state is not conclusive. */
 static struct hf_error *look_when_done(struct session *session, xmlDoc **cib, struct view *view)
 {
     for (int64_t waited = 0;; waited += LOOK_MS) {
@@ -113,7 +114,7 @@ static const xmlNode *outermost(const struct view *view, const char *id)
     return resource;
 }
 
-/* Whether the configuration of the resource, or of what it is in, is another. */
+/* Whether the configuration of the resource or its container has changed. */
 static bool is_changed(const struct view *before, const struct view *now, const char *id)
 {
     const xmlNode *old = outermost(before, id), *new = outermost(now, id);
@@ -128,7 +129,7 @@ static bool is_changed(const struct view *before, const struct view *now, const 
     return strcmp(text, other) != 0;
 }
 
-/* What is only elsewhere than wanted runs all the same. */
+/* A resource on the wrong node still counts as running. */
 static bool runs(const struct sched_trouble *trouble)
 {
     return strncmp(trouble->what, "not ", 4) == 0;
@@ -147,7 +148,7 @@ static bool counts(const struct view *before, const struct view *now, const stru
         return false;
     if (concerned)
         return old == NULL || trouble->reason.rank != SCHED_RANK_LEFT || named != NULL;
-    /* Each change has what failed tried again; that it fails as before is not the change's doing. */
+    /* Every change retries failed resources, so a repeated failure is not blamed on this change. */
     return failed && before->cib != NULL && (old == NULL || old->reason.rank != SCHED_RANK_FAILURE);
 }
 

@@ -92,7 +92,7 @@ static bool requires_is(const struct status_resource *resource, const char *word
 
 static unsigned protection_of(const struct status_resource *resource, const struct machine *machine)
 {
-    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) /* it moves without waiting for a fencing */
+    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) /* a VIP moves without waiting for fencing */
         return vip_status_is_leased(machine->state, resource->id) ? BY_GATE : 0;
     if (requires_is(resource, "quorum") || requires_is(resource, "nothing"))
         return 0;
@@ -127,7 +127,7 @@ static void write_instance(struct survey *survey, const struct status_resource *
         hf_buf_printf(&survey->lines[protection].text, " %s", resource->id);
 }
 
-/* everywhere: it is in an anonymous clone, where only a promoted instance must be alone. */
+/* everywhere is set inside an anonymous clone, where only a promoted instance is exclusive. */
 static void survey_resource(struct survey *survey, const struct status_resource *resource, bool everywhere)
 {
     for (int i = 0; i < resource->n_children; i++)

@@ -39,8 +39,6 @@ bool resource_node_exists(const xmlNode *configuration, const char *name)
     return false;
 }
 
-/* The promotable clone that the resource is, or is in; NULL if it is none. What moves then is the
- * promotion. */
 const xmlNode *resource_promotable(const xmlNode *resource)
 {
     for (; resource != NULL && crm_is_resource(resource); resource = resource->parent) {
@@ -99,7 +97,8 @@ const xmlNode *resource_in(const xmlDoc *cib, const char *id)
     return found;
 }
 
-/* What a bundle is made of: BUNDLE-ip-ADDRESS, BUNDLE-docker-0, and BUNDLE-0, the connection. */
+/* Whether id is an implicit resource of the bundle: BUNDLE-ip-ADDRESS, BUNDLE-docker-0 or the connection
+ * BUNDLE-0. */
 static bool is_of_bundle(const char *bundle, const char *id)
 {
     static const char *const parts[] = {"ip-", "docker-", "podman-", "rkt-"};

@@ -1,4 +1,4 @@
-/* resources.h - finding a resource in a configuration, and what belongs to it, for commands that take one. */
+/* resources.h - finds resources and their relatives in a configuration. */
 #ifndef HF_CLI_RESOURCES_H
 #define HF_CLI_RESOURCES_H
 
@@ -11,23 +11,24 @@
 /* A resource of any kind, or NULL. */
 xmlNode *resource_find(const struct crm_edit *edit, const char *id);
 const xmlNode *resource_in(const xmlDoc *cib, const char *id);
-/* That there is none, with a near miss. */
+/* Returns the error for an unknown resource, suggesting a similar id. */
 struct hf_error *resource_missing(const struct crm_edit *edit, const char *id);
 bool resource_node_exists(const xmlNode *configuration, const char *name);
-/* The promotable clone that the resource is, or is in; NULL if it is none. What moves then is the
- * promotion. */
+/* Returns the promotable clone that is or contains the resource, or NULL. Moving such a resource moves its
+ * promoted role. */
 const xmlNode *resource_promotable(const xmlNode *resource);
 const xmlNode *resource_member(const xmlNode *resource);
-/* What names a primitive's agent: itself, or its template. */
+/* Returns the element that names the agent: the primitive or its template. */
 const xmlNode *resource_agent(const xmlNode *primitive);
-/* A primitive of ocf:holdfast:VIP, or what one is in. */
+/* Whether the resource is or contains an ocf:holdfast:VIP primitive. */
 bool resource_is_vip(const xmlNode *resource);
-/* Whether id, as histories and the scheduler have it ("web:1", "proxy-docker-0"), is resource or belongs to
+/* Whether an id from the history or the scheduler ("web:1", "proxy-docker-0") is the resource or a part of
  * it. */
 bool resource_covers(const xmlNode *resource, const char *id);
-/* Whether a constraint on one is one on the other: the same, a part of it, or what it is in. */
+/* Whether a constraint on id affects the resource, because id is the resource, a member or a container of
+ * it. */
 bool resource_related(const xmlNode *resource, const char *id);
-/* Whether somebody has thought of fencing: a fence device, or stonith-enabled, is configured. */
+/* Whether a fence device or stonith-enabled is configured. */
 bool resource_fencing_is_settled(const xmlNode *configuration);
 
 #endif

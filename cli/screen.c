@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* The length of a colour that begins here; 0: none does. */
+/* Returns the length of the colour escape sequence at this position, or 0. */
 static size_t colour_length(const char *at)
 {
     size_t length;
@@ -27,7 +27,7 @@ static void put_line(const char *line, size_t length, int columns, struct hf_buf
             continue;
         }
         while (end < length && ((unsigned char)line[end] & 0xC0) == 0x80)
-            end++; /* the other bytes of one character */
+            end++; /* UTF-8 continuation bytes */
         if (column++ < columns)
             hf_buf_add(out, line + i, end - i);
         i = end;

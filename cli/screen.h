@@ -4,8 +4,8 @@
 
 #include "lib/buf.h"
 
-/* The lines of text as far as rows and columns go, each cleared to its end; what is left out is counted in
- * the last row.  Colours (ESC [ ... m) take no room and end with their line. */
+/* Crops text to rows and columns, and clears the rest of each line. The last row counts the omitted lines.
+ * Colours (ESC [ ... m) have no width and end with their line. */
 void screen_fit(const char *text, int rows, int columns, struct hf_buf *out);
 
 #endif

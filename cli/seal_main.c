@@ -1,10 +1,9 @@
-/* seal_main.c - holdfast-seal: seals a file with a passphrase, and opens it, for `holdfast backup` and
- * `restore`.
+/* seal_main.c - holdfast-seal, which encrypts and decrypts files for `holdfast backup` and `restore`.
  *
- *     holdfast-seal close|open FROM TO      the passphrase is on standard input, up to a line end
+ *   holdfast-seal close|open FROM TO    the passphrase is the first line of standard input
  *
- * A program of its own, because the command line does not load libcrypto.  The key is made of the passphrase
- * by scrypt; the file is a line "holdfast-backup 1", 16 bytes of salt, and a sealed part
+ * This is a separate program so that the CLI need not load libcrypto. scrypt derives the key from the
+ * passphrase. The file consists of the line "holdfast-backup 1", 16 bytes of salt and a sealed part
  * (daemon/copy/seal.h). */
 #include <errno.h>
 #include <fcntl.h>
@@ -43,7 +42,7 @@ static struct hf_error *read_file(const char *path, struct hf_buf *bytes)
                : hf_error_new(HF_REFUSED, "%s has more than %d MB", path, FILE_MAX / (1024 * 1024));
 }
 
-/* Only for its owner; on disk when it is said to be. */
+/* Creates the file with mode 0600, and syncs it before reporting success. */
 static struct hf_error *write_file(const char *path, const struct hf_buf *bytes)
 {
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);

@@ -12,7 +12,7 @@ struct secrets_agent {
     char *private; /* the names of its private parameters, each between two newlines */
 };
 
-/* --- what an agent calls private --- */
+/* --- private agent parameters --- */
 
 static char *private_names(const struct agent_name *name)
 {
@@ -53,8 +53,8 @@ static const char *private_of(struct secrets *secrets, const xmlNode *resource)
 
 /* --- finding --- */
 
-/* The resource that an nvpair is a parameter of, its template if that names the agent; NULL if it is of none.
- */
+/* Returns the resource that the nvpair is a parameter of, or its template if it has one. Returns NULL for
+ * other nvpairs. */
 static const xmlNode *owner_of(const xmlNode *pair)
 {
     const xmlNode *set = pair->parent, *owner = set == NULL ? NULL : set->parent;

@@ -1,6 +1,6 @@
-/* secrets.h - the values of secrets in a configuration, to keep them out of what is recorded and shown.
+/* secrets.h - finds secret values in a configuration, to keep them out of records and output.
  *
- * Beside the rule by names (lib/secret.h) this knows what the agents' own meta-data call private. */
+ * A value is secret if its name matches lib/secret.h, or if the agent's meta-data marks it as private. */
 #ifndef HF_CLI_SECRETS_H
 #define HF_CLI_SECRETS_H
 
@@ -10,14 +10,14 @@
 struct secrets {
     char **values;
     size_t count, capacity;
-    struct secrets_agent *agents; /* whose meta-data were read */
+    struct secrets_agent *agents; /* cache of agent meta-data */
     size_t n_agents, agents_capacity;
 };
 
-/* Adds those of element and all below it; text (may be NULL): only those that occur in it.  Agents are run
- * for their meta-data, each once, if a parameter's name does not tell. */
+/* Collects the secrets in element and its descendants. If text is not NULL, only those that occur in it are
+ * collected. If a parameter's name is not conclusive, its agent is run once for its meta-data. */
 void secrets_find(struct secrets *secrets, const xmlNode *element, const char *text);
-/* Replaces them in text, which is changed in place. */
+/* Masks the secrets in text, in place. */
 void secrets_erase(const struct secrets *secrets, char *text);
 void secrets_free(struct secrets *secrets);
 

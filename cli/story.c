@@ -38,7 +38,7 @@ static int place_compare(const struct place *one, const struct place *other)
     return 0;
 }
 
-/* Takes a number and the blank behind it. */
+/* Consumes a number and the following space. */
 static bool take_number(const char **text, uint64_t *number)
 {
     char *end;
@@ -78,7 +78,7 @@ static void read_chronicle(struct lines *lines, size_t teller, const char *text)
     }
 }
 
-/* Each node's lines stay in their order; the next is that of the node whose is first in the cluster's. */
+/* Merges the nodes' lines in cluster order. The lines of each node keep their own order. */
 static struct lines merge(const struct story_input *input)
 {
     struct lines *of = hf_calloc(input->count + 1, sizeof(*of)), all = {0};
@@ -106,31 +106,31 @@ static struct lines merge(const struct story_input *input)
     return all;
 }
 
-/* --- telling --- */
+/* --- output --- */
 
-/* A resource that does not serve, by the clock of the node that saw it. */
+/* An outage of a resource, timed by the clock of the node that observed it. */
 struct outage {
     char *resource;
     size_t teller;
-    int64_t since, start; /* start: when that node had it started elsewhere; 0: not yet */
+    int64_t since, start; /* start is when that node ordered a start elsewhere, or 0 */
 };
 
 struct told {
-    int64_t last; /* ms: of the node's line before; 0: none */
+    int64_t last; /* time of the node's previous line in ms, or 0 */
     size_t chapter;
-    int64_t loss; /* ms: when it saw a member leave, in this chapter; 0: none did */
+    int64_t loss; /* time in ms when it saw a member leave in this chapter, or 0 */
 };
 
 struct story {
     struct hf_writer *writer;
     const struct story_input *input;
-    struct told *told; /* by teller */
+    struct told *told; /* indexed by teller */
     size_t chapter;
     struct outage *outage;
     size_t n_outages, outages_capacity;
-    char *last; /* what was told last: the others saw the same */
+    char *last; /* the last event printed, to skip other nodes' duplicates */
     bool heading;
-    uint64_t revision; /* up to which the changes have been told */
+    uint64_t revision; /* the last revision printed */
 };
 
 static void put(struct story *story, int64_t ms, const char *node, const char *text)
@@ -171,7 +171,7 @@ static void begin_if_rested(struct story *story, const struct line *line)
     told->last = line->ms;
 }
 
-/* Who changed what, before the first line that knows the new configuration. */
+/* Prints who changed what, before the first line that was logged under the new configuration. */
 static void tell_changes(struct story *story, const struct line *line)
 {
     const xmlNode *best;
@@ -202,7 +202,7 @@ static void tell_changes(struct story *story, const struct line *line)
     } while (best != NULL);
 }
 
-/* --- for how long clients had no service --- */
+/* --- outage durations --- */
 
 static struct outage *find_outage(struct story *story, const char *resource, size_t teller)
 {
@@ -212,7 +212,8 @@ static struct outage *find_outage(struct story *story, const char *resource, siz
     return NULL;
 }
 
-/* Of a clone other instances go on, and only the promotion is a service of its own. */
+/* Whether the task starts or ends an outage. For a clone only promotion and demotion do, because other
+ * instances keep running. */
 static bool is_service(const struct story *story, const char *resource, const char *task)
 {
     const xmlNode *element = story->input->cib == NULL ? NULL : resource_in(story->input->cib, resource);
@@ -235,7 +236,7 @@ static void note_task(struct story *story, const struct line *line, const char *
         return;
     if (outage == NULL) {
         if (begins && story->told[line->teller].loss == 0)
-            return; /* it is new */
+            return; /* a first start, not a recovery */
         hf_grow(&story->outage, &story->outages_capacity, story->n_outages + 1, sizeof(*story->outage));
         outage = &story->outage[story->n_outages++];
         *outage = (struct outage){.resource = hf_strdup(resource), .teller = line->teller, .since = line->ms};
@@ -273,7 +274,7 @@ static void tell_outage(struct story *story, const struct line *line, const char
 
 /* --- the lines of the log --- */
 
-/* "web_start_0 on n1": what the coordinator has done; its result tells of it. */
+/* Recognizes a coordinator's order, such as "web_start_0 on n1". Only its result is printed. */
 static bool is_order(struct story *story, const struct line *line)
 {
     const char *on = strstr(line->text, " on ");
@@ -307,7 +308,7 @@ static bool is_result(struct story *story, const struct line *line)
     rc = strtol(code + strlen(exit_code), NULL, 10);
     good = strcmp(status, "done") == 0 && rc == 0;
     if (strcmp(task, "monitor") == 0 && strcmp(status, "done") == 0 && (rc == 0 || rc == 7 || rc == 8))
-        return true; /* mostly a look at what is there; a failure is the reason of the next transition */
+        return true; /* usually a probe; a failure appears as the reason for the next transition */
     put(story, line->ms, story->input->teller[line->teller].node, line->text);
     if (good && (strcmp(task, "start") == 0 || strcmp(task, "promote") == 0) &&
         is_service(story, resource, task))
@@ -345,7 +346,7 @@ static void tell(struct story *story, const struct line *line)
     story->last = hf_strdup(line->text);
 }
 
-/* The first revision that belongs to the period: older ones have been told. */
+/* Returns the last revision before the period. Only later ones are printed. */
 static uint64_t first_revision(const struct story_input *input)
 {
     uint64_t before = 0;

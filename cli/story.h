@@ -1,9 +1,8 @@
-/* story.h - what happened in the cluster, told from the chronicles of all its nodes
- * (daemon/holdfastd/chronicle.h).
+/* story.h - builds the cluster's timeline from the event logs of all nodes (daemon/holdfastd/chronicle.h).
  *
- * Pure.  The nodes' lines are merged by their place in the cluster's order, so that clocks that differ, or
- * were set, do not change what came first; a time in the story is that of the node that is named with it, and
- * a span is measured by one clock.  What happened after a minute of rest begins a chapter. */
+ * This module is pure. Lines are merged in cluster order, so clock differences and clock steps cannot reorder
+ * them. Each time comes from the clock of the node shown with it, and each duration from a single clock. An
+ * event after a quiet minute starts a new chapter. */
 #ifndef HF_CLI_STORY_H
 #define HF_CLI_STORY_H
 
@@ -14,14 +13,14 @@
 
 struct story_teller {
     const char *node;
-    const char *chronicle; /* its lines; others among them are passed over */
+    const char *chronicle; /* its event log; lines in other formats are skipped */
 };
 
 struct story_input {
     const struct story_teller *teller;
     size_t count;
-    const xmlNode *revisions; /* <revision>s: who changed the configuration; NULL */
-    const xmlDoc *cib;        /* which resources are clones; NULL */
+    const xmlNode *revisions; /* <revision> elements, which name the authors; may be NULL */
+    const xmlDoc *cib;        /* identifies the clones; may be NULL */
     int64_t since, until;     /* epoch seconds; until 0: no end */
 };
 

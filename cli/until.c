@@ -17,7 +17,7 @@ static const struct mode {
     const char *name, *words, *end; /* end: the command that ends it */
 } modes[] = {{"standby", "in standby", "online"}, {"maintenance", "in maintenance", "ready"}};
 
-/* --- the words of a command --- */
+/* --- command-line options --- */
 
 /* --NAME or --NAME=VALUE */
 static bool is_option(const char *word, const char *name)
@@ -27,7 +27,7 @@ static bool is_option(const char *word, const char *name)
     return strncmp(word, name, length) == 0 && (word[length] == '=' || word[length] == '\0');
 }
 
-/* Who became root is meant, not root. */
+/* Under sudo, returns the invoking user instead of root. */
 static const char *who_asks(void)
 {
     const char *before = getenv("SUDO_USER");
@@ -134,7 +134,7 @@ static char *set_id(const char *node, const char *mode)
     return hf_asprintf("cli-%s-%s", mode, node);
 }
 
-/* A set that counts until the end. */
+/* Adds an attribute set that applies until the end time. */
 static void add_set(xmlNode *node, const char *id, const char *mode, const char *end)
 {
     xmlNode *set = hf_xml_add(node, "instance_attributes"), *rule, *date, *pair;
@@ -195,7 +195,8 @@ bool until_is_over(const char *end, int64_t now)
     return end != NULL && sched_parse_time(end, now, &at) && at <= now;
 }
 
-/* The end of the mode; "" for ever, NULL if the node is not in it by its own set or by a plain attribute. */
+/* Returns the mode's end time, or "" if it does not expire. Returns NULL unless the timed set or a plain
+ * attribute enables the mode. */
 static const char *mode_end(const xmlNode *node, const char *mode, int64_t now)
 {
     HF_CLEANUP(hf_freep) char *id = set_id(hf_xml_get_or(node, "uname", ""), mode);

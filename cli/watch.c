@@ -17,7 +17,7 @@
 #define SCREEN_BEGIN "\033[?1049h\033[?25l"
 #define SCREEN_END "\033[?25h\033[?1049l"
 
-enum { NEWS_KEPT = 10, SHARE = 10 }; /* a look takes a tenth of the time at most */
+enum { NEWS_KEPT = 10, SHARE = 10 }; /* polling takes at most 1/SHARE of the time */
 
 struct hf_error *watch_look(struct session *session, struct brief *brief)
 {
@@ -68,7 +68,7 @@ static void clock_text(char *text, size_t size)
 
 /* --- into a file or a pipe --- */
 
-/* What cannot be read is as much a state as any other. */
+/* A failure to read the status is shown like any other state. */
 static char *look_as_text(struct session *session)
 {
     struct brief brief;
@@ -111,7 +111,7 @@ static struct hf_error *watch_lines(struct session *session, int64_t interval_ms
 
 /* --- at a terminal --- */
 
-/* A signal that ends the program must find the terminal as it was: what is needed for that. */
+/* The saved terminal settings, which the handler of a terminating signal restores. */
 static struct termios watch_terminal;
 
 static void put(const char *text, size_t length)
@@ -141,7 +141,7 @@ static void on_end(int number)
 
 static void on_resize(int number)
 {
-    (void)number; /* poll() ends, and the screen is drawn anew */
+    (void)number; /* interrupts poll(), so that the screen is redrawn */
 }
 
 static const int watch_signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGTSTP, SIGWINCH};
@@ -165,7 +165,7 @@ static void enter_screen(struct sigaction *before)
     put(SCREEN_BEGIN, strlen(SCREEN_BEGIN));
 }
 
-/* What changed while somebody looked, newest first. */
+/* The changes seen while watching, newest first. */
 struct news {
     char *line[NEWS_KEPT];
     size_t count;
@@ -210,7 +210,7 @@ static void draw(const char *text, const struct news *news, const char *error)
     hf_buf_free(&screen);
 }
 
-/* Waits for the next look; true if it is the end. */
+/* Waits for the next refresh. Returns true if the user quits. */
 static bool is_ended(int64_t pause_ms)
 {
     struct pollfd keyboard = {.fd = STDIN_FILENO, .events = POLLIN};

@@ -1,15 +1,15 @@
-/* watch.h - `holdfast status --watch`: the state in a few lines, over and over, until somebody ends it. */
+/* watch.h - `holdfast status --watch`: shows the brief status continuously. */
 #ifndef HF_CLI_WATCH_H
 #define HF_CLI_WATCH_H
 
 #include "cli/brief.h"
 #include "cli/session.h"
 
-/* The state as it is now, with what this machine's guard says. */
+/* Reads the current state, including that of the local guard. */
 struct hf_error *watch_look(struct session *session, struct brief *brief) HF_MUST_CHECK;
-/* Whether standard output is a terminal that shows colours, and nobody has said NO_COLOR. */
+/* Whether standard output is a colour terminal and NO_COLOR is not set. */
 bool watch_has_colour(void);
-/* At a terminal: one screen, until q is typed.  Elsewhere: the lines again whenever they have changed. */
+/* On a terminal, refreshes one screen until q is typed. Otherwise prints the status whenever it changes. */
 struct hf_error *watch_run(struct session *session, int64_t interval_ms) HF_MUST_CHECK;
 
 #endif

@@ -1,5 +1,4 @@
-/* why.h - why resources do not run, or not where they are wanted: one line for each, as a part of the status.
- */
+/* why.h - the status section that explains why resources are stopped or not on their preferred node. */
 #ifndef HF_CLI_WHY_H
 #define HF_CLI_WHY_H
 
@@ -9,12 +8,13 @@
 #include "daemon/sched/sched.h"
 #include "lib/writer.h"
 
-/* The section (in JSON: the list "why"); nothing in text if all is in its place.  live: cib is that of this
- * machine's cluster, so that this machine's guard can say why there is no quorum. */
+/* Writes the section, or the JSON list "why". The text is empty if there are no problems. live means that cib
+ * is from this machine's cluster, so the local guard can explain a missing quorum. */
 struct hf_error *why_write(struct hf_writer *writer, const xmlDoc *cib, bool live) HF_MUST_CHECK;
-/* The cause in words; of a missing quorum with what the lock servers say behind it.  The caller's. */
+/* Describes the cause. For a missing quorum, appends the lock servers' reasons. The caller frees the
+ * result. */
 char *why_cause(const struct sched_reason *reason, const struct why_locks *locks);
-/* What mends it, or NULL; borrowed from either. */
+/* Returns the remedy, borrowed from reason or locks, or NULL. */
 const char *why_remedy(const struct sched_reason *reason, const struct why_locks *locks);
 
 #endif

@@ -9,7 +9,7 @@
 #include "cli/hosts.h"
 #include "daemon/guardd/config.h"
 
-/* What a path or a name may have that a shell takes as it is. */
+/* Characters that need no quoting in a shell. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@%"
 
 enum { GUARD_ANSWERS_MS = 2000 };
@@ -41,7 +41,8 @@ static bool is_here(const char *host)
            (length > 0 && strncmp(host, name, length) == 0 && strchr(".", host[length]) != NULL);
 }
 
-/* The key of a lock server that refuses this machine's, and what reads it here. */
+/* Returns the command that copies the key from a lock server that rejects ours, and reloads the local
+ * daemons. */
 static char *copy_key(const char *host, const char *key)
 {
     bool ipv6 = strchr(host, ':') != NULL;
@@ -51,7 +52,7 @@ static char *copy_key(const char *host, const char *key)
                        ipv6 ? "[" : "", host, ipv6 ? "]" : "", key, key);
 }
 
-/* A key that is refused comes first: servers that are started would refuse it, too. */
+/* A rejected key takes priority, because newly started servers would reject it too. */
 static char *find_remedy(const struct guard_status *status, const char *key)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf start = {0};
@@ -103,7 +104,7 @@ struct why_locks why_locks_ask(void)
     if (access(GUARD_CONFIG, F_OK) != 0)
         return locks;
     guard_config_init(&config);
-    hf_error_free(guard_config_read(GUARD_CONFIG, &config)); /* the guard says what is wrong with it */
+    hf_error_free(guard_config_read(GUARD_CONFIG, &config)); /* the guard reports such errors */
     error = guard_ask(NULL, GUARD_ANSWERS_MS, &status);
     if (error == NULL)
         locks = why_locks_read(&status, config.key);

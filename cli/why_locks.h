@@ -1,4 +1,4 @@
-/* why_locks.h - why this machine does not get the lock that gives quorum, and what mends it. */
+/* why_locks.h - explains why this machine cannot get the quorum lock, and how to fix that. */
 #ifndef HF_CLI_WHY_LOCKS_H
 #define HF_CLI_WHY_LOCKS_H
 
@@ -6,14 +6,14 @@
 
 struct why_locks {
     char *said;   /* the servers that do not grant the lock, each with its reason; NULL: enough of them do */
-    char *remedy; /* a command line; NULL: none that could be typed here */
+    char *remedy; /* a command to run on this machine, or NULL */
 };
 
-/* From what the guard knows.  key: the file with this machine's lock key, or NULL. */
+/* Derives the explanation from the guard's status. key is the path of this machine's lock key, or NULL. */
 struct why_locks why_locks_read(const struct guard_status *status, const char *key);
-/* Asks the guard of this machine; nothing is in it where there is none to ask. */
+/* Queries the local guard. The result is empty if no guard answers. */
 struct why_locks why_locks_ask(void);
-/* Frees what is in it. */
+/* Frees the members, but not the struct. */
 void why_locks_clear(struct why_locks *locks);
 
 #endif

@@ -67,13 +67,14 @@ void check_fact_file(struct hf_buf *facts, const char *path, const char *resourc
     char digest[HF_SHA256_TEXT] = "-";
 
     if (!digest_file(path, digest))
-        return; /* it may not be read by who asks */
+        return; /* the user may lack permission to read it */
     put_digest(facts, path, digest, resource);
 }
 
 /* --- the guard --- */
 
-/* guard.conf without what may differ: which node it is, comments, blanks. */
+/* Collects guard.conf without the parts that may differ between nodes: the node name, comments and
+ * whitespace. */
 static struct hf_error *keep_line(void *context, const struct hf_ini_line *line)
 {
     if (line->name != NULL && strcmp(line->name, "node") != 0)
@@ -97,7 +98,7 @@ static void add_guard_file(struct hf_buf *facts)
     hf_error_free(error);
 }
 
-/* Names are looked up when the guard starts: one that is unknown keeps it from that. */
+/* The guard resolves host names at startup, and does not start if one is unknown. */
 static void add_servers(struct hf_buf *facts, struct guard_config *config)
 {
     HF_CLEANUP(hf_freep) char *count = hf_asprintf("servers %u", config->server_count);
@@ -110,7 +111,7 @@ static void add_servers(struct hf_buf *facts, struct guard_config *config)
     hf_error_free(error);
 }
 
-/* What the guard itself says, if it runs. */
+/* Adds the status that the guard reports, if it is running. */
 static void add_status(struct hf_buf *facts, const struct guard_config *config)
 {
     struct guard_status status = {0};
@@ -180,7 +181,8 @@ static bool runs_any(const char *const *programs, size_t count)
     return runs;
 }
 
-/* Some services do not tell the kernel that they keep the clock, and in a container it is the host's. */
+/* Some time services do not tell the kernel that the clock is synchronized. A container uses the host's
+ * clock. */
 static void add_timekeeper(struct hf_buf *facts)
 {
     static const char *const services[] = {"chronyd", "ntpd",    "systemd-timesyn",
@@ -193,9 +195,9 @@ static void add_timekeeper(struct hf_buf *facts)
     CHECK_FACT(facts, "timekeeper", kept || runs_any(services, HF_ARRAY_LENGTH(services)) ? "yes" : "no");
 }
 
-/* --- the whole --- */
+/* --- all facts --- */
 
-/* "Corosync Cluster Engine, version '3.1.7'". */
+/* Parses "Corosync Cluster Engine, version '3.1.7'". */
 static void add_corosync_version(struct hf_buf *facts)
 {
     char *argv[] = {(char *)"corosync", (char *)"-v", NULL};
@@ -219,7 +221,7 @@ static void add_machine(const xmlDoc *cib, struct hf_buf *facts)
     add_timekeeper(facts);
 }
 
-/* What may take long, names that nobody knows, comes last. */
+/* The parts that resolve host names come last, because an unknown name can take long. */
 void check_facts(const xmlDoc *cib, struct hf_buf *facts, void (*said)(struct hf_buf *facts))
 {
     static void (*const parts[])(const xmlDoc *cib, struct hf_buf *facts) = {

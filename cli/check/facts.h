@@ -1,4 +1,4 @@
-/* facts.h - what this machine says of itself, as lines that judge.h reads. */
+/* facts.h - collects facts about this machine, in the line format of judge.h. */
 #ifndef HF_CLI_CHECK_FACTS_H
 #define HF_CLI_CHECK_FACTS_H
 
@@ -6,17 +6,17 @@
 
 #include "lib/buf.h"
 
-/* cib: the cluster's, NULL if it is not known here.  Takes a second or two: it runs programs.  said, if not
- * NULL, is called whenever there is more, and may empty it. */
+/* Runs other programs, so it takes a second or two. cib is NULL if it is unavailable. said, if not NULL, is
+ * called after each batch of facts and may empty the buffer. */
 void check_facts(const xmlDoc *cib, struct hf_buf *facts, void (*said)(struct hf_buf *facts));
 
-/* One line; fields behind the word are separated by tabs, which no field has. */
+/* Appends one line: the keyword and its fields, separated by tabs. No field contains a tab. */
 void check_fact(struct hf_buf *facts, const char *word, const char *const *fields, size_t count);
 #define CHECK_FACT(facts, word, ...)                                                                         \
     check_fact((facts), (word), (const char *const[]){__VA_ARGS__},                                          \
                HF_ARRAY_LENGTH(((const char *const[]){__VA_ARGS__})))
-/* The same of a file that all nodes are to have: what it says, and when it was changed.  resource: who needs
- * it, or "". */
+/* Appends the digest and modification time of a file that must be equal on all nodes. resource is the
+ * resource that needs the file, or "". */
 void check_fact_file(struct hf_buf *facts, const char *path, const char *resource);
 
 /* facts_services.c: what the resources of cib need here. */

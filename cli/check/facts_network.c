@@ -20,16 +20,16 @@
 
 enum { LINKS = 8, NODES = 64, NFT_MS = 10000, COROSYNC_PORT = 5405, PROTOCOL_VRRP = 112, LEAST_SERVERS = 3 };
 
-/* One link of corosync's, as this machine has it. */
+/* A corosync link, as seen from this machine. */
 struct link {
-    char interface[IFNAMSIZ]; /* "": this machine is not in it */
+    char interface[IFNAMSIZ]; /* "" if this machine has no address on the link */
     char *peer;               /* the address of another node */
     int nodes;
 };
 
 /* --- addresses --- */
 
-/* The address behind a name, the caller's; NULL if there is none. */
+/* Resolves a host name, or returns NULL. The caller frees the result. */
 static char *look_up(const char *host)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
@@ -100,7 +100,7 @@ static void read_links(struct hf_buf *facts, const char *text, struct link links
     }
 }
 
-/* What the kernel says of the interface. */
+/* Adds the interface's MTU and whether it supports multicast. */
 static void add_link(struct hf_buf *facts, int number, const char interface[IFNAMSIZ])
 {
     HF_CLEANUP(hf_freep) char *mtu = NULL, *which = hf_asprintf("%d", number);
@@ -120,7 +120,7 @@ static void add_link(struct hf_buf *facts, int number, const char interface[IFNA
 
 /* --- the firewall --- */
 
-/* A machine that only has a lock server is no node. */
+/* Whether this machine is a lock server but not a node. */
 static bool is_arbiter(void)
 {
     return access(ARBITER_CONFIG, F_OK) == 0 && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0;

@@ -1,5 +1,5 @@
-/* facts_services.c - see facts.h: of each resource, whether systemd starts the same, whether its
- * configuration is accepted, and what that is. */
+/* facts_services.c - see facts.h: for each resource, whether systemd also starts its service, whether its
+ * configuration file is valid, and the file's digest. */
 #include <glob.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -17,11 +17,11 @@
 
 #define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
 
-/* Programs that agents run and distributions start by themselves. */
+/* A program that an agent runs and that a distribution may also start at boot. */
 struct service {
     const char *agent, *unit;
-    const char *file;              /* what the unit runs it with */
-    const char *parameter, *other; /* that name another */
+    const char *file;              /* the configuration file that the unit uses */
+    const char *parameter, *other; /* agent parameters that select another file */
 };
 
 static const struct service services[] = {
@@ -37,7 +37,7 @@ static const struct service services[] = {
     {"squid", "squid", "/etc/squid/squid.conf", "squid_conf", "squid_conf"},
 };
 
-/* Whether a unit is enabled, by the links that systemd goes by: it need not run yet. */
+/* Checks the unit's symbolic links directly, because systemd may not be running yet. */
 static bool is_enabled(const char *unit)
 {
     static const char *const links[] = {"wants", "requires"};
@@ -72,7 +72,7 @@ static bool has_address(const xmlNode *element, const char *text)
     return false;
 }
 
-/* keepalived may well have addresses of its own beside a cluster. */
+/* keepalived is a conflict only if it manages one of the cluster's addresses. */
 static void look_for_rivals(struct hf_buf *facts, const xmlNode *resources)
 {
     HF_CLEANUP(hf_freep) char *pacemaker = program_find("pacemakerd"), *text = NULL;
@@ -109,7 +109,7 @@ static void look_at_haproxy(struct hf_buf *facts, const char *path)
     struct hf_error *error;
 
     if (stat(path, &status) != 0 || !S_ISREG(status.st_mode))
-        return; /* the agent says so, and a directory is for it to read */
+        return; /* the agent reports a missing file, and reads a directory itself */
     error = session_read_text(path, SESSION_TEXT_LIMIT, &text, &length);
     if (error == NULL && !has_listener(text))
         CHECK_FACT(facts, "haproxy", path,
@@ -118,7 +118,7 @@ static void look_at_haproxy(struct hf_buf *facts, const char *path)
     hf_error_free(error);
 }
 
-/* The agent knows in which environment the program reads its configuration. */
+/* The agent validates the file, because it knows the environment in which the program reads it. */
 static void ask_agent(struct hf_buf *facts, const xmlNode *primitive, const char *path)
 {
     const struct agent_name name = {"ocf", "holdfast", hf_xml_get_or(primitive, "type", "")};
@@ -160,7 +160,7 @@ static void look_at(struct hf_buf *facts, const xmlNode *primitive, const struct
         ask_agent(facts, primitive, path);
 }
 
-/* Such a hook would never run, and only the log would say so. */
+/* A hook with an unknown user would never run, and only the log would show it. */
 static void look_at_hook_users(struct hf_buf *facts, const xmlNode *vip)
 {
     for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
@@ -196,7 +196,7 @@ static void look_at_resources(struct hf_buf *facts, const xmlNode *element)
     }
 }
 
-/* Before there is a cluster: what is here to be run by it, most often. */
+/* Before a cluster exists, checks HAProxy, the service that it is most likely to run. */
 static void look_ahead(struct hf_buf *facts)
 {
     const struct service *haproxy = &services[0];

@@ -10,16 +10,16 @@
 
 enum { WORDS_MAX = 64, DEPTH_MAX = 16, ADDRESS_BITS = 128 };
 
-/* Whether a rule is for the packet. */
+/* Whether a rule matches the packet. */
 enum match { NO, MAYBE, YES };
 
-/* What becomes of the packet; NEXT: the rules behind say it. */
+/* The verdict on the packet. NEXT leaves the decision to later rules. */
 enum fate { PASSES, DROPPED, NEXT };
 
 struct walk {
     const char *table, *table_end; /* the text of the table that the chain is in */
     const struct firewall_packet *packet;
-    bool leaves; /* it goes to the peer */
+    bool leaves; /* the packet is outgoing */
 };
 
 /* --- text --- */
@@ -31,7 +31,7 @@ static const char *next_line(const char *at)
     return at + (*at == '\n');
 }
 
-/* A word, a "quoted text" or a { list }; the end of it. */
+/* Returns the end of a word, a "quoted text" or a { list }. */
 static const char *word_end(const char *at, const char *end)
 {
     char last = *at == '"' ? '"' : *at == '{' ? '}' : ' ';
@@ -64,7 +64,7 @@ static void free_words(char *words[WORDS_MAX], size_t count)
         free(words[i]);
 }
 
-/* The text between the brackets of the section that begins with head, within [text, end). */
+/* Returns the body of the section that starts with head, within [text, end). */
 static const char *find_section(const char *text, const char *end, const char *head, const char **section_end)
 {
     size_t length = strlen(head);
@@ -142,7 +142,7 @@ static enum match match_interface(const char *value, const struct firewall_packe
     return strcmp(value, packet->interface) == 0 ? YES : NO;
 }
 
-/* The packet is the first one: nothing of its connection is known. */
+/* The packet is the first of its connection. */
 static enum match match_state(const char *value, const struct firewall_packet *packet)
 {
     return strcmp(value, "new") == 0 || strcmp(value, "untracked") == 0 ? YES : NO;
@@ -155,8 +155,8 @@ static enum match match_never(const char *value, const struct firewall_packet *p
 
 typedef enum match matcher(const char *value, const struct firewall_packet *packet);
 
-/* One value, or several with commas between them, in { } or not.  Of a map, * verdict is what stands behind
- * the one that fits. */
+/* Matches a value or a comma-separated list, with or without braces. For a verdict map, sets *verdict from
+ * the matching entry. */
 static enum match match_any(matcher *matches, const char *values, const struct firewall_packet *packet,
                             char **verdict)
 {
@@ -193,9 +193,9 @@ static enum match match_any(matcher *matches, const char *values, const struct f
 /* --- a rule --- */
 
 struct selector {
-    const char *first, *second; /* second NULL: one word */
+    const char *first, *second; /* second is NULL for a one-word selector */
     matcher *matches;
-    const char *protocol; /* that it is of; NULL: any */
+    const char *protocol; /* the protocol that it applies to, or NULL for any */
 };
 
 static const struct selector *find_selector(const struct walk *walk, char **words, size_t count)
@@ -235,7 +235,8 @@ static enum match both(enum match one, enum match other)
     return one < other ? one : other;
 }
 
-/* Words that are no condition: how many belong to the one at words; 0: it is none of them. */
+/* Returns the number of words in a statement that does not affect matching, such as `counter'. Returns 0 for
+ * anything else. */
 static size_t skip_statement(char **words, size_t count)
 {
     static const char *const with_value[] = {"comment", "prefix", "level", "group",
@@ -260,7 +261,7 @@ static bool is_verdict(const char *word)
     return false;
 }
 
-/* Takes the condition at words; returns how many words it has. */
+/* Evaluates the condition at words, and returns how many words it has. */
 static size_t take_condition(const struct walk *walk, char **words, size_t count, enum match *match,
                              char **verdict)
 {
@@ -288,7 +289,7 @@ static size_t take_condition(const struct walk *walk, char **words, size_t count
 
 static enum fate run_chain(const struct walk *walk, const char *name, int depth);
 
-/* What a verdict comes to, for a packet that it is certainly for, or may be. */
+/* Applies the verdict of a rule that certainly or possibly matches the packet. */
 static enum fate follow(const struct walk *walk, enum match match, const char *verdict, int depth)
 {
     enum fate fate = PASSES;
@@ -300,7 +301,7 @@ static enum fate follow(const struct walk *walk, enum match match, const char *v
     if (strncmp(verdict, "jump ", 5) == 0 || strncmp(verdict, "goto ", 5) == 0)
         fate = run_chain(walk, verdict + 5, depth + 1);
     if (fate == NEXT && *verdict == 'g')
-        fate = PASSES; /* where a goto leads back to is not followed */
+        fate = PASSES; /* the return path of a goto is not followed */
     return fate == DROPPED && match != YES ? NEXT : fate;
 }
 
@@ -319,7 +320,7 @@ static enum fate run_rule(const struct walk *walk, const char *line, const char 
         if (skipped > 0)
             i += skipped;
         else if (strcmp(words[i], "xt") == 0 && i + 1 < count && strcmp(words[i + 1], "target") == 0)
-            verdict = hf_strdup("accept"); /* of iptables, and unknown here */
+            verdict = hf_strdup("accept"); /* an iptables target that cannot be evaluated */
         else if (is_verdict(words[i]))
             verdict = hf_asprintf("%s %s", words[i], i + 1 < count ? words[i + 1] : "");
         else
@@ -333,7 +334,7 @@ static enum fate run_rule(const struct walk *walk, const char *line, const char 
     else if (match == YES)
         *returns = true;
     else
-        fate = PASSES; /* perhaps it goes on elsewhere */
+        fate = PASSES; /* evaluation may continue in another chain */
     return fate;
 }
 
@@ -382,7 +383,7 @@ static void put_command(struct hf_buf *cure, const struct firewall_packet *packe
     }
 }
 
-/* A chain that the kernel calls: `type filter hook input priority filter; policy drop;'. */
+/* Evaluates a base chain, such as `type filter hook input priority filter; policy drop;'. */
 static void try_chain(struct walk *walk, const char *family, const char *table, const char *line,
                       struct hf_buf *cure)
 {

@@ -1,24 +1,24 @@
-/* firewall.h - whether this machine's nftables drop what the nodes of a cluster say to each other.
+/* firewall.h - checks whether this machine's nftables rules drop cluster traffic.
  *
- * Pure: reads what `nft list ruleset' prints; iptables' rules are in it, too.  Only what is certain counts: a
- * condition that is not understood may let the packet in, and never drops it. */
+ * This pure module reads the output of `nft list ruleset', which includes iptables rules. It reports only
+ * certain drops: a rule with an unknown condition may accept the packet, but never drops it. */
 #ifndef HF_CLI_CHECK_FIREWALL_H
 #define HF_CLI_CHECK_FIREWALL_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The first packet of a peer, or to it. */
+/* The first packet from or to a peer. */
 struct firewall_packet {
     const char *protocol;  /* "udp", "tcp" or "vrrp" */
-    unsigned port;         /* 0: it has none */
+    unsigned port;         /* 0 if the protocol has no ports */
     const char *peer;      /* an IP address; NULL: not known */
-    const char *interface; /* that it comes by; NULL: not known */
+    const char *interface; /* NULL if unknown */
     const char *service;   /* the firewalld service that includes it */
 };
 
-/* The commands that let the packet in, joined by " && ", the caller's; NULL if nothing is known to drop it.
- */
+/* Returns the commands that allow the packet, joined by " && ", or NULL if no rule certainly drops it. The
+ * caller frees the result. */
 char *firewall_cure(const char *ruleset, const struct firewall_packet *packet);
 
 #endif

@@ -19,7 +19,7 @@ enum { FIELDS = 4, CLOCK_APART_MS = 1000 };
 /* --- facts --- */
 
 struct fact {
-    char *line; /* cut up */
+    char *line; /* storage for the fields */
     const char *field[FIELDS];
 };
 
@@ -28,7 +28,7 @@ static void fact_clear(struct fact *fact)
     free(fact->line);
 }
 
-/* The next line with this word behind *at, which begins as the facts and is moved on. */
+/* Reads the next line with this keyword and advances *at, which starts at the beginning of the facts. */
 static bool next_fact(const char **at, const char *word, struct fact *fact)
 {
     size_t length = strlen(word);
@@ -51,7 +51,8 @@ static bool next_fact(const char **at, const char *word, struct fact *fact)
     return false;
 }
 
-/* The first field of a word that is there once; the caller's, NULL if it is not said. */
+/* Returns the first field of a fact that occurs once, or NULL if it is missing. The caller frees the
+ * result. */
 static char *fact_of(const struct check_machine *machine, const char *word)
 {
     HF_CLEANUP(fact_clear) struct fact fact = {0};
@@ -85,8 +86,8 @@ static const char *option(const xmlDoc *cib, const char *name, const char *other
     return NULL;
 }
 
-/* Whether a location keeps the resource from the node for good: what is there is not the cluster's business.
- */
+/* Whether location constraints permanently exclude the resource from the node. Its files and units on that
+ * node are then irrelevant. */
 static bool is_barred(const xmlDoc *cib, const char *id, const char *node)
 {
     const xmlNode *resource = cib == NULL || *id == '\0' ? NULL : resource_in(cib, id);
@@ -107,7 +108,7 @@ static bool is_barred(const xmlDoc *cib, const char *id, const char *node)
 
 /* --- findings --- */
 
-/* The same on several nodes is one finding.  text and remedy are taken over. */
+/* Adds a finding, merging equal findings of several nodes. Takes ownership of text and remedy. */
 static void find(struct check_findings *findings, const char *id, bool serious, const char *node, char *text,
                  char *remedy)
 {
@@ -151,7 +152,7 @@ bool check_is_ready(const struct check_findings *findings)
     return true;
 }
 
-/* --- two owners --- */
+/* --- split-brain --- */
 
 static bool is_promotable(const xmlNode *clone)
 {
@@ -161,7 +162,8 @@ static bool is_promotable(const xmlNode *clone)
     return promotable;
 }
 
-/* What must not run on two machines, and is silenced by nobody: no address that the guard has, no clone. */
+/* Lists the resources that must not run on two nodes and have no protection of their own. This excludes VIPs
+ * and plain clones. */
 static void list_exclusive(const xmlNode *element, const char *usual, struct hf_buf *ids, bool *has_device)
 {
     HF_XML_EACH_ANY (child, element) {
@@ -252,7 +254,7 @@ static void judge_fencing(const struct check_input *input, struct check_findings
     }
 }
 
-/* What the daemons themselves say is wrong with machines. */
+/* Adds a node problem that the daemons report. */
 static void add_trouble(void *findings, const char *node, const char *text)
 {
     find(findings, "trouble", true, node, hf_strdup(text), NULL);
@@ -276,7 +278,7 @@ static void judge_guard(const struct check_input *input, struct check_findings *
     }
 }
 
-/* Locks need most of them, so that each one that is missing is the next failure's way in. */
+/* A lock needs a majority of the servers. With one server missing, the next failure may cause an outage. */
 static void judge_lock_servers(const struct check_input *input, struct check_findings *findings)
 {
     for (size_t i = 0; i < input->count; i++) {
@@ -293,8 +295,8 @@ static void judge_lock_servers(const struct check_input *input, struct check_fin
     }
 }
 
-/* kind: what starts it in the cluster: systemd, an agent of ours (holdfast), which makes room, or another
- * (ocf). */
+/* kind is how the cluster starts the service: "systemd", "holdfast" (our agent, which replaces a running
+ * instance) or "ocf" (another agent). */
 static char *unit_harm(const char *unit, const char *resource, const char *kind)
 {
     if (*resource == '\0')
@@ -339,7 +341,7 @@ static void judge_rivals(const struct check_input *input, struct check_findings 
     }
 }
 
-/* --- nodes that do not hear each other --- */
+/* --- unreachable nodes --- */
 
 static void judge_absence(const struct check_input *input, struct check_findings *findings)
 {
@@ -403,7 +405,7 @@ static void judge_multicast(const struct check_input *input, struct check_findin
     }
 }
 
-/* --- services that do not come up, or not as elsewhere --- */
+/* --- services that cannot start, or differ between nodes --- */
 
 static void judge_haproxy(const struct check_input *input, struct check_findings *findings)
 {
@@ -450,7 +452,7 @@ static bool file_of(const struct check_input *input, size_t number, const char *
     return false;
 }
 
-/* What most have is taken for right, and of two the newer. */
+/* The version of a file that most nodes have is assumed to be correct. In a tie, the newer one wins. */
 static size_t votes_for(const struct check_input *input, const char *path, const struct version *wanted)
 {
     struct version version;
@@ -478,7 +480,7 @@ static struct version best_version(const struct check_input *input, const char *
     return best;
 }
 
-/* What is to be done once the file is there. */
+/* Returns the command that copies the file and puts it into effect. */
 static char *file_remedy(const char *from, const char *to, const char *path)
 {
     static const struct {
@@ -581,7 +583,7 @@ static int64_t mtu_of(const struct check_machine *machine, const char *link, cha
     return 0;
 }
 
-/* Links are networks of their own, and what is the same in one need not be so in another. */
+/* Each link is a separate network, so MTUs are compared only within a link. */
 static void judge_link(const struct check_input *input, const char *link, struct check_findings *findings)
 {
     int64_t least = 0, mtu;
@@ -647,7 +649,7 @@ static void add_commands(void *findings, char *text, char *remedy)
     find(findings, "hooks", false, "", text, remedy);
 }
 
-/* --- the whole --- */
+/* --- all checks --- */
 
 struct check_findings check_judge(const struct check_input *input)
 {

@@ -1,29 +1,28 @@
-/* judge.h - what is not ready in a cluster, from what its machines say of themselves.
+/* judge.h - finds readiness problems in a cluster from the facts that its machines report.
  *
- * Pure.  A machine's facts are lines of a word and fields with tabs between them, which facts.c gathers; a
- * word that is not known here is passed over, and one that is missing says nothing: nodes of several releases
- * may be asked.
+ * This module is pure. facts.c gathers the facts as lines of a keyword and tab-separated fields. Unknown and
+ * missing keywords are ignored, because nodes may run different versions.
  *
- *     version VERSION                  of Holdfast
- *     corosync VERSION
- *     package-manager NAME             empty if it is not known; version 0.2.0 does not say, and has apt
- *     clock MS                         when it was asked; all nodes are asked in the same moment
- *     timekeeper yes|no                whether something keeps the clock right
- *     guard absent|FAULT|servers N|quorum
- *     watchdog yes|no                  whether the guard has one
- *     watchdog-device yes|no           whether the machine has one
- *     corosync.conf FAULT [COMMAND]
- *     unknown-host WHERE HOST
- *     firewall WHAT COMMAND            it drops that, and the command lets it in
- *     link NUMBER INTERFACE MTU yes|no of corosync; whether it can do multicast
- *     unit UNIT RESOURCE CLASS         systemd starts at boot what that resource is; "": what it may become
- *     rival UNIT                       systemd starts at boot what manages the same as the cluster
- *     haproxy FILE FAULT
- *     hook VIP FAULT                   one of its hooks cannot run here
- *     lock-server ADDRESS REASON       it does not answer the guard here, or grants nothing
- *     lock-path SERVER ADDRESS REASON  a reachable lock server is unreachable at this one of its addresses
- *     file PATH DIGEST MTIME RESOURCE  what is the same on all nodes where that resource may run; DIGEST "-":
- * it is not there unread WHAT                      what could not be found out, and why */
+ *   version VERSION                   of Holdfast
+ *   corosync VERSION
+ *   package-manager NAME              empty if unknown; version 0.2.0 omits it and uses apt
+ *   clock MS                          the time of the query, which goes to all nodes at once
+ *   timekeeper yes|no                 whether the clock is kept synchronized
+ *   guard absent|FAULT|servers N|quorum
+ *   watchdog yes|no                   whether the guard has one
+ *   watchdog-device yes|no            whether the machine has one
+ *   corosync.conf FAULT [COMMAND]
+ *   unknown-host WHERE HOST
+ *   firewall WHAT COMMAND             the firewall drops WHAT, and COMMAND allows it
+ *   link NUMBER INTERFACE MTU yes|no  a corosync link, and whether it supports multicast
+ *   unit UNIT RESOURCE CLASS          systemd starts this service at boot; RESOURCE is "" if none exists yet
+ *   rival UNIT                        systemd starts a conflicting cluster manager at boot
+ *   haproxy FILE FAULT
+ *   hook VIP FAULT                    one of the VIP's hooks cannot run here
+ *   lock-server ADDRESS REASON        the server is unreachable from this guard, or grants no locks
+ *   lock-path SERVER ADDRESS REASON   one address of a reachable lock server is unreachable
+ *   file PATH DIGEST MTIME RESOURCE   must be equal wherever RESOURCE may run; DIGEST is "-" if missing
+ *   unread WHAT                       what could not be determined, and why */
 #ifndef HF_CLI_CHECK_JUDGE_H
 #define HF_CLI_CHECK_JUDGE_H
 
@@ -40,16 +39,16 @@ struct check_machine {
 struct check_input {
     const struct check_machine *machines;
     size_t count;
-    const xmlDoc *cib; /* NULL: no daemon here that could be asked */
+    const xmlDoc *cib; /* NULL if no local daemon could be queried */
     bool all_heard;    /* all nodes of the configuration are members now */
 };
 
 struct check_finding {
     const char *id;
-    bool serious;        /* false: worth knowing, and no reason to say that the cluster is not ready */
-    char *nodes;         /* where, with commas; "" for the cluster as a whole */
-    char *text, *remedy; /* remedy: a command, typed on each of these nodes (any, if there are none); NULL:
-                            text says it */
+    bool serious; /* false for a note that does not affect readiness */
+    char *nodes;  /* comma-separated; "" for the whole cluster */
+    /* remedy is a command to run on each of the nodes (on any node if there are none), or NULL. */
+    char *text, *remedy;
 };
 
 struct check_findings {

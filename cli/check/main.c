@@ -1,6 +1,5 @@
-/* main.c - holdfast-facts: prints what this machine says of itself, for a node where somebody asks all of
- * them.  Its argument is what they ask: `check' (also without one), `chronicle', `report' or `settings'.
- */
+/* main.c - holdfast-facts, which prints this machine's answer to a query of all nodes. Its argument is the
+ * query: `check' (the default), `chronicle', `report' or `settings'. */
 #include <stdio.h>
 #include <string.h>
 
@@ -9,7 +8,7 @@
 #include "cli/session.h"
 #include "lib/xml.h"
 
-/* Who asked may not wait for the rest. */
+/* Flushes each batch, because the requester may time out before the rest is ready. */
 static void print(struct hf_buf *facts)
 {
     fputs(hf_buf_text(facts), stdout);

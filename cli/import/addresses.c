@@ -6,31 +6,32 @@
 #include "cli/import/hooks.h"
 #include "cli/import/tracking.h"
 
-enum { ADDRESSES_MOST = 32 /* of one resource */ };
+enum { ADDRESSES_MOST = 32 /* per resource */ };
 
 struct address {
     const char *text; /* with its prefix */
-    const char *nic;  /* "": the instance's */
+    const char *nic;  /* "" for the instance's interface */
 };
 
 struct vip {
     struct import *import;
-    struct import_item *instance, *twin, *group; /* twin: the other machine's; group: NULL if it is in none */
-    /* The instances that move together.  The scheduler looks at the first one's place, and the others follow:
-     * so it tracks for all. */
+    /* twin is the same instance in the peer's file. group is NULL outside a sync group. */
+    struct import_item *instance, *twin, *group;
+    /* The instances that move together. The scheduler places the first one and the others follow, so the
+     * first one tracks for all. */
     struct import_item **team;
     size_t n_team;
     const char *id, *nic, *name;
     const char *together; /* the name of its sync group, "" if it moves alone */
     struct address *addresses;
     size_t count, capacity;
-    const char *meta;       /* of the clone of its first resource */
+    const char *meta;       /* meta attributes for the clone of its first resource */
     const char *advert_nic; /* the instance's interface, "" if the machines call it differently */
 };
 
 /* --- addresses --- */
 
-/* The address' bytes, of "192.0.2.10/24". */
+/* Parses an address such as "192.0.2.10/24", ignoring the prefix. */
 static bool read_address(const char *text, unsigned char bytes[16], int *family)
 {
     char plain[INET6_ADDRSTRLEN];
@@ -82,7 +83,7 @@ static bool is_nic(const char *name)
 
 #define BROADCAST "the broadcast address cannot be set: the prefix determines it"
 
-/* What ip(8) would take behind an address: "dev X" is returned, the rest is named. */
+/* Handles the ip(8) options after an address. Returns the value of "dev", and reports the others. */
 static const char *take_address_words(struct import *import, struct import_item *item)
 {
     static const struct {
@@ -123,8 +124,8 @@ static const char *take_address_words(struct import *import, struct import_item 
     return nic;
 }
 
-/* An instance before this one that has the address, or NULL: two resources with one address are two owners.
- */
+/* Returns an earlier instance with this address, or NULL. Two resources with one address would cause
+ * split-brain. */
 static const struct import_item *earlier_owner(const struct vip *vip, const char *address)
 {
     for (struct import_item *each = NULL;
@@ -203,7 +204,7 @@ static void take_addresses(struct vip *vip)
 
 /* --- the pair --- */
 
-/* What has to be the same on both machines, or keepalived has two masters. */
+/* Warns if a setting differs between the machines, which can give keepalived two masters. */
 static void compare(struct vip *vip, const char *word, const char *harm)
 {
     struct import *import = vip->import;
@@ -217,7 +218,8 @@ static void compare(struct vip *vip, const char *word, const char *harm)
 
 /* --- parameters --- */
 
-/* Those of an interface from number *at on, as many as a resource takes; "" at the end. */
+/* Returns the interface's addresses from index *at on, as many as fit in one resource. Returns "" at the
+ * end. */
 static const char *next_addresses(const struct vip *vip, const char *nic, size_t *at)
 {
     struct hf_buf list = {0};
@@ -235,7 +237,7 @@ static const char *next_addresses(const struct vip *vip, const char *nic, size_t
     return text;
 }
 
-/* Whether the list has it afterwards. */
+/* Returns whether the peer is in the list afterwards. */
 static bool add_peer(struct vip *vip, struct import_item *item, const char *word, struct hf_buf *peers)
 {
     struct import *import = vip->import;
@@ -251,7 +253,7 @@ static bool add_peer(struct vip *vip, struct import_item *item, const char *word
     return item->fate == IMPORT_DONE;
 }
 
-/* The addresses of all nodes, so that one list is right on each. */
+/* Lists the addresses of all nodes, so that every node can use the same list. */
 static void put_peers(struct vip *vip, struct hf_buf *parameters)
 {
     struct import *import = vip->import;
@@ -335,7 +337,7 @@ static void put_interval(struct vip *vip, struct hf_buf *parameters)
                   3 * seconds);
 }
 
-/* Whether another instance has the same number on the same interface, before this one. */
+/* Whether an earlier instance has the same VRID on the same interface. */
 static bool is_taken(struct import *import, const struct import_item *instance, const char *nic,
                      const char *vrid)
 {
@@ -389,8 +391,8 @@ static void put_vrid(struct vip *vip, struct hf_buf *parameters)
 
 /* --- the resources --- */
 
-/* The addresses of one interface as a resource.  Those of another one, or that are too many, are resources of
- * their own, and move together with the first. */
+/* Writes the resources for the addresses on one interface. Addresses on another interface or beyond the limit
+ * get separate resources, which move with the first. */
 static void write_resources(struct vip *vip, const char *id, const char *nic, const char *more)
 {
     const char *list;
@@ -465,7 +467,7 @@ static void write_vip(struct vip *vip)
 
 /* --- instances and groups --- */
 
-/* That no instance before this one has. */
+/* Whether the instance has an address that no earlier instance has. */
 static bool has_any_address(struct import *import, struct import_item *instance)
 {
     const struct vip vip = {.import = import, .instance = instance};
@@ -482,7 +484,7 @@ static bool has_any_address(struct import *import, struct import_item *instance)
     return false;
 }
 
-/* The instance of that name which becomes something, or NULL. */
+/* Returns the instance with this name if it is imported, or NULL. */
 static struct import_item *instance_named(const struct import *import, const char *name)
 {
     for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)
@@ -491,7 +493,7 @@ static struct import_item *instance_named(const struct import *import, const cha
     return NULL;
 }
 
-/* Fills in the sync group that lists an instance, and those of its members that are there. */
+/* Finds the instance's sync group and the members that are imported. */
 static void find_team(struct vip *vip)
 {
     struct import *import = vip->import;
@@ -503,7 +505,7 @@ static void find_team(struct vip *vip)
 
         vip->n_team = 0;
         for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL; item = item->next)
-            for (size_t i = 0; i < item->count; i++) { /* several on one line are read, too */
+            for (size_t i = 0; i < item->count; i++) { /* a line may list several members */
                 struct import_item *member = instance_named(import, item->words[i]);
 
                 if (member == NULL)
@@ -521,7 +523,8 @@ static void find_team(struct vip *vip)
     vip->n_team = 1;
 }
 
-/* Where both machines call the interface the same, or only one is known. */
+/* Returns the interface if both machines use the same name, or only one machine is known. Otherwise returns
+ * "". */
 static const char *common_nic(struct vip *vip)
 {
     struct import *import = vip->import;
@@ -549,7 +552,7 @@ static const char *common_nic(struct vip *vip)
     return "";
 }
 
-/* The instance's interface may have none of the addresses. */
+/* Handles an instance whose addresses are all on other interfaces. */
 static void follow_addresses(struct vip *vip)
 {
     struct import *import = vip->import;
@@ -560,7 +563,7 @@ static void follow_addresses(struct vip *vip)
             return;
     if (own != NULL && own->fate == IMPORT_NEEDLESS &&
         strcmp(import_item_word(own, 1), vip->addresses[0].nic) == 0) {
-        for (size_t i = 0; i < vip->count; i++) /* the other machine calls it otherwise */
+        for (size_t i = 0; i < vip->count; i++) /* the peer uses another interface name */
             if (strcmp(vip->addresses[i].nic, import_item_word(own, 1)) == 0)
                 vip->addresses[i].nic = "";
         return;
@@ -586,7 +589,7 @@ static void name_own_nic(struct vip *vip)
         vip->nic);
 }
 
-/* The first one of that name, if it is not this one. */
+/* Returns an earlier instance with the same name, or NULL. */
 static const struct import_item *earlier_instance(const struct import *import,
                                                   const struct import_item *instance)
 {
@@ -674,7 +677,7 @@ static void tell_group(struct import *import, struct import_item *group)
               list == NULL ? "it has no members" : list->note);
 }
 
-/* What only the other machine's file has is not imported. */
+/* Warns about addresses that are only in the peer's file, because they are not imported. */
 static void look_at_peer(struct import *import)
 {
     for (const struct import_item *item = import->peer;

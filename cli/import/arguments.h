@@ -25,14 +25,15 @@ struct option_reader {
  * that is no option or lacks its value.  *value is "" if there is none. */
 int import_next_option(struct option_reader *reader, const char **value);
 
-/* Takes a line from *text, without blanks at its end; NULL at the end.  It is the arena's. */
+/* Takes a line from *text, without trailing whitespace, and copies it into the arena. Returns NULL at the
+ * end. */
 char *import_take_line(struct hf_arena *arena, const char **text);
 /* The words of a line, up to a comment. */
 struct expand_words import_split(struct hf_arena *arena, const char *line);
 /* Adds an item for a line or a command. */
 struct import_item *import_add_words(struct import *import, struct import_item *parent,
                                      const struct script_text *place, const struct expand_words *words);
-/* Gives an item the fate IMPORT_MISSING, and lists it as needing a look. */
+/* Gives an item the fate IMPORT_MISSING, and adds a warning. */
 void import_leave_out(struct import *import, struct import_item *item, const char *format, ...)
     HF_PRINTF(3, 4);
 /* A number from 0 to most, with nothing after it. */

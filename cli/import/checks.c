@@ -1,4 +1,4 @@
-/* checks.c - a real server's check, in the words of ocf:holdfast:IPVS (doc/ipvs.md). */
+/* checks.c - translates a real server's health check for ocf:holdfast:IPVS (doc/ipvs.md). */
 #include <string.h>
 
 #include "cli/import/service.h"
@@ -7,7 +7,7 @@ struct writer {
     struct import *import;
     struct import_service *service;
     struct import_item *server, *check;
-    struct import_item *target; /* says where the check connects to: mostly the check itself */
+    struct import_item *target; /* the block with the address to check; usually the check itself */
     struct hf_buf *text;
 };
 
@@ -19,7 +19,7 @@ struct kind {
     bool (*write)(struct writer *writer);
     const char *lacks; /* why keepalived leaves such a check out */
     long retries;      /* keepalived's default */
-    long retry_ms;     /* the same; 0 stands for the delay_loop */
+    long retry_ms;     /* keepalived's default; 0 means delay_loop */
 };
 
 static void put_pair(struct writer *writer, const char *name, const char *value)
@@ -27,7 +27,7 @@ static void put_pair(struct writer *writer, const char *name, const char *value)
     import_put_pair(writer->text, name, value);
 }
 
-/* A word of the check, or what the server or service says for all checks. */
+/* Finds a setting in the check, or else in its server or service. */
 static struct import_item *find_setting(struct writer *writer, const char *name)
 {
     struct import_item *item = import_find(writer->import, writer->target, name);
@@ -105,7 +105,7 @@ static void put_network(struct writer *writer)
     }
 }
 
-/* A service of all ports has servers without one: keepalived connects to port 0 then, and never uses them. */
+/* The servers of an all-ports service may have no port. keepalived then checks port 0 and never uses them. */
 static void put_port(struct writer *writer, size_t at)
 {
     static const struct {
@@ -169,7 +169,7 @@ static void put_one(struct writer *writer, struct import_item *parent, const cha
     import_is(writer->import, item, IMPORT_DONE, "%s of the check", as);
 }
 
-/* Several lines add up. */
+/* Combines all status_code lines. */
 static void put_status(struct writer *writer, struct import_item *url)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf all = {0};
@@ -224,7 +224,7 @@ static void put_tls(struct writer *writer)
     import_is(writer->import, settings, IMPORT_DONE, "words of the checks by SSL_GET");
 }
 
-/* HTTP_GET, SSL_GET: one question; false if there is none. */
+/* Translates the first url of HTTP_GET or SSL_GET. Returns false if there is none. */
 static bool write_http(struct writer *writer)
 {
     struct import *import = writer->import;
@@ -262,7 +262,7 @@ static bool write_http(struct writer *writer)
     return true;
 }
 
-/* MISC_CHECK: only with misc_dynamic is the exit status a weight. */
+/* MISC_CHECK: the exit status sets the weight only with misc_dynamic. */
 static bool write_script(struct writer *writer)
 {
     struct import *import = writer->import;
@@ -383,7 +383,7 @@ static bool write_dns(struct writer *writer)
     return true;
 }
 
-/* Older files say in `host' where it connects to. */
+/* Older files give the address to check in a `host' block. */
 static bool write_smtp(struct writer *writer)
 {
     struct import_item *host = import_each(writer->check, "host", NULL);
@@ -405,7 +405,7 @@ static bool write_plain(struct writer *writer)
     return true;
 }
 
-/* What says the most about a server comes first: a server has one check here. */
+/* A server has only one check in Holdfast, so the most informative kinds come first. */
 static const struct kind kinds[] = {
     {"HTTP_GET", write_http, "it has no url", 1, HTTP_RETRY_MS},
     {"SSL_GET", write_http, "it has no url", 1, HTTP_RETRY_MS},
@@ -418,7 +418,7 @@ static const struct kind kinds[] = {
     {"PING_CHECK", write_plain, "", 1, RETRY_MS},
 };
 
-/* Whether keepalived would run it. */
+/* Whether the check is complete enough for keepalived to run it. */
 static bool has_question(struct import *import, struct import_item *check, size_t kind)
 {
     struct import_item *path;

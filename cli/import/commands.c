@@ -1,5 +1,5 @@
-/* commands.c - commands of crm and pcs, as people keep them in scripts, as one configuration: script.c finds
- * them, they are replayed on an empty configuration, and that is printed. */
+/* commands.c - imports a script of crm and pcs commands. script.c finds the commands. They are replayed on an
+ * empty configuration, which is then printed. */
 #include <string.h>
 #include <strings.h>
 
@@ -11,7 +11,7 @@
 #define PROGRAMS "crm|pcs"
 #define TOOLS "cibadmin|crm_attribute|crm_resource|crm_shadow|stonith_admin"
 
-/* Whether it may lead to one of the programs in a way that is not followed: xargs, $PCS. */
+/* Whether the command may call crm or pcs in a way that is not followed, such as xargs or $PCS. */
 static bool hides_program(const struct script_command *command)
 {
     const char *const *words = command->words.word;
@@ -23,7 +23,8 @@ static bool hides_program(const struct script_command *command)
     return replay_is(words[0], ".|source");
 }
 
-/* What has no value and matters: the name of a scratch file does not, nor what sets the cluster up. */
+/* Returns the first unresolved value that matters, or NULL. Temporary file names and cluster setup commands
+ * do not matter. */
 static const char *find_unknown(const struct script_command *command)
 {
     const char *const *words = command->words.word, *found = NULL;
@@ -76,7 +77,7 @@ static size_t take_line(void *context, struct script *script, const struct scrip
     return crmsh_line(context, script, text);
 }
 
-/* A node is in the cluster by itself, with a number of corosync's. */
+/* Drops node ids and nodes without settings, because nodes join automatically with ids from corosync. */
 static void forget_nodes(xmlNode *nodes)
 {
     for (xmlNode *node = hf_xml_child(nodes, "node"), *next; node != NULL; node = next) {
@@ -87,7 +88,7 @@ static void forget_nodes(xmlNode *nodes)
     }
 }
 
-/* Operations get their ids once they are final, and come last, as people write them. */
+/* Assigns ids to the finished operations, and moves them to their customary place at the end. */
 static void finish_operations(xmlNode *resource, crm_id_set *ids)
 {
     xmlNode *operations = hf_xml_child(resource, "operations");
@@ -142,7 +143,7 @@ static void print(struct replay *replay)
     struct hf_buf *text = &replay->import->resources;
     crm_id_set *ids = crm_id_set_new();
 
-    hf_error_free(crm_edit_finish(&replay->edit)); /* what is named and not there may be in the cluster */
+    hf_error_free(crm_edit_finish(&replay->edit)); /* a missing object may exist in the cluster */
     nodes_report_remote(replay->edit.configuration, look_at_object, replay);
     nodes_rename(replay->edit.configuration, replay->import->input->node_map, look_at_object, replay);
     drop_strangers(replay, hf_xml_child(replay->edit.configuration, "nodes"));
@@ -155,8 +156,7 @@ static void print(struct replay *replay)
         crm_print(text, replay->waiting.statement[i].element, NULL);
 }
 
-/* Whether a line, up to its comment, has the name of a program as a word; or begins a statement that only crm
- * has. */
+/* Whether a line contains the word "crm" or "pcs" before any comment, or starts a crm statement. */
 static bool is_command(const char *line, size_t length)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, length);
@@ -177,7 +177,7 @@ bool import_is_commands(const char *text)
 
     for (; *(text += strspn(text, " \t\r\n")) != '\0'; text += strcspn(text, "\n")) {
         if (strncmp(text, "vrrp_", 5) == 0 || strncmp(text, "virtual_server", 14) == 0)
-            return false; /* where crm is something's name */
+            return false; /* a keepalived.conf, in which "crm" is only a name */
         text += script_prompt_length(text);
         found = found || is_command(text, strcspn(text, "\r\n"));
     }

@@ -1,4 +1,5 @@
-/* crmsh.c - commands of the crm shell: behind `crm', on its standard input, or in a file that it loads. */
+/* crmsh.c - replays crm shell commands from the arguments of `crm', its standard input, or a file that it
+ * loads. */
 #include <string.h>
 #include <strings.h>
 
@@ -15,7 +16,7 @@ static bool is_statement(const char *word)
     return replay_is(word, "collocation|master");
 }
 
-/* --- what is no statement --- */
+/* --- commands other than statements --- */
 
 /* RESOURCE set NAME VALUE, RESOURCE delete NAME */
 static struct hf_error *change_set(struct replay *replay, const char *set)
@@ -101,7 +102,7 @@ static void load(struct replay *replay, struct script *script, const struct scri
     }
 }
 
-/* The level that the command at hand names, else the one that the shell is in. */
+/* Returns the level that the command names, or else the shell's current level. */
 static const char *take_level(struct replay *replay)
 {
     bool states_node = replay_is(*replay->words, "node") && replay->left > 1 &&
@@ -125,7 +126,7 @@ static struct hf_error *run_in_level(struct replay *replay, const char *level)
     return replay_run(replay, commands);
 }
 
-/* The command at hand, whose words are the last ones of all. */
+/* Runs the current command, whose words are at the end of `all'. */
 static void run(struct replay *replay, struct script *script, const struct crm_words *all,
                 const struct script_text *input)
 {
@@ -161,7 +162,7 @@ static void run(struct replay *replay, struct script *script, const struct crm_w
 
 /* --- texts --- */
 
-/* Whether a variable of the shell is left in it; $id and $role are crm's own. */
+/* Returns the first unexpanded shell variable, or NULL. $id and $role are crm syntax. */
 static const char *find_unknown(const struct crm_words *words)
 {
     for (size_t i = 0; i < words->count; i++) {
@@ -174,7 +175,7 @@ static const char *find_unknown(const struct crm_words *words)
     return NULL;
 }
 
-/* Behind a line and those that backslashes join to it. */
+/* Returns the position after a line and its continuation lines. */
 static struct script_text line_end(struct script_text text)
 {
     for (bool goes_on = true; goes_on && *text.at != '\0'; text.line++) {
@@ -199,7 +200,7 @@ static struct script_text read_line(struct replay *replay, struct script *script
     const char *placeholder = memmem(text.at, (size_t)(end.at - text.at), "=<", 2);
     bool more = false;
 
-    if (text.at[strspn(text.at, " \t")] == '#') /* in whatever encoding */
+    if (text.at[strspn(text.at, " \t")] == '#') /* a comment may be in any encoding */
         return end;
     crm_lexer_init(&lexer, text.at, (size_t)(end.at - text.at));
     error = crm_lex(&lexer, &words, &more);

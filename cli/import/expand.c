@@ -13,7 +13,7 @@ struct expand_variable {
     struct expand_variable *next;
 };
 
-/* The word that is being made. */
+/* The word being built. */
 struct field {
     struct expand_scope *scope;
     struct expand_words *words;
@@ -98,7 +98,7 @@ static bool pick(struct expand_words *values, size_t index)
     return true;
 }
 
-/* NAME, NAME[N], NAME[@], N or @ at *at, which is moved behind it.  False if it has no value. */
+/* Looks up NAME, NAME[N], NAME[@], N or @ at *at, and advances *at. Returns false if it has no value. */
 static bool look_up(struct expand_scope *scope, const char **at, struct expand_words *values)
 {
     size_t length = expand_name_length(*at), index = 0;
@@ -171,7 +171,7 @@ static void end_field(struct field *field)
     field->quoted = false;
 }
 
-/* apart: each value is a word of its own, as of "$@". */
+/* If apart is set, each value becomes a separate word, as with "$@". */
 static void put_values(struct field *field, const struct expand_words *values, bool quoted, bool apart)
 {
     if (apart && values->count == 0)
@@ -192,7 +192,7 @@ static void put_values(struct field *field, const struct expand_words *values, b
 
 static const char *put_text(struct field *field, const char *at, const char *ends, bool quoted);
 
-/* What is within ${ }; false if it is not known. */
+/* Expands the text inside ${ }. Returns false if the value is unknown. */
 static bool put_parameter(struct field *field, const char *inner, bool quoted)
 {
     struct expand_words values = {0};
@@ -222,7 +222,7 @@ static bool put_parameter(struct field *field, const char *inner, bool quoted)
     return true;
 }
 
-/* Behind what closes the bracket or backquote at text, or the text's end. */
+/* Returns the position after the matching bracket or backquote, or the end of the text. */
 static const char *behind(const char *text, char close)
 {
     const char *at = text + 1;
@@ -232,7 +232,7 @@ static const char *behind(const char *text, char close)
     return at;
 }
 
-/* What begins with $ or a backquote; returns its end. */
+/* Expands a reference that starts with $ or a backquote, and returns its end. */
 static const char *put_reference(struct field *field, const char *at, bool quoted)
 {
     size_t length = expand_name_length(at + 1);
@@ -279,7 +279,7 @@ static const char *put_quoted(struct field *field, const char *at)
     return end + 1;
 }
 
-/* Up to one of ends; NULL if a quote has no end. */
+/* Expands text up to a character in ends. Returns NULL for an unterminated quote. */
 static const char *put_text(struct field *field, const char *at, const char *ends, bool quoted)
 {
     while (at != NULL && *at != '\0') {

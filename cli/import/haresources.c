@@ -1,11 +1,11 @@
-/* haresources.c - heartbeat's haresources, and the ha.cf beside it.
+/* haresources.c - imports heartbeat's haresources and ha.cf.
  *
- * A line is a node that is preferred, and what starts there, in this order:
+ * Each line names a preferred node, followed by resources in start order:
  *
- *     a IPaddr::192.0.2.10/24/eth0 drbddisk::r0 Filesystem::/dev/drbd0::/srv::ext4 haproxy
+ *   a IPaddr::192.0.2.10/24/eth0 drbddisk::r0 Filesystem::/dev/drbd0::/srv::ext4 haproxy
  *
- * Its addresses become one VIP.  haproxy and nginx run on all nodes; everything else is a group where the VIP
- * is. */
+ * The addresses become a VIP. haproxy and nginx run on all nodes. The other resources form a group on the
+ * VIP's node. */
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <string.h>
@@ -19,11 +19,11 @@
 
 enum { PARTS = 8 };
 
-/* What one line makes. */
+/* The resources created from one line. */
 struct line {
     struct import *import;
     struct import_item *item;
-    const char *vip, *group; /* ids; group: of what is where the VIP is; "" if there is none */
+    const char *vip, *group; /* ids of the VIP and its colocated group, or "" */
     struct hf_buf members;
     size_t n_members;
 };
@@ -110,7 +110,7 @@ static struct import_item *setting(const struct import *import, const char *name
     return found;
 }
 
-/* Whether what runs goes back to its node when that is there again. */
+/* Whether resources fail back when their preferred node returns. */
 static bool goes_back(struct import *import)
 {
     struct import_item *newer = setting(import, "auto_failback"),
@@ -123,7 +123,7 @@ static bool goes_back(struct import *import)
     return !stays;
 }
 
-/* ping, ping_group NAME: the hosts that every node asks. */
+/* Translates ping and ping_group, which list the hosts that every node pings. */
 static bool write_ping(struct import *import)
 {
     struct hf_buf hosts = {0};
@@ -165,7 +165,7 @@ static void read_lines(struct import *import, const char *file, const char *text
         size_t length = strcspn(text, "\n"), used = strcspn(text, "#\n");
         const char *slash = memrchr(text, '\\', used);
         bool goes_on = slash != NULL && slash + 1 + strspn(slash + 1, " \t\r") == text + used;
-        bool is_comment = number > first && text[strspn(text, " \t")] == '#'; /* within a long line */
+        bool is_comment = number > first && text[strspn(text, " \t")] == '#'; /* in a continued line */
         const char *words[256];
         size_t count = 0;
         char *rest, *word;
@@ -194,7 +194,7 @@ static void read_lines(struct import *import, const char *file, const char *text
     }
 }
 
-/* "IPaddr::192.0.2.10/24/eth0" to its parts, cut at "::". */
+/* Splits a word such as "IPaddr::192.0.2.10/24/eth0" at "::". */
 static size_t cut(struct import *import, const char *word, const char *parts[PARTS])
 {
     char *rest = hf_arena_strdup(import->arena, word);
@@ -228,7 +228,8 @@ static bool is_address(const char *text)
     return inet_pton(AF_INET, plain, bytes) == 1 || inet_pton(AF_INET6, plain, bytes) == 1;
 }
 
-/* ADDRESS[/BITS[/NIC[:LABEL][/BROADCAST]]] of a bare word, IPaddr, IPaddr2 or IPv6addr; "" if it is none. */
+/* Returns ADDRESS[/BITS[/NIC[:LABEL][/BROADCAST]]] from a bare address, IPaddr, IPaddr2 or IPv6addr. Returns
+ * "" for other words. */
 static const char *address_of(const char *word)
 {
     static const char *const before[] = {"", "IPaddr::", "IPaddr2::", "IPv6addr::"};
@@ -262,7 +263,7 @@ static struct address read_address(struct import *import, const struct import_it
     return address;
 }
 
-/* The addresses that are on the interface of this one, from it on. */
+/* Collects this address and the later ones on the same interface. */
 static void take_addresses(struct import *import, struct import_item *item, const char *id,
                            struct hf_buf *parameters)
 {
@@ -310,9 +311,9 @@ static void write_vips(struct line *line, bool back, bool pinged)
     }
 }
 
-/* --- what else there is --- */
+/* --- other resources --- */
 
-/* Agents whose parameters haresources gives by their place. */
+/* Agents whose parameters are positional in haresources. */
 static const struct {
     const char *name, *parameters[PARTS - 1];
 } agents[] = {
@@ -357,7 +358,7 @@ static bool write_agent(struct line *line, struct import_item *item, const char 
     return false;
 }
 
-/* A program that can run on all nodes does: then only the address moves. */
+/* A proxy runs on all nodes, so that only the address has to move. */
 static bool write_proxy(struct line *line, struct import_item *item, const char *name)
 {
     struct import *import = line->import;
@@ -412,7 +413,7 @@ static bool exists(struct import *import, const char *format, const char *name)
     return any;
 }
 
-/* A script of heartbeat's own kind gets its arguments before the action. */
+/* A heartbeat resource script takes its arguments before the action. */
 static void write_script(struct line *line, struct import_item *item, const char *parts[PARTS], size_t count)
 {
     struct import *import = line->import;
@@ -440,7 +441,7 @@ static void write_script(struct line *line, struct import_item *item, const char
                 folder, parts[0]);
 }
 
-/* A name without more is a script of /etc/init.d, today a unit of systemd's. */
+/* A bare name means a script in /etc/init.d, which today is usually a systemd unit. */
 static void write_service(struct line *line, struct import_item *item, const char *parts[PARTS], size_t count)
 {
     struct import *import = line->import;
@@ -526,7 +527,7 @@ static void write_group(struct line *line, const char *node, bool back)
                       node);
 }
 
-/* Heartbeat refuses a line for a node that ha.cf has not. */
+/* Heartbeat rejects a line whose node is not in ha.cf. */
 static void look_at_node(struct import *import, const struct import_item *line)
 {
     if (setting(import, "node") == NULL)
@@ -634,7 +635,7 @@ struct hf_error *import_haresources(const struct import_input *input, struct imp
     pinged = write_ping(work);
     for (struct import_item *item = work->root->first; item != NULL; item = item->next)
         take_line(work, item, back, pinged);
-    if (work->peer != NULL) { /* both are one configuration, and one report */
+    if (work->peer != NULL) { /* report on both files together */
         for (struct import_item *item = work->peer->first; item != NULL; item = item->next)
             item->parent = work->root;
         if (work->root->last != NULL)

@@ -12,7 +12,7 @@ struct import_hooked {
     bool first;                   /* the group's first member, which carries the group's hooks */
 };
 
-/* Whether an instance that has no address is a VIP all the same: it has hooks, routes or rules. */
+/* Whether an instance without an address still becomes a VIP, because it has hooks, routes or rules. */
 bool import_works_without_address(const struct import_item *instance);
 /* Appends " NAME=VALUE" for each hook.  Hooks that differ between the two machines follow in sets with a
  * rule, so no parameter may be appended afterwards. */

@@ -1,8 +1,9 @@
-/* import.h - configurations of other programs as statements of the crm language, and what became of each
- * word.
+/* import.h - translates other programs' configurations into crm statements, and records the result for each
+ * line.
  *
- * Holdfast does what the file says.  Where keepalived does something else than the file seems to say, that is
- * a doubt: somebody has to look.  Pure: files and variables come through the host (lines.h). */
+ * Holdfast does what the file says. If keepalived behaves differently from what the file appears to say, the
+ * import adds a "doubt", which is a warning for the user to review. This module is pure: it reads files and
+ * variables through struct import_host (lines.h). */
 #ifndef HF_CLI_IMPORT_IMPORT_H
 #define HF_CLI_IMPORT_IMPORT_H
 
@@ -10,14 +11,14 @@
 
 /* One machine's file. */
 struct import_source {
-    const char *file, *text; /* text NULL: there is none */
+    const char *file, *text; /* text is NULL if there is no file */
     const char *id;          /* what its conditions ("@ID ...") are compared with */
 };
 
 struct import_input {
-    struct import_source own, peer; /* peer: of the other machine of the pair */
-    const char *node;               /* the name in the cluster of the machine whose file it is */
-    bool fenced;                    /* the cluster has fence devices, or says itself that it does without */
+    struct import_source own, peer; /* peer is the other machine's file */
+    const char *node;               /* the node name of the machine that `own' comes from */
+    bool fenced;                    /* the cluster has fence devices or sets stonith-enabled */
     const char *node_map;           /* "OLD=NEW,..." (nodes.h), or NULL */
     const xmlNode *members;         /* <nodes> of this cluster, or NULL */
     const struct import_host *host;
@@ -30,9 +31,10 @@ struct import_doubt {
 
 struct import; /* private */
 
-/* HF_REFUSED above a limit, or for an include that cannot be read; else *import is the caller's. */
+/* Returns HF_REFUSED if a limit is exceeded or an include is unreadable. On success, the caller frees
+ * *import. */
 struct hf_error *import_keepalived(const struct import_input *input, struct import **import) HF_MUST_CHECK;
-/* The same of heartbeat's haresources; the peer's text is its ha.cf. */
+/* Heartbeat's haresources. input->peer holds its ha.cf. */
 bool import_is_haresources(const char *text);
 struct hf_error *import_haresources(const struct import_input *input, struct import **import) HF_MUST_CHECK;
 /* A script of commands of crm and pcs. */
@@ -49,7 +51,7 @@ bool import_sets_ucarp_address(const char *line);
 bool import_is_ucarp_option(const char *line);
 struct hf_error *import_ucarp(const struct import_input *input, struct import **import) HF_MUST_CHECK;
 
-/* What is an error in a CIB, and not only a doubt. */
+/* Selects the problems in a CIB that are errors instead of warnings. */
 struct import_policy {
     bool refuses_unmapped; /* settings for nodes that the cluster does not have */
     bool refuses_remote;   /* resources that need Pacemaker Remote */
@@ -58,7 +60,7 @@ struct import_policy {
 /* A CIB.  Its statements are XML. */
 struct hf_error *import_cib(const struct import_input *input, const struct import_policy *policy,
                             struct import **import) HF_MUST_CHECK;
-/* NULL is fine. */
+/* Accepts NULL. */
 void import_free(struct import *import);
 
 /* The statements, each with its line end; "" if there is nothing to configure. */

@@ -11,7 +11,7 @@ static void look(void *context, const struct import_item *item, const char *text
     import_look(context, item, "%s", text);
 }
 
-/* A word that nothing here has: where it would have belonged, or what was meant. */
+/* Explains an unknown keyword by naming the block where it belongs, or a similar keyword. */
 static void explain_unknown(struct import *import, struct import_item *item, enum import_block block)
 {
     const char *name = import_item_word(item, 0), *near = import_word_near(block, name);
@@ -41,7 +41,7 @@ static void explain_unknown(struct import *import, struct import_item *item, enu
     import_all_is(item, IMPORT_IGNORED, "in a block that keepalived ignores");
 }
 
-/* What stands behind a value in the same line is no word to keepalived. */
+/* Warns about a keyword after a value on the same line, which keepalived ignores. */
 static void look_at_rest(struct import *import, const struct import_item *item, enum import_block block)
 {
     for (size_t i = 2; i < item->count; i++)
@@ -52,7 +52,7 @@ static void look_at_rest(struct import *import, const struct import_item *item, 
         }
 }
 
-/* Gives each item its word, and its fate where that is the same everywhere. */
+/* Looks up each item's keyword, and sets the fates that do not depend on context. */
 static void name_words(struct import *import, struct import_item *parent, enum import_block block)
 {
     for (struct import_item *item = parent->first; item != NULL; item = item->next) {
@@ -105,7 +105,7 @@ static int by_item(const void *one, const void *other)
     return a < b ? -1 : a > b;
 }
 
-/* Whatever Holdfast cannot do changes the meaning of the file, so it needs a look. */
+/* An unsupported setting changes the meaning of the file, so each one gets a warning. */
 static void look_at_missing(struct import *import)
 {
     size_t count = import->n_doubts;
@@ -129,7 +129,7 @@ struct hf_error *import_keepalived(const struct import_input *input, struct impo
     if (error == NULL && input->peer.text != NULL) {
         work->peer = import_item_root(work->arena);
         error = read_source(work, &input->peer, work->peer);
-        work->n_doubts = own; /* the other file has the same ones, or is imported for itself */
+        work->n_doubts = own; /* the peer's warnings are duplicates, or belong to its own import */
     }
     if (error != NULL) {
         import_free(work);

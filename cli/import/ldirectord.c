@@ -247,7 +247,7 @@ struct pool {
     xmlHashTable *known; /* the servers of this service */
     const char *checked; /* the last check that was made, for a server at ... */
     long checked_port;   /* ... this port */
-    long *budget;        /* of servers that ranges may still add */
+    long *budget;        /* how many more servers ranges may add */
 };
 
 static void add_server(struct pool *pool, const struct virtual_server *server)

@@ -9,7 +9,7 @@ struct ldirectord_section {
     struct import *import;
     struct import_item *item;
     struct import_item **settings;           /* the last one of each name */
-    const struct ldirectord_section *global; /* NULL: this is it */
+    const struct ldirectord_section *global; /* NULL in the global section */
     struct ldirectord_section *next;
 };
 
@@ -21,7 +21,7 @@ struct ldirectord_probe {
 
 /* The section's own setting, or NULL. */
 struct import_item *ldirectord_own(const struct ldirectord_section *section, const char *name);
-/* The value in the section, else the global one, else usual. */
+/* Returns the section's value, or else the global value, or else the default `usual'. */
 const char *ldirectord_value(const struct ldirectord_section *section, const char *name, const char *usual);
 /* The check of a real server, as a statement has it. */
 const char *ldirectord_check(const struct ldirectord_section *section, const struct virtual_service *service,

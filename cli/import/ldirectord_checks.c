@@ -17,8 +17,8 @@ struct check {
 
 struct protocol {
     const char *name;
-    long port;         /* where it is usual */
-    const char *words; /* that the check begins with */
+    long port;         /* its standard port */
+    const char *words; /* the first words of the check */
     void (*write)(struct check *check, const struct protocol *protocol);
 };
 

@@ -6,10 +6,10 @@
 
 #include "cli/import/repeat.h"
 
-enum { REPLACEMENTS_LIMIT = 1000 /* in one line: more is a definition that names itself */ };
+enum { REPLACEMENTS_LIMIT = 1000 /* per line; more indicates a recursive definition */ };
 
 struct definition {
-    const char *name, *value; /* the lines of a long one have '\n' between them */
+    const char *name, *value; /* a multi-line value contains '\n' */
     struct definition *next;
 };
 
@@ -19,12 +19,12 @@ struct reader {
     const char *id;
     struct import_lines *lines;
     struct definition *definitions;
-    struct definition *open; /* that goes on in the next line */
+    struct definition *open; /* the definition that continues on the next line */
     size_t bytes;
-    int depth, expansions; /* files, and definitions and repetitions, within each other */
+    int depth, expansions; /* nesting of files, and of definitions and repetitions */
     const char *file;
     int number;
-    bool typographic; /* the line at hand */
+    bool typographic; /* the current line had typographic characters */
 };
 
 static struct hf_error *refuse(const struct reader *reader, const char *what)
@@ -56,8 +56,6 @@ static void put_line(struct reader *reader, const char *text, enum import_fate f
 
 /* --- a line --- */
 
-/* What web pages and word processors make of blanks, quotes and dashes, back in place; true if there was any.
- */
 bool import_undo_typography(char *line)
 {
     static const struct {
@@ -91,7 +89,7 @@ static bool is_blank(char c)
     return c == ' ' || c == '\t' || c == '\r' || c == '\v' || c == '\f';
 }
 
-/* Takes the comment away, which may begin anywhere but in double quotes, and the blanks around the rest. */
+/* Removes the comment, which may start anywhere outside double quotes, and trims whitespace. */
 static char *strip(char *line)
 {
     bool quoted = false;
@@ -136,7 +134,8 @@ static const char *defined_value(struct reader *reader, const char *name, size_t
     return length == 5 && strncmp(name, "_BANG", 5) == 0 ? "!" : NULL;
 }
 
-/* What $NAME, ${NAME} or ${_ENV NAME} at text stands for; *end is behind it.  NULL: it is no definition's. */
+/* Returns the value of $NAME, ${NAME} or ${_ENV NAME} at text, or NULL if it is undefined. *end points after
+ * the reference. */
 static const char *reference(struct reader *reader, const char *text, const char **end)
 {
     bool braces = text[1] == '{';
@@ -160,8 +159,7 @@ static const char *reference(struct reader *reader, const char *text, const char
     return **end == '\0' || strchr(" \t,)\n", **end) != NULL ? defined_value(reader, name, length) : NULL;
 }
 
-/* Replaces what is defined, also in what was put in its place; but only up to a definition of several lines,
- * which may define more. */
+/* Expands definitions recursively. Stops after a multi-line definition, which may define further names. */
 static struct hf_error *replace(struct reader *reader, const char *line, const char **replaced)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
@@ -209,7 +207,7 @@ static struct definition *define(struct reader *reader, const char *name)
     return definition;
 }
 
-/* "$NAME=VALUE".  One that ends with '\' goes on in the next lines. */
+/* Reads "$NAME=VALUE". A trailing backslash continues the value on the next line. */
 static bool take_definition(struct reader *reader, const char *line)
 {
     size_t length = *line == '$' ? expand_name_length(line + 1) : 0;
@@ -246,8 +244,8 @@ static struct hf_error *go_on_with_definition(struct reader *reader, const char 
     return count_bytes(reader, strlen(definition->value));
 }
 
-/* "@ID line", "@^ID line": for the machine of that name, or for all others.  *rest: what is left of the line,
- * NULL if it is not for this one. */
+/* "@ID line" applies to the named machine, and "@^ID line" to all others. Sets *rest to the rest of the line,
+ * or to NULL if it does not apply. */
 static void take_condition(struct reader *reader, const char *line, const char **rest)
 {
     bool others = line[1] == '^';
@@ -274,7 +272,7 @@ static void take_condition(struct reader *reader, const char *line, const char *
 
 static struct hf_error *read_text(struct reader *reader, const char *file, const char *text);
 
-/* The pattern of an "include" line, NULL if it is none. */
+/* Returns the pattern of an "include" line, or NULL for other lines. */
 static const char *included(const char *line)
 {
     size_t length = strlen("include");
@@ -300,7 +298,7 @@ static struct hf_error *read_file(struct reader *reader, const char *path)
 static struct hf_error *include(struct reader *reader, const char *line, const char *pattern)
 {
     const char *slash = strrchr(reader->file, '/'), *name = pattern + (*pattern == '"');
-    bool beside = *name != '/' && slash != NULL; /* it is looked for where this file is */
+    bool beside = *name != '/' && slash != NULL; /* relative to this file's directory */
     HF_CLEANUP(hf_freep)
     char *path = hf_asprintf("%.*s%.*s", beside ? (int)(slash + 1 - reader->file) : 0, reader->file,
                              (int)strcspn(name, "\""), name);
@@ -328,7 +326,7 @@ static struct hf_error *include(struct reader *reader, const char *line, const c
 
 static struct hf_error *take_line(struct reader *reader, const char *line);
 
-/* What a definition or a repetition has made: one line or several. */
+/* Processes the lines that a definition or a repetition expanded to. */
 static struct hf_error *take_expanded(struct reader *reader, const char *text)
 {
     struct hf_error *error = count_bytes(reader, strlen(text) + 1);
@@ -370,7 +368,7 @@ static struct hf_error *take_repetition(struct reader *reader, const char *line)
     return error;
 }
 
-/* One line, comments gone.  What a definition makes of it is looked at in the same way, each of its lines. */
+/* Processes a line without its comment. Lines that result from expansion are processed recursively. */
 static struct hf_error *take_line(struct reader *reader, const char *line)
 {
     const char *replaced;
@@ -414,8 +412,7 @@ static struct hf_error *read_text(struct reader *reader, const char *file, const
         const char *plain;
 
         reader->number++;
-        reader->typographic =
-            import_undo_typography(strip(copy)); /* in a comment they are where they belong */
+        reader->typographic = import_undo_typography(strip(copy)); /* comments may contain any character */
         import_undo_typography(line);
         plain = strip(line);
         if (length > IMPORT_LINE_LIMIT)

@@ -1,7 +1,7 @@
-/* lines.h - the lines of a keepalived.conf as keepalived reads them: without comments, with what its
- * definitions stand for, with the files that it includes, and only those that are meant for this machine.
+/* lines.h - preprocesses a keepalived.conf as keepalived does. It removes comments, expands definitions,
+ * follows includes and drops lines for other machines.
  *
- * Pure: other files come through the host. */
+ * This module is pure: it reads other files through struct import_host. */
 #ifndef HF_CLI_IMPORT_LINES_H
 #define HF_CLI_IMPORT_LINES_H
 
@@ -12,36 +12,37 @@
 #include "lib/error.h"
 
 enum {
-    IMPORT_TEXT_LIMIT =
-        4 * 1024 * 1024,           /* bytes of all files together, and of what definitions make of them */
-    IMPORT_INCLUDES_LIMIT = 16,    /* files within files */
-    IMPORT_LINE_LIMIT = 64 * 1024, /* bytes of a line, definitions replaced */
+    IMPORT_TEXT_LIMIT = 4 * 1024 * 1024, /* bytes in all files and expansions together */
+    IMPORT_INCLUDES_LIMIT = 16,          /* nesting depth */
+    IMPORT_LINE_LIMIT = 64 * 1024,       /* bytes in a line after expansion */
 };
 
-/* What only the machine knows. */
+/* Callbacks that give access to the machine. */
 struct import_host {
     void *context;
-    /* The files that a pattern means, in order, with a NULL behind them; the caller's, each and all. */
+    /* Returns the matching files as a sorted, NULL-terminated array. The caller frees the array and its
+     * strings. */
     char **(*match)(void *context, const char *pattern);
     /* A file as plain text; HF_REFUSED if it has more than limit bytes. */
     struct hf_error *(*read)(void *context, const char *path, size_t limit, struct hf_buf *text);
     /* A variable of the environment, or NULL. */
     const char *(*variable)(void *context, const char *name);
-    /* The meta-data of ocf:PROVIDER:TYPE, the caller's; NULL if it is not installed.  May be NULL itself. */
+    /* Optional. Returns the meta-data of ocf:PROVIDER:TYPE, or NULL if it is not installed. The caller frees
+     * the result. */
     xmlDoc *(*metadata)(void *context, const char *agent);
-    /* The number of a port's name for "tcp", "udp" or "sctp"; 0 if it has none.  May be NULL itself. */
+    /* Optional. Returns the number of a named "tcp", "udp" or "sctp" port, or 0. */
     long (*port)(void *context, const char *name, const char *protocol);
-    /* HF_USAGE if ocf:holdfast:IPVS would refuse this statement.  May be NULL itself. */
+    /* Optional. Returns HF_USAGE if ocf:holdfast:IPVS would reject this statement. */
     struct hf_error *(*try_service)(void *context, const char *statement);
 };
 
 struct import_line {
     const char *file;
     int number;
-    const char *text;      /* as it is read; where it is used up, as it stands there */
-    enum import_fate fate; /* other than IMPORT_OPEN: it is used up, and the note says how */
+    const char *text;      /* the expanded text, or the original if the line was consumed */
+    enum import_fate fate; /* not IMPORT_OPEN if the line was consumed; the note says how */
     const char *note;
-    bool typographic; /* it has signs that only look like blanks, quotes or dashes: here they are those */
+    bool typographic; /* typographic spaces, quotes or dashes were replaced */
 };
 
 struct import_lines {
@@ -52,8 +53,8 @@ struct import_lines {
 /* Replaces the blanks, quotes and dashes of web pages with plain ones, in place.  Returns whether it did. */
 bool import_undo_typography(char *line);
 
-/* id: what "@ID" at the beginning of a line is compared with.  HF_REFUSED above the limits, naming the line.
- * The texts are the arena's, the lines the caller's (free(lines->line)), also on error. */
+/* id is compared with "@ID" conditions. Returns HF_REFUSED, naming the line, if a limit is exceeded. The
+ * strings are in the arena. The caller frees lines->line, even on error. */
 struct hf_error *import_lines_read(struct hf_arena *arena, const struct import_host *host, const char *id,
                                    const char *file, const char *text,
                                    struct import_lines *lines) HF_MUST_CHECK;

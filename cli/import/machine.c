@@ -1,11 +1,11 @@
-/* machine.c - what global_defs and the static blocks say of the machine: mails, routes. */
+/* machine.c - imports the machine-wide settings of a keepalived.conf: mail and static routes. */
 #include <string.h>
 
 #include "cli/import/work.h"
 
 /* --- mails --- */
 
-/* "ops@example.org" of "Ops <ops@example.org>"; "" if there is none. */
+/* Extracts "ops@example.org" from "Ops <ops@example.org>". Returns "" if there is no address. */
 static const char *address_in(struct import *import, const struct import_item *item)
 {
     for (size_t i = 0; i < item->count; i++) {
@@ -109,7 +109,8 @@ static void write_mails(struct import *import, struct import_item *global)
 
 /* --- static routes --- */
 
-/* [src ADDRESS] [to] NETWORK [via|gw ADDRESS] [dev NIC] [table N]: false if there is more to it. */
+/* Translates [src ADDRESS] [to] NETWORK [via|gw ADDRESS] [dev NIC] [table N]. Returns false if the route has
+ * other options. */
 static bool put_route(struct import *import, struct import_item *item, struct hf_buf *parameters)
 {
     static const char *const names[][2] = {

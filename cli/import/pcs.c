@@ -206,7 +206,7 @@ struct hf_error *pcs_command(struct replay *replay)
     const char **words = hf_arena_alloc(replay->import->arena, (replay->left + 1) * sizeof(*words));
     bool creates = replay_option(replay, "create") != NULL;
 
-    /* What pcs 0.9 had as options. */
+    /* pcs 0.9 wrote "clone" and "master" as options. */
     for (size_t i = 0; i <= replay->left; i++)
         words[i] = replay->words[i] + (creates && replay_is(replay->words[i], "--clone|--master") ? 2 : 0);
     replay->words = words;

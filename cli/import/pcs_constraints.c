@@ -1,7 +1,7 @@
 /* pcs_constraints.c - `pcs constraint'.
  *
- * Its words are nearly the CIB's own attributes, so they become elements without a statement in between.  The
- * ids are those that pcs makes: a script may name them later. */
+ * Its arguments are close to the CIB's attributes, so they are converted directly to XML. The ids match those
+ * that pcs generates, because a script may refer to them later. */
 #include <string.h>
 
 #include "cli/import/replay.h"
@@ -11,9 +11,9 @@
 
 enum { BRACKETS_LIMIT = 16 };
 
-/* --- what all have --- */
+/* --- common helpers --- */
 
-/* As the CIB writes it; NULL if it is no role. */
+/* Returns the CIB's spelling of a role, or NULL if the word is not a role. */
 static const char *role_of(const char *word)
 {
     static const char *const roles[][2] = {{"promoted|master", "Promoted"},
@@ -45,7 +45,7 @@ static xmlNode *new_element(const char *name)
     return xmlNewNode(NULL, (const xmlChar *)name);
 }
 
-/* NAME=VALUE, as long as the name is one of these. */
+/* Reads NAME=VALUE pairs into attributes, and warns about those that are not in names. */
 static void take_options(struct replay *replay, xmlNode *element, const char *names)
 {
     for (const char *name, *value; replay_pair(replay, &name, &value);) {
@@ -73,7 +73,7 @@ static void correct_to_clones(struct replay *replay)
     }
 }
 
-/* The element is used up; the format gives its id unless it has one. */
+/* Takes ownership of the element. The format supplies an id if it has none. */
 static HF_PRINTF(3, 4) struct hf_error *add(struct replay *replay, xmlNode *element, const char *format, ...)
 {
     struct crm_statement statement = {.merge = CRM_OBJECT, .section = "constraints", .element = element};
@@ -287,7 +287,7 @@ static bool take_term(struct replay *replay, xmlNode *rule, int depth)
     return true;
 }
 
-/* `and' and `or' bind alike, from the left. */
+/* `and' and `or' have equal precedence and are left-associative. */
 static bool take_expression(struct replay *replay, xmlNode *rule, int depth)
 {
     while (depth < BRACKETS_LIMIT && take_term(replay, rule, depth)) {
@@ -309,7 +309,8 @@ static bool take_expression(struct replay *replay, xmlNode *rule, int depth)
     return false;
 }
 
-/* Brackets are words of their own, and pcs 0.12 has the whole expression in one argument. */
+/* Splits the expression into tokens. Parentheses are separate tokens, and pcs 0.12 passes the whole
+ * expression as one argument. */
 static void split_expression(struct replay *replay)
 {
     struct expand_scope scope = {.arena = replay->import->arena};
@@ -362,7 +363,7 @@ static xmlNode *new_location(const char *resource)
     return element;
 }
 
-/* NODE[=SCORE]; it takes the place of what was said of that node before. */
+/* NODE[=SCORE], which replaces an earlier preference for that node. */
 static struct hf_error *add_preference(struct replay *replay, const char *resource, bool avoids)
 {
     xmlNode *element = new_location(resource);

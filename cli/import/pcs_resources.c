@@ -10,7 +10,7 @@
 
 /* --- operations --- */
 
-/* role NULL: of any. */
+/* A NULL role matches any role. */
 static xmlNode *find_operation(const xmlNode *primitive, const char *name, const char *role)
 {
     HF_XML_EACH (op, hf_xml_child(primitive, "operations"), "op")
@@ -37,7 +37,8 @@ static void add_parameter(xmlNode *op, const char *name, const char *value)
     hf_xml_set(pair, "value", value);
 }
 
-/* NAME [NAME=VALUE]..., as often as there are any.  replaces: one of the same name and role goes. */
+/* Reads any number of NAME [NAME=VALUE]... If replaces is set, each replaces an operation with the same name
+ * and role. */
 static void take_operations(struct replay *replay, xmlNode *primitive, bool replaces)
 {
     while (replay->left > 0 && !replay_is(*replay->words, KEYWORDS)) {
@@ -64,7 +65,7 @@ static bool has_monitor_each(const xmlNode *primitive, long seconds)
     return false;
 }
 
-/* Two monitors of a resource need two intervals, which not every agent's meta-data has. */
+/* The monitors of a resource need distinct intervals, but some agents' meta-data repeats an interval. */
 static void copy_action(xmlNode *primitive, const xmlNode *action)
 {
     const char *name = hf_xml_get_or(action, "name", "");
@@ -126,7 +127,7 @@ static struct hf_error *add_operation(struct replay *replay, const char *detail)
     return error;
 }
 
-/* Whether an operation has all the NAME=VALUE that are left of the command. */
+/* Whether the operation matches all remaining NAME=VALUE arguments. */
 static bool has_properties(struct replay command, const xmlNode *op)
 {
     for (const char *name, *value; replay_pair(&command, &name, &value);) {
@@ -158,7 +159,7 @@ static struct hf_error *remove_operation(struct replay *replay, const char *deta
 
 /* --- groups and clones --- */
 
-/* Takes a primitive out of its group, which ends with its last member. */
+/* Removes a primitive from its group, and deletes the group if it is then empty. */
 static struct hf_error *leave_group(struct replay *replay, xmlNode *member)
 {
     xmlNode *group = member->parent;
@@ -172,7 +173,7 @@ static struct hf_error *leave_group(struct replay *replay, xmlNode *member)
     return hf_xml_child(group, "primitive") != NULL ? NULL : crm_edit_delete(&replay->edit, &id, 1);
 }
 
-/* *after: the member that it follows, or NULL; itself afterwards. */
+/* *after is the member to insert after, or NULL. If set, it advances to the new member. */
 static struct hf_error *join_group(struct replay *replay, const char *id, xmlNode *member, const char **after)
 {
     const char *beside = *after != NULL ? *after : replay_option(replay, "--before|before");
@@ -279,7 +280,7 @@ static struct hf_error *unclone(struct replay *replay, const char *detail)
 
 /* --- primitives --- */
 
-/* Its meta-data, if it is installed here.  A name alone may be any provider's. */
+/* Returns the agent's meta-data if it is installed. A bare name is searched in the known providers. */
 static xmlDoc *find_agent(struct replay *replay, const char **agent)
 {
     static const char *const providers[] = {"heartbeat", "pacemaker", "linbit", "holdfast"};
@@ -321,7 +322,7 @@ static struct hf_error *take_body(struct replay *replay, xmlNode *resource, bool
     return error;
 }
 
-/* What the options of `create' put a new primitive into. */
+/* Applies the group and --disabled options of `create' to a new primitive. */
 static struct hf_error *contain(struct replay *replay, xmlNode *primitive)
 {
     const char *group = replay_take(replay, "group") ? replay_next(replay) : replay_option(replay, "--group");
@@ -355,7 +356,7 @@ struct hf_error *pcs_create(struct replay *replay, const char *class)
     return error != NULL ? error : contain(replay, primitive);
 }
 
-/* set: "" for all that `create' takes. */
+/* If set is "", all arguments of `create' are accepted. */
 static struct hf_error *update(struct replay *replay, const char *set)
 {
     xmlNode *resource;

@@ -6,10 +6,11 @@
 
 struct import_repeat {
     struct expand_words names;
-    struct expand_words values; /* round after round, one for each name */
+    struct expand_words values; /* one value per name for each iteration */
 };
 
-/* head: up to and with its ')'.  False if keepalived would not take it, or it has more than 4096 rounds. */
+/* head includes the closing ')'. Returns false if keepalived would reject it, or if it has more than 4096
+ * iterations. */
 bool import_repeat_read(struct hf_arena *arena, const char *head, struct import_repeat *repeat);
 
 #endif

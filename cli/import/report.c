@@ -17,7 +17,7 @@ struct remark {
     struct hf_buf lines, words;
     size_t count;
     const char *file;
-    int line; /* the last one that is in it */
+    int line; /* the last line added */
 };
 
 struct remarks {
@@ -79,7 +79,7 @@ static void free_remarks(struct remarks *remarks)
     free(remarks->remark);
 }
 
-/* The line without a password; the caller's. */
+/* Returns the line with any password masked. The caller frees the result. */
 static char *shown_text(const struct import_item *item)
 {
     const char *name = import_item_word(item, 0);
@@ -114,7 +114,7 @@ static void write_remarks(struct hf_writer *writer, const struct remarks *remark
         hf_write_line(writer, "#");
 }
 
-/* The doubts are in the order of the items: the first of this one, or where it would be. */
+/* Returns the index of the item's first warning, or where it would be. The warnings are sorted by item. */
 static size_t first_doubt(const struct import_doubt *doubts, size_t count, const struct import_item *item)
 {
     size_t low = 0;
@@ -224,7 +224,7 @@ void import_write(struct hf_writer *writer, const struct import *import)
     hf_write_raw(writer, import_statements(import));
 }
 
-/* --- beside each other --- */
+/* --- side by side --- */
 
 static size_t width(const char *text)
 {

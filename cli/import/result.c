@@ -1,4 +1,4 @@
-/* result.c - what the readers of this folder begin with, and hand out at the end; see import.h. */
+/* result.c - creates and finishes the struct import that all importers use; see import.h. */
 #include <string.h>
 
 #include "cli/import/work.h"
@@ -14,7 +14,8 @@ struct import *import_begin(const struct import_input *input)
     return work;
 }
 
-/* A block is what its lines are; what no translator came to is in one that was ignored. */
+/* An item that no translator handled inherits its parent's fate. If the parent has none, the item is
+ * ignored. */
 static void finish(struct import_item *parent)
 {
     for (struct import_item *item = parent->first; item != NULL; item = item->next) {
@@ -27,7 +28,7 @@ static void finish(struct import_item *parent)
     }
 }
 
-/* In the order of the files, this machine's first. */
+/* Numbers the items in file order. This machine's file comes first. */
 static void number_items(struct import_item *root, int *number)
 {
     for (struct import_item *item = root; item != NULL; item = import_item_next(item))
@@ -43,8 +44,7 @@ static int by_place(const void *one, const void *other)
     return strcmp(a->text, b->text);
 }
 
-/* What its users did without is not asked of them: the cluster starts nothing while it waits for a
- * device. */
+/* The old setup had no fencing. With fencing enabled and no device, the cluster would start nothing. */
 static void do_without_fencing(struct import *import)
 {
     if (!import->input->fenced && import->resources.length > 0)

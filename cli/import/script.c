@@ -7,8 +7,8 @@
 #define SSH_VALUED "BbcDEeFIiJLlmOopQRSWw"
 
 enum {
-    DEPTH_LIMIT = 32 /* blocks, calls and files within each other */,
-    COMMAND_BYTES = 32 /* what each counts at least */
+    DEPTH_LIMIT = 32 /* nesting of blocks, calls and files */,
+    COMMAND_BYTES = 32 /* the minimum size charged for each command */
 };
 
 /* A function, or a file that the script wrote. */
@@ -25,13 +25,13 @@ struct script {
     struct named *functions, *files;
     struct script_text piped; /* for the next command */
     int depth, conditions;
-    bool skips; /* only the end of a block is looked for */
+    bool skips; /* only searching for the end of a block */
     struct hf_error *error;
 };
 
 struct cursor {
     struct script_text text;
-    const char *resume; /* behind the here-documents of the line at hand, or NULL */
+    const char *resume; /* the position after this line's here-documents, or NULL */
 };
 
 /* A command as it is read. */
@@ -89,8 +89,8 @@ static bool is_curly_quote(const char *text)
     return strncmp(text, "\xe2\x80\x9c", 3) == 0 || strncmp(text, "\xe2\x80\x9d", 3) == 0;
 }
 
-/* Without what copying from a web page adds: blanks at the lines' ends, and typographic blanks, dashes and
- * double quotes outside of plain quotes. */
+/* Removes artifacts of copying from a web page: trailing whitespace, and typographic spaces, dashes and
+ * double quotes outside plain quotes. */
 static const char *tidy(struct hf_arena *arena, const char *original)
 {
     char *copy = hf_arena_strdup(arena, original), *to = copy, quote = '\0';
@@ -140,7 +140,7 @@ struct script_text script_file(struct script *script, const char *path)
     return text;
 }
 
-/* --- moving on --- */
+/* --- the cursor --- */
 
 static void move(struct cursor *cursor, const char *to)
 {
@@ -148,7 +148,7 @@ static void move(struct cursor *cursor, const char *to)
         cursor->text.line += *cursor->text.at == '\n';
 }
 
-/* Blanks and a comment; returns what comes then. */
+/* Skips whitespace and a comment, and returns the next character. */
 static char skip_blanks(struct cursor *cursor)
 {
     const char *at = cursor->text.at + strspn(cursor->text.at, " \t\r");
@@ -177,7 +177,7 @@ size_t script_prompt_length(const char *line)
     return 0;
 }
 
-/* To where a command begins; false at the end. */
+/* Advances to the next command. Returns false at the end. */
 static bool next_command(struct cursor *cursor)
 {
     for (char next; (next = skip_blanks(cursor)) != '\0';) {
@@ -321,7 +321,7 @@ static struct simple read_simple(struct script *script, struct cursor *cursor)
     return simple;
 }
 
-/* --- commands that lead to others --- */
+/* --- commands that run other commands --- */
 
 static void drop(struct expand_words *words, size_t count)
 {
@@ -341,7 +341,7 @@ static void drop_options(struct expand_words *words, const char *valued)
     }
 }
 
-/* Takes a program away with its options, if it is that one. */
+/* If the command starts with this program, removes the program and its options. */
 static bool drop_program(struct expand_words *words, const char *program, const char *valued)
 {
     if (words->count < 2 || strcmp(basename(words->word[0]), program) != 0)
@@ -351,7 +351,7 @@ static bool drop_program(struct expand_words *words, const char *program, const 
     return true;
 }
 
-/* Takes away a program that only runs the rest of the line. */
+/* Removes a wrapper, such as sudo, that only runs the rest of the line. */
 static bool drop_wrapper(struct expand_words *words)
 {
     if (drop_program(words, "timeout", "ks")) {
@@ -392,7 +392,7 @@ static void run_text(struct script *script, const struct script_text *text, cons
     run_list(script, &cursor, closer);
 }
 
-/* What ssh, sh, eval or source would have a shell read; at is NULL for other programs. */
+/* Returns the script that ssh, sh, eval or source would run. Its `at' is NULL for other programs. */
 static struct script_text inner_script(struct script *script, const struct script_command *command)
 {
     struct expand_words words = command->words;
@@ -425,7 +425,7 @@ static bool is_echo_option(const char *word)
     return *word == '-' && word[1] != '\0' && word[1 + strspn(word + 1, "neE")] == '\0';
 }
 
-/* What cat and echo print goes to a file, or to the next command. */
+/* Passes the output of cat or echo to a file or to the next command. */
 static void pass_output(struct script *script, const struct simple *simple, bool piped)
 {
     struct expand_words words = simple->command.words;
@@ -459,7 +459,7 @@ static void call(struct script *script, struct named *function, struct script_co
     tell(script, command, true);
     script->scope.arguments = command->words;
     drop(&script->scope.arguments, 1);
-    function->name = " "; /* one that has a program's name means the program */
+    function->name = " "; /* within the function, its name refers to the program that it wraps */
     run_text(script, &function->text, "}");
     function->name = name;
     script->scope.arguments = arguments;
@@ -506,8 +506,7 @@ static void skip_list(struct script *script, struct cursor *cursor, const char *
     script->skips = skips;
 }
 
-/* for NAME in WORD...; with a list that is not known the body is read once, and its commands miss the
- * variable. */
+/* for NAME in WORD... If the list is unknown, the body is read once with NAME unresolved. */
 static void run_for(struct script *script, struct cursor *cursor)
 {
     struct simple head = read_simple(script, cursor);

@@ -39,7 +39,7 @@ static void put_persistence(struct import_service *service, struct hf_buf *optio
     struct import_item *timeout = import_find(import, service->item, "persistence_timeout"),
                        *mask = import_find(import, service->item, "persistence_granularity"),
                        *engine = import_find(import, service->item, "persistence_engine");
-    long seconds = 360; /* keepalived's, without a value */
+    long seconds = 360; /* keepalived's default if no value is given */
     struct in_addr bits;
 
     if (timeout != NULL && (timeout->count < 2 || import_number(import, timeout, 1, 86400, &seconds))) {
@@ -217,7 +217,8 @@ static void put_timeouts(struct import_service *service, struct hf_buf *options)
     import_is(import, item, IMPORT_DONE, "timeouts of the services");
 }
 
-/* The instance with its address, and what that says of connections for the other director. */
+/* Sets the interface for connection synchronization, from the instance that has the service's address or else
+ * from global_defs. */
 static void put_sync(struct import_service *service, struct hf_buf *options)
 {
     struct import *import = service->import;
@@ -331,7 +332,7 @@ static struct definition define_for_peer(struct import_service *peer)
     return definition;
 }
 
-/* Words that are good each may not fit together: what the agent would say of them is said now. */
+/* Validates the whole statement now, because options that are valid separately may conflict. */
 static void try_definition(struct import_service *service, const char *reached,
                            const struct definition *definition)
 {
@@ -342,7 +343,7 @@ static void try_definition(struct import_service *service, const char *reached,
 
     for (size_t i = 0; i < IMPORT_PARAMETERS; i++)
         size += strlen(definition->values[i]);
-    if (size > (size_t)HF_BALANCER_BYTES_MAX) /* said even where holdfast-checkd is not installed */
+    if (size > (size_t)HF_BALANCER_BYTES_MAX) /* checked even without holdfast-checkd */
         error = hf_error_new(HF_USAGE, HF_BALANCER_TOO_LARGE, size, HF_BALANCER_BYTES_MAX);
     else if (host->try_service != NULL)
         error = host->try_service(host->context, statement);

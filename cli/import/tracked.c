@@ -51,7 +51,7 @@ static void look_for_keepalived(struct import *import, const struct import_item 
 
 /* --- scripts --- */
 
-/* Whether a script ends keepalived where its check fails, as many do. */
+/* Whether a script stops keepalived when its check fails, as many do. */
 static bool ends_keepalived(const char *script)
 {
     static const char *const endings[] = {"stop", "kill"};

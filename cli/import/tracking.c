@@ -152,7 +152,8 @@ static bool restrict_weight(const struct tracker *tracker, struct tracked *track
 
 /* --- collecting --- */
 
-/* What is listed twice is tracked once.  The group's weight replaces a member's, but a fault stays one. */
+/* An entry that is listed twice is tracked once. The group's weight replaces a member's, but weight 0 (a
+ * fault) always wins. */
 static void add(struct tracker *tracker, const struct tracked *tracked)
 {
     for (size_t i = 0; i < tracker->count; i++) {

@@ -10,12 +10,13 @@ struct builder {
     import_is_outer *is_outer;
     import_doubt_function *doubt;
     void *context;
-    struct import_item *root, *parent; /* parent: the block at hand */
-    struct import_item *latest;        /* whose '{' may come yet, or NULL */
+    struct import_item *root, *parent; /* parent is the current block */
+    struct import_item *latest;        /* the item that a following '{' belongs to, or NULL */
     int depth;
 };
 
-/* Of {{ NAME }} or ${NAME} that nobody filled in, whose braces open no block; 0 if text begins with none. */
+/* Returns the length of an unfilled {{ NAME }} or ${NAME} at the start of text, or 0. Its braces do not open
+ * a block. */
 static size_t placeholder_length(const char *text)
 {
     const char *close = strncmp(text, "{{", 2) == 0 ? "}}" : strncmp(text, "${", 2) == 0 ? "}" : NULL;
@@ -65,7 +66,7 @@ static void say(struct builder *builder, const struct import_item *item, const c
     builder->doubt(builder->context, item, text);
 }
 
-/* The words up to a brace or the end of the line as an item. */
+/* Adds an item for the words up to a brace or the end of the line. */
 static void take_words(struct builder *builder, const struct import_line *line, const char **at)
 {
     const char **words = NULL;
@@ -109,7 +110,7 @@ static struct import_item *add_brace(struct builder *builder, const struct impor
     return import_item_add(builder->arena, builder->parent, &item);
 }
 
-/* A block that can only stand alone shows that those around it were never closed. */
+/* A top-level block inside other blocks shows that those were never closed. */
 static void close_forgotten(struct builder *builder, const struct import_item *outer)
 {
     struct import_item *item = builder->parent->last;
@@ -119,7 +120,7 @@ static void close_forgotten(struct builder *builder, const struct import_item *o
             hf_arena_printf(builder->arena,
                             "its '}' is missing before line %d: keepalived reads what follows as part of it",
                             outer->line));
-    /* it is the last one there: out of the block, and in again above */
+    /* Move the item, which is the block's last child, to the top level. */
     if (builder->parent->first == item) {
         builder->parent->first = builder->parent->last = NULL;
     } else {

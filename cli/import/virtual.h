@@ -21,7 +21,7 @@ struct virtual_server {
 
 struct virtual_service {
     struct import_item *item;
-    struct virtual_address at, sorry; /* at: not of a mark */
+    struct virtual_address at, sorry; /* at is unused for a firewall mark */
     long mark;
     bool ipv6;
     const char *protocol; /* "tcp", "udp" or "sctp" */

@@ -14,7 +14,7 @@
 #define SERVER IN(BLOCK_SERVER)
 #define HTTP IN(BLOCK_HTTP)
 #define URL IN(BLOCK_URL)
-/* what connects somewhere */
+/* checks that make a connection */
 #define CONNECTING                                                                                           \
     (HTTP | IN(BLOCK_TCP) | IN(BLOCK_SMTP) | IN(BLOCK_HOST) | IN(BLOCK_DNS) | IN(BLOCK_UDP) | IN(BLOCK_PING))
 #define CHECKS (CONNECTING | IN(BLOCK_MISC))
@@ -45,7 +45,7 @@
 /* clang-format on */
 
 static const struct import_word words[] = {
-    /* --- what stands by itself --- */
+    /* --- top level --- */
     OPENS("global_defs", TOP, BLOCK_GLOBAL),
     OPENS("vrrp_instance", TOP, BLOCK_INSTANCE),
     OPENS("vrrp_sync_group", TOP, BLOCK_SYNC),
@@ -428,7 +428,7 @@ const struct import_word *import_word_in(enum import_block block, const char *na
     for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
         if ((words[i].in & IN(block)) != 0 && strcmp(words[i].name, name) == 0)
             return &words[i];
-    /* keepalived calls it so at the top since 2.1 */
+    /* This is the block's name since keepalived 2.1. */
     return block == BLOCK_TOP && strcmp(name, "track_file") == 0 ? import_word_in(block, "vrrp_track_file")
                                                                  : NULL;
 }

@@ -1,6 +1,5 @@
-/* words.h - the words of keepalived.conf: where each may stand, what block it opens, and for those that
- * Holdfast has no use for, why.  The others become something in vips.c, tracking.c, services.c, checks.c and
- * machine.c. */
+/* words.h - the keywords of keepalived.conf: where each is valid, which block it opens, and why Holdfast
+ * omits some of them. The translators in work.h handle the others. */
 #ifndef HF_CLI_IMPORT_WORDS_H
 #define HF_CLI_IMPORT_WORDS_H
 
@@ -10,7 +9,7 @@
 
 enum import_block {
     BLOCK_NONE,
-    BLOCK_VALUES, /* its lines are values, not words */
+    BLOCK_VALUES, /* its lines are values, not keywords */
     BLOCK_TOP,
     BLOCK_GLOBAL,
     BLOCK_INSTANCE,
@@ -33,26 +32,26 @@ enum import_block {
     BLOCK_FILE_CHECK,
     BLOCK_BFD_CHECK,
     BLOCK_SSL,
-    BLOCK_REST, /* of what is left out whole: any word */
+    BLOCK_REST, /* a block that is omitted entirely; accepts any keyword */
 };
 
 struct import_word {
     const char *name;
-    uint32_t in;             /* 1 << each block where it may stand */
+    uint32_t in;             /* bit mask of the blocks in which it is valid */
     enum import_block opens; /* BLOCK_NONE: nothing */
-    enum import_fate fate;   /* IMPORT_OPEN: a writer says what becomes of it */
+    enum import_fate fate;   /* IMPORT_OPEN if a translator decides */
     const char *note;
 };
 
-/* The word in that block; NULL if it is none there. */
+/* Looks up a keyword in one block. Returns NULL if it is not valid there. */
 const struct import_word *import_word_in(enum import_block block, const char *name);
-/* The word wherever it may stand, or NULL. */
+/* Looks up a keyword in all blocks. Returns NULL if it is unknown. */
 const struct import_word *import_word_anywhere(const char *name);
-/* A word of that block that name is nearly, or NULL. */
+/* Returns a keyword of the block that is similar to name, or NULL. */
 const char *import_word_near(enum import_block block, const char *name);
 /* What keepalived calls a block, for messages: "vrrp_instance". */
 const char *import_block_name(enum import_block block);
-/* Whether a block of this name can only stand by itself. */
+/* Whether a block with this name is valid only at the top level. */
 bool import_word_is_outer(const char *name);
 
 #endif

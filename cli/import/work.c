@@ -146,7 +146,7 @@ void import_is(struct import *import, struct import_item *item, enum import_fate
 
 void import_look(struct import *import, const struct import_item *item, const char *format, ...)
 {
-    enum { BACK = 64 }; /* what several instances use is looked at for each, one soon after the other */
+    enum { BACK = 64 }; /* a block that instances share repeats its warnings at a short distance */
     va_list arguments;
     const char *text;
 
@@ -184,7 +184,7 @@ static bool is_taken(const struct import *import, const char *id)
 
 const char *import_name(struct import *import, const char *name)
 {
-    enum { LONGEST = 40 }; /* "-clone" and more come behind it, and a VIP's may have 58 */
+    enum { LONGEST = 40 }; /* leaves room for suffixes such as "-clone"; a VIP's limit is 58 */
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
     if (!isalpha((unsigned char)*name) && *name != '_')

@@ -1,5 +1,5 @@
-/* work.h - what the translators of this folder have in common: finding items, giving them their fate, and
- * writing statements.  Private to cli/import. */
+/* work.h - helpers that the translators share for finding items, setting their fate and writing statements.
+ * Private to cli/import. */
 #ifndef HF_CLI_IMPORT_WORK_H
 #define HF_CLI_IMPORT_WORK_H
 
@@ -14,12 +14,12 @@ struct import {
     struct import_item *root, *peer; /* peer: NULL without the other file */
     struct import_doubt *doubts;
     size_t n_doubts, capacity;
-    xmlHashTable *ids; /* those that are taken -> the last number that was appended to make another */
+    xmlHashTable *ids;                            /* maps each used id to its last numeric suffix */
     unsigned unordered_rules[2];                  /* routing rules without a priority so far: IPv4, IPv6 */
     struct import_balanced *balanced;             /* the latest first */
     struct hf_buf resources, constraints, others; /* statements */
     bool runs_scripts;                            /* import_script_user() has been called */
-    const char *script_user;                      /* of commands that name none; NULL: not known yet */
+    const char *script_user; /* the default user for commands, or NULL if not known yet */
 };
 
 /* An address that has to leave a node whose servers are down. */
@@ -29,25 +29,25 @@ struct import_balanced {
 };
 
 struct import *import_begin(const struct import_input *input);
-/* Puts the statements together, and gives each item a fate that has none. */
+/* Joins the statements, and gives a fate to every item that has none. */
 struct import *import_end(struct import *work);
 
 /* --- finding --- */
 
-/* The last item of this name under parent, which counts; earlier ones are told so. NULL: there is none. */
+/* Returns the last item with this name under parent, or NULL. Earlier ones are marked as overridden. */
 struct import_item *import_find(struct import *import, struct import_item *parent, const char *name);
-/* Each item of this name under parent, one after the other: begin with NULL. */
+/* Iterates over the items with this name under parent. Start with before = NULL. */
 struct import_item *import_each(const struct import_item *parent, const char *name,
                                 const struct import_item *before);
-/* The block of the same name and first word in the other machine's file, or NULL. */
+/* Returns the block with the same keyword and first two arguments in the peer's file, or NULL. */
 struct import_item *import_twin(const struct import *import, const struct import_item *item);
-/* A number behind an item's name, from least to most.  Otherwise false, and it is told (item NULL: just
- * false). */
+/* Parses the item's value as a number from least to most. Returns false if item is NULL or the value is
+ * invalid. An invalid value is reported. */
 bool import_number(struct import *import, struct import_item *item, long least, long most, long *number);
-/* Seconds, with a fraction or without. */
+/* Parses seconds, with an optional fraction. */
 bool import_seconds(struct import *import, struct import_item *item, double *seconds);
 
-/* The command behind an item's name, quoted or not; "" for NULL. */
+/* Returns the command after the item's keyword, quoted or not. Returns "" if item is NULL. */
 const char *import_command(const struct import_item *item);
 
 /* Whether a switch is there, and not followed by off, false or no. */
@@ -72,32 +72,31 @@ const char *import_quoted(struct import *import, const char *word);
 
 void import_is(struct import *import, struct import_item *item, enum import_fate fate, const char *format,
                ...) HF_PRINTF(4, 5);
-/* Somebody has to look at it. */
+/* Adds a warning about the item for the user to review. */
 void import_look(struct import *import, const struct import_item *item, const char *format, ...)
     HF_PRINTF(3, 4);
-/* Makes count words of an item, from number from on, an item of their own under it, for a fate of their own.
- */
+/* Creates a child item from count words, starting at index `from', so that they can have a separate fate. */
 struct import_item *import_part(struct import *import, struct import_item *item, size_t from, size_t count);
-/* Gives all under an item that have none this fate. */
+/* Sets the fate of all descendants that have none. */
 void import_all_is(struct import_item *item, enum import_fate fate, const char *note);
 
 /* --- writing --- */
 
-/* A primitive of ocf:holdfast:VIP and its clone.  parameters: " NAME=VALUE" each; interval: seconds between
- * two monitors; meta: of the clone, " NAME=VALUE" each. */
+/* Writes an ocf:holdfast:VIP primitive and its clone. parameters and the clone's meta are sequences of "
+ * NAME=VALUE". interval is the monitor interval in seconds. */
 void import_write_vip(struct import *import, const char *id, const char *parameters, long interval,
                       const char *meta);
 
-/* Adds an item's value to a parameter of ocf:holdfast:VIP, unless the guard would refuse that: then the item
- * is told why.  ip: the VIP's addresses, or NULL where they do not matter. */
+/* Adds a value to a parameter of ocf:holdfast:VIP. If the guard would reject it, records the reason on the
+ * item instead. ip is the VIP's addresses, or NULL if they do not matter. */
 bool import_vip_add(struct import *import, struct import_item *item, const char *ip, const char *name,
                     struct hf_buf *values, const char *value);
 
-/* A name in letters, digits and . _ - alone. */
+/* Reduces a name to letters, digits, '.', '_' and '-'. */
 const char *import_name(struct import *import, const char *name);
-/* An id made of a name, which nothing else here has. */
+/* Derives an id from name that is unique in this import. */
 const char *import_id(struct import *import, const char *name);
-/* " NAME=VALUE", nothing for an empty value. */
+/* Appends " NAME=VALUE", unless the value is empty. */
 void import_pair(struct hf_buf *text, const char *name, const char *value);
 
 /* --- the translators --- */
@@ -111,7 +110,8 @@ void import_routes(struct import *import, struct import_item *instance, struct h
 /* Appends track_attribute for the services that these instances have to follow. */
 void import_track_services(struct import *import, struct import_item *const *instances, size_t count,
                            struct hf_buf *parameters);
-/* Adds the interfaces that they name to the value of track_interface, because keepalived tracks those. */
+/* Adds the interfaces of the instance's routes and rules to track_interface, because keepalived tracks
+ * them. */
 void import_route_interfaces(struct import *import, struct import_item *instance, struct hf_buf *names);
 /* Whether an instance has this address, however it is written. */
 bool import_has_address(const struct import_item *instance, const char *address);

@@ -1,4 +1,4 @@
-/* agents.c - what crm_resource says of agents: which there are, and their meta-data. */
+/* agents.c - the options of crm_resource that list agents and show their meta-data. */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,7 +22,7 @@ static int by_name(const void *one, const void *other)
     return strcmp(*(char *const *)one, *(char *const *)other);
 }
 
-/* All types of a class, each once: ocf has them by provider. */
+/* Prints each agent type of a class once, even if several OCF providers have it. */
 static int print_types(const char *class, const char *provider)
 {
     char **providers, **types = NULL;
@@ -53,7 +53,7 @@ static int print_types(const char *class, const char *provider)
     return TOOL_OK;
 }
 
-/* Providers of one type, or of any. */
+/* Prints the providers of this type, or all providers if type is NULL. */
 static int print_providers(const char *type)
 {
     char **providers = agent_providers();

@@ -1,7 +1,7 @@
-/* cibadmin.c - cibadmin: changes of the CIB as XML.  Queries are daemon/runner/compat/node.c's.
+/* cibadmin.c - cibadmin's changes to the CIB. Queries are in daemon/runner/compat/node.c.
  *
- * Each change is made on a copy of the configuration; the session then changes in the newest one what is
- * different. */
+ * Each change is made on a copy of the configuration. The session then applies the difference to the latest
+ * configuration. */
 #include <getopt.h>
 #include <libxml/xpath.h>
 #include <stdio.h>
@@ -56,7 +56,7 @@ static bool is_section(const char *name)
     return false;
 }
 
-/* Every attribute of wanted is there. */
+/* Whether element has the name and all attributes of wanted. */
 static bool matches(const xmlNode *element, const xmlNode *wanted)
 {
     if (!hf_xml_is(element, (const char *)wanted->name))
@@ -96,7 +96,8 @@ static xmlNode *find_by_id(xmlNode *parent, const xmlNode *wanted)
     return NULL;
 }
 
-/* Where a whole <cib>, <configuration> or section goes; else the element of the same id, or NULL. */
+/* Returns the element that input applies to: the configuration, a section, or the element with the same id.
+ * May return NULL. */
 static xmlNode *target_of(xmlNode *configuration, const xmlNode *input)
 {
     const char *name = (const char *)input->name;
@@ -140,7 +141,7 @@ static void replace(xmlNode *target, const xmlNode *input)
     xmlFreeNode(target);
 }
 
-/* Attributes are set, what is within is looked for by its id and made if it is not there. */
+/* Copies the attributes, and merges the children by id. Missing children are created. */
 static void merge(xmlNode *target, const xmlNode *input)
 {
     for (const xmlAttr *attribute = input->properties; attribute != NULL; attribute = attribute->next)
@@ -162,7 +163,7 @@ static struct hf_error *delete_path(const struct cibadmin *admin, xmlDoc *cib)
     xmlXPathObject *found = xmlXPathEvalExpression((const xmlChar *)admin->path, context);
     int count = found == NULL || found->nodesetval == NULL ? 0 : found->nodesetval->nodeNr;
 
-    /* From the end: what is within another comes behind it. */
+    /* Delete in reverse order, so that descendants are removed before their ancestors. */
     for (int i = admin->all ? count - 1 : count > 0 ? 0 : -1; i >= 0; i--)
         if (found->nodesetval->nodeTab[i]->type == XML_ELEMENT_NODE &&
             found->nodesetval->nodeTab[i] != xmlDocGetRootElement(cib))
@@ -192,14 +193,14 @@ static struct hf_error *change(const struct cibadmin *admin, xmlDoc *cib, const 
         return patch_apply(cib, input);
     if (hf_xml_is(input, "cib"))
         input = hf_xml_child(input, "configuration");
-    if (input == NULL) /* only attributes of the <cib>, which are the cluster's */
+    if (input == NULL) /* only <cib> attributes, which the cluster manages */
         return NULL;
     if (admin->command == 'C')
         return create(admin, configuration, input);
     target = admin->command == 'D' ? find_match(configuration, input) : target_of(configuration, input);
     if (target == NULL)
         return admin->command == 'M' && admin->may_create ? create(admin, configuration, input)
-               : admin->command == 'D'                    ? NULL /* as there */
+               : admin->command == 'D'                    ? NULL /* as in Pacemaker */
                                                           : missing(input);
     if (admin->command == 'D')
         hf_xml_remove(target);
@@ -283,7 +284,7 @@ int tool_cibadmin(struct tool *tool, int argc, char **argv)
         puts("<cib admin_epoch=\"0\" epoch=\"0\" num_updates=\"0\" validate-with=\"pacemaker-3.9\">\n"
              "  <configuration>\n    <crm_config/>\n    <nodes/>\n    <resources/>\n    <constraints/>\n"
              "  </configuration>\n  <status/>\n</cib>");
-    if (strchr("ua", admin.command) != NULL) /* it always is of the latest syntax */
+    if (strchr("ua", admin.command) != NULL) /* the CIB always has the latest syntax */
         return TOOL_OK;
     return perform(tool, &admin);
 }

@@ -1,5 +1,5 @@
-/* daemons.c - what the crm shell asks of Pacemaker's daemons: the version, and which options there are.
- * Without an answer it takes each property, and each pcmk_ parameter of a fence device, for a mistake. */
+/* daemons.c - answers the crm shell's queries to Pacemaker's daemons for their version and options. Without
+ * an answer, the shell rejects every property and every pcmk_ parameter of a fence device. */
 #include <stdio.h>
 #include <string.h>
 
@@ -49,7 +49,7 @@ static void add_device_options(xmlNode *parameters)
         }
 }
 
-/* The crm shell joins the options of three daemons: the scheduler has them all here. */
+/* The crm shell combines the options of three daemons. Here the scheduler reports all of them. */
 int tool_daemon(struct tool *tool, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_node_freep) xmlNode *agent = xmlNewNode(NULL, (const xmlChar *)"resource-agent");

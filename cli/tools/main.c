@@ -1,4 +1,4 @@
-/* main.c - which of the commands it is called as; see tools.h. */
+/* main.c - selects the tool by the name that the program was called with; see tools.h. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -89,7 +89,7 @@ int main(int argc, char **argv)
     file = getenv("CIB_file");
     tool.session.file = file != NULL && *file != '\0' ? file : NULL;
     tool.session.home = tool.session.live = tool.session.file;
-    tool.session.force = true; /* what is XML is taken as it is, as there */
+    tool.session.force = true; /* accept XML as given, as Pacemaker does */
     tool.session.origin = tool.name;
     tool.session.writer = hf_writer_new(HF_WRITER_TEXT);
     code = run(&tool, argc, words);

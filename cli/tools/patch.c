@@ -12,7 +12,8 @@ static bool same_text(const char *one, const char *other)
     return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
 }
 
-/* How many of its kind are before it: elements without ids are told apart by that. */
+/* Returns the index among the siblings with the same name and no id, which identifies an element without an
+ * id. */
 static int place_of_kind(const xmlNode *element)
 {
     int place = 0;
@@ -100,7 +101,7 @@ static void compare_attributes(xmlNode *diff, const xmlNode *before, const xmlNo
         hf_xml_set(result, (const char *)new->name, hf_xml_get(after, (const char *)new->name));
 }
 
-/* What is left of before's children is brought into after's order, from the first place on. */
+/* Adds the creations and moves that put the remaining children into the new order, from first to last. */
 static void compare_places(xmlNode *diff, const xmlNode *before, const xmlNode *after)
 {
     xmlNode *order = xmlCopyNode((xmlNode *)before, 1), *at = NULL;
@@ -175,7 +176,7 @@ xmlDoc *patch_between(const xmlNode *before, const xmlNode *after, bool versions
     return NULL;
 }
 
-/* --- applied --- */
+/* --- applying a patch --- */
 
 static xmlNode *find(xmlDoc *cib, const char *path)
 {
@@ -190,7 +191,7 @@ static xmlNode *find(xmlDoc *cib, const char *path)
     return element != NULL && element->type == XML_ELEMENT_NODE ? element : NULL;
 }
 
-/* Puts an element that is nowhere at this place among parent's children. */
+/* Inserts an unlinked element at this position among parent's children. */
 static void insert(xmlNode *parent, xmlNode *element, int64_t position)
 {
     xmlNode *at = hf_xml_child(parent, NULL);
@@ -214,7 +215,8 @@ static void modify(xmlNode *element, const xmlNode *change)
     }
 }
 
-/* Creations and moves count places after all else was done: by_place says which of the two is meant now. */
+/* The positions of creations and moves assume that all other changes are done, so there are two passes.
+ * by_place selects the second. */
 static struct hf_error *apply_change(xmlDoc *cib, const xmlNode *change, bool by_place)
 {
     const char *operation = hf_xml_get_or(change, "operation", ""), *path = hf_xml_get_or(change, "path", "");

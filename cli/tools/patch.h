@@ -1,6 +1,4 @@
-/* patch.h - the difference of two CIBs as crm_diff writes it (format 2), and such a difference applied.
- *
- * Pure: trees in, trees out. */
+/* patch.h - creates and applies CIB patches in crm_diff's format 2. This module is pure. */
 #ifndef HF_CLI_TOOLS_PATCH_H
 #define HF_CLI_TOOLS_PATCH_H
 
@@ -9,10 +7,11 @@
 
 #include "lib/error.h"
 
-/* The <diff> that leads from one <cib> to another, the caller's; NULL if they are the same.  With versions it
- * says which two they are. */
+/* Returns the <diff> between two <cib> elements, or NULL if they are equal. If versions is set, it includes
+ * both version numbers. The caller frees the result. */
 xmlDoc *patch_between(const xmlNode *before, const xmlNode *after, bool versions);
-/* Changes cib as diff says: HF_REFUSED naming the place that is not there, and cib is then half changed. */
+/* Applies the diff. Returns HF_REFUSED, naming the path, if a target is missing. cib may then be partly
+ * changed. */
 struct hf_error *patch_apply(xmlDoc *cib, const xmlNode *diff) HF_MUST_CHECK;
 
 #endif

@@ -26,7 +26,7 @@ static struct hf_error *write_copy(const char *path, const xmlDoc *cib)
     return session_write_text(path, text);
 }
 
-/* What the cluster has, whatever CIB_shadow says. */
+/* Reads the live CIB, ignoring CIB_shadow. */
 static struct hf_error *read_live(struct tool *tool, xmlDoc **cib)
 {
     if (tool->shadow != NULL)

@@ -1,8 +1,8 @@
-/* tools.h - Pacemaker's commands that change, compare and check whole CIBs, as front-ends of a session.
+/* tools.h - Pacemaker's commands that change, compare and verify whole CIBs, built on a session.
  *
- * One program with several names, beside daemon/runner/compat/, which has what agents call: cibadmin (all but
- * queries), crm_diff, crm_shadow, crm_verify, and what crm_resource says of agents.  Each prints in the
- * format of Pacemaker's command and ends with its exit codes; what it does not do it refuses by name. */
+ * One program provides cibadmin (except queries), crm_diff, crm_shadow, crm_verify and the agent queries of
+ * crm_resource. The commands that agents call are in daemon/runner/compat/. Each tool uses Pacemaker's output
+ * format and exit codes, and rejects unsupported options by name. */
 #ifndef HF_CLI_TOOLS_TOOLS_H
 #define HF_CLI_TOOLS_TOOLS_H
 
@@ -30,10 +30,10 @@ struct tool {
 
 /* Prints "name: message" to standard error and returns code. */
 int tool_fail(const struct tool *tool, int code, const char *format, ...) HF_PRINTF(3, 4);
-/* The same for an error, which is freed; its kind chooses the code.  NULL is TOOL_OK. */
+/* Prints and frees the error, and returns the exit code for its kind. Returns TOOL_OK for NULL. */
 int tool_end(const struct tool *tool, struct hf_error *error);
 
-/* The element that --xml-text, --xml-file or standard input ("-") has. */
+/* Parses the XML from --xml-text, --xml-file or standard input ("-"). */
 struct hf_error *tool_read_xml(const char *text, const char *file, xmlDoc **document) HF_MUST_CHECK;
 
 int tool_cibadmin(struct tool *tool, int argc, char **argv);

@@ -1,4 +1,4 @@
-/* verify.c - crm_verify: whether a CIB can be used, and what the scheduler doubts. */
+/* verify.c - crm_verify: validates a CIB and reports the scheduler's warnings. */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
