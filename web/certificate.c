@@ -28,7 +28,7 @@ static void pair_clear(struct pair *pair)
     EVP_PKEY_free(HF_STEAL(pair->key));
 }
 
-/* The whole name is taken from /etc/hosts alone: a name server that is away must not hold this up. */
+/* The fully qualified name comes only from /etc/hosts, so that an unreachable name server causes no delay. */
 char *certificate_names(const struct web_config *config)
 {
     char host[HOST_NAME_MAX + 1] = "";
@@ -68,7 +68,7 @@ static struct hf_error *pair_read(const char *certificate, const char *key, stru
     return NULL;
 }
 
-/* --- one that is made here --- */
+/* --- self-signed certificates --- */
 
 static bool certificate_has(X509 *certificate, const char *names)
 {
@@ -113,7 +113,7 @@ static bool certificate_extend(X509 *certificate, int kind, const char *value)
     return added;
 }
 
-/* Takes bytes. */
+/* Frees bytes. */
 static struct hf_error *certificate_write(const char *path, BIO *bytes, mode_t mode)
 {
     char *text = NULL;

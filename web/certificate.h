@@ -1,14 +1,14 @@
-/* certificate.h - the names of this machine, and the certificate with which it answers to them. */
+/* certificate.h - this machine's host names and TLS certificate. */
 #ifndef WEB_CERTIFICATE_H
 #define WEB_CERTIFICATE_H
 
 #include "web/core/config.h"
 
-/* The configured ones and the host's own, with blanks between; the caller's. */
+/* Returns the configured names and the host's own, separated by spaces. The caller frees the result. */
 char *certificate_names(const struct web_config *config);
 
-/* Checks the one that is given; or makes one that signs itself, unless that of before has all names.
- * *fingerprint: SHA-256, as browsers show it; the caller's. */
+/* Checks the configured certificate. Without one, creates a self-signed certificate unless the existing one
+ * is valid for all names. *fingerprint is the SHA-256 digest as browsers show it, and the caller frees it. */
 struct hf_error *certificate_provide(const struct web_config *config, char **fingerprint) HF_MUST_CHECK;
 
 #endif

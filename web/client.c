@@ -1,8 +1,8 @@
-/* client.c - `holdfast endpoints': prints the healthy servers of a service, or keeps a file of them true.
- * doc/endpoints.md.
+/* client.c - `holdfast endpoints': prints the healthy servers of a service, or keeps them up to date in a
+ * file. See doc/endpoints.md.
  *
- * All nodes are asked at once, so that one that dies or is cut off delays nothing.  The list is that of the
- * node whose answer changed last, and an old one only if no node has another. */
+ * All nodes are queried in parallel, so that a failed or unreachable node causes no delay. The most recently
+ * changed answer is used. A stale ("old") list is used only if no node has a current one. */
 #include <curl/curl.h>
 #include <errno.h>
 #include <spawn.h>
@@ -47,8 +47,8 @@ struct node {
     struct hf_buf body;
     char *etag;       /* of the response that is being received; NULL if it has none */
     json_t *listing;  /* NULL: it does not answer */
-    uint64_t changed; /* the higher the later */
-    int64_t ask_at;   /* INT64_MAX: it is being asked, or has been for good */
+    uint64_t changed; /* sequence number of its last change */
+    int64_t ask_at;   /* INT64_MAX during a request, or after the final one */
     bool complained;
 };
 
@@ -59,7 +59,7 @@ struct client {
     struct node nodes[NODES_MOST];
     size_t count;
     uint64_t changes;
-    char *delivered; /* the text that file and command have had */
+    char *delivered; /* the text last delivered to the file and the command */
     int64_t deliver_at;
 };
 
@@ -79,8 +79,7 @@ static const json_t *client_choose(const struct client *client)
     return best == NULL ? NULL : best->listing;
 }
 
-/* What goes into another program's configuration is made of addresses and numbers, whatever a node has sent.
- */
+/* The text may go into another program's configuration, so a node's answer is not trusted to be safe. */
 static char *client_format(const struct client *client, const json_t *listing)
 {
     bool nginx = strcmp(client->format, "nginx") == 0;
@@ -216,7 +215,7 @@ static void client_add_node(struct client *client, const char *base)
         curl_easy_setopt(node->curl, CURLOPT_CAINFO, client->ca);
 }
 
-/* On a node, its own daemon. */
+/* Adds the local holdfast-webd, for use on a cluster node. */
 static void client_add_local(struct client *client)
 {
     HF_CLEANUP(web_config_free) struct web_config config = {0};
@@ -262,7 +261,7 @@ static void client_take_answer(struct client *client, struct node *node, CURLcod
         node->ask_at = web_now_ms() + AGAIN_MS;
 }
 
-/* Asks whom it is time to, and takes what has come; returns how many are still being asked. */
+/* Starts the requests that are due and handles the responses. Returns the number of pending requests. */
 static int client_turn(struct client *client)
 {
     int running = 0, left;
@@ -287,8 +286,7 @@ static int client_turn(struct client *client)
     return running;
 }
 
-/* A watcher whose file or command has failed tries again; while no node answers, everything stays as it is.
- */
+/* In watch mode, a failed delivery is retried. While no node answers, the last list stays in place. */
 static struct hf_error *client_run(struct client *client)
 {
     for (;;) {

@@ -1,4 +1,4 @@
-/* clock.h - the time, for the shells of web/. */
+/* clock.h - the monotonic clock, for the code outside web/core/. */
 #ifndef WEB_CLOCK_H
 #define WEB_CLOCK_H
 

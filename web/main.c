@@ -1,8 +1,7 @@
-/* main.c - holdfast-webd: the cluster's page, API and endpoints.  doc/web.md.
+/* main.c - holdfast-webd, which serves the cluster's web page, API and endpoints. See doc/web.md.
  *
- * It becomes two processes.  The server has the network, as a user who may do nothing; the broker stays root
- * and has none.  Neither keeps anything that an orderly end would have to save, and each ends with the other.
- */
+ * It runs as two processes. The server handles the network as an unprivileged user. The broker stays root and
+ * does not use the network. Neither has state to save at shutdown, and each exits when the other does. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -109,7 +108,7 @@ static struct hf_error *server_run(const struct web_config *config, const struct
     return NULL;
 }
 
-/* --- both --- */
+/* --- both processes --- */
 
 static struct hf_error *listen_for_jobs(int *listener)
 {

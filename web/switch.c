@@ -95,7 +95,7 @@ struct hf_error *switch_claim(void)
     return NULL;
 }
 
-/* 0: it does not run. */
+/* Returns the daemon's process id, or 0 if it is not running. */
 static pid_t switch_find(void)
 {
     struct flock lock = {.l_type = F_WRLCK};
@@ -155,7 +155,7 @@ static struct hf_error *switch_start(void)
 
 /* --- orders --- */
 
-/* Whether its ports are free, once the daemon of before has let go of them. */
+/* Checks that the ports are free, allowing time for the previous daemon to release them. */
 static struct hf_error *switch_try(const struct web_config *config)
 {
     for (int waited = 0;; waited += LOOK_MS) {
@@ -170,7 +170,7 @@ static struct hf_error *switch_try(const struct web_config *config)
     }
 }
 
-/* A configuration that does not work leaves the one of before in force. */
+/* If the new configuration does not work, the previous one stays in effect. */
 static struct hf_error *switch_on(const char *hex)
 {
     size_t length;
@@ -197,7 +197,7 @@ static struct hf_error *switch_on(const char *hex)
     return error;
 }
 
-/* The certificate stays: clients have come to trust it. */
+/* The certificate is kept, because clients may already trust it. */
 static struct hf_error *switch_off(void)
 {
     switch_stop();

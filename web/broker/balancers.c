@@ -17,19 +17,19 @@
 #include "web/core/services.h"
 #include "web/core/settings.h"
 
-#define HAPROXY_FOLDERS                                                                                      \
-    "/run/resource-agents/holdfast-haproxy-" /* and the resource's id: agents/agent.sh                       \
-                                              */
+/* The resource's id is appended; see agents/agent.sh. */
+#define HAPROXY_FOLDERS "/run/resource-agents/holdfast-haproxy-"
 
 enum {
-    QUICK_MS = 40, /* from one look at a checker of this machine to the next */
+    QUICK_MS = 40, /* polling interval for the local checkers */
     SLOW_MS = 1000,
     ANSWER_MS = 2000,
-    REST = 50, /* times the processor time of a look that found nothing new: large configurations cost no more
-                  than 2 % */
+    /* After a poll without changes, pause for this multiple of its CPU time. This limits polling to 2% of a
+     * core. */
+    REST = 50,
 };
 
-/* What is kept from one look to the next. */
+/* State that is kept between polls. */
 struct looker {
     struct hf_control *checkd;
     char *request;
@@ -71,7 +71,7 @@ static bool balancers_ask_haproxy(const char *path, struct hf_buf *stat)
                (got = read(fd, bytes, sizeof(bytes))) > 0)
             hf_buf_add(stat, bytes, (size_t)got);
     close(fd);
-    return got == 0 && stat->length >= 2 && strcmp(stat->data + stat->length - 2, "\n\n") == 0; /* whole */
+    return got == 0 && stat->length >= 2 && strcmp(stat->data + stat->length - 2, "\n\n") == 0; /* complete */
 }
 
 static void balancers_add_haproxies(json_t *services)
@@ -104,8 +104,8 @@ json_t *balancers_here(void)
 
 /* --- all nodes --- */
 
-/* Each runs `holdfast-webd --servers'.  This machine is asked directly if none answers, as when the answers
- * are too long. */
+/* Runs `holdfast-webd --servers' on each node. Falls back to the local checkers if no node answers, for
+ * example because the answers are too long. */
 json_t *balancers_everywhere(void)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = run_request("<ask what='servers'/>");
@@ -122,7 +122,7 @@ json_t *balancers_everywhere(void)
     return json_array_size(services) > 0 ? json_incref(services) : balancers_here();
 }
 
-/* --- following: each look gives news for the directory, or NULL for "as before" --- */
+/* --- polling: each poll returns an update for the directory, or NULL if nothing changed --- */
 
 static json_t *balancers_news(json_t *services)
 {

@@ -1,15 +1,14 @@
-/* balancers.h - asking holdfast-checkd and the HAProxies about their servers.  Blocks, and needs root. */
+/* balancers.h - queries holdfast-checkd and HAProxy for their servers. These calls block and need root. */
 #ifndef WEB_BALANCERS_H
 #define WEB_BALANCERS_H
 
 #include "web/core/directory.h"
 
-/* The services (services.h) of this machine, and of all nodes; the caller's. */
+/* Return the services (services.h) of this machine or of all nodes. The caller frees the result. */
 json_t *balancers_here(void);
 json_t *balancers_everywhere(void);
 
-/* Tells what a source of the directory says, at once when that changes and at least each second, until tell
- * returns false. */
+/* Calls tell with a source's state after each change and at least once a second, until tell returns false. */
 void balancers_follow(enum source source, bool (*tell)(const json_t *news));
 
 #endif

@@ -17,8 +17,8 @@
 
 enum {
     REQUEST_MOST = 128 * 1024,
-    LOOK_S = 30,       /* for a job, also where a daemon that it asks hangs */
-    ACTION_S = 310,    /* run.c's limit comes first */
+    LOOK_S = 30,       /* time limit for a job, even if a daemon hangs */
+    ACTION_S = 310,    /* longer than the limit in run.c */
     OUTLOOKS_MOST = 8, /* nodes; each is a run of the scheduler */
 };
 
@@ -28,7 +28,7 @@ static bool broker_tell(const json_t *line)
     return json_dumpf(line, stdout, JSON_COMPACT) == 0 && putchar('\n') != EOF && fflush(stdout) == 0;
 }
 
-/* Takes error. */
+/* Takes ownership of error. */
 static json_t *broker_wants_login(struct hf_error *error)
 {
     bool refused = hf_error_kind(error) == HF_REFUSED;
@@ -38,15 +38,15 @@ static json_t *broker_wants_login(struct hf_error *error)
     return answer;
 }
 
-/* --- jobs for somebody --- */
+/* --- jobs on behalf of a user --- */
 
-/* Root's rights are kept only to read what this machine's daemons say, for somebody whom no ACL limits. */
+/* Keeps root privileges only to query the local daemons for a user who is not restricted by ACLs. */
 static struct hf_error *broker_take_rights(const struct identity *who, const struct web_command *command)
 {
     return (command->flags & WEB_MACHINE) != 0 && !who->limited ? NULL : identity_become(who->account);
 }
 
-/* Why a partition without quorum would refuse it, before somebody is asked to confirm. */
+/* Reports a missing quorum before the user is asked to confirm an action. */
 static struct hf_error *broker_check_quorum(void)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = run_request("<query what='node'/>");
@@ -123,7 +123,7 @@ static json_t *broker_outlooks(const json_t *request, const struct identity *who
     return run_success(outlooks);
 }
 
-/* Whether a CIB as somebody sees it shows the parameters of a resource. */
+/* Whether the user's view of the CIB includes the resource's parameters. */
 static bool broker_shows(const xmlNode *element, const char *id)
 {
     if (hf_xml_child(hf_xml_child(hf_xml_child_by_id(element, "primitive", id), "instance_attributes"),

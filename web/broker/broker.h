@@ -1,21 +1,21 @@
-/* broker.h - the part of holdfast-webd that stays root, for PAM and to run commands as their users.  It has
- * no network.
+/* broker.h - the part of holdfast-webd that stays root, to use PAM and to run commands as their users. It
+ * does not use the network.
  *
- * The server connects once for each job, and writes one JSON object; a process of its own does the job and
- * answers with a line of JSON, {"code", "answer", "user"}, and "login": true if that is what is missing.
+ * For each job, the server connects and writes one JSON object. A separate process runs the job and answers
+ * with one line of JSON: {"code", "answer", "user"}, and "login": true if a login is required.
  *
- *     "job"      with                         answer
- *     login      user, password, from         {"session"}
- *     logout     session
- *     follow     source                       no such line, but one for each piece of news (directory.h)
+ *   "job"      arguments              answer
+ *   login      user, password, from   {"session"}
+ *   logout     session
+ *   follow     source                 one line for each update instead (directory.h)
  *
- * These need "session" or "token", unless anybody may look:
+ * The following jobs need "session" or "token", unless read access is public:
  *
- *     run        path, parameters             of that command (commands.h)
- *     preview    path, parameters             run.h
- *     what-if    parameters: node             run.h
- *     outlooks                                for each node the "outlook" of that
- *     servers                                 services.h */
+ *   run        path, parameters       the command's output (commands.h)
+ *   preview    path, parameters       see run.h
+ *   what-if    parameters: node       see run.h
+ *   outlooks                          the "outlook" of what-if for each node
+ *   servers                           see services.h */
 #ifndef WEB_BROKER_H
 #define WEB_BROKER_H
 
@@ -25,7 +25,7 @@
 
 #define BROKER_SOCKET WEB_RUNDIR "/broker.sock"
 
-/* Serves those who connect to listener until end is readable. */
+/* Serves connections on listener until the descriptor `end' becomes readable. */
 void broker_serve(int listener, int end, const struct web_config *config);
 
 #endif

@@ -105,8 +105,8 @@ struct hf_error *identity_log_in(const char *user, const char *password, const c
     bool member = identity_is_member(user);
     int number;
 
-    /* PAM takes its time for others, too, and never learns their password: neither tells who is a member, nor
-     * is this a place to try root's. */
+    /* Non-members also go through PAM, so that the delay does not reveal membership. Their password is not
+     * passed on, so this login cannot be used to guess root's password. */
     if (!identity_authenticate(member ? user : "nobody", member ? password : "-", from) || !member) {
         hf_warn("login from %s refused: %s", from, member ? user : "no member of haclient");
         return hf_error_new(HF_REFUSED,
@@ -142,7 +142,7 @@ static struct hf_error *identity_by_session(const char *secret, const xmlNode *c
     return NULL;
 }
 
-/* --- tokens, and anybody --- */
+/* --- tokens and anonymous access --- */
 
 static struct hf_error *identity_by_token(const char *secret, const xmlNode *cib, struct identity *identity)
 {
@@ -173,7 +173,7 @@ struct hf_error *identity_find(const json_t *request, const xmlNode *cib, bool p
         return identity_by_session(js_text(request, "session"), cib, identity);
     if (!token && (!public || (cib != NULL && cib_acl_concerns(cib, WEB_USER))))
         return hf_error_new(HF_REFUSED, "This cluster is shown after a login, or with a token.");
-    if (cib == NULL) /* nor is it known whether ACLs are in force */
+    if (cib == NULL) /* without the CIB, it is unknown whether ACLs apply */
         return hf_error_new(HF_TIMED_OUT, "holdfastd does not answer on this machine: ask another node, or "
                                           "start it with 'holdfast cluster start'");
     if (token)

@@ -12,8 +12,8 @@
 #include "web/core/outlook.h"
 
 enum {
-    REQUEST_MS = 12000,  /* more than the nodes have for an answer */
-    COMMAND_MS = 300000, /* a move waits for its resource, there and back */
+    REQUEST_MS = 12000,  /* longer than the timeout for the nodes' answers */
+    COMMAND_MS = 300000, /* long enough for a move and its rollback */
     OUTPUT_MOST = 64 * 1024 * 1024,
 };
 
@@ -44,7 +44,7 @@ json_t *run_success(json_t *answer)
     return json_pack("{si so}", "code", HF_OK, "answer", answer);
 }
 
-/* file: a CIB to work on in the cluster's place, or NULL. */
+/* file is a CIB to use instead of the live cluster, or NULL. */
 static json_t *run_holdfast(const json_t *words, const char *file, bool text)
 {
     HF_CLEANUP(hf_freep) char *cib = hf_asprintf("CIB_file=%s", file != NULL ? file : "");
@@ -75,9 +75,9 @@ json_t *run_command(const struct web_command *command, const json_t *words)
     return run_holdfast(words, NULL, (command->flags & WEB_TEXT) != 0);
 }
 
-/* --- what would be --- */
+/* --- previews --- */
 
-/* The operations that somebody would notice. */
+/* Returns the operations that a user would notice. */
 static json_t *run_steps(const json_t *simulated)
 {
     json_t *steps = json_array();
@@ -101,7 +101,7 @@ static json_t *run_foresight(const json_t *words, const char *effect, json_t *ou
                                  "steps", run_steps(simulated)));
 }
 
-/* Does it to the copy in file, and has the scheduler say what follows. */
+/* Runs the command on the CIB copy in file, and simulates the result. */
 static json_t *run_on_copy(const struct web_command *command, const json_t *words, const char *file)
 {
     json_auto_t *ask_status = json_pack("[s]", "status");

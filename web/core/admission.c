@@ -37,8 +37,7 @@ bool admission_is_foreign(const char *host, const char *origin, const char *fetc
 
 bool admission_may_log_in(struct logins *logins, const struct in6_addr *from, int64_t now)
 {
-    size_t length =
-        IN6_IS_ADDR_V4MAPPED(from) ? 16 : 8; /* one machine has all addresses of an IPv6 network */
+    size_t length = IN6_IS_ADDR_V4MAPPED(from) ? 16 : 8; /* one IPv6 host can use a whole /64 */
     uint32_t hash = 0;
     int64_t *empty_at;
 

@@ -55,7 +55,7 @@ static bool command_is_plain(const char *value)
     return *value != '\0' && *value != '-' && strlen(value) <= VALUE_MOST;
 }
 
-/* word: "name" or "name?".  The parameter is taken out of left. */
+/* word is "name" or "name?". The parameter is removed from the object `left'. */
 static struct hf_error *command_add_parameter(const char *word, json_t *left, json_t *words)
 {
     HF_CLEANUP(hf_freep) char *name = hf_strndup(word, strcspn(word, "?"));

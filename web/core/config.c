@@ -41,7 +41,7 @@ static void config_replace(char **text, char *other)
     *text = other;
 }
 
-/* What was expected; NULL if it is taken. */
+/* Returns NULL on success, or a description of what was expected. */
 static const char *config_set(struct reader *reader, const char *name, const char *value)
 {
     struct web_config *config = reader->config;

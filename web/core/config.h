@@ -9,7 +9,7 @@
 #include "lib/error.h"
 
 #define WEB_CONFIG HF_SYSCONFDIR "/holdfast/web.conf"
-#define WEB_CERTIFICATE HF_SYSCONFDIR "/holdfast/web.crt" /* made where none is given */
+#define WEB_CERTIFICATE HF_SYSCONFDIR "/holdfast/web.crt" /* generated if none is configured */
 #define WEB_KEY HF_SYSCONFDIR "/holdfast/web.key"
 #define WEB_USER "holdfast-web"
 #define WEB_RUNDIR HF_RUNDIR "/web"
@@ -20,18 +20,18 @@ struct web_config {
     struct in6_addr address; /* IPv4 is mapped */
     uint32_t port, dns_port; /* dns_port 0: no DNS */
     char *domain;
-    char *names;             /* by which browsers come besides the machine's own, with blanks between */
-    char *certificate, *key; /* NULL: made here */
+    char *names;             /* additional host names, separated by spaces */
+    char *certificate, *key; /* NULL for a self-signed certificate */
     bool tls;
-    bool public; /* looking needs no login */
+    bool public; /* read access needs no login */
 };
 
-/* source names the text in errors.  config is to be freed also after one. */
+/* source names the text in error messages. Free config even on error. */
 struct hf_error *web_config_parse(const char *text, const char *source,
                                   struct web_config *config) HF_MUST_CHECK;
 void web_config_free(struct web_config *config);
 
-/* An address of either family, IPv4 mapped. */
+/* Parses an IPv6 address, or an IPv4 address into its IPv4-mapped form. */
 bool web_address_parse(const char *text, struct in6_addr *address);
 
 #endif

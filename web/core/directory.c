@@ -12,10 +12,10 @@ struct directory {
     json_t *said[SOURCES];
     int64_t heard[SOURCES];
     bool silent[SOURCES];
-    /* By full name: {"name", "resource", "listing", "servers": the healthy ones by name, "left": by name
-     * {"server", "at"}}. */
+    /* Maps each full name to {"name", "resource", "listing", "servers", "left"}. "servers" has the healthy
+     * servers by name, and "left" has {"server", "at"} for the removed ones. */
     json_t *entries;
-    json_t *listings; /* by both of their names, in small letters */
+    json_t *listings; /* keyed by short and by full name, in lower case */
     bool needs_nodes, partial;
 };
 
@@ -38,7 +38,8 @@ void directory_free(struct directory *directory)
 
 /* --- one service --- */
 
-/* Whether the checker knows nothing of a server; one that refuses, or answers wrongly, has been heard. */
+/* Whether the checker has no response from the server. A refused connection or a wrong answer counts as a
+ * response. */
 static bool server_is_silent(const json_t *server)
 {
     static const char *const silences[] = {" within ", "TOUT", "nreachable", "No route", "SOCKERR"};
@@ -59,8 +60,8 @@ static bool service_is_blind(const json_t *service)
     return false;
 }
 
-/* Adds the healthy ones by name.  A check that begins anew, as at each reload of HAProxy, takes none out that
- * was listed. */
+/* Adds the healthy servers by name. A listed server stays while its check restarts, as it does at each
+ * HAProxy reload. */
 static void service_choose(const json_t *service, const json_t *listed, bool backup, json_t *chosen)
 {
     JS_EACH (server, json_object_get(service, "servers")) {
@@ -75,7 +76,7 @@ static void service_choose(const json_t *service, const json_t *listed, bool bac
     }
 }
 
-/* A cable that breaks takes the servers out one by one: the last good list is that from before the first of
+/* After a link failure, the servers time out one by one. This restores the list from before the first of
  * them. */
 static void entry_recall(const json_t *entry, const json_t *service, int64_t now, json_t *chosen)
 {
@@ -105,7 +106,7 @@ static void entry_note_leavers(json_t *entry, const json_t *chosen, int64_t now)
             json_object_set_new(left, name, json_pack("{sO sI}", "server", value, "at", (json_int_t)now));
 }
 
-/* Takes a checker's view of the service; returns whether the entry's servers are old ones. */
+/* Updates the entry from a checker's view of the service. Returns whether its servers are stale. */
 static bool entry_follow(json_t *entry, const json_t *service, int64_t now)
 {
     const json_t *listed = json_object_get(entry, "servers");
@@ -154,7 +155,7 @@ static void entry_list(json_t *entry, json_t *zones, bool old)
         const char *address = js_text(server, "address");
         struct in6_addr bytes;
 
-        if (web_address_parse(address, &bytes)) /* else a Unix socket */
+        if (web_address_parse(address, &bytes)) /* skip Unix sockets */
             json_array_append_new(
                 endpoints, json_pack("{ss sI sI ss}", "address", address, "port", js_number(server, "port"),
                                      "weight", js_number(server, "weight"), "zone", zone_of(zones, address)));
@@ -163,7 +164,7 @@ static void entry_list(json_t *entry, json_t *zones, bool old)
         json_object_set(entry, "listing", listing);
 }
 
-/* --- all of them --- */
+/* --- all services --- */
 
 static char *small_letters(const char *name)
 {
@@ -182,8 +183,8 @@ static void directory_index(struct directory *directory, const char *name, const
         json_object_set(directory->listings, small, json_object_get(entry, "listing"));
 }
 
-/* Adds a source's services to views, by full name, where those so far have nothing better; and their
- * resources. */
+/* Adds a source's services to views by full name, unless an earlier source has an equally good view. Also
+ * collects their resources. */
 static void directory_view(struct directory *directory, enum source source, json_t *views, json_t *resources)
 {
     if (directory->silent[source])
@@ -238,7 +239,7 @@ static void directory_settle(struct directory *directory, int64_t now)
 
         if (service == NULL &&
             (js_flag(heard, resource) || (configured != NULL && !js_flag(configured, resource)))) {
-            json_object_del(directory->entries, name); /* deleted, and not merely unheard */
+            json_object_del(directory->entries, name); /* deleted, not just unreported */
             continue;
         }
         entry_list(entry, zones, service == NULL || entry_follow(entry, service, now));

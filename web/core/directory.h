@@ -1,8 +1,8 @@
-/* directory.h - the endpoints of each service: which servers a client is to use.
+/* directory.h - the endpoints of each service, which are the servers that clients should use.
  *
- * What checkers say comes in with the time; a listing changes only when its servers do.  A checker that hears
- * nothing from any server, or has stopped speaking, is more likely cut off than right.  Then what other nodes
- * see counts, and failing that the listing keeps the servers that it had, marked as old. */
+ * The input is timestamped reports from the health checkers. A listing changes only when its servers change.
+ * A checker that reaches no server, or stops reporting, is probably cut off itself. The other nodes' reports
+ * are then used. Without those, the listing keeps its servers and is marked as "old". */
 #ifndef WEB_DIRECTORY_H
 #define WEB_DIRECTORY_H
 
@@ -13,8 +13,8 @@
 enum source { SOURCE_IPVS, SOURCE_HAPROXY, SOURCE_NODES, SOURCE_CONFIGURATION, SOURCES };
 
 enum {
-    SOURCE_SILENT_MS = 3000,  /* a checker that has said nothing for so long counts no more */
-    LEFT_TOGETHER_MS = 10000, /* servers that fell silent within this fell to one cause */
+    SOURCE_SILENT_MS = 3000,  /* a checker is ignored after this long without a report */
+    LEFT_TOGETHER_MS = 10000, /* servers lost within this time count as one failure */
 };
 
 struct directory;
@@ -22,22 +22,22 @@ struct directory;
 struct directory *directory_new(void);
 void directory_free(struct directory *directory);
 
-/* What a source says, borrowed; {} for "as before".  Checkers say {"services": services.h}, the configuration
- * {"resources": {ID of a balancer: true}, "zones": {NAME: NETWORKS}}.  Returns whether a listing may have
- * changed. */
+/* Processes a source's report. news is borrowed, and {} means no change. Checkers report {"services":
+ * services.h}. The configuration reports {"resources": {ID of a balancer: true}, "zones": {NAME: NETWORKS}}.
+ * Returns whether a listing may have changed. */
 bool directory_hear(struct directory *directory, enum source source, json_t *news, int64_t now);
-/* About once a second; returns the same. */
+/* Call about once a second. Returns whether a listing may have changed. */
 bool directory_tick(struct directory *directory, int64_t now);
-/* Whether this node's own checkers do not suffice. */
+/* Whether reports from other nodes are needed in addition to the local checkers. */
 bool directory_needs_nodes(const struct directory *directory);
-/* Whether a name that is not found may yet be a service's: a balancer has not been heard of. */
+/* Whether a balancer has not reported yet, so that an unknown name may still be a service. */
 bool directory_is_partial(const struct directory *directory);
 
-/* {"service", "old", "endpoints": [{"address", "port", "weight", "zone"}]}, without "endpoints" while none
- * was ever seen; NULL if there is no such service.  By NAME or NAME.RESOURCE, in any case.  Borrowed; the
- * same object for as long as it says the same. */
+/* Looks up NAME or NAME.RESOURCE, ignoring case. Returns {"service", "old", "endpoints": [{"address", "port",
+ * "weight", "zone"}]}, or NULL for an unknown service. "endpoints" is absent until a server has been seen.
+ * The result is borrowed, and stays the same object until its content changes. */
 json_t *directory_find(const struct directory *directory, const char *name);
-/* An array of the names; the caller's. */
+/* Returns an array of the service names. The caller frees the result. */
 json_t *directory_names(const struct directory *directory);
 
 #endif

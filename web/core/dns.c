@@ -10,18 +10,18 @@
 enum {
     TTL_S = 1,
     PLAIN_MOST = 512,   /* bytes of a datagram, RFC 1035 */
-    EDNS_MOST = 1232,   /* that are not fragmented */
-    RECORDS_MOST = 200, /* servers in one answer: so many fit into the 64 KB of one over TCP */
+    EDNS_MOST = 1232,   /* bytes that fit without fragmentation */
+    RECORDS_MOST = 200, /* servers per answer, to fit the 64 KB limit over TCP */
 };
 
 struct answer {
     struct dns_zone *zone;
     ldns_pkt *packet;
-    const char *name; /* that was asked for, as it was written */
+    const char *name; /* the queried name in its original spelling */
     ldns_rr_type type;
 };
 
-/* A record as a zone file has it. */
+/* Adds a record that is given in zone file syntax. */
 static void HF_PRINTF(3, 4) dns_add(struct answer *answer, ldns_pkt_section section, const char *format, ...)
 {
     HF_CLEANUP(hf_freep) char *line = NULL;
@@ -47,7 +47,7 @@ static void dns_add_address(struct answer *answer, ldns_pkt_section section, con
     dns_add(answer, section, "%s IN %s %s", name, four ? "A" : "AAAA", text);
 }
 
-/* again: the address was there with another port. */
+/* again means that the address was already added with another port. */
 static void dns_add_endpoint(struct answer *answer, const json_t *endpoint, bool again)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf target = {0};
@@ -105,7 +105,7 @@ static ldns_pkt_rcode dns_target(struct answer *answer, const char *hex)
     return LDNS_RCODE_NOERROR;
 }
 
-/* Takes these last labels off a name, if it has them. */
+/* Removes these trailing labels from name. Returns whether it had them. */
 static bool dns_cut(char *name, const char *labels)
 {
     size_t length = strlen(name), own = strlen(labels);
@@ -117,7 +117,7 @@ static bool dns_cut(char *name, const char *labels)
     return true;
 }
 
-/* Names that only lie on the way to others are there, and empty (RFC 8020). */
+/* Intermediate names exist, but have no records (RFC 8020). */
 static ldns_pkt_rcode dns_look_up(struct answer *answer)
 {
     HF_CLEANUP(hf_freep) char *name = hf_strndup(answer->name, strlen(answer->name) - 1);
@@ -135,7 +135,7 @@ static ldns_pkt_rcode dns_look_up(struct answer *answer)
     return *service == '\0' ? LDNS_RCODE_NOERROR : dns_service(answer, service);
 }
 
-/* It says for how long "there is none" may be remembered (RFC 2308). */
+/* The SOA record sets how long a negative answer may be cached (RFC 2308). */
 static void dns_add_authority(struct answer *answer)
 {
     const char *domain = answer->zone->domain;
@@ -166,7 +166,7 @@ static ldns_pkt_rcode dns_fill(struct dns_zone *zone, const ldns_pkt *query, ldn
     return code;
 }
 
-/* False if it is longer than most. */
+/* Returns false if the packet exceeds `most' bytes. */
 static bool dns_write(const ldns_pkt *packet, size_t most, struct hf_buf *out)
 {
     HF_CLEANUP(hf_freep) uint8_t *wire = NULL;

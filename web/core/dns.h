@@ -15,7 +15,7 @@ struct dns_zone {
     unsigned turn; /* each answer begins with the next server */
 };
 
-/* Adds the answer to a query to out; nothing if it deserves none. */
+/* Appends the response to out, or nothing if the query should be ignored. */
 void dns_answer(struct dns_zone *zone, const void *query, size_t length, bool datagram, struct hf_buf *out);
 
 #endif

@@ -8,7 +8,7 @@ static void outlook_add(json_t *lines, const char *level, const char *text)
     json_array_append_new(lines, json_pack("{ss ss}", "level", level, "text", text));
 }
 
-/* Notes by id the nodes on which each primitive serves: an unpromoted instance only stands by. */
+/* Records by id the nodes on which each primitive serves. Unpromoted instances do not count. */
 static void outlook_places(const json_t *resources, json_t *places)
 {
     JS_EACH (resource, resources) {
@@ -24,7 +24,7 @@ static void outlook_places(const json_t *resources, json_t *places)
     }
 }
 
-/* The names that are in one and not in other; the caller's. */
+/* Lists the names that are in `one' but not in `other'. The caller frees the result. */
 static char *outlook_only(const json_t *one, const json_t *other)
 {
     struct hf_buf names = {0};
@@ -82,7 +82,7 @@ json_t *outlook_compare(const json_t *status, const json_t *simulated)
     return outlook_lines(status, simulated, "");
 }
 
-/* Whether those of an array that have this flag are no majority with one less. */
+/* Whether the voters with this flag would lose their majority if one of them failed. */
 static bool outlook_is_tight(const json_t *voters, const char *flag)
 {
     size_t there = 0;

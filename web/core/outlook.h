@@ -1,15 +1,15 @@
-/* outlook.h - what would become of the services, in a few words each. */
+/* outlook.h - short predictions of how an action or a failure would affect the services. */
 #ifndef WEB_OUTLOOK_H
 #define WEB_OUTLOOK_H
 
 #include "web/core/json.h"
 
-/* Where things run by `status' beside where they would by `simulate -S': an array of {"level": "bad" or "ok",
- * "text"}, the caller's. */
+/* Compares the placement in `status' with that in `simulate -S'. Returns an array of {"level": "bad" or "ok",
+ * "text"}. The caller frees the result. */
 json_t *outlook_compare(const json_t *status, const json_t *simulated);
 
-/* The same if this node dies.  The scheduler takes quorum for given; this counts nodes and lock servers, too.
- */
+/* Like outlook_compare(), for the failure of a node. It also counts nodes and lock servers, because the
+ * scheduler assumes quorum. */
 json_t *outlook_of_death(const json_t *status, const json_t *simulated, const char *node);
 
 #endif

@@ -9,7 +9,7 @@
 
 enum { OUTLOOK_LINES = 6, STORY_LINES = 100, SERVERS_MOST = 500 };
 
-/* --- is it up, and what is wrong --- */
+/* --- overall state and problems --- */
 
 static const char *page_verdict(struct hf_buf *out, const json_t *status, const json_t *troubles)
 {
@@ -280,7 +280,7 @@ static void page_server(struct hf_buf *out, const json_t *service, const json_t 
          js_number(server, "rate"));
 }
 
-/* Of very many servers the page shows those that are not up. */
+/* Above SERVERS_MOST servers, only those that are not up are shown. */
 static void page_servers(struct hf_buf *out, const json_t *services)
 {
     size_t all = 0;
@@ -304,9 +304,9 @@ static void page_servers(struct hf_buf *out, const json_t *services)
     html(out, "</table></div></section>");
 }
 
-/* --- the story --- */
+/* --- the timeline --- */
 
-/* Newest first.  How the coordinator cut its work into transitions is left to `holdfast history'. */
+/* Lists the events, newest first. Transitions are shown only by `holdfast history'. */
 static void page_story(struct hf_buf *out, const json_t *story)
 {
     size_t count = 0;

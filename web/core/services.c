@@ -125,7 +125,7 @@ static const char *stat_state(const char *status, const char *check)
 
 static void stat_add_server(json_t *service, const char *const row[COLUMNS])
 {
-    const char *check = row[CHECK] + strspn(row[CHECK], "* "); /* a star: the next one is under way */
+    const char *check = row[CHECK] + strspn(row[CHECK], "* "); /* '*' marks a check in progress */
     const char *state = stat_state(row[STATUS], check);
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s/%s", row[BACKEND], row[SERVER]);
     HF_CLEANUP(hf_freep) char *reason = hf_asprintf("%s %s", check, row[WORDS]);
@@ -162,7 +162,7 @@ void services_add_haproxy(json_t *services, const char *resource, const char *st
     }
 }
 
-/* --- several --- */
+/* --- merging --- */
 
 char *service_full_name(const json_t *service)
 {

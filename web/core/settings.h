@@ -1,9 +1,10 @@
-/* settings.h - what all nodes' holdfast-webd have in common, in two sets of the cluster's properties.
+/* settings.h - the cluster-wide settings of holdfast-webd, stored in two property sets.
  *
- *     holdfast-web-tokens     NAME = "ROLE END SHA256"     END in seconds since 1970; the token itself is
- * kept nowhere holdfast-web-zones      NAME = "NETWORK/PREFIX ..."
+ *   holdfast-web-tokens   NAME = "ROLE END SHA256"
+ *   holdfast-web-zones    NAME = "NETWORK/PREFIX ..."
  *
- * A name has WEB_SETTING before it, so that it is never a cluster option's. */
+ * END is in epoch seconds. The token itself is never stored. Names have the prefix WEB_SETTING, so that they
+ * cannot collide with cluster options. */
 #ifndef WEB_SETTINGS_H
 #define WEB_SETTINGS_H
 
@@ -18,21 +19,22 @@
 enum { WEB_DIGEST_TEXT = 65 };
 
 struct web_token {
-    bool operates; /* else it only reads */
+    bool operates; /* false for read-only access */
     int64_t end;
     const char *digest; /* borrowed */
 };
 
-/* One of the two sets in a <configuration>; NULL. */
+/* Returns the named set in a <configuration>, or NULL. */
 xmlNode *web_settings(const xmlNode *configuration, const char *set);
 /* The name of an <nvpair> there, borrowed. */
 const char *web_setting_name(const xmlNode *pair);
 
 bool web_token_parse(const char *value, struct web_token *token);
-/* What is kept of a secret. */
+/* Computes the digest that is stored instead of a secret. */
 void web_digest(const char *secret, char digest[WEB_DIGEST_TEXT]);
 
-/* The length of the prefix of the narrowest of networks that has address, as of IPv6; -1 if none has. */
+/* Returns the longest prefix length among the networks that contain address, or -1. IPv4 prefixes count as
+ * IPv4-mapped IPv6 prefixes. */
 int web_networks_match(const char *networks, const char *address);
 
 #endif

@@ -5,12 +5,13 @@
 
 #include "web/core/services.h"
 
-/* bad: clients notice, or the cluster cannot act.  warn: the next failure may do that. */
+/* A problem is "bad" if clients notice it or the cluster cannot act, and "warn" if the next failure may have
+ * that effect. */
 struct troubles {
     json_t *bad, *warn;
 };
 
-/* Takes what and remedy, which may be NULL. */
+/* Frees what and remedy. remedy may be NULL. */
 static void trouble(json_t *list, char *what, const char *why, char *remedy)
 {
     json_array_append_new(
@@ -74,7 +75,7 @@ static void troubles_of_resources(struct troubles *found, const json_t *status)
     }
     JS_EACH (failure, json_object_get(status, "failures")) {
         const char *id = js_text(failure, "resource"), *reason = js_text(failure, "exit-reason");
-        bool degraded = js_number(failure, "rc") >= 190; /* ends with its cause */
+        bool degraded = js_number(failure, "rc") >= 190; /* clears itself once the cause is gone */
 
         if (js_find(whys, "resource", id) == NULL)
             trouble(found->warn,

@@ -16,7 +16,7 @@ struct waiter {
     int64_t until;
 };
 
-/* A name that is asked for: its answer is made once for all. */
+/* A requested service name. Its response is built once and shared by all clients. */
 struct topic {
     struct topic *next;
     char *name;
@@ -56,7 +56,7 @@ static struct MHD_Response *endpoints_refusal(const struct directory *directory,
                 : hf_error_new(HF_FAILED, "this node has seen no server of a service '%.80s' yet", name));
 }
 
-/* The ETag is of the content alone, so that it holds at every node. */
+/* The ETag depends only on the content, so that it is valid on every node. */
 static void topic_renew(struct topic *topic, const struct directory *directory)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
@@ -101,7 +101,7 @@ static void topic_free(struct endpoints *endpoints, struct topic *topic)
     free(topic);
 }
 
-/* libmicrohttpd does not see a client go while it waits: a tenth of them is looked at each time. */
+/* libmicrohttpd does not notice when a waiting client disconnects, so each tick checks a tenth of them. */
 static void topic_expire(struct topic *topic, int64_t now, size_t turn)
 {
     size_t kept = 0;

@@ -1,5 +1,5 @@
-/* endpoints.h - /endpoints/SERVICE: keeps the directory true, and answers those who wait when their service
- * changes. */
+/* endpoints.h - /endpoints/SERVICE: keeps the directory up to date, and answers waiting clients when their
+ * service changes. */
 #ifndef WEB_ENDPOINTS_H
 #define WEB_ENDPOINTS_H
 
@@ -9,9 +9,9 @@
 struct endpoints;
 
 struct endpoints *endpoints_new(qb_loop_t *loop, struct directory *directory);
-/* Once a second. */
+/* Call once a second. */
 void endpoints_tick(struct endpoints *endpoints, int64_t now);
-/* service: "" for the list of them. */
+/* If service is "", lists all services. */
 void endpoints_serve(struct endpoints *endpoints, struct request *request, const char *service);
 
 #endif

@@ -17,13 +17,13 @@
 enum {
     CONNECTIONS_MOST = 16384,
     SPARE_DESCRIPTORS = 512, /* for jobs and DNS */
-    /* All the memory of a connection, for the heads of its request and answer.  TLS takes 10 KB besides; to
-       localhost a browser brings the cookies of every other program there. */
+    /* The memory per connection for request and response headers. TLS needs another 10 KB. The limit is
+     * higher for localhost, where browsers also send the cookies of other local programs. */
     HEAD_MOST = 8192,
     LOCAL_HEAD_MOST = 16384,
     BODY_MOST = 8192,
-    REQUEST_MS = 15000, /* from the last answer, or the connection's begin, to the end of a request */
-    STALLED_S = 30,     /* in which a client takes nothing of its answer */
+    REQUEST_MS = 15000, /* from the connect or the last response to the end of a request */
+    STALLED_S = 30,     /* how long a client may go without reading its response */
 };
 
 struct http {
@@ -31,23 +31,23 @@ struct http {
     struct MHD_Daemon *daemon;
     int again; /* readable: libmicrohttpd has more to do */
     bool woken;
-    struct qb_list_head expected; /* connections that owe a request, the oldest first */
+    struct qb_list_head expected; /* connections awaiting a request, oldest first */
 };
 
 struct connection {
-    struct request request; /* first: a request is its connection */
+    struct request request; /* must be first: a request is cast to its connection */
     struct http *http;
     struct MHD_Connection *mhd;
     struct qb_list_head link;
     int64_t since;
-    struct hf_buf bytes; /* the request's body; then what of a stream is to be sent */
+    struct hf_buf bytes; /* the request body, and later the unsent stream data */
     size_t sent;
     bool answered, suspended, ending;
     void (*gone)(void *context);
     void *context;
 };
 
-/* libmicrohttpd's own descriptor says nothing of a connection that is resumed. */
+/* Wakes the loop, because libmicrohttpd's descriptor does not signal a resumed connection. */
 static void http_wake(struct http *http)
 {
     if (!http->woken)
@@ -205,7 +205,7 @@ bool request_is_abandoned(const struct request *request)
            1;
 }
 
-/* A parameter that is there twice, or is no text, takes all of them away. */
+/* A duplicate parameter or invalid text discards all parameters. */
 static enum MHD_Result request_take(void *context, enum MHD_ValueKind kind, const char *name,
                                     size_t name_length, const char *value, size_t length)
 {
@@ -255,7 +255,7 @@ static void request_refuse(struct request *request, unsigned status, const char 
     request_answer(request, status, response_error(hf_error_new(HF_USAGE, "%s", why)));
 }
 
-/* The head has come. */
+/* Called when the headers have arrived. */
 static void connection_begin(struct connection *connection)
 {
     struct request *request = &connection->request;
@@ -274,7 +274,7 @@ static void connection_begin(struct connection *connection)
                        ", not compressed");
 }
 
-/* All of it has come. */
+/* Called when the whole request has arrived. */
 static void connection_handle(struct connection *connection)
 {
     struct request *request = &connection->request;
@@ -305,7 +305,7 @@ static enum MHD_Result http_on_request(void *context, struct MHD_Connection *mhd
         MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
     if (connection->answered)
-        return MHD_NO; /* and libmicrohttpd did not take the answer */
+        return MHD_NO; /* libmicrohttpd did not accept the response */
     if (*begun == NULL) {
         *begun = connection;
         connection->request.method = method;
@@ -375,7 +375,7 @@ static int32_t http_run(int32_t fd, int32_t events, void *context)
     return 0;
 }
 
-/* libmicrohttpd's own timeout begins anew with each byte. */
+/* Enforces a deadline per request, because libmicrohttpd's timeout restarts with every byte. */
 void http_tick(struct http *http, int64_t now)
 {
     while (!qb_list_empty(&http->expected)) {

@@ -1,4 +1,5 @@
-/* http.h - libmicrohttpd on libqb's loop: whole requests in, answers now or later, and the limits of both. */
+/* http.h - runs libmicrohttpd on libqb's loop. It delivers complete requests, sends immediate or deferred
+ * responses, and enforces limits. */
 #ifndef WEB_HTTP_H
 #define WEB_HTTP_H
 
@@ -12,7 +13,7 @@
 #define HTTP_HTML "text/html; charset=utf-8"
 #define HTTP_JSON "application/json"
 
-/* Lives until it is answered, also if its client goes meanwhile. */
+/* A request stays valid until it is answered, even if the client disconnects. */
 struct request {
     const char *method, *path;
     struct in6_addr from;
@@ -30,7 +31,7 @@ struct http_spec {
 struct http;
 
 struct hf_error *http_start(const struct http_spec *spec, struct http **http) HF_MUST_CHECK;
-/* Once a second: ends connections that bring no whole request. */
+/* Call once a second. Closes connections that have not sent a complete request in time. */
 void http_tick(struct http *http, int64_t now);
 
 /* NULL if there is none. */
@@ -39,22 +40,22 @@ const char *request_cookie(const struct request *request, const char *name);
 /* Whether the client has hung up; it still has to be answered. */
 bool request_is_abandoned(const struct request *request);
 
-/* The caller's, to add headers to and to answer any number of requests with. */
+/* The caller owns the response, may add headers, and may use it for any number of requests. */
 struct MHD_Response *response_new(const char *type, const char *body);
 struct MHD_Response *response_json(const json_t *value);
-/* The body is an error as `holdfast --json' prints it; takes error. */
+/* Creates a response in the error format of `holdfast --json', and frees error. */
 struct MHD_Response *response_error(struct hf_error *error);
 
 void request_share(struct request *request, unsigned status, struct MHD_Response *response);
-/* The same; takes response. */
+/* Like request_share(), but takes ownership of response. */
 void request_answer(struct request *request, unsigned status, struct MHD_Response *response);
 
 /* Answers with server-sent events; the request lives until gone is called. */
 void request_stream(struct request *request, void (*gone)(void *context), void *context);
-/* Sends one event, data without a line end.  False, and nothing is sent, while the client has not taken the
- * last one. */
+/* Sends one event. data must not contain a newline. Returns false without sending if the previous event is
+ * still pending. */
 bool request_event(struct request *request, const char *event, const char *data);
-/* After the event that is on its way. */
+/* Ends the stream after any pending event. */
 void request_end_stream(struct request *request);
 
 #endif

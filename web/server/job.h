@@ -8,13 +8,14 @@
 
 struct job;
 
-/* Gets a line of the broker's, borrowed.  last: the job is over, and freed; if it broke off, line is an
- * answer that says so. */
+/* Receives a borrowed line from the broker. If last is set, the job has ended and is freed. For an
+ * interrupted job, line is an error answer. */
 typedef void job_listener(void *context, json_t *line, bool last);
 
-/* Takes request.  Each job but `follow' has one line.  NULL if the broker takes none now. */
+/* Takes ownership of request. Every job except `follow' yields one line. Returns NULL if the broker cannot
+ * accept a job now. */
 struct job *job_start(qb_loop_t *loop, json_t *request, job_listener *listener, void *context);
-/* Its listener hears no more; not to be called by that.  NULL is fine. */
+/* Ends the job without further calls to its listener. Must not be called from the listener. Accepts NULL. */
 void job_cancel(struct job *job);
 
 #endif

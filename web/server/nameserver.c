@@ -13,7 +13,7 @@
 enum { QUERY_MOST = 1232, AT_ONCE = 64, STREAMS_MOST = 128, ANSWERS_ROOM = 256 * 1024 };
 
 struct stream {
-    struct nameserver *server; /* NULL: the place is free */
+    struct nameserver *server; /* NULL if the slot is free */
     int fd;
     size_t length;
     uint8_t bytes[2 + QUERY_MOST]; /* RFC 1035, 4.2.2: a message has its length before it */
@@ -22,12 +22,12 @@ struct stream {
 struct nameserver {
     qb_loop_t *loop;
     struct dns_zone zone;
-    struct stream streams[STREAMS_MOST]; /* a ring: a new one takes the place of the oldest, so idle ones keep
-                                            nobody out */
+    /* A ring in which a new connection replaces the oldest, so that idle clients cannot lock others out. */
+    struct stream streams[STREAMS_MOST];
     size_t accepted;
 };
 
-/* The answer has the query's IP_PKTINFO: it comes from the address that was asked, which may be a VIP. */
+/* Reuses the query's IP_PKTINFO, so that the response comes from the queried address, which may be a VIP. */
 static int32_t nameserver_on_datagram(int32_t fd, int32_t events, void *context)
 {
     struct nameserver *server = context;
@@ -65,7 +65,7 @@ static void stream_close(struct stream *stream)
     stream->server = NULL;
 }
 
-/* Answers the whole queries that have come; false if the client is to be sent away. */
+/* Answers all complete queries. Returns false if the connection should be closed. */
 static bool stream_answer(struct stream *stream)
 {
     while (stream->length >= 2) {

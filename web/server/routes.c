@@ -1,5 +1,5 @@
-/* routes.c - see routes.h.  Pages know their user by a cookie, and the API by a token: no other site can make
- * a browser act through the API. */
+/* routes.c - see routes.h. Pages authenticate with a cookie, and API actions with a token, so another site
+ * cannot make a browser act through the API. */
 #include "web/server/routes.h"
 
 #include <arpa/inet.h>
@@ -36,7 +36,7 @@ static const char *session_of(const struct request *request)
     return session != NULL ? session : "";
 }
 
-/* What a form has to bring: only who has read a page of this session knows it. */
+/* Computes the CSRF token that forms must send. It appears only in this session's pages. */
 static void proof_of(const struct request *request, char proof[WEB_DIGEST_TEXT])
 {
     HF_CLEANUP(hf_freep) char *text = hf_asprintf("form %s", session_of(request));
@@ -96,7 +96,7 @@ static void call_hear(void *context, json_t *line, bool last)
     free(call);
 }
 
-/* Takes job. */
+/* Takes ownership of job. */
 static void call_broker(struct site *site, struct request *request, json_t *job, finisher *finish)
 {
     struct call *call = hf_memdup(&(struct call){site, request, finish}, sizeof(*call));
@@ -131,7 +131,7 @@ static void finish_api(struct site *site, struct request *request, json_t *line)
         request_answer(request, status_of(line), response_json(answer));
 }
 
-/* GET of an action says what it would do. */
+/* A GET request for an action returns a preview. */
 static void route_api(struct site *site, struct request *request, const char *path)
 {
     const struct web_command *command = web_command_find(path);
@@ -194,7 +194,7 @@ static struct MHD_Response *page_for(const struct site *site, const struct reque
     return response_new(HTTP_HTML, hf_buf_text(&out));
 }
 
-/* session: "" takes the cookie away. */
+/* An empty session deletes the cookie. */
 static void set_cookie(const struct site *site, struct MHD_Response *response, const char *session)
 {
     HF_CLEANUP(hf_freep)
@@ -204,7 +204,8 @@ static void set_cookie(const struct site *site, struct MHD_Response *response, c
     MHD_add_response_header(response, "Set-Cookie", cookie);
 }
 
-/* Where a login leads: to the action that asked for it, and never to another site.  The caller's. */
+/* Returns the page to open after a login: the action that required it, and never another site. The caller
+ * frees the result. */
 static char *next_of(const struct request *request)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf next = {0};
@@ -239,7 +240,7 @@ static void show_login(struct site *site, struct request *request, unsigned stat
     request_answer(request, status, response);
 }
 
-/* Shows content, which it takes; or in its place why the broker did not do it. */
+/* Shows content, or the broker's error if the job failed. Frees content. */
 static void show_dialog(struct site *site, struct request *request, const json_t *line, const char *title,
                         struct hf_buf *content)
 {
@@ -383,7 +384,7 @@ static void route_logout(struct site *site, struct request *request, const char 
 /* --- the table --- */
 
 static const struct route {
-    const char *path; /* a * at its end: and what follows */
+    const char *path; /* a trailing * matches any suffix */
     const char *methods;
     void (*serve)(struct site *site, struct request *request, const char *rest);
 } routes[] = {

@@ -1,4 +1,4 @@
-/* routes.h - what each path is answered with. */
+/* routes.h - dispatches HTTP requests by path. */
 #ifndef WEB_ROUTES_H
 #define WEB_ROUTES_H
 
@@ -11,7 +11,7 @@ struct site {
     qb_loop_t *loop;
     const struct web_config *config;
     const char *node;
-    const char *names; /* by which it may be asked for, with blanks between */
+    const char *names; /* accepted host names, separated by spaces */
     struct endpoints *endpoints;
     struct views *views;
     struct logins logins;

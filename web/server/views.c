@@ -11,9 +11,9 @@
 enum {
     VIEWS_MOST = 32,
     VIEWERS_MOST = 256,
-    PATIENCE_MS = 2000, /* of a page that has the status, for the other parts */
-    STALE_MS = 5000,    /* a status that takes longer: the page is not called live */
-    BRISK_MS = 800,     /* with the next tick */
+    PATIENCE_MS = 2000, /* how long to wait for the other parts after the status */
+    STALE_MS = 5000,    /* the page is no longer live if the status takes longer */
+    BRISK_MS = 800,     /* short enough to refresh at every tick */
 };
 
 enum part_name { STATUS, SERVERS, STORY, OUTLOOKS, PARTS };
@@ -31,7 +31,7 @@ static const struct {
 struct part {
     struct view *view;
     struct job *job;
-    json_t *line; /* the broker's last */
+    json_t *line; /* the broker's latest answer */
     int64_t asked;
     bool outdated;
 };
@@ -41,7 +41,7 @@ struct viewer {
     struct views *views;
     struct request *request;
     bool live;
-    unsigned edition; /* that it has */
+    unsigned edition; /* the last edition sent */
 };
 
 struct view {
@@ -50,7 +50,7 @@ struct view {
     char *session;
     struct part parts[PARTS];
     int64_t begun; /* when the first status came */
-    char *outline; /* the page by the status alone, to see when that changes */
+    char *outline; /* the page rendered from the status alone, to detect changes */
     char *content;
     const char *verdict;
     unsigned edition;
@@ -80,7 +80,7 @@ static void viewer_free(void *context)
 
 /* --- showing --- */
 
-/* Writes a page in the place of *text; returns whether it is another. */
+/* Renders the page into *text, and returns whether it changed. */
 static bool view_write(struct view *view, const struct page *page, char **text)
 {
     HF_CLEANUP(hf_freep) char *before = *text;
@@ -118,7 +118,7 @@ static void view_show(struct view *view, int64_t now)
             viewer_free(viewer);
         } else if (js_flag(status->line, "login")) {
             request_event(viewer->request, "login", "");
-            request_end_stream(viewer->request); /* strangers keep no view from others */
+            request_end_stream(viewer->request); /* unauthenticated clients must not occupy a view */
         } else if (viewer->edition != view->edition) {
             if (request_event(viewer->request, "page", view->content))
                 viewer->edition = view->edition;
@@ -132,7 +132,7 @@ static void view_show(struct view *view, int64_t now)
 
 static job_listener part_hear;
 
-/* A stranger's session costs one job: the others begin once the status has come. */
+/* The other jobs start only after the status has succeeded, so an invalid session costs just one job. */
 static void view_fetch(struct view *view, int64_t now)
 {
     const json_t *status = view->parts[STATUS].line;
@@ -179,7 +179,7 @@ static void part_hear(void *context, json_t *line, bool last)
     view_fetch(view, now);
 }
 
-/* --- beginning and end --- */
+/* --- creating and removing views --- */
 
 static struct view *view_get(struct views *views, const char *session)
 {
@@ -226,7 +226,7 @@ bool views_join(struct views *views, struct request *request, const char *sessio
     if (live)
         request_stream(request, viewer_free, viewer);
     if (view->parts[STATUS].job == NULL)
-        view->parts[STATUS].outdated = true; /* whoever loads the page may just have changed something */
+        view->parts[STATUS].outdated = true; /* the user may just have changed something */
     view_fetch(view, web_now_ms());
     return true;
 }

@@ -1,7 +1,7 @@
-/* views.h - the overview as each session sees it, kept true for as long as somebody looks.
+/* views.h - each session's overview page, kept up to date while it has viewers.
  *
- * Its parts are fetched each by itself: those that ask all nodes wait for one that has just died, and that is
- * when the status must not. */
+ * The parts are fetched separately. Those that query all nodes stall when a node has just failed, and must
+ * not delay the status at that moment. */
 #ifndef WEB_VIEWS_H
 #define WEB_VIEWS_H
 
@@ -9,16 +9,16 @@
 
 struct views;
 
-/* Gets a request for the whole page once that is there.  status: the broker's line about `status'. */
+/* Called to answer a request once the page is ready. status is the broker's answer to `status'. */
 typedef void views_presenter(void *context, struct request *request, const json_t *status,
                              const char *verdict, const char *content);
 
 struct views *views_new(qb_loop_t *loop, views_presenter *present, void *context);
-/* Once a second. */
+/* Call once a second. */
 void views_tick(struct views *views, int64_t now);
 
-/* session: "" for none.  live: the request gets the events `page' with the content, `alive', and `login'.
- * False if there are too many. */
+/* session is "" if there is none. A live request receives the events `page' (with the content), `alive' and
+ * `login'. Returns false if there are too many views or viewers. */
 bool views_join(struct views *views, struct request *request, const char *session, bool live);
 
 #endif

@@ -1,7 +1,7 @@
-// page.js - keeps the overview live, and shows the pages behind its links above it.  All markup is the server's, which
-// has escaped it; without this script the same pages are simply loaded.  Types are checked by tests/lint.
+// page.js - keeps the overview live, and opens its links as dialogs. The server generates and escapes all markup.
+// Without this script, the links load as ordinary pages. Types are checked by tests/lint.
 
-const SILENT_MS = 4000; // the server speaks each second
+const SILENT_MS = 4000; // the server sends an event every second
 
 /** @param {string} selector */
 const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
@@ -10,7 +10,7 @@ const link = find("#link");
 const dialog = document.body.appendChild(document.createElement("dialog"));
 
 /**
- * Makes the children of `old` like those of `wanted`, and touches only what differs: focus, selection and scrolling stay.
+ * Updates the children of `old` to match `wanted`. Equal nodes are kept, which preserves focus, selection and scrolling.
  * @param {Node} old
  * @param {Node} wanted
  */
@@ -48,7 +48,7 @@ function tell(live) {
   document.body.classList.toggle("stale", !live);
 }
 
-// A node that loses its power closes no connection: silence is the sign.
+// A node that loses power does not close the connection, so a timeout detects the failure.
 function follow() {
   const events = new EventSource("/events");
   const giveUp = () => {
@@ -79,7 +79,7 @@ function follow() {
 async function present(asked) {
   try {
     const response = await asked;
-    if (response.type === "opaqueredirect") return dialog.close(); // done: the overview shows what comes of it
+    if (response.type === "opaqueredirect") return dialog.close(); // success: the overview shows the result
     const content = new DOMParser().parseFromString(await response.text(), "text/html").querySelector("main");
     dialog.replaceChildren(...(content?.childNodes ?? [`The node answers: ${response.status} ${response.statusText}`]));
   } catch {
