@@ -80,7 +80,7 @@ struct hf_error *address_change(const char *address)
     return error;
 }
 
-/* --- the others --- */
+/* --- the other nodes --- */
 
 struct hf_error *address_take(void)
 {
@@ -90,7 +90,7 @@ struct hf_error *address_take(void)
     return leave_choose(node, "--follow", question);
 }
 
-/* Out of corosync.conf, and in again. */
+/* Removes the node from corosync.conf, and adds it again. */
 static struct hf_error *change(const char *node, const char *changed)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf(), *between = NULL;
@@ -103,7 +103,7 @@ static struct hf_error *change(const char *node, const char *changed)
         return error;
     error = members_write(changed, between, node);
     if (error != NULL)
-        hf_error_free(members_write(conf, between, node)); /* as it was */
+        hf_error_free(members_write(conf, between, node)); /* roll back */
     return error;
 }
 

@@ -1,18 +1,18 @@
-/* address.h - a node gets another address, while the others serve.
+/* address.h - changes a node's address while the other nodes keep serving.
  *
- * It has both meanwhile.  Corosync takes another address for a number it knows only after it has forgotten
- * it: the node ends in good order, another one takes it out of corosync.conf and puts it in again, and it
- * starts. */
+ * The node has both addresses during the change. Corosync accepts a new address for a node id only after that
+ * id was removed. So the node shuts down cleanly, another node removes it from corosync.conf and adds it
+ * again, and the node restarts. */
 #ifndef SETUP_ADDRESS_H
 #define SETUP_ADDRESS_H
 
 #include "lib/error.h"
 
-/* On the node itself. */
+/* Runs on the node whose address changes. */
 struct hf_error *address_change(const char *address) HF_MUST_CHECK;
-/* On each node: "NODE CONF", what corosync.conf is to be, is on standard input. */
+/* Runs on each node. Standard input has "NODE CONF", where CONF is the new corosync.conf. */
 struct hf_error *address_take(void) HF_MUST_CHECK;
-/* On the one that does it. */
+/* Runs on the node that was chosen to change corosync.conf. */
 struct hf_error *address_follow(const char *question) HF_MUST_CHECK;
 
 #endif

@@ -1,4 +1,4 @@
-/* aside.c - see aside.h.  Within the folder, since that may be a file system of its own. */
+/* aside.c - see aside.h. Old state stays inside the state directory, which may be a separate file system. */
 #include "setup/aside.h"
 
 #include <dirent.h>
@@ -30,7 +30,7 @@ bool aside_has(const char *path)
     return access(path, F_OK) != 0 && access(beside, F_OK) == 0;
 }
 
-/* Moves all but the folder itself; the errno value of what failed, or 0. */
+/* Moves all entries except LEFT. Returns 0 or an errno value. */
 static int move_all(const char *from, const char *to)
 {
     DIR *folder = opendir(from);
@@ -58,7 +58,7 @@ struct hf_error *aside_state(void)
     int failed;
 
     if (error == NULL && mkdir(FOLDER, 0700) != 0 && errno == ENOENT)
-        return NULL; /* it was in no cluster */
+        return NULL; /* the machine has no cluster state */
     failed = error == NULL ? move_all(HF_STATEDIR, FOLDER) : 0;
     if (failed != 0)
         aside_undo();

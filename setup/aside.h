@@ -1,4 +1,4 @@
-/* aside.h - what a machine had in a cluster before is not found by its next one, and is not lost either. */
+/* aside.h - sets aside the files of a machine's previous cluster, so that they are kept but not reused. */
 #ifndef SETUP_ASIDE_H
 #define SETUP_ASIDE_H
 
@@ -6,14 +6,13 @@
 
 #include "lib/error.h"
 
-/* The file gets ".left" behind its name; one that is not there is fine. */
+/* Renames the file with the suffix ".left". A missing file is ignored. */
 void aside_file(const char *path);
-/* Whether that was done, and no other file has taken its place. */
+/* Whether the file was set aside and has not been created again. */
 bool aside_has(const char *path);
-/* What is in holdfastd's folder goes into its folder "left": the configuration, what ran, the lock servers.
- */
+/* Moves holdfastd's state (configuration, resource history and lock servers) into the subdirectory "left". */
 struct hf_error *aside_state(void) HF_MUST_CHECK;
-/* And back. */
+/* Reverts aside_state(). */
 void aside_undo(void);
 
 #endif

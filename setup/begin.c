@@ -39,7 +39,7 @@ static void add_corosync_key(struct files *files)
     explicit_bzero(key, sizeof(key));
 }
 
-/* What this machine is called in a corosync.conf that was there before. */
+/* Finds this machine's node name in an existing corosync.conf. */
 static struct hf_error *find_self(const char *conf, const char *host, const struct plan_addresses *own,
                                   char **node)
 {
@@ -54,7 +54,7 @@ static struct hf_error *find_self(const char *conf, const char *host, const stru
                               host);
 }
 
-/* What a cluster needs that others have set up. */
+/* Checks that an existing corosync.conf has the sections that Holdfast needs. */
 static struct hf_error *check_conf(const char *conf)
 {
     HF_CLEANUP(hf_freep) char *provider = corosync_conf_get(conf, "quorum.provider", 0);
@@ -72,7 +72,7 @@ static struct hf_error *check_conf(const char *conf)
                                            "in three lines on all nodes, and restart corosync on them");
 }
 
-/* Corosync reads no file that begins with a byte order mark, or is UTF-16: it gets the same text without. */
+/* Corosync cannot read a byte order mark or UTF-16, so such a file is rewritten as plain text. */
 static void add_readable(struct files *files, const char *conf)
 {
     char first = '\0';
@@ -160,7 +160,7 @@ static struct hf_error *make(const struct setup_wish *wish, const char *had)
     return error;
 }
 
-/* --- the others --- */
+/* --- the other machines --- */
 
 static char *list_nodes(const char *conf)
 {
@@ -210,7 +210,8 @@ static bool arbiter_came(const struct given_tokens *tokens)
     return false;
 }
 
-/* Where corosync runs and holdfastd does not: nodes of a cluster that was there before; how many. */
+/* Issues tokens for the nodes of an existing cluster that run corosync but not holdfastd. Returns their
+ * number. */
 static size_t invite_known(struct setup_state *state, struct given_tokens *tokens, const char *addresses,
                            const char *conf)
 {
@@ -259,14 +260,14 @@ static struct hf_error *invite(const struct setup_wish *wish, const char *conf, 
                          : machine_run("systemctl", moves ? "restart" : "start", "holdfast-join", NULL);
 }
 
-/* --- both --- */
+/* --- the command --- */
 
 static char *list_arbiter(const struct guard_config *guard)
 {
     return guard_config_addresses(guard->arbiter != NULL ? guard->arbiter : "", guard->arbiter_others);
 }
 
-/* What was set up before is not what is asked for now. */
+/* Rejects options that conflict with the existing setup. */
 static struct hf_error *compare(const struct setup_wish *wish, const struct guard_config *guard)
 {
     HF_CLEANUP(hf_freep) char *arbiter = list_arbiter(guard);
@@ -285,7 +286,7 @@ static struct hf_error *compare(const struct setup_wish *wish, const struct guar
     return NULL;
 }
 
-/* Two nodes may have been without one until now. */
+/* Checks a request for a new arbiter, which may be a two-node cluster's first one. */
 static struct hf_error *check_move(const struct setup_wish *wish, const char *conf,
                                    const struct guard_config *guard)
 {
@@ -306,7 +307,7 @@ static struct hf_error *check_move(const struct setup_wish *wish, const char *co
                                                                 : lock_key_new(ARBITER_KEY, guard->cluster);
 }
 
-/* Without an arbiter the nodes need nobody to type anything. */
+/* Without an arbiter, the keys are replaced at once, and no token is needed. */
 static struct hf_error *rekey(const struct guard_config *guard, const char *conf, bool *done)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED), *new = NULL;
@@ -325,7 +326,7 @@ static struct hf_error *rekey(const struct guard_config *guard, const char *conf
     return error;
 }
 
-/* A new machine that has joined, and is no lock server yet, needs no token: the rest is done now. */
+/* A replacement that has joined but is not yet a lock server needs no token. Its setup is completed here. */
 static struct hf_error *replace(const char *conf, const char *node, bool *done)
 {
     *done = machine_hears(node) && servers_have_vacancy(conf, node);

@@ -5,24 +5,24 @@
 #include "setup/token.h"
 
 struct setup_wish {
-    const char *cluster;   /* NULL: the one that is there */
-    const char *arbiter;   /* its addresses, with commas; NULL: none, or the one that is there */
-    const char *addresses; /* to ask this machine at, with commas; NULL: those of its links */
-    uint32_t nodes;        /* how many there are to be; 0: two, or as many as there are */
-    uint32_t lease_ms;     /* 0: the usual one, or the one that is there */
-    uint32_t port;         /* 0: as it is */
-    const char *replaced;  /* a node that is gone, whose place another machine is to take; NULL: none */
-    bool rekeys;           /* new keys for all */
-    const char *moved_to;  /* the arbiter's addresses from now on, with commas; NULL: none */
+    const char *cluster;   /* NULL for the existing cluster */
+    const char *arbiter;   /* comma-separated addresses; NULL for none or unchanged */
+    const char *addresses; /* where joiners connect, comma-separated; NULL for the link addresses */
+    uint32_t nodes;        /* the planned number; 0 for two, or for the current number */
+    uint32_t lease_ms;     /* 0 for the default or the current lease */
+    uint32_t port;         /* 0 for unchanged */
+    const char *replaced;  /* a lost node that another machine will replace, or NULL */
+    bool rekeys;           /* replace all keys */
+    const char *moved_to;  /* the arbiter's new addresses, comma-separated, or NULL */
 };
 
 enum { SETUP_TOKENS_MAX = 33 };
 
-/* What there is, and what is to be typed on which machines. */
+/* The state of the cluster, and the tokens to use on other machines. */
 struct setup_state {
     char *cluster, *arbiter; /* arbiter: "" for none */
     char *nodes;             /* names, with ", " between them */
-    bool made;               /* by this call */
+    bool made;               /* this call created the cluster */
     struct {
         enum setup_role role;
         char *on; /* a node's or the arbiter's name; NULL: any machine */
@@ -32,7 +32,7 @@ struct setup_state {
 };
 
 struct hf_error *setup_begin(const struct setup_wish *wish, struct setup_state *state) HF_MUST_CHECK;
-/* Frees what is in it. */
+/* Frees the members, but not the struct. */
 void setup_state_free(struct setup_state *state);
 
 #endif

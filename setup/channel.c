@@ -18,7 +18,7 @@ struct channel {
     struct tls_peer peer;
 };
 
-/* --- words --- */
+/* --- messages --- */
 
 void channel_put(struct channel_word *word, const char *name, const char *value)
 {

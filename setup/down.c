@@ -41,14 +41,14 @@ struct hf_error *down_find(const char *node, char **id)
     return error;
 }
 
-/* Whether the cluster knows that it ended. */
+/* Whether the cluster knows that the node is down. */
 static bool is_down(const xmlDoc *reply, const char *node)
 {
     HF_XML_EACH (state, part_of(reply, "status"), "node_state") {
         if (strcmp(hf_xml_get_or(state, "uname", ""), node) == 0)
             return strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0;
     }
-    return true; /* it was never there */
+    return true; /* it was never a member */
 }
 
 struct hf_error *down_check(const char *node)

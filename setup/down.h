@@ -1,13 +1,13 @@
-/* down.h - whether a node is gone: what is only not heard may run, and have leases. */
+/* down.h - checks that a node is really down. An unreachable node may still be running and hold leases. */
 #ifndef SETUP_DOWN_H
 #define SETUP_DOWN_H
 
 #include "lib/error.h"
 
-/* HF_REFUSED with what to do, unless it is certain: it ended in good order, was fenced, or somebody vouched
- * for it. */
+/* Returns HF_REFUSED, with a remedy, unless the node shut down cleanly, was fenced or was confirmed down by
+ * an administrator. */
 struct hf_error *down_check(const char *node) HF_MUST_CHECK;
-/* The number that the cluster's configuration has for a node, the caller's; NULL if it has no such node. */
+/* Sets *id to the node's id in the CIB, or to NULL if there is no such node. The caller frees it. */
 struct hf_error *down_find(const char *node, char **id) HF_MUST_CHECK;
 
 #endif

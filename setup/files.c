@@ -44,7 +44,7 @@ void files_add(struct files *files, const char *path, const void *bytes, size_t 
     files->file[files->count++].mode = mode;
 }
 
-/* As it is: it may be a key. */
+/* Reads the bytes without conversion, because the file may be a key. */
 static char *read_bytes(const char *path, size_t *length, mode_t *mode)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -101,7 +101,7 @@ void files_undo(struct files *files)
 
         if (files->file[i].before == NULL)
             unlink(files->file[i].path);
-        else /* there was room for it before */
+        else /* the old content fitted on the disk before */
             hf_error_free(files_write(files->file[i].path, files->file[i].before,
                                       files->file[i].before_length, files->file[i].before_mode));
     }

@@ -1,12 +1,12 @@
-/* hex.h - bytes as text. */
+/* hex.h - hexadecimal encoding. */
 #ifndef SETUP_HEX_H
 #define SETUP_HEX_H
 
 #include <stddef.h>
 
-/* The caller's. */
+/* The caller frees the result. */
 char *hex_write(const void *bytes, size_t length);
-/* The caller's; NULL and *length 0 if it is none. */
+/* Returns NULL and sets *length to 0 for invalid input. The caller frees the result. */
 char *hex_read(const char *text, size_t *length);
 
 #endif

@@ -1,4 +1,4 @@
-/* join.c - the end that joins; see join.h. */
+/* join.c - the joining machine's side of `holdfast join'; see join.h. */
 #include "setup/join.h"
 
 #include <errno.h>
@@ -22,7 +22,7 @@
 
 enum { CONNECT_MS = 5000, PLAN_S = 120, OTHERS_S = 120 };
 
-/* --- reaching who was asked --- */
+/* --- connecting to the listener --- */
 
 static struct hf_error *try_address(const struct addrinfo *at, int *fd)
 {
@@ -88,7 +88,7 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
             "nobody answers there at TCP port %u (%s): the token is used up or older than an hour, and "
             "'holdfast setup' there prints a new one; or a firewall is between",
             token->port, hf_buf_text(&why));
-    fcntl(fd, F_SETFL, 0); /* it waits from here on */
+    fcntl(fd, F_SETFL, 0); /* use blocking I/O from here on */
     token_key(token->secret, &key);
     return hf_error_wrap(channel_connect(fd, &key, name, channel),
                          "'holdfast setup' there prints a new token");
@@ -96,7 +96,7 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
 
 /* --- a node --- */
 
-/* Another cluster's files are not written over. */
+/* Refuses to overwrite another cluster's files. */
 static struct hf_error *check_free(const char *cluster, const char *wanted)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf();
@@ -204,7 +204,7 @@ static struct hf_error *become_arbiter(const struct channel_word *plan, bool *un
     struct hf_error *error = lock_server_start(unsupervised);
 
     add(&files, path, channel_get(plan, "arbiter-key"), 0600);
-    /* First what the cluster is, then who may speak for it. */
+    /* Prepare the cluster's record before installing the key that lets nodes connect. */
     if (error == NULL && strcmp(channel_get(plan, "anew"), "yes") == 0 &&
         lock_server_has_record(channel_get(plan, "cluster"))) {
         error = lock_server_reset(channel_get(plan, "cluster"));
@@ -218,7 +218,7 @@ static struct hf_error *become_arbiter(const struct channel_word *plan, bool *un
     if (error == NULL)
         error = files_place(&files);
     if (error == NULL) {
-        error = lock_server_start(unsupervised); /* which gives the key to the lock server's user */
+        error = lock_server_start(unsupervised); /* also lets the lock server's user read the key */
         if (error != NULL)
             files_undo(&files);
     }
@@ -226,7 +226,7 @@ static struct hf_error *become_arbiter(const struct channel_word *plan, bool *un
     return error;
 }
 
-/* --- both --- */
+/* --- both roles --- */
 
 static struct hf_error *hello(struct channel *channel, const char *name)
 {
@@ -246,7 +246,7 @@ static struct hf_error *hello(struct channel *channel, const char *name)
     return error;
 }
 
-/* An arbiter's work is done when the nodes have changed what they go by.  It may accept one key less then. */
+/* The arbiter waits until the nodes have switched over. After a key change, it then drops the old key. */
 static struct hf_error *await_nodes(struct channel *channel, const struct channel_word *plan,
                                     bool *unsupervised)
 {

@@ -19,7 +19,7 @@
 
 enum { LOOKS = 2000, LOOK_US = 1000000, TRIES = 60 };
 
-/* Whether the others can do without it. */
+/* Checks that the cluster can continue without the node. */
 static struct hf_error *check(const char *conf, const char *node, const char *arbiter, bool force)
 {
     HF_CLEANUP(hf_freep) char *servers = files_read(GUARD_ARRANGED);
@@ -35,7 +35,7 @@ static struct hf_error *check(const char *conf, const char *node, const char *ar
 
 /* --- the node that leaves --- */
 
-/* Corosync.conf goes last: said again, `leave' goes on while that is there. */
+/* corosync.conf is renamed last, because an interrupted `leave' can be run again while it exists. */
 static void put_files_aside(void)
 {
     aside_file(GUARD_CONF);
@@ -52,7 +52,7 @@ static struct hf_error *end_here(const struct guard_config *guard)
         error = servers_end(guard->cluster);
     if (error != NULL)
         return error;
-    /* From here on the others do without it, whatever happens. */
+    /* From here on, the other nodes continue without this one even if a step fails. */
     machine_stop_node(true);
     error = aside_state();
     if (error == NULL)
@@ -83,9 +83,9 @@ struct hf_error *leave_cluster(bool force)
     return error;
 }
 
-/* --- the others --- */
+/* --- the other nodes --- */
 
-/* The first of them that is there. */
+/* Whether self is the first reachable node, apart from the leaving one. */
 static bool is_first(const char *conf, const char *leaving, const char *self)
 {
     int count = plan_count(conf);
@@ -125,7 +125,7 @@ struct hf_error *leave_take(void)
     return leave_choose(leaving, "--forget", leaving);
 }
 
-/* Takes it out of the configuration, where it may not be any more. */
+/* Deletes the node from the CIB if it is still there. */
 static struct hf_error *delete_once(const char *node)
 {
     HF_CLEANUP(hf_freep) char *id = NULL;
@@ -134,7 +134,7 @@ static struct hf_error *delete_once(const char *node)
     return error != NULL || id == NULL ? error : machine_run("holdfast", "node", "delete", node, NULL);
 }
 
-/* Other lock servers, then other nodes: a majority of the former is there at each moment. */
+/* Changes the lock servers before the node list, so that a majority of the servers is always available. */
 static struct hf_error *forget_once(const char *node)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf(), *changed = NULL;
@@ -154,7 +154,7 @@ static struct hf_error *forget_once(const char *node)
     return error;
 }
 
-/* Another may leave or join in this moment, or a node be away for a while. */
+/* Retries a step, because another node may be joining, leaving or briefly unreachable. */
 static struct hf_error *persist(struct hf_error *(*step)(const char *node), const char *node)
 {
     struct hf_error *error = step(node);
@@ -192,7 +192,7 @@ struct hf_error *leave_forget(const char *node)
     return error != NULL ? error : forget(node);
 }
 
-/* --- for one that is down --- */
+/* --- removing a node that is down --- */
 
 struct hf_error *leave_for(const char *node, bool force)
 {

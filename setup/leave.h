@@ -1,9 +1,9 @@
-/* leave.h - a node leaves for good, while the others serve.
+/* leave.h - removes a node permanently while the other nodes keep serving.
  *
- * It asks the others to forget it, ends in good order, which moves its services, and puts its files away. One
- * of the others waits until it is gone, has another lock server take its place, and takes it out of
- * corosync.conf and of the configuration.  Each step may be done twice: what was broken off is finished by
- * `holdfast leave NODE' on another node. */
+ * The node asks the others to remove it, shuts down cleanly, which moves its services, and sets its files
+ * aside. One other node waits until it is gone, replaces its lock server, and removes it from corosync.conf
+ * and the CIB. Every step is idempotent, so `holdfast leave NODE' on another node completes an interrupted
+ * removal. */
 #ifndef SETUP_LEAVE_H
 #define SETUP_LEAVE_H
 
@@ -11,19 +11,19 @@
 
 #include "lib/error.h"
 
-/* On the node that leaves.  force: also where the others could not do without it, and the last one, whose
- * services end. */
+/* Runs on the leaving node. With force, it leaves even if the others depend on it, or if it is the last node
+ * and its services will stop. */
 struct hf_error *leave_cluster(bool force) HF_MUST_CHECK;
-/* On each node: the name of the one that leaves is on standard input. */
+/* Runs on each node, with the leaving node's name on standard input. */
 struct hf_error *leave_take(void) HF_MUST_CHECK;
-/* On each node: the first that is there runs holdfast-join with this option and question, for a node that
- * ends. */
+/* Runs on each node when `node' is about to stop. The first other reachable node runs holdfast-join with this
+ * option and request. */
 struct hf_error *leave_choose(const char *node, const char *option, const char *question) HF_MUST_CHECK;
-/* Until nothing is heard of it. */
+/* Waits until the node is no longer reachable. */
 struct hf_error *leave_await(const char *node) HF_MUST_CHECK;
-/* On the one that waits. */
+/* Runs on the chosen node, which waits for the shutdown and removes the node. */
 struct hf_error *leave_forget(const char *node) HF_MUST_CHECK;
-/* On another node, of one that is down. */
+/* Removes a node that is down. Runs on another node. */
 struct hf_error *leave_for(const char *node, bool force) HF_MUST_CHECK;
 
 #endif

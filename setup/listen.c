@@ -1,7 +1,7 @@
-/* listen.c - the end that was asked; see join.h.
+/* listen.c - the listening node's side of `holdfast join'; see join.h.
  *
- * A process for each question, so that none waits for another's network; who changes corosync.conf waits for
- * its turn. */
+ * Each request has its own process, so that a slow connection delays no other. Changes to corosync.conf are
+ * serialized. */
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
@@ -39,7 +39,7 @@ enum {
     SERVER_TRIES = 60
 };
 
-/* --- one question --- */
+/* --- one request --- */
 
 struct question {
     struct given_tokens tokens;
@@ -48,7 +48,7 @@ struct question {
     struct channel *channel;
     struct channel_word hello;
     struct plan_joiner joiner;
-    char *known; /* what corosync.conf calls it already; NULL: nothing */
+    char *known; /* the joiner's existing name in corosync.conf, or NULL */
 };
 
 static const struct lock_keys *find(void *context, const char *key_id)
@@ -106,7 +106,7 @@ static void put_file(struct channel_word *word, const char *name, const char *pa
     explicit_bzero(text, strlen(text));
 }
 
-/* Says it, and wipes it. */
+/* Sends the message and wipes it. */
 static struct hf_error *say(struct question *question, struct channel_word *word)
 {
     struct hf_error *error = channel_say(question->channel, word);
@@ -115,7 +115,7 @@ static struct hf_error *say(struct question *question, struct channel_word *word
     return error;
 }
 
-/* The key of guard.conf, under its name below the folder that guard.conf is in. */
+/* Adds the key that guard.conf names, with its path relative to JOIN_KEYS. */
 static struct hf_error *put_key(struct channel_word *plan, const struct guard_config *guard)
 {
     HF_CLEANUP(hf_freep) char *key = guard->key == NULL ? NULL : files_read(guard->key);
@@ -157,7 +157,8 @@ static struct hf_error *adapt_paths(const struct question *question, const struc
     return NULL;
 }
 
-/* A new node has the same right to an address as the others: what guard.conf says of it is for all. */
+/* A new node gets this node's guard.conf settings, because all nodes must decide ownership in the same
+ * way. */
 static struct hf_error *say_node(struct question *question, const char *cluster, const char *conf)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_CONF), *its = NULL;
@@ -250,7 +251,8 @@ static struct hf_error *check_place(const struct question *question, const char 
     return down_check(replaced);
 }
 
-/* Who has its files and is heard of by the others starts, and says that it is there. */
+/* Tells the joiner to start, and waits for its confirmation. It has its files, and the other nodes know
+ * it. */
 static struct hf_error *let_start(struct question *question)
 {
     struct hf_error *error = say_go(question);
@@ -258,10 +260,10 @@ static struct hf_error *let_start(struct question *question)
     return error != NULL ? error : hear(question, THERE_S);
 }
 
-/* What corosync.conf was, is in between, and becomes: a number gets another address only after corosync has
- * forgotten it. */
+/* The old, intermediate and new corosync.conf. Corosync accepts a new address for a node id only after that
+ * id was removed. */
 struct change {
-    char *before, *between /* NULL: nothing */, *after;
+    char *before, *between /* may be NULL */, *after;
 };
 
 static void change_free(struct change *change)
@@ -315,7 +317,8 @@ static void undo(const struct change *change, const char *joiner)
         members_write(change->before, change->between != NULL ? change->between : change->after, joiner));
 }
 
-/* The new machine is the lock server that the old one was; others wait for it meanwhile, and miss one. */
+/* Makes the new machine a lock server in place of the old one. Until then, the cluster is one server
+ * short. */
 static void move_server(const char *conf, const char *name)
 {
     for (int i = 0; i < SERVER_TRIES; i++) {
@@ -340,8 +343,8 @@ static struct hf_error *join_in(struct question *question, const struct guard_co
         error = hear(question, PLACED_S);
     if (error != NULL)
         return error;
-    /* One that is known may be so by an attempt that ended before corosync heard of it; another node may be
-     * away then. */
+    /* A known node may be left from an attempt that ended before corosync reloaded the file, so the change is
+     * repeated. Errors are then ignored, because another node may be down. */
     error = perform(change, name);
     if (is_known)
         hf_error_free(HF_STEAL(error));
@@ -360,7 +363,7 @@ static struct hf_error *take_node(struct question *question, const struct guard_
 
     if (change.before != NULL)
         question->known = machine_find(change.before, &question->joiner.addresses, question->joiner.seen);
-    if (question->known != NULL) /* it may be called otherwise there than by itself */
+    if (question->known != NULL) /* its name there may differ from its host name */
         question->joiner.name = question->known;
     error = change.before == NULL ? hf_error_new(HF_REFUSED, COROSYNC_CONF " of %s is gone", question->self)
             : *replaced != '\0'   ? check_place(question, replaced)
@@ -378,7 +381,7 @@ static struct hf_error *take_node(struct question *question, const struct guard_
 
 /* --- an arbiter --- */
 
-/* It accepts both keys until the nodes use the new one. */
+/* The arbiter accepts both keys until the nodes use the new one. */
 static struct hf_error *rekey_arbiter(struct question *question, const struct guard_config *guard)
 {
     HF_CLEANUP(hf_freep) char *old = files_read(guard->key), *new = rekey_make(guard->cluster);
@@ -399,7 +402,8 @@ static struct hf_error *rekey_arbiter(struct question *question, const struct gu
     return error;
 }
 
-/* list: its addresses, if it comes after another one, or after the nodes; else "". */
+/* list has the arbiter's addresses if it replaces another one or is added to a running cluster. Otherwise it
+ * is "". */
 static struct hf_error *take_arbiter(struct question *question, const struct guard_config *guard,
                                      const char *list)
 {
@@ -423,7 +427,7 @@ static struct hf_error *take_arbiter(struct question *question, const struct gua
     return error;
 }
 
-/* --- every question --- */
+/* --- serving a request --- */
 
 static struct hf_error *serve(struct question *question)
 {
@@ -437,7 +441,7 @@ static struct hf_error *serve(struct question *question)
     if (!frame_name_ok(question->joiner.name))
         return hf_error_new(HF_REFUSED, "'%s' is no name for a machine", question->joiner.name);
     error = plan_addresses_read(channel_get(&question->hello, "addresses"), &question->joiner.addresses);
-    tokens_load(&question->tokens); /* it may have waited for its turn */
+    tokens_load(&question->tokens); /* they may have changed while this request waited */
     if (error == NULL)
         error = check_token(question, &token);
     if (error != NULL || token == NULL)
@@ -484,7 +488,7 @@ static void answer(int fd, const char *seen)
     channel_clear(&question.hello);
 }
 
-/* --- all questions --- */
+/* --- the listener --- */
 
 static bool any_open(void)
 {

@@ -15,7 +15,7 @@ struct hf_error *lock_server_start(bool *unsupervised) HF_MUST_CHECK;
 /* Whether it has a record of the cluster's locks. */
 bool lock_server_has_record(const char *cluster);
 /* Stops it and removes its records, as if it had lost its disk.  HF_REFUSED if it also serves
- * another cluster, and without systemd. */
+ * another cluster, and HF_FAILED without systemd. */
 struct hf_error *lock_server_reset(const char *cluster) HF_MUST_CHECK;
 
 #endif

@@ -33,7 +33,7 @@ struct hf_error *machine_name(char name[FRAME_NAME_MAX + 1])
 
 /* --- addresses --- */
 
-/* What containers and virtual machines of this host have among themselves leads to no other host. */
+/* Whether the interface only connects this host's containers or virtual machines. */
 static bool is_inner(const char *interface)
 {
     static const char *const inner[] = {"docker", "veth",  "virbr",  "br-",  "cni",
@@ -289,7 +289,7 @@ char *machine_served_key(const char *cluster)
     struct arbiter_config config;
     char *path;
 
-    for (char *slash; (slash = strchr(file, '/')) != NULL;) /* a cluster's name may have one */
+    for (char *slash; (slash = strchr(file, '/')) != NULL;) /* a cluster name may contain '/' */
         *slash = '_';
     arbiter_config_here(&config);
     path = hf_asprintf("%s/%s.key", config.key_dir, file);
@@ -350,7 +350,7 @@ bool machine_hears(const char *node)
 
     hf_error_free(program_call(argv, NULL, RUN_MS, &output));
     for (const char *at = hf_buf_text(&output); !found && (at = strstr(at, line)) != NULL; at++)
-        found = strchr(" \n", at[strlen(line)]) != NULL; /* also its end */
+        found = strchr(" \n", at[strlen(line)]) != NULL; /* also matches the end of the text */
     return found;
 }
 

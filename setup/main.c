@@ -1,5 +1,5 @@
-/* main.c - holdfast-join: both ends of `holdfast join'.  A program of its own, so that the command line need
- * not have TLS. */
+/* main.c - holdfast-join, which runs both sides of `holdfast join'. It is a separate program so that the CLI
+ * need not link TLS. */
 #include <signal.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -49,7 +49,7 @@ static int join_with(const char *text)
     return hf_program_fail(NAME, error);
 }
 
-/* What another node asked for: it hears what came of it. */
+/* Reports the result to the requesting node. */
 static int answer(struct hf_error *error)
 {
     members_answer(error);
@@ -84,7 +84,7 @@ int main(int argc, char **argv)
 
     if (code >= 0)
         return code;
-    signal(SIGPIPE, SIG_IGN); /* the other end may be gone when it is told what failed */
+    signal(SIGPIPE, SIG_IGN); /* the peer may be gone when a failure is reported to it */
     if (listens) {
         hf_daemon_begin(NAME, true, false);
         code = hf_daemon_fail(NAME, join_listen());

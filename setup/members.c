@@ -19,9 +19,9 @@
 
 enum { ASK_MS = 20000, RUN_MS = 10000, TEXT_MAX = 1 << 20, TRIES = 3 };
 
-/* --- who asks --- */
+/* --- the requesting node --- */
 
-/* Why that node did not do it; NULL if it did. */
+/* Returns the node's error, or NULL if it succeeded. */
 static struct hf_error *read_answer(const xmlNode *node)
 {
     const char *name = hf_xml_get_or(node, "name", "?");
@@ -94,14 +94,14 @@ struct hf_error *members_write(const char *conf, const char *before, const char 
         error = machine_run("corosync-cfgtool", "-R", NULL);
     if (error == NULL)
         error = members_have("corosync-nodes", "", conf, except);
-    if (error != NULL) { /* who did not answer has the former still */
+    if (error != NULL) { /* roll back; a node that did not answer still has the old file */
         hf_error_free(ask(before, conf, except));
         hf_error_free(machine_run("corosync-cfgtool", "-R", NULL));
     }
     return error;
 }
 
-/* --- who is asked --- */
+/* --- each node --- */
 
 char *members_question(void)
 {
@@ -144,7 +144,7 @@ struct hf_error *members_take(void)
     return error != NULL ? error : files_write(COROSYNC_CONF, conf, length, 0644);
 }
 
-/* What corosync goes by, as a corosync.conf; the caller's. */
+/* Returns corosync's running node list in corosync.conf syntax. The caller frees the result. */
 static char *read_running(void)
 {
     char *argv[] = {(char *)"corosync-cmapctl", (char *)NODES, NULL};
@@ -183,7 +183,7 @@ struct hf_error *members_taken(void)
                      "corosync did not take its configuration up: 'journalctl -u corosync' tells why");
 }
 
-/* Corosync knows the number also where its file has none. */
+/* Asks corosync for the node id, because corosync.conf may omit it. */
 bool members_hear(const char *node)
 {
     HF_CLEANUP(hf_freep) char *running = read_running(), *id = plan_id(running, node);

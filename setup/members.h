@@ -1,7 +1,8 @@
-/* members.h - one corosync.conf on all nodes, without a shell from one to the other: holdfastd hands it on.
+/* members.h - distributes corosync.conf to all nodes through holdfastd, without ssh.
  *
- * All write the file, then corosync takes it up everywhere at one point of its order, then each says whether
- * it did.  Who is asked for something answers MEMBERS_DONE, or says why not. */
+ * All nodes write the file. Corosync then reloads it everywhere at the same point in its message order, and
+ * each node confirms the result. A node answers a request with MEMBERS_DONE or with the reason for its
+ * failure. */
 #ifndef SETUP_MEMBERS_H
 #define SETUP_MEMBERS_H
 
@@ -11,27 +12,27 @@
 
 #define MEMBERS_DONE "done\n"
 
-/* Asks all nodes of conf; HF_REFUSED if one does not do it.  what: the question's first word
- * (daemon/holdfastd/asked.c).  except: a node that need not be there, NULL for none. */
+/* Sends a request to all nodes in conf, and returns HF_REFUSED if one fails. what is the request's keyword
+ * (daemon/holdfastd/asked.c). except is a node that may be absent, or NULL. */
 struct hf_error *members_ask(const char *what, const char *text, const char *conf,
                              const char *except) HF_MUST_CHECK;
-/* The same, again if one did not answer in time: for what may be done twice. */
+/* Like members_ask(), but retries if a node does not answer in time. The request must be idempotent. */
 struct hf_error *members_have(const char *what, const char *text, const char *conf,
                               const char *except) HF_MUST_CHECK;
-/* Has all nodes take up another corosync.conf, or none.  before: what they have.  except: the node that
- * joins, NULL for none. */
+/* Replaces corosync.conf on all nodes or on none. before is the current text. except is the joining node, or
+ * NULL. */
 struct hf_error *members_write(const char *conf, const char *before, const char *except) HF_MUST_CHECK;
 
-/* Whether anything is heard of a node: its holdfastd, or only its machine. */
+/* Whether the node is reachable through holdfastd or at least through corosync. */
 bool members_hear(const char *node);
 
-/* What each of them runs for that, with what it was asked on standard input.  The first writes the file; the
- * second says whether corosync has its nodes. */
+/* Each node runs these for members_write(), with the request on standard input. The first writes the file,
+ * and the second checks that corosync has loaded its nodes. */
 struct hf_error *members_take(void) HF_MUST_CHECK;
 struct hf_error *members_taken(void) HF_MUST_CHECK;
-/* The text on standard input, the caller's. */
+/* Reads the request from standard input. The caller frees the result. */
 char *members_question(void);
-/* Answers: done, or why not. */
+/* Prints MEMBERS_DONE or the error. */
 void members_answer(const struct hf_error *error);
 
 #endif

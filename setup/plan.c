@@ -84,7 +84,7 @@ static char *link_of(const char *conf, int index, int link)
     return value_of(conf, index, key);
 }
 
-/* One without a name has its address for one. */
+/* A node without a name is known by its address. */
 char *plan_node(const char *conf, int index)
 {
     char *name = value_of(conf, index, "name");
@@ -148,8 +148,8 @@ bool plan_agrees(const char *conf, const char *other)
         int at = name == NULL ? -1 : index_of(other, name);
         HF_CLEANUP(hf_freep) char *its_id = at < 0 ? NULL : value_of(other, at, "nodeid");
 
-        same =
-            at >= 0 && (id == NULL || its_id == NULL || strcmp(id, its_id) == 0); /* corosync makes one up */
+        /* Corosync generates a missing id. */
+        same = at >= 0 && (id == NULL || its_id == NULL || strcmp(id, its_id) == 0);
         for (int link = 0; link < PLAN_LINKS_MAX && same; link++) {
             HF_CLEANUP(hf_freep) char *here = link_of(conf, i, link), *there = link_of(other, at, link);
 
@@ -213,8 +213,8 @@ static char *free_id(const char *conf)
     return hf_asprintf("%u", highest + 1);
 }
 
-/* Of two nodes either may go on alone; whether it does is the locks' to say.  A quorum device says it itself.
- */
+/* Lets either of two nodes keep corosync quorum alone, because the locks decide between them. A configuration
+ * with a quorum device is not changed. */
 static struct hf_error *count_votes(char **conf)
 {
     HF_CLEANUP(hf_freep) char *device = corosync_conf_get(*conf, "quorum.device.model", 0);
@@ -269,7 +269,7 @@ static bool any_matches(const char *conf, const struct plan_joiner *joiner, cons
     return false;
 }
 
-/* Where there is no common network the first link goes through routers. */
+/* Without a common network, the first link is routed. */
 static const char *match_first(const char *link, const struct plan_joiner *joiner,
                                const struct plan_addresses *own)
 {
@@ -283,7 +283,8 @@ static const char *match_first(const char *link, const struct plan_joiner *joine
     return NULL;
 }
 
-/* A lone node has a link for each of its networks: those that the second does not have are none. */
+/* A single node has a link for each of its networks. Links that the second node does not share are
+ * dropped. */
 static struct hf_error *choose_links(char **conf, const struct plan_joiner *joiner,
                                      const struct plan_addresses *own, char *links[PLAN_LINKS_MAX],
                                      int *count)
@@ -321,7 +322,8 @@ static struct hf_error *choose_links(char **conf, const struct plan_joiner *join
         put_node(&lone, name, id == NULL ? "1" : id, kept, *count);
         free(*conf);
         *conf = NULL;
-        hf_error_free(corosync_conf_insert(without, "nodelist", hf_buf_text(&lone), conf)); /* it was there */
+        /* This cannot fail, because the nodelist section exists. */
+        hf_error_free(corosync_conf_insert(without, "nodelist", hf_buf_text(&lone), conf));
     }
     hf_buf_free(&lone);
     for (int i = 0; i < *count; i++)

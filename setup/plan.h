@@ -1,6 +1,4 @@
-/* plan.h - what the files of a cluster have to say, from facts about its machines.
- *
- * Pure. */
+/* plan.h - generates corosync.conf and guard.conf from facts about the machines. This module is pure. */
 #ifndef SETUP_PLAN_H
 #define SETUP_PLAN_H
 
@@ -25,38 +23,40 @@ struct plan_addresses {
     size_t count;
 };
 
-/* Who is about to become a node. */
+/* A machine that is about to become a node. */
 struct plan_joiner {
     const char *name;
     struct plan_addresses addresses;
-    const char *seen; /* the address that its question came from */
-    const char *id;   /* the number it gets; NULL: the next that is free */
+    const char *seen; /* the source address of its request */
+    const char *id;   /* its node id, or NULL for the next free one */
 };
 
-/* "192.0.2.1/24,fd77::1/64", the caller's, and back; HF_REFUSED for what is none. */
+/* Convert to and from "192.0.2.1/24,fd77::1/64". The caller frees the text. Invalid input gives
+ * HF_REFUSED. */
 char *plan_addresses_write(const struct plan_addresses *addresses);
 struct hf_error *plan_addresses_read(const char *text, struct plan_addresses *addresses) HF_MUST_CHECK;
 
-/* Whether a corosync.conf is of no cluster: Debian's sample, with one node on the loopback interface. */
+/* Whether conf is Debian's sample, with one node on the loopback interface. */
 bool plan_is_sample(const char *conf);
-/* The corosync.conf of a cluster with one node, the caller's. */
+/* Returns the corosync.conf for a one-node cluster. The caller frees the result. */
 char *plan_conf(const char *cluster, const char *node, const struct plan_addresses *addresses);
-/* Adds a node.  One of its name keeps its number, and gets the addresses.  own: this machine's, which tell
- * the networks of the links. */
+/* Adds a node. An existing node with that name keeps its id and gets the new addresses. own has this
+ * machine's addresses, which determine the links' networks. */
 struct hf_error *plan_add(const char *conf, const struct plan_joiner *joiner,
                           const struct plan_addresses *own, char **result) HF_MUST_CHECK;
-/* The text where either of two nodes may go on alone, since the locks say which. */
+/* Sets the quorum options so that either of two nodes may continue alone. The locks decide which one does. */
 struct hf_error *plan_votes(const char *conf, char **result) HF_MUST_CHECK;
-/* Another address for a node, on the link of whose network it is, or the first.  own: this machine's. */
+/* Changes a node's address on the link in the same network, or else on the first link. own has this machine's
+ * addresses. */
 struct hf_error *plan_move(const char *conf, const char *node, const char *address,
                            const struct plan_addresses *own, char **result) HF_MUST_CHECK;
-/* HF_REFUSED if there is no such node, or no other. */
+/* Returns HF_REFUSED if the node does not exist or is the last one. */
 struct hf_error *plan_remove(const char *conf, const char *node, char **result) HF_MUST_CHECK;
-/* The index-th node's name, the caller's; NULL behind the last. */
+/* Returns the name of the node at index, or NULL past the end. The caller frees the result. */
 char *plan_node(const char *conf, int index);
-/* Its number, the caller's; NULL if there is none. */
+/* Returns the node's id, or NULL. The caller frees the result. */
 char *plan_id(const char *conf, const char *node);
-/* Its first link's address, by its place or its name; the caller's, NULL if there is none. */
+/* Return a node's address on the first link, or NULL. The caller frees the result. */
 char *plan_address(const char *conf, int index);
 char *plan_address_of(const char *conf, const char *node);
 int plan_count(const char *conf);
@@ -65,9 +65,10 @@ bool plan_has(const char *conf, const char *node);
 /* Whether both have the same nodes, at the same addresses. */
 bool plan_agrees(const char *conf, const char *other);
 
-/* A node's guard.conf, the caller's.  arbiter: NULL or "" for none; lease_ms: 0 for the usual one. */
+/* Returns a node's guard.conf. arbiter may be NULL or "". A lease_ms of 0 selects the default. The caller
+ * frees the result. */
 char *plan_guard(const char *cluster, const char *node, const char *arbiter, unsigned lease_ms);
-/* The text of a guard.conf with another value for an option, the caller's. */
+/* Returns the text of a guard.conf with one option changed. The caller frees the result. */
 char *plan_guard_set(const char *text, const char *option, const char *value);
 
 #endif

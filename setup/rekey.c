@@ -35,7 +35,7 @@ static char *random_hex(size_t length)
     return text;
 }
 
-/* As holdfastd writes it (daemon/holdfastd/lockfiles.c), which compares the two. */
+/* The format must match daemon/holdfastd/lockfiles.c, which compares this text with its own. */
 char *rekey_make(const char *cluster)
 {
     HF_CLEANUP(hf_freep) char *secret = random_hex(LOCK_KEY_BYTES);
@@ -54,7 +54,7 @@ char *rekey_add(const char *old, const char *new)
     return hf_asprintf("%s%s%s", old, length > 0 && old[length - 1] == '\n' ? "" : "\n", key + 1);
 }
 
-/* --- who asks --- */
+/* --- the requesting node --- */
 
 static struct hf_error *give(const char *what, const char *word, const char *new, const char *conf)
 {
@@ -67,7 +67,7 @@ static struct hf_error *give(const char *what, const char *word, const char *new
     return error;
 }
 
-/* Whether messages of corosync's are encrypted. */
+/* Whether corosync encrypts its messages. */
 static bool has_key(const char *conf)
 {
     HF_CLEANUP(hf_freep) char *cipher = corosync_conf_get(conf, "totem.crypto_cipher", 0);
@@ -119,7 +119,7 @@ struct hf_error *rekey_nodes(const char *new)
     return error == NULL && has_key(conf) ? rekey_corosync(conf) : error;
 }
 
-/* --- who is asked --- */
+/* --- each node --- */
 
 struct hf_error *rekey_take_corosync(void)
 {
@@ -142,12 +142,12 @@ static struct hf_error *accept_key(const char *cluster, const char *new, bool on
     struct hf_error *error = files_write(path, text, strlen(text), 0600);
 
     explicit_bzero(text, strlen(text));
-    if (error == NULL) /* gives it to the lock server's user */
+    if (error == NULL) /* let the lock server's user read the key */
         error = machine_run("systemd-tmpfiles", "--create", "holdfast-arbiter.conf", NULL);
     return error != NULL ? error : arbiter_reload(NULL);
 }
 
-/* The file with the servers is written again, by which holdfastd knows that there is something new. */
+/* Also rewrites the list of lock servers, which makes holdfastd notice the change. */
 static struct hf_error *use_key(const char *new)
 {
     HF_CLEANUP(hf_freep) char *servers = files_read(GUARD_ARRANGED);

@@ -18,13 +18,13 @@
 #include "setup/members.h"
 #include "setup/succession.h"
 
-#define NOBODY "127.0.0.1:1" /* the place of a server that is asked no more, until another has it */
+#define NOBODY "127.0.0.1:1" /* placeholder for a retired server until it is replaced */
 
 enum { RUN_MS = 10000, SPARE_MS = 1000, LOOKS = 20, LOOK_US = 100000 };
 
-/* --- who arranges it --- */
+/* --- the requesting node --- */
 
-/* Until nothing counts any more that the one which ended has granted. */
+/* Waits until all leases from the old server have expired. */
 static struct hf_error *wait_for_leases(void)
 {
     struct guard_config guard;
@@ -36,9 +36,8 @@ static struct hf_error *wait_for_leases(void)
     return error;
 }
 
-/* Gives all nodes these lock servers, one node after the other: while its guard begins anew the others' go
- * on.  Who has them already does nothing, so that what was broken off is finished by the next attempt,
- * wherever that is made. */
+/* Installs the server list on one node at a time, so that only one guard restarts at once. Nodes that already
+ * have it do nothing, so a retry from any node completes an interrupted change. */
 static struct hf_error *give_all(const char *conf, const char *text)
 {
     HF_CLEANUP(hf_freep) char *bytes = hex_write(text, strlen(text));
@@ -53,7 +52,7 @@ static struct hf_error *give_all(const char *conf, const char *text)
     return error;
 }
 
-/* With one in the place of another, if that is among them. */
+/* Replaces the server old with new on all nodes, if old is in the list. */
 static struct hf_error *swap_all(const char *conf, const char *old, const char *new)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED);
@@ -67,7 +66,7 @@ struct hf_error *servers_rename(const char *conf, const char *old, const char *n
     return swap_all(conf, old, new);
 }
 
-/* One takes the place of another that has ended. */
+/* Replaces a server that has stopped. */
 static struct hf_error *servers_move(const char *conf, const char *old, const char *new)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED);
@@ -82,8 +81,8 @@ static struct hf_error *servers_move(const char *conf, const char *old, const ch
     return error != NULL ? error : swap_all(conf, old, new);
 }
 
-/* The old arbiter grants what it is asked for, so that nobody may ask it when the new one begins: first all
- * nodes do without either. */
+/* The old arbiter may still grant leases, so no node may use it once the new one is in use. All nodes
+ * therefore run without either first. */
 struct hf_error *servers_move_arbiter(const char *conf, const char *named, const char *new, const char *key)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED);
@@ -103,7 +102,8 @@ struct hf_error *servers_move_arbiter(const char *conf, const char *named, const
     return error;
 }
 
-/* The lock server whose machine is gone, if that node is none yet; the caller's. */
+/* Returns a lock server whose machine is gone, unless node is already a server. The caller frees the
+ * result. */
 static char *vacancy_for(const char *conf, const char *node)
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_ARRANGED), *own = plan_address_of(conf, node);
@@ -125,8 +125,8 @@ bool servers_have_vacancy(const char *conf, const char *node)
     return vacant != NULL;
 }
 
-/* After an attempt that was broken off another node may ask another server in that place: first all do
- * without. */
+/* After an interrupted attempt, nodes may have different servers in the vacant slot. It is therefore cleared
+ * on all nodes first. */
 struct hf_error *servers_fill(const char *conf, const char *node)
 {
     HF_CLEANUP(hf_freep) char *vacant = vacancy_for(conf, node), *own = plan_address_of(conf, node);
@@ -170,7 +170,7 @@ struct hf_error *servers_blank(void)
 
     if (error == NULL && conf != NULL)
         own = plan_address_of(conf, guard.node);
-    /* Said again, it is one by now, and what it knows counts. */
+    /* On a repeated request this node may already be a lock server, and must then keep its records. */
     if (error == NULL && own != NULL && strcmp(own, address) == 0 && text != NULL &&
         !succession_has(text, own) && lock_server_has_record(guard.cluster)) {
         error = lock_server_reset(guard.cluster);
@@ -181,7 +181,7 @@ struct hf_error *servers_blank(void)
     return error;
 }
 
-/* The guard takes its locks up again within their lease. */
+/* The restarted guard resumes its locks before their leases expire. */
 struct hf_error *servers_restart_guard(void)
 {
     struct hf_error *error = machine_run("systemctl", "restart", "holdfast-guard", NULL);
@@ -196,7 +196,8 @@ struct hf_error *servers_restart_guard(void)
     return error;
 }
 
-/* Whether the guard began after its servers were written; an attempt may have ended between the two. */
+/* Whether the guard started after its server list was written. An earlier attempt may have stopped between
+ * the two steps. */
 static bool guard_has_read(const struct guard_config *guard)
 {
     struct stat servers, socket;
@@ -207,7 +208,7 @@ static bool guard_has_read(const struct guard_config *guard)
              socket.st_mtim.tv_nsec > servers.st_mtim.tv_nsec));
 }
 
-/* "NODE SERVERS": whose turn it is. */
+/* The request is "NODE SERVERS". Only the named node acts. */
 struct hf_error *servers_take(void)
 {
     HF_CLEANUP(hf_freep) char *question = members_question(), *had = files_read(GUARD_ARRANGED), *text = NULL;
@@ -234,8 +235,8 @@ struct hf_error *servers_take(void)
     return error != NULL ? error : servers_restart_guard();
 }
 
-/* "HOST KEY": guard.conf names it, also for nodes that join later.  Where no leases are yet, holdfastd has to
- * begin anew to arrange them. */
+/* The request is "HOST KEY". The arbiter is written to guard.conf, so that nodes that join later get it too.
+ * If the cluster has no leases yet, holdfastd must restart to set them up. */
 struct hf_error *servers_take_arbiter(void)
 {
     char *again[] = {(char *)"sh", (char *)"-c", (char *)"sleep 2; exec sh " HF_LIBEXECDIR "/restart", NULL};
@@ -272,6 +273,6 @@ struct hf_error *servers_end(const char *cluster)
     unlink(key);
     if (error == NULL)
         return machine_run("systemctl", "disable", "holdfast-arbiterd", NULL);
-    hf_error_free(error); /* it goes on, for the others */
+    hf_error_free(error); /* the server keeps running for other clusters */
     return machine_run("systemctl", "reload", "holdfast-arbiterd", NULL);
 }

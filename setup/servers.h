@@ -1,10 +1,10 @@
-/* servers.h - another lock server takes the place of one that is gone, while the cluster serves.
+/* servers.h - replaces a lost lock server while the cluster keeps serving.
  *
- * The nodes have their lock servers in GUARD_ARRANGED (daemon/node/servers.c), the same on all.  A lease is a
- * majority of them.  Two owners would need two majorities without a common server.  So one server changes at
- * a time, only once the old one grants nothing any more and all that it granted is over: until then a node
- * needs all the others, and afterwards any majority has one of those.  The new one begins without a record,
- * as after a lost disk, and is taught what the others know (doc/protocol.md). */
+ * All nodes list the same lock servers in GUARD_ARRANGED (daemon/node/servers.c). A lease needs a majority of
+ * them, so split-brain would need two majorities with no server in common. To prevent that, only one server
+ * changes at a time, and only after the old one has stopped granting and its leases have expired. Until then
+ * a node depends on the unchanged servers, and afterwards every majority includes one of them. The new server
+ * starts without records, as after a disk loss, and learns the state of the others (doc/protocol.md). */
 #ifndef SETUP_SERVERS_H
 #define SETUP_SERVERS_H
 
@@ -14,27 +14,27 @@
 
 /* Whether a lock server is neither a node nor the arbiter any more, and that node could take its place. */
 bool servers_have_vacancy(const char *conf, const char *node);
-/* Has it take that place; without a vacancy, gives all nodes the lock servers of this one. */
+/* Puts the node in the vacant slot. Without a vacancy, copies this node's server list to all nodes. */
 struct hf_error *servers_fill(const char *conf, const char *node) HF_MUST_CHECK;
-/* The same server has another address. */
+/* Changes the address of an existing server. */
 struct hf_error *servers_rename(const char *conf, const char *old, const char *new) HF_MUST_CHECK;
-/* Has a node that is none yet take the place of one that has ended; nothing if none can, or that was no
- * server. */
+/* Replaces the server of the node `gone' with a node that is not yet a server. Does nothing if there is no
+ * candidate, or if `gone' was not a server. */
 struct hf_error *servers_succeed(const char *conf, const char *gone) HF_MUST_CHECK;
-/* Another arbiter, or the first.  The old one (named, or NULL) may go on, and is asked by nobody any more.
- */
+/* Replaces the arbiter, or adds the first one. The old arbiter (named, or NULL) may keep running, but is no
+ * longer used. */
 struct hf_error *servers_move_arbiter(const char *conf, const char *named, const char *new,
                                       const char *key) HF_MUST_CHECK;
-/* A node that is alone needs no lease, and has nobody to hold one. */
+/* Removes the lock servers when one node is left, because a single node needs no lease. */
 struct hf_error *servers_forget(void) HF_MUST_CHECK;
-/* What each node runs when it is asked, with the question on standard input: forgets what its lock server
- * knew, if it has that address; takes other lock servers. */
+/* Each node runs these with the request on standard input. The first resets the lock server at the given
+ * address. The others install a server list and an arbiter. */
 struct hf_error *servers_blank(void) HF_MUST_CHECK;
 struct hf_error *servers_take(void) HF_MUST_CHECK;
 struct hf_error *servers_take_arbiter(void) HF_MUST_CHECK;
-/* The guard of this node reads anew what it goes by. */
+/* Restarts the local guard, so that it rereads its configuration. */
 struct hf_error *servers_restart_guard(void) HF_MUST_CHECK;
-/* The lock server of this machine has nothing to do with the cluster any more. */
+/* Stops the local lock server from serving this cluster. */
 struct hf_error *servers_end(const char *cluster) HF_MUST_CHECK;
 
 #endif

@@ -16,7 +16,7 @@ static int index_of(char *const *list, int count, const char *address)
     return -1;
 }
 
-/* The addresses, each the caller's. */
+/* Returns the number of servers. The caller frees each address in list. */
 static int read_servers(const char *text, char *list[GUARD_SERVERS_MAX])
 {
     int count = 0;
@@ -124,7 +124,6 @@ struct hf_error *succession_leave(const char *text, const char *conf, const char
         left > count / 2 ? ", or do it with --force, and then 'holdfast arbiter move HOST'" : "");
 }
 
-/* At most one of them is another than before. */
 struct hf_error *succession_check(const char *had, const char *text)
 {
     char *before[GUARD_SERVERS_MAX], *after[GUARD_SERVERS_MAX];

@@ -1,6 +1,5 @@
-/* succession.h - which lock server takes the place of which, in the text of GUARD_ARRANGED.
- *
- * Pure. */
+/* succession.h - chooses replacements for lock servers. This pure module works on the text of
+ * GUARD_ARRANGED. */
 #ifndef SETUP_SUCCESSION_H
 #define SETUP_SUCCESSION_H
 
@@ -9,19 +8,22 @@
 #include "lib/error.h"
 
 bool succession_has(const char *text, const char *address);
-/* With another in the place of one, the caller's. */
+/* Returns the text with the server old replaced by new. The caller frees the result. */
 char *succession_swap(const char *text, const char *old, const char *new);
-/* The address of the first node that is none yet, the caller's; NULL if all are.  leaving: not this one. */
+/* Returns the address of the first node, other than leaving, that is not a lock server, or NULL. The caller
+ * frees the result. */
 char *succession_next(const char *text, const char *conf, const char *leaving);
-/* The first that is no node's address, nor except (may be NULL); the caller's, NULL if there is none. */
+/* Returns the first server that is neither a node nor except (which may be NULL), or NULL. The caller frees
+ * the result. */
 char *succession_outsider(const char *text, const char *conf, const char *except);
-/* The one whose place the arbiter new takes: its own after an attempt that was broken off, else that of the
- * one that guard.conf names (may be NULL), else a vacant one.  The caller's, NULL if there is none. */
+/* Returns the server that the arbiter `new' replaces: itself after an interrupted attempt, or else `named'
+ * from guard.conf (which may be NULL), or else a vacant one. Returns NULL if there is none. The caller frees
+ * the result. */
 char *succession_arbiter(const char *text, const char *conf, const char *named, const char *new);
-/* HF_REFUSED if the nodes that stay could not do with one lock server less: the reason, and the cure. */
+/* Returns HF_REFUSED, with the reason and a remedy, if the remaining nodes cannot spare a lock server. */
 struct hf_error *succession_leave(const char *text, const char *conf, const char *leaving,
                                   const char *arbiter, bool force) HF_MUST_CHECK;
-/* HF_REFUSED if more than one of them is another than before. */
+/* Returns HF_REFUSED if the lists differ in length or in more than one server. */
 struct hf_error *succession_check(const char *had, const char *text) HF_MUST_CHECK;
 
 #endif

@@ -17,7 +17,7 @@ const char *setup_role_name(enum setup_role role)
     return role == SETUP_ARBITER ? "arbiter" : "node";
 }
 
-/* The last letter, of those before it: it differs after one wrong letter, or two that changed places. */
+/* Returns the check character, which detects nearly all single wrong characters and swapped pairs. */
 static char sum_of(const char *secret)
 {
     unsigned sum = 0;
@@ -77,7 +77,7 @@ static struct hf_error *read_secret(const char *text, char secret[TOKEN_SECRET +
     return NULL;
 }
 
-/* In small letters, without spaces. */
+/* Returns the text in lower case, without whitespace. */
 static char *plain(const char *text)
 {
     struct hf_buf word = {0};

@@ -9,9 +9,8 @@
 #include "lib/buf.h"
 #include "setup/files.h"
 
-#define FILE_PATH                                                                                            \
-    HF_RUNDIR "/tokens" /* a line each: secret, role, end, who used it, whose place it is for                \
-                         */
+/* Each token is a line with its secret, role, expiry time, user and the machine that it replaces. */
+#define FILE_PATH HF_RUNDIR "/tokens"
 #define NOBODY "-"
 
 int64_t tokens_now(void)
@@ -32,7 +31,7 @@ static struct given_token *add(struct given_tokens *tokens, const char *secret, 
 {
     struct given_token *token;
 
-    if (tokens->count == TOKENS_MAX) /* the oldest goes */
+    if (tokens->count == TOKENS_MAX) /* drop the oldest */
         memmove(tokens->list, tokens->list + 1, --tokens->count * sizeof(tokens->list[0]));
     token = &tokens->list[tokens->count++];
     *token = (struct given_token){.role = role, .until = until};

@@ -1,13 +1,13 @@
-/* tokens.h - the tokens that this machine has given out: a file that ends with the machine's run.
+/* tokens.h - the tokens that this machine has issued, in a file that lasts until the next boot.
  *
- * `holdfast setup' adds to it, holdfast-joind reads it for each question.  Used and old ones stay, so that
- * who comes with one hears what is wrong with it. */
+ * `holdfast setup' adds tokens, and holdfast-join reads the file for each request. Used and expired tokens
+ * are kept, so that a joiner can be told why its token is rejected. */
 #ifndef SETUP_TOKENS_H
 #define SETUP_TOKENS_H
 
 #include "setup/token.h"
 
-#define TOKEN_REKEY "=key" /* in the place of a host: the arbiter gets another key */
+#define TOKEN_REKEY "=key" /* a value of `replaced': the arbiter gets a new key */
 
 enum { TOKENS_MAX = 64, TOKEN_SECONDS = 3600, TOKEN_PLACE_MAX = 512 };
 
@@ -16,8 +16,8 @@ struct given_token {
     struct lock_key key;
     enum setup_role role;
     int64_t until;                  /* CLOCK_BOOTTIME, s */
-    char user[FRAME_NAME_MAX + 1];  /* who used it; "" for nobody yet */
-    char replaced[TOKEN_PLACE_MAX]; /* the node whose place it is for, or a new arbiter's addresses; or "" */
+    char user[FRAME_NAME_MAX + 1];  /* the machine that used it, or "" */
+    char replaced[TOKEN_PLACE_MAX]; /* the node to replace, a new arbiter's addresses, or "" */
 };
 
 struct given_tokens {
@@ -28,10 +28,11 @@ struct given_tokens {
 
 int64_t tokens_now(void);
 bool token_is_open(const struct given_token *token, int64_t now);
-/* None if there is no file. */
+/* The list is empty if the file does not exist. */
 void tokens_load(struct given_tokens *tokens);
 struct hf_error *tokens_save(const struct given_tokens *tokens) HF_MUST_CHECK;
-/* An open one of this role and for this node's place, the skip-th; else a new one.  Borrowed. */
+/* Returns an open token with this role and `replaced', after skipping `skip' matches, or else a new token.
+ * The result is borrowed. */
 struct given_token *tokens_give(struct given_tokens *tokens, enum setup_role role, const char *replaced,
                                 int skip);
 /* Marks one as used. */
