@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# lock-server.sh - the lock server's part of the maintainer scripts. Both holdfast and holdfast-arbiter have it, and it
-# goes with the last of the two.
+# lock-server.sh - the lock server's part of the maintainer scripts. Both holdfast and holdfast-arbiter contain the
+# server, so it is removed with the last of the two packages.
 other=holdfast
 [ "$DPKG_MAINTSCRIPT_PACKAGE" != holdfast ] || other=holdfast-arbiter
 other=$(dpkg-query -W -f '${db:Status-Status}' $other 2>/dev/null) || other=not-installed
 
 case $DPKG_MAINTSCRIPT_NAME-$1 in
 postinst-configure)
-    # An upgrade: the next lock server goes on with the leases of the last one. The nodes keep theirs meanwhile.
+    # After an upgrade, the new process resumes the existing leases. The nodes keep them during the restart.
     if [ -d /run/systemd/system ]; then
         systemctl --system daemon-reload || true
         if systemctl --quiet is-active holdfast-arbiterd.service; then
@@ -23,7 +23,7 @@ prerm-remove)
 postrm-purge)
     if [ "$other" = not-installed ]; then
         rm -rf /run/holdfast-arbiter /etc/holdfast /etc/systemd/system/*.wants/holdfast-arbiterd.service
-        rm -rf /var/lib/holdfast-arbiter || true # stays, empty, where it is a file system of its own
+        rm -rf /var/lib/holdfast-arbiter || true # a mount point is only emptied
         if getent passwd holdfast-arbiter >/dev/null && command -v userdel >/dev/null; then
             userdel holdfast-arbiter >/dev/null
         fi
