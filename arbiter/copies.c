@@ -24,25 +24,25 @@ enum {
     RECORD = 16 * 1024
 };
 
-/* A node that speaks of its cluster's copy. */
+/* A node's connection for its cluster's copy. */
 struct node {
     struct node *next;
     int fd;
     SSL *ssl;
     struct tls_peer peer;
     struct hf_buf in, out;
-    size_t sent;      /* of out */
-    int64_t deadline; /* ms: for the end of a message, or the beginning of one */
+    size_t sent;      /* bytes of out already sent */
+    int64_t deadline; /* ms: to finish a message, or to begin the next */
     struct copytalk talk;
     bool broken;
 };
 
 struct copies {
     char *folder;
-    struct copybook book; /* the thread's alone */
+    struct copybook book; /* used only by the thread */
     pthread_t thread;
     int epoll, event;
-    struct node *nodes; /* the thread's alone */
+    struct node *nodes; /* used only by the thread */
     pthread_mutex_t mutex;
     struct node *arrived; /* under the mutex */
     bool drop, stop;
@@ -166,7 +166,7 @@ static void sweep(struct copies *copies, int64_t now, bool all)
     }
 }
 
-/* A node speaks once at a time: who comes again has lost its earlier connection. */
+/* Each node has one connection, so a new connection replaces the node's earlier one. */
 static void welcome(struct copies *copies, struct node *arrived)
 {
     for (struct node *node = arrived, *next; node != NULL; node = next) {
@@ -179,11 +179,11 @@ static void welcome(struct copies *copies, struct node *arrived)
         node->next = copies->nodes;
         copies->nodes = node;
         epoll_ctl(copies->epoll, EPOLL_CTL_ADD, node->fd, &event);
-        serve(copies, node); /* what came behind the handshake is read already */
+        serve(copies, node); /* TLS may already have buffered data after the handshake */
     }
 }
 
-/* Whether the thread is to go on. */
+/* Returns false if the thread must stop. */
 static bool hear_the_server(struct copies *copies)
 {
     struct node *arrived;
@@ -234,7 +234,7 @@ static void call(struct copies *copies)
     const uint64_t one = 1;
 
     if (write(copies->event, &one, sizeof(one)) < 0)
-        abort(); /* an eventfd that cannot count to one */
+        abort(); /* a write to an eventfd cannot fail here */
 }
 
 struct hf_error *copies_start(const char *folder, size_t most, bool *first, struct copies **result)

@@ -1,7 +1,7 @@
-/* copies.h - the thread of a lock server that keeps the configurations of clusters.
+/* copies.h - the lock server's thread that stores the clusters' configurations.
  *
- * It has the connections that speak of copies (copywire.h) and the files (copyfile.h), and may wait for the
- * disk: nobody's lock waits with it.  Who opens a cluster's copy last writes it. */
+ * The thread owns the copy connections (copywire.h) and the files (copyfile.h), so a slow disk delays no lock
+ * request.  Only the connection that opened a cluster's copy last may write it. */
 #ifndef ARBITER_COPIES_H
 #define ARBITER_COPIES_H
 
@@ -9,16 +9,17 @@
 
 struct copies;
 
-/* folder is made if it is not there, which first says; most: bytes that are kept of a cluster. */
+/* Creates the directory if it is missing, and sets *first if so.  most is the limit in bytes for each
+ * cluster. */
 struct hf_error *copies_start(const char *folder, size_t most, bool *first,
                               struct copies **copies) HF_MUST_CHECK;
 /* Ends all connections.  NULL is fine. */
 void copies_stop(struct copies *copies);
-/* Nothing was ever kept of this cluster here. */
+/* Records that this server has never stored a copy for this cluster. */
 void copies_begin(struct copies *copies, const char *cluster);
-/* The connection, whose handshake is over, is the thread's from now on. */
+/* Passes ownership of a connection to the thread, after its TLS handshake. */
 void copies_take(struct copies *copies, int fd, SSL *ssl, const struct tls_peer *peer);
-/* Keys or certificates changed: all have to come again. */
+/* Closes all connections because keys or certificates have changed. */
 void copies_drop(struct copies *copies);
 
 #endif

@@ -13,7 +13,7 @@
 
 #define MAGIC "holdfast-copy 1\n"
 
-#define BLANK (UINT64_C(1) << 63) /* in the place of the number, which is less */
+#define BLANK (UINT64_C(1) << 63) /* flag in the top bit of the opening number */
 
 enum { MAGIC_LENGTH = sizeof(MAGIC) - 1, HEAD = MAGIC_LENGTH + 8, PART_HEAD = 4 };
 
@@ -22,7 +22,7 @@ struct copyfile {
     int fd; /* -1: there is no file yet */
     bool blank;
     uint64_t opening;
-    size_t size; /* of what is whole */
+    size_t size; /* bytes up to the end of the last complete part */
 };
 
 static struct hf_error *failed(const char *what, const char *path)
@@ -30,7 +30,7 @@ static struct hf_error *failed(const char *what, const char *path)
     return hf_error_errno(errno == 0 ? ENOSPC : errno, "cannot %s %s", what, path);
 }
 
-/* Names of clusters have no other letters that a file's name cannot have. */
+/* The slash is the only character of a cluster name that is invalid in a file name. */
 static char *path_of(const char *folder, const char *cluster)
 {
     struct hf_buf path = {0};
@@ -81,7 +81,7 @@ static bool read_at(int fd, void *bytes, size_t length, size_t offset)
     return true;
 }
 
-/* The parts that are whole. */
+/* Counts the complete parts and returns the offset of their end. */
 static size_t walk(const struct copyfile *file, size_t size, uint32_t *count)
 {
     size_t at = HEAD;
@@ -100,7 +100,7 @@ static size_t walk(const struct copyfile *file, size_t size, uint32_t *count)
     return at;
 }
 
-/* What is no copy is as if it were not there: the other servers have theirs. */
+/* A damaged file is treated as missing; the other servers still have their copies. */
 static struct hf_error *set_aside(struct copyfile *file)
 {
     HF_CLEANUP(hf_freep) char *aside = hf_asprintf("%s.damaged", file->path);
@@ -196,7 +196,7 @@ static bool sync_folder(const char *folder)
     return done;
 }
 
-/* A new file takes the place of the old one when it is whole and durable. */
+/* Replaces the old file only after the new one is complete and durable. */
 static struct hf_error *replace(struct copyfile *file, const struct hf_buf *content)
 {
     int fd = open(file->new_path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
@@ -283,7 +283,7 @@ struct hf_error *copyfile_add(struct copyfile *file, bool whole, const void *byt
     }
     errno = 0;
     if (file->fd < 0 || !write_at(file->fd, part.data, part.length, file->size) || fdatasync(file->fd) != 0)
-        return failed("write", file->path); /* what is there of it is written over by the next */
+        return failed("write", file->path); /* the next write overwrites the fragment */
     file->size += part.length;
     return NULL;
 }

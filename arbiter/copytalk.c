@@ -37,7 +37,7 @@ void copytalk_end(struct copybook *book, struct copytalk *talk)
     hf_error_free(HF_STEAL(talk->trouble));
 }
 
-/* Nobody else of this cluster writes any more. */
+/* Revokes write access from the cluster's other connections. */
 static void take_from_others(struct copybook *book, const struct copytalk *talk)
 {
     for (struct copytalk *other = book->open, *next; other != NULL; other = next) {
@@ -109,7 +109,7 @@ static enum copy_answer put(const struct copybook *book, struct copytalk *talk, 
         return COPY_LIMIT;
     error = copyfile_add(talk->file, whole, part, length);
     if (error != NULL) {
-        talk->whole = false; /* what follows would leave a gap */
+        talk->whole = false; /* further parts would leave a gap */
         return disk_failed(talk, error);
     }
     talk->whole = true;

@@ -1,6 +1,6 @@
-/* copytalk.h - what a node may do with its cluster's copy at one lock server: who opens it last writes it.
+/* copytalk.h - the server side of the copy protocol.  Only the last connection to open a copy may write it.
  *
- * Bytes in, bytes out (copywire.h); the only thing outside is the file (copyfile.h). */
+ * The module turns requests into replies (copywire.h).  Its only I/O is the file (copyfile.h). */
 #ifndef ARBITER_COPYTALK_H
 #define ARBITER_COPYTALK_H
 
@@ -10,20 +10,20 @@
 struct copytalk {
     const char *cluster; /* borrowed */
     struct copytalk *next;
-    struct copyfile *file;    /* NULL: it was not opened, or another was since */
-    bool writes;              /* opened it last */
-    bool whole;               /* something whole was put since */
-    struct hf_error *trouble; /* of the disk, with the last message; the caller may take it */
+    struct copyfile *file;    /* NULL: not opened, or since opened by another connection */
+    bool writes;              /* this connection opened the copy last */
+    bool whole;               /* it has stored a whole configuration since then */
+    struct hf_error *trouble; /* disk error from the last message; the caller may take it */
 };
 
-/* Of one server. */
+/* The open copies of one server. */
 struct copybook {
     const char *folder; /* borrowed */
-    size_t most;        /* bytes that are kept of a cluster */
+    size_t most;        /* limit in bytes for each cluster */
     struct copytalk *open;
 };
 
-/* Appends the answer to a message without its head; false: it is none. */
+/* Handles a message without its length prefix and appends the reply.  Returns false if it is malformed. */
 bool copytalk_take(struct copybook *book, struct copytalk *talk, const void *message, size_t length,
                    struct hf_buf *out);
 /* The connection is over. */
