@@ -1,7 +1,7 @@
 /* acl.c - see acl.h.
  *
- * Permissions are evaluated on a copy, whose elements carry in _private what was said about them: a place in
- * `marks`, whose number it is. */
+ * Permissions are evaluated on a copy of the CIB.  Each element's _private field points into `marks`, and the
+ * offset holds the element's permission bits. */
 #include "daemon/cib/acl.h"
 
 #include <libxml/xpath.h>
@@ -14,7 +14,7 @@
 
 enum { READ = 1, WRITE = 2, DENY = 4, MATCHED = 8 /* has a counterpart in the other tree */ };
 
-/* A path that goes over everything several times must not keep the daemon from its work. */
+/* Limits an expensive XPath expression, so that it cannot block the daemon. */
 #define XPATH_STEPS 200000000UL
 
 struct permission {
@@ -49,7 +49,7 @@ bool cib_acl_concerns(const xmlNode *cib, const char *user)
            enabled(hf_xml_child(cib, "configuration"));
 }
 
-/* A string of XPath has no escapes: no id has both kinds of quotes, and a value that has finds nothing. */
+/* XPath strings have no escapes.  A value with both kinds of quotes matches nothing, but no id has both. */
 char *cib_acl_path(const char *attribute, const char *value)
 {
     const char *quote = strchr(value, '\'') == NULL ? "'" : "\"";
@@ -143,7 +143,7 @@ static void say(xmlNode *element, unsigned kind)
     element->_private = &marks[said(element) | kind];
 }
 
-/* The element that a path found; what it found in an element is meant of the whole element. */
+/* A match on an attribute or on text applies to the whole enclosing element. */
 static xmlNode *element_of(xmlNode *found)
 {
     if (found->type == XML_DOCUMENT_NODE)
@@ -157,7 +157,7 @@ static void be_silent(void *context, hf_xml_error *error)
 {
 }
 
-/* NULL if the path is none, or takes too long; the caller's. */
+/* Returns NULL if the expression is invalid or too expensive.  The caller frees the result. */
 static xmlXPathObject *evaluate(xmlDoc *document, const char *xpath)
 {
     xmlXPathContext *context = xmlXPathNewContext(document);
@@ -196,8 +196,7 @@ static void prohibit_all(xmlNode *element)
         prohibit_all(child);
 }
 
-/* A copy with what is said about its elements.  A prohibition that cannot be evaluated prohibits everything.
- */
+/* Returns a copy marked with the permissions.  A deny rule that cannot be evaluated denies everything. */
 static xmlDoc *marked_copy(const struct cib_acl *acl, const xmlNode *cib)
 {
     xmlDoc *copy = xmlNewDoc((const xmlChar *)"1.0");
@@ -211,7 +210,7 @@ static xmlDoc *marked_copy(const struct cib_acl *acl, const xmlNode *cib)
     return copy;
 }
 
-/* What is permitted for an element within one for which inherited is. */
+/* An element's effective permissions, given those of its parent. */
 static unsigned permitted(const xmlNode *element, unsigned inherited)
 {
     unsigned own = said(element);
@@ -242,7 +241,7 @@ static void keep_attributes(xmlNode *element, const char *const *names, size_t c
     }
 }
 
-/* What every program expects to be there; that it is there tells nothing. */
+/* Every program expects these elements, and their presence reveals nothing. */
 static bool is_frame(const xmlNode *element)
 {
     static const char *const frame[] = {"cib",   "configuration", "status",     "crm_config",
@@ -255,7 +254,7 @@ static bool is_frame(const xmlNode *element)
     return depth <= 2 && is_among((const char *)element->name, frame, HF_ARRAY_LENGTH(frame));
 }
 
-/* What was taken out. */
+/* The content that was removed from the user's view. */
 struct hidden {
     bool any;
     char **values; /* of nvpairs */
@@ -279,7 +278,7 @@ static void hidden_clear(struct hidden *hidden)
     free(hidden->values);
 }
 
-/* Removes what may not be seen; false if nothing of element is left and it may go. */
+/* Removes unreadable content.  Returns false if the element itself can be removed. */
 static bool purge(xmlNode *element, unsigned inherited, struct hidden *hidden)
 {
     static const char *const names[] = {"id"};
@@ -309,7 +308,7 @@ static bool purge(xmlNode *element, unsigned inherited, struct hidden *hidden)
     return visible;
 }
 
-/* Who may not see a parameter could find it by its digest. */
+/* A user could guess a hidden parameter from its digest. */
 static void remove_digests(xmlNode *element)
 {
     if (hf_xml_is(element, "lrm_rsc_op") && hf_xml_get(element, "op-digest") != NULL) {
@@ -321,7 +320,7 @@ static void remove_digests(xmlNode *element)
         remove_digests(child);
 }
 
-/* An agent that failed may have said them. */
+/* A failed agent may have printed hidden values in its exit reason. */
 static void remove_from_reasons(xmlNode *element, const struct hidden *hidden)
 {
     const char *reason = hf_xml_is(element, "lrm_rsc_op") ? hf_xml_get(element, "exit-reason") : NULL;
@@ -337,7 +336,7 @@ static void remove_from_reasons(xmlNode *element, const struct hidden *hidden)
         remove_from_reasons(child, hidden);
 }
 
-/* The command that made the last change may have values in it. */
+/* The command line of the last change may contain hidden values. */
 static void remove_origin(xmlNode *cib)
 {
     hf_xml_set(cib, "update-client", NULL);
@@ -369,7 +368,7 @@ xmlDoc *cib_acl_visible(const struct cib_acl *acl, const xmlNode *cib, bool *who
 
 /* --- writing --- */
 
-/* Of the element that is nearest, itself included, as for what is in it. */
+/* The permissions of the element, or else of its nearest ancestor that has any. */
 static unsigned rights_of(const xmlNode *element)
 {
     for (; element != NULL && element->type == XML_ELEMENT_NODE; element = element->parent)
@@ -396,7 +395,7 @@ struct check {
     struct hf_error *error;
 };
 
-/* An element that only holds others together: its id is all that it says. */
+/* Whether the element is a mere container, with no attribute other than its id. */
 static bool is_scaffold(const xmlNode *element)
 {
     for (const xmlNode *parent = element; parent != NULL; parent = parent->parent)
@@ -408,7 +407,7 @@ static bool is_scaffold(const xmlNode *element)
     return true;
 }
 
-/* known: the user sees it, or named it himself. */
+/* known: the user can read the element or supplied it, so the error may name it. */
 static void refuse(struct check *check, const char *what, const xmlNode *element, bool known)
 {
     const char *id = hf_xml_get(element, "id");
@@ -469,7 +468,7 @@ static bool is_same_thing(const xmlNode *a, const xmlNode *b)
            strcmp(hf_xml_get_or(a, "id", ""), hf_xml_get_or(b, "id", "")) == 0;
 }
 
-/* The first from here on that is the same thing as element and has no counterpart yet. */
+/* Finds the next unmatched sibling with the same name and id as element. */
 static xmlNode *find_from(xmlNode *from, const xmlNode *element)
 {
     for (xmlNode *each = from; each != NULL; each = hf_xml_next(each, NULL))

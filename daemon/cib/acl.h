@@ -1,8 +1,8 @@
-/* acl.h - what a user may see of the CIB, and change in it: the <acls> of the configuration.
+/* acl.h - access control for the CIB, as configured in <acls>.
  *
- * Pure.  With enable-acl, everybody but root and hacluster sees and changes only what a role permits.  A
- * permission is for the elements that it names and all within them; of several, that of the nearest element
- * counts, and of several for the same element deny before write before read. */
+ * Pure.  With enable-acl, users other than root and hacluster can read and write only what their roles
+ * permit.  A permission applies to the elements that it names and to their descendants.  The permission on
+ * the nearest element wins.  On the same element, deny overrides write, and write overrides read. */
 #ifndef CIB_ACL_H
 #define CIB_ACL_H
 
@@ -16,27 +16,27 @@ struct cib_acl;
 
 struct cib_acl_user {
     const char *name;          /* NULL: root */
-    const char *const *groups; /* of the system, by name */
+    const char *const *groups; /* names of system groups */
     size_t n_groups;
 };
 
-/* Whether this user's rights depend on <acls> at all; groups are not looked at. */
+/* Whether ACLs apply to this user.  Groups are ignored. */
 bool cib_acl_concerns(const xmlNode *cib, const char *user);
-/* The user's permissions in cib, the caller's; NULL: everything is permitted. */
+/* Returns the user's permissions, which the caller frees, or NULL if everything is permitted. */
 struct cib_acl *cib_acl_new(const xmlNode *cib, const struct cib_acl_user *user);
 /* NULL is fine. */
 void cib_acl_free(struct cib_acl *acl);
 void cib_acl_freep(struct cib_acl **acl);
 
-/* A copy of cib without what the user may not see; *whole (may be NULL): all of the configuration is there.
- * What could tell the rest by its digest is left out. */
+/* Returns a copy of cib without unreadable content, and without digests that could reveal it.  Sets *whole
+ * (may be NULL) if the entire configuration is readable. */
 xmlDoc *cib_acl_visible(const struct cib_acl *acl, const xmlNode *cib, bool *whole);
-/* HF_REFUSED, naming what was not permitted, unless the user may make after of before.  Both are a <cib>. */
+/* Checks that the user may change the <cib> before into after.  HF_REFUSED names the forbidden change. */
 struct hf_error *cib_acl_check(const struct cib_acl *acl, const xmlNode *before,
                                const xmlNode *after) HF_MUST_CHECK;
 /* Whether the user may write everything that xpath finds in cib; false if it finds nothing. */
 bool cib_acl_may_write(const struct cib_acl *acl, const xmlNode *cib, const char *xpath);
-/* The path of all elements with this id or, with uname, of this name; the caller's. */
+/* Returns the XPath of all elements whose attribute (id or uname) has this value.  The caller frees it. */
 char *cib_acl_path(const char *attribute, const char *value);
 
 #endif

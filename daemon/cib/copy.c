@@ -8,7 +8,7 @@ void cib_copy_add(struct cib_copy *copy, bool snapshot, const void *bytes, size_
     if (snapshot) {
         cib_copy_clear(copy);
         hf_buf_add(&copy->snapshot, bytes, length);
-        hf_error_free(cib_log_put_header(&copy->log, SERIAL, bytes, length)); /* reading says what is wrong */
+        hf_error_free(cib_log_put_header(&copy->log, SERIAL, bytes, length)); /* reading reports errors */
     } else if (copy->snapshot.length > 0 && length > 0) {
         cib_log_put_batch(&copy->log, SERIAL, copy->log.length, bytes, length);
     }

@@ -1,7 +1,7 @@
-/* copy.h - a copy of the configuration as it is kept outside of the nodes: a snapshot and what came after it.
+/* copy.h - the configuration as lock servers store it: a snapshot and the later records.
  *
- * The keeper sees parts, each of which is what the replica wanted on disk in one piece: a snapshot begins
- * anew, records follow it.  Reading verifies them as a node verifies its own disk.  Pure. */
+ * Pure.  Each part of the copy is one disk write of the replica.  A snapshot replaces all earlier parts.
+ * Reading verifies the parts in the same way as a node verifies its own disk. */
 #ifndef CIB_COPY_H
 #define CIB_COPY_H
 
@@ -13,8 +13,8 @@ struct cib_copy {
 
 /* The next part; records without a snapshot before them are dropped. */
 void cib_copy_add(struct cib_copy *copy, bool snapshot, const void *bytes, size_t length);
-/* What it comes to; an empty copy gives no document.  source names it in errors; HF_REFUSED if it is damaged.
- */
+/* Replays the copy; an empty one yields no document.  HF_REFUSED if it is damaged.  source names it in
+ * errors. */
 struct hf_error *cib_copy_read(const struct cib_copy *copy, const struct cib_schema *schema,
                                const char *source, struct cib_saved *saved) HF_MUST_CHECK;
 /* Leaves it empty. */

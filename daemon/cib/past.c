@@ -8,8 +8,8 @@
 
 enum { PAST_LIMIT = 1024 }; /* changes */
 
-/* One half says what was changed: the operations, without the head that has who asked and for which version.
- * With the other it is this very request. */
+/* Digest a covers only the operations, without the header that names the requester and the version.  Digest b
+ * identifies this exact request. */
 static struct cib_digest digest_of(const struct cib_record *record)
 {
     const char *head = record->length == 0 ? NULL : memchr(record->change, '>', record->length);
@@ -64,13 +64,13 @@ enum cib_past_verdict cib_past_find(const struct cib_past *past, uint64_t head, 
 {
     bool known = past->base + past->count == head;
 
-    /* Fewer changes led here than there: not all of those can be among them. */
+    /* This history is shorter than the other, so it cannot contain all of the other's changes. */
     if (number > head)
         return CIB_PAST_LACKS;
     for (size_t i = 0; known && i < past->count; i++)
         if (past->changes[i].a == change.a &&
             (past->changes[i].b == change.b ||
-             past->base + 1 + i >= number)) /* itself, or somebody repeated it */
+             past->base + 1 + i >= number)) /* the same request, or a retry */
             return CIB_PAST_HAS;
     return known && number > past->base ? CIB_PAST_LACKS : CIB_PAST_UNKNOWN;
 }

@@ -1,9 +1,9 @@
-/* past.h - which changes led to a configuration, as far as a member knows.
+/* past.h - the changes that led to a configuration, as far as a member knows them.
  *
- * Parts of a cluster that were cut from each other may each have made a change of the same number.  When they
- * meet, one of the configurations goes on; whether a change of the other is in it, too, can be said by those
- * who were there when it came about.  They know a change by what was asked for and when: the same request may
- * have another number there, and who was told that the outcome is unknown may have asked again.  Pure. */
+ * Pure.  Two partitions may each make a change with the same number.  When they merge, only one configuration
+ * survives, and the members that saw it being made can tell whether it contains a change from the other.
+ * Changes are identified by content and time: the same request may have different numbers in the two
+ * partitions, and a client may have retried after an unknown outcome. */
 #ifndef CIB_PAST_H
 #define CIB_PAST_H
 
@@ -15,33 +15,33 @@
 
 struct cib_record;
 
-/* The origin of changes that the daemons make by themselves: nobody misses one. */
+/* The origin of the daemons' automatic changes, whose loss need not be reported. */
 #define CIB_ORIGIN_MEMBERS "members"
 
-/* All zero is a past of which nothing is known. */
+/* A zeroed struct is an empty history. */
 struct cib_past {
     uint64_t base; /* the changes after this number are known */
     struct cib_digest *changes;
     size_t count, capacity;
 
-    uint64_t number; /* the last one that somebody asked for; 0: none is known */
+    uint64_t number; /* the last change that a user made; 0: none is known */
     struct cib_digest change;
     int64_t time; /* seconds since 1970 */
     char *origin, *user;
 };
 
 enum cib_past_verdict {
-    CIB_PAST_UNKNOWN, /* it goes not that far back */
-    CIB_PAST_HAS,     /* the change is in it */
-    CIB_PAST_LACKS,   /* it is not */
+    CIB_PAST_UNKNOWN, /* the history does not reach back far enough */
+    CIB_PAST_HAS,     /* the history contains the change */
+    CIB_PAST_LACKS,   /* the history lacks the change */
 };
 
-/* One more change: the record of it. */
+/* Appends a change to the history. */
 void cib_past_add(struct cib_past *past, const struct cib_record *record);
 /* Whether a change, which had this number elsewhere, is among those that led to configuration number head. */
 enum cib_past_verdict cib_past_find(const struct cib_past *past, uint64_t head, uint64_t number,
                                     struct cib_digest change);
-/* Nothing is known any more. */
+/* Empties the history. */
 void cib_past_clear(struct cib_past *past);
 
 #endif

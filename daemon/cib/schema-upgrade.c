@@ -1,4 +1,5 @@
-/* schema-upgrade.c - see schema-upgrade.h.  The facts are those of Pacemaker's upgrade from 1.3 and 2.10. */
+/* schema-upgrade.c - see schema-upgrade.h.  The rules match Pacemaker's upgrades from schemas 1.3 and
+ * 2.10. */
 #include "daemon/cib/schema-upgrade.h"
 
 #include <stdarg.h>
@@ -8,13 +9,12 @@
 
 #define TODAY "pacemaker-3.9"
 
-/* A name of a pair that changed: to what, and in which section it stands now.  Without a new name it means
- * nothing any more. */
+/* A renamed nvpair, with its new section and name.  A pair without a new name is obsolete. */
 struct moved {
     const char *name, *section, *now;
-    const char *only;  /* holds for these values, separated by '|'; comes before the one for all others */
-    const char *value; /* that it has under the new name; NULL: its own */
-    bool ambiguous;    /* today's grammar takes the old name: only the schema tells that this is meant */
+    const char *only;  /* applies only to these '|'-separated values; precedes the general entry */
+    const char *value; /* the new value; NULL: unchanged */
+    bool ambiguous;    /* the old name is still valid, so upgrade it only in an old schema */
 };
 
 static const struct moved options[] = {
@@ -53,7 +53,7 @@ static const struct moved options[] = {
 };
 
 static const struct moved parameters[] = {
-    {.name = "pcmk_arg_map", .ambiguous = true}, /* but for one that only names the port: upgrade_pair() */
+    {.name = "pcmk_arg_map", .ambiguous = true}, /* see upgrade_argument_map() for an exception */
     {.name = "pcmk_list_cmd", .now = "pcmk_list_action", .ambiguous = true},
     {.name = "pcmk_monitor_cmd", .now = "pcmk_monitor_action", .ambiguous = true},
     {.name = "pcmk_off_cmd", .now = "pcmk_off_action", .ambiguous = true},
@@ -63,7 +63,7 @@ static const struct moved parameters[] = {
     {.name = NULL},
 };
 
-/* What was isolated in a container of that experiment would run outside of it: it is stopped. */
+/* A resource that used the experimental isolation feature would now run outside its container, so stop it. */
 static const struct moved metas[] = {
     {.name = "isolation", .now = "target-role", .value = "Stopped"},
     {.name = "isolation-host", .now = "target-role", .value = "Stopped"},
@@ -76,15 +76,15 @@ static const struct moved metas[] = {
     {.name = NULL},
 };
 
-/* Options of an operation that could stand among its parameters. */
+/* Operation options that old schemas allowed among the operation's parameters. */
 static const char *const op_options[] = {
     "interval-origin", "start-delay", "enabled", "on-fail", "record-pending", "role", "timeout",
 };
 
 struct upgrade {
     xmlNode *configuration;
-    bool old;   /* the schema is: ambiguous names have their old meaning */
-    bool typed; /* by a person, who sets options of an operation apart from its parameters */
+    bool old;   /* old schema: ambiguous names have their old meaning */
+    bool typed; /* typed by a user, who separates an operation's options from its parameters */
     struct hf_buf *said;
     bool changed;
     unsigned copies; /* sets copied so far: makes their ids unique */
@@ -157,8 +157,8 @@ static void rename_ids(struct upgrade *upgrade, xmlNode *element)
         rename_ids(upgrade, child);
 }
 
-/* The set below parent that is to hold what comes from a set elsewhere: with the same rule, or the first
- * without one, which is made if need be. */
+/* Returns the set under parent that receives pairs from the set `from`.  If `from` has a rule, this is a new
+ * set with the same rule.  Otherwise it is the first set without a rule, created if necessary. */
 static xmlNode *set_for(struct upgrade *upgrade, xmlNode *parent, const xmlNode *from)
 {
     xmlNode *set;
@@ -176,7 +176,7 @@ static xmlNode *set_for(struct upgrade *upgrade, xmlNode *parent, const xmlNode 
         if (!has_rule(each) && hf_xml_get(each, "id-ref") == NULL)
             return each;
     set = hf_xml_add(parent, "meta_attributes");
-    if (!upgrade->typed) /* else ids are made for all of it later */
+    if (!upgrade->typed) /* typed input gets its ids later */
         hf_xml_setf(set, "id", "_2TO3_%s-meta", hf_xml_get_or(parent, "id", (const char *)parent->name));
     return set;
 }
@@ -186,7 +186,7 @@ static bool is_ours(const char *id)
     return strncmp(id, "_2TO3_", 6) == 0;
 }
 
-/* Adds a pair to the meta attributes below parent, unless something else is said there. */
+/* Adds a meta attribute to parent, unless it is already set. */
 static void add_pair(struct upgrade *upgrade, xmlNode *parent, const xmlNode *from, const char *name,
                      const char *value)
 {
@@ -211,7 +211,7 @@ static void drop_pair(struct upgrade *upgrade, xmlNode *pair, const char *what)
     hf_xml_remove(pair);
 }
 
-/* "port:NAME" alone is the one thing in it that can still be said. */
+/* Only a pcmk_arg_map of the form "port:NAME" has a modern equivalent. */
 static bool upgrade_argument_map(struct upgrade *upgrade, xmlNode *pair)
 {
     const char *value = hf_xml_get_or(pair, "value", "");
@@ -226,7 +226,7 @@ static bool upgrade_argument_map(struct upgrade *upgrade, xmlNode *pair)
     return true;
 }
 
-/* Two old names of one set may have become the same. */
+/* Two old names in one set may map to the same new name. */
 static bool is_said_twice(const xmlNode *pair, const char *name)
 {
     HF_XML_EACH (other, pair->parent, "nvpair")
@@ -283,7 +283,8 @@ static bool is_op_option(const char *name)
     return false;
 }
 
-/* What start or promotion required, the resource requires; what others did has no meaning. */
+/* Moves "requires" from a start or promote operation to the resource.  It is dropped from other
+ * operations. */
 static void move_requires(struct upgrade *upgrade, xmlNode *resource, const xmlNode *op, const xmlNode *from,
                           const char *value)
 {
@@ -320,7 +321,7 @@ static void upgrade_op_set(struct upgrade *upgrade, xmlNode *resource, xmlNode *
         hf_xml_remove(pair);
     }
     if (upgrade->typed && set->children == NULL && hf_xml_get(set, "id") == NULL)
-        hf_xml_remove(set); /* it was only there for that */
+        hf_xml_remove(set); /* the set held only the moved pairs */
 }
 
 static void upgrade_operations(struct upgrade *upgrade, xmlNode *resource)
@@ -328,7 +329,7 @@ static void upgrade_operations(struct upgrade *upgrade, xmlNode *resource)
     static const char *const blocks[] = {"meta_attributes", "instance_attributes"};
     xmlNode *operations = hf_xml_child(resource, "operations");
 
-    /* The last one wins, and operations' own attributes before their sets. */
+    /* The last operation wins, and an operation's attributes override its sets. */
     for (xmlNode *op = operations == NULL ? NULL : operations->last; op != NULL; op = op->prev) {
         if (!hf_xml_is(op, "op") || hf_xml_get(op, "requires") == NULL)
             continue;
@@ -419,7 +420,7 @@ static void upgrade_permission(struct upgrade *upgrade, xmlNode *permission)
     xmlNodeSetName(permission, (const xmlChar *)"acl_permission");
     if (reference != NULL && attribute != NULL && strpbrk(reference, "'\"") == NULL &&
         !is_text(hf_xml_get(permission, "kind"), "deny")) {
-        /* Pacemaker forgets the attribute, which would make this right larger than it was. */
+        /* Pacemaker drops the attribute, which would widen the permission. */
         hf_xml_setf(permission, "xpath", "//*[@id='%s'][@%s]", reference, attribute);
         hf_xml_set(permission, "ref", NULL);
         hf_xml_set(permission, "tag", NULL);
@@ -445,7 +446,7 @@ static void upgrade_permissions(struct upgrade *upgrade, xmlNode *role)
             upgrade_permission(upgrade, child);
 }
 
-/* A user had roles, or rights of its own: those become a role. */
+/* An acl_user had either roles or its own permissions.  The latter become a new role. */
 static void upgrade_user(struct upgrade *upgrade, xmlNode *user)
 {
     const char *id = hf_xml_get_or(user, "id", "");
@@ -514,7 +515,7 @@ static bool has_old_name(const struct upgrade *upgrade, const xmlNode *set)
     return false;
 }
 
-/* element gets what it refers to. */
+/* Replaces a reference with a copy of its target. */
 static void copy_here(struct upgrade *upgrade, xmlNode *element, const xmlNode *original)
 {
     static const char *const copied[] = {"id", "name", "value", "score"};
@@ -528,8 +529,8 @@ static void copy_here(struct upgrade *upgrade, xmlNode *element, const xmlNode *
     rename_ids(upgrade, element);
 }
 
-/* What a set's names mean depends on where it stands: one that is referred to from elsewhere, and has names
- * that change, is copied there first.  So is a pair. */
+/* The meaning of a name depends on its section.  References to sets or pairs with old names are therefore
+ * replaced with copies before the upgrade. */
 static void unfold(struct upgrade *upgrade, xmlNode *parent)
 {
     HF_XML_EACH_ANY (child, parent) {
@@ -546,7 +547,7 @@ static void unfold(struct upgrade *upgrade, xmlNode *parent)
     }
 }
 
-/* --- the whole --- */
+/* --- entry points --- */
 
 bool cib_schema_is_old(const char *schema)
 {
