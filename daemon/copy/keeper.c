@@ -9,25 +9,24 @@
 #include "daemon/lease/mutant.h"
 #include "lib/alloc.h"
 
-#define ROUND_SHIFT 16 /* of an opening's number; below that it is random */
+#define ROUND_SHIFT 16 /* the bits of an opening number below the round are random */
 
 enum { PATIENCE_MS = 1500, PAUSE_MS = 200, ILL_MS = 5000 };
 
 struct server {
     const char *name, *why; /* why: what is wrong with the connection */
     enum keeper_link link;
-    int64_t retry_at, patience; /* patience: until when a connection may take */
+    int64_t retry_at, patience; /* patience: the deadline for connecting */
     bool asked, opened;
-    bool refuses,
-        full;       /* refuses: another writes, or it cannot: not asked again; full: it has no room for it */
-    bool ill;       /* it cannot write: asked again after a while */
-    bool blank;     /* and may have had something */
-    bool filled;    /* it was given what there is, and is given what comes */
-    unsigned asks;  /* answers that are to come */
-    unsigned stale; /* so many of them are to questions that do not count any more */
-    uint64_t heard; /* when it was opened, in openings */
-    struct hf_buf had; /* the body of COPY_HAVE behind its answer */
-    uint64_t kept;     /* ticket */
+    bool refuses, full; /* refuses: do not ask it again; full: the copy exceeds its limit */
+    bool ill;           /* its disk failed; retry after ILL_MS */
+    bool blank;         /* it has no copy, and may have lost one */
+    bool filled;        /* it was sent the current copy, and receives new parts */
+    unsigned asks;      /* outstanding replies to COPY_OPEN */
+    unsigned stale;     /* how many of those replies are obsolete */
+    uint64_t heard;     /* the value of keeper.heard when it replied */
+    struct hf_buf had;  /* the body of COPY_HAVE from the count on */
+    uint64_t kept;      /* the last ticket on its disk */
 };
 
 struct keeper {
@@ -37,11 +36,11 @@ struct keeper {
     unsigned count;
     struct seal_keys keys;
     bool open, established; /* established: holdfastd was told what the servers keep */
-    bool leaving;           /* holdfastd is content: only servers that lag behind are waited for */
-    uint64_t number, heard; /* of this opening; answers to it so far */
-    uint64_t ticket;        /* what holdfastd calls it */
+    bool leaving;           /* closed by holdfastd; waiting only for lagging servers */
+    uint64_t number, heard; /* the opening number; the count of replies so far */
+    uint64_t ticket;        /* holdfastd's identifier for this opening */
     uint64_t term, own_term, put, told;
-    int64_t deadline;     /* ms: for what is waited for; INT64_MAX: for nothing */
+    int64_t deadline;     /* ms: the end of the current wait; INT64_MAX: none */
     struct hf_buf replay; /* messages since the last whole part */
     char *why;            /* the last refusal */
 };
@@ -143,8 +142,8 @@ static void tell_end(struct keeper *keeper, enum copy_news news)
 
 /* --- what the servers keep --- */
 
-/* Appends the parts, opened; none if they are older than what is here and no key opens them; false if a key
- * is missing. */
+/* Decrypts a server's parts into out.  Returns false if a key is missing, unless the copy is older than the
+ * local configuration; such a copy counts as empty. */
 static bool open_parts(const struct keeper *keeper, const struct server *server, struct hf_buf *out)
 {
     struct hf_reader reader = hf_reader(server->had.data, server->had.length);
@@ -241,8 +240,8 @@ static uint64_t random_bits(struct keeper *keeper, unsigned bits)
     return keeper->random >> (64 - bits);
 }
 
-/* Another opening had a higher number at the same term.  All servers are asked anew, with one above it, if
- * nothing was learned yet; else holdfastd does that. */
+/* Another opening in the same term had a higher number, so choose a still higher one.  Asks all servers again
+ * if the copy is not established yet.  Otherwise holdfastd must reopen it. */
 static bool outbid(struct keeper *keeper, uint64_t number)
 {
     if (number >> 32 != keeper->term || number < keeper->number)
@@ -253,7 +252,7 @@ static bool outbid(struct keeper *keeper, uint64_t number)
     return !keeper->established;
 }
 
-/* Whether this answer is to the last question. */
+/* Whether this reply answers the latest request. */
 static bool is_of_use(struct server *server)
 {
     server->asks -= server->asks > 0;
@@ -291,7 +290,7 @@ static void take_answer(struct keeper *keeper, struct server *server, const char
         refused(keeper, server, answer);
 }
 
-/* --- going on --- */
+/* --- progress --- */
 
 static void ask(struct keeper *keeper, struct server *server)
 {
@@ -307,7 +306,7 @@ static void ask(struct keeper *keeper, struct server *server)
 
 static void mind(struct keeper *keeper, struct server *server, int64_t now)
 {
-    /* TCP itself would ask a machine that comes back only after a minute. */
+    /* TCP's own retries could take a minute to reach a machine that has come back. */
     if (server->link == KEEPER_CONNECTING && now >= server->patience)
         hang_up(keeper, server, "no answer");
     if (server->link != KEEPER_DOWN)
@@ -380,8 +379,8 @@ static bool accepts_loss(const struct keeper *keeper)
     return keeper->own_term == UINT32_MAX;
 }
 
-/* All there is was read: by one server of each majority that may have been written to.  One disk may be lost.
- */
+/* Whether at least one server of every majority that may have been written has replied.  One disk may be
+ * lost. */
 static bool is_read(const struct keeper *keeper, const struct census *census)
 {
     if (HF_MUTANT(MUTANT_COPY_ONE_READ))
@@ -392,8 +391,8 @@ static bool is_read(const struct keeper *keeper, const struct census *census)
            (accepts_loss(keeper) || census->knowing >= majority(keeper) || census->opened == keeper->count);
 }
 
-/* Some are of the first release and keep nothing, and others do not answer.  Who has the lock all the same
- * reads what there is: each majority of those that can keep a copy has one that answered. */
+/* Handles a mix of version 0.1.0 servers, which store no copy, and unreachable servers.  The lock owner may
+ * proceed if every majority of servers that can store a copy includes one that replied. */
 static bool is_all_there_is(const struct keeper *keeper, const struct census *census)
 {
     unsigned able = keeper->count - census->old;
@@ -402,10 +401,10 @@ static bool is_all_there_is(const struct keeper *keeper, const struct census *ce
            (census->opened == able || census->knowing + majority(keeper) > able);
 }
 
-/* --- who lags behind --- */
+/* --- lagging servers --- */
 
-/* Whether a majority of others confirmed this opening after this one was found blank.  Where two are blank
- * nothing was ever there: one disk is lost at a time. */
+/* Whether a majority confirmed this opening after the server was found blank.  Only one disk is assumed lost
+ * at a time, so two blank servers mean that there never was a copy. */
 static bool is_confirmed(const struct keeper *keeper, const struct server *blank, const struct census *census)
 {
     unsigned since = 0;
@@ -513,7 +512,7 @@ static void open_copy(struct keeper *keeper, int64_t now, struct hf_reader *orde
         keeper->number = keeper->term << 32 | random_bits(keeper, ROUND_SHIFT);
 }
 
-/* Those that have not got everything yet are given a moment. */
+/* Gives lagging servers a moment to catch up. */
 static void leave(struct keeper *keeper, int64_t now)
 {
     if (!keeper->established) {
@@ -550,7 +549,7 @@ static void put(struct keeper *keeper, int64_t now, struct hf_reader *order)
         keeper->deadline = now + PATIENCE_MS;
 }
 
-/* Without a key nothing is opened. */
+/* If no key is valid, the next opening fails. */
 static void take_keys(struct keeper *keeper, struct hf_reader *order)
 {
     HF_CLEANUP(hf_freep) char *text = hf_get_string(order);
@@ -580,7 +579,7 @@ void keeper_order(struct keeper *keeper, int64_t now, const void *bytes, size_t 
     }
 }
 
-/* --- what is around it --- */
+/* --- interface to the shell --- */
 
 struct keeper *keeper_new(uint64_t seed)
 {

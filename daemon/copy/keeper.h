@@ -1,15 +1,17 @@
-/* keeper.h - keeps a copy of the configuration at a majority of the lock servers: who is asked what, and when
- * it counts as kept.
+/* keeper.h - stores a copy of the configuration on a majority of the lock servers.
  *
- * Pure: what happened goes in, with the time; what is to be done comes out.
+ * Pure: timestamped events go in, and updates come out.
  *
- * A copy is open when a majority of the servers said what they keep, and counts as kept what a majority has
- * on disk. A server that comes later is given all since the last whole part.
+ * A copy is open once a majority of the servers have reported what they store.  A part is durable once a
+ * majority has it on disk.  A server that connects later receives everything since the last whole part.
  *
- * Each opening has a number: the lock's term, and below it what tells openings at one term apart (a
- * coordinator that does not know yet that the owner of the lock left it is refused, too).  A server that lost
- * its disk is blank: it does not count as one that said what it keeps, and is given nothing before a majority
- * of the others confirmed this opening since, for it has forgotten whom it promised to refuse. */
+ * Each opening has a number.  The high bits are the lock's term, and the low bits order the openings within a
+ * term.  Servers therefore also refuse a coordinator that does not yet know that the lock's owner has left
+ * its partition.
+ *
+ * A server that lost its disk is blank, and its reply does not count towards the majority.  It has forgotten
+ * which openings it must refuse, so it receives nothing until a majority of other servers has confirmed this
+ * opening again. */
 #ifndef COPY_KEEPER_H
 #define COPY_KEEPER_H
 
@@ -25,7 +27,7 @@ enum keeper_link {
     KEEPER_DOWN,
     KEEPER_CONNECTING,
     KEEPER_UP,
-    KEEPER_OLD, /* it is there, and of the first release */
+    KEEPER_OLD, /* reachable, but version 0.1.0 */
 };
 
 enum keeper_action { KEEPER_CONNECT, KEEPER_CLOSE, KEEPER_SEND };
@@ -33,8 +35,8 @@ enum keeper_action { KEEPER_CONNECT, KEEPER_CLOSE, KEEPER_SEND };
 struct keeper_update {
     enum keeper_action action;
     unsigned server;
-    const char *why;       /* CLOSE: what is wrong with it; NULL: nothing */
-    size_t offset, length; /* SEND: of bytes */
+    const char *why;       /* CLOSE: the reason; NULL: a normal close */
+    size_t offset, length; /* SEND: a range in keeper_updates.bytes */
 };
 
 struct keeper_updates {
@@ -44,28 +46,28 @@ struct keeper_updates {
     struct hf_buf news; /* for holdfastd (orders.h) */
 };
 
-/* For the next step. */
+/* Empties the updates for the next step. */
 void keeper_updates_reset(struct keeper_updates *updates);
 void keeper_updates_free(struct keeper_updates *updates);
 
-/* seed: random; two nodes must not have the same. */
+/* seed must be random, and different on each node. */
 struct keeper *keeper_new(uint64_t seed);
 /* NULL is fine. */
 void keeper_free(struct keeper *keeper);
 
-/* The servers from the next opening on, and their names, borrowed.  Without any, why says why. */
+/* Sets the servers for the next opening.  The names are borrowed.  If count is 0, why gives the reason. */
 void keeper_servers(struct keeper *keeper, const char *const *names, unsigned count, const char *why);
 /* holdfastd's order (orders.h). */
 void keeper_order(struct keeper *keeper, int64_t now, const void *order, size_t length,
                   struct keeper_updates *updates);
-/* How the connection to a server is; why: what is wrong with it, borrowed. */
+/* Reports the state of the connection to a server.  why (borrowed) describes its problem. */
 void keeper_link(struct keeper *keeper, unsigned server, enum keeper_link link, const char *why);
-/* A server's message, without its head. */
+/* Handles a server's message, without its length prefix. */
 void keeper_answer(struct keeper *keeper, unsigned server, const void *message, size_t length,
                    struct keeper_updates *updates);
-/* After all that, and from time to time. */
+/* Call this after any of the above, and periodically. */
 void keeper_step(struct keeper *keeper, int64_t now, struct keeper_updates *updates);
-/* Whether it has to be called although nothing happens. */
+/* Whether keeper_step() must be called periodically. */
 bool keeper_is_open(const struct keeper *keeper);
 
 #endif

@@ -1,10 +1,10 @@
-/* main.c - holdfast-copy: keeps a copy of the configuration at a majority of the lock servers.
+/* main.c - holdfast-copy, which stores the configuration on a majority of the lock servers.
  *
- * holdfastd starts it where there are lock servers and gives it orders on its standard input (orders.h); it
- * ends when that is closed.  It runs before there is anything to do, so that the servers' names are known
- * then.  A program of its own, so that holdfastd need not have TLS.
+ * holdfastd starts it if there are lock servers, and sends orders on its standard input (orders.h).  It exits
+ * when that input is closed.  It starts early so that the servers' names are resolved before they are needed.
+ * It is a separate program so that holdfastd does not need TLS.
  *
- * What is asked of the servers is keeper.h's; this has the connections and the configuration. */
+ * keeper.h makes the decisions.  This file handles the connections and the configuration. */
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -28,7 +28,7 @@ _Static_assert((int)GUARD_SERVERS_MAX <= (int)KEEPER_SERVERS_MAX, "the keeper ha
 
 struct copy {
     const char *path; /* of guard.conf */
-    char *text;       /* what it said when it was read; NULL: it was not */
+    char *text;       /* its content when last read; NULL: not read yet */
     char *networks;   /* the text of GUARD_NETWORKS that the servers follow */
     struct guard_config config;
     struct tls_client_config tls;
@@ -106,7 +106,7 @@ static struct hf_error *take_servers(struct copy *copy)
     return NULL;
 }
 
-/* Of guard.conf and, if it is there, of the file with the servers that the nodes have arranged. */
+/* Reads guard.conf, followed by the file of automatically arranged lock servers if that exists. */
 static struct hf_error *read_texts(const char *path, char **text)
 {
     HF_CLEANUP(hf_freep) char *configured = NULL;
@@ -120,8 +120,8 @@ static struct hf_error *read_texts(const char *path, char **text)
     return error;
 }
 
-/* What it says now, as the guard has it that was started with it.  Names are looked up when it has changed,
- * and not when a machine is lost: that may have been the one which knew them. */
+/* Reads the configuration as the guard does.  Names are resolved when the configuration changes, not when a
+ * machine is lost, because that machine may have been the name server. */
 static struct hf_error *read_config(struct copy *copy)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
@@ -268,7 +268,7 @@ static void serve(struct copy *copy)
         struct pollfd polls[GUARD_SERVERS_MAX + 1];
 
         if (copy->text == NULL)
-            hf_error_free(read_config(copy)); /* whoever opens a copy is told */
+            hf_error_free(read_config(copy)); /* errors are reported when a copy is opened */
         polls[copy->count] =
             (struct pollfd){.fd = DAEMON, .events = (short)(POLLIN | (copy->out.length > 0 ? POLLOUT : 0))};
         for (unsigned i = 0; i < copy->count; i++)

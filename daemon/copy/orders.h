@@ -1,12 +1,12 @@
-/* orders.h - what holdfastd and holdfast-copy say to each other, on the latter's standard input.
+/* orders.h - the messages between holdfastd and holdfast-copy, on the latter's standard input.
  *
- * Messages are framed as those to the lock servers (arbiter/copywire.h). */
+ * They are framed like the messages to lock servers (arbiter/copywire.h). */
 #ifndef COPY_ORDERS_H
 #define COPY_ORDERS_H
 
 enum copy_order {
     COPY_ORDER_KEYS = 1, /* text of seal_keys_parse() */
-    COPY_ORDER_OPEN = 2, /* u32 serial, u32 term, u64 term of the configuration that is here */
+    COPY_ORDER_OPEN = 2, /* u32 serial, u32 term, u64 term of the local configuration */
     COPY_ORDER_PUT = 3,  /* u64 ticket, u8 whole, bytes */
     COPY_ORDER_CLOSE = 4,
 };

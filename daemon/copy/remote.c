@@ -33,12 +33,12 @@ struct remote {
     char *server, *name, *why;
     struct path paths[PATHS_MAX];
     unsigned path_count, last_path;
-    int64_t others_at; /* ms: the other paths are tried from then on; INT64_MAX: they were */
+    int64_t others_at; /* ms: when to try the other paths; INT64_MAX: already tried */
     enum remote_state state;
     int fd;
     SSL *ssl;
     bool want_write;
-    bool broken; /* what it said before is read first */
+    bool broken; /* close after the buffered messages are read */
     struct hf_buf in, out;
     size_t taken, sent; /* of in, of out */
 };
@@ -217,7 +217,7 @@ static bool choose_path(struct remote *remote)
         remote->paths[i].fd = -1;
         end_attempts(remote);
         setsockopt(remote->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-        /* else what a cut cable held up comes up to two minutes after it is mended */
+        /* Otherwise data held up by an outage could arrive up to two minutes after the network recovers. */
         setsockopt(remote->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience, sizeof(patience));
         return true;
     }
@@ -225,7 +225,7 @@ static bool choose_path(struct remote *remote)
     return false;
 }
 
-/* The server is there: with the keys and certificates of now. */
+/* Starts TLS with the current keys and certificates. */
 static bool begin_tls(struct remote *remote)
 {
     struct hf_error *error = tls_client_new(remote->config, &remote->tls);

@@ -1,4 +1,4 @@
-/* remote.h - the connection to one lock server, to speak of copies: connect, TLS, messages. */
+/* remote.h - the TLS connection to one lock server for the copy protocol. */
 #ifndef COPY_REMOTE_H
 #define COPY_REMOTE_H
 
@@ -9,12 +9,12 @@
 
 struct remote;
 
-/* server: an address, with or without a port; name: whom its certificate names, or NULL.  HF_REFUSED if it is
- * no address.  tls: borrowed until remote_free(); the files that it names are read for each connection, since
- * keys and certificates are changed while this runs. */
+/* server is a numeric address with an optional port; anything else is HF_REFUSED.  name is the name in the
+ * server's certificate, or NULL.  tls is borrowed until remote_free().  Its files are read for each
+ * connection, because keys and certificates can change at run time. */
 struct hf_error *remote_new(const struct tls_client_config *tls, const char *server, const char *name,
                             struct remote **remote) HF_MUST_CHECK;
-/* Adds another address of the same server, up to PATHS_MAX in all.  HF_REFUSED if it is no address. */
+/* Adds another address of the same server, up to PATHS_MAX in all.  HF_REFUSED if the address is invalid. */
 struct hf_error *remote_add_path(struct remote *remote, const char *server) HF_MUST_CHECK;
 /* NULL is fine. */
 void remote_free(struct remote *remote);
@@ -23,7 +23,7 @@ enum remote_state {
     REMOTE_DOWN,
     REMOTE_CONNECTING,
     REMOTE_UP,
-    REMOTE_OLD, /* it is there, and of the first release */
+    REMOTE_OLD, /* reachable, but version 0.1.0 */
 };
 
 enum remote_state remote_state(const struct remote *remote);
@@ -31,10 +31,10 @@ enum remote_state remote_state(const struct remote *remote);
 const char *remote_why(const struct remote *remote);
 const char *remote_name(const struct remote *remote);
 void remote_connect(struct remote *remote);
-/* why: printed; NULL leaves the reason as it is. */
+/* why is the reason to report; NULL keeps the previous reason. */
 void remote_close(struct remote *remote, const char *why);
 
-/* What poll() is to look for. */
+/* The descriptor and events for poll(). */
 struct pollfd remote_poll(const struct remote *remote);
 /* Goes on after poll(), which must time out now and then while the state is REMOTE_CONNECTING. */
 void remote_step(struct remote *remote, short events);

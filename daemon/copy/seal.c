@@ -42,7 +42,7 @@ static void name_of(const uint8_t key[SEAL_KEY_BYTES], uint8_t name[NAME_BYTES])
     memcpy(name, digest, NAME_BYTES);
 }
 
-/* The head is protected, too: nobody can say of an old part that it is a new one. */
+/* The header is authenticated too, so an old part cannot be passed off as a new one. */
 static bool crypt(bool seals, const uint8_t key[SEAL_KEY_BYTES], const uint8_t *head, const void *from,
                   int length, uint8_t *to, uint8_t tag[TAG_BYTES])
 {

@@ -1,8 +1,7 @@
-/* seal.h - what lock servers keep of a configuration they cannot read.
+/* seal.h - encrypts the configuration so that the lock servers cannot read it.
  *
- * A sealed part is the term under which it was written, the name of the key, and bytes that only the nodes'
- * key opens (AES-256-GCM).  The nodes have their keys from each other; the newest seals, older ones still
- * open. */
+ * A sealed part holds the term in which it was written, the name of the key, and the AES-256-GCM ciphertext.
+ * The nodes share their keys with each other.  The newest key encrypts, and older keys still decrypt. */
 #ifndef COPY_SEAL_H
 #define COPY_SEAL_H
 
@@ -18,13 +17,13 @@ struct seal_keys {
     unsigned count;
 };
 
-/* Lines of 64 hexadecimal digits. HF_REFUSED names what else is there. */
+/* Parses lines of 64 hexadecimal digits.  Anything else is HF_REFUSED. */
 struct hf_error *seal_keys_parse(const char *text, struct seal_keys *keys) HF_MUST_CHECK;
 
 /* Appends the sealed part. */
 void seal_close(const struct seal_keys *keys, uint64_t term, const void *bytes, size_t length,
                 struct hf_buf *out);
-/* Appends what was sealed, and says the term; false if no key opens it. */
+/* Appends the plaintext and sets *term.  Returns false if no key decrypts the part. */
 bool seal_open(const struct seal_keys *keys, const void *sealed, size_t length, uint64_t *term,
                struct hf_buf *out);
 
