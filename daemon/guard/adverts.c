@@ -1,22 +1,22 @@
-/* adverts.c - VRRP packets that come in.  The VRID and the addresses of one say whose it is:
+/* adverts.c - incoming VRRP packets, which are matched to VIPs by VRID and addresses.
  *
- *   both are a VIP's     its master speaks
- *   only the VRID is     a stranger uses the same; a VIP whose VRID was chosen moves on to another
- *   only the addresses   its master has moved on in that way, and the VIP follows */
+ *   both match      the advert is from the VIP's master
+ *   VRID only       a foreign router uses the VRID; a VIP with an automatic VRID picks another
+ *   addresses only  the VIP's master has picked another VRID, and the VIP follows */
 #include "daemon/guard/private.h"
 
 #include <inttypes.h>
 
-enum { VRID_ATTEMPTS = 32 }; /* before the strangers are left to find another one */
+enum { VRID_ATTEMPTS = 32 }; /* after this many collisions, the VIP keeps its VRID */
 
 struct arrival {
     const char *interface;
     const struct vrrp_received *packet;
     bool well_formed;
-    struct vrrp_advert advert; /* if it is */
+    struct vrrp_advert advert; /* valid if well_formed */
 };
 
-/* The VIP's instance that hears it, or NULL. */
+/* The VIP's instance for the packet's family and interface, or NULL. */
 static struct family *adverts_listener(struct vip *vip, const struct arrival *arrival)
 {
     struct family *family = family_of(vip, arrival->packet->source.family);
@@ -51,7 +51,7 @@ static bool adverts_may_change_vrid(const struct vip *vip)
     return vip->config.vrid == 0 && !(vip->config.flags & VIP_VMAC) && !vip_is_silent(vip);
 }
 
-/* A stranger has the VIP's VRID.  True if the VIP has moved on. */
+/* A foreign router uses the VIP's VRID.  Returns true if the VIP changed its VRID. */
 static bool adverts_evade(struct guard *guard, struct vip *vip, const struct vrrp_address *stranger)
 {
     bool may = adverts_may_change_vrid(vip) && vip->vrid_attempts < VRID_ATTEMPTS;
@@ -68,7 +68,7 @@ static bool adverts_evade(struct guard *guard, struct vip *vip, const struct vrr
     return moves;
 }
 
-/* The log gets a line for the first of a kind, and for every doubling. */
+/* Logs the first refusal of each kind, and again whenever the count doubles. */
 static void adverts_refuse(struct guard *guard, const struct family *family, const struct vrrp_address *from,
                            enum vrrp_refusal refusal)
 {

@@ -1,5 +1,7 @@
-/* agenda.c - which groups need attention: lists of those that an event has touched, and a binary heap of when
- * each is due.  By these an event of one VIP costs no walk over all. */
+/* agenda.c - tracks which groups need attention.
+ *
+ * Lists hold the groups that an event has touched, and a binary heap orders all groups by deadline.  An event
+ * for one VIP therefore needs no scan of the others. */
 #include "daemon/guard/private.h"
 
 static void agenda_list(struct guard *guard, struct group *group)

@@ -1,7 +1,7 @@
-/* agents.c - what the agent of a VIP orders: start, stop, promote, demote, and how a tracked script did. */
+/* agents.c - orders from a VIP's agent: start, stop, promote, demote, and results of tracked scripts. */
 #include "daemon/guard/private.h"
 
-/* A start ends once the macvlan interfaces of its draft have been made, or could not be. */
+/* A start completes once the draft's macvlan interfaces have been created or have failed. */
 static void agents_finish_start(struct guard *guard, struct request *request)
 {
     if (guard->awaited > 0)
@@ -36,14 +36,14 @@ void agents_macvlan_made(struct guard *guard, const char *fault)
     struct request *request;
 
     if (guard->draft == NULL)
-        return; /* health.c asked for it, and will again */
+        return; /* health.c requested the interface, and will retry */
     request = &guard->requests[guard->request_count - 1];
     if (fault != NULL)
         answers_refuse(request, "%s", fault);
     agents_finish_start(guard, request);
 }
 
-/* The rest of its group serves on; with its last VIP a group gives way. */
+/* The rest of the group keeps serving.  The group gives up ownership when its last VIP stops. */
 static void agents_stop(struct guard *guard, struct vip *vip, const struct vip_order *order)
 {
     role_step(guard, vip, ROLE_ON_STOP);

@@ -1,8 +1,7 @@
-/* answers.c - an agent's order is answered when it has been carried out, or when it is clear that it will not
- * be. */
+/* answers.c - answers an agent's order once it has succeeded or can no longer succeed. */
 #include "daemon/guard/private.h"
 
-/* How long a promotion waits while another node is MASTER, where no lock says who will be. */
+/* How long a promotion without a lock waits while another node is MASTER. */
 enum { PATIENCE_MS = 1000 };
 
 struct request *answers_expect(struct guard *guard, const struct guard_event *order)
@@ -34,7 +33,8 @@ void answers_refuse(struct request *request, const char *format, ...)
     va_end(arguments);
 }
 
-/* Without a lock nothing makes the other node give way: the coordinator is told soon, and can demote it. */
+/* Without a lock, nothing forces the other node to yield.  Fail early so that the coordinator can demote
+ * it. */
 bool answers_overtaken(struct guard *guard, const struct vip *vip)
 {
     int64_t patience = PATIENCE_MS * MS + vip->config.preempt_delay_ms * MS;

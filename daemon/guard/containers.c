@@ -39,7 +39,7 @@ static size_t sorted_hash(const struct sorted *set, const void *key)
     return hash ^ hash >> 16;
 }
 
-/* The slot that has the item with this key, or the free one that would get it. */
+/* The slot that holds this key, or the free slot where it belongs. */
 static size_t sorted_slot(const struct sorted *set, const void *key)
 {
     size_t mask = set->slot_count - 1, slot = sorted_hash(set, key) & mask;
@@ -49,7 +49,7 @@ static size_t sorted_slot(const struct sorted *set, const void *key)
     return slot;
 }
 
-/* The items behind it move up, or the gap would hide them. */
+/* Reinserts the following items, because a lookup would stop at the gap. */
 static void sorted_free_slot(struct sorted *set, size_t slot)
 {
     size_t mask = set->slot_count - 1;

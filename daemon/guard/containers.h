@@ -4,13 +4,13 @@
 
 #include <stddef.h>
 
-/* Pointers to items that begin with their key, in its order; and the same by its hash, since each
- * renewal of a lease finds each of its addresses. */
+/* A set of pointers to items that begin with their key, sorted by key.  A hash table indexes the same items,
+ * because every lease renewal looks up all of its addresses. */
 struct sorted {
     size_t key_size; /* 0: the key is a string */
     void **items;
     size_t count, capacity;
-    void **slots;      /* an item is in the first one from its hash on that was free; half of them are */
+    void **slots;      /* linear probing; at least half of the slots are free */
     size_t slot_count; /* a power of 2 */
 };
 
@@ -29,9 +29,9 @@ struct spares {
     size_t count;
 };
 
-/* So many can be taken afterwards. */
+/* Ensures that count items can be taken. */
 void spares_reserve(struct spares *spares, size_t count);
-/* A zeroed one, for spares_give() or free(). */
+/* Returns a zeroed item.  Release it with spares_give() or free(). */
 void *spares_take(struct spares *spares) __attribute__((returns_nonnull));
 void spares_give(struct spares *spares, void *item);
 void spares_free(struct spares *spares);

@@ -1,16 +1,17 @@
-/* duty.c - when the watchdog is fed.
+/* duty.c - decides when the watchdog is fed.
  *
- * It runs only while holdfastd says that something here must not outlive its lock, and is fed only while
- * holdfastd's last word still holds.  A node whose holdfastd hangs, or cannot stop what has lost its lock, is
- * reset; the other nodes wait for the lock's drain, which must be longer than the device's timeout.
+ * The watchdog runs only while holdfastd reports a resource that must not outlive its lock.  It is fed only
+ * while holdfastd's last heartbeat is valid.  A node is reset if its holdfastd hangs, or cannot stop a
+ * resource that lost its lock.  The other nodes wait for the lock's drain time, which must exceed the
+ * device's timeout.
  *
- *   from            event                        to       why
- *   any             nothing needs it             IDLE     it is disarmed; fed on if the kernel forbids that
- *   any             it was fed                   FED      holdfastd's word holds
- *   any             it could not be fed          MISSING  it is tried again at the same pace
- *   one that runs   duty_is_broken()             STARVED  the machine is to be reset
+ *   from     event             to       effect
+ *   any      not needed        IDLE     disarmed, or still fed if the kernel forbids disarming
+ *   any      feeding succeeds  FED      fed while the heartbeat is valid
+ *   any      feeding fails     MISSING  retried at the same interval
+ *   running  duty_is_broken()  STARVED  the machine will be reset
  *
- * Without a device it stays OFF. */
+ * Without a device, the state stays OFF. */
 #include "daemon/guard/private.h"
 
 enum { FEEDS_IN_TIMEOUT = 4 };
@@ -62,7 +63,7 @@ static void duty_enter(struct guard *guard, enum guard_watchdog_mode mode, const
     update_tell(guard, NULL, GUARD_WATCHDOG, state, sizeof(*state));
 }
 
-/* At its pace, and at once after a pause.  The question comes up again at the latest by until. */
+/* Feeds at the regular interval, or immediately after a pause.  The next check is no later than until. */
 static void duty_feed(struct guard *guard, int64_t until)
 {
     int64_t due = guard->fed_at + guard->device.timeout_ms * MS / FEEDS_IN_TIMEOUT;
@@ -114,7 +115,7 @@ void duty_result(struct guard *guard, const struct guard_event *event)
         duty_enter(guard, GUARD_WATCHDOG_FED, "nothing needs it, but the kernel does not let it be stopped");
 }
 
-/* What needs the watchdog needs it all the more without a guard. */
+/* A watchdog that is needed stays armed when the guard exits. */
 void duty_end(struct guard *guard)
 {
     guard->ended = true;

@@ -1,11 +1,12 @@
-/* family.c - the VRRP instances of VIPs, one for each family of addresses.  daemon/vrrp/ says which is
- * MASTER; here its decisions become updates: gates, routes, adverts, announcements.  All instances of a group
- * are one sync group. */
+/* family.c - the VRRP instances of VIPs, one for each address family.
+ *
+ * daemon/vrrp/ decides which instance is MASTER.  This file turns those decisions into updates for gates,
+ * routes, adverts and announcements.  All instances of a group form one sync group. */
 #include "daemon/guard/private.h"
 
 #include "daemon/vrrp/group.h"
 
-/* Of the time in which nobody can take over, a gate without a lease stays open for so many tenths. */
+/* Without a lease, a gate stays open for this many tenths of the time before another node can take over. */
 enum { OPEN_TENTHS = 9 };
 
 static struct vrrp_config family_config(const struct vip_config *vip, enum vrrp_family which)
@@ -13,7 +14,7 @@ static struct vrrp_config family_config(const struct vip_config *vip, enum vrrp_
     struct vrrp_config config = {
         .version = vip->version,
         .family = which,
-        .priority = 1, /* until health.c says which */
+        .priority = 1, /* until health.c sets it */
         .interval_us = vip->interval_us,
         .preempt = (vip->flags & VIP_PREEMPT) != 0,
         .preempt_delay_us = vip->preempt_delay_ms * 1000,
@@ -193,7 +194,7 @@ static void family_announce(struct guard *guard, const struct family *family,
     }
 }
 
-/* Without a lease, a master's advert opens the gates for as long as nobody who heard it takes over. */
+/* Without a lease, each advert opens the gates for the time in which its receivers cannot take over. */
 static void family_open_by_advert(struct guard *guard, struct group *group)
 {
     int64_t silence = NEVER, notice = guard->right.notice_ms * MS, until;
@@ -213,12 +214,13 @@ static void family_explain(struct guard *guard, const struct family *family, enu
 
     COPY_TEXT(vip->state.reason, vrrp_reason_text(reason));
     if (vip_is_silent(vip))
-        return; /* the log has its lock */
+        return; /* the change of its lock is already logged */
     update_log(guard, LOG_NOTICE, "VIP %s (VRID %u, IPv%d): %s: %s", vip->config.id, vip->state.vrid,
                (int)family->vrrp.config.family, vrrp_state_text(family->vrrp.state), vip->state.reason);
 }
 
-/* What one instance has decided; if it stops serving, its gates have been told already. */
+/* Carries out one instance's decision.  If the instance stops serving, the caller has already shut its
+ * gates. */
 static void family_follow(struct guard *guard, struct family *family, const struct vrrp_update *decision)
 {
     struct group *group = family->vip->group;
@@ -249,7 +251,7 @@ static struct family *family_around(struct vrrp_router *vrrp)
     return (void *)((char *)vrrp - offsetof(struct family, vrrp));
 }
 
-/* The group as VRRP has it: without what has been shut down, and only waits for its gates. */
+/* The group's VRRP instances, except those that are shut down and only waiting for their gates. */
 static struct vrrp_group family_members(struct guard *guard, struct group *group)
 {
     struct vrrp_group sync = {.members = guard->members};

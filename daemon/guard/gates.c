@@ -1,7 +1,7 @@
-/* gates.c - what the guard knows of each address' gate.
+/* gates.c - the state of each address's gate.
  *
- * A gate is not shut because it was told to be, but because the shell has read it back.  Releases (locks.c)
- * and resignations (family.c) wait for GATE_SHUT, and the table has one way there. */
+ * A gate counts as shut only after the shell has read it back.  Lock releases (locks.c) and resignations
+ * (family.c) wait for GATE_SHUT, and only one transition leads to that state. */
 #include "daemon/guard/private.h"
 
 enum { SHUT_AGAIN_MS = 5 };
@@ -14,20 +14,20 @@ static const struct gate_transition {
     enum gate_state to;
 } gate_transitions[] = {
     /* clang-format off */
-    {GATE_OPEN,       GATE_ON_OPEN,     GATE_OPEN},     /* the right was renewed */
-    {GATE_OPEN,       GATE_ON_SHUT,     GATE_SHUTTING}, /* the right is lost, or is being given up */
-    {GATE_SHUTTING,   GATE_ON_VERIFIED, GATE_SHUT},     /* nothing answers any more */
-    {GATE_SHUTTING,   GATE_ON_FAILED,   GATE_STUCK},    /* something may */
-    {GATE_SHUTTING,   GATE_ON_OPEN,     GATE_OPEN},     /* the right is back: the result will not count */
-    {GATE_STUCK,      GATE_ON_RETRY,    GATE_SHUTTING}, /* for as long as it takes */
-    {GATE_STUCK,      GATE_ON_OPEN,     GATE_OPEN},     /* the right is back */
-    {GATE_SHUT,       GATE_ON_OPEN,     GATE_OPEN},     /* the right was got */
-    {GATE_UNVERIFIED, GATE_ON_OPEN,     GATE_OPEN},     /* the same, for the first time */
+    {GATE_OPEN,       GATE_ON_OPEN,     GATE_OPEN},     /* ownership was renewed */
+    {GATE_OPEN,       GATE_ON_SHUT,     GATE_SHUTTING}, /* ownership is lost or being given up */
+    {GATE_SHUTTING,   GATE_ON_VERIFIED, GATE_SHUT},     /* the address no longer answers */
+    {GATE_SHUTTING,   GATE_ON_FAILED,   GATE_STUCK},    /* the address may still answer */
+    {GATE_SHUTTING,   GATE_ON_OPEN,     GATE_OPEN},     /* ownership is back; ignore the result */
+    {GATE_STUCK,      GATE_ON_RETRY,    GATE_SHUTTING}, /* retried until it succeeds */
+    {GATE_STUCK,      GATE_ON_OPEN,     GATE_OPEN},     /* ownership is back */
+    {GATE_SHUT,       GATE_ON_OPEN,     GATE_OPEN},     /* ownership was acquired */
+    {GATE_UNVERIFIED, GATE_ON_OPEN,     GATE_OPEN},     /* ownership was first acquired */
     {GATE_UNVERIFIED, GATE_ON_SHUT,     GATE_SHUTTING}, /* an earlier guard may have left it open */
     /* clang-format on */
 };
 
-/* The shell is asked for what the new state needs.  An opening is awaited, a renewal is not. */
+/* Emits the update for the new state.  The result of an opening is awaited, but that of a renewal is not. */
 static void gates_enter(struct guard *guard, struct address *address)
 {
     struct guard_update *update;

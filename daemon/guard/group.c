@@ -1,12 +1,13 @@
-/* group.c - VIPs that move together, and their right to be MASTER.
+/* group.c - groups of VIPs that move together.  A group becomes MASTER in one of three ways:
  *
- *   lock    The owner of the group's lock is MASTER, and the lease opens and shuts the gates.  A group that
- * may take over wants its lock all the time: the servers tell it when that is free. quorum  VRRP elects among
- * quorate nodes, and each advert opens the gates for a while. none    The same among all that speak VRRP. */
+ *   lock    The owner of the group's lock is MASTER, and the lease controls the gates. A group that may
+ *           take over always queues for its lock, and the servers report when the lock is free.
+ *   quorum  VRRP elects among the quorate nodes, and each advert opens the gates for a limited time.
+ *   none    As with quorum, but all VRRP routers take part. */
 #include "daemon/guard/private.h"
 
 enum {
-    UNSOUND_MASTER_RANK = 32, /* the place in the queue for a lock, behind all sound nodes */
+    UNSOUND_MASTER_RANK = 32, /* position in the lock's queue, after all sound nodes */
     UNSOUND_RANK = 40,        /* with one fault; each further one costs a place */
     UNSOUND_RANK_MAX = 48,
 };
@@ -90,7 +91,7 @@ bool group_is_idle(const struct group *group)
     return group->tenure == TENURE_NONE && !family_any_master(group);
 }
 
-/* --- the right --- */
+/* --- ownership --- */
 
 bool group_has_right(const struct guard *guard, const struct group *group)
 {
@@ -155,8 +156,8 @@ void group_give_way(struct guard *guard, struct group *group, const char *succes
                                                .successor = successor[0] == '\0' ? NULL : successor});
 }
 
-/* VRRP learns what the lease did.  After a release the group resigns, so that the successor need not wait for
- * its silence; after an expiry it says nothing, since another may be MASTER already. */
+/* Passes lease changes on to VRRP.  After a release the group resigns, so that the successor need not wait
+ * for a timeout.  After an expiry it sends nothing, because another node may already be MASTER. */
 static void group_follow_lock(struct guard *guard, struct group *group)
 {
     struct lock *lock = group->lock;
@@ -175,7 +176,7 @@ static void group_follow_lock(struct guard *guard, struct group *group)
         group->served_unsound = group->served_unsound && !group_is_sound(group);
         group_tell_right(guard, group);
     }
-    /* It cannot serve: the lock is for a node that can. */
+    /* The group cannot serve here, so leave the lock to another node. */
     if (group->tenure == TENURE_HOLDING && !family_any_master(group))
         group_give_way(guard, group, "");
 }
@@ -197,7 +198,7 @@ void group_set_quorum(struct guard *guard, int64_t until)
 
 /* --- taking over --- */
 
-/* All its VIPs can serve, and either all would by themselves or one was promoted. */
+/* All VIPs must be fit, and either all are candidates or one was promoted. */
 static bool group_may_take_over(const struct guard *guard, const struct group *group)
 {
     bool any = false, all = true, promoted = false;
@@ -223,7 +224,7 @@ static unsigned group_unsound_rank(const struct group *group)
     return rank < UNSOUND_RANK_MAX ? rank : UNSOUND_RANK_MAX;
 }
 
-/* Its place among the nodes that bid for its lock. */
+/* This node's rank among the bidders for the group's lock. */
 static unsigned group_rank(const struct group *group)
 {
     unsigned rank = 0;
@@ -239,8 +240,8 @@ static unsigned group_rank(const struct group *group)
     return rank;
 }
 
-/* Without a given VRID its master may be silent: it learns of that one from the lock servers, also while it
- * may not bid. */
+/* Without a configured VRID, the master may send no adverts.  The group then learns about the master from the
+ * lock servers, even while it may not bid. */
 static bool group_watches_lock(const struct guard *guard, const struct group *group)
 {
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
@@ -265,13 +266,13 @@ static void group_queue_for_lock(struct guard *guard, struct group *group, bool 
 
 /* --- time --- */
 
-/* When gates that adverts keep open shut by themselves. */
+/* When the gates expire, if adverts rather than a lease keep them open. */
 static int64_t group_lapses_at(const struct group *group)
 {
     return group->right == VRRP_RIGHT_LOCK || group->open_until == 0 ? NEVER : group->open_until;
 }
 
-/* This process or machine has slept past its adverts: another node may have taken over. */
+/* If this process or machine stalled and missed its adverts, another node may have taken over. */
 void group_check_lapse(struct guard *guard, struct group *group)
 {
     if (guard->now < group_lapses_at(group))
@@ -287,7 +288,8 @@ static int64_t group_family_due(const struct family *family)
     return due < NEVER / US ? due * US : NEVER;
 }
 
-/* Under a lock, a master's advert changes nothing but when its next one is due: no walk over the group. */
+/* Fast path: under a lock, a master's advert only changes its next deadline, so skip the rest of the
+ * group. */
 static bool group_tick_soonest(struct guard *guard, struct group *group)
 {
     struct family *family = group->soonest;

@@ -1,13 +1,13 @@
-/* guard.c - see guard.h.  A step has three parts: the event goes to the part that it is for, the groups that
- * this has touched are settled, and what has changed is told. */
+/* guard.c - see guard.h.  A step dispatches the event, settles the affected groups and reports the
+ * changes. */
 #include "daemon/guard/private.h"
 
 #include <assert.h>
 
 enum {
     CHECK_MS = 1000,     /* how often gates and interfaces are compared with the orders */
-    CHECK_AGAIN_MS = 50, /* and how often at most, however much happens to them */
-    SAVE_AGAIN_MS = 200, /* how often the orders of many VIPs are saved while no agent waits for that */
+    CHECK_AGAIN_MS = 50, /* the minimum interval between those checks */
+    SAVE_AGAIN_MS = 200, /* save interval with many VIPs, unless an agent is waiting */
 };
 
 static void guard_check_if_due(struct guard *guard)
@@ -87,8 +87,8 @@ static void guard_take_result(struct guard *guard, const struct guard_event *eve
     }
 }
 
-/* What holdfastd runs under this lock runs on without the guard: the next guard takes the lock up again, or
- * the servers count lease and drain for it. */
+/* Resources under this lock keep running when the guard exits.  Either the next guard resumes the lock, or
+ * the servers wait for its lease and drain time. */
 static bool guard_keeps_lock(const struct guard *guard, const struct lock *lock)
 {
     return lock->ordered && lock->owned && guard->unattended_since == NEVER;
@@ -118,7 +118,7 @@ bool guard_retired(const struct guard *guard)
     return guard->retiring;
 }
 
-/* Answers, news of VIPs and their ends wait for the shell to catch up; locks do not. */
+/* Answers, VIP reports and VIP removals wait for the shell to catch up.  Locks do not. */
 static void guard_note_backlog(struct guard *guard, bool present)
 {
     guard->backlog = present;
@@ -132,8 +132,8 @@ static void guard_note_backlog(struct guard *guard, bool present)
     }
 }
 
-/* Priorities come for all VIPs in a row, and again to the next guard.  Demotions may come in a row, too: they
- * are saved together, before the answers that a backlog holds up. */
+/* Priorities arrive in bursts and are resent to the next guard.  Demotions may also arrive in bursts; during
+ * a backlog they are saved together, before their answers are sent. */
 static bool guard_saves_at_once(const struct guard *guard, enum guard_frame_type order)
 {
     return order != GUARD_VIP_PRIORITY && !(order == GUARD_VIP_DEMOTE && guard->backlog);
@@ -235,7 +235,7 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
     guard->updates = updates;
     guard_dispatch(guard, event);
     if (event->type == GUARD_ON_RESULT && guard->awaited > VIPS_FEW)
-        return; /* a large group is not settled anew for each of its gates */
+        return; /* do not settle a large group again for each gate */
 
     for (struct group *group; (group = agenda_take(guard, AGENDA_SETTLE)) != NULL;) {
         voice_follow_lock(guard, group);
@@ -243,8 +243,8 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
         lifecycle_reap(guard, group);
     }
 
-    /* The rest waits for the last result: clients hear what is so, and no file is written between the
-     * shutting of a gate and the release of its lock. */
+    /* The rest waits for the last result, so that clients see the actual state and no file is written between
+     * shutting a gate and releasing its lock. */
     if (guard->awaited > 0)
         return;
     guard_save_if_due(guard);
@@ -267,7 +267,7 @@ int64_t guard_deadline(const struct guard *guard)
     return earlier(deadline, agenda_deadline(guard));
 }
 
-/* The VIP's role is in its flags, and holdfastd's priority in place of its own. */
+/* Encodes the VIP's role in its flags.  holdfastd's priority overrides the configured one. */
 static struct vip_standing guard_standing(const struct vip *vip)
 {
     struct vip_standing standing = {vip->config.priority, vip->config.flags};

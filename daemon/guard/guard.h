@@ -1,25 +1,25 @@
 /* guard.h - the guard as a function: one event in, ordered updates out.
  *
- * The guard holds locks (daemon/lease/), moves VIPs with VRRP (daemon/vrrp/), says when their gates open and
- * shut, and when the watchdog is fed.  Pure: no clock, socket, file or global.  daemon/guardd/ is its shell,
- * tests/sim another one.  A shell does this with every event:
+ * The guard holds locks (daemon/lease/), moves VIPs with VRRP (daemon/vrrp/), and decides when gates open and
+ * shut and when the watchdog is fed.  It is pure: it uses no clock, socket, file or global.  Its shells are
+ * daemon/guardd/ and tests/sim.  A shell handles every event like this:
  *
  *     guard_reserve(guard, &event, &updates);
  *     guard_step(guard, &event, &updates);
  *     while (guard_updates_take(&updates, &update))
  *         perform(&update);
  *
- * An update that is awaited, or that fails, comes back as GUARD_ON_RESULT before the next one is taken.  That
- * step appends to the same list, and so may any other event that performing causes; only orders wait until
+ * If an update is awaited or fails, the shell reports GUARD_ON_RESULT before it takes the next update.  That
+ * step appends to the same list, as may any other event that an update causes.  Only orders must wait until
  * the list is empty.
  *
- * Two things hold of the list, whatever fails.  A gate counts as shut once its deadline has passed, or
- * GUARD_DO_SHUT has come back without a fault, and:
+ * A gate counts as shut once its deadline has passed or GUARD_DO_SHUT has succeeded.  Two invariants hold
+ * under any failure:
  *
  *     shut before release   no frame releases a lock before all gates of that lock are shut
  *     shut before resign    no advert has priority 0 before all gates of its VIP are shut
  *
- * Times are CLOCK_BOOTTIME, ns. */
+ * Times are CLOCK_BOOTTIME, in ns. */
 #ifndef GUARD_GUARD_H
 #define GUARD_GUARD_H
 
@@ -27,7 +27,7 @@
 
 struct guard;
 
-/* More addresses than this take turns: with probes, with reminders, and in the kernel. */
+/* With more addresses than this, probes, repeated announcements and kernel updates are spread over time. */
 enum { GUARD_ADDRESSES_FEW = 64 };
 
 /* The watchdog device. */
@@ -40,10 +40,10 @@ struct guard_device {
 
 /* Its strings are borrowed, and outlive the guard. */
 struct guard_settings {
-    struct lease_config lease;              /* without servers, quorum is the right to a VIP */
+    struct lease_config lease;              /* without servers, VIP ownership follows quorum */
     const char *servers[LEASE_SERVERS_MAX]; /* their names, for reports */
     const char *cluster;
-    bool quorum_by_name; /* guard.conf wants no leases */
+    bool quorum_by_name; /* guard.conf explicitly disables leases */
     struct guard_gate gate;
     struct guard_device watchdog;
 };
@@ -65,15 +65,15 @@ struct guard_network {
 
 enum guard_input {
     GUARD_ON_START,  /* the first event: orders, deadlines, network */
-    GUARD_ON_TICK,   /* guard_deadline() has come, or just so */
+    GUARD_ON_TICK,   /* guard_deadline() has passed; extra ticks are harmless */
     GUARD_ON_CLOCK,  /* wall; about once a second */
-    GUARD_ON_RESULT, /* update, text: its fault, NULL for none; and what its action asks for */
-    GUARD_ON_RETIRE, /* an orderly end begins: all is given up, until guard_retired(); the orders stay */
+    GUARD_ON_RESULT, /* update, text: its error or NULL; and the action's result fields */
+    GUARD_ON_RETIRE, /* clean shutdown: releases ownership until guard_retired(); orders are kept */
     GUARD_ON_END,    /* the last event: leases run out, gates shut by themselves */
     /* Clients (protocol.h). */
-    GUARD_ON_CLIENT, /* client is new: it is told all that comes between HELLO and SYNCED */
-    GUARD_ON_OWNER,  /* present: holdfastd has come, or is gone */
-    GUARD_ON_ORDER,  /* client, frame; network with VIP_START, and if the shell likes with VIP_PROMOTE */
+    GUARD_ON_CLIENT, /* client: a new one, which gets the state between HELLO and SYNCED */
+    GUARD_ON_OWNER,  /* present: holdfastd has connected or disconnected */
+    GUARD_ON_ORDER,  /* client, frame; network with VIP_START, and optionally with VIP_PROMOTE */
     /* Lock servers. */
     GUARD_ON_LINK_UP,    /* server */
     GUARD_ON_LINK_DOWN,  /* server, text: why */
@@ -82,14 +82,14 @@ enum guard_input {
     GUARD_ON_LINK_FRAME, /* server, bytes, length */
     /* The network. */
     GUARD_ON_PACKET,  /* interface, packet: of VRRP */
-    GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine speaks for an address */
+    GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine claims an address */
     GUARD_ON_NETWORK, /* an interface, an address or a filter has changed */
     GUARD_ON_ADDRESS, /* address: its `protected' or its `fault' has changed */
     GUARD_ON_ROUTING, /* vip, text: one of its routes or rules cannot be added; repeated while that lasts */
-    GUARD_ON_BACKLOG, /* present: addresses have yet to follow their gates onto interfaces, or off them */
+    GUARD_ON_BACKLOG, /* present: addresses are still waiting to be added or removed */
 };
 
-/* All that it points to is borrowed for the step. */
+/* All pointers are borrowed for the duration of the step. */
 struct guard_event {
     enum guard_input type;
     unsigned server;
@@ -100,7 +100,7 @@ struct guard_event {
     union {
         struct {
             const struct orders *orders; /* of the last guard of this boot, or empty */
-            const int64_t *deadlines;    /* in the kernel, of each address of each of their VIPs in turn */
+            const int64_t *deadlines;    /* the kernel's deadline for each address in orders */
         };
         struct {
             const struct guard_update *update;
@@ -109,7 +109,7 @@ struct guard_event {
         struct {
             uint64_t client;
             const struct guard_frame *frame; /* as guard_decode() accepts it */
-            uint32_t only;                   /* vip_id_hash() of all that a new client cares about, or 0 */
+            uint32_t only;                   /* vip_id_hash() of the only VIP to report, or 0 */
         };
         struct {
             const uint8_t *bytes;
@@ -129,13 +129,13 @@ struct guard_event {
 
 enum guard_action {
     /* Addresses and their gates. */
-    GUARD_DO_PROTECT,   /* protect: a gate for it, and VRRP is heard there; again to change it */
-    GUARD_DO_UNPROTECT, /* gate: the address off its interface, then the gate away */
-    GUARD_DO_OPEN,      /* gate: until then, and the address on its interface */
-    GUARD_DO_SHUT,      /* gate: and the address off; a fault unless it is certain that nothing answers */
-    GUARD_DO_ANNOUNCE,  /* gate: so many times, by gratuitous ARP or unsolicited NA */
-    GUARD_DO_PROBE,     /* gate: ask the neighbours for it; an answer is GUARD_ON_CLAIM */
-    GUARD_DO_CHECK, /* mend what is not as ordered; the result has network, and a fault if gates stay so */
+    GUARD_DO_PROTECT,   /* protect: create or change the gate, and listen for VRRP */
+    GUARD_DO_UNPROTECT, /* gate: remove the address, then the gate */
+    GUARD_DO_OPEN,      /* gate: open it until the deadline, and add the address */
+    GUARD_DO_SHUT,      /* gate: shut it and remove the address; fails if the address may answer */
+    GUARD_DO_ANNOUNCE,  /* gate: send gratuitous ARP or unsolicited NA */
+    GUARD_DO_PROBE,     /* gate: probe for a duplicate; a reply is GUARD_ON_CLAIM */
+    GUARD_DO_CHECK,     /* repair deviations; the result has network, and an error if gates stay wrong */
     /* The network. */
     GUARD_DO_ADVERT,  /* advert */
     GUARD_DO_ROUTE,   /* routing.route */
@@ -144,33 +144,32 @@ enum guard_action {
     /* Lock servers. */
     GUARD_DO_SEND,      /* link: one whole frame; what cannot be sent at once is lost */
     GUARD_DO_RECONNECT, /* link.server */
-    /* The watchdog: their results have the device as it is then. */
-    GUARD_DO_FEED, /* which starts it */
+    /* The watchdog.  Each result carries the new state of the device. */
+    GUARD_DO_FEED, /* also arms it */
     GUARD_DO_DISARM,
-    /* Telling. */
+    /* Saving and reporting. */
     GUARD_DO_SAVE,  /* keep guard_orders() for the next guard */
     GUARD_DO_TELL,  /* news.frame to every client */
     GUARD_DO_REPLY, /* news.frame to news.client */
     GUARD_DO_LOG,   /* log */
 };
 
-/* Only the member that its action names is valid.  It points to nothing. */
+/* Only the union member for the action is valid.  An update contains no pointers. */
 struct guard_update {
     enum guard_action action;
     bool awaited;
-    uint16_t size; /* of what is valid */
+    uint16_t size; /* number of valid bytes */
     union {
         struct {
-            struct guard_address address; /* until: what the kernel has already */
-            char parent[GUARD_INTERFACE_MAX +
-                        1]; /* the VIP's interface; the address' may be a macvlan on it */
+            struct guard_address address;          /* until: what the kernel has already */
+            char parent[GUARD_INTERFACE_MAX + 1];  /* the VIP's interface; may carry a macvlan */
             char adverts[GUARD_INTERFACE_MAX + 1]; /* the interface for adverts */
-            bool inherited;                        /* an earlier guard may have put it on its interface */
+            bool inherited;                        /* an earlier guard may have added the address */
         } protect;
         struct {
             struct gate_address address;
             int64_t until;   /* OPEN */
-            uint64_t ticket; /* SHUT: tells its result from an earlier one's */
+            uint64_t ticket; /* SHUT: matches the result to the request */
             unsigned times;  /* ANNOUNCE */
         } gate;
         struct {
@@ -210,7 +209,7 @@ struct guard_update {
     };
 };
 
-/* A queue of updates.  The caller's, zero-initialised. */
+/* A queue of updates.  The caller owns it and initialises it to zero. */
 struct guard_updates {
     char *bytes;
     size_t head, tail, capacity;
@@ -224,8 +223,8 @@ struct guard *guard_new(const struct guard_settings *settings);
 /* NULL is fine. */
 void guard_free(struct guard *guard);
 
-/* Gets the memory that the step needs.  The guard grows with GUARD_ON_START and with orders: what it needs to
- * renew, lose or take over whatever it was ordered is there from then on. */
+/* Allocates the memory for the step.  Only GUARD_ON_START and orders allocate, and they reserve enough for
+ * all later renewals, losses and takeovers. */
 void guard_reserve(struct guard *guard, const struct guard_event *event, struct guard_updates *updates);
 /* Appends what is to be done.  Allocates nothing, and frees nothing. */
 void guard_step(struct guard *guard, const struct guard_event *event, struct guard_updates *updates);
@@ -234,9 +233,9 @@ int64_t guard_deadline(const struct guard *guard);
 
 /* After GUARD_ON_RETIRE: nothing is left to give up. */
 bool guard_retired(const struct guard *guard);
-/* Appends what the next guard of this boot starts with, for orders_decode(). */
+/* Appends the state for the next guard of this boot, in the format of orders_decode(). */
 void guard_orders(const struct guard *guard, struct hf_buf *file);
-/* The VIPs in the order of their ids, and one by its id; NULL if there is none.  Borrowed until the next
+/* Look up a VIP by its position in id order, or by id.  The result is NULL, or borrowed until the next
  * step. */
 const struct vip_config *guard_vip_at(const struct guard *guard, size_t place);
 const struct vip_config *guard_vip(const struct guard *guard, const char *id);

@@ -1,17 +1,18 @@
-/* health.c - whether a VIP can serve on this node, and how well.
+/* health.c - decides whether a VIP can serve on this node, and how well.
  *
- * It is unfit without its interface, without an address to send adverts from, or while a machine outside the
- * cluster has its address.  It is unsound without a carrier, or while something that it tracks without a
- * weight is down.  Under a lock an unsound VIP offers the lock to others, and serves if nobody takes it;
- * without a lock nothing tells whether another would, and unsound is unfit. */
+ * A VIP is unfit if it lacks its interface or a source address for adverts, or while a machine outside the
+ * cluster has its address.  It is unsound if it has no carrier, or while an unweighted tracked item is down.
+ *
+ * Under a lock, an unsound VIP offers the lock to other nodes, and serves if none takes it.  Without a lock,
+ * the guard cannot know whether another node would serve, so an unsound VIP is also unfit. */
 #include "daemon/guard/private.h"
 
 enum {
-    WARNING_MS = 10000,     /* how long what went wrong once is worth mentioning */
+    WARNING_MS = 10000,     /* how long a transient warning is shown */
     PROBE_MS = 1000,        /* between probes for an address that is free, or should be */
-    PROBE_SERVED_MS = 5000, /* and for one that is served here */
-    CLAIM_MS = 3500,        /* an answer counts for so long: one may be lost now and then */
-    SILENT_ADVERTS = 4,     /* a master of this cluster is heard within so many intervals */
+    PROBE_SERVED_MS = 5000, /* between probes for an address that is served here */
+    CLAIM_MS = 3500,        /* how long a reply counts, since some replies may be lost */
+    SILENT_ADVERTS = 4,     /* a master in this cluster advertises within this many intervals */
 };
 
 void health_warn(struct guard *guard, struct vip *vip, const char *text)
@@ -51,8 +52,8 @@ static bool health_is_virtual(const struct guard *guard, const struct vip_config
     return sorted_find(&guard->addresses, address) != NULL;
 }
 
-/* The address to send adverts from: the configured one if the interface has it, else its first that fits the
- * peers; or NULL. */
+/* Returns the source address for adverts: the configured one if the interface has it, else the interface's
+ * first address that suits the peers, else NULL. */
 static const struct gate_address *health_source(const struct guard *guard, const struct vip_config *config,
                                                 const struct guard_interface *interface,
                                                 enum vrrp_family which)
@@ -108,7 +109,7 @@ void health_look(const struct guard *guard, struct vip *vip, const struct guard_
     }
 }
 
-/* Whether the interface rules serving out; then fault says how. */
+/* Returns true, with the reason in fault, if the interface prevents serving. */
 static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
 {
     const char *name = vip->config.interface;
@@ -177,15 +178,15 @@ static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
 
     if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
         return false;
-    /* The answer may be from a node of this cluster that is heard soon; but not if this one is to be MASTER.
-     */
+    /* The reply may come from a cluster node whose advert is still to arrive, unless this node is
+     * promoted. */
     if (vip->role != ROLE_PROMOTED && guard->now - vip->claim.since < silence)
         return false;
     return !group->master_heard && group->tenure == TENURE_NONE &&
            locks_holder(guard, group->lock)[0] == '\0' && !family_any_master(group);
 }
 
-/* All nodes of a VIP share it. */
+/* All nodes of a VIP share the virtual MAC address. */
 static bool health_is_virtual_mac(const struct vip *vip, const uint8_t *mac)
 {
     static const uint8_t prefix[] = {0, 0, 0x5e, 0};
@@ -213,15 +214,14 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
         health_describe_claim(&vip->claim, text);
         health_warn(guard, vip, text);
     }
-    /* A new master announces each address several times: the group is not settled anew for each of these. */
+    /* A new master announces each address several times.  Do not settle the group for every announcement. */
     if (vip->health.fit && health_is_claimed(guard, vip))
         health_check(guard, vip);
 }
 
 /* --- the verdict --- */
 
-/* Sets the priority in use.  Returns the first thing that is tracked without a weight and is down, or NULL.
- */
+/* Sets the effective priority.  Returns the first unweighted tracked item that is down, or NULL. */
 static const char *health_weigh_tracks(struct vip *vip)
 {
     const struct vip_config *config = &vip->config;
@@ -325,7 +325,7 @@ void health_check(struct guard *guard, struct vip *vip)
     }
 }
 
-/* An interface that has come, or come back, has no macvlan on it. */
+/* A new or recreated interface has no macvlan yet. */
 static void health_restore_macvlans(struct guard *guard, const struct vip *vip,
                                     const struct guard_network *network)
 {

@@ -17,13 +17,13 @@ struct subject {
     struct hook_set set;
     enum hook_state state;
     struct hook_queue queue;
-    bool leaving; /* it goes when its queue is empty */
-    /* A VIP's. */
+    bool leaving; /* it is removed once its queue is empty */
+    /* Only for a VIP. */
     int weight, parted_weight;
     int64_t master_until; /* after the loss of a guard; 0 once a guard has confirmed the state */
     bool fault_stands;    /* the same for FAULT */
     bool monitored;       /* the guard has been told about what it tracks */
-    /* A group's: the states of its members, a bit each. */
+    /* Only for a group: the states of its members, one bit each. */
     unsigned members;
 };
 
@@ -31,7 +31,7 @@ struct hooks {
     struct sorted subjects[HOOK_SCOPES];
     struct hooks_view view;
     bool have_guard;
-    bool in_round; /* some news has come, and its GUARD_SYNCED has not */
+    bool in_round; /* reports have arrived, but not yet their GUARD_SYNCED */
     int64_t heard_at, returned_at;
 };
 

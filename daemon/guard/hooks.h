@@ -12,9 +12,9 @@
 #include "daemon/guard/protocol.h"
 
 enum {
-    HOOKS_SILENCE_MS = 3000, /* a guard that says nothing for so long serves no VIP */
+    HOOKS_SILENCE_MS = 3000, /* a guard that is silent this long serves no VIP */
     HOOKS_RETOLD_MS = 3000,  /* by then the watchers of scripts have told a new guard their states */
-    HOOKS_WAITING_MAX = 64,  /* with so many hooks in a queue, transitions are merged until it has room */
+    HOOKS_WAITING_MAX = 64,  /* a queue this long merges further transitions */
 };
 
 struct hooks;
@@ -52,7 +52,7 @@ int64_t hooks_deadline(const struct hooks *hooks);
 
 /* Appends a line "SCOPE STATE NAME" for each VIP and group: the state whose hooks were started last. */
 void hooks_save(const struct hooks *hooks, struct hf_buf *text);
-/* Takes such lines up, and passes over all others.  read() fills in the hooks of a VIP. */
+/* Restores such lines and ignores all others.  read() fills in the hooks of a VIP. */
 void hooks_restore(struct hooks *hooks, const char *text, void (*read)(const char *id, struct hook_set *set));
 
 #endif

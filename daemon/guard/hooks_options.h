@@ -38,8 +38,8 @@ const char *hook_scope_name(enum hook_scope scope);
 /* HF_REFUSED, with the parameter's name and what was expected. */
 struct hf_error *hook_parse(const char *parameter, const char *value, struct hook *hook) HF_MUST_CHECK;
 
-/* Takes a NAME=VALUE word into a set that began zeroed.  False if hooks do not depend on the word, or if its
- * value is empty or wrong. */
+/* Adds a NAME=VALUE word to a zero-initialised set.  Returns false if hooks do not depend on the word, or if
+ * its value is empty or invalid. */
 bool hook_set_take(struct hook_set *set, const char *word);
 bool hook_set_has(const struct hook_set *set, enum hook_scope scope);
 void hook_set_clear(struct hook_set *set);

@@ -1,11 +1,11 @@
-/* lifecycle.c - a VIP comes, is changed, and goes.
+/* lifecycle.c - creates, changes and removes VIPs.
  *
- * A configuration first becomes a draft, and all that can fail does so before the draft is committed: a
- * refused change leaves the VIP as it was.  A draft that stays in the group of the VIP that it replaces takes
- * over that one's gates, and is MASTER at once if the group is. */
+ * A configuration first becomes a draft.  Every step that can fail runs before the draft is committed, so a
+ * refused change leaves the VIP as it was.  A draft that replaces a VIP in the same group inherits its gates,
+ * and is MASTER immediately if the group is. */
 #include "daemon/guard/private.h"
 
-/* --- what can be refused; old is the VIP with the same id, or NULL --- */
+/* --- validation; old is the VIP with the same id, or NULL --- */
 
 static bool lifecycle_refuse(char why[TEXT_SIZE], const char *format, ...) HF_PRINTF(2, 3);
 static bool lifecycle_refuse(char why[TEXT_SIZE], const char *format, ...)
@@ -85,8 +85,7 @@ static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
 
 /* --- macvlan interfaces --- */
 
-/* The instance of another version of its VIP (may be NULL) that has the macvlan which this one needs, or
- * NULL. */
+/* Returns the instance that uses the same macvlan in another version of the VIP (may be NULL), or NULL. */
 static const struct family *lifecycle_same_macvlan(const struct family *family, struct vip *other)
 {
     const struct vip *vip = family->vip;
@@ -97,7 +96,7 @@ static const struct family *lifecycle_same_macvlan(const struct family *family, 
     return family_of(other, family->vrrp.config.family);
 }
 
-/* Without the interface, health.c makes them when it comes. */
+/* If the parent interface is missing, health.c creates the macvlans when it appears. */
 static void lifecycle_make_macvlans(struct guard *guard, struct vip *draft, struct vip *old)
 {
     for (unsigned i = 0; i < draft->family_count && (draft->config.flags & VIP_VMAC); i++) {
@@ -123,7 +122,7 @@ static void lifecycle_remove_macvlans(struct guard *guard, const struct vip *vip
 
 /* --- drafts --- */
 
-/* What a VIP has been told and has heard outlives a change within its group. */
+/* A VIP keeps its run-time state across a change, provided that it stays in its group. */
 static void lifecycle_remember(struct vip *draft, const struct vip *old)
 {
     draft->state = old->state;
@@ -142,7 +141,7 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
             }
 }
 
-/* The part of its state that the configuration says.  A VRID that was chosen stays. */
+/* Fills in the state that follows from the configuration.  An automatic VRID is kept. */
 static void lifecycle_describe(const struct guard *guard, struct vip *draft)
 {
     const struct vip_config *config = &draft->config;
@@ -236,8 +235,7 @@ static struct address *lifecycle_new_address(struct guard *guard, const struct v
     return address;
 }
 
-/* The shell learns of an address that is new or has changed.  inherited: its deadline in the kernel, or NULL.
- */
+/* Reports a new or changed address to the shell.  inherited is its deadline in the kernel, or NULL. */
 static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned place, const int64_t *inherited)
 {
     const struct vip_address *wish = vip_address_at(&vip->config, place);
@@ -307,7 +305,7 @@ static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, c
     health_probe(guard, vip);
 }
 
-/* An address that both have serves on.  Clients know it by its place, which may be another. */
+/* An address in both versions keeps serving.  Clients identify it by its position, which may change. */
 static void lifecycle_bequeath(struct guard *guard, const struct vip *vip, struct vip *heir)
 {
     for (unsigned i = 0; i < heir->config.address_count; i++) {
@@ -326,8 +324,8 @@ static void lifecycle_bequeath(struct guard *guard, const struct vip *vip, struc
     }
 }
 
-/* Takes a VIP out of the guard.  An heir (may be NULL) in its group gets the addresses that it keeps;
- * without one, clients are told that it is gone. */
+/* Removes a VIP from the guard.  heir, its replacement in the same group, inherits their common addresses.
+ * If heir is NULL, clients are told that the VIP is gone. */
 static void lifecycle_withdraw(struct guard *guard, struct vip *vip, struct vip *heir)
 {
     family_route(guard, vip, false);
@@ -363,8 +361,8 @@ void lifecycle_commit(struct guard *guard, struct vip *draft)
     guard->unsaved = true;
 }
 
-/* The last guard's lease may have been longer: what the servers hold for the next bid must not end before a
- * gate that is open by that.  Returns until when one is open. */
+/* The previous guard may have used a longer lease.  Shorten its gates so that they cannot outlast the lease
+ * of the next bid.  Returns the latest gate deadline. */
 static int64_t lifecycle_limit_gates(struct guard *guard, struct vip *vip)
 {
     int64_t latest = guard->lease == NULL ? NEVER : guard->now + guard->settings.lease.lease_ms * MS / 10 * 9;
@@ -401,8 +399,8 @@ void lifecycle_inherit(struct guard *guard, const struct vip_config *config, con
     until = lifecycle_limit_gates(guard, vip);
     if (vip->group->right == VRRP_RIGHT_LOCK || until <= guard->now)
         return;
-    /* A lock is bid for anew.  Without one the VIP goes on: nobody else takes over while its gates are open.
-     */
+    /* A lock must be acquired again.  A VIP without one stays MASTER, because no other node takes over while
+     * its gates are open. */
     if (vip->group->right == VRRP_RIGHT_QUORUM && guard->quorate_until < until)
         group_set_quorum(guard, until);
     family_step(guard, vip->group, NULL,

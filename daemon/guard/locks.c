@@ -1,5 +1,7 @@
-/* locks.c - the guard's locks: holdfastd's, and one for each group of VIPs.  daemon/lease/ bids for them and
- * renews them; here its decisions become updates, and a lease opens and shuts the gates of its group. */
+/* locks.c - the guard's locks: those that holdfastd orders, and one for each group of VIPs.
+ *
+ * daemon/lease/ acquires and renews them.  This file turns its decisions into updates, and opens and shuts
+ * each group's gates according to the lease. */
 #include "daemon/guard/private.h"
 
 #include <inttypes.h>
@@ -70,10 +72,10 @@ static void locks_extended(struct guard *guard, struct lock *lock, int64_t until
     if (locks_is_followed(guard, lock))
         locks_list_changed(guard, lock);
     else if (lock->owned)
-        lock->told.until = until; /* for the next client that comes */
+        lock->told.until = until; /* for clients that connect later */
 }
 
-/* A lock is kept for as long as the lease can speak of it: locks_drop_if_unused(). */
+/* The lookups cannot fail: locks_drop_if_unused() keeps a lock while the lease module can refer to it. */
 static void locks_follow(struct guard *guard, const struct lease_update *decision)
 {
     struct lock *lock;
@@ -133,7 +135,7 @@ void locks_step(struct guard *guard, struct lease_event event)
     guard->lease_changed = true;
 }
 
-/* Shut before release: the lease releases a lock that it owns on this event alone. */
+/* Shut before release: only this event makes the lease module release a lock that it owns. */
 void locks_release_if_shut(struct guard *guard, struct lock *lock)
 {
     if (lock->closing && (lock->group == NULL || gates_are_shut(lock->group)))

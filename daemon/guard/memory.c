@@ -1,17 +1,16 @@
-/* memory.c - all that the guard allocates.
+/* memory.c - all memory allocation of the guard.
  *
- * A guard begins small.  guard_reserve() looks at an order before the step does, and lays out what following
- * it can take: the structs, their places in the sets, and room for the updates of the worst event to come. */
+ * guard_reserve() inspects each order before the step does.  It allocates the structs that the order may
+ * need, their slots in the sets, and room for the updates of the worst possible later event. */
 #include "daemon/guard/private.h"
 
-/* Bytes of updates that one event and its results can lead to, generously. */
+/* Generous estimates of the bytes of updates that one event and its results can produce. */
 enum {
-    ROOM_ALWAYS =
-        2 * sizeof(struct guard_update), /* the watchdog, the clock, a refusal; and a whole last one */
-    ROOM_PER_SERVER = 2048,              /* its news, greetings and heartbeats */
-    ROOM_PER_LOCK = 768,                 /* its news and log lines */
-    ROOM_PER_LOCK_AND_SERVER = 768,      /* to release it, and queue again */
-    ROOM_PER_REQUEST = 640,              /* the answer and its log line */
+    ROOM_ALWAYS = 2 * sizeof(struct guard_update),             /* watchdog, clock, refusal, one full update */
+    ROOM_PER_SERVER = 2048,                                    /* its news, greetings and heartbeats */
+    ROOM_PER_LOCK = 768,                                       /* its news and log lines */
+    ROOM_PER_LOCK_AND_SERVER = 768,                            /* to release it, and queue again */
+    ROOM_PER_REQUEST = 640,                                    /* the answer and its log line */
     ROOM_PER_VIP = sizeof(struct vip_state) + 2048,            /* its news, log lines and macvlans */
     ROOM_PER_ADDRESS = 2 * sizeof(struct guard_address) + 512, /* protected, told, opened, announced, shut */
     ADVERTS_PER_EVENT = 2,                                     /* a last one, and the resignation */
@@ -28,7 +27,7 @@ static size_t memory_room_for_vip(const struct vip_config *config)
            2 * UPDATE_SIZE(routing) * (config->route_count + config->rule_count);
 }
 
-/* For the VIPs and locks that these orders bring, beside those that are there. */
+/* Reserves memory for these VIPs and locks, in addition to the existing ones. */
 static void memory_reserve_for(struct guard *guard, const struct vip_config *vips, size_t vip_count,
                                const struct guard_want *wants, size_t want_count)
 {
@@ -100,7 +99,7 @@ void guard_reserve(struct guard *guard, const struct guard_event *event, struct 
         memory_reserve_order(guard, event->frame);
     room = guard->room + guard->request_capacity * ROOM_PER_REQUEST;
     if (updates->capacity < room) {
-        updates->capacity = room + room / 4; /* not twice: all of it is locked in memory */
+        updates->capacity = room + room / 4; /* not doubled, because it is locked in RAM */
         updates->bytes = hf_realloc(updates->bytes, updates->capacity, 1);
     }
 }

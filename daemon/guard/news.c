@@ -1,9 +1,9 @@
-/* news.c - what clients are told: everything when they come, and from then on what has changed. */
+/* news.c - reports to clients: the full state when they connect, and changes after that. */
 #include "daemon/guard/private.h"
 
 #include <inttypes.h>
 
-/* Less than anybody would call a jump, and more than lies between the looks at two clocks. */
+/* Below any noticeable clock step, but above the delay between reading the two clocks. */
 enum { CLOCK_JUMP_MS = 500 };
 
 /* --- VIPs --- */
@@ -39,7 +39,7 @@ static void news_count_adverts(struct vip *vip)
     }
 }
 
-/* What is wrong with the VIP, or else with one of its addresses. */
+/* The VIP's fault, or else the first fault of its addresses. */
 static const char *news_fault(const struct vip *vip)
 {
     const char *fault = vip->health.fault;
@@ -83,7 +83,7 @@ static void news_refresh_vip(const struct guard *guard, struct vip *vip)
     news_count_adverts(vip);
 }
 
-/* Counters are no news by themselves. */
+/* A change in the counters alone is not reported. */
 static bool news_same_vip(const struct vip_state *a, const struct vip_state *b)
 {
     return a->state == b->state && a->has_right == b->has_right && a->promoted == b->promoted &&
@@ -145,7 +145,7 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
 
 /* --- locks --- */
 
-/* Wanted, to a client, is what holdfastd ordered and a retiring guard has not given up. */
+/* Clients see a lock as wanted if holdfastd ordered it and a retiring guard has not given it up. */
 static struct guard_lock news_lock(const struct guard *guard, const struct lock *lock)
 {
     struct guard_lock report = {.want = lock->want,
@@ -154,7 +154,7 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
     struct lease_lock_status status;
 
     lease_lock_status(guard->lease, lock->want.lock, &status);
-    if (report.want.rank == LEASE_RANK_WATCH) { /* to watch a lock is not to take part in it */
+    if (report.want.rank == LEASE_RANK_WATCH) { /* watching a lock is not bidding for it */
         report.want.rank = 0;
         status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = ""};
     }
@@ -181,7 +181,7 @@ static void news_flush_times(struct guard *guard, struct guard_times *times)
     times->count = 0;
 }
 
-/* Leases that were only extended share frames. */
+/* Lease extensions are batched into shared frames. */
 static void news_of_locks(struct guard *guard)
 {
     struct guard_times times;
@@ -201,7 +201,7 @@ static void news_of_locks(struct guard *guard)
         lock->told = report;
         lock->changed = false;
         guard->changed_locks = lock->next_changed;
-        locks_drop_if_unused(guard, lock); /* now that its end has been told */
+        locks_drop_if_unused(guard, lock); /* its final state has now been reported */
         if (times.count == GUARD_TIMES_MAX)
             news_flush_times(guard, &times);
     }
@@ -261,8 +261,8 @@ void news_server_down(struct guard *guard, unsigned server, const char *why)
 
 /* --- the wall clock --- */
 
-/* It goes on at the rate of the time since the boot, also while it is slewed, and jumps when somebody sets
- * it. */
+/* The wall clock keeps its offset from CLOCK_BOOTTIME even while it is slewed.  A change means that it was
+ * set. */
 void news_clock(struct guard *guard, int64_t wall)
 {
     int64_t offset = wall - guard->now;
@@ -280,7 +280,7 @@ void news_clock(struct guard *guard, int64_t wall)
     update_tell(guard, NULL, GUARD_CLOCK, &guard->clock, sizeof(guard->clock));
 }
 
-/* --- all of it --- */
+/* --- entry points --- */
 
 void news_start(struct guard *guard)
 {

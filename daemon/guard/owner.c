@@ -1,10 +1,9 @@
-/* owner.c - what holdfastd orders: locks, priorities, quorum, hints, its heartbeat; and what becomes of its
- * locks while it is away. */
+/* owner.c - handles holdfastd's orders (locks, priorities, quorum, hints, heartbeats) and its absence. */
 #include "daemon/guard/private.h"
 
 enum {
     ABSENCE_MS = 10000,
-    PRIORITIES_MS = 5, /* for so long those of a large group are collected */
+    PRIORITIES_MS = 5, /* how long the priorities of a large group are batched */
 };
 
 /* --- locks --- */
@@ -55,19 +54,19 @@ void owner_inherit(struct guard *guard, const struct orders *orders)
         char refusal[TEXT_SIZE];
 
         owner_want(guard, &orders->wants[i], refusal);
-        /* It may have been lost in between, and holdfastd has to say that it knows.  The number is above all
-         * that were told in this boot. */
+        /* The lock may have been lost while no guard ran, and holdfastd must acknowledge that.  The current
+         * time exceeds every loss count reported in this boot. */
         if (locks_need_drain(guard, &orders->wants[i]))
             guard->losses = (uint64_t)guard->now;
     }
     guard->alive = orders->alive;
-    guard->alive.obeyed = UINT64_MAX; /* until holdfastd speaks, which its limit sees to */
+    guard->alive.obeyed = UINT64_MAX; /* until the next heartbeat, due within limit_ms */
     guard->alive_at = guard->unattended_since = guard->now;
 }
 
 /* --- absence --- */
 
-/* Since when holdfastd is gone, or silent though connected; that may be still to come, or NEVER. */
+/* When holdfastd disconnected, or when its heartbeat expires.  The result may be in the future, or NEVER. */
 static int64_t owner_absent_since(const struct guard *guard)
 {
     if (guard->unattended_since != NEVER || guard->alive.limit_ms == 0)
@@ -75,7 +74,8 @@ static int64_t owner_absent_since(const struct guard *guard)
     return guard->alive_at + guard->alive.limit_ms * MS;
 }
 
-/* A lock with nothing to drain is a right to decide, which nobody uses here: others may have it. */
+/* A lock without a drain time only permits decisions.  None are made while holdfastd is absent, so release
+ * it. */
 void owner_check_absence(struct guard *guard)
 {
     if (guard->now - ABSENCE_MS * MS < owner_absent_since(guard))
@@ -132,7 +132,7 @@ static void owner_priority(struct guard *guard, const struct vip_priority *order
     vip->given_priority = order->priority;
     vip->rank = order->rank;
     health_check(guard, vip);
-    /* They come for all its VIPs in a row, and to settle it is a walk over all. */
+    /* Priorities arrive in a burst for all VIPs, and settling the group scans all of them. */
     if (guard->vips.count > VIPS_FEW && vip->group->vips->next != NULL)
         agenda_postpone(guard, vip->group, guard->now + PRIORITIES_MS * MS);
 }
@@ -146,7 +146,7 @@ static void owner_quorum(struct guard *guard, const struct guard_quorum *quorum)
     group_set_quorum(guard, quorum->quorate ? NEVER : 0);
 }
 
-/* A bid for a lock is always safe; without one, only a node that was fenced is certainly silent. */
+/* Bidding for a lock is always safe.  Without a lock, only a fenced node is known to be silent. */
 static void owner_hint(struct guard *guard, const struct guard_hint *hint)
 {
     for (size_t i = 0; i < guard->groups.count; i++) {

@@ -1,11 +1,11 @@
-/* private.h - what the parts of the guard share; nobody else includes it.
+/* private.h - internal declarations of the guard.
  *
- * A VIP has addresses, each behind a gate, and for each family of them a VRRP instance.  VIPs that move
- * together are a group; a VIP by itself is a group of one.  The right to be MASTER is the group's: its lock,
- * quorum, or none.
+ * A VIP has addresses, each with a gate, and one VRRP instance for each address family.  VIPs that move
+ * together form a group; a lone VIP is a group of one.  Ownership belongs to the group, and depends on a
+ * lock, on quorum, or on VRRP alone.
  *
- * The parts are declared from the bottom up, and each calls only those before it.  A part that changes what
- * later ones care about puts the group on the agenda, which guard_step() works off before it returns. */
+ * The modules are declared from the bottom up, and each calls only earlier ones.  To notify later modules of
+ * a change, a module puts the group on the agenda, which guard_step() processes before it returns. */
 #ifndef GUARD_PRIVATE_H
 #define GUARD_PRIVATE_H
 
@@ -16,13 +16,13 @@
 #include "daemon/guard/containers.h"
 #include "daemon/guard/guard.h"
 
-#define US INT64_C(1000) /* daemon/vrrp/ counts in these */
+#define US INT64_C(1000) /* the time unit of daemon/vrrp/ */
 #define MS INT64_C(1000000)
 #define NEVER INT64_MAX
 
 enum { VIPS_FEW = 8, FAMILIES_MAX = 2, TEXT_SIZE = GUARD_TEXT_MAX + 1 };
 
-/* What is known of a gate (gates.c). */
+/* The known state of a gate (gates.c). */
 enum gate_state { GATE_UNVERIFIED, GATE_OPEN, GATE_SHUTTING, GATE_STUCK, GATE_SHUT };
 
 struct address {
@@ -30,7 +30,7 @@ struct address {
     bool changed;               /* since clients were told */
     struct vip *vip;
     enum gate_state gate;
-    int64_t until;                         /* what the gate was told last */
+    int64_t until;                         /* the gate's latest requested deadline */
     uint64_t ticket;                       /* of the last GUARD_DO_SHUT */
     unsigned probe_turn, refresh_turn;     /* gates_has_turn() */
     char adverts[GUARD_INTERFACE_MAX + 1]; /* its VIP's advert_interface, as the shell was told */
@@ -52,14 +52,14 @@ enum role { ROLE_STANDING_BACK, ROLE_CANDIDATE, ROLE_PROMOTED, ROLE_STOPPING };
 /* Whether a VIP can serve here (health.c). */
 struct health {
     int ifindex;                   /* of its interface; 0: there is none */
-    bool up, carrier;              /* the carrier is that of the interface for adverts, too */
-    bool adverts_up, adverts_fail; /* that interface is up; it is the reason for a missing carrier */
+    bool up, carrier;              /* carrier: on the advert interface too */
+    bool adverts_up, adverts_fail; /* the advert interface is up; it is the one without a carrier */
     bool track_down[VIP_TRACKS_MAX];
     int16_t track_amount[VIP_TRACKS_MAX]; /* the weight that a tracked file has now */
     bool fit;                             /* it can serve */
-    bool sound;                           /* it has a carrier, and all that it needs of what it tracks */
-    uint8_t faults;                       /* how many of the things that it needs have failed */
-    uint8_t priority;                     /* with the weights of what it tracks */
+    bool sound;                           /* it has a carrier, and no unweighted tracked item is down */
+    uint8_t faults;                       /* the number of failed requirements */
+    uint8_t priority;                     /* including the weights of tracked items */
     char fault[TEXT_SIZE];
 };
 
@@ -80,47 +80,47 @@ struct annex {
 
 struct vip {
     struct vip_config config; /* begins with the key */
-    struct vip_state state;   /* news.c fills in what follows from the members below */
+    struct vip_state state;   /* news.c derives it from the members below */
     struct vip_state told;
     struct group *group;
-    struct vip *same_vrid; /* the next with state.vrid */
+    struct vip *same_vrid; /* the next VIP with the same state.vrid */
     unsigned vrid_attempts;
-    struct vip *next; /* in its group; what a walk over it reads is close by */
+    struct vip *next; /* in its group; placed near the fields that a scan reads */
     enum role role;
     bool touched;               /* since clients were told */
-    struct address **addresses; /* as in config: those in few, or in annex */
+    struct address **addresses; /* in config's order; points into few or annex */
     struct address *few[VIP_ADDRESSES_MAX];
     struct annex *annex;
     struct family families[FAMILIES_MAX];
     unsigned family_count;
-    int given_priority; /* holdfastd's; -1: it has said nothing */
+    int given_priority; /* from holdfastd; -1: none yet */
     unsigned rank;
-    bool routed;             /* its routes and rules are there */
-    int64_t master_heard_at; /* since it was MASTER itself; 0: none was heard */
+    bool routed;             /* its routes and rules are installed */
+    int64_t master_heard_at; /* last sign of another master; 0: none since it was MASTER */
     struct health health;
     struct claim claim;
-    char warning[TEXT_SIZE]; /* what others do wrong, or what went wrong once */
+    char warning[TEXT_SIZE]; /* a transient error, or another machine's misbehaviour */
     int64_t warned_at;
 };
 
-/* How a group stands to its lock (group.c). */
+/* Whether a group holds its lock (group.c). */
 enum tenure { TENURE_NONE, TENURE_HOLDING, TENURE_HANDING_OVER };
 
 enum agenda_list { AGENDA_SETTLE, AGENDA_TELL, AGENDA_LISTS };
 
 struct group {
-    char name[GUARD_NAME_MAX + 1]; /* the key: its lock's, its sync group's, or its only VIP's */
+    char name[GUARD_NAME_MAX + 1]; /* the key: the name of its lock, sync group or only VIP */
     struct vip *vips;
     enum vrrp_right right;
     struct lock *lock; /* VRRP_RIGHT_LOCK */
     enum tenure tenure;
     bool master_heard;   /* another node has advertised one of its VIPs */
     bool served_unsound; /* it was MASTER when it became unsound */
-    int64_t open_until;  /* its gates may be; 0: they are to be shut */
+    int64_t open_until;  /* the deadline of its gates; 0: they must be shut */
     int64_t shut_again_at;
-    struct family *soonest; /* whose time comes first, as it was settled last; or NULL */
-    int64_t others_due;     /* and when anything else is due */
-    /* agenda.c's */
+    struct family *soonest; /* the instance due first when last settled, or NULL */
+    int64_t others_due;     /* the earliest other deadline */
+    /* Used by agenda.c. */
     struct group *next[AGENDA_LISTS];
     bool all_touched; /* each of its VIPs may have news */
     bool listed[AGENDA_LISTS];
@@ -130,12 +130,12 @@ struct group {
 
 struct lock {
     struct guard_want want; /* begins with the key */
-    struct group *group;    /* whose it is, or */
-    bool ordered;           /* holdfastd's */
-    bool wanted;            /* the lease takes part in it */
+    struct group *group;    /* the group that uses the lock, or NULL */
+    bool ordered;           /* holdfastd ordered it */
+    bool wanted;            /* the lease module bids for it or watches it */
     bool owned;
     bool closing; /* the lease waits for the gates */
-    bool lost;    /* and its group has not followed yet */
+    bool lost;    /* the group has not yet handled the loss */
     bool taken;   /* by another node */
     bool changed; /* since clients were told */
     int64_t taken_at;
@@ -169,7 +169,7 @@ struct guard {
     struct guard_updates *updates;
     size_t awaited;  /* updates whose results have not come */
     bool unsaved;    /* guard_orders() has changed */
-    int64_t save_at; /* and is not saved again before, unless an agent waits */
+    int64_t save_at; /* the earliest next save, unless an agent is waiting */
     bool backlog;    /* GUARD_ON_BACKLOG */
 
     /* VIPs. */
@@ -180,7 +180,7 @@ struct guard {
     size_t timer_count;
     uint64_t last_ticket;
     int64_t checked_at, check_at;
-    char gate_fault[TEXT_SIZE]; /* what the last check could not mend */
+    char gate_fault[TEXT_SIZE]; /* what the last check could not repair */
 
     /* Agents. */
     struct request *requests;
@@ -197,7 +197,7 @@ struct guard {
     uint64_t losses, top_token;
     struct server *servers;
     struct guard_right right;
-    int64_t quorate_until; /* 0 or NEVER as holdfastd says; after a restart, while inherited gates are open */
+    int64_t quorate_until; /* 0 or NEVER from holdfastd; after a restart, the inherited gates' deadline */
 
     /* holdfastd, the watchdog, the wall clock. */
     int64_t unattended_since; /* NEVER: holdfastd is connected */
@@ -211,7 +211,7 @@ struct guard {
 
     /* What guard_reserve() keeps ready (memory.c). */
     struct spares spare_vips, spare_annexes, spare_addresses, spare_groups, spare_locks;
-    struct vrrp_router **members; /* of the group that VRRP steps, and what each of them wants */
+    struct vrrp_router **members; /* scratch arrays for vrrp_group_step() */
     struct vrrp_update *member_updates;
     size_t timer_capacity, request_capacity, member_capacity, member_update_capacity;
     size_t room; /* bytes of the updates that one event can lead to */
@@ -224,13 +224,13 @@ static inline int64_t earlier(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-/* voice.c */
+/* A VIP without a VRID sends no adverts (voice.c). */
 static inline bool vip_is_silent(const struct vip *vip)
 {
     return vip->state.vrid == 0;
 }
 
-/* It lacks a VRID, or an address to send adverts from, and learns of its master from the lock. */
+/* A mute VIP lacks a VRID or a source address for adverts, and learns about its master from the lock. */
 static inline bool vip_is_mute(const struct vip *vip)
 {
     for (unsigned i = 0; i < vip->family_count; i++)
@@ -245,7 +245,7 @@ static inline bool vip_is_mute(const struct vip *vip)
 #define UPDATE_SIZE(member)                                                                                  \
     (offsetof(struct guard_update, member) + sizeof(((struct guard_update *)0)->member))
 
-/* Appends an update, zeroed, of which size bytes may be filled in until the next one. */
+/* Appends a zeroed update of size bytes.  The pointer is valid until the next update is added. */
 struct guard_update *update_add(struct guard *guard, enum guard_action action, size_t size);
 /* The same for one whose result is awaited. */
 struct guard_update *update_await(struct guard *guard, enum guard_action action, size_t size);
@@ -258,16 +258,16 @@ void update_log(struct guard *guard, int priority, const char *format, ...) HF_P
 
 void agenda_enter(struct guard *guard, struct group *group);
 void agenda_leave(struct guard *guard, struct group *group);
-/* The group is settled in this step, and its news are told. */
+/* Has the group settled in this step, and its changes reported. */
 void agenda_touch(struct guard *guard, struct group *group);
-/* The same, with news of this VIP only. */
+/* Like agenda_touch(), but reports only this VIP. */
 void agenda_touch_vip(struct guard *guard, struct vip *vip);
-/* Whatever has touched the group waits for its next tick, which comes by then. */
+/* Defers the group's pending work to its next tick, which is no later than until. */
 void agenda_postpone(struct guard *guard, struct group *group, int64_t until);
 /* Takes a group off a list; NULL if that is empty. */
 struct group *agenda_take(struct guard *guard, enum agenda_list list);
 void agenda_schedule(struct guard *guard, struct group *group, int64_t due);
-/* A group whose time has come, and which is not scheduled any more; or NULL. */
+/* Unschedules and returns a group that is due, or NULL. */
 struct group *agenda_take_due(struct guard *guard);
 int64_t agenda_deadline(const struct guard *guard);
 
@@ -276,7 +276,7 @@ int64_t agenda_deadline(const struct guard *guard);
 enum role_event { ROLE_ON_PROMOTE, ROLE_ON_DEMOTE, ROLE_ON_STOP, ROLE_ON_MASTER_HEARD, ROLE_ON_ADMITTED };
 
 void role_step(struct guard *guard, struct vip *vip, enum role_event event);
-/* The VIP takes over when nobody else serves. */
+/* Whether the VIP takes over when no other node serves it. */
 bool role_takes_over(const struct vip *vip);
 
 /* --- gates.c: the gates of addresses --- */
@@ -285,12 +285,13 @@ void gates_open_address(struct guard *guard, struct address *address, int64_t un
 void gates_open(struct guard *guard, struct group *group, int64_t until);
 void gates_shut_vip(struct guard *guard, struct vip *vip);
 void gates_shut(struct guard *guard, struct group *group);
-/* Whether the shell has verified it. */
+/* Whether the shell has verified that the gates are shut. */
 bool gates_vip_is_shut(const struct vip *vip);
 bool gates_are_shut(const struct group *group);
 void gates_result(struct guard *guard, const struct guard_update *update, bool failed);
 void gates_tick(struct guard *guard, struct group *group);
-/* Counts a round of what is done for each address now and then; of many, only a few have their turn in it. */
+/* Counts a round of a periodic task for an address.  With many addresses, only some get a turn in each
+ * round. */
 bool gates_has_turn(const struct guard *guard, unsigned *turn);
 /* GUARD_ON_ADDRESS */
 void gates_report(struct guard *guard, const struct guard_address *report);
@@ -303,15 +304,15 @@ struct lock *locks_use(struct guard *guard, const char *name);
 void locks_drop_if_unused(struct guard *guard, struct lock *lock);
 void locks_want(struct guard *guard, struct lock *lock);
 void locks_unwant(struct guard *guard, struct lock *lock);
-/* Nobody seems to have it: no hold-down.  NULL is fine. */
+/* Skips the hold-down, because the lock appears to be free.  NULL is fine. */
 void locks_urge(struct guard *guard, const struct lock *lock);
 /* A lock that is being given up is released, if all its gates are shut. */
 void locks_release_if_shut(struct guard *guard, struct lock *lock);
-/* Who else has it, as far as is known; "" for nobody, and for NULL. */
+/* The other node known to hold the lock; "" if there is none or lock is NULL. */
 const char *locks_holder(const struct guard *guard, const struct lock *lock);
-/* Clients are told of each extension of its lease.  Nobody follows those of many VIPs. */
+/* Whether clients are told of every lease extension.  With many VIPs, this is off for the VIPs' locks. */
 bool locks_is_followed(const struct guard *guard, const struct lock *lock);
-/* Something under this lock runs on when its lease is over, and has to be stopped. */
+/* Whether the lock covers a resource that keeps running after the lease expires, and must be stopped. */
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
 
 /* --- family.c: VRRP instances, by daemon/vrrp/ --- */
@@ -320,53 +321,53 @@ bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
 void family_init_all(const struct guard *guard, struct vip *vip, enum vrrp_right right);
 /* NULL if it has no such addresses. */
 struct family *family_of(struct vip *vip, enum vrrp_family which);
-/* Under a lock it can do without adverts, if its interface has never had an address to send them from. */
+/* Under a lock, an instance works without adverts if its interface has never had a source address. */
 bool family_is_silent(const struct family *family);
 bool family_all_master(const struct vip *vip);
 bool family_any_master(const struct group *group);
 /* An event for one instance of a group (NULL: for each); the others follow. */
 void family_step(struct guard *guard, struct group *group, const struct family *family,
                  struct vrrp_event event);
-/* The time of a MASTER under a lock has come.  That is no reason to settle its group. */
+/* Runs the timer of a MASTER instance under a lock, without settling its group. */
 void family_beat(struct guard *guard, struct family *family);
 /* An event for the instances of one VIP, which the rest of its group does not follow. */
 void family_step_apart(struct guard *guard, struct vip *vip, struct vrrp_event event);
-/* The adverts of priority 0 that the VIP owes are sent, if its gates are shut. */
+/* Sends the VIP's pending priority 0 adverts if its gates are shut. */
 void family_resign_if_shut(struct guard *guard, struct vip *vip);
-/* The VIP's routes and rules are there, or are not. */
+/* Adds or removes the VIP's routes and rules. */
 void family_route(struct guard *guard, struct vip *vip, bool add);
 /* Makes or removes the interface with the virtual MAC address. */
 void family_macvlan(struct guard *guard, const struct family *family, bool add);
 
-/* --- group.c: the right to be MASTER --- */
+/* --- group.c: ownership --- */
 
 const char *group_name_for(const struct vip_config *config);
 enum vrrp_right group_right_for(const struct guard *guard, const struct vip_config *config);
-/* The group is made with its first VIP, and goes with its last. */
+/* A group is created with its first VIP and removed with its last. */
 void group_join(struct guard *guard, struct vip *vip);
 void group_part(struct guard *guard, struct vip *vip);
 bool group_has_right(const struct guard *guard, const struct group *group);
 bool group_is_sound(const struct group *group);
-/* It is not MASTER, has no lock, and owes no resignation. */
+/* The group is not MASTER, holds no lock, and has no resignation pending. */
 bool group_is_idle(const struct group *group);
-/* Ends serving in good order: the lock goes to successor ("": to whoever comes), and the VIPs resign. */
+/* Stops serving cleanly: the lock goes to successor ("": any node), and the VIPs resign. */
 void group_give_way(struct guard *guard, struct group *group, const char *successor);
 /* This node is quorate until then. */
 void group_set_quorum(struct guard *guard, int64_t until);
 void group_check_lapse(struct guard *guard, struct group *group);
 void group_tick(struct guard *guard, struct group *group);
-/* What follows from any change. */
+/* Updates the group's lock, VRRP state and timer after any change. */
 void group_settle(struct guard *guard, struct group *group);
 
 /* --- health.c: whether a VIP can serve here --- */
 
-/* Notes what the network is for this VIP. */
+/* Records the state of the VIP's interfaces. */
 void health_look(const struct guard *guard, struct vip *vip, const struct guard_network *network);
-/* Concludes from what was noted. */
+/* Derives the VIP's health from the recorded state. */
 void health_judge(struct guard *guard, struct vip *vip);
-/* Concludes, and acts. */
+/* Calls health_judge() and acts on the result. */
 void health_check(struct guard *guard, struct vip *vip);
-/* All of these for every VIP. */
+/* Inspects, probes and checks every VIP. */
 void health_check_all(struct guard *guard, const struct guard_network *network);
 void health_probe(struct guard *guard, struct vip *vip);
 /* GUARD_ON_CLAIM */
@@ -377,7 +378,7 @@ void health_warn(struct guard *guard, struct vip *vip, const char *text);
 
 /* Another VIP that has this VRID on the same interface, or NULL. */
 const struct vip *vrid_user(const struct guard *guard, const struct vip_config *config, uint8_t vrid);
-/* The next free one of the VIP's sequence; the one that it has if none is. */
+/* Returns the next free VRID in the VIP's sequence, or its current VRID if none is free. */
 uint8_t vrid_choose(const struct guard *guard, struct vip *vip);
 void vrid_enter(struct guard *guard, struct vip *vip);
 void vrid_leave(struct guard *guard, struct vip *vip);
@@ -395,30 +396,30 @@ int64_t answers_deadline(const struct guard *guard);
 
 /* --- voice.c: which VIPs send adverts --- */
 
-/* It has no lock to go by, or its VRID was asked for. */
+/* A VIP needs adverts if it has no lock, or if its VRID is configured. */
 bool voice_is_needed(const struct guard *guard, const struct vip_config *config);
-/* After a VIP has come or gone. */
+/* Call after adding or removing a VIP. */
 void voice_assign(struct guard *guard);
-/* To a silent VIP, another holder of its lock is what a master's advert is to others. */
+/* A silent VIP treats another holder of its lock like a master's advert. */
 void voice_follow_lock(struct guard *guard, struct group *group);
 
 /* --- adverts.c: what other routers say --- */
 
 void adverts_receive(struct guard *guard, const char *interface, const struct vrrp_received *packet);
 
-/* --- lifecycle.c: VIPs come, change and go --- */
+/* --- lifecycle.c: creating, changing and removing VIPs --- */
 
-/* A VIP as configured, of which nothing knows yet; its macvlan interfaces are asked for.  NULL, and why, if
- * there can be none. */
+/* Builds a VIP without registering it, and requests its macvlans.  Returns NULL and sets why if it is
+ * refused. */
 struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config,
                             const struct guard_network *network, char why[TEXT_SIZE]);
 void lifecycle_discard(struct guard *guard, struct vip *draft);
-/* The draft begins to work, in place of the VIP with its id if there is one. */
+/* Activates the draft, replacing any VIP with the same id. */
 void lifecycle_commit(struct guard *guard, struct vip *draft);
 /* A VIP of an earlier guard, with the deadlines that the kernel has for its addresses. */
 void lifecycle_inherit(struct guard *guard, const struct vip_config *config, const int64_t *deadlines,
                        const struct guard_network *network);
-/* Ends the VIPs that were stopped and have given everything up; the group may go with them. */
+/* Removes stopped VIPs that have released everything.  This may also remove the group. */
 void lifecycle_reap(struct guard *guard, struct group *group);
 
 /* --- agents.c: orders of agents --- */

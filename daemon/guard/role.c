@@ -1,7 +1,7 @@
-/* role.c - what the cluster wants of a VIP on this node.
+/* role.c - the role that the cluster assigns to a VIP on this node.
  *
- * A VIP begins by standing back, so that its first master is the scheduler's choice.  Once it has heard a
- * master it is a candidate, and the guards move it among themselves. */
+ * A VIP initially stands back, so that the scheduler chooses its first master.  Once it has seen a master, it
+ * becomes a candidate, and the guards can move it on their own. */
 #include "daemon/guard/private.h"
 
 static const struct role_transition {

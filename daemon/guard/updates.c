@@ -1,5 +1,5 @@
-/* updates.c - the list of updates.  Each takes only the bytes that it uses: a gate's is a hundredth of a
- * frame's. */
+/* updates.c - the queue of updates.  Entries vary in size, because a frame is a hundred times larger than a
+ * gate update. */
 #include "daemon/guard/private.h"
 
 #include <stdalign.h>
@@ -16,8 +16,7 @@ struct guard_update *update_add(struct guard *guard, enum guard_action action, s
     struct guard_updates *updates = guard->updates;
     struct guard_update *update;
 
-    /* guard_reserve() has made the room.  Were it ever too little, to grow is better than to lose an update.
-     */
+    /* guard_reserve() has made room.  If its estimate is too low, growing is better than losing an update. */
     hf_grow(&updates->bytes, &updates->capacity, updates->tail + sizeof(*update), 1);
     update = memset(updates->bytes + updates->tail, 0, size);
     update->action = action;

@@ -1,15 +1,13 @@
-/* vip.h - a VIP's configuration and its state, as agents, the guard, holdfastd and `status' all have them,
- * and their part of the guard's protocol (protocol.h).
+/* vip.h - a VIP's configuration and state, and their encoding in the guard's protocol (protocol.h).
  *
- * A VIP is ordered by an agent (VIP_START) and lives until VIP_STOP; the guard keeps it over its own
- * restart, and holdfastd's list of orders does not touch it.  It begins as BACKUP and stands back: it bids
- * for nothing until it is told to be MASTER (VIP_PROMOTE) or another node is heard as MASTER.  From then
- * on it takes over by itself whenever the master falls silent, resigns or loses the right; after
- * VIP_DEMOTE it stands back again in the same way.
+ * An agent creates a VIP with VIP_START and removes it with VIP_STOP.  The VIP survives a restart of the
+ * guard, and holdfastd's list of orders does not affect it.  It begins as BACKUP and stands back, which means
+ * that it does not bid until it is promoted or sees another node as MASTER.  After that, it takes over
+ * whenever the master falls silent, resigns or loses ownership.  VIP_DEMOTE makes it stand back again.
  *
- * A VIP with a lock needs the lock to be MASTER (where the guard has no lock servers: quorum, as holdfastd
- * says by QUORUM); one without is plain VRRP.  VIPs with the same lock, or else the same group, move
- * together. */
+ * A VIP with a lock must hold the lock to be MASTER.  If there are no lock servers, it needs quorum instead,
+ * which holdfastd reports with QUORUM.  A VIP without a lock uses plain VRRP.  VIPs with the same lock, or
+ * else the same group, move together. */
 #ifndef GUARD_VIP_H
 #define GUARD_VIP_H
 
@@ -25,10 +23,10 @@
 
 enum {
     GUARD_NAME_MAX = 63,      /* bytes of a lock, node, resource or VIP id: letters, digits and . _ - : @ / */
-    GUARD_INTERFACE_MAX = 15, /* bytes, as the kernel has it */
+    GUARD_INTERFACE_MAX = 15, /* bytes; the kernel's limit */
     GUARD_TEXT_MAX = 255,     /* bytes of a sentence; longer ones are cut */
-    VIP_ID_MAX = 58,          /* bytes of a VIP's id: "vip/" and "/1024" fit beside it into a name */
-    VIP_ADDRESSES_MAX = 32,   /* that adverts and news name */
+    VIP_ID_MAX = 58,          /* bytes of a VIP's id; leaves room in a name for "vip/" or "/1024" */
+    VIP_ADDRESSES_MAX = 32,   /* addresses listed in adverts and reports */
     VIP_MORE_MAX = GATE_VIPS_MAX - VIP_ADDRESSES_MAX,
     VIP_PEERS_MAX = 32,
     VIP_TRACKS_MAX = 16,
@@ -39,16 +37,16 @@ enum {
 
 struct vip_address {
     struct gate_address address;
-    uint8_t prefix; /* bits; of the IPv4 address itself, where it is one */
+    uint8_t prefix; /* bits; at most 32 for IPv4 */
 };
 
 enum vip_track_kind {
     VIP_TRACK_INTERFACE, /* up: it exists, is up and has a carrier */
-    VIP_TRACK_SCRIPT,    /* up: as VIP_TRACK said last; up until it says something */
+    VIP_TRACK_SCRIPT,    /* initially up, then as VIP_TRACK last reported */
 };
 
-/* As vrrp_effective_priority() has it: weight 0 is needed to serve, above 0 is added while up, below 0 while
- * down. */
+/* An item with weight 0 is required for serving.  A positive weight is added while the item is up, and a
+ * negative weight while it is down.  See vrrp_effective_priority(). */
 struct vip_track {
     enum vip_track_kind kind;
     char name[GUARD_NAME_MAX + 1];
@@ -65,7 +63,7 @@ enum vip_route_type {
     VIP_ROUTE_LOCAL,
 };
 
-/* A route that is there while this node is MASTER. */
+/* A route that is installed while this node is MASTER. */
 struct vip_route {
     struct vip_address destination; /* prefix 0: the default route of the address' family */
     bool has_gateway, has_source;
@@ -79,7 +77,7 @@ struct vip_route {
     uint32_t mtu, advmss; /* 0: not set */
 };
 
-/* A routing rule that is there while this node is MASTER. */
+/* A routing rule that is installed while this node is MASTER. */
 struct vip_rule {
     bool has_from, has_to;
     struct vip_address from;
@@ -104,7 +102,7 @@ enum vip_flag {
     VIP_CLIENTS = 4,       /* GUARD_ADDRESS_CLIENTS of each address */
     VIP_PSEUDO_HEADER = 8, /* version 3, IPv4: send the checksum of RFC 5798, as keepalived does */
     VIP_PROMOTED = 16,     /* only in the guard's file of orders: it was told to be MASTER */
-    VIP_STANDS_BACK = 32,  /* only there, too */
+    VIP_STANDS_BACK = 32,  /* only in the file of orders: it stands back */
     VIP_FLAGS = 63,
 };
 
@@ -115,8 +113,8 @@ struct vip_config {
     char group[GUARD_NAME_MAX + 1]; /* sync group; "" for none */
     char interface[GUARD_INTERFACE_MAX + 1];
     uint8_t version;      /* 2 or 3 */
-    uint8_t vrid;         /* 0: chosen from the cluster's name and the id, and another if it is taken */
-    uint8_t priority;     /* until VIP_PRIORITY says otherwise; 0: never by itself */
+    uint8_t vrid;         /* 0: derived from cluster name and id, and changed on a collision */
+    uint8_t priority;     /* until VIP_PRIORITY overrides it; 0: only when promoted */
     uint8_t flags;        /* enum vip_flag */
     uint8_t min_ttl;      /* 255; less for unicast peers behind a router */
     uint32_t interval_us; /* version 2: whole seconds; version 3: 10 ms to 40.95 s */
@@ -128,13 +126,12 @@ struct vip_config {
     uint32_t announce_again_ms; /* the second burst; 0 for none */
     uint32_t refresh_ms;        /* 0 for never */
     bool has_source4, has_source6;
-    struct gate_address
-        source4; /* our own address in adverts, if the interface has it; else one that it has */
+    struct gate_address source4; /* preferred source of adverts, used if the interface has it */
     struct gate_address source6;
     uint16_t address_count; /* 0 to GATE_VIPS_MAX: vip_address_at() */
     struct vip_address addresses[VIP_ADDRESSES_MAX];
-    const struct vip_address *more; /* the rest; borrowed, in a decoded frame from its bytes */
-    uint8_t peer_count; /* unicast peers, maybe this node, too; none: multicast. Each family has its own */
+    const struct vip_address *more; /* further addresses; borrowed from the frame if decoded */
+    uint8_t peer_count; /* unicast peers, possibly with this node; a family without any uses multicast */
     struct gate_address peers[VIP_PEERS_MAX];
     uint8_t track_count;
     struct vip_track tracks[VIP_TRACKS_MAX];
@@ -150,7 +147,7 @@ static inline const char *vip_advert_interface(const struct vip_config *vip)
     return vip->advert_interface[0] != '\0' ? vip->advert_interface : vip->interface;
 }
 
-/* What the file of orders has in place of a configuration's own. */
+/* The values that replace the configured ones in the file of orders. */
 struct vip_standing {
     uint8_t priority, flags;
 };
@@ -166,7 +163,7 @@ static inline uint8_t vip_named_count(const struct vip_config *vip)
     return (uint8_t)(vip->address_count < VIP_ADDRESSES_MAX ? vip->address_count : VIP_ADDRESSES_MAX);
 }
 
-/* Whether it speaks VRRP over IPv4, or over IPv6.  Without an address that is IPv4, unless its peers are
+/* Whether the VIP runs VRRP over this family.  A VIP without addresses uses IPv4 unless its peers are
  * IPv6. */
 bool vip_has_family(const struct vip_config *vip, bool ipv4);
 
@@ -176,26 +173,26 @@ static inline size_t vip_more_size(const struct vip_config *vip)
     return (size_t)(vip->address_count - vip_named_count(vip)) * sizeof(*vip->more);
 }
 
-/* VIP_STOP, VIP_PROMOTE, VIP_DEMOTE, VIP_TRACK: what to do with a VIP that is there. */
+/* An order for an existing VIP: VIP_STOP, VIP_PROMOTE, VIP_DEMOTE or VIP_TRACK. */
 struct vip_order {
     char id[GUARD_NAME_MAX + 1];
-    char node[GUARD_NAME_MAX + 1];  /* DEMOTE, REMOVE: the successor, "" for whoever comes */
+    char node[GUARD_NAME_MAX + 1];  /* DEMOTE, STOP: the successor, "" for any node */
     char track[GUARD_NAME_MAX + 1]; /* TRACK: the script */
     bool up;                        /* TRACK */
     union {
-        uint32_t wait_ms; /* PROMOTE: answered once it is MASTER, or refused after so long */
+        uint32_t wait_ms; /* PROMOTE: how long the answer may wait for MASTER */
         int32_t amount;   /* TRACK, up and without a weight: added to the priority, -253 to 253 */
     };
 };
 
-/* From holdfastd: what the scheduler's scores say. */
+/* From holdfastd: the priority derived from the scheduler's scores. */
 struct vip_priority {
     char id[GUARD_NAME_MAX + 1];
     uint8_t priority; /* 1 to 254; 0: it must not become MASTER by itself */
-    uint8_t rank; /* 0 to 31: when the lock is free, one that is one further bids a 32nd of the lease later */
+    uint8_t rank;     /* 0 to 31: each step delays the bid for a free lock by 1/32 of the lease */
 };
 
-/* From holdfastd: the right to be MASTER where no lock servers are. */
+/* From holdfastd: quorum, which decides ownership if there are no lock servers. */
 struct guard_quorum {
     bool quorate;
     uint32_t notice_ms; /* the longest time until a node notices that it lost quorum */
@@ -204,10 +201,10 @@ struct guard_quorum {
 /* From holdfastd: a node is gone, so that its VIPs may be free. */
 struct guard_hint {
     char node[GUARD_NAME_MAX + 1];
-    bool fenced; /* certainly; false: it left, or is no longer heard */
+    bool fenced; /* false: it has only left or become unreachable */
 };
 
-/* News of a VIP. */
+/* The reported state of a VIP. */
 struct vip_state {
     char id[GUARD_NAME_MAX + 1];
     char lock[GUARD_NAME_MAX + 1];
@@ -221,7 +218,7 @@ struct vip_state {
     bool vrid_chosen; /* by the guard */
     uint8_t version;
     uint8_t vrid;         /* in use; 0: it sends no adverts */
-    uint8_t priority;     /* in use, after tracks; 0: never by itself */
+    uint8_t priority;     /* including tracked weights; 0: takes over only when promoted */
     int16_t track_weight; /* the sum of the weights that count now */
     uint8_t address_count;
     struct vip_address addresses[VIP_ADDRESSES_MAX];
@@ -234,38 +231,38 @@ struct vip_state {
     uint64_t sent, heard, refused; /* adverts */
     uint64_t contested;            /* adverts of others while we were MASTER */
     uint64_t became_master;
-    char refusal[GUARD_TEXT_MAX + 1]; /* why the last one was refused, and from whom; "" */
+    char refusal[GUARD_TEXT_MAX + 1]; /* reason and sender of the last refused advert, or "" */
     char reason[GUARD_TEXT_MAX + 1];  /* why the state is what it is */
     char fault[GUARD_TEXT_MAX + 1];   /* what is wrong, "" if nothing */
-    /* The rest is no part of the frame VIP_STATE. */
-    bool poor;            /* FITNESS says it */
-    uint8_t faults;       /* FAULTS says it */
-    uint32_t failover_ms; /* FAILOVER says it */
-    bool taken; /* another node is known to be MASTER: holdfastd concludes it, with the news of the lock */
+    /* The remaining members are not part of the VIP_STATE frame. */
+    bool poor;            /* from FITNESS */
+    uint8_t faults;       /* from FAULTS */
+    uint32_t failover_ms; /* from FAILOVER */
+    bool taken;           /* another node is MASTER; holdfastd derives this using the lock's state */
 };
 
-/* The interface of a VIP that was ordered without one, while no interface here is in its network. */
+/* Placeholder for a VIP with no configured interface, while no local interface is in its network. */
 #define VIP_ANY_INTERFACE "?"
 
 /* Whether text may name a lock, node, resource or script: letters, digits and . _ - : @ / */
 bool guard_name_ok(const char *text);
-/* By which an agent names its VIP in HELLO; never 0. */
+/* The hash that identifies an agent's VIP in HELLO; never 0. */
 uint32_t vip_id_hash(const char *id);
 bool guard_interface_ok(const char *name);
 #define GUARD_NAME_RULE "1 to 63 letters, digits and . _ - : @ /"
 
-/* What is wrong with one, as a sentence (static); NULL if nothing. */
+/* These return a static error message, or NULL if the argument is valid. */
 const char *vip_config_fault(const struct vip_config *vip);
 const char *vip_order_fault(const struct vip_order *order);
 const char *vip_state_fault(const struct vip_state *state);
 
-/* Whether two acceptable ones say the same, but for the priority: the file of orders has holdfastd's there.
- */
+/* Compares two valid configurations.  Ignores the priority, which the file of orders replaces with
+ * holdfastd's. */
 bool vip_config_same(const struct vip_config *a, const struct vip_config *b);
-/* The name of the macvlan interface with the virtual MAC address, on the interface of an index. */
+/* The name of the macvlan with the virtual MAC address on the parent interface ifindex. */
 void vip_macvlan_name(int ifindex, uint8_t vrid, enum vrrp_family family, char name[GUARD_INTERFACE_MAX + 1]);
 
-/* Appends one to a frame, and reads one from it: what is not as it should be fails the reader. */
+/* These encode and decode frame bodies.  Invalid input marks the reader as failed. */
 void vip_config_put(struct hf_buf *buf, const struct vip_config *vip);
 void vip_config_put_as(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing);
 void vip_config_get(struct hf_reader *reader, struct vip_config *vip);
@@ -274,8 +271,8 @@ void vip_order_get(struct hf_reader *reader, struct vip_order *order);
 void vip_state_put(struct hf_buf *buf, const struct vip_state *state);
 void vip_state_get(struct hf_reader *reader, struct vip_state *state);
 
-/* Strings and booleans as the guard's frames have them: a string into a member of size bytes (a longer one,
- * or one with a NUL inside, fails the reader), and 0 or 1. */
+/* Read a string into a buffer of size bytes, or a boolean (0 or 1).  A string that is too long or contains a
+ * NUL marks the reader as failed. */
 void guard_get_text(struct hf_reader *reader, char *to, size_t size);
 bool guard_get_bool(struct hf_reader *reader);
 

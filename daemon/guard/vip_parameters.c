@@ -5,7 +5,7 @@
 
 #include "daemon/guard/vip.h"
 
-/* A member of another type than the reader writes does not compile. */
+/* These macros fail to compile if the member's type differs from what the parser writes. */
 #define MEMBER(member) (((struct vip_config *)NULL)->member)
 /* clang-format off */
 #define BYTE_AT(member) _Generic(MEMBER(member), uint8_t: offsetof(struct vip_config, member))

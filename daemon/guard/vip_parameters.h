@@ -1,8 +1,8 @@
-/* vip_parameters.h - the parameters of ocf:holdfast:VIP, in one table.
+/* vip_parameters.h - the table of the parameters of ocf:holdfast:VIP.
  *
- * vip_options.c reads values and takes defaults by it, and its test tries each row's examples.
- * `make vip-parameters' writes the agent's meta-data and the manual from it; `make check' fails until then.
- * The names are those that users of IPaddr2 and keepalived know. */
+ * vip_options.c takes the syntax and the defaults from the table, and its test tries each row's examples.
+ * After a change, run `make vip-parameters' to regenerate the agent's meta-data and the manual; `make check'
+ * fails until then.  The names follow IPaddr2 and keepalived. */
 #ifndef GUARD_VIP_PARAMETERS_H
 #define GUARD_VIP_PARAMETERS_H
 
@@ -10,11 +10,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* How a value is read.  For the first three the row says all; each of the others has a reader of its own. */
+/* How a value is parsed.  The table row fully describes the first three.  The others have their own
+ * parsers. */
 enum vip_syntax {
     VIP_SYNTAX_NUMBER, /* least to most, into the uint8_t at offset */
     VIP_SYNTAX_TIME,   /* as milliseconds, into the uint32_t at offset */
-    VIP_SYNTAX_FLAG,   /* a boolean, as flag of the flags */
+    VIP_SYNTAX_FLAG,   /* a boolean, into the bit `flag' of vip_config.flags */
     VIP_SYNTAX_ADDRESSES,
     VIP_SYNTAX_NETMASK,
     VIP_SYNTAX_INTERFACE,
@@ -40,13 +41,13 @@ struct vip_parameter {
     const char *needs;       /* NAME=VALUE without which the example is refused; or NULL */
     const char *wrong;       /* a value that is refused */
     const char *summary;     /* one line */
-    const char *description; /* NULL: the summary says all */
+    const char *description; /* NULL: the summary is enough */
     size_t offset;           /* in struct vip_config */
     enum vip_syntax syntax;
     uint8_t least, most, flag;
     bool identifies; /* no two VIPs have the same value */
-    bool restarts;   /* a change restarts the VIP, because its lock would be another */
-    bool hosts;      /* the command line takes hosts' names for its addresses */
+    bool restarts;   /* a change restarts the VIP, because it changes the lock */
+    bool hosts;      /* the command line accepts host names for addresses */
 };
 
 extern const struct vip_parameter vip_parameters[];

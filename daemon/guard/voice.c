@@ -1,8 +1,8 @@
-/* voice.c - which VIPs send adverts.
+/* voice.c - decides which VIPs send adverts.
  *
- * Under a lock, adverts decide nothing: the lock servers say who is MASTER, and when the lock is free.  So
- * where a guard has more than a few VIPs, one advertises for its whole sync group, and the others are
- * silent: they have no VRID, and know of their master by the lock. */
+ * Under a lock, the lock servers determine the MASTER, so adverts are optional.  If a guard has more than a
+ * few VIPs, one VIP advertises for each sync group.  The others are silent: they have no VRID, and learn
+ * about their master from the lock. */
 #include "daemon/guard/private.h"
 
 bool voice_is_needed(const struct guard *guard, const struct vip_config *config)
@@ -19,7 +19,7 @@ static void voice_set(struct guard *guard, struct vip *vip, bool speaks)
     vrid_change(guard, vip, speaks ? vrid_choose(guard, vip) : 0);
 }
 
-/* By the order of the ids, so that all nodes choose the same. */
+/* Proceeds in id order, so that all nodes choose the same VIPs. */
 void voice_assign(struct guard *guard)
 {
     const struct group *voiced[VIPS_FEW];
@@ -38,8 +38,8 @@ void voice_assign(struct guard *guard)
     }
 }
 
-/* A VIP that expects adverts may have a silent master, on a node with more VIPs.  It believes the lock once
- * that must have been renewed. */
+/* A VIP that expects adverts may have a silent master, on a node with more VIPs.  It accepts the lock as
+ * proof of a master once the lease must have been renewed. */
 void voice_follow_lock(struct guard *guard, struct group *group)
 {
     bool renewed;

@@ -1,7 +1,7 @@
-/* vrid.c - which VIP has which virtual router id, and the choice of one where none is configured. */
+/* vrid.c - indexes VIPs by virtual router id, and chooses an id if none is configured. */
 #include "daemon/guard/private.h"
 
-enum { VRIDS = 255, VRID_STRIDE = 101 /* coprime, so that a sequence has them all */ };
+enum { VRIDS = 255, VRID_STRIDE = 101 /* coprime, so a sequence visits every VRID */ };
 
 /* A VIP's sequence of VRIDs is the same on all nodes and in all releases: FNV-1a of CLUSTER/ID. */
 static uint8_t vrid_of_sequence(const char *cluster, const char *id, unsigned attempt)
