@@ -13,15 +13,16 @@
 #define NEVER INT64_MAX
 
 enum {
-    SLICE_MS = 5,     /* of work on many addresses, */
-    PAUSE_MS = 1,     /* and then for others, since this process goes before them; */
-    LEISURE_MS = 10,  /* the same while no client waits */
-    LULL_MS = 10,     /* without a gate being shut, before addresses are taken off, */
-    LINGER_MS = 1000, /* or so long after the first */
-    REVIEW_MS = 1000, /* between looks at all of them, however often their interface changes */
+    SLICE_MS = 5,     /* length of a slice of work on many addresses */
+    PAUSE_MS = 1,     /* pause between slices, since this process has real-time priority */
+    LEISURE_MS = 10,  /* the pause when no client is waiting */
+    LULL_MS = 10,     /* addresses are removed once no gate was shut for this long */
+    LINGER_MS = 1000, /* the longest delay of that removal */
+    REVIEW_MS = 1000, /* minimum interval between reviews of all addresses */
 };
 
-/* After an address was put back, ms: for switches that were busy, and neighbours that were asleep. */
+/* When to announce a restored address, in ms.  Busy switches and sleeping neighbours may miss one
+ * announcement. */
 static const int announce_after[] = {0, 100, 500, 2000};
 
 struct interface {
@@ -35,15 +36,15 @@ struct interface {
 };
 
 struct entry {
-    struct guard_address state; /* begins with the key; as the handler heard it last */
+    struct guard_address state; /* begins with the key; as last reported to the handler */
     struct interface *interface;
-    struct interface *outer; /* by which clients reach it, too; may be the same */
+    struct interface *outer; /* also carries client traffic; may equal interface */
     bool assigned;           /* the address may be on the interface */
-    uint64_t version;        /* of the interface, when a check last saw to the address */
-    bool behind;             /* it has yet to follow its gate */
-    bool doubted;            /* it has yet to be looked at */
+    uint64_t version;        /* the interface's version at this address's last check */
+    bool behind;             /* still to be added or removed to match its gate */
+    bool doubted;            /* still to be verified */
     bool renewed;            /* its gate was written since the last check */
-    unsigned owed;           /* announcements */
+    unsigned owed;           /* pending announcements */
     int64_t put_back_at;
     size_t announcements_left;
     char fault[GUARD_TEXT_MAX + 1];
@@ -60,7 +61,7 @@ struct addresses {
     bool backlog; /* an entry may be behind */
     int64_t slice_at, review_at;
     int64_t shut_at, backlog_since;
-    size_t cursor; /* the entry whose turn it is to be looked at and announced */
+    size_t cursor; /* the next entry to verify and announce */
 };
 
 /* --- interfaces --- */
@@ -72,7 +73,7 @@ static void interface_set_fault(struct interface *interface, const char *text)
     guard_copy(interface->fault, sizeof(interface->fault), text);
 }
 
-/* Takes the gate off, unless it is there under another of its names, too. */
+/* Detaches the gate, unless the interface is also in use under another name. */
 static void interface_detach(struct addresses *addresses, const struct interface *interface)
 {
     struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
@@ -88,7 +89,7 @@ static void interface_detach(struct addresses *addresses, const struct interface
         hf_error_log("%s: %s", interface->name, hf_error_text(error));
 }
 
-/* Addresses went with the interface; from one that only has another name now, they are taken. */
+/* A deleted interface has lost its addresses.  From a renamed one, they must be removed. */
 static void interface_leave(struct addresses *addresses, struct interface *interface)
 {
     int ifindex = interface->found.ifindex;
@@ -130,7 +131,7 @@ static void interface_attach(struct gate *gate, struct interface *interface)
     interface_set_fault(interface, hf_error_text(error));
 }
 
-/* Brings the gate to whichever interface has the name now. */
+/* Attaches the gate to the interface that currently has this name. */
 static void interface_check(struct addresses *addresses, struct interface *interface)
 {
     struct network_interface found;
@@ -146,7 +147,7 @@ static void interface_check(struct addresses *addresses, struct interface *inter
     interface->version =
         found.ifindex == 0 ? 0 : network_version(addresses->network, interface->name, found.ifindex);
     if (found.ifindex != 0)
-        network_forwards_ipv6(addresses->network, &found); /* so that an announcement need not ask */
+        network_forwards_ipv6(addresses->network, &found); /* cached for announcements */
     if (found.ifindex == 0)
         interface_set_fault(interface, "there is no such network interface");
     else if (gate_mode(addresses->gate) == GATE_USER_SPACE)
@@ -183,7 +184,7 @@ static void interface_unuse(struct addresses *addresses, struct interface *inter
 
 /* --- one address --- */
 
-/* Takes the error, which is logged if it is new; NULL clears the fault.  True if there is none. */
+/* Records and frees the error, logging it if it is new.  NULL clears the fault and returns true. */
 static bool entry_note(struct entry *entry, struct hf_error *error)
 {
     if (error != NULL && strncmp(entry->fault, hf_error_text(error), GUARD_TEXT_MAX) != 0)
@@ -239,7 +240,7 @@ static struct hf_error *entry_arm(struct gate *gate, const struct entry *entry)
     return gate_arm(gate, &entry->state.address, entry_flags(entry));
 }
 
-/* VRRP announces an address that arrives, but knows nothing of one that is put back. */
+/* VRRP announces a new address, but a restored one must be announced here. */
 static void entry_assign(struct addresses *addresses, struct entry *entry, int64_t now)
 {
     const struct guard_address *state = &entry->state;
@@ -272,7 +273,7 @@ static bool entry_unassign(struct addresses *addresses, struct entry *entry)
     return true;
 }
 
-/* True if the kernel's entry is what it was told, or shut. */
+/* Repairs the gate's kernel entry if it is missing or open for too long.  Returns false if that fails. */
 static bool entry_check_gate(struct gate *gate, struct entry *entry)
 {
     const struct guard_address *state = &entry->state;
@@ -301,7 +302,7 @@ static int64_t entry_announce_at(const struct entry *entry)
     return done >= HF_ARRAY_LENGTH(announce_after) ? NEVER : entry->put_back_at + announce_after[done] * MS;
 }
 
-/* Whether the address was put there, and nothing has happened to its interface since. */
+/* Whether the address was added and its interface has not changed since. */
 static bool entry_is_settled(const struct entry *entry)
 {
     return entry->assigned && entry->fault[0] == '\0' && entry->version == entry->interface->version;
@@ -329,7 +330,7 @@ static void slice_soon(struct addresses *addresses)
         addresses->slice_at = 0;
 }
 
-/* False if the caller is to put it on its interface, or take it off, now. */
+/* Defers adding or removing the address to a slice.  Returns false if the caller must do it now. */
 static bool slice_takes(struct addresses *addresses, struct entry *entry)
 {
     if (!slices_are_needed(addresses) || !entry_is_gated(entry))
@@ -357,8 +358,8 @@ static void slice_serve(struct addresses *addresses, struct entry *entry, int64_
     entry_report(addresses, entry);
 }
 
-/* Addresses go in the reverse order of their coming: when the first of a network goes, the kernel works on
- * all others.  False if the time is over. */
+/* Removes addresses in reverse order, because removing a subnet's primary address makes the kernel process
+ * all the others.  Returns false if the slice has run out of time. */
 static bool slice_catch_up(struct addresses *addresses, bool coming, int64_t now)
 {
     for (size_t i = 0; i < addresses->entries.count; i++) {
@@ -373,13 +374,13 @@ static bool slice_catch_up(struct addresses *addresses, bool coming, int64_t now
     return true;
 }
 
-/* To take one off is many times the work of shutting its gate, and the next owner waits only for that. */
+/* Removing an address costs much more than shutting its gate, and the next owner waits only for the gates. */
 static bool slice_lingers(const struct addresses *addresses, int64_t now)
 {
     return now < addresses->shut_at + LULL_MS * MS && now < addresses->backlog_since + LINGER_MS * MS;
 }
 
-/* Each address is announced once before any is twice.  Returns when the next slice is due. */
+/* Announces every address once before repeating any.  Returns when the next slice is due. */
 static int64_t slice_run(struct addresses *addresses, int64_t now)
 {
     if (addresses->backlog && (!slice_catch_up(addresses, true, now) || slice_lingers(addresses, now) ||
@@ -449,7 +450,7 @@ static void poll_run(struct errand *errand)
     gate_poll(errand->subject, errand->results);
 }
 
-/* What the thread saw may be over by now: it is only a reason to look. */
+/* The thread's result may be stale, so it only triggers a check. */
 static void poll_done(const struct errand *errand)
 {
     struct addresses *addresses = errand->context;
@@ -494,7 +495,7 @@ void addresses_protect(struct addresses *addresses, const struct guard_address *
         sorted_reserve(&addresses->entries, 1);
         sorted_insert(&addresses->entries, entry);
     } else if (entry_unassign(addresses, entry)) {
-        before = entry->interface; /* one that keeps the address keeps the gate */
+        before = entry->interface; /* an interface that keeps the address keeps the gate */
         outer_before = entry->outer;
     }
     entry->state = *address;
@@ -557,8 +558,7 @@ struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_a
     if (later)
         addresses->shut_at = loop_now();
     entry->renewed = false;
-    entry->state.until =
-        0; /* also if the gate is open still, or addresses_check() would put the address back */
+    entry->state.until = 0; /* even on failure, or addresses_check() would restore the address */
     entry_report(addresses, entry);
     return gone || (shut && entry_is_gated(entry)) ? NULL : entry_error(entry);
 }
@@ -589,7 +589,7 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];
 
-        /* A renewal puts right whatever was done to its entry: of many, those are not read back. */
+        /* A renewal overwrites the entry, so renewed gates are not read back if there are many. */
         if (!(entry->renewed && slices_are_needed(addresses)) && !entry_check_gate(addresses->gate, entry) &&
             error == NULL)
             error = entry_error(entry);
@@ -603,7 +603,7 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
     return error;
 }
 
-/* --- all of them --- */
+/* --- queries, timers and lifetime --- */
 
 const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key)
 {

@@ -1,6 +1,8 @@
-/* addresses.h - the addresses that the guard protects, as the kernel has them: their gates, the gate's
- * programs on their interfaces, and the addresses themselves.  Does what the updates of daemon/guard/guard.h
- * say, and puts back what others take away.  Times are CLOCK_BOOTTIME, ns. */
+/* addresses.h - the kernel state of the protected addresses: gate entries, attached programs and the
+ * addresses themselves.
+ *
+ * This module carries out the updates of daemon/guard/guard.h, and restores what other programs remove.
+ * Times are CLOCK_BOOTTIME, in ns. */
 #ifndef GUARDD_ADDRESSES_H
 #define GUARDD_ADDRESSES_H
 
@@ -11,7 +13,7 @@
 
 struct addresses;
 
-/* `protected' or `fault' of one has changed. */
+/* Called when an address's `protected' or `fault' has changed. */
 typedef void addresses_handler(void *context, const struct guard_address *address);
 
 /* gate, network and errands outlive it. */
@@ -20,35 +22,36 @@ struct addresses *addresses_new(struct gate *gate, struct network *network, stru
 /* Leaves gates and addresses as they are.  NULL is fine. */
 void addresses_free(struct addresses *addresses);
 
-/* First its entry in the gate, then the gate on its interface and on outer, by which clients reach it, too:
- * the parent of a macvlan, or the interface for adverts.  inherited: it may be on its interface already. */
+/* Creates the address's gate entry, then attaches the gate to its interface and to outer.  outer also carries
+ * client traffic: it is a macvlan's parent, or the advert interface.  inherited means that the address may
+ * already be on its interface. */
 void addresses_protect(struct addresses *addresses, const struct guard_address *address, const char *outer,
                        bool inherited);
 
-/* These are for addresses that are protected. */
+/* The following functions require a protected address. */
 void addresses_unprotect(struct addresses *addresses, const struct gate_address *key);
 /* An error if the gate did not open. */
 struct hf_error *addresses_open(struct addresses *addresses, const struct gate_address *key, int64_t until,
                                 int64_t now) HF_MUST_CHECK;
-/* An error unless it is certain that nothing answers for it any more. */
+/* Returns an error unless the address is certain not to answer any more. */
 struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_address *key) HF_MUST_CHECK;
 void addresses_announce(struct addresses *addresses, const struct gate_address *key, unsigned times,
                         int64_t now);
 
-/* The name of the interface that it is on; NULL if it is not protected.  Borrowed. */
+/* The name of the address's interface (borrowed), or NULL if the address is not protected. */
 const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key);
 /* Whether it is protected on this interface. */
 bool addresses_is_on(const struct addresses *addresses, const struct gate_address *key, int ifindex);
 
-/* Mends what is not as ordered; an error if a gate stays so.  Waits for rtnl only where something has
- * changed. */
+/* Repairs deviations from the orders, and fails if a gate stays wrong.  Waits for rtnl only after a
+ * change. */
 struct hf_error *addresses_check(struct addresses *addresses, int64_t now) HF_MUST_CHECK;
-/* More than GUARD_ADDRESSES_FEW follow their gates in slices, between which leases are renewed: whether some
- * have yet to. */
+/* More than GUARD_ADDRESSES_FEW addresses are added and removed in slices, so that leases can be renewed in
+ * between.  Returns whether such work is pending. */
 bool addresses_have_backlog(const struct addresses *addresses);
-/* Those that a route needs go on their interfaces now. */
+/* Immediately adds the pending addresses that a route needs. */
 void addresses_hurry_for(struct addresses *addresses, const struct vip_route *route, int64_t now);
-/* The next slice, and announcements of an address that was put back: when that is due, and doing it. */
+/* The timer for slices and for announcements of restored addresses. */
 int64_t addresses_deadline(const struct addresses *addresses);
 void addresses_tick(struct addresses *addresses, int64_t now);
 /* Logs the addresses that an earlier guard armed, and that no order names. */

@@ -13,11 +13,11 @@
  *
  * `#' begins a comment.  Unknown sections and options and bad values are refused with file and line.
  *
- * `arbiter = ADDRESS,...' with its `key' is a lock server beside the nodes, for two of them.
+ * `arbiter = ADDRESS,...' and its `key' add an external lock server to a two-node cluster.
  *
- * Without a server, and unless `right = quorum' is there, the servers are those that the nodes have arranged
- * among themselves (daemon/node/servers.c): a second file of the same kind, GUARD_ARRANGED, which holdfastd
- * writes.  Until that is there quorum is the right to a VIP. */
+ * With neither `server' nor `right = quorum', the guard uses the servers that the nodes have arranged among
+ * themselves (daemon/node/servers.c).  holdfastd writes them to GUARD_ARRANGED, in the same format.  Until
+ * that file exists, VIP ownership follows quorum. */
 #ifndef GUARDD_CONFIG_H
 #define GUARDD_CONFIG_H
 
@@ -34,12 +34,12 @@ struct guard_config {
     struct {
         char *address;
         char *others; /* its further addresses, with commas; NULL: none */
-        char *name;   /* whom its certificate names; NULL: the address */
+        char *name;   /* the name in its certificate; NULL: the address */
     } servers[GUARD_SERVERS_MAX];
     unsigned server_count;
-    bool quorum;          /* the right to a VIP is wanted to be quorum */
+    bool quorum;          /* `right = quorum' is set */
     bool is_arranged;     /* the servers are not in guard.conf */
-    char *arranged;       /* the file that has them then */
+    char *arranged;       /* the file of arranged servers */
     char *arbiter;        /* NULL: none, or one among the servers */
     char *arbiter_others; /* its further addresses, with commas; NULL: none */
     char *key;
@@ -48,7 +48,7 @@ struct guard_config {
     char *ca;
     uint32_t lease_ms;
     uint32_t drain_ms;
-    bool drains;    /* that was said */
+    bool drains;    /* drain_ms was set explicitly */
     char *watchdog; /* NULL: none */
     uint32_t watchdog_ms;
     uint32_t priority; /* of SCHED_RR; 0: ordinary scheduling */
@@ -57,21 +57,21 @@ struct guard_config {
     char *pins;
 };
 
-/* Defaults, for whatever the file does not say. */
+/* Sets the defaults. */
 void guard_config_init(struct guard_config *config);
-/* Reads path over the defaults, and the arranged servers where they count.  HF_FAILED if it cannot be read,
- * HF_REFUSED with file and line for what it says. */
+/* Reads path and, if they apply, the arranged servers.  HF_FAILED if a file is unreadable; HF_REFUSED, with
+ * file and line, if its content is invalid. */
 struct hf_error *guard_config_read(const char *path, struct guard_config *config) HF_MUST_CHECK;
 /* The same for text, named source in errors. */
 struct hf_error *guard_config_parse(const char *text, const char *source,
                                     struct guard_config *config) HF_MUST_CHECK;
-/* Puts an IP address in place of each server's name; the name is then whom its certificate must name, unless
- * another is given.  While a machine boots names may not be known yet: it waits for so many seconds.
- * HF_FAILED names a server none of whose names is found; other names that are not found stay as they are. */
+/* Replaces each server's host name with an IP address.  The host name becomes the default name expected in
+ * its certificate.  Retries for patience seconds, because DNS may be unavailable during boot.  HF_FAILED if
+ * none of a server's names resolves; otherwise unresolved names are left unchanged. */
 struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience) HF_MUST_CHECK;
 /* Returns "first,others", or a copy of first if others is NULL. */
 char *guard_config_addresses(const char *first, const char *others);
-/* Frees what is in it. */
+/* Frees the members, but not the struct. */
 void guard_config_free(struct guard_config *config);
 
 #endif

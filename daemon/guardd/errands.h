@@ -1,7 +1,7 @@
-/* errands.h - a thread for system calls that sleep in the kernel, so that the loop goes on renewing leases.
+/* errands.h - a thread for blocking system calls, so that the loop keeps renewing leases.
  *
- * Errands go there and back by value, over a socket.  Unlike lib/worker.h this shares no mutex and no heap,
- * by which the real-time loop could come to wait for a thread that has no processor. */
+ * Errands are passed by value over a socket.  Unlike lib/worker.h, this shares no mutex and no heap, so the
+ * real-time loop never waits for a thread that is not being scheduled. */
 #ifndef GUARDD_ERRANDS_H
 #define GUARDD_ERRANDS_H
 
@@ -13,7 +13,7 @@ struct errand {
     void (*run)(struct errand *errand);        /* in the thread; neither allocates nor logs */
     void (*done)(const struct errand *errand); /* on the loop; may be NULL */
     void *context;                             /* for done() */
-    int subject;                               /* a descriptor, an interface */
+    int subject;                               /* a descriptor or an interface index */
     uint32_t results[2];
 };
 
@@ -24,7 +24,7 @@ struct hf_error *errands_new(struct loop *loop, struct errands **result) HF_MUST
 /* Waits until all have been run; no done() is called any more.  NULL is fine. */
 void errands_free(struct errands *errands);
 
-/* They are run in their order.  False if too many wait already. */
+/* Errands run in order.  Returns false if the queue is full. */
 bool errands_add(struct errands *errands, const struct errand *errand);
 /* close(), in the thread unless too many errands wait. */
 void errands_close(struct errands *errands, int fd);

@@ -1,4 +1,4 @@
-/* events.c - opens what the guard listens to, and turns what that says into events. */
+/* events.c - opens the guard's inputs and turns them into events. */
 #include "daemon/guardd/guardd.h"
 
 #include <errno.h>
@@ -15,7 +15,7 @@
 
 #define SECOND INT64_C(1000000000)
 
-enum { NAMES_S = 60 /* for the name service, while the machine boots */ };
+enum { NAMES_S = 60 /* how long to wait for DNS during boot */ };
 
 /* --- clients --- */
 
@@ -117,8 +117,8 @@ static bool has_new_servers(const struct guardd *guardd)
     return found;
 }
 
-/* Quorum is no right any more: what is MASTER by it stops, and its gate is shut, before the guard of leases
- * begins in this one's place. */
+/* Quorum no longer grants ownership.  Shut the gates that depend on it before the guard restarts with
+ * leases. */
 static void begin_anew(struct guardd *guardd)
 {
     hf_notice("the nodes are lock servers for each other from now on: beginning anew with them");
@@ -203,7 +203,7 @@ static struct guard *new_guard(const struct guardd *guardd)
     return guard_new(&settings);
 }
 
-/* A damaged file is none: holdfastd gives its orders again, and gates without one stay shut. */
+/* A damaged file counts as empty.  holdfastd repeats its orders, and gates without an order stay shut. */
 static struct orders load_orders(const struct guardd *guardd)
 {
     const char *path = guardd->config.orders;
@@ -219,7 +219,8 @@ static struct orders load_orders(const struct guardd *guardd)
     return orders;
 }
 
-/* With what the last guard of this boot has left: orders, open gates, a running watchdog. */
+/* Starts with the state that the previous guard of this boot left: orders, open gates and a running
+ * watchdog. */
 static void start_guard(struct guardd *guardd)
 {
     struct orders orders HF_CLEANUP(orders_clear) = load_orders(guardd);

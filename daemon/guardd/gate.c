@@ -1,4 +1,4 @@
-/* gate.c - loads gate.bpf.c, keeps its map pinned and hangs its programs on interfaces; see gate.h. */
+/* gate.c - loads gate.bpf.c, keeps its map pinned and attaches its programs to interfaces; see gate.h. */
 #include "daemon/guardd/gate.h"
 
 #include <bpf/bpf.h>
@@ -25,14 +25,14 @@ static const unsigned char object_bytes[] __attribute__((aligned(8))) = {
 };
 
 #define BPFFS "/sys/fs/bpf"
-/* The layout of the map is part of its name: another version makes another map. */
+/* The name includes the layout's version, so an incompatible guard creates its own map. */
 #define VIPS_PIN "vips-1"
 #define HOOKS_PIN "hooks-1"
 
-enum { LOOPBACK = 1 /* of every network namespace */ };
+enum { LOOPBACK = 1 /* the index of lo in every network namespace */ };
 
 enum { OUT, IN, BARE_OUT, BARE_IN, PROGRAMS, COPIES = 2 };
-/* By these the next guard knows them, too. */
+/* The next guard also recognises the programs by these names. */
 static const char *const program_names[PROGRAMS] = {"hf_gate_out", "hf_gate_in", "hf_bare_out", "hf_bare_in"};
 
 struct gate {
@@ -41,8 +41,8 @@ struct gate {
     struct bpf_object *object;
     struct bpf_map *vips;
     struct bpf_map *hooks; /* interfaces whose clsact qdisc is ours */
-    /* Each in two copies, since one can be in a place only once: to come first again, the other copy is put
-     * there.  That is loaded when it is needed. */
+    /* A program can be attached to a hook only once.  To regain first place, the gate attaches a second copy,
+     * which is loaded on demand. */
     struct program {
         int fd; /* -1: not loaded */
         uint32_t id;
@@ -228,7 +228,7 @@ void gate_avoid_tcx(struct gate *gate)
 
 /* --- VIPs --- */
 
-/* With its first VIP the map gets a name, with its last it loses it. */
+/* The map is pinned while it holds at least one VIP. */
 static struct hf_error *set_pinned(struct gate *gate, bool pinned)
 {
     if (gate->pinned == pinned)
@@ -263,7 +263,7 @@ void gate_flush(struct gate *gate)
                                            gate->renewals.entries, &written, NULL) == 0)
         return;
     gate->renewals.refused = true;
-    for (uint32_t i = 0; i < count; i++) /* what fails here is said by its next renewal */
+    for (uint32_t i = 0; i < count; i++) /* the next renewal reports any failure */
         bpf_map_update_elem(bpf_map__fd(gate->vips), &gate->renewals.vips[i], &gate->renewals.entries[i],
                             BPF_EXIST);
 }
@@ -413,7 +413,7 @@ static struct hf_error *attach_error(int number, int ifindex, bool in)
     return hf_error_errno(number, "cannot put the gate on %s of interface %d", way, ifindex);
 }
 
-/* The name of a program that is loaded: "" if it cannot be told.  True if it is one of the gate's. */
+/* Gets a loaded program's name ("" if unknown).  Returns true if it is one of the gate's programs. */
 static bool program_name(uint32_t id, char name[GATE_NAME_MAX + 1])
 {
     struct bpf_prog_info info = {0};
@@ -458,7 +458,7 @@ static int load_copy(struct gate *gate, int which)
     return result;
 }
 
-/* Ours behind the first one: of an earlier guard, or from where somebody came before them. */
+/* Detaches the gate programs in the list: those of an earlier guard, or copies that lost first place. */
 static void remove_others(int ifindex, bool in, const struct tcx_list *before)
 {
     char name[GATE_NAME_MAX + 1];
@@ -494,7 +494,7 @@ static int put_first(struct gate *gate, int ifindex, bool in, int which)
     return result;
 }
 
-/* The clsact qdisc, and a note in the map of hooks if it was us who made it. */
+/* Creates the clsact qdisc if it is missing, and then records in the hooks map that it is ours. */
 static struct hf_error *make_clsact(struct gate *gate, int ifindex)
 {
     const uint32_t key = (uint32_t)ifindex, ours = 1;
@@ -513,7 +513,7 @@ static struct hf_error *make_clsact(struct gate *gate, int ifindex)
     return NULL;
 }
 
-/* What the gate has by tc's filters; 0 or errno. */
+/* Removes the gate's tc filters, and the qdisc if it is ours.  Returns 0 or errno. */
 static int leave_clsact(struct gate *gate, int ifindex)
 {
     const uint32_t key = (uint32_t)ifindex;
@@ -561,7 +561,8 @@ static bool is_own(const struct gate *gate, uint32_t id)
     return false;
 }
 
-/* Whether the gate comes first on one way; if it is there, but behind somebody, *before is he. */
+/* Whether the gate runs first in one direction.  If another program precedes it, before receives that
+ * name. */
 static bool is_first(const struct gate *gate, int ifindex, bool in, char before[GATE_NAME_MAX + 1])
 {
     struct tcx_list list;

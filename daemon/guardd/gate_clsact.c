@@ -1,7 +1,8 @@
 /* gate_clsact.c - see gate_clsact.h.
  *
- * Of the BPF filters with one priority the kernel runs the newest first.  So the gate's program has one of
- * two handles: to come first again it is added under the other one, and then removed under the old one. */
+ * Among BPF filters of equal priority, the kernel runs the newest first.  The gate therefore alternates
+ * between two handles: to regain first place, it attaches under the free handle and then removes the old
+ * one. */
 #include "daemon/guardd/gate_clsact.h"
 
 #include <bpf/libbpf.h>
@@ -30,14 +31,14 @@ static struct bpf_tc_opts make_filter(uint32_t handle)
         .sz = sizeof(struct bpf_tc_opts), .handle = handle, .priority = CLSACT_PRIORITY};
 }
 
-/* --- what is there --- */
+/* --- queries --- */
 
 struct filters {
     unsigned count;
-    uint32_t first; /* handle of the one that sees frames first; 0: it is not of the gate's priority */
+    uint32_t first; /* handle of the first filter; 0 if its priority is not the gate's */
 };
 
-/* Takes note of a netlink answer; false when it is at its end. */
+/* Processes part of a netlink reply.  Returns false at the end of the reply. */
 static bool take_filters(const char *bytes, size_t length, struct filters *filters)
 {
     for (const struct nlmsghdr *message = (const void *)bytes; NLMSG_OK(message, length);
@@ -47,7 +48,7 @@ static bool take_filters(const char *bytes, size_t length, struct filters *filte
         if (message->nlmsg_type == NLMSG_DONE)
             return false;
         if (message->nlmsg_type == NLMSG_ERROR) {
-            filters->count++; /* unknown: as if there were one */
+            filters->count++; /* unknown, so assume that there is a filter */
             return false;
         }
         if (message->nlmsg_type != RTM_NEWTFILTER || filter->tcm_handle == 0)
@@ -118,7 +119,7 @@ uint32_t clsact_look(int ifindex, bool in, bool *behind)
     return program;
 }
 
-/* --- on and off --- */
+/* --- attaching and detaching --- */
 
 int clsact_make(int ifindex)
 {

@@ -1,5 +1,6 @@
-/* gate_clsact.h - a program on an interface by tc's clsact qdisc, in front of all other filters there: for
- * kernels without tcx.  What is attached stays when the process ends.  Functions return 0 or errno. */
+/* gate_clsact.h - attaches a program as the first filter of tc's clsact qdisc, for kernels without tcx.
+ *
+ * The program stays attached when the process exits.  Functions return 0 or errno. */
 #ifndef GUARD_GATE_CLSACT_H
 #define GUARD_GATE_CLSACT_H
 
@@ -12,12 +13,12 @@ enum { CLSACT_PRIORITY = 1 /* in front of all others */ };
 int clsact_make(int ifindex);
 /* Removes the qdisc, unless anybody has filters on it. */
 void clsact_drop(int ifindex);
-/* In front of all others, in place of the gate's program that was there.  EINVAL: another kind of filter has
- * its priority. */
+/* Attaches program first, replacing the gate's previous one.  EINVAL: another kind of filter has this
+ * priority. */
 int clsact_put_first(int ifindex, bool in, int program);
 /* The gate's program there, 0 for none; and whether another filter comes before it. */
 uint32_t clsact_look(int ifindex, bool in, bool *behind);
-/* What is not there is fine. */
+/* A missing filter is not an error. */
 int clsact_remove(int ifindex, bool in);
 
 #endif

@@ -11,7 +11,7 @@
 enum { ATTACH_TCX_INGRESS = 46, ATTACH_TCX_EGRESS = 47 }; /* of enum bpf_attach_type */
 enum { FLAG_BEFORE = 1 << 3 };                            /* BPF_F_BEFORE */
 
-/* As union bpf_attr begins for BPF_PROG_ATTACH and BPF_PROG_DETACH. */
+/* The start of union bpf_attr for BPF_PROG_ATTACH and BPF_PROG_DETACH. */
 struct attach_request {
     uint32_t ifindex;
     uint32_t program;
@@ -22,7 +22,7 @@ struct attach_request {
     uint64_t revision;
 };
 
-/* And for BPF_PROG_QUERY. */
+/* The start of union bpf_attr for BPF_PROG_QUERY. */
 struct query_request {
     uint32_t ifindex;
     uint32_t type;
@@ -54,7 +54,7 @@ int tcx_look(int ifindex, bool in, struct tcx_list *list)
     int result = ask(BPF_PROG_QUERY, &request, sizeof(request));
 
     list->count = result == 0 ? request.count : 0;
-    return result == ENOENT ? 0 : result; /* it has never had one */
+    return result == ENOENT ? 0 : result; /* no program was ever attached */
 }
 
 int tcx_put_first(int ifindex, bool in, int program)

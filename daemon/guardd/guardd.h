@@ -1,7 +1,7 @@
-/* guardd.h - holdfast-guard, the shell around daemon/guard/: what its own files share.
+/* guardd.h - internal declarations of holdfast-guard, the shell around daemon/guard/.
  *
- * events.c turns what sockets, signals and the clock say into events; perform.c steps the guard and carries
- * out its updates.  Neither decides anything. */
+ * events.c turns input from sockets, signals and the clock into events.  perform.c steps the guard and
+ * carries out its updates.  Neither makes decisions. */
 #ifndef GUARDD_GUARDD_H
 #define GUARDD_GUARDD_H
 
@@ -23,7 +23,7 @@ struct guardd {
     struct guard_updates updates;
     bool performing;
     bool backlog;       /* as the guard was told */
-    bool sockets_stale; /* VRRP is heard where no VIP is, or the other way round */
+    bool sockets_stale; /* the VRRP sockets no longer match the VIPs */
     struct loop *loop;
     struct errands *errands;
     struct gate *gate;
@@ -38,10 +38,10 @@ struct guardd {
     int signals;
     int64_t clock_at; /* when the clocks are compared next */
     bool ending;
-    bool again; /* ending, to begin anew with another configuration */
+    bool again; /* restart with a new configuration after ending */
 };
 
-/* --- survey.c: interfaces as they are now, each asked for once --- */
+/* --- survey.c: the current state of interfaces, each queried once --- */
 
 struct survey {
     struct network *network;
@@ -50,7 +50,7 @@ struct survey {
     size_t capacity;
 };
 
-/* Borrowed until the next one; ifindex 0 if there is none. */
+/* The result is borrowed until the next call.  Its ifindex is 0 if the interface does not exist. */
 struct guard_interface *survey_interface(struct survey *survey, const char *name);
 /* The VIP's interface with its addresses, and those that it tracks. */
 void survey_vip(struct survey *survey, const struct vip_config *config);
@@ -58,8 +58,8 @@ void survey_free(struct survey *survey);
 
 /* --- perform.c --- */
 
-/* One event, whose time is filled in, and all that follows from it.  An event that performing causes is
- * stepped at once, and its updates wait their turn. */
+/* Timestamps an event, steps the guard and performs all updates.  A nested event is stepped immediately, and
+ * its updates are queued. */
 void guardd_step(struct guardd *guardd, struct guard_event event);
 
 /* --- events.c --- */
@@ -69,13 +69,13 @@ void guardd_block_signals(void);
 struct hf_error *guardd_open(struct guardd *guardd) HF_MUST_CHECK;
 /* Until a signal ends it. */
 void guardd_run(struct guardd *guardd);
-/* Also after guardd_open() has failed. */
+/* May also be called after guardd_open() has failed. */
 void guardd_close(struct guardd *guardd);
 
 /* --- clear.c --- */
 
-/* Takes away what a guard has left: its routes, addresses and macvlans, then the gates, then the file of
- * orders. HF_REFUSED if a guard runs; HF_FAILED if something could not be done: then the gates stay shut. */
+/* Removes what a guard left behind: routes, addresses and macvlans, then the gates, then the file of orders.
+ * HF_REFUSED if a guard is running.  After HF_FAILED, the gates stay shut. */
 struct hf_error *clear_all(const struct guard_config *config) HF_MUST_CHECK;
 
 #endif

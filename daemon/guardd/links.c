@@ -7,7 +7,7 @@
 #include "daemon/guardd/server_paths.h"
 #include "lib/log.h"
 
-/* Further frames of one turn of the loop share packets, and leave at its end. */
+/* Further frames in one loop iteration are batched and sent at its end. */
 enum { SENDS_AT_ONCE = 4 };
 
 #define NETWORKS_INTERVAL INT64_C(1000000000) /* between two readings of GUARD_NETWORKS */
@@ -19,7 +19,7 @@ struct path {
     struct link *link;            /* NULL: the address is a name that could not be resolved */
     int fd;                       /* what the loop watches; -1: nothing */
     uint32_t steady;              /* the events that it is watched for, while the link is up; else 0 */
-    char why[GUARD_TEXT_MAX + 1]; /* it is down */
+    char why[GUARD_TEXT_MAX + 1]; /* why it is down */
 };
 
 struct server {
@@ -59,7 +59,7 @@ static void links_tell(const struct server *server, struct guard_event event)
     server->links->handler(server->links->context, event);
 }
 
-/* Without the server's name, which a report has already. */
+/* Strips the server's name, which the report already contains. */
 static const char *links_shorten(const struct path *path, const char *why)
 {
     char *name HF_CLEANUP(hf_freep) = hf_asprintf("lock server %s ", path->address);
@@ -69,7 +69,7 @@ static const char *links_shorten(const struct path *path, const char *why)
 
 static void links_step(void *context, uint32_t ready);
 
-/* A new socket may have got the old one's number: until the link is up it is watched anew in any case. */
+/* A new socket may reuse the old descriptor number, so always register it again until the link is up. */
 static void links_watch(struct path *path)
 {
     int fd = link_fd(path->link);

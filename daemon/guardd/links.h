@@ -14,17 +14,17 @@ struct links;
 /* One of GUARD_ON_LINK_..., without its time. */
 typedef void links_handler(void *context, struct guard_event event);
 
-/* loop and config outlive it; the servers' names have been resolved.  Nothing connects before links_tick().
- * *links is the caller's, also with an error. */
+/* loop and config must outlive the links, and the servers' names must be resolved.  Nothing connects before
+ * links_tick().  The caller frees *links, even after an error. */
 struct hf_error *links_new(struct loop *loop, const struct guard_config *config, uint64_t seed,
                            links_handler *handler, void *context, struct links **links) HF_MUST_CHECK;
 /* NULL is fine. */
 void links_free(struct links *links);
 
 void links_send(struct links *links, unsigned server, const uint8_t *bytes, size_t length);
-/* With the next links_tick(), so that the handler may call it. */
+/* Takes effect at the next links_tick(), so the handler may call it. */
 void links_reconnect(struct links *links, unsigned server);
-/* Reads keys or certificates anew, for the connections to come. */
+/* Reloads the keys or certificates for future connections. */
 void links_reload_keys(struct links *links);
 
 /* Sends a client one GUARD_PATH for each path of the servers that have several. */

@@ -1,8 +1,8 @@
-/* main.c - holdfast-guard: its command line, its log, and real time.
+/* main.c - holdfast-guard's command line, logging and real-time setup.
  *
- * After the start it opens no file but the orders and the networks (under /run), resolves no name and starts
- * no process; its memory is locked, its log is written by a thread of its own, so that neither a full disk
- * nor a stuck syslog holds a lease up.  To make a macvlan it also writes to /proc/sys. */
+ * Neither a full disk nor a stuck syslog may delay a lease.  The guard's memory is therefore locked, and a
+ * separate thread writes the log.  After startup, the guard resolves no names and starts no processes.  It
+ * opens only the orders and networks files under /run, and /proc/sys when it creates a macvlan. */
 #include <errno.h>
 #include <limits.h>
 #include <malloc.h>
@@ -24,7 +24,7 @@
 
 #define LOG_STACK_BYTES 262144 /* qb_log formats a line of at most 4 KiB */
 
-/* Real time, and nothing of it ever on a disk. What is not allowed is said, and done without. */
+/* Locks the memory and selects real-time scheduling.  A failure is only logged. */
 static void become_real_time(const struct guard_config *config)
 {
     const struct sched_param parameters = {.sched_priority = (int)config->priority};
@@ -106,7 +106,7 @@ static int print_status(const struct options *options)
     return 0;
 }
 
-/* All of a stack is in locked memory, and the default is 8 MB. */
+/* Thread stacks are locked in memory in full, and the default size is 8 MB. */
 static void keep_stacks_small(void)
 {
     pthread_attr_t attributes;
@@ -118,7 +118,7 @@ static void keep_stacks_small(void)
     pthread_attr_destroy(&attributes);
 }
 
-/* Log lines are written by a thread without real-time priority; signals are none of its business. */
+/* The logging thread has no real-time priority and must not receive signals. */
 static void open_log(const struct options *options)
 {
     guardd_block_signals();
@@ -129,7 +129,7 @@ static void open_log(const struct options *options)
         hf_warn("log lines are written by the guard itself: a stuck syslog may delay it");
 }
 
-/* The same program again, by its name: ps, pkill and whoever installed a newer one know it by that. */
+/* Re-executes the program by its path, which keeps its name in ps and picks up an upgraded binary. */
 static int begin_again(char **argv)
 {
     static const char gone[] = " (deleted)";
@@ -140,7 +140,7 @@ static int begin_again(char **argv)
     if (length > (ssize_t)tail && strcmp(path + length - tail, gone) == 0)
         path[length - (ssize_t)tail] = '\0';
     execv(path, argv);
-    return HF_FAILED; /* whoever started it starts it again */
+    return HF_FAILED; /* the service manager restarts it */
 }
 
 int main(int argc, char **argv)

@@ -1,4 +1,4 @@
-/* names.c - addresses of lock servers that were given by name; see config.h. */
+/* names.c - resolves the host names of lock servers; see config.h. */
 #include "daemon/guardd/config.h"
 
 #include <netdb.h>
@@ -28,7 +28,7 @@ static char *address_of(const struct addrinfo *found, const char *port)
     return hf_asprintf(found->ai_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
 }
 
-/* The address, NULL if it is none; seconds: how long it may take. */
+/* Sets *address to the numeric address, or NULL.  *patience is the remaining time for retries, in seconds. */
 static struct hf_error *resolve(const char *given, const char *host, const char *port, unsigned *patience,
                                 char **address)
 {

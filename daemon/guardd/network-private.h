@@ -1,10 +1,10 @@
-/* network-private.h - what the parts of network.h share; nobody else includes it.
+/* network-private.h - internal declarations of the modules behind network.h.
  *
- * network.c          interfaces and announcements; requests to rtnetlink
- * network_link.c     settings of interfaces; macvlans
- * network_route.c    routes and rules of VIPs
- * network_address.c  addresses on and off
- * network_cache.c    what is known of interfaces, and the events that outdate it */
+ *   network.c          interfaces, announcements and rtnetlink requests
+ *   network_link.c     interface settings and macvlans
+ *   network_route.c    routes and rules of VIPs
+ *   network_address.c  adding and removing addresses
+ *   network_cache.c    cached interface state, and the events that invalidate it */
 #ifndef GUARDD_NETWORK_PRIVATE_H
 #define GUARDD_NETWORK_PRIVATE_H
 
@@ -30,7 +30,7 @@ struct held_rule {
 struct held_address {
     int ifindex;
     struct gate_address address;
-    uint8_t prefix; /* of the IPv4 address itself, where it is one */
+    uint8_t prefix; /* at most 32 for IPv4 */
     uint32_t flags; /* IFA_F_... */
     bool ours;      /* a VIP that the guard put there */
 };
@@ -40,12 +40,12 @@ struct network {
     int request; /* rtnetlink */
     int packet;  /* raw frames out */
     uint32_t sequence;
-    struct held_address *held; /* until the kernel says that something changed; NULL: not asked */
+    struct held_address *held; /* cached until the kernel reports a change; NULL: not loaded */
     size_t held_count, held_capacity;
     bool asked_addresses;      /* at least once */
     bool has_address_protocol; /* the kernel has reported IFA_PROTO */
     struct cached_interface *cached;
-    struct ifaddrs *listing; /* until any interface changes; NULL: not asked */
+    struct ifaddrs *listing; /* cached until any interface changes; NULL: not loaded */
     uint64_t last_version;
     struct network_changes changes;
     struct held_rule *rules;

@@ -1,5 +1,6 @@
-/* network.h - interfaces, addresses and announcements by rtnetlink: what the guard does to the network beside
- * its gate.  What changes something waits for rtnl; questions do so only the first time after a change. */
+/* network.h - the guard's operations on interfaces, addresses and routes, through rtnetlink.
+ *
+ * Every change waits for the kernel's rtnl mutex.  Queries are cached, and wait only after a change. */
 #ifndef GUARDD_NETWORK_H
 #define GUARDD_NETWORK_H
 
@@ -21,7 +22,7 @@ struct network_interface {
     uint8_t mac[6]; /* of ARPHRD_ETHER */
 };
 
-/* Opens the netlink and packet sockets.  *network is the caller's; HF_FAILED says which could not be. */
+/* Opens the netlink and packet sockets, or returns HF_FAILED.  The caller frees *network. */
 struct hf_error *network_new(struct network **network) HF_MUST_CHECK;
 /* Leaves addresses, routes, rules and interfaces as they are. NULL is fine. */
 void network_free(struct network *network);
@@ -29,11 +30,11 @@ void network_free(struct network *network);
 /* Readable when an interface, its addresses, qdiscs or filters, a rule or one of the guard's routes changed.
  */
 int network_fd(const struct network *network);
-/* Reads all that is there. */
+/* Reads all pending events. */
 void network_drain(struct network *network);
-/* As if the kernel had told of a change to this interface; to all, unless ifindex is positive. */
+/* Invalidates the cache for this interface, or for all interfaces if ifindex is not positive. */
 void network_forget(struct network *network, int ifindex);
-/* Stays the same until such a change has been read; never 0. */
+/* A number that changes whenever the interface's cache is invalidated; never 0. */
 uint64_t network_version(struct network *network, const char *name, int ifindex);
 
 /* False if there is no interface of this name. */
@@ -48,18 +49,17 @@ bool network_is_own_mac(struct network *network, const uint8_t mac[6]);
 size_t network_addresses(struct network *network, const char *name, int ifindex,
                          const struct gate_address **addresses);
 
-/* An IPv4 address that is taken off the interface, by whomever, leaves the others of its network there
- * (promote_secondaries). */
+/* Sets promote_secondaries, so that removing an IPv4 address does not remove the others in its subnet. */
 void network_keep_neighbours(struct network *network, int ifindex);
-/* Puts an address on an interface, behind this machine's own, without duplicate address detection (the lock
- * has decided already); one that is there stays. */
+/* Adds an address after the machine's own, or keeps an existing one.  Duplicate address detection is skipped,
+ * because the lock has already decided ownership. */
 struct hf_error *network_assign(struct network *network, int ifindex, const struct gate_address *address,
                                 uint8_t prefix, bool *added) HF_MUST_CHECK;
-/* Takes it away; one that is not there is fine. */
+/* Removes the address.  A missing address is not an error. */
 struct hf_error *network_unassign(struct network *network, int ifindex, const struct gate_address *address,
                                   uint8_t prefix) HF_MUST_CHECK;
-/* Tells the neighbours where the address is now: gratuitous ARP (request and reply, RFC 5227 3), or an
- * unsolicited neighbour advertisement (RFC 4861 7.2.6).  Nothing on an interface that is no Ethernet. */
+/* Announces the address with gratuitous ARP (request and reply, RFC 5227 3) or an unsolicited neighbour
+ * advertisement (RFC 4861 7.2.6).  Does nothing on non-Ethernet interfaces. */
 struct hf_error *network_announce(struct network *network, const struct network_interface *interface,
                                   const struct gate_address *address) HF_MUST_CHECK;
 
@@ -87,7 +87,7 @@ uint32_t network_route_table(const struct vip_route *route);
 /* Fills in the priority if the rule has none. */
 int network_rule_add(struct network *network, struct vip_rule *rule);
 int network_rule_delete(struct network *network, const struct vip_rule *rule);
-/* Marks a rule as the guard's that a guard of version 0.2.0 or earlier has added without a mark. */
+/* Adds the guard's mark to an unmarked rule from version 0.2.0 or earlier. */
 void network_rule_adopt(struct network *network, const struct vip_rule *rule);
 /* Compares everything but the priority. */
 bool network_rule_same(const struct vip_rule *a, const struct vip_rule *b);

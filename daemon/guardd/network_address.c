@@ -1,13 +1,13 @@
-/* network_address.c - puts VIPs on interfaces and takes them off (network.h), so that nothing but the VIP
- * changes: this machine speaks for itself by its own addresses, and those beside the VIP stay.
+/* network_address.c - adds and removes VIPs without side effects (network.h).
  *
- * IPv6: an address without a preferred lifetime is no source as long as there is another.
+ * The machine must keep using its own addresses as sources, and its other addresses must stay in place.
  *
- * IPv4 has no such thing.  There the first address of an interface that fits is the source, and the first of
- * a network takes the others with it when it goes, unless promote_secondaries is set.  So that is set; a VIP
- * goes behind this machine's own addresses, again when one of these comes later; and it brings no route to
- * its network, except where no other address of the interface does: then one that any other route there is
- * preferred to.
+ * An IPv6 VIP has a preferred lifetime of 0, so it is not a source while another address exists.
+ *
+ * IPv4 uses the first suitable address of an interface.  A VIP is therefore placed after the machine's own
+ * addresses, and added again if one of those appears later.  It gets a low-priority route to its subnet only
+ * if no other address of the interface provides one.  promote_secondaries is set, because removing a subnet's
+ * primary address would otherwise remove the rest.
  *
  * In both families, a VIP that is the only address in its network is the source for that network alone.
  *
@@ -25,13 +25,13 @@
 #include "daemon/guardd/network-private.h"
 
 enum {
-    ROUTE_METRIC = 100000, /* of the routes to our addresses' networks: behind all others */
+    ROUTE_METRIC = 100000, /* for routes to the VIPs' subnets; any other route wins */
     ROUTE_METRIC6 = 255,   /* IPv6: before the kernel's route to the network, which names no source */
     LOOPBACK = 1,          /* the index of lo in every network namespace */
     ADDRESS_PROTOCOL = 11, /* IFA_PROTO, which older kernel headers lack */
 };
 
-/* --- what there is --- */
+/* --- existing addresses --- */
 
 void network_forget_held(struct network *network)
 {
@@ -77,7 +77,7 @@ static void take_address(struct network *network, const struct nlmsghdr *message
     add_held(network, &held);
 }
 
-/* All addresses of this machine.  What cannot be read is as if it were not there. */
+/* Loads all addresses of this machine.  Addresses that cannot be read count as absent. */
 static void ask_held(struct network *network)
 {
     const struct ifaddrmsg fixed = {.ifa_family = AF_UNSPEC};
@@ -140,7 +140,7 @@ static int change_address(struct network *network, uint16_t type, int flags, int
     return network_ask(network, &request);
 }
 
-/* Both keep what is held as it is: the kernel says it again only with the next event. */
+/* This and remove_address() update the cache themselves, because it is reloaded only after the next event. */
 static int add_address(struct network *network, int ifindex, const struct gate_address *address,
                        uint8_t prefix)
 {
@@ -230,7 +230,7 @@ static void change_route(struct network *network, int ifindex, const struct gate
     network_put_number(&request, RTA_PRIORITY, ipv4 ? ROUTE_METRIC : ROUTE_METRIC6);
     if (source != NULL)
         network_put_address(&request, RTA_PREFSRC, &source->address);
-    network_ask(network, &request); /* without it clients of that network are answered by the default route */
+    network_ask(network, &request); /* on failure, replies to that subnet use the default route */
 }
 
 /* Called after a VIP came or went.  The route exists while a VIP needs it.  Its source is an address in the
@@ -255,8 +255,8 @@ static void see_to_route(struct network *network, int ifindex, const struct gate
 
 /* --- IPv4 --- */
 
-/* Whether the kernel would take a VIP for this machine's own traffic: it is before one of its own addresses,
- * or was put there by somebody else, with a route that says so. */
+/* Whether the kernel might use a VIP as the source of the machine's own traffic: the VIP precedes one of the
+ * machine's addresses, or another program added it with a prefix route. */
 static bool may_be_source(const struct network *network, const struct held_address *vip)
 {
     if (!(vip->flags & IFA_F_NOPREFIXROUTE))
@@ -271,10 +271,10 @@ static bool may_be_source(const struct network *network, const struct held_addre
     return false;
 }
 
-/* --- on and off --- */
+/* --- adding and removing --- */
 
-/* One that is there may be as somebody else put it, unusable (duplicate address detection found another), or
- * before an address that came later. */
+/* Corrects an existing address.  Another program may have added it, it may have failed duplicate address
+ * detection, or it may precede a newer address of the machine. */
 static int settle_address(struct network *network, int ifindex, const struct gate_address *address,
                           uint8_t prefix)
 {

@@ -1,6 +1,6 @@
-/* network_cache.c - what the kernel has said of interfaces, kept until it tells of a change (network.h).
+/* network_cache.c - caches interface state until the kernel reports a change (network.h).
  *
- * To ask again needs rtnl, one mutex for all network namespaces, which others may hold for longer than a
+ * A query needs rtnl, a single mutex for all network namespaces, which others may hold for longer than a
  * lease. */
 #include "daemon/guardd/network-private.h"
 
@@ -150,7 +150,7 @@ void network_drain(struct network *network)
     }
 }
 
-/* --- questions --- */
+/* --- queries --- */
 
 static struct cached_interface *cache_interface(struct network *network, const char *name, int ifindex)
 {
@@ -167,7 +167,7 @@ static struct cached_interface *cache_interface(struct network *network, const c
     return cached;
 }
 
-/* NULL if the kernel does not tell. */
+/* NULL if getifaddrs() fails. */
 static const struct ifaddrs *cache_listing(struct network *network)
 {
     if (network->listing == NULL && getifaddrs(&network->listing) != 0)

@@ -1,4 +1,4 @@
-/* perform.c - steps the guard, carries out its updates in their order, and tells it what became of them. */
+/* perform.c - steps the guard, carries out its updates in order, and reports their results to it. */
 #include "daemon/guardd/guardd.h"
 
 #include <string.h>
@@ -17,7 +17,7 @@ static void perform_listen(struct guardd *guardd, struct survey *survey, const c
         hf_error_log("%s", hf_error_text(error));
 }
 
-/* VRRP is heard on each VIP's interface and on its macvlans, and nowhere else. */
+/* Listens for VRRP only on each VIP's interfaces and macvlans. */
 static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
 {
     const struct vip_config *vip;

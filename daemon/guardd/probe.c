@@ -21,7 +21,7 @@ enum {
     IGNORE_OUTGOING = 23, /* PACKET_IGNORE_OUTGOING, which the C library's headers may not have */
 };
 
-/* Where things are in a frame. */
+/* Offsets in a frame. */
 enum {
     ETHERNET = 14,
     ARP_SENDER_MAC = ETHERNET + 8,
@@ -46,7 +46,7 @@ struct probe {
     struct errands *errands;
     probe_handler *handler;
     void *context;
-    struct port *ports; /* open until the timer says that the last answer is too late */
+    struct port *ports; /* open until LISTEN_MS after the last probe */
     int timer;
 };
 
@@ -143,11 +143,11 @@ static void on_port(void *context, uint32_t events)
     }
 }
 
-/* Takes ARP and neighbour advertisements, and nothing else off a busy interface. */
+/* Accepts only ARP and neighbour advertisements, since the interface may be busy. */
 static int restrict_port(int fd)
 {
     struct sock_filter code[] = {
-        /* what has a VLAN tag is for an interface on top of this one */
+        /* A frame with a VLAN tag belongs to an interface stacked on this one. */
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_VLAN_TAG_PRESENT)),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 0, 8),
         BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
@@ -164,13 +164,13 @@ static int restrict_port(int fd)
     const int on = 1;
 
     setsockopt(fd, SOL_PACKET, IGNORE_OUTGOING, &on, sizeof(on));
-    /* Out past the gate, too, as nothing is claimed. */
+    /* Outgoing probes bypass the gate, which is safe because they claim no address. */
     if (setsockopt(fd, SOL_PACKET, PACKET_QDISC_BYPASS, &on, sizeof(on)) != 0)
         return -1;
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
 }
 
-/* -1 if it cannot be. */
+/* Returns -1 on failure. */
 static int open_port(int ifindex)
 {
     const struct sockaddr_ll at = {
@@ -262,5 +262,5 @@ void probe_ask(struct probe *probe, const struct network_interface *interface,
     if (port == NULL)
         return;
     length = probe_question(address, interface->mac, frame);
-    send(port->fd, frame, length, MSG_DONTWAIT); /* what is lost is asked again */
+    send(port->fd, frame, length, MSG_DONTWAIT); /* a lost probe is repeated later */
 }

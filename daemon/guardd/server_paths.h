@@ -17,7 +17,7 @@ struct server_paths {
 };
 
 /* Splits "ADDRESS[:PORT],ADDRESS[:PORT],...".  Blanks around the commas are ignored.  HF_REFUSED for an empty
- * or repeated address, or for too many.  The caller frees *paths, also after an error. */
+ * or repeated address, or for too many.  The caller frees *paths, even after an error. */
 struct hf_error *server_paths_parse(const char *text, struct server_paths *paths) HF_MUST_CHECK;
 /* Returns the addresses from index `first' on, separated by commas; NULL if there are none. */
 char *server_paths_join(const struct server_paths *paths, unsigned first);

@@ -1,4 +1,4 @@
-/* survey.c - the network as the guard's events have it. */
+/* survey.c - collects the state of the interfaces for the guard's events. */
 #include "daemon/guardd/guardd.h"
 
 #include <string.h>

@@ -30,7 +30,7 @@ static bool is_program(const char *path)
     return stat(path, &status) == 0 && S_ISREG(status.st_mode) && access(path, X_OK) == 0;
 }
 
-/* *path is the caller's. */
+/* The caller frees *path. */
 static struct hf_error *find_program(const char *name, char **path)
 {
     HF_CLEANUP(hf_freep) char *directories = hf_strdup(strchr(name, '/') != NULL ? "" : search_path());

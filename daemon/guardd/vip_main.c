@@ -1,5 +1,6 @@
-/* vip.c - holdfast-vip: speaks with the guard of this machine about a VIP, for the resource agent
- * ocf:holdfast:VIP and for people.  Exit codes are OCF's; the first line on standard error says why. */
+/* vip_main.c - holdfast-vip, the local guard's client for the agent ocf:holdfast:VIP and for administrators.
+ *
+ * It uses OCF exit codes.  The first line on standard error gives the reason for a failure. */
 #include <errno.h>
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -28,8 +29,8 @@ enum {
     OCF_FAILED_PROMOTED = 9,
 };
 
-enum { CHECK_MS = 1000 /* for what is checked if there is a guard */ };
-/* Of a node that cannot serve as it should: the last choice. */
+enum { CHECK_MS = 1000 /* timeout of optional checks */ };
+/* Makes a node with a fault the last choice. */
 enum { POOR_WEIGHT = -1000 };
 
 struct command {
@@ -38,7 +39,7 @@ struct command {
     int timeout_ms;
     bool json;
     const char *id;
-    char **words; /* behind the id */
+    char **words; /* the arguments after the id */
     int count;
 };
 
@@ -93,7 +94,8 @@ static bool same_network(const struct sockaddr *own, const struct sockaddr *mask
     return *prefix > 0 && *prefix < length * 8;
 }
 
-/* The interface in whose network an address is, and that network's prefix: on nic only, unless that is "". */
+/* Finds the interface whose subnet contains address, and that subnet's prefix.  nic limits the search unless
+ * "". */
 static bool find_network(const struct ifaddrs *all, const struct gate_address *address, const char *nic,
                          const char **found, uint8_t *prefix)
 {
@@ -108,8 +110,8 @@ static bool find_network(const struct ifaddrs *all, const struct gate_address *a
     return false;
 }
 
-/* Fills in what was left open: nic by the network that the first address is in, netmasks by the nic's.  An
- * interface that is not there may come. */
+/* Derives a missing nic from the first address's subnet, and missing netmasks from the nic.  A missing
+ * interface is not an error, because it may appear later. */
 static struct hf_error *complete(struct vip_options *options)
 {
     struct vip_config *vip = &options->vip;
@@ -134,7 +136,7 @@ static struct hf_error *complete(struct vip_options *options)
     return NULL;
 }
 
-/* The order that the words mean here. *code: OCF's, if it is none. */
+/* Parses and completes the parameters.  On failure, *code is the OCF exit code. */
 static struct hf_error *read_options(const struct command *command, struct vip_options *options, int *code)
 {
     struct hf_error *error = vip_options_parse(command->id, command->words, command->count, options);
@@ -193,7 +195,7 @@ static int give_named(const struct command *command, enum guard_frame_type type)
     guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), command->id);
     if (command->successor != NULL)
         guard_copy(frame.vip_order.node, sizeof(frame.vip_order.node), command->successor);
-    /* The guard's own limit is the earlier one, so that it can say why. */
+    /* The guard times out first, so that it can report the reason. */
     if (type == GUARD_VIP_PROMOTE)
         frame.vip_order.wait_ms = (uint32_t)(command->timeout_ms - command->timeout_ms / 10);
     return give_order(command, &frame);
@@ -215,8 +217,8 @@ static int run_promote(const struct command *command)
     return give_named(command, GUARD_VIP_PROMOTE);
 }
 
-/* Words that are no ID=NODE, and VIPs that are not here, are passed over.  They get half of the time, so that
- * the first one does not fail for them. */
+/* Skips malformed words and unknown VIPs.  Uses half of the timeout, so that the other VIPs cannot make the
+ * first demotion fail. */
 static struct hf_error *demote_others(const struct command *command)
 {
     struct guard_agent *agent = NULL;
@@ -348,7 +350,7 @@ static int run_monitor(const struct command *command)
     return code;
 }
 
-/* A VRID of ours that another VIP on the interface has. */
+/* Fails if another VIP on the interface has the same VRID. */
 static int check_vrid(const struct command *command, const struct vip_config *vip)
 {
     struct guard_agent *agent = NULL;
@@ -374,7 +376,7 @@ static int check_vrid(const struct command *command, const struct vip_config *vi
     return code;
 }
 
-/* What no node can do. */
+/* Checks for errors that apply to every node. */
 static int run_check(const struct command *command)
 {
     struct vip_options options;
@@ -388,7 +390,7 @@ static int run_check(const struct command *command)
                : check_vrid(command, &options.vip);
 }
 
-/* And what this one cannot do now. */
+/* Also checks the current state of this node. */
 static int run_validate(const struct command *command)
 {
     int code = run_check(command);

@@ -1,7 +1,7 @@
-/* watchdog.h - /dev/watchdog: the hardware that resets this machine when nobody feeds it.
+/* watchdog.h - /dev/watchdog, the device that resets this machine unless it is fed.
  *
- * When it is fed is decided in daemon/guard/duty.c.
- * The device is a path that takes bytes: a FIFO or file does for tests, without the ioctls. */
+ * daemon/guard/duty.c decides when to feed it.  Tests can use a FIFO or a file, since the ioctls are
+ * optional. */
 #ifndef GUARDD_WATCHDOG_H
 #define GUARDD_WATCHDOG_H
 
@@ -12,11 +12,10 @@ struct watchdog;
 /* path: the device, NULL for none. timeout_ms: what it is set to (whole seconds, rounded up).  Nothing is
  * opened yet.  Never NULL. */
 struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms);
-/* Feeds it, and opens (thereby starts) it before.  HF_FAILED if there is no such device; it is tried again
- * with the next call. */
+/* Feeds the device, first opening and thereby arming it.  HF_FAILED if it is missing; the next call
+ * retries. */
 struct hf_error *watchdog_feed(struct watchdog *watchdog) HF_MUST_CHECK;
-/* Whether the device runs already, though not by this process: a guard before left it running. False if the
- * kernel does not say. */
+/* Whether a previous guard left the device running.  False if the kernel does not report this. */
 bool watchdog_left_running(const struct watchdog *watchdog);
 /* Stops it with the magic close, if it is open.  HF_FAILED if that may not have worked: then it runs on, and
  * the machine is reset if no guard comes back. */
@@ -24,8 +23,8 @@ struct hf_error *watchdog_stop(struct watchdog *watchdog) HF_MUST_CHECK;
 /* Leaves an open device running. NULL is fine. */
 void watchdog_free(struct watchdog *watchdog);
 
-/* As it is now.  One that runs can be stopped only if the kernel says so (many are built with nowayout).  The
- * timeout is the device's own once it is open, and what was asked for before. */
+/* The device's current state.  It can be stopped only if the kernel confirms that (many use nowayout).  The
+ * timeout is the requested one until the device is open, and the actual one afterwards. */
 struct guard_device watchdog_device(const struct watchdog *watchdog);
 
 #endif
