@@ -21,8 +21,8 @@
 
 enum {
     QUEUE_LIMIT = 1000,
-    RUN_AT_ONCE = 16,     /* agents, */
-    RUN_AT_ONCE_EACH = 4, /* of one alert: a slow one leaves room for the others */
+    RUN_AT_ONCE = 16,     /* agents in total */
+    RUN_AT_ONCE_EACH = 4, /* for each alert, so that a slow one cannot block the others */
     KILL_AFTER_MS = 2000,
     MAIL_TIMEOUT_MS = 60000,
     OUTPUT_MAX = 1024,
@@ -43,7 +43,7 @@ struct job {
     struct hf_child child;
     bool late;
     qb_loop_timer_handle timer;
-    char output[OUTPUT_MAX]; /* the end of what it said */
+    char output[OUTPUT_MAX]; /* the end of its output */
     size_t length;
 };
 
@@ -92,7 +92,7 @@ char *alerter_time(const char *format, int64_t seconds, unsigned microseconds)
                 hf_buf_putc(&plain, *++c);
         }
     }
-    hf_buf_putc(&plain, ' '); /* an empty result is one, and no failure */
+    hf_buf_putc(&plain, ' '); /* distinguishes an empty result from failure */
     if (localtime_r(&when, &parts) != NULL) {
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
@@ -146,7 +146,7 @@ static void forget_child(struct job *job)
     close_fd(alerter, &job->child.pidfd);
 }
 
-/* The last line that it said. */
+/* The last line of the job's output, with secrets masked. */
 static char *last_words(struct job *job)
 {
     size_t end = job->length, start;
@@ -193,7 +193,7 @@ static void ended(struct job *job, int status)
     run_next(alerter);
 }
 
-/* Reads what there is; false at the end. Only the end of it is kept. */
+/* Reads available output and keeps its tail.  Returns false at end of file. */
 static bool drain(struct job *job, int fd)
 {
     char bytes[OUTPUT_MAX / 2];
@@ -227,7 +227,7 @@ static int32_t on_end(int32_t fd, int32_t revents, void *data)
     int status;
 
     if (job->late)
-        hf_child_signal(&job->child, SIGKILL); /* what it left behind, too */
+        hf_child_signal(&job->child, SIGKILL); /* also kills its leftover children */
     if (!hf_child_reap(&job->child, &status))
         return 0;
     if (job->child.output >= 0)
@@ -252,7 +252,7 @@ static void on_late(void *data)
 
 /* --- starting --- */
 
-/* Whose rights agents have; false without such a user. Looked up once, for that may ask another machine. */
+/* Finds the user that agents run as.  The result is cached, because the lookup may use the network. */
 static bool find_user(struct hf_child_user *found)
 {
     static gid_t groups[GROUPS_MAX];
@@ -318,7 +318,7 @@ static size_t running_of(const struct alerter *alerter, const char *alert)
     return count;
 }
 
-/* Takes the first that may run out of the queue. */
+/* Dequeues the first job that is allowed to run. */
 static struct job *take_next(struct alerter *alerter)
 {
     for (struct job **at = &alerter->waiting; *at != NULL; at = &(*at)->next) {
@@ -365,7 +365,7 @@ static void add_job(struct alerter *alerter, struct job *job)
 
 /* --- agents --- */
 
-/* The commands that agents call are where the runner's agents find them. */
+/* Alert agents find the compatibility commands in the same place as resource agents do. */
 static char **make_environment(const struct alert_call *call, uint64_t sequence)
 {
     static const char *const base[] = {"PATH=" HF_LIBEXECDIR

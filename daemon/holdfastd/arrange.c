@@ -14,9 +14,9 @@
 #define MS UINT64_C(1000000)
 
 enum {
-    LOOK_MS = 500,     /* the guard may have news */
-    LOOKS_BETWEEN = 4, /* attempts to reach the lock servers, once some were in vain or all were reached */
-    TRIES_BEFORE_WORD = 8, /* a machine that boots is not there at once */
+    LOOK_MS = 500,         /* polling interval */
+    LOOKS_BETWEEN = 4,     /* polls between attempts to reach the lock servers */
+    TRIES_BEFORE_WORD = 8, /* failures before a warning; a machine may be booting */
     LEAST_NODES = 3,
 };
 
@@ -30,7 +30,7 @@ struct errand {
     uint64_t term;
     char *addresses[GUARD_SERVERS_MAX]; /* TRY */
     unsigned count;
-    char *why; /* it failed */
+    char *why; /* the error; NULL on success */
 };
 
 struct arrange {
@@ -40,14 +40,14 @@ struct arrange {
     void *context;
     struct hf_worker *worker;
     qb_loop_timer_handle timer;
-    char *addresses[GUARD_SERVERS_MAX]; /* who would be the servers */
+    char *addresses[GUARD_SERVERS_MAX]; /* the proposed servers */
     unsigned count;
     uint32_t notice_ms;
     char *kept, *offer;
-    struct stat file; /* that kept is from, once it was looked at */
+    struct stat file; /* identifies the file that kept was read from */
     bool reaches, trying, serves;
     unsigned looks, failures;
-    uint8_t told; /* flags */
+    uint8_t told; /* the flags last reported to the node */
     bool troubled;
 };
 
@@ -195,7 +195,7 @@ static void look(void *data)
     if (guard_side_right(arrange->guard) != GUARD_SIDE_TAKES)
         return;
     if (*arrange->kept != '\0')
-        guard_side_take_servers(arrange->guard); /* it was not there when it was told */
+        guard_side_take_servers(arrange->guard); /* the guard missed the first request */
     else if (!arrange->trying && arrange->looks++ % LOOKS_BETWEEN == 0)
         try_servers(arrange);
     look_later(arrange);
@@ -228,7 +228,7 @@ void arrange_guard(struct arrange *arrange)
     look_later(arrange);
 }
 
-/* --- who would be the servers --- */
+/* --- choosing the servers --- */
 
 static int by_id(const void *a, const void *b)
 {
@@ -245,8 +245,8 @@ static void forget_addresses(struct arrange *arrange)
     arrange->count = 0;
 }
 
-/* An odd number of them, so that there are majorities without ties: those with the lowest ids, and the
- * arbiter where it makes the number odd. */
+/* Chooses an odd number of servers to avoid ties: the nodes with the lowest ids, and the arbiter if it makes
+ * the number odd. */
 void arrange_nodes(struct arrange *arrange, const struct corosync_node *nodes, int count, uint32_t notice_ms)
 {
     const struct corosync_node *sorted[COROSYNC_NODES_MAX];
@@ -281,7 +281,7 @@ void arrange_nodes(struct arrange *arrange, const struct corosync_node *nodes, i
     arrange_guard(arrange);
 }
 
-/* --- life --- */
+/* --- start and stop --- */
 
 struct arrange *arrange_start(qb_loop_t *loop, struct guard_side *guard,
                               void (*step)(void *context, struct node_event *event), void *context)

@@ -1,9 +1,8 @@
-/* arrange.h - lock servers that are the nodes themselves: what this machine knows of them, and what the node
- * has decided.
+/* arrange.h - sets up the nodes as each other's lock servers.
  *
- * A thin shell around daemon/node/servers.c: says by NODE_SERVERS whether the guard would use such servers
- * and whether all of them are reached, and carries out NODE_TAKE_SERVERS and NODE_SERVE_LOCKS.  Files and
- * sockets are lockfiles.h's, in a thread. */
+ * A thin shell around daemon/node/servers.c.  It reports with NODE_SERVERS whether the guard would use such
+ * servers and whether all are reachable, and carries out NODE_TAKE_SERVERS and NODE_SERVE_LOCKS.  A thread
+ * does the file and socket work (lockfiles.h). */
 #ifndef HF_ARRANGE_H
 #define HF_ARRANGE_H
 
@@ -20,7 +19,7 @@ struct arrange *arrange_start(qb_loop_t *loop, struct guard_side *guard,
 void arrange_stop(struct arrange *arrange);
 /* The configured nodes; notice_ms as corosync_notice_ms() has it. */
 void arrange_nodes(struct arrange *arrange, const struct corosync_node *nodes, int count, uint32_t notice_ms);
-/* After news of the guard.  NULL is fine. */
+/* Call after a report from the guard.  NULL is fine. */
 void arrange_guard(struct arrange *arrange);
 /* Carries out NODE_TAKE_SERVERS and NODE_SERVE_LOCKS. */
 void arrange_perform(struct arrange *arrange, const struct node_effect *effect);

@@ -17,7 +17,7 @@
 
 enum { LIMIT_MS = 8000, ANSWER_MAX = 256 * 1024 };
 
-/* Which program answers what: the first word of a question.  It reads what follows that. */
+/* The first word of a question selects the program.  The rest goes to the program's standard input. */
 static const struct answer {
     const char *what, *program, *option;
 } answers[] = {{"check", HF_LIBEXECDIR "/holdfast-facts", "check"},
@@ -80,7 +80,7 @@ static void forget(struct question *question)
     free(question);
 }
 
-/* False at the end.  What is too long is no answer. */
+/* Returns false at end of file.  Output beyond ANSWER_MAX is dropped. */
 static bool drain(struct question *question, int fd)
 {
     char bytes[4096];
@@ -103,7 +103,7 @@ static int32_t on_output(int32_t fd, int32_t revents, void *data)
     return 0;
 }
 
-/* Says what there is: "" for a question that is not known. */
+/* Sends the collected output, which is "" for an unknown question. */
 static void answer(void *data)
 {
     struct question *question = data;

@@ -1,4 +1,4 @@
-/* asked.h - answers what another node asks about this machine (NODE_TELL), by a program that looks at it. */
+/* asked.h - answers another node's questions about this machine (NODE_TELL) by running a program. */
 #ifndef HF_HOLDFASTD_ASKED_H
 #define HF_HOLDFASTD_ASKED_H
 

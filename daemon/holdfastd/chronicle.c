@@ -22,7 +22,7 @@ struct lines {
 struct chronicle {
     struct hf_worker *worker;
     char *path, *old;
-    int fd; /* the thread's, as are the paths; -1: it is to be opened */
+    int fd; /* -1: not open; only the thread uses fd and the paths */
 };
 
 static void open_file(struct chronicle *chronicle)
@@ -34,7 +34,7 @@ static void open_file(struct chronicle *chronicle)
     chronicle->fd = open(chronicle->path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
 }
 
-/* What cannot be written is missing in the story, and nothing else depends on it. */
+/* Write errors only leave a gap in the event log, so they are ignored. */
 static void run(void *context, struct hf_job *job)
 {
     struct chronicle *chronicle = context;

@@ -1,13 +1,12 @@
-/* chronicle.h - what this node did and saw, with its place in the cluster's order: for `holdfast history
- * story`.
+/* chronicle.h - this node's event log, for `holdfast history story`.
  *
- * Each line begins with the version of the replicated CIB at which it happened, which all members count
- * alike, so that the lines of several nodes can be put in order without a look at their clocks:
+ * Each line begins with the version of the replicated CIB.  All members agree on that version, so the logs of
+ * several nodes can be merged without relying on their clocks:
  *
  *     GENERATION ADMIN_EPOCH EPOCH NUM_UPDATES MS-SINCE-1970 PRIORITY TEXT
  *
- * Two files of at most CHRONICLE_SIZE bytes, written beside the loop; what a power cut takes is only told by
- * others. */
+ * A thread writes the log, and rotates between two files at CHRONICLE_SIZE bytes.  A power cut may lose the
+ * last lines. */
 #ifndef HF_HOLDFASTD_CHRONICLE_H
 #define HF_HOLDFASTD_CHRONICLE_H
 

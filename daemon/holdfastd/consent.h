@@ -1,8 +1,8 @@
-/* consent.h - corosync's question whether it may end (corosync-cfgtool -H).
+/* consent.h - answers corosync's request to shut down (corosync-cfgtool -H).
  *
- * A node without corosync is cut off, and what runs on it may be started elsewhere.  So the answer is no
- * while something runs here; corosync ends all the same when it is told to by force, or by systemd, which
- * ends holdfastd first. */
+ * A node without corosync is cut off, and its resources may be started elsewhere.  The request is therefore
+ * refused while resources run here.  corosync can still be stopped by force, or by systemd, which stops
+ * holdfastd first. */
 #ifndef HF_HOLDFASTD_CONSENT_H
 #define HF_HOLDFASTD_CONSENT_H
 
@@ -11,9 +11,9 @@
 
 struct consent;
 
-/* busy: whether something runs here, or may.  One at a time in a process. */
+/* busy tells whether any resource may be running here.  A process can have only one instance. */
 struct consent *consent_open(qb_loop_t *loop, bool (*busy)(void *context), void *context);
-/* corosync is there: listen to it, unless that is so already. */
+/* Call when corosync is available.  Does nothing if already attached. */
 void consent_attach(struct consent *consent);
 /* NULL is fine. */
 void consent_close(struct consent *consent);

@@ -41,7 +41,7 @@ static void end_program(struct copies *copies)
     if (copies->program == 0)
         return;
     qb_loop_poll_del(copies->loop, copies->fd);
-    close(copies->fd); /* it ends by that */
+    close(copies->fd); /* it exits at end of file */
     kill(copies->program, SIGTERM);
     waitpid(copies->program, NULL, 0);
     copies->program = 0;
@@ -99,7 +99,7 @@ static int compare(const struct cib_saved *one, const struct cib_saved *other)
     return cib_lineage_compare(&a, &b);
 }
 
-/* Several servers may have had different writers: the best is what the last one wrote. */
+/* The servers may hold copies from different writers.  Picks the latest. */
 static struct hf_error *read_copies(const struct copies *copies, struct hf_reader *news,
                                     struct cib_saved *best)
 {
@@ -223,7 +223,7 @@ static void order_put(struct copies *copies, const struct node_effect *effect)
     copy_end(&copies->out, begin);
 }
 
-/* The node is at a step, and hears of it after that. */
+/* Runs as a separate job, because the node is in the middle of a step when the start fails. */
 static void tell_missing(void *data)
 {
     tell(data, (struct node_copy){.what = NODE_COPY_NONE, .why = "cannot start " PROGRAM});

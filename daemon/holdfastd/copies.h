@@ -1,6 +1,8 @@
-/* copies.h - the daemon's side of the program that keeps a copy of the configuration at the lock servers.
+/* copies.h - holdfastd's connection to holdfast-copy (daemon/copy), which stores the configuration on the
+ * lock servers.
  *
- * Shell.  holdfast-copy (daemon/copy) is started when the node opens the copy for the first time. */
+ * Shell.  The program is started with the daemon if guard.conf exists, and otherwise when the copy is
+ * opened. */
 #ifndef HF_COPIES_H
 #define HF_COPIES_H
 
@@ -10,7 +12,7 @@
 
 struct copies;
 
-/* step: what the node is to hear. */
+/* step receives the events for the node. */
 struct copies *copies_start(qb_loop_t *loop, const struct cib_schema *schema, const char *guard_config,
                             void (*step)(void *context, struct node_event *event), void *context);
 /* NULL is fine. */

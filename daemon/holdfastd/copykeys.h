@@ -1,11 +1,12 @@
-/* copykeys.h - the file with the keys that seal the copy of the configuration at the lock servers.
+/* copykeys.h - the file of keys that encrypt the configuration's copy on the lock servers.
  *
- * One key a line, the newest first (daemon/copy/seal.h).  Each node makes one; who coordinates gives its own
- * to the others, so that whoever goes on alone can read what they wrote. */
+ * It has one key on each line, newest first (daemon/copy/seal.h).  Each node generates a key, and the
+ * coordinator distributes its keys, so that any node that continues alone can read the copy. */
 #ifndef HF_COPYKEYS_H
 #define HF_COPYKEYS_H
 
-/* The text of the file in this folder, which is made if it is not there.  The caller's. */
+/* Returns the text of the key file in this directory, creating the file if necessary.  The caller frees the
+ * text. */
 char *copykeys_load(const char *folder);
 /* Durable when it returns. */
 void copykeys_keep(const char *folder, const char *text);

@@ -28,7 +28,7 @@ struct files {
     size_t count, capacity;
 };
 
-/* --- which there are --- */
+/* --- finding the files --- */
 
 static bool parse_name(const char *name, struct file *file)
 {
@@ -146,7 +146,7 @@ void givenup_list(const char *directory, struct hf_buf *out)
             put_attribute(out, "user", saved.document, "update-user");
             hf_buf_puts(out, "/>");
         }
-        hf_error_free(error); /* who asks for this one is told */
+        hf_error_free(error); /* reported when this revision is read */
         cib_saved_free(&saved);
     }
 }
@@ -209,9 +209,9 @@ void givenup_seen(const char *directory, uint64_t number)
         hf_sync_folder_of(after);
 }
 
-/* --- what is said of them --- */
+/* --- the status message --- */
 
-/* The command is not told: it may say what not everybody may read who sees the status. */
+/* Omits the command, which may contain values that not every reader of the status may see. */
 static char *describe(const struct file *file, const struct cib_document *document)
 {
     time_t seconds = (time_t)time_of(document);

@@ -1,8 +1,8 @@
-/* givenup.h - configurations that only this node had when it met the others (NODE_GIVE_UP), on its disk.
+/* givenup.h - stores configurations that this node had to discard when it rejoined the others (NODE_GIVE_UP).
  *
- * Shell.  Each is a snapshot like those of the CIB (daemon/cib/log.h) beside them, given-up.K, which is its
- * name for users as well; given-up.K.seen once somebody has looked at it.  The last few are kept.  All
- * functions block. */
+ * Shell.  Each is a snapshot (daemon/cib/log.h) in the CIB's directory.  Its file name, given-up.K, is also
+ * its name for users.  The suffix .seen is added once a user has viewed it.  Only the latest few are kept.
+ * All functions block. */
 #ifndef HF_HOLDFASTD_GIVENUP_H
 #define HF_HOLDFASTD_GIVENUP_H
 
@@ -13,16 +13,17 @@
 
 #define GIVENUP_NAME "given-up."
 
-/* K of given-up.K; 0 if it is no such name. */
+/* Returns the K of "given-up.K", or 0 for any other name. */
 uint64_t givenup_number(const char *name);
 struct hf_error *givenup_keep(const char *directory, const void *bytes, size_t length) HF_MUST_CHECK;
 /* Appends a <revision> for each, newest first. */
 void givenup_list(const char *directory, struct hf_buf *out);
 /* Appends the <configuration> of one. */
 struct hf_error *givenup_read(const char *directory, uint64_t number, struct hf_buf *out) HF_MUST_CHECK;
-/* Somebody has looked at it. */
+/* Marks a configuration as viewed. */
 void givenup_seen(const char *directory, uint64_t number);
-/* A sentence about the first that nobody has looked at yet, the caller's; NULL if there is none. */
+/* Describes the oldest configuration that has not been viewed, or returns NULL.  The caller frees the
+ * text. */
 char *givenup_trouble(const char *directory);
 
 #endif

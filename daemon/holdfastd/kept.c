@@ -15,10 +15,10 @@
 
 enum { KEPT_VERSION = 1, KEPT_LIMIT = 64 << 20, PATIENCE_MS = 2000 };
 
-/* What is to be on disk of a resource. */
+/* A resource's record. */
 struct entry {
     struct node_kept head;
-    uint64_t change; /* in which it became that */
+    uint64_t change; /* the change that last modified it */
 };
 
 struct held {
@@ -34,7 +34,7 @@ struct kept {
     struct entry *entries;
     struct node_kept *list; /* their heads, for kept_list() */
     size_t count, capacity;
-    uint64_t change, writing, written; /* the last change; that of the job under way; the last on disk */
+    uint64_t change, writing, written; /* the latest change, the one being written, the last on disk */
     struct held *held, **held_end;     /* calls that wait, in their order */
     struct hf_worker *worker;
     qb_loop_timer_handle timer;
@@ -73,7 +73,8 @@ static bool is_safe(const struct kept *kept, const char *resource)
     return true;
 }
 
-/* Sends what waits of resource (NULL: of any), or (safe) what need not wait any longer. */
+/* Sends the waiting calls of resource (NULL: of all).  If safe is set, sends only those whose record is on
+ * disk. */
 static void release(struct kept *kept, const char *resource, bool safe)
 {
     for (struct held **link = &kept->held; *link != NULL;) {
@@ -107,7 +108,7 @@ static void lose_patience(void *data)
 
 /* --- writing --- */
 
-/* All that is to be there, whole; one file at a time: what changes meanwhile comes with the next. */
+/* Rewrites the whole file.  Only one write runs at a time; later changes go into the next one. */
 static void begin_to_write(struct kept *kept)
 {
     struct job *job;
@@ -196,7 +197,7 @@ void kept_hurry(struct kept *kept, const char *resource)
         release(kept, resource, false);
 }
 
-/* Only what leaves something behind on the machine waits. */
+/* Only operations that leave state on the machine must wait for the disk. */
 static bool leaves_traces(const char *operation)
 {
     static const char *const all[] = {"start", "migrate_from", "reload", "reload-agent"};

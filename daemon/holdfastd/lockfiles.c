@@ -64,7 +64,7 @@ char *lockfiles_make(const char *cluster, const char *key_file, char *const *add
 
 /* --- files --- */
 
-/* The configuration's part of a text; its end if there is none. */
+/* Returns the text's [guard] section, or the end of the text if there is none. */
 static const char *configuration_of(const char *text)
 {
     const char *at = strstr(text, "[guard]");
@@ -181,7 +181,7 @@ char *lockfiles_try(char *const *addresses, unsigned count)
     return text.length == 0 ? NULL : hf_buf_take(&text);
 }
 
-/* --- this machine's --- */
+/* --- the local lock server --- */
 
 static char *cluster_of(const char *text)
 {
@@ -215,7 +215,7 @@ bool lockfiles_served(const char *text)
            memcmp(had.data, text, had.length) == 0;
 }
 
-/* The lock server has a user of its own, in the folder's group. */
+/* The lock server runs as its own user, which is in the directory's group. */
 static struct hf_error *give_key(const struct arbiter_config *config, const char *text)
 {
     HF_CLEANUP(hf_freep) char *path = served_path(config, text);
@@ -243,10 +243,10 @@ struct hf_error *lockfiles_serve(const char *text, bool is_new, uint64_t term)
     struct hf_error *error;
 
     arbiter_config_here(&config);
-    /* First what the cluster is, then who may speak for it: it has no record that a node could find missing.
-     */
+    /* Register the cluster before installing its key, so that no node can connect and find its record
+     * missing. */
     error = is_new ? introduce(config.status_socket, cluster, term) : NULL;
-    if (hf_error_kind(error) == HF_REFUSED) { /* it has a record of an earlier time, which is as good */
+    if (hf_error_kind(error) == HF_REFUSED) { /* an existing record is just as good */
         hf_notice("the lock server here: %s", hf_error_text(error));
         hf_error_free(HF_STEAL(error));
     }

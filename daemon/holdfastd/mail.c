@@ -1,15 +1,16 @@
-/* mail.c - holdfast-mail: sends the one mail that standard input describes.
+/* mail.c - holdfast-mail, which sends one mail described on standard input.  Defaults are in brackets.
  *
- *     server HOST[:PORT]        where to hand it in [localhost:25; 465 with tls=tls]
- *     tls no|starttls|tls       [starttls if there is a user, else no]
- *     ca_file FILE              whose certificates are believed [the system's]
- *     user NAME                 with password_file FILE: logs in
- *     from ADDRESS              [holdfast@ this machine]
- *     to ADDRESS                as many as there are
- *     subject TEXT
+ *   server HOST[:PORT]    the SMTP server [localhost:25; port 465 with tls=tls]
+ *   tls MODE              no, starttls or tls [starttls if there is a user, else no]
+ *   ca_file FILE          trusted certificates [the system's]
+ *   user NAME             the login name; needs password_file FILE
+ *   from ADDRESS          [holdfast@HOSTNAME]
+ *   to ADDRESS            one line for each recipient
+ *   subject TEXT
  *
- * then an empty line and the text.  holdfastd runs it as hacluster (daemon/holdfastd/alerts.c).  Exit status:
- * 0 it was taken, 1 try again, 2 and 3 that would be of no use. */
+ * An empty line and the body follow.  holdfastd runs the program as hacluster (daemon/holdfastd/alerts.c).
+ * The exit status is 0 if the server accepted the mail, 1 for a temporary failure, and 2 or 3 for a permanent
+ * one. */
 #include <ctype.h>
 #include <curl/curl.h>
 #include <stdio.h>
@@ -30,7 +31,7 @@ struct mail {
 
 /* --- what is to be sent --- */
 
-/* An address that cannot end the command or the header that it stands in. */
+/* Refuses characters that could end an SMTP command or a header. */
 static bool is_address(const char *text)
 {
     const char *at = strchr(text, '@');
@@ -68,7 +69,7 @@ static struct hf_error *take(struct mail *mail, const char *name, const char *va
     return hf_error_new(HF_USAGE, "'%s' is not known, expected server, tls, from, to, subject, ...", name);
 }
 
-/* input is cut up. */
+/* Splits input in place. */
 static struct hf_error *read_mail(char *input, struct mail *mail)
 {
     struct hf_error *error = NULL;
@@ -107,7 +108,7 @@ static void put_base64(struct hf_buf *out, const char *text, size_t length)
     }
 }
 
-/* RFC 2047: what is not plain text goes in pieces of base64. */
+/* Encodes a header as base64 words (RFC 2047). */
 static void put_encoded(struct hf_buf *header, const char *text)
 {
     enum { PIECE = 42 };
@@ -117,7 +118,7 @@ static void put_encoded(struct hf_buf *header, const char *text)
         size_t length = left < PIECE ? left : PIECE;
 
         while (length > 0 && length < left && ((unsigned char)text[length] & 0xc0) == 0x80)
-            length--; /* not within a character */
+            length--; /* do not split a UTF-8 character */
         if (length == 0)
             length = left < PIECE ? left : PIECE;
         hf_buf_puts(header, "=?UTF-8?B?");
@@ -169,7 +170,7 @@ static void put_headers(struct hf_buf *out, const struct mail *mail, const char 
 
 /* --- the text --- */
 
-/* Whether all lines may go as they are. */
+/* Whether the body can be sent without encoding. */
 static bool is_plain_text(const char *text)
 {
     enum { LONGEST = 900 };
@@ -303,8 +304,7 @@ static struct hf_error *send_mail(CURL *curl, struct mail *mail)
     curl_easy_setopt(curl, CURLOPT_READDATA, &upload);
     curl_easy_setopt(curl, CURLOPT_MAIL_FROM, mail->from);
     curl_easy_setopt(curl, CURLOPT_MAIL_RCPT, mail->to);
-    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT_ALLLOWFAILS,
-                     1L); /* one wrong address keeps it from nobody else */
+    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L); /* skip a bad address, deliver to the rest */
     error = set_server(curl, mail, host);
     if (error == NULL)
         error = set_login(curl, mail);

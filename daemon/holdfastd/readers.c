@@ -64,7 +64,7 @@ static char *take_user(struct readers *readers, uint64_t client)
     return NULL;
 }
 
-/* An old <configuration>, in the place of today's. */
+/* Filters an old <configuration> as if it were part of the current CIB. */
 static char *visible_configuration(const struct cib_acl *acl, const xmlNode *cib, xmlNode *configuration)
 {
     HF_CLEANUP(hf_xml_node_freep) xmlNode *old = xmlCopyNode((xmlNode *)cib, 2);
@@ -75,7 +75,7 @@ static char *visible_configuration(const struct cib_acl *acl, const xmlNode *cib
     return hf_xml_text(hf_xml_child(xmlDocGetRootElement(visible), "configuration"), false);
 }
 
-/* A command that changed what this client may not see says too much. */
+/* Hides the commands from a client with restricted read access, because they may reveal hidden values. */
 static char *visible_list(const struct cib_acl *acl, const xmlNode *cib, xmlNode *list)
 {
     struct hf_buf text = {0};

@@ -1,6 +1,7 @@
-/* readers.h - the groups of clients, and what they may see of old revisions.
+/* readers.h - looks up clients' groups, and applies ACLs to old revisions.
  *
- * What the disk answers is not the node's CIB: it is filtered here, by the permissions of today. */
+ * Old revisions come from the disk, not from the node's CIB, so they are filtered here with the current
+ * ACLs. */
 #ifndef HF_HOLDFASTD_READERS_H
 #define HF_HOLDFASTD_READERS_H
 
@@ -16,7 +17,7 @@ struct reader {
     size_t n_groups;
 };
 
-/* Looks up the groups of user if its rights depend on them: cib has the rules. To be cleared. */
+/* Looks up the user's groups if the ACLs in cib apply to the user.  Free the result with reader_clear(). */
 void reader_find(struct reader *reader, const xmlNode *cib, const char *user);
 void reader_clear(struct reader *reader);
 
@@ -24,9 +25,10 @@ struct readers;
 
 struct readers *readers_new(void);
 void readers_free(struct readers *readers);
-/* This client asked the disk. */
+/* Records the user of a client that has requested old revisions. */
 void readers_ask(struct readers *readers, uint64_t client, const char *user);
-/* The answer, <revision>s or a <configuration>, as this client may see it; the caller's, NULL: as it is. */
+/* Filters <revision> elements or a <configuration> for this client.  Returns a text that the caller frees, or
+ * NULL if no filtering is needed. */
 char *readers_answer(struct readers *readers, uint64_t client, const xmlNode *cib, const char *text);
 
 #endif
