@@ -1,8 +1,8 @@
-/* access.c - whether a client may do what it asks for (daemon/cib/acl.h).
+/* access.c - checks clients' requests against the ACLs (daemon/cib/acl.h).
  *
- * A change is made on a copy first, and what came of it is compared with what was.  What is ordered beside
- * the CIB needs the right to write what stands for it there: cleaning up the resource or its history, fencing
- * the state of the node, a placement the location constraint that would do the same. */
+ * A change is applied to a copy, which is then compared with the original.  Other requests need write access
+ * to the corresponding part of the CIB: the resource or its history for a cleanup, the node's state for
+ * fencing, and the equivalent location constraint for a move. */
 #include "daemon/node/private.h"
 
 static struct hf_error *copy_of(const struct node *node, struct cib_document **copy)

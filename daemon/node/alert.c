@@ -88,7 +88,7 @@ static bool names_attribute(const xmlNode *select, const char *name)
     return false;
 }
 
-/* Without a selection it is everything but attributes. */
+/* An alert without a selection receives everything except attribute events. */
 static bool wants(const xmlNode *alert, enum alert_kind kind, const char *name)
 {
     const xmlNode *select = hf_xml_child(alert, "select");
@@ -115,7 +115,7 @@ static bool counts(const struct alert_reader *reader, const xmlNode *set)
            (reader->applies != NULL && reader->applies(reader->context, set));
 }
 
-/* The first that has it, as everywhere in the CIB. */
+/* The first set that has the attribute wins, as everywhere in the CIB. */
 static const char *meta(const struct alert_reader *reader, const xmlNode *element, const char *name,
                         const char *missing)
 {
@@ -252,7 +252,7 @@ static void put_settings(const struct alert_reader *reader, struct alert_call *c
 
 /* --- calls --- */
 
-/* recipient: the element, or NULL; to: what the call is told of recipients. */
+/* recipient is the <recipient> element, or NULL.  to is the recipient value for the call. */
 static void make_call(const struct alert_reader *reader, const struct alert_event *event,
                       const xmlNode *alert, const xmlNode *recipient, const char *to)
 {
@@ -271,7 +271,7 @@ static void make_call(const struct alert_reader *reader, const struct alert_even
     reader->take(reader->context, call);
 }
 
-/* A mail is for people: that a service goes on running is no news to them. */
+/* Successful monitors are not worth a mail. */
 static bool is_routine(const struct alert_event *event)
 {
     return event->kind == ALERT_RESOURCE && strcmp(event->task, "monitor") == 0 && event->status == 0 &&

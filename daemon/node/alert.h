@@ -1,9 +1,9 @@
-/* alert.h - who is told of an event, and in which words: the <alerts> of the CIB.
+/* alert.h - turns events into calls according to the CIB's <alerts>.
  *
- * Pure.  An event is what the alert agents of Pacemaker know: a node came or went, a node was fenced, a
- * resource's operation ended, a node's attribute changed.  alert_calls() makes of it one call for each
- * recipient of each alert that wants such events: the agent's environment (CRM_alert_*, and the alert's
- * instance attributes by their names), or, where the path is the word "smtp", a line of a mail
+ * Pure.  The events are those of Pacemaker's alert agents: a node joined or left, a node was fenced, a
+ * resource operation ended, or a node attribute changed.  alert_calls() creates a call for each recipient of
+ * each alert that selects the event.  A call holds the agent's environment: CRM_alert_* and the alert's
+ * instance attributes.  If the alert's path is "smtp", the call is a line of a mail instead
  * (daemon/node/mailbox.h). */
 #ifndef HF_NODE_ALERT_H
 #define HF_NODE_ALERT_H
@@ -16,15 +16,14 @@
 
 enum alert_kind { ALERT_NODE, ALERT_FENCING, ALERT_RESOURCE, ALERT_ATTRIBUTE };
 
-/* Everything is borrowed; what does not belong to the kind is not read. */
+/* All strings are borrowed.  Members that do not apply to the kind are ignored. */
 struct alert_event {
     enum alert_kind kind;
-    const char *node;    /* its name */
-    const char *node_id; /* NODE, ATTRIBUTE */
-    const char *desc; /* NODE: "member" or "lost"; FENCING: a summary; RESOURCE: the result, if it is not that
-                         of an operation */
-    const char *task; /* FENCING, RESOURCE: "reboot", "start" */
-    const char *resource; /* RESOURCE, and what is below it */
+    const char *node;     /* its name */
+    const char *node_id;  /* NODE, ATTRIBUTE */
+    const char *desc;     /* NODE: "member" or "lost"; FENCING: a summary; RESOURCE: optional result text */
+    const char *task;     /* FENCING, RESOURCE: "reboot", "start" */
+    const char *resource; /* RESOURCE, as are the numbers below */
     int64_t rc;           /* FENCING too: 0 if it was done */
     int64_t status, target_rc, interval_ms, exec_time_ms;
     const char *name, *value; /* ATTRIBUTE; value NULL: removed */
@@ -36,28 +35,28 @@ struct alert_variable {
 
 /* One run of an agent, or one line of a mail. */
 struct alert_call {
-    char *alert;     /* the <alert>'s id */
-    char *path;      /* the agent, or ALERT_MAIL_PATH */
-    char *recipient; /* of a mail: all of them, one behind the other with a blank between; "" for none */
-    char *timestamp_format; /* as date(1) has it, and %N with a number of digits */
+    char *alert;            /* the <alert>'s id */
+    char *path;             /* the agent, or ALERT_MAIL_PATH */
+    char *recipient;        /* "" for none; for a mail, all recipients separated by spaces */
+    char *timestamp_format; /* as for date(1); %N accepts a number of digits */
     uint32_t timeout_ms;
-    struct alert_variable *env; /* without what only the shell knows: the time, the sequence number */
+    struct alert_variable *env; /* the shell adds the time and the sequence number */
     uint32_t n_env;
     char *text; /* the event in one line */
 };
 
-/* Whether a set of attributes that has rules counts now. */
+/* Whether the rules of an attribute set currently match. */
 typedef bool alert_set_applies(void *context, const xmlNode *set);
 typedef void alert_taker(void *context, struct alert_call *call);
 
 struct alert_reader {
     const xmlNode *alerts; /* <alerts>, or NULL */
     alert_set_applies *applies;
-    alert_taker *take; /* call is the taker's */
+    alert_taker *take; /* takes ownership of call */
     void *context;
 };
 
-/* here: whether the agents of this node are to run; mails are told of every event, by every node. */
+/* here: whether this node runs the agents for the event.  Every node collects every event for mails. */
 void alert_calls(const struct alert_reader *reader, const struct alert_event *event, bool here);
 /* Whether any alert wants events of this kind; name: of an attribute, NULL for any. */
 bool alert_wanted(const xmlNode *alerts, enum alert_kind kind, const char *name);

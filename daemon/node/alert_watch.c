@@ -1,11 +1,11 @@
-/* alert_watch.c - sees in what is applied to the CIB what alerts are about (daemon/node/alert.h).
+/* alert_watch.c - detects alert events in the updates applied to the CIB (daemon/node/alert.h).
  *
- * Every member applies the same updates, so each sees every event; who runs the agents for it is as with
- * Pacemaker: all members for nodes and fencing, the member that an operation ran on for resources, one (here
- * the coordinator) for attributes.  A VIP that moved by itself is in the history like any operation.
+ * Every member applies the same updates, so each sees every event.  As in Pacemaker, agents run on all
+ * members for node and fencing events, on the operation's node for resource events, and on one node (here the
+ * coordinator) for attribute events.  A VIP move by the guards appears in the history like any operation.
  *
- * An update may say again what was said before (a daemon publishes its whole status when it joins): what was
- * told is remembered by a hash.  Two that share a place there are told again at worst. */
+ * An update may repeat old information, because a joining daemon publishes its whole status.  A hash table
+ * remembers the reported events.  At worst, a collision causes a duplicate alert. */
 #include "daemon/node/alert.h"
 #include "daemon/node/private.h"
 #include "daemon/sched/history.h"
@@ -13,7 +13,7 @@
 
 enum { REMEMBERED = 4096 };
 
-/* As the status has it. */
+/* The attribute's name prefix in the status section. */
 #define BALANCER_NEWS HISTORY_PRIVATE HF_BALANCER_NEWS
 
 struct node_seen {
@@ -28,7 +28,7 @@ struct lasting {
 };
 
 struct alerts {
-    int64_t began; /* epoch seconds: older results are no news */
+    int64_t began; /* epoch seconds: older results are not reported */
     uint64_t told[REMEMBERED];
     struct node_seen *nodes;
     size_t n_nodes, nodes_capacity;
@@ -38,7 +38,7 @@ struct alerts {
     struct sched_output *run; /* for rules; NULL: not needed so far in this step */
 };
 
-/* --- what was told --- */
+/* --- suppressing duplicates --- */
 
 static uint64_t hash_add(uint64_t hash, const char *text)
 {
@@ -56,7 +56,7 @@ static uint64_t hash_of(const char *const *words, size_t count)
     return hash;
 }
 
-/* Whether this is news: what is called subject was not in this state when it was told last. */
+/* Whether the subject's state differs from the last one reported. */
 static bool is_news(struct alerts *alerts, uint64_t subject, uint64_t state)
 {
     uint64_t *told = &alerts->told[subject % REMEMBERED], now = hash_add(subject, NULL) ^ state;
@@ -66,7 +66,7 @@ static bool is_news(struct alerts *alerts, uint64_t subject, uint64_t state)
     return news;
 }
 
-/* --- telling --- */
+/* --- reporting --- */
 
 static bool set_applies(void *context, const xmlNode *set)
 {
@@ -183,7 +183,7 @@ static void look_at_operation(struct node *node, const char *node_id, const char
     tell(node, &event, strcmp(node_id, node_id_text(node->self, self)) == 0);
 }
 
-/* A node said everything anew: something may have happened there while its daemon was away. */
+/* A node has republished its history, which may include results from while its daemon was down. */
 static void look_at_history(struct node *node, const char *node_id)
 {
     const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), node_id);
@@ -195,7 +195,7 @@ static void look_at_history(struct node *node, const char *node_id)
 
 /* --- fencing --- */
 
-/* In the shape that Pacemaker has for it: agents take it apart. */
+/* The description has Pacemaker's format, because alert agents parse it. */
 static void look_at_fencing(struct node *node, const xmlNode *entry)
 {
     const char *state = hf_xml_get_or(entry, "state", ""), *target = hf_xml_get_or(entry, "target", ""),
@@ -227,7 +227,7 @@ static void tell_attribute(struct node *node, const char *node_name, const char 
 
 /* --- real servers --- */
 
-/* One record of lib/balancer.h.  Each director sees the same change, and it is told once. */
+/* Handles one record (lib/balancer.h).  All directors see the same change, but it is reported only once. */
 static void look_at_news(struct node *node, const char *node_id, const char *resource, char *record)
 {
     const char *when = strsep(&record, "\t"), *what = strsep(&record, "\t"), *state = strsep(&record, "\t"),
@@ -260,7 +260,7 @@ static void look_at_balancer(struct node *node, const char *node_id, const char 
         look_at_news(node, node_id, resource, record);
 }
 
-/* --- attributes that last as long as the node --- */
+/* --- transient and permanent attributes --- */
 
 static void look_at_attribute(struct node *node, const char *node_id, const char *name)
 {
@@ -313,7 +313,7 @@ static void note_lasting(struct node *node, const xmlNode *element, const xmlNod
         tell_attribute(node, hf_xml_get_or(element, "uname", id), id, name, value);
 }
 
-/* Attributes in the configuration; they are followed only while somebody wants to know. */
+/* Permanent attributes are tracked only while an alert selects attribute events. */
 static void look_at_configuration(struct node *node)
 {
     struct alerts *alerts = node->alerts;

@@ -1,8 +1,7 @@
-/* ask.c - a question to all members, about their machines: what each shell answers is put together for who
- * asked.
+/* ask.c - asks all members a question about their machines, and collects the answers for the client.
  *
- * Nothing of it is in the CIB, and nothing waits for it.  Who does not answer in time, or is of a release
- * that does not know the question, is named without an answer. */
+ * The exchange does not use the CIB and blocks nothing.  A member that answers too late, or whose version
+ * does not know the question, is listed without an answer. */
 #include "daemon/node/private.h"
 
 enum { ANSWER_MS = 10000, WAITING_MAX = 16 };
@@ -57,7 +56,7 @@ static void look(struct node *node, uint32_t asker, const struct node_message *m
     effect->ticket = message->ticket;
 }
 
-/* --- who asks --- */
+/* --- the asking node --- */
 
 static void begin(struct node *node, uint64_t client, const char *what)
 {
@@ -68,8 +67,8 @@ static void begin(struct node *node, uint64_t client, const char *what)
     inquiry->deadline = node->now + ANSWER_MS;
     inquiry->next = node->inquiries;
     node->inquiries = inquiry;
-    /* This machine can answer also while corosync gets no message through, and members of the first release
-     * would complain of it. */
+    /* Ask the local machine directly, so that it answers even if corosync delivers nothing.  Members of
+     * version 0.1.0 would log an error for the message. */
     look(node, node->self, &message);
     inquiry->alone = cib_replica_first_release(node->replica);
     if (!inquiry->alone)
@@ -110,7 +109,7 @@ void ask_answered(struct node *node, uint32_t from, const struct node_message *m
     }
 }
 
-/* --- who is asked --- */
+/* --- the answering node --- */
 
 void ask_heard(struct node *node, uint32_t from, const struct node_message *message)
 {

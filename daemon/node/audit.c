@@ -1,15 +1,15 @@
-/* audit.c - compares what the CIB says of this node with what its agent runner has.
+/* audit.c - compares this node's history in the CIB with that of its agent runner.
  *
- * Results reach the CIB one by one, and should one be lost on the way, by whatever fault, the cluster would
- * wait for it, or believe in a resource that does not run.  So a node looks by itself: soon when an operation
- * is under way for long or an update was not taken, now and then otherwise.  If the same call differs twice
- * in a row, all is written anew, as a whole.  (Once may be news that is on its way.) */
+ * If a result were lost on its way to the CIB, the cluster would wait for it, or believe that a stopped
+ * resource runs.  Each node therefore checks periodically, and sooner if an operation stays pending or an
+ * update was refused.  If the same call differs twice in a row, the node republishes its whole history.  A
+ * single difference may only be an update in transit. */
 #include "daemon/node/private.h"
 
 enum {
-    LOOK_MS = 5000,    /* between two looks whether something is under way */
+    LOOK_MS = 5000,    /* between checks for pending operations */
     ALWAYS_MS = 60000, /* the runner is asked after this time in any case */
-    BUSY_CALLS = 50,   /* since the last look: then something is always under way */
+    BUSY_CALLS = 50,   /* with more calls between checks, pending operations are normal */
     AGAIN_MS = 1000,   /* after a first difference */
 };
 
@@ -71,7 +71,8 @@ static bool is_last_failure(const xmlNode *op)
     return length >= strlen(end) && strcmp(id + length - strlen(end), end) == 0;
 }
 
-/* Whether op stands where the entry would: one place for all that is done once, one for all failures. */
+/* Whether op occupies the entry's history slot.  One-time operations share one slot, and failures share
+ * another. */
 static bool is_in_its_place(const xmlNode *op, const struct operation_result *entry)
 {
     bool failed = entry->status != RUNNER_DONE || entry->rc != entry->op.target_rc;
@@ -85,7 +86,7 @@ static bool is_missing(const struct node *node, const struct operation_result *e
     const xmlNode *resource = executor_history_of(node, entry->op.resource);
 
     if (entry->history == RUNNER_FAILURE || vip_is(entry->op.class, entry->op.provider, entry->op.type))
-        return false; /* of a VIP the guard's doing is recorded, too */
+        return false; /* a VIP's history also records the guard's moves */
     HF_XML_EACH (op, resource, "lrm_rsc_op")
         if (says_the_same(op, entry) ||
             (is_in_its_place(op, entry) && number(op, "call-id") > (int64_t)entry->op.call_id))
@@ -121,7 +122,7 @@ static uint64_t waits_in_vain(const struct node *node, const xmlNode *history,
     return oldest;
 }
 
-/* The oldest call of which the two do not say the same. */
+/* The oldest call on which the CIB and the runner disagree. */
 static uint64_t difference(const struct node *node, const struct operation_result *entries, size_t count)
 {
     uint64_t oldest = waits_in_vain(node, own_history(node), entries, count);
@@ -157,7 +158,7 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
     return true;
 }
 
-/* --- when --- */
+/* --- timing --- */
 
 void audit_doubt(struct node *node)
 {

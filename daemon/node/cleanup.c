@@ -1,18 +1,18 @@
-/* cleanup.c - what is known of a resource on this node is forgotten, so that it is looked at again. */
+/* cleanup.c - clears a resource's history on this node, so that it is probed again. */
 #include <string.h>
 
 #include "daemon/cib/document.h"
 #include "daemon/node/private.h"
 #include "lib/alloc.h"
 
-/* What was named: a resource, or one around others. */
+/* The target of the request: a primitive, or a resource that contains others. */
 struct wanted {
     const struct cib_document *document;
     const char *id; /* "" for all */
 };
 
-/* Whether id ("db", or its instance "db:1") is what was named, or is in it: a group, a clone or a bundle,
- * which makes "BUNDLE-docker-0" and the like. */
+/* Whether id ("db", or an instance such as "db:1") is the target or belongs to the target group, clone or
+ * bundle.  A bundle's members have names such as "BUNDLE-docker-0". */
 static bool cleanup_covers(const struct wanted *wanted, const char *id, size_t length)
 {
     HF_CLEANUP(hf_freep) char *name = hf_strndup(id, length);

@@ -4,9 +4,8 @@
 
 enum { NODES_RETRY_MS = 2000 };
 
-/* A configuration that was loaded need not name all nodes.  One that is not in it would be taken for gone,
- * and what runs there would be started elsewhere: whoever is here, or may run something still, must be in it.
- */
+/* A loaded configuration may omit nodes.  An omitted node would count as gone, and its resources would be
+ * started elsewhere.  So every node that is present, or may still run something, must be configured. */
 static bool must_be_configured(const struct node *node, uint32_t id)
 {
     char text[12];
@@ -82,8 +81,8 @@ static void rename_states(struct node *node)
     node_status_update(node, &update, 0);
 }
 
-/* The nodes that corosync is configured with are written into the configuration, also before they were ever
- * seen, so that constraints may name them. */
+/* Adds corosync's nodes to the configuration, even if they have never joined, so that constraints can name
+ * them. */
 void configured_write_nodes(struct node *node)
 {
     const xmlNode *configuration = cib_document_configuration(cib_replica_document(node->replica));

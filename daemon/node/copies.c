@@ -1,50 +1,49 @@
-/* copies.c - the copy of the configuration that the lock servers keep.
+/* copies.c - the copy of the configuration on the lock servers.
  *
- * Two nodes and their lock servers are more than two disks.  While all configured nodes are members each
- * change is on all their disks, and any of them may go on alone.  Who goes on without some of them has a
- * majority of the lock servers, by the lock `cluster'; so has whoever comes after it.  Therefore members that
- * decide by the lock first learn what the servers keep, and take over what is newer than their own; and as
- * long as a node is missing nothing is called done that is not kept by a majority of the servers, too.  Each
- * opening ends the right of the one before to write: a node that does not know yet that it lost the lock can
- * acknowledge nothing.
+ * While all configured nodes are members, every change is on all of their disks, and any node can continue
+ * alone.  A partition that continues without some nodes holds the lock `cluster', so it reaches a majority of
+ * the lock servers, as does any successor.  Members therefore first read the servers' copy, and adopt it if
+ * it is newer.  While a node is missing, a change is acknowledged only once a majority of the servers has
+ * stored it.  Opening the copy revokes the previous writer, so a node that has unknowingly lost the lock
+ * cannot acknowledge anything.
  *
- * While no node is missing nobody waits for the servers: what changed is brought to them a little later, so
- * that the loss of one more disk is no loss.  Lock servers of the first release keep nothing; then it is as
- * it was with them. */
+ * While no node is missing, changes do not wait for the servers.  They are copied a little later, to survive
+ * the loss of one more disk.  Lock servers of version 0.1.0 store no copy; with them, the cluster works as
+ * that version did. */
 #include "daemon/node/private.h"
 
 enum {
     AGAIN_MS = 500,
-    BEHIND_MS = 5000,   /* the servers' copy, while no node is missing */
-    ANEW_MS = 600000,   /* ... and if nothing changes: a server may have missed it */
-    GROWTH = 16 * 1024, /* bytes of changes beside as many as the whole has, before there is a new whole */
+    BEHIND_MS = 5000,   /* delay of the servers' copy while no node is missing */
+    ANEW_MS = 600000,   /* refresh interval without changes, in case a server missed one */
+    GROWTH = 16 * 1024, /* bytes by which the changes may exceed the snapshot before a new snapshot */
     KEYS_MAX = 4,
 };
 
 enum copy_state { COPY_CLOSED, COPY_ASKED, COPY_OPEN };
 
 struct copies {
-    char *keys;  /* that seal it, one a line, the newest first; "": none */
-    bool shared; /* the others have the newest, if this node coordinates */
+    char *keys;  /* encryption keys, one per line, newest first; "": none */
+    bool shared; /* as coordinator: the newest key was sent to the others */
     enum copy_state state;
-    uint32_t term;      /* for which it was asked, or is open */
-    uint32_t openings;  /* so far */
-    bool without;       /* the servers keep none */
-    bool learned;       /* these members know what they keep, or that they cannot */
-    bool based;         /* they have, since it was opened, what the next generation begins with */
-    bool said;          /* that there is a trouble with it */
-    bool accepts_loss;  /* an operator wants to go on without what cannot be read of it */
-    int64_t again_at;   /* ms; 0: at once */
-    uint64_t stored;    /* tickets: what is on the disk here */
-    uint64_t kept;      /* ... what the servers have */
-    uint64_t told;      /* ... what the replica heard of */
-    uint64_t whole;     /* ... the last whole configuration that they were given; 0: none since it is open */
-    size_t size, grown; /* bytes of that, and of changes since */
-    bool low, told_low; /* what the disk said with it */
-    struct cib_lineage has; /* what they have since it was closed last */
+    uint32_t term;          /* the term of the current opening */
+    uint32_t openings;      /* so far */
+    bool without;           /* the servers cannot store a copy */
+    bool learned;           /* these members have read the copy, or found it unavailable */
+    bool based;             /* since this opening, the servers have stored the next generation's base */
+    bool said;              /* a problem with the copy is being reported */
+    bool accepts_loss;      /* an operator chose to continue without the unreadable copy */
+    int64_t again_at;       /* ms; 0: at once */
+    uint64_t stored;        /* last ticket on the local disk */
+    uint64_t kept;          /* last ticket on the servers */
+    uint64_t told;          /* last ticket reported to the replica */
+    uint64_t whole;         /* ticket of the last snapshot sent; 0: none since the opening */
+    size_t size, grown;     /* bytes of that snapshot, and of the changes since */
+    bool low, told_low;     /* the disk's low-space flag: latest, and last reported */
+    struct cib_lineage has; /* the servers' version when the copy was last closed */
     int64_t brought_at;     /* ms: when that was */
     int64_t servers_at;     /* ms: when the last server came back; may be still to come */
-    int64_t behind_at;      /* ms: when they get what is newer; 0: nothing is */
+    int64_t behind_at;      /* ms: when the servers are next updated; 0: not scheduled */
 };
 
 struct copies *copies_new(const char *keys)
@@ -63,7 +62,7 @@ void copies_free(struct copies *copies)
 
 /* --- the keys --- */
 
-/* Whoever goes on alone has to read what another wrote. */
+/* A node that continues alone must be able to decrypt what another node wrote. */
 static void share_key(struct node *node)
 {
     struct copies *copies = node->copies;
@@ -102,14 +101,14 @@ void copies_key(struct node *node, const char *key)
     effect->bytes = hf_strdup(copies->keys);
 }
 
-/* --- when there is one --- */
+/* --- when the copy is needed --- */
 
 static bool is_there(const struct node *node)
 {
     return node->lock.configured && !node->copies->without;
 }
 
-/* Whether some configured node is no member, and the lock is what decides. */
+/* Whether the servers store a copy and a configured node is missing. */
 static bool is_needed(const struct node *node)
 {
     return is_there(node) && node->n_names > node->n_members;
@@ -130,8 +129,8 @@ void copies_quorum(const struct node *node, struct cib_event *event)
 
 /* --- what is durable --- */
 
-/* Only who coordinates writes there.  Once the group knows that it has no quorum nobody is told that a change
- * is done. */
+/* Only the coordinator writes the copy, so only it delays its acknowledgements.  Once the group knows that it
+ * has no quorum, no change is reported as done anyway. */
 static bool holds_back(const struct node *node)
 {
     cib_member dc = cib_replica_dc(node->replica);
@@ -180,7 +179,7 @@ void copies_persist(struct node *node, const struct node_effect *store)
 
 /* --- opening and closing --- */
 
-/* Without what changes with each status update. */
+/* Omits num_updates, which changes with every status update. */
 static struct cib_lineage lineage_here(const struct node *node)
 {
     struct cib_lineage lineage = {cib_replica_generation(node->replica),
@@ -200,7 +199,7 @@ static void shut(struct node *node)
 void copies_close(struct node *node)
 {
     shut(node);
-    node->copies->without = false; /* the servers may be newer ones by now */
+    node->copies->without = false; /* the servers may have been upgraded */
     node->copies->shared = node->copies->learned = false;
     node->copies->again_at = 0;
 }
@@ -242,7 +241,7 @@ static int64_t anew_at(const struct copies *copies)
     return copies->servers_at > copies->brought_at && for_server < regular ? for_server : regular;
 }
 
-/* While no node is missing: whether the servers are to hear of what changed. */
+/* While no node is missing: whether the servers' copy is due for an update. */
 static bool is_behind(const struct node *node)
 {
     struct copies *copies = node->copies;
@@ -272,7 +271,7 @@ static void keep_open(struct node *node, uint32_t term)
     bool needed = is_needed(node);
 
     if (copies->again_at <= node->now)
-        copies->again_at = 0; /* also if there is nothing to try again any more */
+        copies->again_at = 0; /* even if there is nothing left to retry */
     if (copies->state == COPY_OPEN && !needed && copies->whole != 0 && copies->kept >= copies->whole) {
         copies->has = lineage_here(node);
         copies->brought_at = node->now;
@@ -338,9 +337,9 @@ static void opened(struct node *node, struct cib_saved *saved)
     node_quorum_changed(node);
 }
 
-/* Quorum, and with it the next generation, waits for this.  A successor in the same term may give its own the
- * same number; had it begun with less, the longer history on this disk would win against what it has
- * acknowledged. */
+/* Quorum, and thus the next generation, waits until the servers have stored the snapshot.  A successor in the
+ * same term may reuse the generation number.  If it started from an older state, the longer history on this
+ * disk would override its acknowledged changes. */
 static void kept(struct node *node, uint64_t ticket)
 {
     struct copies *copies = node->copies;
@@ -389,7 +388,7 @@ void copies_heard(struct node *node, const struct node_copy *copy)
         if (is_needed(node)) {
             text = hf_asprintf("the configuration cannot be kept at the lock servers: %s", copy->why);
             say(node, text);
-        } else if (!copies->learned) { /* these members have all that anybody was told */
+        } else if (!copies->learned) { /* these members have every acknowledged change */
             copies->learned = true;
             node_quorum_changed(node);
         }

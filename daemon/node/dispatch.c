@@ -1,4 +1,4 @@
-/* dispatch.c - has the actions of a transition done, each where it belongs. */
+/* dispatch.c - sends each action of a transition to the node or module that performs it. */
 #include "daemon/node/coordinator.h"
 
 enum {
@@ -55,7 +55,7 @@ static void clear_failcount(struct node *node, const struct graph_action *action
     finish(node, action, 0, RUNNER_DONE);
 }
 
-/* Whether the node is to find out what runs there, or is at it. */
+/* Whether a probe on the node is planned or running. */
 static bool is_probed(const struct node *node, const char *id)
 {
     const struct sched_graph *graph = sched_graph(node->controller->plan);

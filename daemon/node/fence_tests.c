@@ -1,9 +1,9 @@
-/* fence_tests.c - when the coordinator tests fencing (fence/test.h), and who hears of the result.
+/* fence_tests.c - schedules the coordinator's fencing tests (fence/test.h) and reports their results.
  *
- * One test runs at a time: an operator's, or else the one that is due.  Its agents are ordered like those of
- * a fencing, so members of the first release run them, too.  A real fencing ends a test at once, because many
- * devices take only one session.  What fails is published among the coordinator's troubles, under the name of
- * the node that it concerns. */
+ * One test runs at a time, and an operator's test precedes a scheduled one.  Its agents are called as for
+ * real fencing, so members of version 0.1.0 can run them too.  Real fencing cancels a test, because many
+ * devices accept only one session.  A failure is published as a problem of the coordinator (trouble.c), under
+ * the name of the affected node. */
 #include "daemon/node/private.h"
 #include "fence/test.h"
 
@@ -14,7 +14,7 @@ enum {
     DAY_MS = 24 * 3600 * 1000,
 };
 
-/* The runs of tests have this bit; the shell keeps 32. */
+/* Marks the run ids of tests.  The shell keeps only 32 bits of an id. */
 #define TEST_RUN (UINT64_C(1) << 31)
 
 struct wish {
@@ -24,15 +24,15 @@ struct wish {
 };
 
 struct fence_tests {
-    struct wish *wishes;     /* of operators, oldest first */
+    struct wish *wishes;     /* operators' requests, oldest first */
     struct fence_test *test; /* under way, or NULL */
-    char *subject;           /* of that */
+    char *subject;           /* of the running test */
     int64_t began;           /* ms */
     uint64_t runs;
     int64_t due;             /* ms: the next test of everything */
-    int64_t look_at;         /* ms: whether a change concerns fencing */
-    struct hf_buf described; /* the configuration at the last look; empty: there was none */
-    struct hf_buf problems;  /* of that */
+    int64_t look_at;         /* ms: when to check whether the fencing configuration changed */
+    struct hf_buf described; /* the configuration at the last check; empty: not checked yet */
+    struct hf_buf problems;  /* errors in that configuration */
     bool watched;            /* it enables fencing and has devices */
 };
 
@@ -70,7 +70,7 @@ static void no_later(int64_t *when, int64_t at)
         *when = at;
 }
 
-/* Answers all who wait for this subject; NULL: for any. */
+/* Answers all requests for this subject, or all requests if it is NULL. */
 static void answer(struct node *node, const char *subject, enum hf_error_kind kind, const char *text)
 {
     for (struct wish **at = &node->fence_tests->wishes; *at != NULL;) {
@@ -87,7 +87,7 @@ static void answer(struct node *node, const char *subject, enum hf_error_kind ki
     }
 }
 
-/* The test remains wished for, or due. */
+/* The cancelled test stays requested or due. */
 static void cancel(struct node *node)
 {
     struct fence_tests *tests = node->fence_tests;
@@ -98,9 +98,9 @@ static void cancel(struct node *node)
     fence_test_free(HF_STEAL(tests->test));
 }
 
-/* --- the beginning --- */
+/* --- starting a test --- */
 
-/* Makes a test due if the configuration of fencing is not what it was. */
+/* Schedules a test if the fencing configuration has changed. */
 static void look(struct node *node)
 {
     struct fence_tests *tests = node->fence_tests;
@@ -160,7 +160,7 @@ static void begin(struct node *node, const char *subject)
     hf_error_free(error);
 }
 
-/* --- the end --- */
+/* --- finishing a test --- */
 
 static void add_notes(const struct node *node, xmlNode *report)
 {
@@ -183,7 +183,7 @@ static void publish(struct node *node, const xmlNode *report)
 
     if (hf_xml_get(hf_xml_child(report, "node"), "fenceable") == NULL) {
         if (!passed || troubles_any(node, NODE_FENCE_TROUBLE))
-            tests->due = node->now; /* one device was tested; what follows for nodes depends on the others */
+            tests->due = node->now; /* one device was tested; a verdict on nodes needs all of them */
         return;
     }
     if (*tests->subject == '\0') {
@@ -227,7 +227,7 @@ void fence_tests_asked(struct node *node, uint32_t from, const struct node_messa
     struct wish **at = &node->fence_tests->wishes;
 
     if (*at == NULL)
-        cancel(node); /* its answers may be from before the operator's repair */
+        cancel(node); /* the running test may predate the operator's repair */
     for (; *at != NULL; at = &(*at)->next)
         if ((*at)->waiter.from == from && (*at)->waiter.ticket == message->ticket)
             return;
@@ -265,7 +265,7 @@ bool fence_tests_result(struct node *node, const struct fence_event *result)
     return (result->run & TEST_RUN) != 0;
 }
 
-/* Operators ask again when there is a coordinator.  If that is another node, it tests for itself. */
+/* Requests are repeated once there is a coordinator again.  Another coordinator runs its own tests. */
 static void stand_down(struct node *node)
 {
     struct fence_tests *tests = node->fence_tests;

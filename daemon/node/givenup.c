@@ -1,10 +1,10 @@
-/* givenup.c - the configuration that this node had and the group has not.
+/* givenup.c - detects that this node had a configuration change which the group lacks.
  *
- * Whoever was cut off in the middle of a change may have it on its disk alone, and its client was told that
- * the outcome is unknown.  When the parts meet and the other configuration wins, this one is kept
- * (NODE_GIVE_UP) if its last change is not in the other.  Most of the time it is, because this node was only
- * behind: so the members are asked, once what was under way has had the time to come about, and whoever was
- * there answers.  If nobody knows, nothing is said. */
+ * A node that is cut off during a change may be the only one to have stored it; its client was told that the
+ * outcome is unknown.  If the other configuration wins when the partitions merge, this node saves its own
+ * (NODE_GIVE_UP), unless the winner contains its last change.  Usually the node was merely behind.  So it
+ * waits for pending changes to complete and then asks the members.  If no member knows, nothing is
+ * reported. */
 #include "daemon/node/private.h"
 
 enum { SETTLE_MS = 5000, CANDIDATES = 4 };
@@ -19,7 +19,7 @@ struct candidate {
 struct givenup {
     struct candidate list[CANDIDATES]; /* oldest first */
     size_t count;
-    int64_t at; /* ms: when the next step is due; INT64_MAX: when there is another member */
+    int64_t at; /* ms: the next step; INT64_MAX: wait for another member */
     bool asked;
 };
 
@@ -107,7 +107,7 @@ static void ask(struct node *node)
 
         if (verdict != CIB_PAST_UNKNOWN)
             decide(node, i, verdict);
-        else if (!cib_replica_first_release(node->replica)) /* that one would complain of the message */
+        else if (!cib_replica_first_release(node->replica)) /* 0.1.0 would log an error */
             send(node, 0, candidate->number, cib_digest_text(candidate->change, text), CIB_PAST_UNKNOWN);
     }
 }

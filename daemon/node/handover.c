@@ -1,17 +1,17 @@
-/* handover.c - tells the agent that demotes a VIP who gets it, and which others go now.
+/* handover.c - tells the agent that demotes a VIP about its successor, and about other VIPs to demote.
  *
- * A VIP moves when it is demoted: the successor's guard takes it without waiting for its own agent.  But a
- * thousand agents take a minute.  So where many demotions on a node wait only for their turn, the first agent
- * is given the others, too, and the cluster follows as it does after a fast move (vip.c).  Beside a member of
- * the first release, whose guard may wait for the promotion, each goes in its turn. */
+ * A VIP moves as soon as it is demoted, because the successor's guard does not wait for its own agent.  But
+ * running a thousand agents takes a minute.  If many demotions are queued on a node, the first agent
+ * therefore performs the others too, and the cluster catches up as after a fast move (vip.c).  This is
+ * disabled while a member runs version 0.1.0, whose guard may wait for the promotion. */
 #include "daemon/node/coordinator.h"
 
-/* The first is what an agent would have with notify=true. */
+/* An agent with notify=true would get SUCCESSOR_PARAM anyway. */
 #define SUCCESSOR_PARAM "CRM_meta_notify_promote_uname"
 #define OTHERS_PARAM "CRM_meta_demote_also"
 
 enum {
-    OTHERS_FEW = 8, /* so many may wait for their turn */
+    OTHERS_FEW = 8, /* up to this many queued demotions are not batched */
     OTHERS_BYTES = CIB_MESSAGE_LIMIT / 2,
 };
 
@@ -34,8 +34,8 @@ static const struct sched_promotion *handover_successor(const struct sched_outpu
     return NULL;
 }
 
-/* The end of its own monitor need not be awaited: a fast move does not either.  Nor its own agent, which is
- * one of dozens that are being started. */
+/* Like a fast move, a demotion need not wait for its monitor to be cancelled.  Nor need it wait for its own
+ * agent, which may be one of dozens that are starting. */
 static bool handover_is_due(const struct controller *controller, const struct graph_action *demotion)
 {
     const struct sched_graph *graph = sched_graph(controller->plan);
@@ -52,7 +52,7 @@ static bool handover_is_due(const struct controller *controller, const struct gr
     return awaited == 0 && (state == TRANSITION_WAITING || state == TRANSITION_EXECUTING);
 }
 
-/* What it has in common with the VIPs that its guard moves along; NULL if there are none. */
+/* The VIP's sync group, which the guard moves as a whole; NULL if it has none. */
 static const char *handover_group(const struct graph_action *demotion)
 {
     return operation_param(&demotion->op, "sync_group");
@@ -83,7 +83,7 @@ static void handover_name_others(struct controller *controller, const struct gra
             !handover_is_due(controller, other))
             continue;
         successor = handover_successor(controller->plan, other);
-        if (successor == NULL || !successor->active) /* it would be nobody's until its start has its turn */
+        if (successor == NULL || !successor->active) /* no owner until the successor's start has run */
             continue;
         hf_buf_printf(&words, "%s%s=%s", count == 0 ? "" : " ", other->op.resource, successor->node);
         others[count++] = i;

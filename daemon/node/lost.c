@@ -1,15 +1,15 @@
-/* lost.c - machines that are not heard any more, where no device fences them.
+/* lost.c - tracks unreachable machines when there is no fencing.
  *
- * Each member counts for itself since when, by a clock that nobody sets, so that a new coordinator need not
- * begin anew.  The node's state in the CIB says it, too, for `status'; the scheduler says what of that node
- * is started elsewhere, and when (daemon/sched/takeover.c). */
+ * Each member times the loss with its own monotonic clock, so a new coordinator need not restart the wait.
+ * The node's state in the CIB also records it, for `status'.  The scheduler decides which resources start
+ * elsewhere, and when (daemon/sched/takeover.c). */
 #include "daemon/node/coordinator.h"
 #include "daemon/sched/history.h"
 
-enum { DECIDE_MS = 1000 }; /* in which a part that has lost its quorum begins to stop things */
+enum { DECIDE_MS = 1000 }; /* time for a partition without quorum to begin stopping resources */
 
-/* Where one cable of several is cut, corosync tries for some rounds to keep everybody: who is left out hears
- * of it long after the others. */
+/* In a partial partition, corosync spends several rounds trying to keep all nodes.  The excluded node learns
+ * the outcome long after the others. */
 enum { PARTIAL_ROUNDS = 3 };
 
 static int64_t lost_notice_ms(const struct node *node)
@@ -36,7 +36,7 @@ void lost_forget(struct node *node, uint32_t id)
             node->lost[i] = node->lost[--node->n_lost];
 }
 
-/* Of a machine that was gone before this daemon began it is not known since when. */
+/* A machine that was lost before this daemon started counts as lost from now. */
 static int64_t lost_since(struct node *node, uint32_t id)
 {
     for (size_t i = 0; i < node->n_lost; i++)
@@ -51,7 +51,7 @@ static bool is_waited_for(const struct node *node)
     return !node_fencing_enabled(node) && !node->lock.drains;
 }
 
-/* words: what stands behind the times (history.h). */
+/* words is the text after the times (history.h). */
 static void put_mark(struct node *node, uint32_t number, const xmlNode *state, const char *words,
                      struct hf_buf *update)
 {
@@ -72,8 +72,8 @@ void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct 
         put_mark(node, number, state, "", update);
 }
 
-/* The lock was on the other side of the partition meanwhile.  That the machine had stopped everything, had
- * left or was fenced says nothing of today: it is waited for, or fenced, anew. */
+/* The other partition has held the lock in the meantime.  An earlier record that the machine had stopped,
+ * left or been fenced is out of date, so it must be waited for or fenced again. */
 static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
     if (executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
@@ -106,7 +106,7 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     if (node_is_member(node, peer->id) || node_fencing_enabled(node))
         return;
     if (!peers_has(node, peer->id) && !(node->lost_outdated && node->n_names == 2))
-        return; /* of two nodes, who has decided since is the other one */
+        return; /* with two nodes, only the other one can have held the lock */
     if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
         return;
     node_log(node, LOG_NOTICE, "%s is heard without its daemon: what may run there is started nowhere else",
@@ -145,7 +145,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
     node->lost_outdated = false;
 }
 
-/* The states of lost nodes on which something may run still: the first, or the one after state. */
+/* Iterates over the lost nodes that may still run resources.  Pass NULL as state to get the first. */
 static const xmlNode *next_lost(const struct node *node, const xmlNode *state, uint32_t *id)
 {
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));

@@ -9,7 +9,7 @@ enum {
     FIRST_PAUSE_MS = 10000,
     LONGEST_PAUSE_MS = 300000,
     TOLD_MAX = 512,          /* failures that are remembered */
-    TOLD_AGAIN_MS = 3600000, /* one that goes on is news again after so long */
+    TOLD_AGAIN_MS = 3600000, /* a persistent failure is reported again after this time */
 };
 
 enum mail_state { COLLECTING, SENDING, WAITING };
@@ -18,14 +18,14 @@ struct mail {
     enum mail_state state;
     uint64_t number;
     char *alert;
-    struct hf_buf head; /* where to, in holdfast-mail's words, without the subject */
+    struct hf_buf head; /* holdfast-mail's header lines, without the subject */
     struct hf_buf body;
     char *subject; /* the cluster and the first event */
     size_t lines;
     int64_t began, due, pause;
 };
 
-/* What a mail said of a resource that does not work. */
+/* A resource failure that a mail has already reported. */
 struct told {
     char *alert, *resource, *text;
     int64_t at;
@@ -54,7 +54,7 @@ static void drop(struct mailbox *box, size_t i)
     memmove(&box->mails[i], &box->mails[i + 1], (box->count - i) * sizeof(*box->mails));
 }
 
-/* Text of one line: what users wrote cannot begin another one. */
+/* Replaces control characters, so that user input cannot start a new line. */
 static void put_text(struct hf_buf *buf, const char *text)
 {
     for (const char *c = text; *c != '\0'; c++)
@@ -99,7 +99,7 @@ static struct mail *open_mail(struct mailbox *box, const struct alert_call *call
     return mail;
 }
 
-/* --- failures that go on --- */
+/* --- persistent failures --- */
 
 static void forget_told(struct mailbox *box, size_t i)
 {
@@ -110,8 +110,8 @@ static void forget_told(struct mailbox *box, size_t i)
     memmove(&box->told[i], &box->told[i + 1], (box->n_told - i) * sizeof(*box->told));
 }
 
-/* What is tried again and again fails again and again, and is stopped each time: that is told once, until the
- * resource works. */
+/* A resource that is being retried fails and is stopped repeatedly.  Repeats are suppressed until it works,
+ * or for TOLD_AGAIN_MS. */
 static bool is_old(struct mailbox *box, const struct alert_call *call, int64_t now)
 {
     const char *resource = alert_call_get(call, "CRM_alert_rsc", NULL),

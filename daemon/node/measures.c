@@ -1,7 +1,7 @@
 /* measures.c - see measures.h. */
 #include "daemon/node/measures.h"
 
-enum { OTHERS_DO_MS = 60000 }; /* after so long another node coordinated, and has counted it */
+enum { OTHERS_DO_MS = 60000 }; /* by then, another coordinator has measured the recovery */
 
 void measures_free(struct measures *measures)
 {

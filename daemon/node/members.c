@@ -1,13 +1,12 @@
-/* members.c - the coordinator's view of who is there: marks lost members, and waits for those that are
- * expected.
+/* members.c - the coordinator's view of the membership: marks lost members and waits for expected ones.
  *
- * A machine that is not heard is lost at once.  A daemon that is gone while its machine is heard is mostly
- * back soon, and what it runs goes on meanwhile. */
+ * An unreachable machine is lost immediately.  If only the daemon is gone, it usually returns soon, and its
+ * resources keep running in the meantime. */
 #include "daemon/node/coordinator.h"
 
 enum {
-    AWAY_HOLD_MS = 3000,   /* so long all wait for a daemon that is gone while its machine is there */
-    AWAY_GRACE_MS = 10000, /* and so long it may be gone */
+    AWAY_HOLD_MS = 3000,   /* how long decisions wait for a missing daemon on a reachable machine */
+    AWAY_GRACE_MS = 10000, /* how long that daemon may be missing */
     JOIN_LIMIT_MS = 20000,
 };
 
@@ -41,15 +40,15 @@ bool members_left_well(const struct node *node, uint32_t id)
     return strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0;
 }
 
-/* Without fencing, only time makes sure that a machine that is not heard has stopped: it has noticed that it
- * lost the lock, or the quorum, and either obeyed or was reset by its watchdog. */
+/* Without fencing, only waiting ensures that an unreachable machine has stopped.  By then it has noticed the
+ * loss of the lock or quorum, and has either stopped its resources or been reset by its watchdog. */
 static void wait_for_takeover(struct node *node, int64_t ms)
 {
     if (node->absences.takeover_at < node->now + ms)
         node->absences.takeover_at = node->now + ms;
 }
 
-/* Whether a configured node is not here, and did not leave in good order. */
+/* Whether a configured node is missing and did not leave cleanly. */
 static bool is_missing_any(const struct node *node)
 {
     for (size_t i = 0; i < node->n_names; i++)
@@ -58,21 +57,21 @@ static bool is_missing_any(const struct node *node)
     return false;
 }
 
-/* Whoever had the lock before may have lost it just now, and not have stopped yet what it ran. */
+/* The previous owner may have only just lost the lock, and may still be stopping its resources. */
 void controller_lock_gained(struct node *node)
 {
     if (is_missing_any(node))
         wait_for_takeover(node, node->lock.drain_ms);
 }
 
-/* Every member notes who left; who coordinates in the new view acts on it (mark_lost). */
+/* Every member records departures.  The new coordinator acts on them in members_mark_lost(). */
 void controller_view(struct node *node, const struct node_event *event)
 {
     for (int i = 0; i < event->view.n_left; i++) {
         const struct node_member *left = &event->view.left[i];
 
         if (node_is_member(node, left->id))
-            continue; /* another run of its daemon is there already */
+            continue; /* its restarted daemon has already joined */
         if (!members_left_well(node, left->id))
             measures_lost(&node->measures, node->now);
         node_log(node, LOG_NOTICE, "%s left: %s", node_name(node, left->id),
@@ -92,14 +91,14 @@ void controller_view(struct node *node, const struct node_event *event)
         forget_away(node, event->view.members[i].id);
         lost_forget(node, event->view.members[i].id);
     }
-    /* What a machine runs that was up before this daemon is known only to its own daemon. */
+    /* If a machine was up before this daemon started, only its own daemon knows what it runs. */
     for (int i = 0; !node->absences.seen_view && i < event->view.machines; i++)
         if (!node_is_member(node, event->view.heard[i]))
             remember_away(node, event->view.heard[i]);
     node->absences.seen_view = true;
 }
 
-/* The machine of a daemon that is away may go, too: then nothing of it is to be waited for. */
+/* Stops waiting for a missing daemon if its machine becomes unreachable too. */
 void controller_machines(struct node *node)
 {
     struct absences *absences = &node->absences;
@@ -121,7 +120,7 @@ void controller_machines(struct node *node)
 
 void controller_expelled(struct node *node, uint32_t id)
 {
-    remember_away(node, id); /* its daemon may only be slow, and comes back then */
+    remember_away(node, id); /* its daemon may only be slow, and come back */
     controller_want(node, "a member was expelled");
 }
 
@@ -155,8 +154,8 @@ static void mark_machine_lost(struct node *node, const xmlNode *state, uint32_t 
     node_log(node, LOG_NOTICE, "%s is marked as lost", hf_xml_get_or(state, "uname", id));
 }
 
-/* Its machine is there, its daemon did not come back: with fencing, that is a failed node.  Without, what
- * runs there goes on running, so that starting it elsewhere would run it twice: the node is left alone. */
+/* The machine is reachable, but its daemon did not return.  With fencing, the node counts as failed.  Without
+ * fencing it is left alone, because starting its resources elsewhere would run them twice. */
 static void give_up_on(struct node *node, const char *name, const char *id, struct hf_buf *update)
 {
     if (node_fencing_enabled(node)) {
@@ -202,8 +201,8 @@ static bool runs_anything(const xmlNode *state)
     return false;
 }
 
-/* A node that left in good order, and on which something runs that is not managed, as during an upgrade: that
- * is started nowhere else.  A node of the first release does not say so itself (node_farewell()). */
+/* A node may leave cleanly while unmanaged resources keep running, as during an upgrade.  These must not
+ * start elsewhere.  Version 0.1.0 does not record this itself (see node_farewell()). */
 static bool left_something(struct node *node, const xmlNode *state, const char *id, struct hf_buf *update)
 {
     const char *name = hf_xml_get_or(state, "uname", id);
@@ -223,7 +222,6 @@ static bool left_something(struct node *node, const xmlNode *state, const char *
     return true;
 }
 
-/* Brings the status of nodes that are not members in line with what the group sees. */
 void members_mark_lost(struct node *node)
 {
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
@@ -298,7 +296,7 @@ void members_renewed(struct node *node, const char *id)
             controller->joiners[i] = controller->joiners[--controller->n_joiners];
 }
 
-/* Members get so long to do that; then the others go on without knowing. */
+/* After JOIN_LIMIT_MS, the coordinator proceeds without the missing states. */
 void members_watch_joining(struct node *node)
 {
     struct controller *controller = node->controller;
@@ -309,7 +307,7 @@ void members_watch_joining(struct node *node)
         controller->join_by = node->now + JOIN_LIMIT_MS;
 }
 
-/* What has no quorum stops at once, and waits for nothing. */
+/* A partition without quorum stops its resources without waiting. */
 static bool awaiting_takeover(const struct node *node)
 {
     uint32_t term;
@@ -318,8 +316,8 @@ static bool awaiting_takeover(const struct node *node)
            quorum_now(node, &term) == CIB_QUORUM_YES && is_missing_any(node);
 }
 
-/* A daemon may have started something and died before the others heard of it.  With fencing that is soon
- * certain: it comes back and tells, or is fenced. */
+/* A daemon may have started a resource and died before reporting it.  With fencing, the wait is short: the
+ * daemon either returns and reports, or its node is fenced. */
 static bool awaiting_last_word(const struct node *node, const struct away *away)
 {
     char id[12];

@@ -1,12 +1,12 @@
-/* metadata.c - asks the resource agents here for their meta-data, and reloads with what they offer.
+/* metadata.c - fetches the meta-data of local resource agents, and performs reloads.
  *
- * An agent that is seen for the first time is asked beside its first operation: that is nearly always a
- * probe, and what is learned is needed at the start.  It is asked again when something is started later,
- * since packages are upgraded, and always before a reload: whether that is called `reload' or `reload-agent',
- * and whether there is one at all, is the agent's of now. */
+ * A new agent is queried in parallel with its first operation.  That is nearly always a probe, and the
+ * meta-data is not needed until the start.  Packages can be upgraded, so the agent is queried again at later
+ * starts.  It is always queried before a reload, to learn whether it now supports `reload', `reload-agent' or
+ * neither. */
 #include "daemon/node/private.h"
 
-/* The agent runner queues by resource; a question about an agent belongs to none. */
+/* The agent runner queues calls by resource, so meta-data calls get a pseudo-resource. */
 #define METADATA_RESOURCE "meta-data of "
 
 enum { METADATA_TIMEOUT_MS = 30000, METADATA_GOOD_MS = 60000 };

@@ -1,13 +1,13 @@
-/* peers.c - the other nodes that may run something: each was a member, and was not seen to leave in good
- * order.
+/* peers.c - the other nodes that may be running resources: former members that were not seen to leave
+ * cleanly.
  *
- * The status ends with the last daemon that has it; this list is on disk.  By it a new daemon tells a machine
- * whose daemon has died from one that has left or was never there, which look the same to corosync (lost.c).
- */
+ * The CIB's status is lost when the last daemon exits, so this list is kept on disk.  It lets a new daemon
+ * distinguish a machine whose daemon died from one that left or never joined.  These look the same to
+ * corosync (lost.c). */
 #include "daemon/node/coordinator.h"
 
-#define PEERS_RECORD "#peers" /* no resource has this name, */
-enum { PEERS_VERSION = 128 }; /* and no record of started.c this version */
+#define PEERS_RECORD "#peers" /* not a valid resource name */
+enum { PEERS_VERSION = 128 }; /* differs from the record versions of started.c */
 
 void peers_load(struct node *node, const struct node_kept *kept, size_t count)
 {

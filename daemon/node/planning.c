@@ -1,11 +1,10 @@
-/* planning.c - runs the scheduler for the coordinator, beside the node (planner.h), and takes its plans over.
- */
+/* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
 #include "daemon/node/coordinator.h"
 #include "daemon/node/rename.h"
 
 enum {
-    PATIENCE = 3,    /* plans in a row that were outdated when they came */
-    AGENTS_MAX = 48, /* under way on one node: each is a process */
+    PATIENCE = 3,    /* consecutive outdated plans before one is made synchronously */
+    AGENTS_MAX = 48, /* concurrent agent processes on one node */
     JOURNAL_MAX = 4 * 1024 * 1024,
     RECHECK_MS = 15 * 60 * 1000, /* cluster-recheck-interval */
 };
@@ -38,8 +37,8 @@ static void log_warnings(struct node *node)
     controller->warned = hf_buf_take(&all);
 }
 
-/* When to run again even if nothing happens: when the scheduler says, and now and then for what it cannot
- * foresee (date specifications), and for fencing that was given up. */
+/* When to run again without an event: at the time that the scheduler requests, and periodically for date
+ * specifications and abandoned fencing. */
 static int64_t next_recheck(const struct node *node)
 {
     int64_t said = sched_next_recheck(node->controller->plan), interval = RECHECK_MS, regular;
@@ -51,7 +50,7 @@ static int64_t next_recheck(const struct node *node)
     return said == 0 || (regular != 0 && regular < said) ? regular : said;
 }
 
-/* What could not be started for old failures alone is tried again by itself (recovery.h). */
+/* Resources that only old failures block are retried automatically (recovery.h). */
 static void note_failures(struct node *node)
 {
     struct controller *controller = node->controller;
@@ -98,14 +97,14 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     lost_planned(node, controller->plan);
     vip_distribute(node, controller->plan);
     controller->walk = transition_new(sched_graph(controller->plan));
-    /* Without quorum everything stops at once: the others wait for no queue. */
+    /* Without quorum, all stops run at once, because the other partition allows no time for queueing. */
     if (sched_status(plan)->have_quorum)
         transition_limit_nodes(controller->walk, AGENTS_MAX);
     underway_take_over(node);
     controller_walk(node, &start);
 }
 
-/* Has the shell run the scheduler over what the CIB is now, beside this node (planner.h). */
+/* Asks the shell to run the scheduler on the current CIB in the background (planner.h). */
 static void order_plan(struct node *node, const struct sched_input *input)
 {
     struct controller *controller = node->controller;
@@ -128,7 +127,8 @@ static void order_plan(struct node *node, const struct sched_input *input)
     node_effect_add(node, NODE_PLAN)->job = job;
 }
 
-/* Where changes come faster than plans, every plan would be thrown away: then one is made while all wait. */
+/* If changes arrive faster than plans, every background plan is outdated.  A plan is then made
+ * synchronously. */
 void planning_run(struct node *node)
 {
     struct controller *controller = node->controller;
@@ -160,7 +160,7 @@ void controller_planned(struct node *node, struct planner_result *result)
     struct controller *controller = node->controller;
 
     if (controller == NULL || !controller->planning || result->number != (uint64_t)node->transition) {
-        planner_result_clear(result); /* this node did not coordinate all the while */
+        planner_result_clear(result); /* this node stopped coordinating in between */
         return;
     }
     controller->planning = false;

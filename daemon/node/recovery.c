@@ -8,26 +8,26 @@
 enum {
     SOONEST_MS = 5 * 1000,
     LATEST_MS = 60 * 1000,
-    ELSEWHERE_SOONEST_MS = 60 * 1000, /* for what runs, if not there */
+    ELSEWHERE_SOONEST_MS = 60 * 1000, /* for a resource that runs on another node */
     ELSEWHERE_LATEST_MS = 15 * 60 * 1000,
-    FORGOTTEN_MS = 10 * 60 * 1000, /* without a failure: the next one is a new trouble */
+    FORGOTTEN_MS = 10 * 60 * 1000, /* a failure after this quiet time counts as a new problem */
 };
 
 enum attempt {
     NOT_TRYING,
-    ORDERED, /* its failures are being forgotten */
-    TRYING,  /* they are, and it has a place again */
+    ORDERED, /* its failures are being cleared */
+    TRYING,  /* they are cleared, and a plan has placed it */
 };
 
-/* A resource that runs nowhere, or (with a node) one that could not run there. */
+/* A resource that runs nowhere or, if node is set, cannot run on that node. */
 struct trouble {
     char *resource, *node;
     int64_t since; /* ms */
-    int64_t seen;  /* ms: when a plan had it last */
-    int64_t due;   /* ms; INT64_MAX: it was forgotten, and has not come back */
-    int64_t tried; /* ms: when it was forgotten last */
-    bool standing; /* the plan at hand has it */
-    bool stood;    /* ... and the one before it had it */
+    int64_t seen;  /* ms: when a plan last reported it */
+    int64_t due;   /* ms; INT64_MAX: cleared, and not reported again */
+    int64_t tried; /* ms: when it was last cleared */
+    bool standing; /* the current plan reports it */
+    bool stood;    /* the previous plan reported it */
     enum attempt attempt;
 };
 
@@ -79,8 +79,8 @@ static int64_t recovery_wait(const struct trouble *trouble, int64_t now)
     return quarter < soonest ? soonest : quarter > latest ? latest : quarter;
 }
 
-/* An old failure says little about now: whoever has just lost its last place is tried as soon as the failure
- * is old, whatever happened before it ran there.  An attempt that found no place has not run anywhere. */
+/* A resource that has just lost its last node is retried as soon as the blocking failure is old enough,
+ * regardless of earlier attempts.  This does not apply after a failed attempt, which never ran anywhere. */
 static int64_t recovery_due_at(const struct trouble *trouble, const struct sched_barred *barred, int64_t now,
                                int64_t wall)
 {

@@ -1,11 +1,12 @@
-/* recovery.h - when a failure that keeps a resource from running is forgotten.
+/* recovery.h - decides when to clear failures that keep a resource from running.
  *
- * Pure.  What made a resource fail goes away without anybody telling the cluster: a file is corrected, a port
- * is free again, a package is installed.  So what should run and cannot, because of old failures alone, is
- * tried again: soon at first, and then each time after a quarter of the time for which it has been away. What
- * runs elsewhere is left where it is; only a node that said it could not run it at all is asked again,
- * rarely.  A change of the configuration may be the cure: then it is tried at once.  Nothing else is moved to
- * make room for an attempt. */
+ * Pure.  The cause of a failure often disappears without the cluster being told: a file is corrected, a port
+ * becomes free, a package is installed.  A resource that only old failures block is therefore retried, first
+ * soon and then at intervals of a quarter of its downtime.  A configuration change may be the fix, so it
+ * triggers a retry at once.  No other resource is moved to make room for an attempt.
+ *
+ * A resource that runs elsewhere stays there.  Only a node that reported being unable to run it at all is
+ * probed again, at long intervals. */
 #ifndef HF_NODE_RECOVERY_H
 #define HF_NODE_RECOVERY_H
 
@@ -15,7 +16,7 @@
 
 struct recovery;
 
-/* What is to be forgotten now. */
+/* The failures to clear now. */
 struct recovery_due {
     const char *resource;
     const char *node; /* NULL: on all */
@@ -24,18 +25,19 @@ struct recovery_due {
 struct recovery *recovery_new(void);
 /* NULL is fine. */
 void recovery_free(struct recovery *recovery);
-/* A plan was made: these stand against it.  now: monotonic, ms; wall: epoch seconds. */
+/* Reports the failures that block resources in a new plan.  now is monotonic ms, and wall is epoch
+ * seconds. */
 void recovery_planned(struct recovery *recovery, const struct sched_barred *barred, int count, int64_t now,
                       int64_t wall);
-/* The next one that is due, or false; to be called until it says so. */
+/* Gets the next failure to clear.  Call repeatedly until it returns false. */
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due);
 /* The configuration changed. */
 void recovery_changed(struct recovery *recovery, int64_t now);
-/* Whether something is being tried: what runs is to stay where it is meanwhile. */
+/* Whether an attempt is in progress.  Running resources must not move during that time. */
 bool recovery_trying(const struct recovery *recovery);
 /* All that the last plan asked for was done.  True if that ends an attempt: others may move now. */
 bool recovery_tried(struct recovery *recovery);
-/* When the next one will be, monotonic ms; INT64_MAX for never. */
+/* When the next retry is due, in monotonic ms; INT64_MAX for never. */
 int64_t recovery_deadline(const struct recovery *recovery);
 
 #endif

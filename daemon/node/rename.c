@@ -26,7 +26,7 @@ static const char *uname_of(const xmlNode *configuration, uint32_t id)
                       "uname");
 }
 
-/* Whether a node of another id has the name, and keeps it. */
+/* Whether a node with another id has this name and will keep it. */
 static bool is_taken(const xmlNode *configuration, const struct known_node *names, size_t count,
                      const struct known_node *wanted)
 {
@@ -46,7 +46,7 @@ static bool is_taken(const xmlNode *configuration, const struct known_node *name
     return false;
 }
 
-/* The name that the configuration has for a node which is called otherwise, or NULL. */
+/* The node's name in the configuration if it is to be renamed, otherwise NULL. */
 static const char *old_name(const xmlNode *configuration, const struct known_node *names, size_t count,
                             size_t i)
 {

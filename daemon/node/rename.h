@@ -1,7 +1,7 @@
-/* rename.h - nodes that corosync.conf calls otherwise than the CIB does.
+/* rename.h - renames nodes whose name in corosync.conf differs from that in the CIB.
  *
- * A node is its id; its name is what corosync says.  Where the CIB has another one, the node's entry gets the
- * new name, and so does everything in the configuration that names the node. */
+ * A node is identified by its id, and corosync determines its name.  The new name replaces the old one in the
+ * node's entry and in the configuration's references to it. */
 #ifndef HF_NODE_RENAME_H
 #define HF_NODE_RENAME_H
 
@@ -13,9 +13,9 @@
 
 struct known_node; /* an id and corosync's name (private.h) */
 
-/* Whether the configuration has another name for one of these nodes, and can have this one. */
+/* Whether any of these nodes needs renaming and its new name is free. */
 bool rename_wanted(const xmlNode *configuration, const struct known_node *names, size_t count);
-/* The operations of a <change> that mend it.  told(context, old name, new name) is called for each node. */
+/* Appends the renaming operations of a <change>.  Calls told(context, old name, new name) for each node. */
 void rename_change(const xmlNode *configuration, const struct known_node *names, size_t count,
                    struct hf_buf *change, void (*told)(void *context, const char *from, const char *to),
                    void *context);

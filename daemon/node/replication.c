@@ -32,7 +32,7 @@ static void answer(struct node *node, struct cib_update *update)
         return;
     }
     if ((update->client & TICKET_RESULT) != 0) {
-        /* The runner need not repeat it: its history has it, and that is compared with the CIB. */
+        /* The runner need not resend the result, because the audit compares its history with the CIB. */
         if (update->error != NULL)
             audit_doubt(node);
         node_effect_add(node, NODE_ACK)->ticket = update->client & ~TICKET_RESULT;
@@ -59,8 +59,8 @@ static void look_for_mention(void *context, const struct cib_status_seen *seen)
         mention->found = true;
 }
 
-/* A coordinator marks lost nodes, all in one update; if one is back before that mark is delivered, it stands
- * there as lost although it is not, and must say so again. */
+/* The coordinator marks all lost nodes in one update.  A node that returns before the update is delivered is
+ * marked wrongly, and must republish its state. */
 static void contradict(struct node *node, const struct hf_buf *bytes)
 {
     char id[12];
@@ -84,7 +84,7 @@ static void applied(struct node *node, const struct cib_update *update)
 {
     controller_applied(node, update);
     if (update->status && cib_status_is_results(update->bytes.data, update->bytes.length, "VIP")) {
-        /* Nearly all updates are such, and each member gets those of all nodes. */
+        /* Fast path: nearly all updates are results, and each member receives those of all nodes. */
         alerts_results(node, update);
         controller_status_applied(node, update->bytes.data, update->bytes.length);
         return;
@@ -108,7 +108,7 @@ static void applied(struct node *node, const struct cib_update *update)
     }
 }
 
-/* Who coordinates is no part of the replicated state, but everybody looks for it in <cib>. */
+/* The coordinator's id is not replicated state, but tools expect it in <cib>. */
 static void show_coordinator(struct node *node)
 {
     cib_member dc = cib_replica_dc(node->replica);
@@ -124,7 +124,7 @@ static void in_sync(struct node *node, struct cib_update *update)
     show_coordinator(node);
     if (update->replaced) {
         controller_replaced(node);
-        node->n_lost = 0; /* those who made this state may have heard them until just now */
+        node->n_lost = 0; /* the source of this state may have reached the lost nodes until now */
     }
     givenup_replaced(node, update);
     alerts_in_sync(node);
@@ -151,7 +151,7 @@ static void coordinator(struct node *node, cib_member member)
     request_ask_again(node);
 }
 
-/* Each view agrees anew; only another answer than before is news. */
+/* Every view agrees on quorum again.  Only a change is reported. */
 static void quorum_agreed(struct node *node, bool quorate)
 {
     int said = quorate ? 1 : -1;
@@ -196,7 +196,7 @@ static void drop_expelled(struct node *node)
     node->n_members = kept;
 }
 
-/* Who was cut off before it heard that it was expelled is a member like any other when it is back. */
+/* A member that was cut off before learning of its expulsion returns as an ordinary member. */
 void node_keep_expelled(struct node *node, const cib_member *members, size_t count)
 {
     size_t kept = 0;
@@ -271,7 +271,7 @@ static void perform_update(struct node *node, struct cib_update *update)
     case CIB_UPDATE_MEMBER:
         node_log(node, LOG_INFO, "%s is in sync", who);
         givenup_member(node);
-        executor_publish(node); /* what the runner said while members were being agreed on */
+        executor_publish(node); /* results that arrived during the membership change */
         break;
     case CIB_UPDATE_UNRESPONSIVE:
         unresponsive(node, update);
@@ -312,7 +312,8 @@ static void replica_step_later(struct node *node, const struct cib_event *event)
     node->waiting_end = &pending->next;
 }
 
-/* Steps the replica. What its updates lead to must not overtake them, so it waits until they are done. */
+/* Steps the replica.  Events that its updates cause are queued, so that they do not overtake later
+ * updates. */
 void node_replica_step(struct node *node, struct cib_event *event)
 {
     struct pending_event *pending;

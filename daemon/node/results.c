@@ -1,5 +1,5 @@
-/* results.c - what the coordinator makes of results and of other news in the status: steps of the transition,
- * failcounts, and reasons to decide anew. */
+/* results.c - the coordinator's handling of results and other status changes.  They advance the transition,
+ * update failcounts, and trigger the scheduler. */
 #include <stdio.h>
 
 #include "daemon/node/coordinator.h"
@@ -74,8 +74,8 @@ static bool is_mine(const struct node *node, const char *text, struct node_key *
            transition_state(controller->walk, key->action) == TRANSITION_EXECUTING;
 }
 
-/* What no agent was asked for has its consequences while it is in the history.  The node
- * writes that anew when its runner is back; a failcount would stay until a person clears it. */
+/* A failure caused by a missing runner gets no failcount, which would remain until an administrator cleared
+ * it.  It counts only while it is in the history, which the node republishes when the runner is back. */
 static bool is_untried(const xmlNode *op)
 {
     return strcmp(hf_xml_get_or(op, "exit-reason", ""), NODE_NO_RUNNER) == 0;
@@ -129,7 +129,7 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             history_seen(node, seen);
         break;
     case CIB_STATUS_HISTORY_REMOVED:
-        /* One operation goes when it is cancelled, which is a step of a transition or follows one. */
+        /* A single operation is removed when it is cancelled, which a transition has already planned. */
         if (seen->name == NULL)
             controller_want(node, "the history of a resource was removed");
         break;
@@ -143,13 +143,13 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
         if (withheld_is(seen->name) ||
             strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||
             strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0)
-            break; /* for people */
+            break; /* the scheduler does not use these */
         controller_want(node, "an attribute of a node changed");
         break;
     case CIB_STATUS_TICKET:
         controller_want(node, "a ticket changed");
         break;
-    case CIB_STATUS_FENCING: /* it is only told: what a fencing did is in the node's state */
+    case CIB_STATUS_FENCING: /* informational; the effect of fencing is in the node's state */
         break;
     }
 }

@@ -1,8 +1,8 @@
-/* selffence.c - a node's part in fencing by watchdog (stonith-watchdog-timeout).
+/* selffence.c - a node's part in watchdog fencing (stonith-watchdog-timeout).
  *
- * The others take a node for fenced when it has been away for long enough.  That is true only if its
- * watchdog runs whenever anything runs there, and is not fed without quorum (node_duty()).  A member has
- * quorum: it has to be told. */
+ * The other nodes consider a node fenced once it has been missing for long enough.  This is safe only if its
+ * watchdog is armed whenever it runs resources, and is not fed without quorum (node_duty()).  A node that is
+ * still a member has quorum, so it must be ordered to reset itself. */
 #include "daemon/node/coordinator.h"
 
 bool selffence_is_relied_on(const struct node *node)

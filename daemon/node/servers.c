@@ -1,40 +1,37 @@
-/* servers.c - three and more nodes become lock servers for each other, so that the right to an address is a
- * lease.
+/* servers.c - makes the nodes each other's lock servers, so that VIP ownership depends on a lease.
  *
- * Until then quorum is the right, as in the first release, and nodes of that release may be there.  The
- * change is made by all at once, in two steps:
+ * Until then, ownership follows quorum as in version 0.1.0, and nodes of that version may be present.  All
+ * nodes switch together, in two steps:
  *
- *  1. When all configured nodes are members and each reaches all that are to be lock servers, the coordinator
- * says which these are, and with which key.  Who hears it keeps that on its disk, gives up what it has by
- * quorum, and never goes back.  Nobody can get a lease yet: no lock server has the key.
- *  2. Once all have said that they are done, the lock servers get the key.
+ *  1. When all configured nodes are members and reach all future lock servers, the coordinator announces the
+ *     servers and their key. Each node stores them, and gives up ownership by quorum for good. No node can
+ *     get a lease yet, because no lock server has the key.
+ *  2. Once all nodes have confirmed the first step, the lock servers get the key.
  *
- * Should a node be lost in between, the others wait until it has noticed that it is alone.  So there is no
- * moment at which one node has an address by quorum and another by lease.  Whoever comes later, or without
- * its disk, hears the same from the others before it can have an address.
+ * If a node is lost between the steps, the others wait until it must have noticed that it is alone.  One node
+ * therefore never owns a VIP by quorum while another owns it by lease.  A node that joins later, or has lost
+ * its disk, gets the announcement before it can own a VIP.
  *
- * What the servers and the key are is the shell's business (daemon/holdfastd/servers.c); here they are a
- * text. */
+ * This file treats the servers and the key as opaque text from the shell (daemon/holdfastd/arrange.c). */
 #include "daemon/node/private.h"
 
 enum {
     AGAIN_MS = 1000, /* doubling */
     AGAIN_MAX_MS = 60000,
-    LEAST_NODES =
-        2, /* the shell offers none that one of two could not get a lease of: they have an arbiter */
-    NOTICE_TIMES = 3, /* where only some cables are cut, corosync needs several rounds */
+    LEAST_NODES = 2,  /* the shell offers servers for two nodes only if they have an arbiter */
+    NOTICE_TIMES = 3, /* corosync needs several rounds in a partial partition */
 };
 
-/* What is to be said to all. */
+/* The announcement to all members. */
 enum word { NOTHING, USE, SERVE_NEW, SERVE };
 
 struct servers {
     char *kept, *offer;
     uint8_t flags;
     uint32_t notice_ms;
-    bool taking; /* the shell was told to use some */
+    bool taking; /* the shell was told to adopt the servers */
     enum word said;
-    int64_t again_at; /* ms: not to be said again before */
+    int64_t again_at; /* ms: the earliest repeat of the announcement */
     int64_t pause;
     int64_t view_at; /* ms: members changed */
     bool waiting;    /* for missing nodes to notice */
@@ -92,7 +89,7 @@ void servers_view(struct node *node)
     node->servers->said = NOTHING;
 }
 
-/* --- what is heard --- */
+/* --- receiving announcements --- */
 
 static void take(struct node *node, const char *text)
 {
@@ -130,7 +127,7 @@ void servers_heard(struct node *node, const struct node_message *message)
     effect->ticket = message->ticket;
 }
 
-/* --- what is said --- */
+/* --- sending announcements --- */
 
 static uint8_t flags_of(const struct node *node, uint32_t id)
 {
@@ -174,8 +171,8 @@ static enum word begin(const struct node *node)
     return may ? USE : NOTHING;
 }
 
-/* Who speaks for those that have them: it need not be the coordinator, which may have come without its disk.
- */
+/* Of the members that use the servers, the lowest id announces them.  The coordinator may have lost its
+ * disk. */
 static bool speaks(const struct node *node)
 {
     for (size_t i = 0; i < node->n_members; i++)
@@ -185,8 +182,8 @@ static bool speaks(const struct node *node)
     return (flags_of(node, node->self) & NODE_SERVERS_USES) != 0;
 }
 
-/* Whether none that is missing can have an address by quorum any more.  Where a machine is heard without its
- * daemon, its guard has not heard of anything. */
+/* Whether no missing node can still own a VIP by quorum.  On a reachable machine without a daemon, the guard
+ * has received no announcement. */
 static bool missing_have_noticed(struct node *node)
 {
     struct servers *servers = node->servers;
@@ -209,7 +206,7 @@ static bool any_serves_not(const struct node *node)
     return false;
 }
 
-/* The second step, and what those hear that come later. */
+/* The second step, and the announcement to nodes that join later. */
 static enum word go_on(struct node *node)
 {
     bool lacks = any_has(node, NODE_SERVERS_TAKES);

@@ -1,4 +1,4 @@
-/* settle.c - answers those who wait until the cluster has nothing left to do. */
+/* settle.c - answers clients that wait for the cluster to settle. */
 #include "daemon/node/coordinator.h"
 
 static bool same_waiter(const struct waiter *one, const struct waiter *other)
@@ -6,7 +6,7 @@ static bool same_waiter(const struct waiter *one, const struct waiter *other)
     return one->from == other->from && one->ticket == other->ticket;
 }
 
-/* Whether all that members had to say when this was asked has been said. */
+/* Whether every member has delivered the updates that it had pending at the time of the request. */
 static bool heard_of_all(struct node *node, const struct waiter *waiter)
 {
     for (size_t i = 0; i < node->controller->n_awaited; i++)

@@ -1,17 +1,19 @@
-/* started.c - what each resource here was started with, for as long as the machine may have something of it.
+/* started.c - records how each local resource was started, for as long as any of it may remain on the
+ * machine.
  *
- * A stop undoes a start, so it gets the agent and the parameters of that start, whatever the configuration
- * has become since; so does everything else that is done to what runs: monitors, notifications, changes of
- * role.  Only what is of the operation itself (CRM_meta_*, its own attributes) is of today.
+ * A stop undoes a start, so it uses that start's agent and parameters even if the configuration has changed.
+ * So do monitors, notifications and role changes.  Only the operation's own settings (CRM_meta_* and its
+ * attributes) come from the current configuration.
  *
- * The node keeps the records, not the CIB (they have secrets, and are of use to nobody else) and not the
- * agent runner (which may die): the shell has them on disk before the agent starts (NODE_KEEP), and gives
- * them to the next incarnation of the daemon.  A record ends with a stop that succeeded, or when a probe with
- * its parameters finds nothing; the probe is then made again as the configuration has it.
+ * The records are not in the CIB, because they contain secrets and no other node needs them.  They are not in
+ * the agent runner, which may die.  The shell writes them to disk before the agent starts (NODE_KEEP), and
+ * passes them to the next daemon.  A record is dropped after a successful stop, or when a probe with its
+ * parameters finds nothing.  That probe is then repeated with the configured parameters.
  *
- * What is not configured any more, and in nobody's history, is searched for: after a boot, when its history
- * was cleaned up, and again and again while its agent is not installed.  So is what is configured and could
- * not be stopped for that reason: once the agent is there again, it is as the agent finds it. */
+ * A "search" is a probe for a recorded resource that is neither configured nor in the history.  It runs after
+ * a boot, after a cleanup, and periodically while the agent is not installed.  A configured resource whose
+ * stop failed for lack of its agent is also searched for, so that its state is known once the agent is
+ * back. */
 #include "daemon/node/private.h"
 #include "daemon/sched/history.h"
 
@@ -20,7 +22,7 @@ enum { RECORD_VERSION = 1, SEARCH_TIMEOUT_MS = 60000, SEARCH_AGAIN_MS = 30000 };
 struct started {
     struct started *next, **link; /* link: what points to this one */
     struct operation start;       /* on disk: its resource, agent, call id and parameters */
-    struct operation reload;      /* that is under way, if it has parameters; only these are on disk */
+    struct operation reload;      /* a running reload, if params is set; only params are on disk */
 };
 
 /* A probe that is under way. */
@@ -28,8 +30,8 @@ struct looking {
     struct looking *next;
     uint64_t call_id;
     struct operation *action; /* as it was asked for */
-    bool recorded;            /* it looks for what a record says, and that is something else */
-    bool search, silent;      /* nobody asked for it but this file; nor does the CIB hear of it */
+    bool recorded;            /* it uses a record that differs from the configuration */
+    bool search, silent;      /* search: started by this file; silent: not recorded in the CIB */
 };
 
 static struct started *find(const struct node *node, const char *resource)
@@ -47,7 +49,7 @@ static void attach(struct node *node, struct started *started)
     xmlHashAddEntry(node->started_by_name, BAD_CAST started->start.resource, started);
 }
 
-/* --- keeping --- */
+/* --- storing records --- */
 
 static void put_record(struct hf_buf *out, const struct started *started)
 {
@@ -113,7 +115,7 @@ static struct started *detach(struct node *node, const char *resource)
     return started;
 }
 
-/* Nothing of it is on the machine any more. */
+/* Deletes the record of a resource that has left nothing on the machine. */
 static void drop(struct node *node, const char *resource)
 {
     struct started *started = detach(node, resource);
@@ -133,7 +135,7 @@ void started_load(struct node *node, const struct node_kept *kept, size_t count)
         if (started == NULL)
             continue;
         attach(node, started);
-        /* Calls are numbered on, so that what is older than a start can be told from what is newer. */
+        /* Continue the call numbering, so that calls before and after a start can be distinguished. */
         if (started->start.call_id > node->executor.calls)
             node->executor.calls = started->start.call_id;
     }
@@ -148,7 +150,8 @@ const struct operation *started_with(const struct node *node, const char *resour
 
 /* --- what an operation is called with --- */
 
-/* What says how the resource itself was started: a clone's instance that is none any more still was one. */
+/* The parameters to record.  They include the clone settings, which a stop needs even if the clone is
+ * gone. */
 static bool is_of_start(const char *name)
 {
     static const char *const kept[] = {"clone",           "clone_max",  "clone_node_max",
@@ -208,7 +211,7 @@ static bool reloads(const char *task)
     return strcmp(task, "reload") == 0 || strcmp(task, "reload-agent") == 0;
 }
 
-/* Whether it is done to what runs, as that was started. */
+/* Whether the task acts on the running resource, and so uses the parameters of its start. */
 static bool follows_start(const char *task)
 {
     static const char *const others[] = {"meta-data", "validate-all"};
@@ -241,7 +244,7 @@ struct operation started_dress(const struct node *node, const struct operation *
     return dressed;
 }
 
-/* --- starting, reloading, looking --- */
+/* --- starts, reloads and probes --- */
 
 /* From now on the machine may have something that was made with these parameters. */
 static void note_start(struct node *node, const struct operation *action, uint64_t call_id)
@@ -266,7 +269,7 @@ static void note_reload(struct node *node, const struct operation *action)
     keep(node, started);
 }
 
-/* Whether a start would be the same today. */
+/* Whether the configured agent and parameters match the record. */
 static bool is_as_started(const struct node *node, const struct operation *action,
                           const struct started *started)
 {
@@ -313,7 +316,7 @@ void started_ran(struct node *node, const struct operation *action, uint64_t cal
         note_probe(node, action, call_id);
 }
 
-/* --- what came of it --- */
+/* --- results --- */
 
 static void free_looking(struct looking *looking)
 {
@@ -376,8 +379,7 @@ static void search_again(struct node *node)
         node->search_at = node->now + SEARCH_AGAIN_MS;
 }
 
-/* The first search is silent: what the history says of a stop that could not be done stays there until there
- * is something to be said against it. */
+/* The first search is silent, so that a failed stop stays in the history until there is a better result. */
 static void searched(struct node *node, const struct operation_result *result)
 {
     const struct started *started = find(node, result->op.resource);
@@ -399,7 +401,7 @@ static void searched(struct node *node, const struct operation_result *result)
     }
 }
 
-/* True if the result answers nobody's question. */
+/* Returns true if the result is internal and must not be reported. */
 static bool looked(struct node *node, const struct looking *looking, const struct operation_result *result)
 {
     if (looking->silent) {
@@ -411,7 +413,7 @@ static bool looked(struct node *node, const struct looking *looking, const struc
         if (looking->search)
             executor_forget(node, result->op.resource);
         else if (looking->recorded)
-            executor_run(node, looking->action); /* and what would be there if it was started today? */
+            executor_run(node, looking->action); /* probe again with the configured parameters */
         return looking->search || looking->recorded;
     }
     if (!looking->search && found_something(result) && find(node, result->op.resource) == NULL)
@@ -454,7 +456,7 @@ bool started_result(struct node *node, const struct operation_result *result)
     return swallowed;
 }
 
-/* --- what the configuration does not know --- */
+/* --- resources that are no longer configured --- */
 
 static bool is_searched(const struct node *node, const char *resource)
 {
@@ -514,7 +516,7 @@ bool started_searching(const struct node *node)
     return false;
 }
 
-/* VIPs move by themselves, and of a fence device nothing runs. */
+/* VIPs do not count because the guards move them, nor fence devices because they run nothing. */
 bool started_any(const struct node *node)
 {
     for (const struct started *started = node->started; started != NULL; started = started->next)
@@ -548,8 +550,8 @@ void started_forgotten(struct node *node, const char *resource)
         search(node, started, true);
 }
 
-/* Whether nothing will be done about it: its stop had no agent, or it is not configured and no history
- * speaks of it. */
+/* Whether the scheduler will ignore the resource: its stop found no agent, or it is neither configured nor in
+ * the history. */
 static bool is_given_up(const struct node *node, const char *resource)
 {
     const xmlNode *last = history_last(executor_history_of(node, resource));

@@ -1,8 +1,7 @@
-/* trouble.c - what is wrong with this machine and no resource's fault, for status and health on every node.
+/* trouble.c - publishes this machine's problems that no resource causes, for status and health.
  *
- * The shell says what it sees (NODE_TROUBLE).  Each trouble is a transient attribute of the node, so that it
- * is known everywhere, also to whoever asks when this node is gone; members of older releases carry it along.
- */
+ * The shell reports them with NODE_TROUBLE.  Each is a transient node attribute, so every member knows it,
+ * even when this node is gone.  Members of older versions replicate it unchanged. */
 #include <string.h>
 
 #include "daemon/node/private.h"
@@ -10,12 +9,12 @@
 struct trouble {
     struct trouble *next;
     char *name;
-    char *text; /* NULL: over */
+    char *text; /* NULL: resolved */
 };
 
 struct troubles {
     struct trouble *list;
-    bool compare; /* with what the CIB has */
+    bool compare; /* the list must be compared with the CIB */
 };
 
 struct troubles *troubles_new(void)

@@ -1,20 +1,19 @@
-/* underway.c - a transition begins while operations of an earlier one are still under way.
+/* underway.c - lets a transition begin while operations of an earlier one are still running.
  *
- * What is slow must not hold up what has nothing to do with it.  So a transition that was given up does not
- * wait for its last agents: the next one is made, and the CIB says what is still under way.  The scheduler
- * counts such an operation as one that is to be done, so that whatever has to do with it waits for it.  Here
- * it is found in the new graph: either it is the next step there, too, and its result is awaited, or
- * everything that concerns this resource on this node is held until it has ended, which is a reason to decide
- * anew. */
+ * A slow operation must not delay unrelated resources, so an aborted transition does not wait for its agents.
+ * The CIB lists their operations as pending.  The scheduler plans such an operation again, so that dependent
+ * actions wait for it.  This file looks for it in the new graph.  If it is also the next step there, the
+ * transition adopts it and waits for its result.  Otherwise all actions of that resource on that node are
+ * held until the operation ends, which triggers a new plan. */
 #include "daemon/node/coordinator.h"
 
 enum { STEP_START = 1, STEP_STOP = 2, STEP_PROMOTE = 4, STEP_DEMOTE = 8 };
 
-/* An operation that the CIB calls pending; all texts are the CIB's. */
+/* A pending operation.  The strings are borrowed from the CIB. */
 struct pending {
     const char *resource, *node, *task, *key;
     int64_t interval_ms, since; /* epoch seconds */
-    unsigned steps;             /* that the graph has for this resource there */
+    unsigned steps;             /* the graph's STEP_* for this resource on this node */
     const struct graph_action *same;
 };
 
@@ -51,7 +50,7 @@ static void add_pending(const xmlNode *resource, const char *node, struct pendin
     }
 }
 
-/* Of the members: the others' agents are not heard. */
+/* Considers only members, because no results arrive from other nodes. */
 static struct pendings find_pending(const struct node *node)
 {
     struct pendings all = {0};
@@ -133,7 +132,7 @@ static void compare(const struct pendings *all, const struct graph_action *actio
     }
 }
 
-/* Its result was due long ago: it is asked for anew. */
+/* An operation whose result is long overdue is run again. */
 static bool is_lost(const struct node *node, const struct pending *one, const struct graph_action *action)
 {
     int64_t limit = action->op.timeout_ms + sched_graph(node->controller->plan)->cluster_delay_ms;
@@ -199,7 +198,8 @@ bool underway_action(const struct node *node, const char *key, int *action)
     return false;
 }
 
-/* Whether the next plan will know of it: what leaves no trace in the CIB had better end first. */
+/* Whether the next plan will know about the action.  An action that is not recorded in the CIB must finish
+ * first. */
 static bool is_seen(const struct node *node, const struct graph_action *action)
 {
     int64_t id = 0;

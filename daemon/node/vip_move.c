@@ -1,29 +1,28 @@
-/* vip_move.c - `resource move` of a VIP: a hand-over of the promoted role that leaves no constraint.
+/* vip_move.c - `resource move` for a VIP, which hands over the promoted role without leaving a constraint.
  *
- * The coordinator notes at the node that is to have the VIP that an operator placed it there (a transient
- * attribute, HISTORY_PLACED).  For the scheduler that is worth as much as a location constraint; it makes the
- * planned move, with everything that is beside the VIP.  The note ends by itself: that node takes it back
- * once the VIP has left it again, for whatever reason, or has not come for ARRIVE_MS.  Until then the VIP
- * stays, also where the scores prefer another node.
+ * The coordinator sets the transient attribute HISTORY_PLACED on the target node.  The scheduler treats it
+ * like a location constraint, and moves the VIP with its colocated resources.  The target node removes the
+ * attribute once the VIP has left again for any reason, or has not arrived within ARRIVE_MS.  Until then the
+ * VIP stays, even if the scores prefer another node.
  *
- * A coordinator of an earlier version does not answer; the client falls back on a constraint. */
+ * A coordinator of an earlier version does not answer, and the client falls back on a constraint. */
 #include "daemon/node/private.h"
 #include "daemon/sched/history.h"
 
 enum { ARRIVE_MS = 60000 };
 
-/* A note at this node. */
+/* A placement on this node. */
 struct placed {
     char *resource;
-    char *value;   /* of the attribute: another one is another move */
-    bool used;     /* the VIP has come, or its time is over: without the VIP here the note goes */
-    int64_t until; /* ms: that time; 0: never */
+    char *value;   /* of the attribute; each move has a new value */
+    bool used;     /* the VIP arrived or timed out; remove the placement when the VIP is not here */
+    int64_t until; /* ms: the deadline for its arrival; 0: none */
 };
 
 struct placements {
     struct placed *list;
     size_t n, capacity;
-    bool looked; /* at what there was when this daemon began */
+    bool looked; /* the placements from before this daemon started have been read */
 };
 
 /* --- the coordinator --- */
@@ -50,7 +49,7 @@ static struct hf_error *refuse(struct node *node, uint32_t to, const char *resou
     return NULL;
 }
 
-/* Each node but one forgets that it was to have the VIP. */
+/* Sets the placement on one node and removes it from all others. */
 static void place(const struct node *node, const char *resource, uint32_t at, uint64_t number,
                   struct hf_buf *update)
 {
@@ -91,7 +90,7 @@ void vip_move_asked(struct node *node, uint32_t from, const struct node_message 
     node_send(node, &answer);
 }
 
-/* --- the node that has it --- */
+/* --- the target node --- */
 
 static struct placed *ensure(struct placements *placements, const char *resource)
 {
@@ -103,7 +102,8 @@ static struct placed *ensure(struct placements *placements, const char *resource
     return &placements->list[placements->n++];
 }
 
-/* Whether the note has done its work.  One that an earlier daemon had may be of a VIP that left meanwhile. */
+/* Whether the placement can be removed.  One inherited from an earlier daemon may be for a VIP that has
+ * left. */
 static bool is_over(struct node *node, const char *resource, const char *value)
 {
     struct placed *placed = ensure(node->placements, resource);

@@ -1,11 +1,12 @@
-/* withheld.c - transient attributes of nodes that nobody decides by: private ones, which only agents read,
- * and those that are dampened (attrd_updater -d), for as long as they still change.
+/* withheld.c - transient node attributes that are withheld from the scheduler.
  *
- * They are in the CIB's status like others, under names of their own, so that each member can read them and
- * the next coordinator finds them.  What is dampened counts once no node has changed it for the time that its
- * agent named: the coordinator then writes the values of all nodes at once, so that a router that all of them
- * lose one after the other moves nothing.  A node whose coordinator does not do that (an earlier version)
- * writes its own a little later. */
+ * These are private attributes, which only agents read, and dampened attributes (attrd_updater -d) that are
+ * still changing.  Both are stored in the CIB's status under prefixed names, so that every member and the
+ * next coordinator can read them.
+ *
+ * A dampened attribute takes effect once no node has changed it for its dampening time.  The coordinator then
+ * writes all nodes' values together, so nothing moves if the nodes lose a router one after another.  Under an
+ * older coordinator, each node writes its own value a little later. */
 #include <stdio.h>
 #include <string.h>
 
@@ -15,7 +16,7 @@
 enum { GRACE_MS = 2000 };
 
 struct dampened {
-    char *name, *values; /* of all nodes, as they were when it changed last */
+    char *name, *values; /* values: those of all nodes at the last change */
     int64_t due;
     bool seen;
 };
@@ -53,7 +54,7 @@ static bool same(const char *one, const char *other)
     return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
 }
 
-/* An attribute that some node keeps private is so for all. */
+/* An attribute that is private on one node is private on all. */
 static bool is_private(const struct node *node, const char *name)
 {
     HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
@@ -66,9 +67,8 @@ void withheld_put(const struct node *node, const char *id, const struct withheld
                   struct hf_buf *update)
 {
     const char *name = request->name, *value = request->value;
-    /* Agents say at each monitor what they said before.  Each write is a reason to decide anew, and to give
-     * up what is just being done; so what is so already is not written, unless another write of this node is
-     * under way, which may be of the same. */
+    /* Agents repeat their values at every monitor, and every write aborts the transition.  So skip an
+     * unchanged value, unless this node has a write in flight that may concern the same attribute. */
     bool sure = cib_replica_spoke(node->replica);
     const char *waiting = value_of(node, id, HISTORY_DAMPENED, name);
     bool is_so = sure && same(value_of(node, id, "", name), value);
@@ -76,7 +76,7 @@ void withheld_put(const struct node *node, const char *id, const struct withheld
     if (request->is_private || is_private(node, name)) {
         const char *now = value_of(node, id, HISTORY_PRIVATE, name);
 
-        /* Agents expect to read nothing where they removed something, not that there never was anything. */
+        /* Agents expect a deleted private attribute to read as empty, not as missing. */
         value = value == NULL && now != NULL ? "" : value;
         if (!sure || !same(now, value))
             put(update, id, HISTORY_PRIVATE, name, value);
@@ -174,7 +174,7 @@ void withheld_applied(struct node *node, const void *update, size_t length)
     }
 }
 
-/* The values become what everybody decides by. */
+/* Publishes the dampened values under the attribute's real name. */
 static void let_go(struct node *node, const char *name)
 {
     struct hf_buf update = {0};
@@ -202,7 +202,7 @@ void withheld_tick(struct node *node)
 
         if (dampened->due > node->now)
             continue;
-        dampened->due = node->now + GRACE_MS; /* it goes when the update arrives */
+        dampened->due = node->now + GRACE_MS; /* the entry is removed when the update arrives */
         if (cib_replica_in_sync(node->replica))
             let_go(node, dampened->name);
     }

@@ -1,12 +1,12 @@
-/* witness.c - without fencing, a start is known to the others before it begins.
+/* witness.c - without fencing, ensures that other nodes know about a start before it begins.
  *
- * Those who go on without a node wait for the stop of what the status says that it ran (lost.c).  A node that
- * is cut off does not notice for seconds, and a daemon may die at any moment.  So a start or promotion is
- * first recorded as pending, and its agent is called when so many members have confirmed the record that
- * every majority has one of them.
+ * After losing a node, the others wait for the resources that the status shows on it (lost.c).  But a node
+ * takes seconds to notice that it is cut off, and a daemon can die at any time.  A start or promotion is
+ * therefore first recorded as pending.  Its agent runs once enough members have confirmed the record that
+ * every majority includes one of them.
  *
- * Messages are delivered in one order, so an answer confirms all that was asked before, by whomever.  A
- * member has at most one question and one answer under way, however much is started. */
+ * Messages are totally ordered, so an answer confirms all earlier questions from any member.  Each member has
+ * at most one question and one answer in flight, however many resources start. */
 #include "daemon/node/private.h"
 
 struct question_id {
@@ -17,11 +17,11 @@ struct question_id {
 struct witness {
     struct operation *held; /* in the order of their records */
     size_t n_held, held_capacity;
-    size_t n_recorded; /* the first so many are in the status here, */
-    size_t n_asked;    /* and the open question is about so many */
+    size_t n_recorded; /* how many of held are in the local status */
+    size_t n_asked;    /* how many of held the open question covers */
 
     uint32_t questions;        /* so far; the last is the open one */
-    struct question_id *since; /* that one, once it is delivered, and all after it */
+    struct question_id *since; /* the open question, once delivered, and all later ones */
     size_t n_since, since_capacity;
     uint32_t *confirmed; /* members */
     size_t n_confirmed, confirmed_capacity;
@@ -49,7 +49,7 @@ static void witness_refuse(struct node *node, const struct operation *action)
                   "the other nodes may not know of it");
 }
 
-/* This node's state is written anew without the records, upon which the coordinator decides again. */
+/* Republishes this node's state without the pending records, which makes the coordinator plan again. */
 static void witness_drop(struct node *node)
 {
     struct witness *witness = node->witness;
@@ -171,8 +171,8 @@ void witness_answered(struct node *node, uint32_t from, const struct node_messag
             witness_confirm(witness, from);
 }
 
-/* A daemon that hangs answers nothing.  But if a question comes round in the same view after the time in
- * which corosync notices a loss, the record has reached that daemon's machine. */
+/* A hung daemon never answers.  But if a repeated question is delivered in the same view after corosync's
+ * failure detection time, the record has reached that daemon's machine. */
 static bool witness_is_confirmed(const struct node *node)
 {
     const struct witness *witness = node->witness;
