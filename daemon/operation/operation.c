@@ -35,7 +35,7 @@ bool operation_accepts(const struct operation *op, int rc)
            (rc == RUNNER_OCF_DEGRADED_PROMOTED && target == RUNNER_OCF_RUNNING_PROMOTED);
 }
 
-/* --- owning --- */
+/* --- copying and freeing --- */
 
 static void operation_each_text(struct operation *op, void (*visit)(const char **text))
 {

@@ -1,11 +1,11 @@
 /* operation.h - one operation of a resource agent, and its result.
  *
- * The scheduler writes an operation into its graph, the coordinator sends it to a node, the node hands it to
- * the agent runner, and it comes back inside its result, which is written into the CIB's status.  Each of
- * them fills in its own members, and each wire carries those that its other end needs.
+ * The scheduler puts an operation into its graph, the coordinator sends it to a node, and the node passes it
+ * to the agent runner.  It returns as part of the result, which is written to the CIB's status.  Each stage
+ * fills in its own members, and each protocol carries only those that the receiver needs.
  *
- * An operation made by an initializer or an assignment borrows its texts.  One that was copied or decoded
- * owns them, and is cleared. */
+ * An operation created by an initializer or an assignment borrows its strings.  A copied or decoded operation
+ * owns them, and needs operation_clear(). */
 #ifndef HF_OPERATION_OPERATION_H
 #define HF_OPERATION_OPERATION_H
 
@@ -36,14 +36,14 @@ enum runner_ocf {
 enum runner_status {
     RUNNER_PENDING = -1,
     RUNNER_DONE = 0,          /* the agent exited; rc says how */
-    RUNNER_CANCELLED = 1,     /* somebody asked for it */
-    RUNNER_TIMEOUT = 2,       /* killed for being late */
+    RUNNER_CANCELLED = 1,     /* cancelled on request */
+    RUNNER_TIMEOUT = 2,       /* killed after its timeout */
     RUNNER_NOT_SUPPORTED = 3, /* the class cannot do this operation */
     RUNNER_ERROR = 4,         /* could not be run, or was killed by a signal */
     RUNNER_ERROR_HARD = 5,
     RUNNER_ERROR_FATAL = 6,
     RUNNER_NOT_INSTALLED = 7, /* no such agent here */
-    RUNNER_NOT_CONNECTED = 8, /* the runner was lost while it ran (its client says so, not the runner) */
+    RUNNER_NOT_CONNECTED = 8, /* the connection to the runner was lost; set by the client */
     RUNNER_INVALID = 9,       /* cannot be done now: limits, shutdown */
 };
 
@@ -54,8 +54,8 @@ enum runner_history {
     RUNNER_INFLIGHT = 2, /* waiting or running; status RUNNER_PENDING, rc RUNNER_OCF_PENDING */
 };
 
-/* Of a monitor that is only a backstop: the node hears of trouble by other means, and hurries it then.  Where
- * there are more than a few, the runner gives each a turn less often than its interval says. */
+/* Marks a monitor as a fallback: the node detects failures by other means, and then triggers the monitor.  If
+ * there are more than a few such monitors, the runner stretches their intervals. */
 #define RUNNER_BACKSTOP_PARAM "CRM_meta_backstop"
 enum { RUNNER_BACKSTOPS_FEW = 8 };
 
@@ -65,7 +65,7 @@ struct operation_param {
 };
 
 struct operation {
-    /* The scheduler decides what is done, */
+    /* Set by the scheduler. */
     const char *resource; /* as the history calls it: "db:0" in a unique clone, else "db" */
     const char *task;     /* start, stop, monitor, promote, notify, ... */
     const char *key;      /* db_monitor_10000 */
@@ -77,23 +77,23 @@ struct operation {
     uint32_t interval_ms;    /* 0: once */
     uint32_t timeout_ms;     /* 0: no limit */
     uint32_t start_delay_ms; /* before the first run */
-    int32_t target_rc;       /* the exit code that counts as success; -1: unknown, then 0 does */
+    int32_t target_rc;       /* the exit code for success; -1: unknown, treated as 0 */
 
-    /* the coordinator names it, */
+    /* Set by the coordinator. */
     const char *transition_key; /* ACTION:TRANSITION:TARGET_RC:UUID */
 
-    /* and the node that runs it adds the rest. */
+    /* Set by the node that runs the operation. */
     uint64_t call_id; /* not 0 */
     struct {          /* of the parameters (daemon/sched/digest.h); each may be NULL */
         const char *all;
         const char *restart_list, *restart; /* those whose change needs a restart, if the agent can reload */
         const char *secure_list, *secure;   /* the secret ones, and the digest of the others */
-        bool of_start;                      /* of what the resource was started with, not of this operation */
+        bool of_start; /* the digests describe the resource's start, not this operation */
     } digests;
     bool no_record;  /* the result is not written into the status */
     bool leased;     /* the resource has requires=lease */
     bool promotable; /* it is an instance of a promotable clone: a lock is for the promoted role */
-    bool everywhere; /* it is one of an anonymous clone: it may run on several nodes */
+    bool everywhere; /* an instance of an anonymous clone, which may run on several nodes */
     void *userdata; /* the runner keeps it unread, and returns it with each result (daemon/node/userdata.h) */
     size_t userdata_length;
 };
@@ -115,15 +115,15 @@ struct operation_result {
 
 /* The value of a parameter, or NULL. */
 const char *operation_param(const struct operation *op, const char *name);
-/* Whether the parameter of this name is the cluster's word about the operation, CRM_meta_*. */
+/* Whether the name has the form CRM_meta_*. */
 bool operation_is_meta(const char *name);
 /* Whether both have the same resource, task and interval. */
 bool operation_same(const struct operation *one, const struct operation *other);
-/* Whether this exit code is a success; a degraded one is. */
+/* Whether this exit code counts as success.  The degraded codes do. */
 bool operation_accepts(const struct operation *op, int rc);
 
 void operation_copy(struct operation *copy, const struct operation *op);
-/* The same with those parameters only whose names are wanted. */
+/* Like operation_copy(), but copies only the parameters that wanted() accepts. */
 void operation_copy_with(struct operation *copy, const struct operation *op,
                          bool (*wanted)(const char *name));
 /* Frees what it owns, and leaves it empty. */
@@ -133,20 +133,20 @@ struct operation *operation_dup(const struct operation *op);
 /* NULL is fine. */
 void operation_free(struct operation *op);
 
-/* These change an operation or result that owns its texts; what they are given is copied. */
+/* These modify an operation or result that owns its strings.  They copy their arguments. */
 void operation_set(const char **member, const char *text);
 void operation_add_param(struct operation *op, const char *name, const char *value);
 void operation_clear_params(struct operation *op);
 
-/* The parameters as every wire and file has them: their number, then names and values. */
+/* Encodes the parameters for all protocols and files: a count, then names and values. */
 void operation_put_params(struct hf_buf *out, const struct operation *op);
-/* They replace those that op owns.  Bytes that cannot have so many fail the reader. */
+/* Replaces the parameters that op owns.  An impossible count marks the reader as failed. */
 void operation_get_params(struct hf_reader *in, struct operation *op);
 
-/* What came of an operation at a time (epoch seconds), without reason and output.  Borrows from it. */
+/* Builds a result without reason or output, which borrows from op.  time is in epoch seconds. */
 struct operation_result operation_result_of(const struct operation *op, int32_t rc, enum runner_status status,
                                             int64_t time);
-/* What is under way or was cancelled has not failed. */
+/* A pending or cancelled operation has not failed. */
 bool operation_result_failed(const struct operation_result *result);
 void operation_result_copy(struct operation_result *copy, const struct operation_result *result);
 void operation_result_clear(struct operation_result *result);
