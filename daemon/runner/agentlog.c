@@ -1,4 +1,4 @@
-/* agentlog.c - what one running agent logs; see agentlog.h. */
+/* agentlog.c - see agentlog.h. */
 #include "daemon/runner/agentlog.h"
 
 #include <fcntl.h>

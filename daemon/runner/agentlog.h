@@ -1,18 +1,18 @@
-/* agentlog.h - what one running agent logs, besides the system's log, which it cannot be asked for.
+/* agentlog.h - captures the log messages of one agent run, which cannot be read back from syslog.
  *
- * A file in a folder of its own, so that something that an agent leaves running, and that still logs, cannot
- * bring the file back once it was read. */
+ * The file has its own directory.  Once that is removed, a process that the agent left running cannot
+ * recreate the file. */
 #ifndef HF_RUNNER_AGENTLOG_H
 #define HF_RUNNER_AGENTLOG_H
 
-/* Makes the folder; the path for the log, which need not come to be. NULL if the machine has no place for it
- * (then agents' exit reasons are all there is). */
+/* Creates the directory and returns the log's path; the agent may never create the file.  Returns NULL on
+ * failure, in which case only the agent's exit reason is available. */
 char *runner_agentlog_open(void);
-/* What was logged so far, "" for nothing: the beginning of it. The caller frees. */
+/* Returns the beginning of the log, or "".  The caller frees it. */
 char *runner_agentlog_read(const char *path) __attribute__((returns_nonnull));
-/* Where a note on this agent may be, which goes with the log. The caller frees. */
+/* The path for a note about this agent, which is removed with the log.  The caller frees it. */
 char *runner_agentlog_note(const char *path) __attribute__((returns_nonnull));
-/* Removes log and folder, and frees path; NULL is fine. */
+/* Removes the log and its directory, and frees path.  NULL is fine. */
 void runner_agentlog_close(char *path);
 
 #endif

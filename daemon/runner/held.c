@@ -1,7 +1,7 @@
 /* held.c - ends an agent's wait for a service's pipe; see held.h.
  *
- * A shell that reads takes an error for the end.  So the reading end is made one that does not wait (the
- * writers' end is another open file), and a stop and a continuation make the reader ask again. */
+ * A shell treats a read error as end of file.  So the read end is made non-blocking, which does not affect
+ * the writers.  SIGSTOP and SIGCONT then make the reader repeat its read(). */
 #include "daemon/runner/held.h"
 
 #include <dirent.h>
@@ -17,7 +17,7 @@
 #include "lib/alloc.h"
 #include "lib/pidfd.h"
 
-/* An agent with more processes than this is not looked through. */
+/* An agent with more processes than this is not inspected. */
 enum { FAMILY_MAX = 256, NAME_SIZE = 64 };
 
 struct family {
@@ -25,7 +25,7 @@ struct family {
     int count;
 };
 
-/* A file of a process as a string; false if it cannot be read. */
+/* Reads /proc/PID/name as a string.  Returns false on failure. */
 static bool held_read(pid_t pid, const char *name, char *text, size_t size)
 {
     char path[NAME_SIZE];
@@ -41,7 +41,8 @@ static bool held_read(pid_t pid, const char *name, char *text, size_t size)
     return length >= 0;
 }
 
-/* False if the kernel does not tell, or there are too many. */
+/* Lists the agent and its descendants.  Returns false if the kernel does not report them, or there are too
+ * many. */
 static bool find_family(pid_t agent, struct family *family)
 {
     family->members[0] = agent;
@@ -63,7 +64,7 @@ static bool find_family(pid_t agent, struct family *family)
     return true;
 }
 
-/* What a descriptor of a process is, "pipe:[4711]"; false if it is no pipe. */
+/* Reads a descriptor's link, such as "pipe:[4711]".  Returns false if it is not a pipe. */
 static bool pipe_name(pid_t pid, int fd, char name[NAME_SIZE])
 {
     char path[NAME_SIZE];
@@ -138,7 +139,7 @@ static bool held_by_services(const struct family *family, const char *pipe, bool
     struct dirent *entry;
     int services = 0;
 
-    /* Most agents wait for a child of theirs: that is known without a look at every process. */
+    /* Most agents are waiting for their own child, which can be seen without scanning all processes. */
     for (int i = 0; i < family->count; i++)
         if (writes_to(family->members[i], pipe))
             return false;
@@ -157,7 +158,7 @@ static bool held_by_services(const struct family *family, const char *pipe, bool
     return services > 0;
 }
 
-/* Makes the reading end one that does not wait, and the reader ask again. */
+/* Makes the read end non-blocking, and makes the reader retry. */
 static int release(pid_t reader, int fd)
 {
     int pidfd = hf_pidfd_open(reader);

@@ -1,8 +1,7 @@
-/* held.h - an agent that waits for the end of a pipe which a service that it started keeps open.
+/* held.h - unblocks an agent that reads from a pipe which its service keeps open.
  *
- * `output=$(nginx 2>&1)` ends when the last writer has closed the pipe.  A service whose standard error stays
- * what it was at its start never does, and the agent would wait until its timeout, with the service running.
- */
+ * `output=$(nginx 2>&1)` ends when the last writer closes the pipe.  A service that keeps its inherited
+ * standard error never closes it, so the agent would time out although the service is running. */
 #ifndef HF_RUNNER_HELD_H
 #define HF_RUNNER_HELD_H
 
@@ -11,7 +10,7 @@
 #include <sys/types.h>
 
 enum {
-    RUNNER_LOOK_FIRST = 1000, /* ms that most agents need less than */
+    RUNNER_LOOK_FIRST = 1000, /* ms; most agents finish sooner */
     RUNNER_LOOK_LAST = 8000,
 };
 
@@ -26,15 +25,17 @@ static inline uint64_t runner_held_next_look(uint64_t age, uint64_t orphans_at)
     return age <= orphans_at && age + next > orphans_at ? orphans_at - age + 1 : next;
 }
 
-/* Looks for a process of the agent (itself or a descendant) that reads from a pipe which only services can
- * still write to, and lets it go on as if the pipe had ended.  A service is nobody's child in the agent and
- * has a session of its own; orphans: also one in the agent's session, which may yet be something that the
- * agent waits for.  Returns the reading end (the caller's to read, as the service may write on, and to
- * close), or -1 if there was none. */
+/* Finds the agent or a descendant reading from a pipe whose only writers are services, and unblocks it as if
+ * the pipe had ended.  A service is a process that is not among the agent's descendants and has its own
+ * session.  With orphans, a process in the agent's session also counts, although the agent may really be
+ * waiting for it.
+ *
+ * Returns the read end, or -1 if there is none.  The caller must close it, and read from it while the service
+ * writes. */
 int runner_held_release(pid_t agent, bool orphans);
 
-/* The command line of the program that the agent waits for: its first descendant that runs another program
- * than the agent itself, a pause (sleep) aside.  The caller's; NULL if there is none. */
+/* The command line of the program that the agent waits for: its first descendant that runs a different
+ * executable, other than sleep.  Returns NULL if there is none.  The caller frees it. */
 char *runner_held_by(pid_t agent);
 
 #endif

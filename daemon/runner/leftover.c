@@ -16,7 +16,7 @@
 
 enum { LOOK_MS = 20, LINE = 1024 };
 
-/* What tells a process from a later one of the same number. */
+/* The start time distinguishes a process from a later one with the same pid. */
 struct process {
     int pid, parent;
     unsigned long long began;
@@ -35,7 +35,7 @@ static char *read_line(const char *path)
     return text;
 }
 
-/* Field number at of words, the first being 1; 0 if there is none. */
+/* Parses field number `at' of words, counting from 1.  Returns 0 if it is missing. */
 static unsigned long long number_at(const char *words, int at)
 {
     for (; at > 1 && *words != '\0'; at--)
@@ -51,7 +51,7 @@ static bool read_process(int pid, struct process *process)
 
     if (behind_name == NULL || strlen(behind_name) < 3)
         return false;
-    /* proc(5): the state, field 3, is the first behind the name */
+    /* The first field after the name is field 3 of proc(5), the state. */
     *process = (struct process){
         .pid = pid, .parent = (int)number_at(behind_name + 2, 2), .began = number_at(behind_name + 2, 20)};
     return true;
@@ -81,7 +81,7 @@ static bool read_note(const char *path, struct process *noted)
     return noted->pid > 1 && noted->began > 0;
 }
 
-/* Its process group has its number. */
+/* An agent's pid is also its process group id. */
 static void end(int group)
 {
     int left = RUNNER_GRACE_MS;
@@ -94,7 +94,7 @@ static void end(int group)
         kill(-group, SIGKILL);
 }
 
-/* Whose runner lives is not ours to end: there may be one at another socket. */
+/* Leaves the agents of a living runner alone, since another runner may be using a different socket. */
 static void look_at(const char *note)
 {
     struct process noted, agent, runner;

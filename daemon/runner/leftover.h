@@ -1,15 +1,15 @@
-/* leftover.h - agents that go on although their runner was killed.
+/* leftover.h - terminates agents that outlived a killed runner.
  *
- * The next runner ends them before it begins: a start that goes on would start again what was stopped since.
- */
+ * The next runner does this first.  Otherwise a leftover start could restart a resource that has since been
+ * stopped. */
 #ifndef HF_RUNNER_LEFTOVER_H
 #define HF_RUNNER_LEFTOVER_H
 
 #include <sys/types.h>
 
-/* Notes whose agent this is, in the folder of its log (agentlog.h), with which the note goes. */
+/* Records the agent and its runner in the log's directory (agentlog.h).  The note is removed with the log. */
 void runner_leftover_note(const char *log, pid_t agent);
-/* Ends those whose runner is gone, as agents that are late: by SIGTERM, and if need be by SIGKILL. */
+/* Terminates the agents whose runner is gone, with SIGTERM and then SIGKILL, as after a timeout. */
 void runner_leftover_end(void);
 
 #endif

@@ -10,7 +10,7 @@ enum { DETAIL_MAX = 300, SECRET_MIN = 3 };
 
 bool runner_reason_wanted(int rc)
 {
-    static const int well[] = {0, 8, 190, 191}; /* running, promoted, and either with a doubt */
+    static const int well[] = {0, 8, 190, 191}; /* running, promoted, and their degraded forms */
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(well); i++)
         if (rc == well[i])
@@ -18,7 +18,7 @@ bool runner_reason_wanted(int rc)
     return true;
 }
 
-/* What is said in a line of the log, "DATE AGENT(RESOURCE)[PID]: ERROR: TEXT"; NULL: no error. */
+/* Returns the TEXT of a log line "DATE AGENT(RESOURCE)[PID]: ERROR: TEXT", or NULL if it is not an error. */
 static const char *error_in(const char *line, size_t length)
 {
     static const char *const levels[] = {"ERROR: ", "CRIT: "};
@@ -60,7 +60,7 @@ static char *last_line(const char *printed)
     return hf_strndup(printed + begin, end - begin);
 }
 
-/* Cut where a character begins. */
+/* Truncates at a UTF-8 character boundary. */
 static void shorten(char *text)
 {
     size_t length = strlen(text);

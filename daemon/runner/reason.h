@@ -1,17 +1,17 @@
-/* reason.h - why an agent failed, in its own words.
+/* reason.h - extracts the cause of an agent's failure from its output.
  *
- * Pure. Few agents say in their exit reason what the program behind them said ("reported a configuration
- * error"); they log that as an error (file and line, the port that is taken), or print it. */
+ * Pure.  Most exit reasons are generic ("reported a configuration error").  Agents log or print the details,
+ * such as the file and line, or the port that is in use. */
 #ifndef HF_RUNNER_REASON_H
 #define HF_RUNNER_REASON_H
 
 #include "daemon/runner/protocol.h"
 
-/* Whether an exit code of an action is a failure whose reason somebody will look for. */
+/* Whether the exit code is a failure that needs a reason. */
 bool runner_reason_wanted(int rc);
-/* The exit reason (may be ""), and behind it the first error of another wording that the agent logged, in the
- * form of ocf-shellfuncs; where it has neither, the last line that it printed as an error.  What is a secret
- * among the call's parameters is masked.  The caller frees. */
+/* Returns the exit reason (may be ""), followed by the first different error in the log, which has the format
+ * of ocf-shellfuncs.  If there is neither, returns the last line of printed.  Secret parameters of the call
+ * are masked in the added text.  The caller frees the result. */
 char *runner_reason_full(const char *reason, const char *log, const char *printed,
                          const struct operation *call);
 

@@ -1,4 +1,4 @@
-/* relay.c - brings what services print to the log; see relay.h. */
+/* relay.c - see relay.h. */
 #include "daemon/runner/relay.h"
 
 #include <errno.h>
@@ -22,7 +22,7 @@ bool runner_relay_wanted(int fd)
     return poll(&pipe, 1, 0) >= 0 && (pipe.revents & (POLLHUP | POLLERR | POLLNVAL)) == 0;
 }
 
-/* Logs the whole lines of text, and what is left if the buffer is full. Returns what stays. */
+/* Logs the complete lines, or everything if the buffer is full.  Returns the number of bytes left. */
 static size_t log_lines(const char *name, char *text, size_t length)
 {
     char *line = text, *end;
@@ -61,7 +61,7 @@ static void relay(const char *name, int fd)
     }
 }
 
-/* The runner's sockets, signals and output are not the relay's business; its log is. */
+/* Drops the runner's sockets, signal handlers and output, but keeps its log. */
 static int leave_runner(int fd)
 {
     bool to_stderr = qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_STATE_GET, 0) == QB_LOG_STATE_ENABLED;
@@ -95,7 +95,7 @@ void runner_relay(const char *name, int fd)
             continue;
     } else {
         setsid();
-        /* A child of init, which waits for its end. */
+        /* Fork again, so that init reaps the relay. */
         if (fork() == 0)
             relay(name, leave_runner(fd));
         _exit(0);

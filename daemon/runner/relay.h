@@ -1,14 +1,13 @@
-/* relay.h - what a service prints after the agent that started it has ended.
+/* relay.h - logs a service's output after its agent has exited.
  *
- * A service may keep the agent's output as its own.  Were nobody to read it, its next line would kill it
- * (SIGPIPE) or hold it up (a full pipe); so a process of its own, which outlives the runner, brings it to the
- * log, as a service manager would. */
+ * A service may inherit the agent's output pipe.  Without a reader, it would die of SIGPIPE or block on a
+ * full pipe.  A separate process, which outlives the runner, therefore copies the output to the log. */
 #ifndef HF_RUNNER_RELAY_H
 #define HF_RUNNER_RELAY_H
 
 #include <stdbool.h>
 
-/* Whether somebody can still write to a pipe that was read empty. */
+/* Whether a drained pipe still has a writer. */
 bool runner_relay_wanted(int fd);
 /* Logs the lines that come through the pipe, until its last writer has closed it. name: of the resource. The
  * descriptor stays the caller's. */

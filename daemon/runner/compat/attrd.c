@@ -1,8 +1,7 @@
-/* attrd.c - attrd_updater: attributes of nodes that end with the node, also private and dampened ones. See
- * compat.h.
+/* attrd.c - attrd_updater, for transient node attributes; see compat.h.
  *
- * The daemon keeps those two in the status under names of their own (HISTORY_PRIVATE, HISTORY_DAMPENED);
- * whoever asks for an attribute gets the newest value, whatever it is. */
+ * The daemon stores private and dampened attributes under prefixed names (HISTORY_PRIVATE, HISTORY_DAMPENED).
+ * A query returns the newest value, whichever kind it is. */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,13 +11,13 @@
 #include "daemon/sched/sched.h"
 
 struct attrd_request {
-    int command; /* U, D, Q, or R for what needs nothing to be done */
+    int command; /* U, D, Q, or R for a command that does nothing */
     const char *name, *value, *node;
     int64_t dampening_ms;
     bool is_private, all;
 };
 
-/* --- questions --- */
+/* --- queries --- */
 
 static const char *stored(const xmlNode *state, const char *prefix, const char *name)
 {
@@ -45,7 +44,7 @@ static void print(const char *name, const char *node, const char *value)
     printf("name=\"%s\" host=\"%s\" value=\"%s\"\n", name, node, value);
 }
 
-/* Of one node also the value that it does not have, if another has one. */
+/* A query for one node prints an empty value if only other nodes have the attribute. */
 static int query(struct compat *compat, const struct attrd_request *request)
 {
     const char *here = getenv("OCF_RESKEY_CRM_meta_on_node");
@@ -123,7 +122,7 @@ static struct hf_error *update(struct compat *compat, const struct attrd_request
     if (error != NULL)
         return error;
     error = send(compat, request, node, value, false);
-    /* The package was upgraded, and the daemon that runs is the one of before. */
+    /* After a package upgrade, the old daemon may still be running, and it does not know these options. */
     if (error != NULL && hf_error_kind(error) == HF_USAGE &&
         (request->dampening_ms > 0 || request->is_private)) {
         hf_error_free(error);
@@ -154,7 +153,7 @@ static const struct option known[] = {
     {NULL, 0, NULL, 0},
 };
 
-/* False for an option that there is not, or a time that is none. */
+/* Returns false for an unknown option or an invalid time. */
 static bool take_option(struct attrd_request *request, int option)
 {
     switch (option) {

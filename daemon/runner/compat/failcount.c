@@ -1,5 +1,4 @@
-/* failcount.c - crm_failcount: how often a resource failed on a node, and that it is to be forgotten.  See
- * compat.h. */
+/* failcount.c - crm_failcount, which shows or clears a resource's failcount on a node; see compat.h. */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,7 +7,7 @@
 
 enum { INFINITE = 1000000 };
 
-/* Of one operation, or of all: the status has each under a name of its own. */
+/* Sums the failcounts of one operation, or of all if operation is NULL. */
 static int64_t count_failures(const xmlNode *state, const char *resource, const char *operation)
 {
     HF_CLEANUP(hf_freep)

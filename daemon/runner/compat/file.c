@@ -1,4 +1,4 @@
-/* file.c - changes of the CIB in the file that CIB_file names, in place of the cluster's.  See compat.h. */
+/* file.c - applies changes to the file that CIB_file names, instead of the cluster; see compat.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -24,7 +24,7 @@ static struct hf_error *write_file(const char *path, const xmlNode *root)
     return written && rename(beside, path) == 0 ? NULL : hf_error_errno(errno, "cannot write %s", path);
 }
 
-/* <attribute>, as the daemon does it: one that ends with the node is in the status. */
+/* Handles <attribute> as the daemon does: a transient attribute goes into the status section. */
 static struct hf_error *set_attribute(struct compat *compat, struct cib_document *document,
                                       const xmlNode *request)
 {

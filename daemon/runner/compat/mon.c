@@ -1,5 +1,5 @@
-/* mon.c - crm_mon: what runs where, once or again and again, for agents and for pages that ClusterMon keeps.
- * See mon.h. */
+/* mon.c - crm_mon, which shows the cluster's state once or periodically, for agents such as ClusterMon; see
+ * mon.h. */
 #include "daemon/runner/compat/mon.h"
 
 #include <errno.h>
@@ -47,7 +47,7 @@ static const struct {
     {"times", MON_TIMES},
 };
 
-/* "none,nodes": each changes what the ones before have left. */
+/* Applies a list such as "none,nodes" from left to right. */
 static bool choose(struct mon_view *view, const char *list, bool include)
 {
     for (const char *at = list; *at != '\0'; at += *at == ',') {
@@ -82,7 +82,7 @@ static bool parse_format(struct options *options, const char *name)
         if (strcmp(formats[i].name, name) != 0)
             continue;
         options->view.format = formats[i].format;
-        /* As Pacemaker's: what is for a program is written once, unless it is kept in a file. */
+        /* As in Pacemaker, formats other than console are written once, except with --daemonize. */
         options->once = options->once || strcmp(name, "console") != 0;
         return true;
     }
@@ -122,7 +122,7 @@ static const struct option known[] = {
     {NULL, 0, NULL, 0},
 };
 
-/* Options that only choose what is shown. False: it is none of them. */
+/* Handles the options that select what is shown.  Returns false for any other option. */
 static bool take_view_option(struct mon_view *view, int option)
 {
     static const struct {
@@ -216,7 +216,7 @@ static int take_option(struct compat *compat, struct options *options, int optio
     return COMPAT_OK;
 }
 
-/* --- where it goes --- */
+/* --- output --- */
 
 static int write_file(const struct compat *compat, const char *path, const struct hf_buf *text)
 {
@@ -255,7 +255,7 @@ static int write_pid(const struct compat *compat, const char *path)
     return COMPAT_OK;
 }
 
-/* Until a signal ends it; a daemon that is away for a while comes back. */
+/* Runs until a signal arrives.  Errors do not end the loop, because the daemon may come back. */
 static _Noreturn void show_for_ever(struct compat *compat, const struct options *options)
 {
     while (true) {

@@ -1,4 +1,4 @@
-/* mon.h - what crm_mon shows, and how; between mon.c (options, once or again and again) and mon_print.c. */
+/* mon.h - the interface between crm_mon's option handling (mon.c) and its output (mon_print.c). */
 #ifndef HF_RUNNER_COMPAT_MON_H
 #define HF_RUNNER_COMPAT_MON_H
 
@@ -34,10 +34,10 @@ struct mon_view {
     const char *ban_prefix; /* only constraints whose ids begin like this; NULL: all */
     const char *title;      /* of an HTML page */
     const char *request;    /* the command line */
-    int refresh_s;          /* an HTML page is read again; 0: it is not */
+    int refresh_s;          /* reload interval of an HTML page; 0: none */
 };
 
-/* The cluster as the CIB has it; *code is the exit code of a simple status, else COMPAT_OK. */
+/* Prints the cluster's state.  *code is the exit code for --simple-status, and otherwise COMPAT_OK. */
 struct hf_error *mon_print(struct compat *compat, const struct mon_view *view, struct hf_buf *out,
                            int *code) HF_MUST_CHECK;
 

@@ -1,6 +1,6 @@
-/* mon_print.c - the cluster's state as crm_mon writes it: text, XML, HTML, or one line. See mon.h.
+/* mon_print.c - prints the cluster's state like crm_mon: as text, XML, HTML or one line; see mon.h.
  *
- * Nodes, resources and failures are the scheduler's (daemon/sched/sched.h); what is around them is here. */
+ * The scheduler prints nodes, resources and failures (daemon/sched/sched.h).  This file adds the rest. */
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -18,7 +18,7 @@ struct state {
     time_t now;
 };
 
-/* As ctime() has it. */
+/* Uses the format of ctime(). */
 static void time_text(time_t when, char text[64])
 {
     struct tm parts;
@@ -28,7 +28,7 @@ static void time_text(time_t when, char text[64])
         strftime(text, 64, "%a %b %e %H:%M:%S %Y", &parts);
 }
 
-/* When the configuration changed last, as ctime() has it: the CIB has it in ISO 8601. */
+/* Converts the time of the last configuration change from ISO 8601 to the format of ctime(). */
 static void last_change(const struct state *state, char text[64])
 {
     const char *written = hf_xml_get_or(state->root, "cib-last-written", "");
@@ -111,7 +111,7 @@ static void text_summary(const struct state *state, struct hf_buf *out)
                          "  The cluster will not attempt to start, stop or recover services\n");
 }
 
-/* Which section a heading of the scheduler's begins; 0 for a line that is none. */
+/* The section that this line of the scheduler's output begins, or 0 if it is not a heading. */
 static unsigned heading(const char *line)
 {
     static const struct {
@@ -133,8 +133,7 @@ static unsigned heading(const char *line)
     return 0;
 }
 
-/* The scheduler's text makes list items of the sections, which are headings here; one empty line before each.
- */
+/* The scheduler prints sections as list items.  They become headings here, each after an empty line. */
 static void text_sections(const struct state *state, struct hf_buf *out)
 {
     const struct mon_view *view = state->view;

@@ -1,5 +1,4 @@
-/* operations.c - `crm_resource --list-operations`: what was done with resources, as the history has it. See
- * resource.h. */
+/* operations.c - `crm_resource --list-operations`, which prints the operation history; see resource.h. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +17,7 @@ static bool is_done(const xmlNode *op)
     return strcmp(hf_xml_get_or(op, "op-status", "0"), "0") == 0;
 }
 
-/* In the order of their calls; what is under way has no number yet, and is the newest. */
+/* Sorts by call id.  A pending operation has the id -1, and sorts last. */
 static int by_call(const void *one, const void *other)
 {
     unsigned long a = (unsigned long)call_of(*(const xmlNode *const *)one);
@@ -27,8 +26,8 @@ static int by_call(const void *one, const void *other)
     return (a > b) - (a < b);
 }
 
-/* Where the operations of the present begin: with the last start, or what shows that there was one; count if
- * it was stopped since. */
+/* The index of the last start, or of an operation that implies one.  Returns count if the resource has
+ * stopped since. */
 static size_t first_active(const xmlNode *const *ops, size_t count)
 {
     size_t start = 0, stop = 0, implied = 0; /* positions from 1, 0 for none */

@@ -1,4 +1,4 @@
-/* pairs.c - name and value pairs of the configuration: found, made, changed, removed. See compat.h. */
+/* pairs.c - finds, creates, changes and removes nvpairs in the configuration; see compat.h. */
 #include <stdio.h>
 #include <string.h>
 
@@ -25,7 +25,7 @@ const xmlNode *compat_find_pair(const struct compat_pair *pair)
     return NULL;
 }
 
-/* A new pair, in the set that is there or in one that is made. */
+/* Creates a pair, and its set if necessary. */
 static void put_create(struct hf_buf *buf, const struct compat_pair *pair, const char *value)
 {
     const xmlNode *set = pair->set != NULL ? hf_xml_child_by_id(pair->parent, pair->element, pair->set)
@@ -87,7 +87,7 @@ struct hf_error *compat_change_pair(struct compat *compat, const struct compat_p
     return change == NULL ? NULL : compat_call(compat, change, NULL);
 }
 
-/* "100", "-5", "INFINITY"; what is no number counts as 0. */
+/* Parses "100", "-5" or "INFINITY".  Invalid text counts as 0. */
 static int64_t score_of(const char *text)
 {
     enum { MOST = 1000000 };

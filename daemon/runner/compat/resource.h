@@ -1,5 +1,5 @@
-/* resource.h - what the parts of crm_resource share: resource.c (options, questions), resource_change.c
- * (parameters, bans, clean-ups), operations.c (the history). */
+/* resource.h - internal declarations of crm_resource: resource.c (options, queries), resource_change.c
+ * (parameters, bans, cleanups) and operations.c (history). */
 #ifndef HF_RUNNER_COMPAT_RESOURCE_H
 #define HF_RUNNER_COMPAT_RESOURCE_H
 
@@ -11,18 +11,18 @@ struct resource_options {
     const char *name;  /* of a parameter */
     const char *value; /* to set */
     const char *node;
-    const char *element;  /* that parameters are in */
-    const char *set;      /* the id of the only one that counts, or NULL */
+    const char *element;  /* the element name of the attribute set */
+    const char *set;      /* restricts the command to the set with this id, or NULL */
     const char *lifetime; /* of a constraint: an ISO 8601 duration, or NULL */
     bool promoted, quiet, force;
 };
 
-/* -p, -d; the resource's own element, not one around it. */
+/* -p, -d: changes the resource's own element, not that of its parent. */
 int resource_change_parameter(struct compat *compat, const struct resource_options *options,
                               xmlNode *resource);
 /* -B, -M: a constraint that keeps it off a node, or brings it there. */
 int resource_move(struct compat *compat, const struct resource_options *options);
-/* -U: those constraints go. */
+/* -U: removes those constraints. */
 int resource_clear(struct compat *compat, const struct resource_options *options);
 /* -C, -R */
 struct hf_error *resource_clean_up(struct compat *compat,

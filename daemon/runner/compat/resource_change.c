@@ -1,4 +1,4 @@
-/* resource_change.c - what crm_resource changes: parameters, constraints that ban and move, failures. See
+/* resource_change.c - the crm_resource commands that change parameters, bans, moves and failures; see
  * resource.h. */
 #include <stdio.h>
 #include <string.h>
@@ -69,7 +69,8 @@ int resource_change_parameter(struct compat *compat, const struct resource_optio
 
 /* --- constraints --- */
 
-/* Where it runs (or is promoted) if that is one node, else NULL; *count says on how many. */
+/* Returns a node where the resource runs (or is promoted), or NULL.  Adds the number of such nodes to
+ * *count. */
 static const char *only_place(const struct status_resource *resource, bool promoted, int *count)
 {
     const char *place = NULL;
@@ -122,7 +123,7 @@ static bool knows_node(const struct sched_output *output, const char *name)
     return false;
 }
 
-/* When a constraint of this lifetime ends; false if it is no duration. */
+/* Computes when a constraint with this lifetime ends.  Returns false for an invalid duration. */
 static bool end_of(const char *lifetime, char until[64])
 {
     int64_t ms;
@@ -215,7 +216,7 @@ int resource_move(struct compat *compat, const struct resource_options *options)
     return COMPAT_OK;
 }
 
-/* Whether a constraint is one that a move or a ban left: of this node, if one is named. */
+/* Whether a move or ban created this constraint.  If a node is given, the constraint must concern it. */
 static bool is_left(const struct resource_options *options, const xmlNode *constraint)
 {
     HF_CLEANUP(hf_freep) char *prefer = hf_asprintf("cli-prefer-%s", options->resource);

@@ -3,9 +3,9 @@
 #ifndef HF_RUNNER_SHADOW_PATH_H
 #define HF_RUNNER_SHADOW_PATH_H
 
-/* The caller's. */
+/* The caller frees the result. */
 char *shadow_path(const char *name);
-/* If CIB_shadow is set and CIB_file is not: it is a file like others from now on. */
+/* If CIB_shadow is set and CIB_file is not, points CIB_file at the shadow file. */
 void shadow_use_named(void);
 
 #endif

@@ -1,5 +1,4 @@
-/* state.c - the cluster as the scheduler reads it in the CIB, for commands that say what runs where. See
- * compat.h. */
+/* state.c - the scheduler's view of the CIB, for commands that show where resources run; see compat.h. */
 #include <string.h>
 #include <time.h>
 
@@ -17,7 +16,7 @@ struct hf_error *compat_state(struct compat *compat, struct sched_output **outpu
     if (compat->state == NULL)
         error = compat_cib(compat, &root);
     if (error == NULL && compat->state == NULL) {
-        /* The daemon's reply is around it. */
+        /* The scheduler needs <cib> as the root, but it is nested in the daemon's reply. */
         compat->state_cib = xmlNewDoc((const xmlChar *)"1.0");
         xmlDocSetRootElement(compat->state_cib, xmlDocCopyNode(root, compat->state_cib, 1));
         error = sched_run(compat->state_cib, &input, &compat->state);

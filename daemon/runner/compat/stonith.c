@@ -1,4 +1,4 @@
-/* stonith.c - stonith_admin: fences a node, and says what was fenced. See compat.h. */
+/* stonith.c - stonith_admin, which fences a node or shows the fencing history; see compat.h. */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
