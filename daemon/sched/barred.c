@@ -1,7 +1,7 @@
-/* barred.c - old failures that keep a resource from a node.
+/* barred.c - lists the old failures that keep resources off nodes.
  *
- * The scheduler holds a failure against a node until somebody takes it back.  Whoever coordinates does that
- * by itself when it is due (daemon/node/recovery.c), and learns here what there is to take back. */
+ * A failure counts against a node until it is cleared.  The coordinator clears the failures listed here when
+ * they are due for a retry (daemon/node/recovery.c). */
 #include "daemon/sched/model.h"
 
 struct barred_list {
@@ -9,7 +9,7 @@ struct barred_list {
     int n, capacity;
 };
 
-/* What a person has ordered, and what only a person may end, is no matter of trying again. */
+/* There is no retry in a state that an administrator has requested or must resolve. */
 static bool may_be_tried(const struct run *run, struct resource *rsc)
 {
     enum role wanted = ROLE_STARTED;
@@ -19,7 +19,7 @@ static bool may_be_tried(const struct run *run, struct resource *rsc)
            wanted != ROLE_STOPPED && !run->stop_all && sc_attr(&rsc->meta, "failure-timeout") == NULL;
 }
 
-/* Which instance of an anonymous clone is where means nothing: one without a place is as good as another. */
+/* Instances of an anonymous clone are interchangeable, so any unassigned instance counts. */
 static bool is_idle(const struct run *run, struct resource *rsc)
 {
     struct resource *top = sc_top(rsc);
@@ -58,7 +58,8 @@ static bool is_candidate(const struct run *run, struct resource *rsc, const stru
            node->online && !node->unclean && !node->standby && !node->maintenance;
 }
 
-/* What runs elsewhere is not moved by a failure that is forgotten, unless it never ran there. */
+/* For a resource that runs elsewhere, only a failed probe is listed.  Clearing other failures could move
+ * it. */
 static void look_at(struct run *run, const struct failed_op *failed, struct barred_list *list)
 {
     struct resource *rsc = sc_rsc_find(run, failed->resource);
@@ -80,7 +81,7 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
                list);
 }
 
-/* A failed stop, and what on-fail leaves to a person. */
+/* A failed stop, on-fail=block and on-fail=stop need an administrator. */
 static bool is_for_a_person(struct run *run, struct resource *rsc, const char *counted)
 {
     const char *interval = strrchr(counted, '_'), *name, *on_fail;
@@ -103,8 +104,8 @@ static bool waits_for_a_person(struct run *run, struct resource *rsc, const stru
     return false;
 }
 
-/* Counted, and in no history any more: a node that was cut off tells its history anew, which is what its
- * agents did. A start that never got its lock is not among that. */
+/* Handles a failcount without a history entry.  A node that was cut off republishes only what its agents did,
+ * which excludes a start that never got its lock. */
 static void look_at_count(struct run *run, struct node *node, const struct failcount *count,
                           struct barred_list *list)
 {

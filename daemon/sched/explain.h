@@ -1,7 +1,7 @@
-/* explain.h - what the files that look for the causes behind a decision share.
+/* explain.h - internal declarations of the files that explain the scheduler's decisions.
  *
- * Private to daemon/sched/.  Each file adds the reasons of one kind; explain.c puts them in order and follows
- * those that lead to another resource. */
+ * Each file adds one kind of reason.  explain.c sorts the reasons, and follows those that lead to another
+ * resource. */
 #ifndef HF_SCHED_EXPLAIN_H
 #define HF_SCHED_EXPLAIN_H
 
@@ -15,22 +15,23 @@ struct reasons {
 void sc_add_reason(struct reasons *list, struct sched_reason reason);
 /* node: the one that is asked about, or NULL for all. */
 bool sc_is_asked(const char *node, const struct node *there);
-/* "failed: it went away (Not running)": how the last operation that failed there ended; NULL if none did. */
+/* Describes the resource's last failure on the node, as in "start failed: ...".  NULL if there is none. */
 const char *sc_failure_text(struct run *run, const struct resource *rsc, const struct node *node);
-/* Whether it runs nowhere, and an operation of it, or of what is in it, failed somewhere: also where it is
- * about to be tried again. */
+/* Whether the resource or one of its members is inactive and has failed somewhere, even if a retry is
+ * planned. */
 bool sc_is_failing(struct run *run, const struct resource *rsc);
-/* What somebody can do about that failure. */
+/* The command that remedies the resource's last failure on the node. */
 const char *sc_failure_remedy(struct run *run, const struct resource *rsc, const struct node *node);
-/* Why node is not fenced yet, and what mends that. */
+/* Explains why the node is not fenced yet, with the remedy. */
 void sc_fencing_words(struct run *run, const struct node *node, struct sched_reason *reason);
-/* That rsc, or a part of it, may still run on a node that is lost, and until when; false if none may. */
+/* Explains how long rsc or a member may still run on a lost node.  Returns false if that does not apply. */
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason);
-/* Whether what ran on node is left to it though it is not there, and why; reason: cause and remedy. */
+/* Whether the node is absent but keeps its resources.  If so, sets the cause and remedy. */
 bool sc_left_words(struct run *run, const struct node *node, struct sched_reason *reason);
-/* The parameter to correct if said is about a login that the device refuses; else NULL. */
+/* If said reports a refused login, returns the command that corrects the device's parameter; otherwise
+ * NULL. */
 const char *sc_login_remedy(struct run *run, struct resource *device, const char *said);
-/* The resource in whose configuration a meta-attribute of rsc stands: itself, or what it is in. */
+/* The resource that defines this meta attribute: rsc itself or an ancestor. */
 const struct resource *sc_meta_owner(const struct resource *rsc, const char *name);
 /* Whether an instance is to be active, or promoted, somewhere after this decision. */
 bool sc_will_run(const struct resource *rsc, bool promoted);
@@ -42,8 +43,7 @@ void sc_explain_state(struct run *run, const struct resource *rsc, struct reason
 void sc_explain_notes(struct run *run, const struct resource *rsc, const char *node, struct reasons *list);
 void sc_explain_limits(struct run *run, const struct resource *rsc, const char *node, struct reasons *list);
 
-/* What explains best that rsc is not on node (NULL: anywhere), followed to where it begins; cause NULL if
- * nothing does. */
+/* The main root cause why rsc is not on node (NULL: on any node).  Its cause is NULL if none is found. */
 struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const char *node);
 
 #endif

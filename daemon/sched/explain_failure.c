@@ -1,4 +1,4 @@
-/* explain_failure.c - failures as causes: what failed where, in the agent's own words, and what mends it. */
+/* explain_failure.c - explains decisions caused by failures, with the agent's message and a remedy. */
 #include "daemon/sched/explain.h"
 
 enum { TIMED_OUT = 2, LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
@@ -57,8 +57,7 @@ static const xmlNode *operation_of(const struct resource *rsc, const struct stat
     return NULL;
 }
 
-/* Nobody but the resource's owner knows how long it takes; three times as long as it was tried is a guess.  A
- * probe has no operation of its own. */
+/* Suggests three times the current timeout, which is only a guess.  A probe usually has no <op> to change. */
 static const char *longer_timeout(struct run *run, const struct resource *rsc,
                                   const struct status_failure *failure)
 {
@@ -81,8 +80,8 @@ static const char *longer_timeout(struct run *run, const struct resource *rsc,
                            interval != NULL ? interval : "", (long long)seconds, sc_top(rsc)->xml_id);
 }
 
-/* 'open() "/var/log/nginx/access.log" failed (2: No such file or directory)' is about the file before the
- * words. */
+/* In 'open() "/var/log/nginx/access.log" failed (2: No such file or directory)', the missing file is the last
+ * path before "No such file". */
 static bool blames_other_file(const char *reason, const char *value)
 {
     const char *said = strstr(reason, "No such file"), *path = said, *found;
@@ -93,7 +92,7 @@ static bool blames_other_file(const char *reason, const char *value)
     return found != NULL && strncmp(found, value, strlen(value)) != 0;
 }
 
-/* Whether the reason names value, and not a place within it: "/etc/web.conf:12" is a mistake in the file. */
+/* Whether the reason blames the value itself.  "/etc/web.conf:12" blames the file's content instead. */
 static bool blames(const char *reason, const char *value)
 {
     size_t length = strlen(value);
@@ -155,7 +154,7 @@ const char *sc_failure_remedy(struct run *run, const struct resource *rsc, const
 
 /* --- counted failures --- */
 
-/* How often, since when, and until when. */
+/* Describes the failcount, the time of the last failure, and its expiry. */
 static const char *count_words(struct run *run, const struct resource *rsc, int count, int64_t last,
                                bool banned)
 {

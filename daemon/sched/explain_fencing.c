@@ -1,13 +1,12 @@
-/* explain_fencing.c - why a node that must be fenced is not: what the fence device's agent said, and what
- * mends it.
+/* explain_fencing.c - explains why a node has not been fenced, with the fence agent's message and a remedy.
  *
- * Never a wider pcmk_host_list: a device that is told to fence a node that it does not reach may switch off
- * another one, and both count as safe. */
+ * Never suggest extending pcmk_host_list.  A device that does not control the node might switch off a
+ * different one, and the cluster would wrongly consider the node fenced. */
 #include "daemon/sched/explain.h"
 
 enum { LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
 
-/* The last attempt that ended, if it failed; or the one under way that has taken its place. */
+/* The last completed attempt if it failed, or the pending retry that has replaced it. */
 static const xmlNode *failed_fencing(const struct run *run, const struct node *node)
 {
     const xmlNode *last = NULL;
@@ -72,7 +71,7 @@ const char *sc_login_remedy(struct run *run, struct resource *device, const char
     return NULL;
 }
 
-/* Three times as long as it was tried. */
+/* Suggests three times the current timeout. */
 static const char *longer_timeout(struct run *run, struct resource *device, const char *action)
 {
     const char *name = hf_arena_printf(run->arena, "pcmk_%s_timeout", action);

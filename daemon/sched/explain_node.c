@@ -1,4 +1,4 @@
-/* explain_node.c - what a node's own state has to do with it: not there, to be fenced, standby, ill. */
+/* explain_node.c - explains decisions caused by a node's state: offline, unclean, standby or unhealthy. */
 #include "daemon/sched/explain.h"
 #include "daemon/sched/history.h"
 
@@ -112,7 +112,7 @@ static struct sched_reason node_reason(struct run *run, const struct node *node)
 
 /* --- addresses --- */
 
-/* What the guard there has against having the address of rsc, or NULL. */
+/* The reason why the node's guard cannot serve the VIP, or NULL. */
 static const char *vip_fault(struct run *run, const struct resource *rsc, const struct node *node)
 {
     const char *unfit = sc_attr(&node->attrs, hf_arena_printf(run->arena, HISTORY_UNFIT "%s", rsc->xml_id));
@@ -124,7 +124,7 @@ static const char *vip_fault(struct run *run, const struct resource *rsc, const 
     return fault == NULL || fault[strlen(VIP_FAULT)] == '\0' ? NULL : fault + strlen(VIP_FAULT);
 }
 
-/* The word that what begins with: "eth1" in "there: eth1 is down"; NULL if fault does not have it. */
+/* The word before `what' in fault, such as "eth1" for " is down"; NULL if fault does not contain `what'. */
 static const char *word_before(struct run *run, const char *fault, const char *what)
 {
     const char *end = strstr(fault, what), *begin = end;
@@ -134,7 +134,7 @@ static const char *word_before(struct run *run, const char *fault, const char *w
     return end == NULL ? NULL : hf_arena_strndup(run->arena, begin, (size_t)(end - begin));
 }
 
-/* What mends the guard's fault, by its words (daemon/guard/health.c), or NULL. */
+/* The remedy for the guard's fault, chosen by its text (daemon/guard/health.c), or NULL. */
 static const char *vip_remedy(struct run *run, const struct resource *rsc, const struct node *node,
                               const char *fault)
 {

@@ -1,7 +1,7 @@
-/* explain_notes.c - what weighed when the decision was made (reasons.c), as sentences. */
+/* explain_notes.c - turns the notes recorded during scheduling (reasons.c) into sentences. */
 #include "daemon/sched/explain.h"
 
-/* Notes that the other files say better, or that nobody asks for. */
+/* Notes that other files explain better, or that are of no interest. */
 static bool is_said_better(const char *cause)
 {
     static const char *const known[] = {
@@ -18,7 +18,7 @@ static bool is_said_better(const char *cause)
 struct wording {
     const char *cause, *words;
     enum sched_rank rank;
-    bool failure; /* of which there is usually more to say */
+    bool failure; /* explain_failure.c usually has more details */
 };
 
 static const struct wording wordings[] = {
@@ -69,8 +69,8 @@ static void expression_words(const xmlNode *expression, const struct node *node,
         hf_buf_printf(text, ", and %s is %s there", name, here != NULL ? here : "not set");
 }
 
-/* ": pingd lt 1, and pingd is 0 there", " until 2026-12-24T10:00:00Z", of each part of the rules that matters
- * to a person. */
+/* Summarises the constraint's rules, as in " until 2026-12-24T10:00:00Z" or ": pingd lt 1, and pingd is 0
+ * there". */
 static const char *rule_words(struct run *run, xmlNode *constraint, const struct node *node)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf rules = {0}, until = {0};
@@ -105,7 +105,7 @@ static const char *wish(int score)
                                    : "should not";
 }
 
-/* False: it is said already. */
+/* Returns false if another reason already covers this one. */
 static bool location_words(struct run *run, struct sched_reason *reason, const struct resource *rsc)
 {
     const struct node *node = reason->node == NULL ? NULL : sc_node_find(run, reason->node);
@@ -136,7 +136,7 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
 
 /* --- one note --- */
 
-/* What has to be where something is that runs nowhere has that one's reason. */
+/* A resource that must be colocated with a stopped resource inherits that resource's reason. */
 static void follow(struct run *run, struct sched_reason *reason)
 {
     struct resource *other = reason->on == NULL ? NULL : sc_names_get(&run->rsc_by_id, reason->on);
@@ -163,7 +163,7 @@ static bool note_words(struct run *run, struct sched_reason *reason, const struc
     const struct wording *known = wording_of(reason->cause);
 
     if (sc_prefix(reason->cause, "its guard cannot serve it"))
-        return false; /* explain_node.c has it, also of nodes that were not looked at */
+        return false; /* explain_node.c covers this for all nodes */
     if (sc_prefix(reason->cause, "it was moved here by hand")) {
         reason->rank = SCHED_RANK_SCORE;
         reason->remedy = hf_arena_printf(run->arena, "holdfast resource clear %s", sc_top(asked)->xml_id);
@@ -188,15 +188,15 @@ static bool note_words(struct run *run, struct sched_reason *reason, const struc
     return true;
 }
 
-/* rsc itself or what is in it or what it is in. */
+/* Whether name is rsc, or one of its ancestors or descendants. */
 static bool concerns(const struct run *run, const char *name, const struct resource *rsc)
 {
     const struct resource *other = sc_names_get(&run->rsc_by_id, name);
     return other == rsc || (other != NULL && (sc_is_ancestor(rsc, other) || sc_is_ancestor(other, rsc)));
 }
 
-/* Who asks why it is not on a node wants to know what draws it to another; a move that somebody forgot above
- * all. */
+/* A preference for another node, especially a forgotten move, also explains why the resource is not on this
+ * one. */
 static bool draws_away(const struct run *run, const struct sched_reason *reason, const struct resource *rsc,
                        const char *node)
 {

@@ -1,5 +1,5 @@
-/* explain_state.c - what was said about the resource itself, or about the whole cluster: that it is to be
- * stopped, left alone, that there is no quorum, no ticket, no place for more instances. */
+/* explain_state.c - explains decisions caused by the state of the resource or the cluster: target role,
+ * maintenance, quorum, tickets and clone limits. */
 #include "daemon/sched/explain.h"
 
 const struct resource *sc_meta_owner(const struct resource *rsc, const char *name)
@@ -25,7 +25,7 @@ static bool on_maintenance_node(const struct resource *rsc, const struct node **
     return false;
 }
 
-/* A failure after which nothing may be done, with what failed. */
+/* Describes the failure that blocks the resource. */
 static void blocked_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)
 {
     reason->cause = "a failure blocks it: it is left as it is until that is cleaned up";
@@ -42,7 +42,7 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
     }
 }
 
-/* Why it is left as it is; the first that applies, from what is wide to what is narrow. */
+/* Why the resource is unmanaged.  The causes are tried from the most general to the most specific. */
 static struct sched_reason unmanaged(struct run *run, const struct resource *rsc)
 {
     struct sched_reason reason = {.resource = rsc->id, .rank = SCHED_RANK_LEFT};
@@ -83,7 +83,7 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
     return reason;
 }
 
-/* The longest time for which rsc or a part of it may still run on a lost node. */
+/* Of rsc and its members, the one that may run longest on a lost node, or NULL. */
 static const struct resource *held_longest(const struct resource *rsc)
 {
     const struct resource *longest = rsc->held_by == NULL ? NULL : rsc;
@@ -137,7 +137,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
 
 /* --- quorum and tickets --- */
 
-/* " (n2 and n3 are not heard)" */
+/* A clause that names the unreachable nodes, or "". */
 static const char *missing_nodes(struct run *run)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
@@ -198,7 +198,7 @@ static void explain_tickets(struct run *run, const struct resource *rsc, struct 
     }
 }
 
-/* --- what somebody asked for --- */
+/* --- target roles --- */
 
 static void explain_role(struct run *run, const struct resource *rsc, struct reasons *list)
 {
@@ -207,7 +207,7 @@ static void explain_role(struct run *run, const struct resource *rsc, struct rea
     struct sched_reason reason = {.resource = rsc->id, .score = -SC_INFINITY, .rank = SCHED_RANK_WANTED};
 
     if (rsc->active.n > 0 && (rsc->flags & RSC_BLOCKED))
-        reason.rank = SCHED_RANK_SCORE; /* and what keeps it from that is the news */
+        reason.rank = SCHED_RANK_SCORE; /* the failure that blocks it matters more */
     if (role == ROLE_STOPPED) {
         reason.cause = "it is to be stopped (target-role=Stopped)";
         reason.remedy = hf_arena_printf(run->arena, "holdfast resource start %s", owner->xml_id);
@@ -251,7 +251,7 @@ static int running_instances(const struct resource *clone)
     return n;
 }
 
-/* A clone has as many instances as it may have, or none at all. */
+/* Explains that clone-max, which may be 0, has been reached. */
 static void explain_clone(struct run *run, const struct resource *clone, struct reasons *list)
 {
     int nodes = 0;
@@ -269,7 +269,7 @@ static void explain_clone(struct run *run, const struct resource *clone, struct 
     sc_add_reason(list, reason);
 }
 
-/* Constraints can keep it to some nodes without a word about the others. */
+/* Constraints can restrict a resource to some nodes without mentioning the others. */
 static void explain_choice(struct run *run, const struct resource *rsc, const char *node,
                            struct reasons *list)
 {

@@ -163,7 +163,7 @@ static void xml_attributes(xmlNode *parent, struct sched_output *output)
     }
 }
 
-/* As ctime() has it, or with a zone. */
+/* Uses the format of ctime(), or ISO 8601 with a time zone. */
 static void time_text(const struct sched_output *output, int64_t when, bool zone, char text[64])
 {
     static const char days[][4] = {"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"};
@@ -243,15 +243,15 @@ static void xml_failures(xmlNode *parent, const struct sched_output *output)
     }
 }
 
-/* --- what was done: each resource's operations in the order of their calls --- */
+/* --- each resource's operation history, in call order --- */
 
-/* What is under way has no number yet, -1: it is the newest. */
+/* A pending operation has the call id -1, which sorts last when unsigned. */
 static unsigned long call_of(const xmlNode *op)
 {
     return (unsigned long)strtol(hf_xml_get_or(op, "call-id", "-1"), NULL, 10);
 }
 
-/* A probe that found nothing and a notification say nothing of a resource's past. */
+/* Omits notifications, and probes that found nothing. */
 static bool is_worth_telling(const xmlNode *op)
 {
     const char *task = hf_xml_get_or(op, "operation", "");
@@ -346,7 +346,7 @@ static void xml_histories(xmlNode *parent, struct sched_output *output)
     }
 }
 
-/* --- the whole --- */
+/* --- entry point --- */
 
 void sched_print_xml(struct sched_output *output, unsigned flags, xmlNode *parent)
 {

@@ -1,22 +1,21 @@
-/* removed.c - in which order what was deleted goes.
+/* removed.c - orders the stops of deleted resources.
  *
- * With a resource its constraints and its group are deleted, and with them the word that a file system must
- * not go before the database on it.  What the history still says is when each was started: one that had
- * started before another began may be what that needs, so it stops after it.  What was started at the same
- * time is also stopped at the same time.
+ * A deleted resource has lost its constraints and its group, so the configuration no longer says that a
+ * database must stop before its file system.  The history still has the start times.  A resource that had
+ * started before another began may be a dependency, so it stops later.  Resources that started concurrently
+ * stop concurrently.
  *
- * A resource that got another name is, to the cluster, one that was deleted and one that is new.  What the
- * old one still runs would be found by the probe of the new one, taken for the new one's, and then be stopped
- * with the old one.  So a probe waits until what was deleted, and was the same by its agent and parameters,
- * has stopped on its node. */
+ * A renamed resource looks like one deleted and one new resource.  The new one's probe would find the old
+ * one's service, which would then be stopped with the old resource.  A probe therefore waits until deleted
+ * resources with the same agent and parameters have stopped on its node. */
 #include "daemon/sched/model.h"
 
-/* A resource that was deleted and still runs on the node that is looked at. */
+/* A deleted resource that still runs on the current node. */
 struct removed {
     struct action *stop;
     const char *digest;           /* of what it was started with */
-    int64_t call, started, begun; /* when it was started: in which call, and between which seconds */
-    bool stopping;                /* that is under way, and has taken the place of the start in the history */
+    int64_t call, started, begun; /* of its start: call id, end and beginning (seconds) */
+    bool stopping;                /* a pending stop has replaced the start in the history */
 };
 
 struct removed_list {
@@ -24,10 +23,10 @@ struct removed_list {
     int n, capacity;
 };
 
-/* Those that look the same. */
+/* Deleted resources with the same agent, parameters and node. */
 struct leaving {
     struct actions stops;
-    struct action *first; /* of the probes that wait; the others wait for it, so that there are few edges */
+    struct action *first; /* the first waiting probe; the others follow it, to save edges */
 };
 
 static void take_start(const struct history *history, struct removed *removed)
@@ -74,7 +73,7 @@ static int by_call(const void *one, const void *other)
     return (a->call > b->call) - (a->call < b->call);
 }
 
-/* Of those that had started when the one at index began, the one that began last; -1: there is none. */
+/* Among the resources that had started when the one at index began, finds the last to begin; -1 if none. */
 static int latest_before(const struct removed_list *list, int index)
 {
     int latest = -1;
@@ -86,7 +85,8 @@ static int latest_before(const struct removed_list *list, int index)
     return latest;
 }
 
-/* What had started before the latest of them began stops after that, so after this one, too. */
+/* Skips resources that had started before `latest' began, because they are ordered transitively through
+ * it. */
 static void order_stop(struct run *run, const struct removed_list *list, int index)
 {
     int latest = latest_before(list, index);
@@ -97,7 +97,7 @@ static void order_stop(struct run *run, const struct removed_list *list, int ind
             sc_order_actions(run, list->at[index].stop, list->at[i].stop, AR_ORDERED);
 }
 
-/* What stops already was the next to stop: all others may be what it needs until it has. */
+/* A resource that is already stopping may depend on any of the others, so they all wait for it. */
 static void await_stop(struct run *run, const struct removed_list *list, int index)
 {
     for (int i = 0; i < list->n; i++)
@@ -117,7 +117,7 @@ static void order_stops(struct run *run, struct removed_list *list)
             order_stop(run, list, i);
 }
 
-/* --- probes of what is the same --- */
+/* --- probes of renamed resources --- */
 
 static const char *key_of(struct run *run, const struct resource *rsc, const struct node *node,
                           const char *digest)

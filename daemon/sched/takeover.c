@@ -1,17 +1,18 @@
-/* takeover.c - what a lost machine ran, where no device fences it.
+/* takeover.c - delays the takeover of a lost machine's resources when there is no fencing.
  *
- * It may be there still, cut off: it has to notice that, and its agents have to stop what runs.  Until they
- * have had their time, each resource counts as running there, and nobody else starts it.  How long that is
- * follows from what is configured: the timeouts of its stop and of what has to stop before it; or, where the
- * machine has a watchdog, the time after which that resets it.  What may run on several nodes at a time, and
- * addresses, which the kernel takes away from a machine whose lease has ended, are waited for by nobody.
- * What is on a node in maintenance, or without its daemon, stays its own: there nothing is stopped. */
+ * The machine may only be cut off.  It needs time to notice that and to stop its resources.  Until then, each
+ * resource counts as running there, and no other node starts it.  The stop time is the sum of the stop
+ * timeouts of the resource and of those that must stop before it.  A watchdog's reset time limits it.
+ *
+ * There is no wait for resources that may run on several nodes, or for VIPs, which the kernel blocks when the
+ * lease ends.  A node in maintenance or without its daemon stops nothing, so it keeps its resources. */
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
 
 /* --- the machine --- */
 
-/* How long it has been lost: who coordinates has counted, a clock that was set does not matter to it. */
+/* How long the node has been lost, in ms.  Prefers the coordinator's measurement, which clock steps do not
+ * affect. */
 static int64_t lost_for(const struct run *run, const struct node *node, int64_t since)
 {
     int64_t id = 0;
@@ -70,7 +71,7 @@ static bool is_running(const struct history *history, bool *promoted)
     return rc != OCF_NOT_RUNNING && (!sc_eq(task, "monitor") || rc != OCF_NOT_INSTALLED);
 }
 
-/* What the node's history has of rsc, which it may call by the name of the primitive. */
+/* The history of rsc on the node.  A clone instance may be recorded under its primitive's id. */
 static const struct history *history_of(struct run *run, const struct node *node, const struct resource *rsc)
 {
     const struct histories *all = sc_histories(run, node);
@@ -124,7 +125,7 @@ static int64_t later(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
-/* After how many ms of stopping things there rsc has stopped: with what has to stop before it. */
+/* The time in ms to stop rsc on the node, including the resources that must stop before it. */
 static int64_t ends_after(struct run *run, const struct node *node, struct resource *rsc)
 {
     const struct resource *group =
@@ -135,7 +136,7 @@ static int64_t ends_after(struct run *run, const struct node *node, struct resou
     if (rsc->ends_on == node)
         return rsc->ends_ms;
     rsc->ends_on = node;
-    rsc->ends_ms = 0; /* for orders that go round */
+    rsc->ends_ms = 0; /* breaks cycles in the orderings */
     for (const struct resource *at = rsc; at != NULL; at = at->parent)
         for (int i = 0; i < run->orderings.n; i++) {
             const struct ordering *order = &run->orderings.at[i];
@@ -157,8 +158,8 @@ static int64_t ends_after(struct run *run, const struct node *node, struct resou
 
 /* --- each resource --- */
 
-/* Whether it must not run there while another node runs it, too.  Who says requires=quorum or nothing wants
- * it started without that being certain. */
+/* Whether the resource must not run on two nodes.  requires=quorum and requires=nothing waive this
+ * guarantee. */
 static bool is_exclusive(const struct resource *rsc, bool promoted)
 {
     const char *required = sc_attr(&rsc->meta, "requires");
@@ -180,7 +181,7 @@ static bool is_promoted_elsewhere(const struct resource *rsc)
     return false;
 }
 
-/* ms: 0 until the node is back. */
+/* Keeps rsc on the node for ms, or until the node returns if ms is 0. */
 static void hold(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms)
 {
     rsc->held_by = node;
@@ -211,7 +212,7 @@ static void look_at(struct run *run, struct node *node, struct resource *rsc, bo
         hold(run, node, rsc, promoted, needed - node->lost.for_ms);
 }
 
-/* Any of the configured may run there. */
+/* The node's history is unknown, so any configured resource may be running there. */
 static void look_at_all(struct run *run, struct node *node, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
@@ -238,7 +239,7 @@ static void look_at_history(struct run *run, struct node *node)
             look_at(run, node, sc_history_resource(run, node, all->at[i].id), promoted);
 }
 
-/* A node that is left alone keeps what it is known to run, and what it was about to look for. */
+/* A node that is left alone also keeps the resources whose probes are pending there. */
 static void look_at_probes(struct run *run, struct node *node)
 {
     const struct histories *all = sc_histories(run, node);

@@ -1,7 +1,7 @@
-/* troubles.c - which resources do not run, or not where they are wanted, and the main reason of each.
+/* troubles.c - lists the resources that are stopped or not on their preferred node, with the main reasons.
  *
- * Wanted is what the configuration says: the node with the highest location score, whatever its state is.
- * What is on its way there is no trouble. */
+ * The preferred node has the highest location score, regardless of its state.  A resource that is moving
+ * there is not listed. */
 #include <stdlib.h>
 
 #include "daemon/sched/explain.h"
@@ -47,9 +47,9 @@ static bool is_coming(const struct resource *rsc)
     return (rsc->flags & RSC_START_PENDING) != 0;
 }
 
-/* --- the place that is wanted --- */
+/* --- the preferred node --- */
 
-/* A move is no wish of the configuration; that it was forgotten is the news. */
+/* A move's constraint does not count as a preference, so that a forgotten move is reported. */
 static bool is_move(const struct location *location)
 {
     return location->id != NULL &&
@@ -72,7 +72,7 @@ static int wish_for(const struct resource *rsc, const struct node *node, bool pr
     return sum;
 }
 
-/* The node that is wanted more than all on which it is; NULL if it is on one that is wanted as much. */
+/* The preferred node, or NULL if the resource already runs on a node with an equal score. */
 static struct node *better_place(const struct run *run, const struct resource *rsc, bool promoted)
 {
     struct node *best = NULL;
@@ -142,7 +142,7 @@ static void add_instance(struct run *run, const struct resource *rsc, const stru
         add(list, rsc->id, hf_arena_printf(run->arena, "not on %s", node->name), reason);
 }
 
-/* The nodes on which an instance could be and none is; of those that are not there nothing is said. */
+/* Reports the online nodes that have no instance. */
 static void check_instances(struct run *run, struct resource *rsc, struct troubles *list)
 {
     for (int i = 0; i < run->by_name.n; i++) {
@@ -186,7 +186,7 @@ static void check_bundle(struct run *run, struct resource *rsc, struct troubles 
     }
 }
 
-/* What is on a node that is not there: it is left to it, or started elsewhere once that is fenced. */
+/* Reports a resource on an absent node, where it is either left alone or waiting for takeover. */
 static void check_lost(struct run *run, const struct resource *rsc, struct troubles *list)
 {
     for (int i = 0; i < run->by_name.n; i++) {
@@ -245,7 +245,7 @@ struct sched_trouble *sched_troubles(struct sched_output *output, int *count)
     return list.at;
 }
 
-/* --- what a move would part --- */
+/* --- colocations that a move would break --- */
 
 static bool are_together(const struct run *run, const struct resource *rsc, const struct colocation *with)
 {
@@ -264,7 +264,7 @@ static bool failed_on(struct run *run, const struct resource *rsc, const struct 
     return rsc->children.n == 0 && sc_failure_text(run, rsc, node) != NULL;
 }
 
-/* Whether it has started there, is not at it, and has not just failed. */
+/* Whether the resource has finished starting on the node and has not failed. */
 static bool has_started_on(const struct resource *rsc, const struct node *node)
 {
     for (int i = 0; i < rsc->children.n; i++)
@@ -274,8 +274,8 @@ static bool has_started_on(const struct resource *rsc, const struct node *node)
            sc_nodes_have(&rsc->active, node);
 }
 
-/* What failed there is about to be tried again, perhaps; it is not there for that.  Nor is an instance of a
- * clone that is not there yet: it does not come along. */
+/* A resource that failed on the node does not count, even if a retry is planned.  A clone must already run
+ * there, because its instances do not move along. */
 static bool will_be_beside(struct run *run, const struct colocation *with, const struct node *node)
 {
     bool promoted = with->primary_role == ROLE_PROMOTED;

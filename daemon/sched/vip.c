@@ -1,9 +1,9 @@
-/* vip.c - what the guards and an operator say about the promotion of VIPs (ocf:holdfast:VIP).
+/* vip.c - input from the guards and from operators for the promotion of VIPs (ocf:holdfast:VIP).
  *
- * Both speak through transient attributes of nodes (history.h).  A guard that sees that it cannot serve says
- * so at once, long before the agent's next monitor lowers the promotion score: such a node comes behind all
- * others, whatever its scores are, or is not promoted at all.  An operator who moved a VIP to a node is as
- * good as a location constraint with an infinite score, and leaves none. */
+ * Both use transient node attributes (history.h).  A guard reports at once that it cannot serve, long before
+ * the next monitor lowers the promotion score.  Its node then ranks last regardless of scores, or is not
+ * promoted at all.  An operator's move acts like a location constraint with an infinite score, without
+ * creating one. */
 #include <stdlib.h>
 
 #include "daemon/sched/history.h"
