@@ -111,7 +111,8 @@ struct hf_error *fence_secrets_resolve(const char *input, struct fence_input_tex
     return error;
 }
 
-/* hf_secret_erase() leaves a short secret, like a PDU's "apc": that goes where it is a word of its own. */
+/* hf_secret_erase() ignores short secrets, such as a PDU's "apc".  Erase those where they form a whole
+ * word. */
 static void erase(char *text, const char *secret)
 {
     size_t length = strlen(secret);

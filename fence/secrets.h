@@ -10,12 +10,12 @@
 
 struct fence_input_text {
     struct hf_buf lines;   /* NAME=VALUE, as the agent is to read them */
-    struct hf_buf secrets; /* the values that it must not repeat, each ended by '\0' */
+    struct hf_buf secrets; /* values to erase from its output, each NUL-terminated */
 };
 
 /* Fills text, which is zeroed, from NAME=VALUE lines.  An error names the parameter and the file. */
 struct hf_error *fence_secrets_resolve(const char *input, struct fence_input_text *text) HF_MUST_CHECK;
-/* The line of an agent's errors that says why it failed, without secrets.  Changes errors, and points into
+/* Returns the line that explains the agent's failure, without secrets.  Modifies errors, and points into
  * it. */
 const char *fence_secrets_reason(const struct fence_input_text *text, struct hf_buf *errors);
 /* Wipes and frees. */

@@ -6,15 +6,15 @@
 
 struct answer {
     enum { ANSWER_NONE, ANSWER_GOOD, ANSWER_OFF, ANSWER_BAD } kind;
-    const char *words; /* of one that is not good */
+    const char *words; /* the message, unless the answer is good */
     bool timed_out;
     int64_t ms;
 };
 
 /* One device and one node. */
 struct pairing {
-    bool target;                  /* the configuration would have the device tried on the node */
-    bool asks;                    /* the node is to log in */
+    bool target;                  /* the device is configured to fence the node */
+    bool asks;                    /* the node must test its login */
     struct answer secrets, login; /* from the node */
     struct answer port;           /* about the node */
 };
@@ -22,7 +22,7 @@ struct pairing {
 struct tested_device {
     struct fence_device *device;
     bool wanted;           /* there may be more to ask */
-    struct pairing *nodes; /* one for each of the test's */
+    struct pairing *nodes; /* parallel to fence_test.nodes */
     struct answer metadata, list;
     const char *listed;     /* the output of "list" */
     struct answer *awaited; /* NULL: no agent runs */
@@ -35,12 +35,12 @@ struct fence_test {
     struct fence_config *config;
     struct fence_test_node *nodes;
     size_t n_nodes, n_members;
-    struct tested_device *devices; /* one for each of the configuration's */
+    struct tested_device *devices; /* parallel to config->devices */
     const struct fence_test_node *only_node;
     const struct fence_device *only_device;
 };
 
-/* How it is known whom the device can fence, after the answers so far. */
+/* The method that determines which nodes the device can fence, given the answers so far. */
 enum fence_host_check fence_test_check(const struct tested_device *tested);
 /* Whether the device's own list leaves the node out. */
 bool fence_test_unlisted(const struct fence_test *test, const struct tested_device *tested, size_t target);

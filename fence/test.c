@@ -8,7 +8,7 @@
 
 enum {
     AGENTS_AT_ONCE = 8,
-    ASKERS_LEAST = 2, /* for each target: the first may be lost with it */
+    ASKERS_LEAST = 2, /* per target, since the first may fail together with the target */
     ASKERS_MOST = 4,  /* however many attempts are configured */
     WORDS_MAX = 240,
     EXIT_OFF = 2, /* of "status" */
@@ -34,7 +34,7 @@ const struct answer *fence_test_obstacle(const struct pairing *member)
     return member->login.kind == ANSWER_BAD ? &member->login : NULL;
 }
 
-/* The member that runs an attempt: a target does only if it is alone. */
+/* The member that runs an attempt.  The target itself is used only if it is the only member. */
 static size_t member_of_attempt(const struct fence_test *test, size_t target, size_t attempt)
 {
     size_t others = test->n_members - (target < test->n_members);
@@ -54,7 +54,7 @@ bool fence_test_executor(const struct fence_test *test, const struct tested_devi
                          size_t *member)
 {
     enum fence_host_check check = fence_test_check(tested);
-    /* Only the coordinator asks a device whom it can fence. */
+    /* Only the coordinator asks a device which nodes it can fence. */
     size_t attempts =
         check == FENCE_CHECK_LIST || check == FENCE_CHECK_STATUS ? 1 : attempts_of(tested->device);
 
@@ -111,7 +111,8 @@ static bool ask(struct tested_device *tested, struct answer *answer, enum fence_
     return true;
 }
 
-/* The agent has the action, and pcmk_ACTION_action has not made one of it that switches. */
+/* Whether the agent supports the action, and pcmk_ACTION_action does not map it to one that switches
+ * power. */
 static bool may_ask(const struct fence_device *device, enum fence_action action)
 {
     static const enum fence_action switching[] = {FENCE_OFF, FENCE_ON, FENCE_REBOOT};
@@ -173,14 +174,14 @@ static int64_t timeout_of(const struct fence_test *test, const struct tested_dev
 
     if (action == FENCE_READ_SECRETS || action == FENCE_METADATA)
         return METADATA_TIMEOUT_MS;
-    if (commands[action].timeout_ms == 0) /* then it has the time that a fencing would have */
+    if (commands[action].timeout_ms == 0) /* fall back on the timeout of real fencing */
         action = fence_device_effective(tested->device, FENCE_REBOOT);
     return commands[action].timeout_ms > 0 ? commands[action].timeout_ms : test->config->timeout_ms;
 }
 
 /* --- answers --- */
 
-/* The agent's words, fit for XML and a terminal. */
+/* The agent's message, sanitised for XML and terminals. */
 static const char *words_of(struct fence_test *test, const struct fence_event *result, int64_t timeout_ms)
 {
     char *words;

@@ -4,14 +4,14 @@
  *
  *   metadata --> can each member read the secrets? --> login (monitor) --> list --> each port (status)
  *
- * Logins come from the members that request.h would use, and from all members only in the test of one named
- * device or node.  A device that lets nobody in is asked nothing more. */
+ * Logins are tested from the members that request.h would use, or from all members when a single device or
+ * node is tested.  A device that refuses all logins gets no further questions. */
 #ifndef FENCE_TEST_H
 #define FENCE_TEST_H
 
 #include "fence/request.h"
 
-/* How the trouble of a node begins that no device can fence. */
+/* Message prefixes for a node that no device can fence. */
 #define FENCE_TEST_WATCHDOG_ONLY "can be fenced only by its watchdog: "
 #define FENCE_TEST_UNFENCEABLE "cannot be fenced: "
 
@@ -20,12 +20,12 @@ struct fence_test;
 struct fence_test_node {
     const char *name;
     bool member;   /* it can run agents */
-    bool running;  /* its machine is heard */
+    bool running;  /* its machine is reachable */
     bool watchdog; /* it may have one */
 };
 
 struct fence_test_spec {
-    struct fence_config *config;         /* taken over */
+    struct fence_config *config;         /* the test takes ownership */
     const struct fence_test_node *nodes; /* the members first, in the order in which they would run agents */
     size_t n_nodes;
     const char *subject; /* a node, a device, or "" for all */
@@ -36,8 +36,8 @@ struct hf_error *fence_test_new(const struct fence_test_spec *spec, struct fence
 /* NULL is fine. */
 void fence_test_free(struct fence_test *test);
 
-/* The next order, if there is one now: FENCE_RUN with the number run, or FENCE_FORGET for an overdue one.
- * Its texts are the test's. */
+/* Gets the next order, if any: FENCE_RUN with the id run, or FENCE_FORGET for an overdue agent.  The order's
+ * strings are borrowed from the test. */
 bool fence_test_next(struct fence_test *test, int64_t now, uint64_t run, struct fence_update *order);
 /* A FENCE_RESULT. */
 void fence_test_result(struct fence_test *test, const struct fence_event *result);
@@ -45,7 +45,7 @@ void fence_test_result(struct fence_test *test, const struct fence_event *result
 bool fence_test_cancel(struct fence_test *test, struct fence_update *order);
 /* When fence_test_next() is due again, once it has returned false.  INT64_MAX: the test is over. */
 int64_t fence_test_deadline(const struct fence_test *test);
-/* <fence-test> (doc/control.md) of a test that is over; the caller's. */
+/* Returns the <fence-test> (doc/control.md) of a finished test.  The caller frees it. */
 xmlNode *fence_test_report(const struct fence_test *test) __attribute__((returns_nonnull));
 
 #endif

@@ -12,7 +12,7 @@ struct finding {
     const struct fence_test *test;
     size_t target;
     xmlNode *element;
-    bool by_device; /* one works, the watchdog apart */
+    bool by_device; /* a device other than the watchdog works */
     struct hf_buf problems;
 };
 
@@ -36,7 +36,7 @@ static const char *port_sharer(const struct finding *finding, const struct fence
     return NULL;
 }
 
-/* A board answers for its own machine whichever node it is asked about, so that no answer shows this. */
+/* A management board ignores the target node, so only the configuration shows that two nodes share one. */
 static const char *board_problem(const struct finding *finding, const struct fence_device *device)
 {
     const struct fence_test *test = finding->test;
@@ -58,7 +58,7 @@ static const char *board_problem(const struct finding *finding, const struct fen
     return NULL;
 }
 
-/* The port that the agent is told: a configured one goes before the map's. */
+/* The port passed to the agent.  A fixed port parameter overrides pcmk_host_map. */
 static const char *port_told(const struct fence_device *device, const char *node)
 {
     const char *fixed = fence_device_fixed_port(device, fence_device_target_parameter(device));
@@ -99,7 +99,8 @@ static const char *reference_hint(const struct fence_device *device)
     return "";
 }
 
-/* Adds a <from> for each member that tried.  Returns who failed, with the first one's words; or NULL. */
+/* Adds a <from> for each member that tried.  Returns the failed members with the first error message, or
+ * NULL. */
 static const char *report_members(const struct finding *finding, const struct tested_device *tested,
                                   xmlNode *element)
 {
@@ -213,7 +214,8 @@ static bool report_levels(struct finding *finding, const struct fence_level *con
     return any;
 }
 
-/* A device without a configured list says that the node is not one of its own, which is no fault. */
+/* Whether a device without a configured host list reports that it does not control the node.  That is not an
+ * error. */
 static bool disowns(const struct finding *finding, const struct tested_device *tested)
 {
     if (fence_test_check(tested) == FENCE_CHECK_STATUS)
@@ -241,7 +243,7 @@ static bool report_each(struct finding *finding)
             any = report_device(finding, tested, 0) || any;
     if (test->config->watchdog_timeout_ms > 0)
         any = report_named(finding, FENCE_WATCHDOG, 0) || any;
-    /* If none does, the words of those that disown the node may say why. */
+    /* If no device works, the devices that disown the node may explain why. */
     for (const struct tested_device *tested = test->devices; tested < end && !any; tested++)
         if (tested->nodes[finding->target].target && disowns(finding, tested) &&
             (test->only_device == NULL || disowns_all(test, tested)))
@@ -249,7 +251,7 @@ static bool report_each(struct finding *finding)
     return any;
 }
 
-/* Whether all is well with it. */
+/* Returns true if the node has no problem. */
 static bool report_node(const struct fence_test *test, size_t target, xmlNode *report)
 {
     const char *name = test->nodes[target].name;
