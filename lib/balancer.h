@@ -1,13 +1,16 @@
-/* balancer.h - what a load balancer's daemon tells the cluster, as private attributes of its node.
+/* balancer.h - the private node attributes in which a load balancer's daemon reports to the cluster.
  *
- * HF_BALANCER_NEWS and the resource's id: what changed last, a record a line of fields between tabs:
+ * Each attribute's name is a prefix followed by the resource's id.  HF_BALANCER_NEWS holds the latest
+ * changes, one per line, with tab-separated fields:
  *
- *     TIME WHAT STATE GOOD REASON     1782907200  server 10.0.0.21:80  down  0  Connection refused
+ *     TIME        WHAT                 STATE  GOOD  REASON
+ *     1782907200  server 10.0.0.21:80  down   0     Connection refused
  *
- * TIME is in seconds since 1970, GOOD 1 or 0, REASON may be empty.  Members make alerts of them.
+ * TIME is in seconds since 1970, GOOD is 1 or 0, and REASON may be empty.  Members turn the lines into
+ * alerts.
  *
- * HF_BALANCER_IDLE and the resource's id: the servers that are out of use by order and have no connection any
- * more on this node, with blanks between them. */
+ * HF_BALANCER_IDLE lists, separated by spaces, the servers that an administrator took out of use and that
+ * have no connections left on this node. */
 #ifndef HF_BALANCER_H
 #define HF_BALANCER_H
 

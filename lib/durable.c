@@ -30,8 +30,7 @@ int hf_sync_folder_of(const char *path)
     const char *slash = strrchr(path, '/');
     HF_CLEANUP(hf_freep) char *folder = hf_strndup(path, slash == NULL ? 0 : (size_t)(slash - path) + 1);
     int fd = open(slash == NULL ? "." : folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int error =
-        fd < 0 || (fsync(fd) != 0 && errno != EINVAL) ? errno : 0; /* EINVAL: it knows no such thing */
+    int error = fd < 0 || (fsync(fd) != 0 && errno != EINVAL) ? errno : 0; /* EINVAL: not supported */
 
     if (fd >= 0)
         close(fd);

@@ -1,17 +1,15 @@
-/* durable.h - files that are whole and on disk, or as they were. */
+/* durable.h - atomic and durable replacement of files. */
 #ifndef HOLDFAST_LIB_DURABLE_H
 #define HOLDFAST_LIB_DURABLE_H
 
 #include <stddef.h>
 #include <sys/types.h>
 
-/* Puts bytes in the place of what path has: a reader sees the old file or the new one, also after a power
-   cut. Returns 0, or the errno of what failed; path is as it was then. group -1: the one
-   that a new file gets. */
+/* Replaces the file atomically, even across a power cut.  A group of -1 keeps a new file's default.  Returns
+ * 0 or errno.  After an error the old file remains, unless only the final directory sync failed. */
 int hf_replace_file(const char *path, const void *bytes, size_t length, mode_t mode, gid_t group);
 
-/* A name that was made, changed or removed in the folder of path is durable after it. Returns 0 or an errno.
- */
+/* Syncs the directory that contains path, which makes changes to its entries durable.  Returns 0 or errno. */
 int hf_sync_folder_of(const char *path);
 
 #endif

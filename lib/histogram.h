@@ -1,6 +1,6 @@
-/* histogram.h - how often something took how long.
+/* histogram.h - histograms of durations.
  *
- * Pure.  The same bounds for everything, so that two of them can be compared and added up. */
+ * Pure.  All histograms have the same bounds, so they can be compared and added. */
 #ifndef HF_HISTOGRAM_H
 #define HF_HISTOGRAM_H
 
@@ -15,14 +15,14 @@ enum { HF_HISTOGRAM_BOUNDS = 16 };
 extern const int64_t hf_histogram_bound[HF_HISTOGRAM_BOUNDS];
 
 struct hf_histogram {
-    uint64_t bucket[HF_HISTOGRAM_BOUNDS + 1]; /* each counts what is above the bound before it */
+    uint64_t bucket[HF_HISTOGRAM_BOUNDS + 1]; /* not cumulative */
     uint64_t count;
     int64_t sum; /* ms */
 };
 
-/* What is below 0 counts as 0. */
+/* A negative duration counts as 0. */
 void hf_histogram_add(struct hf_histogram *histogram, int64_t ms);
-/* "SUM COUNT BUCKET ..." as text, and back; false, with nothing changed, if it is none. */
+/* Convert to and from the text "SUM COUNT BUCKET ...".  Invalid text returns false and changes nothing. */
 void hf_histogram_put(const struct hf_histogram *histogram, struct hf_buf *out);
 bool hf_histogram_get(const char *text, struct hf_histogram *histogram);
 

@@ -19,7 +19,7 @@ static bool ends_with(const char *text, const char *end)
 bool hf_secret_name(const char *name)
 {
     static const char *const words[] = {"passw", "passphrase", "secret", "credential", "token", "community"};
-    /* Where the secret is, or what is known about it. */
+    /* These suffixes name a secret's location or properties, not the secret itself. */
     static const char *const harmless[] = {"file", "script", "path", "dir",   "timeout", "coefficient",
                                            "type", "length", "name", "limit", "_url"};
     static const char *const keys[] = {"transition-key", "operation_key", "operation-key"};
@@ -41,7 +41,7 @@ static bool is_name_character(char c)
     return isalnum((unsigned char)c) || c == '_' || c == '-' || c == '.' || c == '#';
 }
 
-/* The same for a piece of text; dashes in front of an option are not part of its name. */
+/* Like hf_secret_name() for a substring.  Ignores an option's leading dashes. */
 static bool is_secret_piece(const char *start, size_t length)
 {
     char name[NAME_MAX_LENGTH];
@@ -59,7 +59,7 @@ static bool is_secret_piece(const char *start, size_t length)
 
 /* --- text --- */
 
-/* The text being masked: what was read is in out already. */
+/* The state of masking.  The text before `at' has been written to out. */
 struct masker {
     const char *text, *at;
     const char *word; /* the last one that was read */
@@ -81,7 +81,7 @@ static const char *skip_blanks(const char *at)
     return at;
 }
 
-/* The token of a ring protocol is a time or a count, and no secret. */
+/* A numeric token, such as corosync's, is a time or a count and not a secret. */
 static bool is_count(const char *name, size_t length, const char *value, size_t size)
 {
     enum { TOKEN = 5 };
@@ -115,7 +115,7 @@ static bool is_word(const struct masker *masker, const char *word)
            strncmp(masker->word, word, masker->word_length) == 0;
 }
 
-/* Where the value of the name that ends at end begins; NULL if what follows is no value. */
+/* Returns the start of the value that follows the name, or NULL if no value follows. */
 static const char *value_of(const struct masker *masker, const char *name, const char *end)
 {
     bool quoted = *end == '"' && name > masker->text && name[-1] == '"';
@@ -283,8 +283,8 @@ void hf_secret_put_words(struct hf_buf *out, int count, char *const *words)
     }
 }
 
-/* What is a value in the commands of this cluster and of Pacemaker: NAME=VALUE, set NAME VALUE, -v VALUE,
- * --update=VALUE, XML. */
+/* Finds the value in an argument of a Holdfast or Pacemaker command: NAME=VALUE, set NAME VALUE, -v VALUE,
+ * --update=VALUE or XML. */
 static char *value_in(int i, char *const *words)
 {
     static const char *const options[] = {

@@ -1,8 +1,8 @@
-/* secret.h - what a secret is, and how it is kept out of what is recorded, logged and printed.
+/* secret.h - recognises secrets and keeps them out of records, logs and output.
  *
- * The one rule: a value is secret if its name speaks of a password, passphrase, secret, credential, token,
- * key or SNMP community, or if the agent's own meta-data calls the parameter private.  The name of a file or
- * program that has the secret is none.  Pure. */
+ * Pure.  A value is secret if its name refers to a password, passphrase, secret, credential, token, key or
+ * SNMP community, or if the agent's meta-data marks the parameter as private.  The name of a file or program
+ * that provides a secret is not secret. */
 #ifndef HF_SECRET_H
 #define HF_SECRET_H
 
@@ -11,23 +11,23 @@
 #include "lib/buf.h"
 
 #define HF_SECRET_MASK "******"
-/* Stands for the digest of parameters that the reader may not see: equal to any. */
+/* Replaces the digest of parameters that the reader may not see.  It matches any digest. */
 #define HF_SECRET_DIGEST "hidden"
 
-/* By its name. */
+/* Whether a value with this name is secret. */
 bool hf_secret_name(const char *name);
-/* A copy of any text (a log, a command, XML, JSON) with the values of such names masked: NAME=VALUE, --NAME
- * VALUE, set NAME VALUE, <nvpair name= value=>, "NAME": "VALUE", NAME: VALUE at the start of a line, what
- * stands before @ in a URL, and "password VALUE" in a database check of the load balancer.  The caller's. */
+/* Returns a copy of any text (a log, a command, XML, JSON) with its secrets masked.  The caller frees it.
+ * The recognised forms are NAME=VALUE, --NAME VALUE, set NAME VALUE, <nvpair name= value=>, "NAME": "VALUE",
+ * NAME: VALUE at the start of a line, a URL's password, and "password VALUE" in a load balancer's database
+ * check. */
 char *hf_secret_masked(const char *text);
-/* The words of a command with a blank between them, masked; here a value may have blanks. */
+/* Appends a command's words, masked and separated by spaces.  A value may contain spaces. */
 void hf_secret_put_words(struct hf_buf *out, int count, char *const *words);
-/* A copy of a process's own arguments, NULL behind the last (the caller's, one block).  In the original,
- * which ps shows, values are overwritten: all of them, for a name need not tell that an agent calls it
- * private. */
+/* Returns a NULL-terminated copy of argv in one block, which the caller frees.  Overwrites all values in the
+ * original, which ps shows, because a name alone does not tell whether an agent marks it as private. */
 char **hf_secret_take_words(int count, char **words);
-/* Replaces a known secret wherever it stands in text, which is changed in place; one of less than four bytes
- * would hide what is none, and stays. */
+/* Masks every occurrence of value in text, in place.  Values under four bytes are ignored to avoid false
+ * matches. */
 void hf_secret_erase(char *text, const char *value);
 
 #endif

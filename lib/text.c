@@ -14,7 +14,7 @@ static bool begins(const struct hf_buf *text, const char *bytes, size_t length)
     return text->length >= length && memcmp(text->data, bytes, length) == 0;
 }
 
-/* By the mark, which is then so many bytes, or by the zeros that UTF-16 has beside each letter. */
+/* Detects the encoding from a byte-order mark (*mark is its length), or from the zero bytes of UTF-16. */
 static enum encoding encoding_of(const struct hf_buf *text, size_t *mark)
 {
     const char *data = text->data;
@@ -76,8 +76,8 @@ static bool convert(struct hf_buf *text, size_t at, bool big)
     struct hf_buf plain = {0};
     bool fine = (text->length - at) % 2 == 0;
 
-    hf_grow(&plain.data, &plain.capacity, text->length * 3 / 2 + 8, 1); /* once: no copies are left behind */
-    plain.data[0] = '\0'; /* there may be nothing behind the mark */
+    hf_grow(&plain.data, &plain.capacity, text->length * 3 / 2 + 8, 1); /* no realloc may leave a copy */
+    plain.data[0] = '\0';                                               /* the text may be only the mark */
     for (; fine && at < text->length; at += 2) {
         uint32_t c = unit_at(text, at, big);
 
@@ -97,7 +97,7 @@ static bool convert(struct hf_buf *text, size_t at, bool big)
     return fine;
 }
 
-/* An XML declaration names the encoding that the bytes had: that is over. */
+/* Blanks out the encoding in an XML declaration, which is wrong after the conversion. */
 static void forget_declared_encoding(const struct hf_buf *text)
 {
     char *end, *name;
@@ -113,8 +113,8 @@ static void forget_declared_encoding(const struct hf_buf *text)
     }
 }
 
-/* Line ends are only touched where the whole text has those of another system: elsewhere a '\r' is part of a
- * value, or a blank to whoever reads the line. */
+/* Converts line endings only if the whole text uses CRLF or CR.  Otherwise a '\r' is part of a value, or
+ * whitespace to the parser. */
 static void plain_line_ends(struct hf_buf *text)
 {
     size_t lines = 0, dos = 0, returns = 0, kept = 0;
@@ -163,7 +163,7 @@ struct hf_error *hf_text_read(int fd, size_t limit, const char *source, struct h
 {
     struct hf_error *error = NULL;
     char chunk[65536];
-    ssize_t got = 0, used = 0; /* of chunk: many files are short */
+    ssize_t got = 0, used = 0; /* used: bytes of chunk to wipe */
 
     *text = (struct hf_buf){0};
     while (text->length <= limit &&
