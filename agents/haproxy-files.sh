@@ -1,10 +1,10 @@
 # shellcheck shell=sh disable=SC2154
-# haproxy-files.sh - what HAProxy's configuration refers to (POSIX sh; sourced by the agent haproxy).
+# haproxy-files.sh - finds the files that HAProxy's configuration uses (POSIX sh; sourced by the agent haproxy).
 #
-# Read are the files that the agent's parameters name, with the environment that HAProxy gets.  Names of files that
-# are not there, and words that only look like names, do no harm: what does not exist is left out.
+# The configuration files are read with the environment that HAProxy gets.  Missing files are skipped, so it is harmless
+# if a word is mistaken for a file name.
 
-# As systemd reads an EnvironmentFile=: NAME=value, without quotes around it, nothing expanded.
+# Reads NAME=value lines like systemd's EnvironmentFile=: enclosing quotes are removed and nothing is expanded.
 read_environment() { # FILE
     [ -r "$1" ] || return 0
     while IFS= read -r line || [ -n "$line" ]; do
@@ -22,9 +22,9 @@ read_environment() { # FILE
     done <"$1"
 }
 
-# The configuration files and directories, in HAProxy's order: those of options, then those of config.
+# Lists the configuration files and directories in HAProxy's order: first from `options`, then from `config`.
 configurations() {
-    # options are words on purpose
+    # Word splitting is intended.
     # shellcheck disable=SC2086
     set -- $OCF_RESKEY_options
     while [ $# -gt 0 ]; do
@@ -89,13 +89,13 @@ referenced() {
             rest = $0
             while (match(rest, /map[a-z_]*\([^,)]+/)) {
                 word = substr(rest, RSTART, RLENGTH)
-                rest = substr(rest, RSTART + RLENGTH) # before expanded(), which matches, too
+                rest = substr(rest, RSTART + RLENGTH) # expanded() overwrites RSTART and RLENGTH
                 refer(substr(word, index(word, "(") + 1), "")
             }
         }'
 }
 
-# A certificate may have its key and more in files beside it; a list of certificates names some.
+# Adds the files that accompany a certificate, such as its key, and the files that a certificate list names.
 with_companions() {
     while IFS= read -r name; do
         printf '%s\n' "$name"
@@ -110,17 +110,17 @@ with_companions() {
     done
 }
 
-# All whose change leads to a reload.
+# Lists the files whose changes trigger a reload.
 watched() {
     configurations
     referenced | with_companions | while IFS= read -r name; do
         case $name in /*) [ ! -e "$name" ] || printf '%s\n' "$name" ;; esac
     done
-    # words, and patterns, on purpose
+    # Word splitting and globbing are intended.
     for name in $OCF_RESKEY_watch; do printf '%s\n' "$name"; done
 }
 
-# The sockets of `log /PATH` that HAProxy, once it is in its chroot, looks for and does not find: PATH TAB place.
+# Lists the sockets of `log /PATH` that are missing in HAProxy's chroot: PATH, a tab, and the expected location.
 missing_log_sockets() { # [HAPROXY'S ROOT]
     configuration_text | awk '
         { gsub(/["'\'']/, "") }

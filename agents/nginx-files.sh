@@ -1,17 +1,17 @@
 # shellcheck shell=sh disable=SC2154
-# nginx-files.sh - what nginx's configuration consists of and refers to (POSIX sh; sourced by the agent nginx).
+# nginx-files.sh - finds the files that nginx's configuration uses (POSIX sh; sourced by the agent nginx).
 
 configurations() { printf '%s\n' "$OCF_RESKEY_config"; }
 
-# A line each: `file NAME` for the configuration and all that it includes; `read NAME` for certificates, keys and the
-# like, which nginx reads when it loads; `pid VALUE` and `daemon VALUE`.  Relative names begin where the first file is.
+# Prints `file NAME` for the configuration and its includes, `read NAME` for other files that nginx loads, such as
+# certificates and keys, and `pid VALUE` and `daemon VALUE`.  Relative names start at the main file's directory.
 survey() {
     awk -v main="$OCF_RESKEY_config" '
         function absolute(name) {
             gsub(/["\047]/, "", name)
             return name ~ /^\// ? name : folder name
         }
-        # what the shell makes of a pattern, and of nothing else in it
+        # The shell expands the wildcards.  All other special characters are escaped.
         function include(pattern, depth,    command, found, names, count, i) {
             if (pattern !~ /[*?[]/) {
                 take(pattern, depth)
@@ -50,12 +50,12 @@ survey() {
         }'
 }
 
-# All whose change leads to a reload.
+# Lists the files whose changes trigger a reload.
 watched() {
     survey | sed -n 's/^file //p; s/^read //p'
-    # words, and patterns, on purpose
+    # Word splitting and globbing are intended.
     for name in $OCF_RESKEY_watch; do printf '%s\n' "$name"; done
 }
 
-# The value of a directive of nginx itself: pid or daemon.
+# Prints the value of a top-level directive: pid or daemon.
 main_directive() { survey | sed -n "s/^$1 //p" | tail -n 1; }

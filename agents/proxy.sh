@@ -1,46 +1,48 @@
 # shellcheck shell=sh disable=SC2154,SC2034,SC2086
-# proxy.sh - the life of a proxy under the cluster (POSIX sh; sourced by the agents haproxy and nginx).
+# proxy.sh - starts, stops and reloads a proxy (POSIX sh; sourced by the agents haproxy and nginx).
 #
-# A configuration is checked before it is used, and loaded when it changes; a refused one leaves what runs as it
-# is.  The agent brings what differs:
-#    title, graceful_signal     its name, and the signal that lets open connections finish
-#    prepare                    makes what its configuration needs besides
-#    configurations, watched    the files that have to be there; all whose change leads to a reload
-#    check_config               sets refusal if the program does not take them
-#    run_program                becomes the program
-#    answers                    whether it serves
-#    ask_why                    runs the program once more, to set refusal; succeeds if it starts
-#    renew_worker               has the running program load its configuration; fails if it did not
-#    loaded                     what is to be done after each start and load
-#    unrecorded_group           of a program whose start was interrupted before it said which process it is
-#    usual_config               the configuration that the distribution's own service runs on
+# A configuration is checked before use, and reloaded when it changes.  If it is refused, the running proxy is left
+# alone.  Each agent defines:
+#    title, graceful_signal     the program's name, and the signal that lets open connections finish
+#    prepare                    creates anything else that the configuration needs
+#    configurations, watched    list the required files, and the files whose changes trigger a reload
+#    check_config               sets refusal if the program rejects the configuration
+#    run_program                replaces the shell with the program
+#    answers                    succeeds if the program is serving
+#    ask_why                    runs the program again to set refusal; succeeds if it starts
+#    renew_worker               makes the running program reload; fails if it did not
+#    loaded                     runs after each start and reload
+#    unrecorded_group           prints the process group if a start was interrupted before recording it
+#    usual_config               the configuration file of the distribution's own service
 #
-# Files, all in a directory of this boot:   pid   the process group   loaded   digest of the files that run
-#    refused   digest of the files that it refuses, and why
+# Files in the runtime directory:
+#    pid                        the process group
+#    loaded                     the digest of the files in use
+#    refused                    the digest of the refused files, and the reason
 
 program_name=$(basename "$OCF_RESKEY_binary")
 
-# A process group lives on while one member does: this sees workers whose master was killed, too (but not
-# the dead that nobody has waited for yet).
+# Looks for any member of the process group, so that workers are found even if their master was killed.  Zombies do not
+# count.
 master_pid() {
     group=$(cat "$dir/pid" 2>/dev/null) && is_number "$group" || group=$(unrecorded_group) || return 1
     pgrep -g "$group" -r R,S,D,T,t -x "$program_name" >/dev/null && echo "$group"
 }
 
-lives() { # PROCESS, and is not only to be waited for
+lives() { # PID: succeeds if the process exists and is not a zombie
     case $(ps -o stat= -p "$1") in
     '' | Z*) return 1 ;;
     esac
 }
 
-# Of the names and contents of all that is watched: of a directory, the files in it.
+# Hashes the names and contents of all watched files, including those in watched directories.
 digest() {
     # shellcheck disable=SC2016
     watched | sort -u | xargs -r -d '\n' sh -c 'find -L "$@" -type f -exec sha256sum {} + 2>&1' sh |
         sort | sha256sum | cut -d' ' -f1
 }
 
-# --- parameters that both have ---
+# --- parameters of both agents ---
 
 validate_shared() {
     if ! command -v "$OCF_RESKEY_binary" >/dev/null; then
@@ -60,8 +62,8 @@ validate_shared() {
 
 # --- addresses that this node does not have ---
 
-# Runs a command while they can be bound to.  Two agents do it one after the other, so that none takes the
-# other's setting for the machine's.
+# Runs a command with ip_nonlocal_bind enabled.  The lock keeps one agent from mistaking another agent's temporary
+# setting for the machine's own.
 with_nonlocal_bind() { # COMMAND...
     {
         flock 9
@@ -103,9 +105,9 @@ allow_nonlocal_bind() {
     done
 }
 
-# --- who else has a port ---
+# --- port conflicts ---
 
-remedy_for() { # PROCESS that must not serve
+remedy_for() { # PID: prints how to stop that process
     unit=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$1/cgroup" 2>/dev/null | head -n 1)
     case $unit in
     '' | holdfast-* | user@*) echo "end it" ;;
@@ -113,15 +115,15 @@ remedy_for() { # PROCESS that must not serve
     esac
 }
 
-# Who listens on the port that a refusal names, and how that ends.
+# Prints which process listens on the port that a refusal names, and how to stop it.
 port_holder() { # REFUSAL: ... [ADDRESS:PORT] ... or ... bind() to ADDRESS:PORT failed ...
     port=$(printf '%s\n' "$1" | sed -n 's/.*:\([0-9][0-9]*\)\].*/\1/p; s/.*bind() to .*:\([0-9][0-9]*\) failed.*/\1/p')
     holder=$(ss -Hltnp "sport = :$port" 2>/dev/null | sed -n 's/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 \2/p' | head -n 1)
     [ -z "$holder" ] || echo ": the port is taken by process $holder: $(remedy_for "${holder##* }")"
 }
 
-# The kernel lets several processes listen on one port, each getting a share of the clients. Says who else does;
-# fails if nobody.
+# The kernel lets several processes listen on one port and divides the clients among them.  Prints the other process
+# that shares a port with the proxy, or fails if there is none.
 shared_port() {
     other=$(ss -Hltnp 2>/dev/null | awk -v ours=" $(pgrep -g "$(master_pid)" | tr '\n' ' ') " '
         {
@@ -151,8 +153,8 @@ shared_port() {
 
 # --- start ---
 
-# The configuration belongs to this node: what is wrong with it keeps the resource from this node only.
-take_config() { # sets reason, and passing if it may be over in a moment
+# The configuration is local, so an error in it bans the resource from this node only.
+take_config() { # sets reason, and passing=true if the failure may be temporary
     if ! prepare; then
         reason="cannot write to $dir"
         return $OCF_ERR_PERM
@@ -164,7 +166,7 @@ take_config() { # sets reason, and passing if it may be over in a moment
     fi
     if ! check_config; then
         reason=$refusal
-        # a name that is not known now says nothing about this node
+        # A failed name lookup may be temporary, and is no reason to ban this node.
         case $refusal in
         *"could not resolve"* | *"host not found"*)
             passing=true
@@ -182,7 +184,7 @@ validate_config() {
     return $status
 }
 
-# The timeout of the action bounds this, and the death of the program ends it.
+# Waits until the program answers or dies.  The action's timeout limits the wait.
 launch() {
     run_program </dev/null >&2 9>&- &
     launched=$! ended='' patience=50
@@ -192,14 +194,14 @@ launch() {
     done
 }
 
-# A daemon has left the process that was started, without a complaint, before it says which one it is.
+# A program that daemonizes exits with status 0 before its pid file exists, so wait a while for that file.
 is_on_its_way() {
     [ -n "$ended" ] || { wait "$launched"; ended=$?; }
     patience=$((patience - 1))
     [ "$ended" = 0 ] && [ $patience -gt 0 ]
 }
 
-# What it said is on its way to the log: once more, to have it here.
+# The error output went to the log, so run the program again to capture it.
 explain_launch() {
     if ask_why; then
         stop 0
@@ -223,7 +225,7 @@ start_once() {
         launch
     } && echo "$before" >"$dir/loaded" && return
     status=$?
-    # It is not asked first why it ended: the address that it lacked may have come by then.
+    # Retry without calling explain_launch first, because the missing address may have appeared by then.
     case $reason in
     '' | *"Cannot assign requested address"*)
         if may_bind_anywhere; then
@@ -240,7 +242,7 @@ start_once() {
     return $status
 }
 
-# The distribution's service may have started the same at boot, or when the program was installed.
+# The distribution's service may be running on the same configuration, started at boot or on installation.
 make_room() {
     [ "$OCF_RESKEY_config" = "$usual_config" ] && systemctl --quiet is-active "$program_name.service" 2>/dev/null || return 0
     log_info "$program_name.service runs on $usual_config, and is stopped: the cluster starts $title"
@@ -253,9 +255,9 @@ start() {
         return $OCF_SUCCESS
     fi
     make_room
-    # leftovers that do not answer are in the way of a start
+    # Leftover processes that do not answer would block the start.
     [ -z "$(master_pid)" ] || stop || return
-    # what is over in a moment is waited for, in a quarter of the time that there is; later the cluster tries again
+    # Retry temporary failures for a quarter of the timeout.  After that, the cluster retries.
     last=$(($(date +%s) + $(action_timeout 20) / 4))
     until start_once; do
         status=$?
@@ -292,9 +294,9 @@ stop() { # [SECONDS for open connections]
     }
     timeout=$(action_timeout 30)
     graceful=${1:-$OCF_RESKEY_graceful_seconds}
-    # five seconds are kept for the hard ways
+    # Reserve five seconds for SIGTERM and SIGKILL.
     [ "$graceful" -le $((timeout - 5)) ] || graceful=$((timeout > 5 ? timeout - 5 : 0))
-    # the graceful signal: listen no more, finish what is open.  SIGTERM: end at once, in order.
+    # The graceful signal closes the listeners and lets connections finish.  SIGTERM exits cleanly at once.
     if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$group" 2>/dev/null && all_gone_within "$graceful"; then
         :
     elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within 2; then
@@ -310,7 +312,7 @@ stop() { # [SECONDS for open connections]
 
 # --- changes ---
 
-# Loads the configuration if it is another than the one that runs.
+# Loads the configuration if it differs from the one in use.
 follow_files() {
     now=$(digest)
     [ "$now" != "$(cat "$dir/loaded" 2>/dev/null)" ] || {
@@ -348,8 +350,8 @@ load_once() {
     return 1
 }
 
-# Fails until there is one that was not there before.
-new_process_within() { # SECONDS COMMAND THAT-NAMES-THEM THOSE-BEFORE
+# Waits until COMMAND lists a process that is not among OLD-PIDS.
+new_process_within() { # SECONDS COMMAND OLD-PIDS
     left=$(($1 * 20))
     while [ $left -gt 0 ]; do
         for process in $($2); do
@@ -361,7 +363,7 @@ new_process_within() { # SECONDS COMMAND THAT-NAMES-THEM THOSE-BEFORE
     return 1
 }
 
-# An order to load must tell its failure.
+# An explicit reload fails if the configuration is refused, instead of reporting a degraded state.
 reload() {
     if [ -z "$(master_pid)" ]; then
         exit_reason "$title does not run"
@@ -373,14 +375,14 @@ reload() {
     return $status
 }
 
-# --- what is asked for ---
+# --- actions ---
 
-perform() { # ACTION, after meta-data and usage
+perform() { # ACTION, other than meta-data and usage
     is_number "$OCF_RESKEY_graceful_seconds" || [ "$1" != stop ] || OCF_RESKEY_graceful_seconds=10
     validate
     status=$?
     if [ $status != $OCF_SUCCESS ]; then
-        # nothing can run where the program is not: a probe and a stop are right to say so
+        # A program that is not installed cannot be running, so a probe or a stop must not fail.
         [ $status = $OCF_ERR_INSTALLED ] && is_probe && return $OCF_NOT_RUNNING
         [ "$1" != stop ] || { stop; return; }
         return $status

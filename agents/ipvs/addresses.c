@@ -25,8 +25,8 @@ struct addresses {
     void *context;
     int fd;
     struct list known, reading;
-    uint32_t port;     /* ours: the answers to it are no news */
-    bool reads, again; /* again: something changed while they were read */
+    uint32_t port;     /* our netlink port, to tell replies from notifications */
+    bool reads, again; /* again: an address changed during the dump */
 };
 
 static void read_all(struct addresses *addresses)
@@ -53,7 +53,7 @@ static void take_address(struct list *list, const struct nlmsghdr *message)
     if (message->nlmsg_type != RTM_NEWADDR ||
         nlmsg_parse((struct nlmsghdr *)message, sizeof(*of), a, IFA_MAX, NULL) < 0)
         return;
-    /* With a peer the other one is IFA_ADDRESS. */
+    /* On a point-to-point link, IFA_ADDRESS is the peer's address. */
     bytes = a[IFA_LOCAL] != NULL ? a[IFA_LOCAL] : a[IFA_ADDRESS];
     if (bytes == NULL || (of->ifa_family != AF_INET && of->ifa_family != AF_INET6))
         return;
@@ -81,7 +81,7 @@ static int32_t on_readable(int32_t fd, int32_t events, void *context)
     char bytes[MESSAGE_MOST] __attribute__((aligned(NLMSG_ALIGNTO)));
     ssize_t got = recv(fd, bytes, sizeof(bytes), MSG_DONTWAIT);
     int left = (int)got;
-    bool news = got < 0 && errno == ENOBUFS; /* some were lost, and maybe the end of a reading */
+    bool news = got < 0 && errno == ENOBUFS; /* messages were lost, possibly the end of a dump */
 
     if (news)
         addresses->reads = false;

@@ -1,6 +1,6 @@
-/* addresses.h - the addresses of this machine, as they come and go.
+/* addresses.h - tracks the addresses of this machine.
  *
- * The kernel says when there is a change; then all of them are read anew. */
+ * All addresses are read again whenever the kernel reports a change. */
 #ifndef HF_IPVS_ADDRESSES_H
 #define HF_IPVS_ADDRESSES_H
 
@@ -10,18 +10,18 @@
 
 struct address {
     struct endpoint at; /* port 0 */
-    uint8_t prefix;     /* bits of its network */
+    uint8_t prefix;     /* prefix length in bits */
     int interface;      /* index */
 };
 
-enum { LOOPBACK_INTERFACE = 1 /* of each network namespace */ };
+enum { LOOPBACK_INTERFACE = 1 /* in every network namespace */ };
 
 struct addresses;
 
-/* changed: also when they are known for the first time. */
+/* changed() is called after the first read and after every change. */
 struct hf_error *addresses_new(qb_loop_t *loop, void (*changed)(void *context), void *context,
                                struct addresses **addresses) HF_MUST_CHECK;
-/* NULL is fine. */
+/* Accepts NULL. */
 void addresses_free(struct addresses *addresses);
 /* Borrowed until the next change. */
 const struct address *addresses_list(const struct addresses *addresses, size_t *count);

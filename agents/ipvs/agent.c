@@ -1,4 +1,5 @@
-/* agent.c - see agent.h; and the dialogue of such a check: the server speaks first, and says one line. */
+/* agent.c - see agent.h.  In the dialogue of an agent check, the server sends one line without being
+ * asked. */
 #include "agents/ipvs/agent.h"
 
 #include <stdlib.h>
@@ -9,7 +10,7 @@
 
 enum { LINE_MOST = 1024, PERCENT_MOST = 10000 };
 
-/* "50%"; -1: it is none. */
+/* Parses a percentage such as "50%".  Returns -1 for any other word. */
 static long percent_of(const char *word)
 {
     size_t digits = strspn(word, "0123456789");
@@ -49,7 +50,7 @@ static bool hear_word(struct agent_state *state, const char *word)
 
 bool agent_hear(struct agent_state *state, const char *line)
 {
-    HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, strcspn(line, "#\r\n")); /* a # begins a remark */
+    HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, strcspn(line, "#\r\n")); /* # starts a comment */
     char *rest = copy, *word;
     bool any = false;
 

@@ -1,7 +1,7 @@
-/* agent.h - what a server says of itself: HAProxy's agent-check protocol.
+/* agent.h - HAProxy's agent-check protocol, in which a server reports its own state.
  *
- * One line of words: `ready', `drain', `maint'; `up', `down', `fail', `failed', `stopped'; `50%' of its
- * weight.  What it does not mention stays as it was. */
+ * The report is one line of words: `ready', `drain', `maint', `up', `down', `fail', `failed', `stopped', or a
+ * percentage of the weight such as `50%'.  State that the line does not mention is unchanged. */
 #ifndef HF_IPVS_AGENT_H
 #define HF_IPVS_AGENT_H
 
@@ -18,7 +18,7 @@ struct agent_state {
 
 #define AGENT_STATE_NEW ((struct agent_state){.order = AGENT_READY, .percent = 100})
 
-/* Words that it does not know are left out; false if it knows none. */
+/* Applies a report to state, ignoring unknown words.  Returns false if all words are unknown. */
 bool agent_hear(struct agent_state *state, const char *line);
 
 #endif

@@ -1,7 +1,7 @@
 /* check.c - see check.h.
  *
- * One table has the words, which checks they are for, and what may stand behind them; reading, writing and
- * freeing a check go through it. */
+ * One table lists each keyword, the kinds of check that accept it, and its type of value.  The table drives
+ * the parsing, printing and freeing of checks. */
 #include "agents/ipvs/check.h"
 
 #include <ctype.h>
@@ -34,10 +34,10 @@ enum { INTERVAL_MS = 2000, TIMEOUT_MS = 1000, RETRY_MS = 500 };
 enum value {
     VALUE_TIME,
     VALUE_NUMBER,
-    VALUE_FLAG,  /* nothing stands behind the word */
-    VALUE_TEXT,  /* any */
-    VALUE_NAME,  /* neither blanks nor what cannot be seen */
-    VALUE_BYTES, /* %XX is one */
+    VALUE_FLAG,  /* the keyword takes no value */
+    VALUE_TEXT,  /* any text */
+    VALUE_NAME,  /* no spaces or control characters */
+    VALUE_BYTES, /* %XX stands for one byte */
     VALUE_PATTERN,
     VALUE_ADDRESS,
     VALUE_OTHER, /* take() reads it */
@@ -148,7 +148,7 @@ static const char *kind_name(enum check_kind kind)
     return "agent";
 }
 
-/* --- beginning and end --- */
+/* --- creation and cleanup --- */
 
 static void set_statuses(struct check *check, uint32_t least, uint32_t most)
 {
@@ -208,7 +208,7 @@ static bool is_name(const char *text)
     return true;
 }
 
-/* "PING%0d%0a": nothing but hexadecimal digits may stand behind a %. */
+/* Every % must be followed by two hexadecimal digits, as in "PING%0d%0a". */
 static bool is_bytes(const char *text)
 {
     for (; *text != '\0'; text++)
@@ -429,7 +429,7 @@ static struct hf_error *take_via(struct check *check, struct words *words)
     return hf_error_new(HF_USAGE, "via '%s', expected service", what);
 }
 
-/* The agent is asked as often, and by the same way. */
+/* The agent check inherits the timing and the network settings of the main check. */
 static void follow(struct check *agent, const struct check *check)
 {
     uint16_t port = agent->at.port;
@@ -541,7 +541,7 @@ struct hf_error *check_parse(struct words *words, struct check **check)
     return hf_error_new(HF_USAGE, "check '%s', expected %s", name, expected);
 }
 
-/* --- what it is, in words --- */
+/* --- properties and printing --- */
 
 bool check_needs_port(const struct check *check)
 {
@@ -584,7 +584,7 @@ char *check_statuses(const struct check *check)
     return hf_buf_take(&text);
 }
 
-/* A word as it has to be written. */
+/* Appends a word, quoted and escaped. */
 static void put_word(struct hf_buf *text, const char *word)
 {
     hf_buf_puts(text, " \"");
@@ -618,7 +618,7 @@ static void put_headers(struct hf_buf *text, const char *headers)
     }
 }
 
-/* A reload writes those of all services. */
+/* Avoids printf for speed, because a reload prints the checks of all services. */
 static void put_number(struct hf_buf *text, const char *name, uint32_t number)
 {
     hf_buf_putc(text, ' ');

@@ -1,7 +1,7 @@
-/* check.h - how a server is checked, as a statement describes it: `http /health every 2s' (doc/ipvs.md has
- * the words).
+/* check.h - parses and prints the definition of a health check, such as `http /health every 2s'.
  *
- * Reads and describes; checks.h knows when, dialogue.h what is said, probe.h how it gets there. */
+ * doc/ipvs.md describes the syntax.  checks.h schedules the checks, dialogue.h implements their protocols,
+ * and probe.h does the I/O. */
 #ifndef HF_IPVS_CHECK_H
 #define HF_IPVS_CHECK_H
 
@@ -27,38 +27,38 @@ enum check_kind {
     CHECK_MYSQL,
     CHECK_POSTGRES,
     CHECK_REDIS,
-    CHECK_AGENT, /* beside another: the server itself says how it is */
+    CHECK_AGENT, /* accompanies another check; the server reports its own state */
 };
 
 enum database_role { ROLE_ANY, ROLE_PRIMARY, ROLE_REPLICA };
 
 enum { CHECK_STATUS_FIRST = 100, CHECK_STATUS_COUNT = 500 }; /* of HTTP: 100 to 599 */
 
-/* All servers of a service share one: it is counted who holds it, and it does not change once it is read.
- * Texts are NULL where nothing was said. */
+/* A check is shared by the servers of a service.  It is reference-counted, and does not change after parsing.
+ * Strings that were not configured are NULL. */
 struct check {
     unsigned holders;
     enum check_kind kind;
     uint32_t interval_ms, timeout_ms;
-    uint32_t retries, retry_ms; /* of one check, before it has failed, and the time between them */
-    uint32_t rise, fall;        /* checks in a row that make a server good, or bad */
+    uint32_t retries, retry_ms; /* retries before one check fails, and the delay between them */
+    uint32_t rise, fall;        /* consecutive results that mark a server up or down */
     char *argument; /* http: the path; dns: the name; file: its path; script, command: the command */
 
     struct endpoint at;   /* family or port 0: the server's own */
     struct endpoint from; /* family 0: any */
     char *interface;
     uint32_t mark;
-    bool reset;    /* TCP ends by RST */
-    bool via;      /* it goes through the service: detour.h */
+    bool reset;    /* close the TCP connection with RST */
+    bool via;      /* connect through the virtual service; see detour.h */
     uint8_t proxy; /* version of the PROXY protocol header that is sent first; 0: none */
 
     bool tls;
-    char *sni;               /* the name asked for, which the certificate must have */
+    char *sni;               /* the requested name, which the certificate must match */
     char *ca;                /* file, or "system"; NULL: any certificate will do */
-    char *certificate, *key; /* ours: files */
+    char *certificate, *key; /* files of the client certificate */
 
     char *method, *host, *headers;                /* headers: whole lines */
-    uint8_t statuses[CHECK_STATUS_COUNT / 8 + 1]; /* a bit for each that is good */
+    uint8_t statuses[CHECK_STATUS_COUNT / 8 + 1]; /* bitmap of the accepted statuses */
     char *digest;        /* of the body: MD5, SHA-1, SHA-256 or SHA-512 by its length */
     char *send, *expect; /* tcp and udp: %XX is a byte */
     struct pattern *match, *no_match;
@@ -71,26 +71,26 @@ struct check {
     char *password, *password_file, *database;
     enum database_role role;
 
-    struct check *agent; /* that goes with it, or NULL */
+    struct check *agent; /* the accompanying agent check, or NULL */
 };
 
-/* The usual one of a kind, held by the caller. */
+/* Returns a check with default settings.  The caller holds one reference. */
 struct check *check_new(enum check_kind kind);
-/* The same check, held once more. */
+/* Adds a reference and returns check. */
 struct check *check_hold(struct check *check);
-/* Gone with its last holder.  NULL is fine. */
+/* Drops a reference, and frees the check with the last one.  Accepts NULL. */
 void check_release(struct check *check);
 
-/* Begins one: its kind, and what belongs to that, are the next words.  The caller releases *check. */
+/* Creates a check from the next words, which are its kind and argument.  The caller releases *check. */
 struct hf_error *check_parse(struct words *words, struct check **check) HF_MUST_CHECK;
-/* Whether a word describes checks. */
+/* Whether word is an option of checks. */
 bool check_has_word(const char *word);
-/* Takes the word at hand, one of these, and what belongs to it. */
+/* Parses the current word, which must be an option of checks, and its value. */
 struct hf_error *check_take_word(struct check *check, struct words *words) HF_MUST_CHECK;
 
-/* The same words for the same check, whatever the order in which they were written.  The caller frees. */
+/* Returns the canonical text, which does not depend on the order of the options.  The caller frees. */
 char *check_text(const struct check *check);
-/* It takes a port, and names none. */
+/* Whether the check needs a port but does not specify one. */
 bool check_needs_port(const struct check *check);
 bool check_runs_command(const struct check *check);
 /* Whether TLS starts in the middle of the dialogue, not right after connecting. */

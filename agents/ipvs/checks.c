@@ -9,12 +9,12 @@
 
 enum { KEY_TEXT = 2 * (sizeof(uint32_t) + sizeof(uint32_t) + sizeof(struct endpoint)) + 1 };
 
-/* Checks that read the same, whoever wrote them. */
+/* A definition shared by all checks with the same canonical text. */
 struct check_way {
     struct check *check;
     char *text;
     uint32_t hash;
-    unsigned number; /* nobody else's */
+    unsigned number; /* unique */
     size_t jobs;
 };
 
@@ -23,9 +23,9 @@ struct checks {
     void *context;
     qb_map_t *by_key, *ways;
     unsigned way_number;
-    struct check *last; /* that was looked up, and what it was found to be: servers of a service share one */
+    struct check *last; /* caches the last lookup, since the servers of a service share a check */
     struct check_way *last_way;
-    struct check_job **heap; /* the one that is due first is at 0 */
+    struct check_job **heap; /* ordered by due time, earliest first */
     size_t count, capacity;
 };
 
@@ -101,7 +101,7 @@ static void set_due(struct checks *checks, struct check_job *job, int64_t due)
     heap_settle(checks, job);
 }
 
-/* --- who uses what --- */
+/* --- jobs and their users --- */
 
 static uint32_t hash_of(const void *bytes, size_t length)
 {
@@ -122,7 +122,7 @@ static char *put_hex(char *to, const void *bytes, size_t length)
     return to;
 }
 
-/* What tells one job from another.  A reload makes one for each server, so it is made by hand. */
+/* Builds the key that identifies a job.  Avoids printf, because a reload builds a key for every server. */
 static void key_of(const struct check_way *way, const struct endpoint *at, uint32_t mark, char key[KEY_TEXT])
 {
     key = put_hex(key, &way->number, sizeof(way->number));
@@ -184,11 +184,12 @@ static struct check_job *new_job(struct checks *checks, struct check_way *way, c
                               .since = now,
                               .its_way = way,
                               .its_key = hf_strdup(key),
-                              .its_users = hf_calloc(1, sizeof(void *)), /* most never have a second */
+                              .its_users = hf_calloc(1, sizeof(void *)), /* most jobs have only one user */
                               .its_user_capacity = 1};
     way->jobs++;
     job->verdict = check->kind == CHECK_NONE ? VERDICT_GOOD : VERDICT_NONE;
-    /* The first time at once: clients wait for it.  After that in its place, the same after each start. */
+    /* The first check runs at once, because clients are waiting.  Later checks run at a fixed offset in the
+     * interval, which is the same after every restart. */
     job->its_due = check->kind == CHECK_NONE ? INT64_MAX : now;
     job->its_planned = now + hash % check->interval_ms - check->interval_ms;
     qb_map_put(checks->by_key, job->its_key, job);
@@ -275,7 +276,7 @@ int64_t checks_deadline(const struct checks *checks)
     return checks->count == 0 ? INT64_MAX : checks->heap[0]->its_due;
 }
 
-/* The next of its regular times; those that passed meanwhile are left out. */
+/* Returns the next scheduled time, skipping times that have already passed. */
 static int64_t next_regular(struct check_job *job, int64_t now)
 {
     int64_t interval = job->check->interval_ms;
@@ -288,7 +289,7 @@ static int64_t next_regular(struct check_job *job, int64_t now)
 
 void checks_postpone(struct checks *checks, struct check_job *job, const char *reason, int64_t now)
 {
-    if (job->verdict != VERDICT_BAD) { /* else it is known why it is down */
+    if (job->verdict != VERDICT_BAD) { /* keep the reason why a server is down */
         free(job->reason);
         job->reason = hf_asprintf("it cannot be checked from here: %s", reason);
     }
@@ -304,7 +305,7 @@ static bool judge(struct check_job *job, enum verdict verdict, int64_t now)
     return true;
 }
 
-/* An agent that says nothing changes nothing: the check beside it sees whether the server lives. */
+/* A silent agent changes nothing, because the main check decides whether the server is alive. */
 static bool hear(struct checks *checks, struct check_job *job, const char *text, bool spoke, int64_t now)
 {
     struct agent_state before = job->said;

@@ -1,8 +1,8 @@
-/* checks.h - which server is to be asked when, and what follows from its answers.
+/* checks.h - schedules health checks and turns their results into verdicts.
  *
- * Pure: time and results come in, whom to ask comes out.  Checks that are the same run once, however many
- * services use them.  They are due at absolute times, spread over their interval: a late answer delays
- * neither the next check nor anybody else's. */
+ * Pure: takes the time and results, and returns the jobs to run.  Identical checks run once, however many
+ * services use them.  Checks are due at absolute times that are spread over their interval, so a late answer
+ * does not shift the schedule. */
 #ifndef HF_IPVS_CHECKS_H
 #define HF_IPVS_CHECKS_H
 
@@ -15,21 +15,21 @@
 
 enum verdict { VERDICT_NONE, VERDICT_GOOD, VERDICT_BAD };
 
-/* One check of one server. To be read; what begins with `its' is this module's. */
+/* One check of one server.  Callers may read it, except for the private members that begin with `its_'. */
 struct check_job {
     struct check *check;
     struct endpoint at;
     struct detour detour;
     enum verdict verdict;
-    int weight;    /* that a script said, or -1; of a file with add-weight: what is added, may be negative */
-    char *reason;  /* of the last failure; NULL: there was none since it is good */
-    int64_t since; /* of the verdict, ms */
-    int64_t answered; /* when the last answer came, ms; 0: none did */
-    uint32_t took_ms; /* that one */
-    void *probe;      /* the shell's, while it is being asked */
+    int weight;       /* set by a script, or -1; for a file with add-weight, the signed amount to add */
+    char *reason;     /* why the last check failed; cleared when the server is good */
+    int64_t since;    /* when the verdict last changed, ms */
+    int64_t answered; /* time of the last answer, ms; 0: none yet */
+    uint32_t took_ms; /* duration of the last check */
+    void *probe;      /* belongs to the shell; set while the check is running */
 
-    struct check_job *agent; /* that goes with it, or NULL; its reason is what it said last */
-    struct agent_state said; /* of an agent */
+    struct check_job *agent; /* the accompanying agent job, or NULL; its reason is its last report */
+    struct agent_state said; /* agent jobs only: the reported state */
 
     struct check_way *its_way;
     char *its_key;
@@ -42,15 +42,15 @@ struct check_job {
 
 struct checks;
 
-/* drop: a check that is being asked is nobody's any more, and goes. */
+/* drop() is called when a running job loses its last user, before the job is freed. */
 struct checks *checks_new(void (*drop)(void *context, struct check_job *job), void *context);
-/* Nobody may hold a check any more. */
+/* All jobs must have been released. */
 void checks_free(struct checks *checks);
 
-/* The check of a server, for user, from now on; once it is held by nobody it is gone. */
+/* Finds or creates the job that checks server, and adds user to it.  A job is freed with its last user. */
 struct check_job *checks_hold(struct checks *checks, struct check *check, const struct endpoint *server,
                               void *user, int64_t now);
-/* The same; it takes the detour, if there is one. */
+/* Like checks_hold(), but the check takes the detour if there is one. */
 struct check_job *checks_hold_through(struct checks *checks, struct check *check,
                                       const struct endpoint *server, const struct detour *detour, void *user,
                                       int64_t now);
@@ -58,15 +58,16 @@ void checks_release(struct checks *checks, struct check_job *job, void *user);
 /* The users of a check, borrowed. */
 void *const *check_users(const struct check_job *job, size_t *count);
 
-/* Whom to ask now, or whose time is up (probe is not NULL: the result is then to be told); NULL: nobody. */
+/* Returns the next job that is due, or NULL.  If its probe is not NULL, the job has timed out and the caller
+ * must report the result. */
 struct check_job *checks_next(struct checks *checks, int64_t now);
-/* When to call it again; INT64_MAX for never. */
+/* When checks_next() must be called again; INT64_MAX for never. */
 int64_t checks_deadline(const struct checks *checks);
 
-/* What came of asking: reason NULL is a success.  weight: as in struct check_job.  Of an agent the reason
- * is what it said, and weight 0; with -1 it said nothing.  True if users see a difference. */
+/* Records a result.  reason is NULL on success, and weight is as in struct check_job.  For an agent, weight
+ * is 0 if reason is its report, and -1 if it was silent.  Returns true if the job's users see a change. */
 bool checks_result(struct checks *checks, struct check_job *job, const char *reason, int weight, int64_t now);
-/* This machine could not ask, for a reason that says nothing about the server: its verdict stays. */
+/* Reschedules a check that could not run because of a local problem.  The server keeps its verdict. */
 void checks_postpone(struct checks *checks, struct check_job *job, const char *reason, int64_t now);
 
 #endif

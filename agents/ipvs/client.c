@@ -53,7 +53,7 @@ static char *time_text(int64_t ms)
     return hf_asprintf("%lldms", (long long)ms);
 }
 
-/* "weight 2, 12 connections, 3 new a second": what it has to do. */
+/* Appends the load of a server: "weight 2, 12 connections, 3 new a second". */
 static void put_load(struct hf_buf *line, const xmlNode *server)
 {
     int64_t share = number(server, "share"), news = number(server, "new-per-s");
@@ -106,7 +106,7 @@ static void print_server(struct hf_writer *writer, const xmlNode *server)
     hf_buf_free(&line);
 }
 
-/* What other directors know of connections. */
+/* Prints the state of connection synchronization. */
 static void print_sync(struct hf_writer *writer, const xmlNode *sync)
 {
     const char *state = hf_xml_get_or(sync, "state", "off"), *reason = hf_xml_get_or(sync, "reason", "");
@@ -132,7 +132,7 @@ static void print_sync(struct hf_writer *writer, const xmlNode *sync)
                       strcmp(state, "learning") == 0 ? "still learning, " : "", (long long)lacks);
 }
 
-/* What somebody else changed in the kernel's table. */
+/* Prints an external change to the kernel's table that the daemon has repaired. */
 static void print_repair(struct hf_writer *writer, const xmlNode *repair)
 {
     int64_t at = 0;

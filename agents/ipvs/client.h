@@ -1,4 +1,4 @@
-/* client.h - what programs ask holdfast-checkd on this machine. */
+/* client.h - requests to the local holdfast-checkd. */
 #ifndef HF_IPVS_CLIENT_H
 #define HF_IPVS_CLIENT_H
 
@@ -8,14 +8,14 @@
 /* The name of its control socket (lib/control.h). */
 #define IPVS_CONTROL_NAME "holdfast-checkd"
 
-/* Has it read the statements anew, and waits until the kernel has them. */
+/* Makes the daemon reload the statements, and waits until they are applied to the kernel. */
 struct hf_error *ipvs_reload(void) HF_MUST_CHECK;
-/* Services and servers; of those resources alone that shows (NULL: all) says yes to. */
+/* Writes the services and servers of the resources that shows() accepts, or of all if shows is NULL. */
 struct hf_error *ipvs_write_status(struct hf_writer *writer,
                                    bool (*shows)(void *context, const char *resource),
                                    void *context) HF_MUST_CHECK;
-/* Whether a resource's service has enough servers: HF_NO_QUORUM says which is missing, HF_REFUSED that the
- * daemon does not have the service, HF_FAILED that there is no daemon. */
+/* Checks that a resource's service has enough servers.  HF_NO_QUORUM names a server that is down.  HF_REFUSED
+ * means that the daemon does not know the service, and HF_FAILED that no daemon is running. */
 struct hf_error *ipvs_check_state(const char *resource) HF_MUST_CHECK;
 
 #endif

@@ -13,7 +13,7 @@
 #include "lib/xml.h"
 
 enum {
-    NEWS_MOST = 16 * 1024, /* bytes that wait, of one resource */
+    NEWS_MOST = 16 * 1024, /* queued bytes per resource */
     FIRST_PAUSE_MS = 1000,
     LONGEST_PAUSE_MS = 60 * 1000,
     CALL_MS = 20 * 1000,
@@ -22,8 +22,8 @@ enum {
 struct note {
     char *name, *value; /* value NULL: removed */
     bool is_private, is_news;
-    char *sending; /* news that is on its way: comes again if it does not arrive */
-    unsigned more; /* news that had no room */
+    char *sending; /* events being sent; they are queued again if that fails */
+    unsigned more; /* events dropped because the queue was full */
     bool told, on_its_way;
 };
 
@@ -48,9 +48,9 @@ static void again_later(struct cluster *cluster)
                       &cluster->timer);
 }
 
-/* --- one turn --- */
+/* --- sending a batch --- */
 
-/* News that did not arrive goes before what came meanwhile. */
+/* Puts undelivered events back in front of newer ones. */
 static void take_back(struct note *note)
 {
     if (note->is_news && !note->told) {
@@ -139,7 +139,7 @@ static void send_all(void *context)
     hf_buf_free(&requests);
 }
 
-/* Not before the loop turns: what changes together goes together. */
+/* Defers sending, so that simultaneous changes go into one batch. */
 static void send_soon(struct cluster *cluster)
 {
     if (cluster->busy || qb_loop_timer_is_running(cluster->loop, cluster->timer))
@@ -147,7 +147,7 @@ static void send_soon(struct cluster *cluster)
     qb_loop_timer_add(cluster->loop, QB_LOOP_LOW, 1000000, cluster, send_all, &cluster->timer);
 }
 
-/* --- what is to be told --- */
+/* --- queueing --- */
 
 static struct note *find_note(struct cluster *cluster, const char *name)
 {
@@ -244,7 +244,7 @@ void cluster_free(struct cluster *cluster)
     free(cluster);
 }
 
-/* --- the other side --- */
+/* --- the child process --- */
 
 struct hf_error *cluster_report(void)
 {

@@ -1,7 +1,7 @@
-/* cluster.h - what the balancer on this node tells the cluster: attributes of the node, and news for alerts.
+/* cluster.h - reports node attributes and alert events from the load balancer to the cluster.
  *
- * Nothing here waits: the program runs itself (cluster_report()) to speak to holdfastd, and again until that
- * has taken everything. */
+ * To avoid blocking, the daemon runs itself as a child process (cluster_report()) that talks to holdfastd.
+ * It retries until holdfastd has accepted everything. */
 #ifndef HF_IPVS_CLUSTER_H
 #define HF_IPVS_CLUSTER_H
 
@@ -12,19 +12,19 @@
 struct cluster;
 
 struct cluster *cluster_new(qb_loop_t *loop, struct tasks *tasks);
-/* NULL is fine. */
+/* Accepts NULL. */
 void cluster_free(struct cluster *cluster);
 
-/* An attribute of this node; value NULL removes it.  What was told is not told again. */
+/* Sets an attribute of this node, or removes it if value is NULL.  An unchanged value is not sent again. */
 void cluster_set(struct cluster *cluster, const char *name, const char *value, bool is_private);
-/* A change for the alerts (lib/balancer.h has the fields); reason may be NULL. */
+/* Queues an alert event; see lib/balancer.h for the fields.  reason may be NULL. */
 void cluster_tell(struct cluster *cluster, const char *resource, const char *what, const char *state,
                   bool good, const char *reason);
 
-/* Attributes are told again: holdfastd may be another one, which knows nothing of them. */
+/* Sends all attributes again, because holdfastd may have restarted and lost them. */
 void cluster_repeat(struct cluster *cluster);
 
-/* The other side: sends the requests on standard input, a line each, to holdfastd. */
+/* Runs in the child process.  Sends each line of standard input to holdfastd as a request. */
 struct hf_error *cluster_report(void) HF_MUST_CHECK;
 
 #endif

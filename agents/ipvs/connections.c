@@ -19,7 +19,7 @@ enum {
 
 /* --- the list --- */
 
-/* The kernel's numbers of the states in which a connection is worth telling. */
+/* The connection states that are worth synchronizing, with the kernel's numbers for them. */
 static const struct {
     const char *protocol, *state;
     uint16_t number, state_number;
@@ -29,7 +29,7 @@ static const struct {
     {"SCTP", "ESTABLISHED", IPPROTO_SCTP, 8},
 };
 
-/* All of a text as a number; false if it is none. */
+/* Parses the whole text as a number.  Returns false if it is invalid or greater than most. */
 static bool number(const char *text, int base, unsigned long most, uint32_t *value)
 {
     char *end;
@@ -60,7 +60,7 @@ static bool take_address(const char *text, const char *port, struct endpoint *at
     return true;
 }
 
-/* Of clients that stay with a server the client's port is 0, and the protocol may be that of a mark. */
+/* A persistence template has client port 0.  Its protocol is "IP" if the service uses a firewall mark. */
 static bool take_state(const char *protocol, const char *state, struct connection *connection)
 {
     connection->persistent = connection->client.port == 0;
@@ -87,7 +87,8 @@ bool connection_parse(char *line, struct connection *connection)
     while (count <= FIELDS && (word = strsep(&rest, " ")) != NULL)
         if (*word != '\0')
             fields[count++] = word;
-    /* More fields: a persistence engine's data, which the kernel tells with the next packet. */
+    /* Lines with more fields have a persistence engine's data.  The kernel synchronizes those connections
+     * with their next packet. */
     return count == FIELDS && number(fields[LEFT], 10, UINT32_MAX, &connection->left) &&
            connection->left > 0 && take_address(fields[CLIENT], fields[CLIENT_PORT], &connection->client) &&
            take_address(fields[SERVICE], fields[SERVICE_PORT], &connection->service) &&
@@ -111,8 +112,8 @@ static void put_address(struct connection_message *message, const struct endpoin
     message->length += size;
 }
 
-/* The service in the kernel's table that a connection belongs to: by what it was made to, or by a mark, which
- * persistent clients have in place of its address. */
+/* Finds the service of a connection by its destination or by its firewall mark.  A persistence template
+ * stores the mark in place of the service's address. */
 static const struct table_service *service_of(const struct connection *connection, const struct table *table)
 {
     struct service_key key = {.at = connection->service, .protocol = connection->protocol};
@@ -180,7 +181,7 @@ bool connection_add(struct connection_message *message, uint8_t id, const struct
     put_address(message, &connection->client);
     put_address(message, &connection->service);
     put_address(message, &connection->server);
-    /* The header says how much there is. */
+    /* Update the length and the count in the header. */
     end = message->length;
     message->length = 0;
     put(message, 0, 1);

@@ -1,9 +1,8 @@
-/* connections.h - the kernel's connections, from its list (/proc/net/ip_vs_conn) to what its sync daemons
- * tell each other.
+/* connections.h - converts the kernel's connection list (/proc/net/ip_vs_conn) into sync messages.
  *
- * The kernel tells other directors of a connection when packets come; a director that has just started would
- * hear nothing of a silent one.  So it is told of all that there are, in the kernel's own words: its
- * messages of version 1 (net.ipv4.vs.sync_version).
+ * The kernel synchronizes a connection only when packets arrive, so a newly started director would never
+ * learn of idle connections.  It is therefore sent all of them, in version 1 of the kernel's own message
+ * format (net.ipv4.vs.sync_version).
  *
  * Pure. */
 #ifndef HF_IPVS_CONNECTIONS_H
@@ -20,22 +19,22 @@ enum {
 struct connection {
     struct endpoint client, service, server;
     uint16_t protocol, state;
-    uint32_t left;   /* seconds until it is forgotten */
-    bool persistent; /* which server a client belongs to, and no connection */
+    uint32_t left;   /* seconds until it expires */
+    bool persistent; /* a persistence template, which binds a client to a server */
 };
 
-/* A line of the list, which is cut up; false: nothing that another director could use. */
+/* Parses a line of the list, modifying it.  Returns false if the entry is of no use to another director. */
 bool connection_parse(char *line, struct connection *connection);
 
-/* A message that fills; zero-initialised is empty. */
+/* A message under construction.  A zero-initialised message is empty. */
 struct connection_message {
     uint8_t bytes[CONNECTIONS_MESSAGE];
     size_t length;
     unsigned count;
 };
 
-/* Adds one; false: the message is full, and to be sent first.  table: the kernel's, which says how packets
- * get to the server. */
+/* Adds a connection.  Returns false if the message is full and must be sent first.  table is the kernel's
+ * table, which supplies the forwarding method. */
 bool connection_add(struct connection_message *message, uint8_t id, const struct connection *connection,
                     const struct table *table);
 

@@ -23,7 +23,7 @@ const char *database_string(struct hf_reader *reader);
 
 /* The verdict after a successful login: compares login.role with the role that the check asks for. */
 void database_judge_role(struct dialogue *dialogue);
-/* The server is bad, for a reason in its own words. */
+/* Fails the check with the server's own error text. */
 void database_refused(struct dialogue *dialogue, const char *prefix, const void *text, size_t length);
 
 #endif

@@ -1,9 +1,9 @@
-/* detour.h - checks that reach a server as its clients do: at the service's address, through the kernel's
- * table.
+/* detour.h - checks that reach a server as its clients do, through the virtual service.
  *
- * A server behind DR answers its own address also when it lacks the service's, and clients get nothing.  So
- * such a check is marked, goes to the service's address, and the kernel has a service for that mark with this
- * one server.  The check comes from this machine's own address: the server could not answer another one.
+ * With direct routing, a server that lacks the VIP still answers at its own address, although it serves no
+ * clients.  To detect this, the check connects to the VIP with a firewall mark.  The kernel has a separate
+ * service for that mark, with only this server.  The source is this machine's own address, because the
+ * server's replies to the VIP would not arrive.
  *
  * Pure. */
 #ifndef HF_IPVS_DETOUR_H
@@ -11,23 +11,23 @@
 
 #include "agents/ipvs/table.h"
 
-/* The marks of detours are between these, beside those of groups (reach.c). */
+/* The range of marks for detours.  It does not overlap with the marks of groups (reach.c). */
 #define DETOUR_MARK_FIRST 0x20000000U
 #define DETOUR_MARK_LAST 0x3fffffffU
 
-/* Of one server in one service, for checks_hold_through(). */
+/* The detour to one server of one service, for checks_hold_through(). */
 struct detour {
     uint32_t mark;          /* 0: there is none */
     struct endpoint to;     /* the service */
-    struct endpoint server; /* the one that is meant */
+    struct endpoint server; /* the server to check */
 };
 
-/* As the server's check says. */
+/* Returns the server's detour.  Its mark is 0 unless the check goes through the service. */
 struct detour detour_of(const struct service *service, const struct real_server *server);
-/* The kernel's service for it; wanted is empty before, and the caller's. */
+/* Fills wanted with the kernel service for the detour.  wanted must be empty, and belongs to the caller. */
 void detour_plan(const struct service *service, const struct real_server *server,
                  struct table_service *wanted);
-/* Whether a key is that of a detour of this service. */
+/* Whether key belongs to a detour of this service. */
 bool detour_is_of(const struct service *service, const struct service_key *key);
 
 #endif

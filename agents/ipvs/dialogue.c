@@ -93,7 +93,7 @@ char *dialogue_line(struct dialogue *dialogue)
     return line;
 }
 
-/* --- what the answer has to have --- */
+/* --- matching the answer --- */
 
 static char *bytes_of(const char *text, size_t *length)
 {
@@ -122,7 +122,7 @@ static bool has_expected(struct dialogue *dialogue)
     HF_CLEANUP(hf_freep) char *bytes = plain ? bytes_of(check->expect, &length) : hf_strdup(check->expect);
     bool found;
 
-    /* The end of what has been searched may be the beginning of it. */
+    /* A match may begin near the end of the part that was already searched. */
     from = dialogue->seen > length ? dialogue->seen - length : 0;
     found = memmem(hf_buf_text(&dialogue->in) + from, dialogue->in.length - from, bytes, length) != NULL;
     if (!found)
@@ -160,7 +160,7 @@ void dialogue_judge(struct dialogue *dialogue, size_t body, bool whole)
         dialogue_good(dialogue);
 }
 
-/* --- a text, and what comes back --- */
+/* --- plain send and expect --- */
 
 static void plain_begin(struct dialogue *dialogue)
 {

@@ -1,19 +1,19 @@
-/* dialogue.h - what is said to a server, and whether its answers are good ones.
+/* dialogue.h - the protocol of a health check: what to send, and how to judge the answers.
  *
- * Pure: what came from the server goes in, what is to be sent and at last a verdict come out.  How bytes get
- * there is probe.h's business: a dialogue may go over TCP, TLS or datagrams, and its answers may come in any
- * pieces.  One protocol is one table of functions. */
+ * Pure: takes the bytes from the server, and returns the bytes to send and finally a verdict.  probe.h
+ * provides the transport, which is TCP, TLS or datagrams.  A stream may be split at any point.  Each protocol
+ * is a table of functions. */
 #ifndef HF_IPVS_DIALOGUE_H
 #define HF_IPVS_DIALOGUE_H
 
 #include "agents/ipvs/check.h"
 #include "lib/buf.h"
 
-enum { DIALOGUE_KEEPS = 256 * 1024 /* bytes of an answer; a longer one is judged by these */ };
+enum { DIALOGUE_KEEPS = 256 * 1024 /* only this many bytes of an answer are examined */ };
 
 struct protocol;
 
-/* What a login needs from the shell.  Both strings have to stay. */
+/* What a login needs from the shell.  Both strings must outlive the dialogue. */
 struct dialogue_secrets {
     const char *password; /* NULL: none */
     const char *nonce;    /* random, printable, without commas */
@@ -23,22 +23,22 @@ struct dialogue {
     const struct protocol *protocol;
     const struct check *check;
     struct endpoint at;
-    uint16_t number;         /* nobody else's, for protocols that tell questions apart by one */
+    uint16_t number;         /* unique id, for protocols that match answers to requests */
     struct hf_buf out;       /* to be sent; the shell empties it */
     struct hf_buf after_tls; /* if not empty: the shell starts TLS once `out' is sent, and then sends this */
     struct dialogue_secrets secrets;
     bool optional; /* the server is good whatever happens: the dialogue only ends the connection cleanly */
-    const char *awaits; /* what has not come: "no greeting" */
-    bool patient;       /* silence until the end of the time is fine */
+    const char *awaits; /* the reason to report on a timeout: "no greeting" */
+    bool patient;       /* a timeout counts as success */
     bool judged;
-    char *reason; /* what is wrong; NULL: nothing.  Of an agent: what it says */
+    char *reason; /* why the check failed, or NULL; for an agent, its report */
 
-    struct hf_buf in; /* the protocol's own, from here on */
-    size_t seen;      /* bytes of these that need not be looked at again */
+    struct hf_buf in; /* this and the following members belong to the protocol */
+    size_t seen;      /* bytes of `in' that were already examined */
     int step;
     struct {
-        uint64_t left; /* of the body or of a chunk */
-        size_t body;   /* where it begins */
+        uint64_t left; /* bytes remaining in the body or chunk */
+        size_t body;   /* offset of the body in `in' */
         bool chunked, endless, digits;
         void *digest;
     } http;
@@ -51,19 +51,19 @@ struct dialogue {
     } login;
 };
 
-/* take: bytes came, or with length 0 the end; a datagram is whole. */
+/* take() gets the received bytes, or length 0 at the end of the stream.  A datagram is passed whole. */
 struct protocol {
     void (*begin)(struct dialogue *dialogue);
     void (*take)(struct dialogue *dialogue, const char *bytes, size_t length);
     void (*clear)(struct dialogue *dialogue); /* or NULL */
 };
 
-/* Whether there is anything to say once a server is connected. */
+/* Whether the check exchanges any data after connecting. */
 bool dialogue_is_needed(const struct check *check, const struct endpoint *at);
-/* Begins one.  The check has to stay.  secrets may be NULL if the check has no password. */
+/* check must outlive the dialogue.  secrets may be NULL if the check has no password. */
 void dialogue_begin(struct dialogue *dialogue, const struct check *check, const struct endpoint *at,
                     uint16_t number, const struct dialogue_secrets *secrets);
-/* What came from the server; length 0: the end, or nothing more.  True once it is judged. */
+/* Processes bytes from the server.  Length 0 means that no more will come.  True once there is a verdict. */
 bool dialogue_take(struct dialogue *dialogue, const char *bytes, size_t length);
 void dialogue_clear(struct dialogue *dialogue);
 
@@ -74,10 +74,11 @@ extern const struct protocol http_protocol, smtp_protocol, dns_protocol, plain_p
 
 void dialogue_good(struct dialogue *dialogue);
 void dialogue_bad(struct dialogue *dialogue, const char *format, ...) HF_PRINTF(2, 3);
-/* The next whole line of what is kept, without its end, cut out in place; NULL: there is none yet. */
+/* Returns the next complete line of `in', terminated in place without its newline, or NULL if there is
+ * none. */
 char *dialogue_line(struct dialogue *dialogue);
-/* Judges by `expect', `match' and `no-match'.  whole: nothing will be added.  Without any of them it is good.
- */
+/* Judges the answer by `expect', `match' and `no-match'.  It passes if none of them is set.  whole means that
+ * the answer is complete. */
 void dialogue_judge(struct dialogue *dialogue, size_t body, bool whole);
 
 #endif

@@ -24,19 +24,19 @@
 #include "lib/log.h"
 
 enum {
-    COMPARE_MS = 60 * 1000, /* the kernel's table with what is wanted */
-    BEGIN_AT_ONCE = 256,    /* checks, before answers are read again */
+    COMPARE_MS = 60 * 1000, /* interval for comparing the kernel's table with the plan */
+    BEGIN_AT_ONCE = 256,    /* checks to start before reading answers again */
     STATEMENT_MOST = 1024 * 1024,
     SAY_AGAIN_MS = 60 * 1000,
     TURN_MS = 20,
     CLOSE_MS = 3,
 };
 
-/* A service and the statement that it is from. */
+/* A service and the statement that defines it. */
 struct served {
     struct service_key key;
     char *name; /* of the file */
-    char *text; /* in it */
+    char *text; /* contents of the file */
     char *at;   /* service_text() */
     struct pool *pool;
     int64_t look_at; /* ms */
@@ -55,16 +55,16 @@ struct director {
     struct kernel *kernel;
     struct host *host;
     struct news *news;
-    struct served *served; /* by key */
+    struct served *served; /* sorted by key */
     size_t count;
-    struct table table; /* the kernel's, as it is once all that was sent is done */
-    bool known;         /* table is to be believed */
+    struct table table; /* the kernel's table after all pending changes */
+    bool known;         /* table is valid */
     int64_t repeat_at, compare_at, said_at, look_at;
     struct waiter waiter;
     void (*counted)(void *context);
     void *counted_context;
     char *refused;
-    char *offered; /* by the kernel: offer.h */
+    char *offered; /* cache for offer_check() */
     struct repairs repairs;
     int64_t plans;
 };
@@ -87,7 +87,7 @@ static int64_t epoch_ms(void)
 
 static void arm(struct director *director);
 
-/* --- what is wanted goes to the kernel --- */
+/* --- applying plans to the kernel --- */
 
 static void send_change(void *context, enum table_change change, const struct table_service *service,
                         const struct table_server *server)
@@ -97,7 +97,7 @@ static void send_change(void *context, enum table_change change, const struct ta
     kernel_change(director->kernel, change, service, server);
 }
 
-/* Makes a service in the kernel what is wanted, which is emptied. */
+/* Changes the kernel's service to match wanted, and empties wanted. */
 static void make(struct director *director, struct table_service *wanted)
 {
     table_difference(table_find(&director->table, &wanted->key), wanted, send_change, director);
@@ -193,7 +193,7 @@ static void on_changed(void *context, enum table_change change, const struct tab
         director->refused = hf_asprintf("%s%s%s, scheduler %s: %s", name, server == NULL ? "" : " server ",
                                         address, service->scheduler, what);
         hf_warn("the kernel refuses %s", director->refused);
-        /* Somebody else changed the table, or the kernel cannot do it: the next comparison shows. */
+        /* The next comparison shows whether the table was changed externally or the kernel lacks support. */
         struct table_service *is = table_find(&director->table, &service->key);
 
         if (is != NULL && error != ESRCH && error != ENOENT && error != EEXIST)
@@ -204,7 +204,7 @@ static void on_changed(void *context, enum table_change change, const struct tab
     arm(director);
 }
 
-/* Who changed what was left there?  The plans that follow put it right. */
+/* Records external changes to the table.  The next plans undo them. */
 static void find_repairs(struct director *director, const struct table *found)
 {
     size_t before = director->repairs.count;
@@ -295,7 +295,7 @@ static void begin_checks(struct director *director, int64_t now)
     }
 }
 
-/* Reads the kernel's table, when its time has come or somebody's connections are to be looked at. */
+/* Reads the kernel's table if the periodic comparison is due or a pool needs new connection counts. */
 static void compare(struct director *director, int64_t now)
 {
     bool due = director->compare_at <= now;
@@ -303,7 +303,7 @@ static void compare(struct director *director, int64_t now)
     for (size_t i = 0; i < director->count; i++) {
         if (director->served[i].look_at > now)
             continue;
-        director->served[i].look_at = INT64_MAX; /* what is read says when to look again */
+        director->served[i].look_at = INT64_MAX; /* set again after the table has been read */
         due = true;
     }
     if (!due)
@@ -326,9 +326,9 @@ static int64_t next_look(const struct director *director)
     return next;
 }
 
-/* While checks follow each other closely they are waited for here, and the loop is asked only now and then:
- * that halves what a check costs.  But the kernel's answers come through the loop, and with them what is to
- * be changed next. */
+/* While checks are due in quick succession, this function waits for them itself and seldom returns to the
+ * main loop.  That halves the cost of a check.  It returns at once if kernel requests are pending, because
+ * their answers arrive through the main loop. */
 static int32_t on_turn(int32_t fd, int32_t events, void *context)
 {
     struct director *director = context;
@@ -359,7 +359,7 @@ static void arm(struct director *director)
 struct statement {
     char *name, *text;
     struct service *service;
-    bool unchanged; /* service is its pool's */
+    bool unchanged; /* service is borrowed from its pool */
 };
 
 struct statements {
@@ -384,7 +384,7 @@ static int by_key(const void *a, const void *b)
                                &((const struct statement *)b)->service->key);
 }
 
-/* running: services by the text of their statements. */
+/* running maps the text of each current statement to its service. */
 static struct hf_error *read_one(const char *path, qb_map_t *running, struct statement *statement)
 {
     const char *name = strrchr(path, '/') + 1;
@@ -393,7 +393,7 @@ static struct hf_error *read_one(const char *path, qb_map_t *running, struct sta
 
     statement->name = hf_strndup(name, strlen(name) - strlen(".service"));
     if (error == NULL) {
-        statement->text = hf_strdup(text); /* without the room that reading took */
+        statement->text = hf_strdup(text); /* the copy is smaller than the read buffer */
         statement->service = qb_map_get(running, text);
         statement->unchanged = statement->service != NULL;
     }
@@ -410,7 +410,7 @@ static struct hf_error *read_all(const struct director *director, struct stateme
     qb_map_t *running;
 
     if (glob(pattern, 0, NULL, &found) != 0)
-        return NULL; /* there is none */
+        return NULL; /* no statements */
     running = qb_hashtable_create(director->count + 1);
     for (size_t i = 0; i < director->count; i++)
         qb_map_put(running, director->served[i].text, director->served[i].pool->service);
@@ -431,7 +431,7 @@ static struct hf_error *read_all(const struct director *director, struct stateme
     return NULL;
 }
 
-/* Whoever comes next must know which services are ours to remove. */
+/* Records our services in a file, so that a restarted daemon knows which ones it may remove. */
 static void remember(struct director *director)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/services", director->folder);
@@ -463,7 +463,7 @@ static bool is_ours(const struct director *director, const struct service_key *k
     return found;
 }
 
-/* Those of ours that no statement has any more. */
+/* Removes the recorded services that no statement defines any more. */
 static void remove_old(struct director *director)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/services", director->folder);
@@ -503,7 +503,7 @@ static void serve(struct director *director, struct statements *statements)
                                   .look_at = INT64_MAX};
         if (before != NULL)
             served->pool = HF_STEAL(before->pool);
-        /* Addresses of a group may come in another order. */
+        /* A group's text is rebuilt, because the order of its addresses may have changed. */
         served->at =
             before != NULL && service->reaches.count < 2 ? HF_STEAL(before->at) : service_text(service);
         if (statement->unchanged)
@@ -553,7 +553,7 @@ struct hf_error *director_load(struct director *director)
         for (size_t i = 0; i < statements.count; i++)
             if (!statements.at[i].unchanged)
                 plan(director, &director->served[i]);
-        kernel_read(director->kernel); /* all are planned with what that finds */
+        kernel_read(director->kernel); /* all services are planned again with the result */
         arm(director);
     }
     statements_free(&statements);
@@ -657,7 +657,7 @@ char *director_status(struct director *director, const char *resource)
     return hf_buf_take(&out);
 }
 
-/* --- beginning and end --- */
+/* --- creation and cleanup --- */
 
 struct hf_error *director_new(qb_loop_t *loop, const char *folder, struct director **result)
 {

@@ -1,8 +1,7 @@
-/* director.h - the services of this machine: their pools, the kernel's table, and what goes between them.
+/* director.h - keeps the kernel's table in line with the services and pools of this machine.
  *
- * The statements are files in one folder, one for each resource; who writes one says so (director_load()).
- * The table in the kernel lives without this program: it is taken over at the start, and only a statement
- * that went removes a service. */
+ * Each resource has a statement file in one directory, and requests a reload after writing it.  The kernel's
+ * table outlives the daemon, which adopts it at startup.  A service is removed only when its statement is. */
 #ifndef HF_IPVS_DIRECTOR_H
 #define HF_IPVS_DIRECTOR_H
 
@@ -13,25 +12,26 @@
 
 struct director;
 
-/* folder: where the statements are, NAME.service, for director_load(); the loop is the caller's. */
+/* director_load() reads the statements from the files NAME.service in folder.  The caller owns loop. */
 struct hf_error *director_new(qb_loop_t *loop, const char *folder, struct director **director) HF_MUST_CHECK;
-/* What the kernel has stays.  NULL is fine. */
+/* Leaves the kernel's table unchanged.  Accepts NULL. */
 void director_free(struct director *director);
 
-/* Reads the statements anew.  HF_USAGE names file and word; then everything stays as it was. */
+/* Reloads the statements.  HF_USAGE names the file and the invalid word, and nothing is changed. */
 struct hf_error *director_load(struct director *director) HF_MUST_CHECK;
-/* Calls ready once the kernel has what is wanted: NULL, or what it refused.  One at a time. */
+/* Calls ready() once the kernel has answered all changes.  refused is NULL, or describes a rejected change.
+ * Only one call may be pending. */
 void director_settle(struct director *director, void (*ready)(void *context, const char *refused),
                      void *context);
-/* How often a service was planned: while that stays, no server has another state or weight. */
+/* Counts the plans made so far.  While the count is unchanged, so are all states and weights. */
 int64_t director_plans(const struct director *director);
-/* There is no statement: nothing to do. */
+/* Whether there are no statements. */
 bool director_is_idle(const struct director *director);
-/* Somebody is being told of what changed. */
+/* Whether notifications are still being delivered. */
 bool director_is_telling(const struct director *director);
-/* Has the kernel count connections now, and calls ready then.  One at a time. */
+/* Reads the connection counts from the kernel, then calls ready().  Only one call may be pending. */
 void director_count(struct director *director, void (*ready)(void *context), void *context);
-/* Services and servers as XML elements: all, or that of one resource.  The caller frees. */
+/* Returns the service of a resource and its servers as XML, or all if resource is NULL.  The caller frees. */
 char *director_status(struct director *director, const char *resource);
 
 #endif

@@ -1,4 +1,4 @@
-/* dns.c - the dialogue of DNS checks (RFC 1035): one question over UDP; libresolv knows the packets. */
+/* dns.c - the dialogue of DNS checks (RFC 1035): one query over UDP.  libresolv parses the answer. */
 #include "agents/ipvs/dns.h"
 
 #include <arpa/inet.h>
@@ -57,7 +57,7 @@ static const char *code_name(unsigned code)
     return code < HF_ARRAY_LENGTH(names) ? names[code] : "an error";
 }
 
-/* What a record says: an address, a name, "10 mail.example.com", or a text. */
+/* Appends the data of a record: an address, a name, "10 mail.example.com", or a text. */
 static void put_record(struct hf_buf *text, const ns_msg *message, const ns_rr *record)
 {
     const unsigned char *data = ns_rr_rdata(*record);
@@ -106,7 +106,7 @@ static void dns_take(struct dialogue *dialogue, const char *bytes, size_t length
     ns_msg message;
 
     if (length < NS_HFIXEDSZ || ns_get16((const unsigned char *)bytes) != dialogue->number)
-        return; /* somebody else's */
+        return; /* not the answer to our query */
     if (ns_initparse((const unsigned char *)bytes, (int)length, &message) != 0) {
         dialogue_bad(dialogue, "the answer is not DNS");
         return;

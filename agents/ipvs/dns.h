@@ -2,7 +2,7 @@
 #ifndef HF_IPVS_DNS_H
 #define HF_IPVS_DNS_H
 
-/* "A", in any case: its number; -1: there is none. */
+/* Returns the number of a type such as "A", ignoring case, or -1 if it is unknown. */
 int dns_type(const char *name);
 
 #endif

@@ -16,7 +16,7 @@ static char *put_number(char *to, unsigned number)
     return to;
 }
 
-/* A reload writes those of all servers, some several times: IPv4 is done by hand. */
+/* IPv4 is formatted by hand for speed, because a reload formats every server's address at least once. */
 void endpoint_text(const struct endpoint *endpoint, char text[ENDPOINT_TEXT])
 {
     char address[INET6_ADDRSTRLEN] = "?";

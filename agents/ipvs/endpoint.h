@@ -1,4 +1,4 @@
-/* endpoint.h - an address with a port, of IPv4 or IPv6. */
+/* endpoint.h - an IPv4 or IPv6 address with a port. */
 #ifndef HF_IPVS_ENDPOINT_H
 #define HF_IPVS_ENDPOINT_H
 
@@ -10,16 +10,16 @@
 
 enum { ENDPOINT_TEXT = INET6_ADDRSTRLEN + 8 }; /* "[2001:db8::1]:80" */
 
-/* Compared and ordered by its bytes: make it with = {0}. */
+/* Endpoints are compared with memcmp(), so initialise them with = {0}. */
 struct endpoint {
-    uint8_t address[16]; /* network order; of IPv4 the first four */
+    uint8_t address[16]; /* network order; IPv4 uses the first four bytes */
     uint16_t family;     /* AF_INET, AF_INET6; 0 for none */
     uint16_t port;
 };
 
 /* "10.0.0.10:80", "[2001:db8::1]:80"; without a port if that is 0. */
 void endpoint_text(const struct endpoint *endpoint, char text[ENDPOINT_TEXT]);
-/* The same from text; HF_USAGE.  A port may be missing: it is 0 then. */
+/* Parses the format of endpoint_text(), or fails with HF_USAGE.  A missing port is 0. */
 struct hf_error *endpoint_parse(const char *text, struct endpoint *endpoint) HF_MUST_CHECK;
 bool endpoint_equal(const struct endpoint *a, const struct endpoint *b);
 

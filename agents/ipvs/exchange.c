@@ -12,10 +12,10 @@
 enum {
     TOGETHER = 256,      /* changes that may be unanswered at once */
     ANSWER_MS = 5000,    /* a scheduler's module may have to be loaded */
-    READ_AGAIN_MOST = 5, /* times, while the table changes under the reader */
+    READ_AGAIN_MOST = 5, /* retries of a dump during which the table changed */
 };
 
-/* What is asked: a change, or one of the dumps that make up a table. */
+/* A request is either a change or one of the dumps that make up a table. */
 struct request {
     struct request *next;
     bool dump;
@@ -32,16 +32,16 @@ struct exchange {
     uint16_t family;
     uint32_t sequence;
     struct request *queue, **queue_end; /* to be sent */
-    struct request *sent, **sent_end;   /* in the order of their numbers */
+    struct request *sent, **sent_end;   /* in order of sequence number */
     size_t sent_count;
     int64_t sent_at;
     bool reading, interrupted;
     unsigned interruptions;
-    size_t asked; /* services of the table whose servers were asked for */
+    size_t asked; /* number of services whose servers have been requested */
     struct table table;
 };
 
-/* --- what is asked --- */
+/* --- requests --- */
 
 static void append(struct request *request, struct request ***end)
 {
@@ -65,7 +65,7 @@ static void queue(struct exchange *exchange, const struct request *request)
     append(hf_memdup(request, sizeof(*request)), &exchange->queue_end);
 }
 
-/* Before all that is queued: the rest of a table is read without changes in between. */
+/* Puts a request at the front of the queue, so that no change comes between the dumps of one table. */
 static void queue_first(struct exchange *exchange, const struct request *request)
 {
     struct request *first = hf_memdup(request, sizeof(*request));
@@ -102,7 +102,7 @@ bool exchange_is_idle(const struct exchange *exchange)
     return exchange->queue == NULL && exchange->sent == NULL;
 }
 
-/* One dump, or as many changes as may be unanswered. */
+/* Sends one dump, or changes until TOGETHER of them are unanswered. */
 void exchange_send(struct exchange *exchange, int64_t now, struct hf_buf *out)
 {
     while (exchange->queue != NULL && exchange->sent_count < TOGETHER &&
@@ -129,7 +129,7 @@ int64_t exchange_deadline(const struct exchange *exchange)
 
 /* --- answers --- */
 
-/* The changes that wait for the table to be read are not in it. */
+/* Adds the queued changes, which the kernel has not seen yet, to a table that was just read. */
 static void apply_queued(const struct exchange *exchange, struct table *table)
 {
     for (const struct request *request = exchange->queue; request != NULL; request = request->next)
@@ -137,7 +137,7 @@ static void apply_queued(const struct exchange *exchange, struct table *table)
             table_apply(table, request->change, &request->service, &request->server);
 }
 
-/* A dump is over: the next service's servers are asked for, or the table is complete. */
+/* After a dump, requests the servers of the next service or delivers the complete table. */
 static void read_on(struct exchange *exchange)
 {
     struct table table;
@@ -173,7 +173,7 @@ static void answered(struct exchange *exchange, int error)
     if (request->dump && error != 0)
         exchange_lose(exchange, exchange->family, strerror(error));
     else if (request->dump)
-        read_on(exchange); /* a service that went meanwhile has no servers */
+        read_on(exchange); /* a service that was removed meanwhile has no servers */
     else
         exchange->hooks->changed(exchange->context, request->change, &request->service,
                                  request->with_server ? &request->server : NULL, error);
@@ -195,9 +195,8 @@ static void take_message(struct exchange *exchange, const struct nlmsghdr *messa
     const struct request *request = exchange->sent;
 
     if (request == NULL || message->nlmsg_seq != request->sequence)
-        return; /* of before something was lost */
-    /* The kernel says that what it dumps has changed meanwhile; who never stops changing it is put up with.
-     */
+        return; /* a late answer to an abandoned request */
+    /* The table changed during the dump.  After a few retries, an inconsistent dump is accepted. */
     if ((message->nlmsg_flags & NLM_F_DUMP_INTR) != 0 && exchange->interruptions < READ_AGAIN_MOST)
         exchange->interrupted = true;
     if (message->nlmsg_type == NLMSG_ERROR || message->nlmsg_type == NLMSG_DONE)

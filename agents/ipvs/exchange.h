@@ -1,8 +1,8 @@
-/* exchange.h - the conversation with the kernel's IPVS: changes, and the whole table.
+/* exchange.h - queues requests to the kernel's IPVS and matches the answers.
  *
- * Pure: what the kernel says, what went wrong and the time come in; what is to be sent comes out.  Many
- * changes go in one send, and answers are matched by their number.  A table is told only when all of it was
- * read, and with what was queued meanwhile in it. */
+ * Pure: takes the kernel's messages, errors and the time, and returns the bytes to send.  Changes are sent in
+ * batches, and answers are matched by sequence number.  A table is delivered only when it is complete, and
+ * includes the changes that were queued while it was read. */
 #ifndef HF_IPVS_EXCHANGE_H
 #define HF_IPVS_EXCHANGE_H
 
@@ -10,20 +10,20 @@
 #include "lib/buf.h"
 
 struct exchange_hooks {
-    /* The kernel did it (error 0), or said an errno value. */
+    /* The kernel has answered a change.  error is 0 or an errno value. */
     void (*changed)(void *context, enum table_change change, const struct table_service *service,
                     const struct table_server *server, int error);
-    /* The whole table, as it was asked for; to be kept or cleared by who gets it. */
+    /* Delivers the requested table.  The callee must keep or clear it. */
     void (*read)(void *context, struct table *table);
-    /* What is unanswered will stay so, and is forgotten: what the kernel has is not known any more. */
+    /* All pending requests were abandoned, so the state of the kernel's table is unknown. */
     void (*lost)(void *context, const char *why);
 };
 
 struct exchange;
 
-/* family: IPVS's number in this kernel. */
+/* family is the generic netlink family id of IPVS. */
 struct exchange *exchange_new(uint16_t family, const struct exchange_hooks *hooks, void *context);
-/* NULL is fine. */
+/* Accepts NULL. */
 void exchange_free(struct exchange *exchange);
 
 void exchange_change(struct exchange *exchange, enum table_change change, const struct table_service *service,
@@ -33,13 +33,13 @@ void exchange_read(struct exchange *exchange);
 /* Nothing is queued or unanswered. */
 bool exchange_is_idle(const struct exchange *exchange);
 
-/* What is to be sent now, appended to out; nothing while answers have to come first.  now: ms. */
+/* Appends the messages to send now, or nothing if answers must arrive first.  now is in ms. */
 void exchange_send(struct exchange *exchange, int64_t now, struct hf_buf *out);
-/* What the kernel said: one datagram, aligned as netlink's. */
+/* Processes one datagram from the kernel.  bytes must be aligned for netlink. */
 void exchange_take(struct exchange *exchange, const void *bytes, size_t length);
-/* Answers were lost, or cannot be asked for.  family: IPVS's number from now on. */
+/* Abandons all requests after answers were lost or sending failed.  family is the new family id of IPVS. */
 void exchange_lose(struct exchange *exchange, uint16_t family, const char *why);
-/* When the answers that are awaited count as lost (exchange_lose()); INT64_MAX if there are none. */
+/* When to call exchange_lose() if answers are still missing; INT64_MAX if none are awaited. */
 int64_t exchange_deadline(const struct exchange *exchange);
 
 #endif

@@ -103,7 +103,7 @@ struct hf_error *files_check(const struct service *service)
 
         if (error != NULL)
             return error;
-        if (check == last) /* the service's, as usual */
+        if (check == last) /* most servers share the service's check */
             continue;
         last = check;
         error = check_files_of(check);

@@ -23,17 +23,17 @@
 
 enum {
     NFT_MS = 3000,
-    LOOK_MS = 200,  /* after somebody else's change: it may be one of many */
-    REST_MS = 2000, /* between two looks */
+    LOOK_MS = 200,  /* delay after an external change, since more may follow */
+    REST_MS = 2000, /* minimum time between two comparisons */
 };
 
 struct firewall {
     qb_loop_t *loop;
     struct repairs *repairs;
     char *memory;
-    char *rules; /* NULL: nobody has said yet */
-    char *left;  /* the table as the kernel shows it, once it was set */
-    int news;    /* a socket; -1: none */
+    char *rules; /* NULL until firewall_set() is called */
+    char *left;  /* nft's listing of the table after we loaded it */
+    int news;    /* socket for nftables notifications; -1: none */
     int64_t looked_at;
     qb_loop_timer_handle timer;
 };
@@ -57,7 +57,7 @@ static void read_rest(int fd, struct hf_buf *out)
         hf_buf_add(out, bytes, (size_t)got);
 }
 
-/* Runs nft, which takes some milliseconds.  out: what it says; input: what it reads, or NULL. */
+/* Runs nft, which blocks for a few milliseconds.  input may be NULL.  out receives the output. */
 static struct hf_error *run_nft(char *const *argv, const char *input, struct hf_buf *out)
 {
     struct hf_child_spec spec = {.path = "/usr/sbin/nft", .argv = argv, .input = input};
@@ -104,11 +104,11 @@ static char *show(void)
     char *argv[] = {"nft", "--stateless", "list", "table", "inet", "holdfast_ipvs", NULL};
     struct hf_buf out = {0};
 
-    hf_error_free(run_nft(argv, NULL, &out)); /* there is none: nothing */
+    hf_error_free(run_nft(argv, NULL, &out)); /* a missing table gives empty output */
     return hf_buf_take(&out);
 }
 
-/* At once or not at all: nft sends it as one transaction. */
+/* Replaces the table atomically: nft sends its input as one transaction. */
 static struct hf_error *load(const char *rules)
 {
     char *argv[] = {"nft", "-f", "-", NULL};
@@ -120,7 +120,7 @@ static struct hf_error *load(const char *rules)
     return run_nft(argv, hf_buf_text(&text), &out);
 }
 
-/* --- others' changes --- */
+/* --- external changes --- */
 
 static void look(void *context)
 {
@@ -185,7 +185,7 @@ static void unwatch(struct firewall *firewall)
     firewall->news = -1;
 }
 
-/* --- what is wanted --- */
+/* --- setting the rules --- */
 
 static void remember(const struct firewall *firewall, bool is_there)
 {

@@ -1,6 +1,7 @@
-/* firewall.h - keeps rules.h's table in the kernel's nftables.
+/* firewall.h - maintains the nftables table that rules.h generates.
  *
- * Others load and flush rules, too: the kernel says so, and what is missing then is put back and noted. */
+ * Other programs also load and flush rules.  When the kernel reports a change, the table is restored if
+ * necessary and the repair is recorded. */
 #ifndef HF_IPVS_FIREWALL_H
 #define HF_IPVS_FIREWALL_H
 
@@ -10,11 +11,11 @@
 
 struct firewall;
 
-/* memory: a file that is there as long as the table is.  repairs is the caller's. */
+/* memory is the path of a marker file that exists while the table does.  The caller owns repairs. */
 struct firewall *firewall_new(qb_loop_t *loop, const char *memory, struct repairs *repairs);
-/* The rules stay.  NULL is fine. */
+/* Leaves the rules in place.  Accepts NULL. */
 void firewall_free(struct firewall *firewall);
-/* The table's contents from now on; "": none.  What was there stays if it cannot be done. */
+/* Replaces the table's contents, or removes the table if rules is "".  On failure, the old rules remain. */
 struct hf_error *firewall_set(struct firewall *firewall, const char *rules) HF_MUST_CHECK;
 
 #endif

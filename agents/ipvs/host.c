@@ -23,7 +23,7 @@ struct host {
     struct settings *settings;
     struct firewall *firewall;
     struct sync *sync;
-    char *timeouts_file; /* the time-outs that were there before */
+    char *timeouts_file; /* stores the original timeouts */
 };
 
 /* --- settings --- */
@@ -49,7 +49,7 @@ static bool has_value(const char *path, char digit)
     return same;
 }
 
-/* Whether an interface drops what comes by another way than the answer would go. */
+/* Whether any interface uses strict reverse path filtering. */
 static bool is_strict(void)
 {
     bool strict = false;
@@ -63,8 +63,8 @@ static bool is_strict(void)
     return strict;
 }
 
-/* What goes through a service with DR or a tunnel is answered from the service's address, which may be this
- * machine's own. */
+/* With DR or a tunnel, the reply to a check through the service comes from the VIP.  The kernel must accept
+ * it even if the VIP is a local address. */
 static void set_detours(struct host *host, const struct service *const *services, size_t count)
 {
     bool any = false;
@@ -77,8 +77,8 @@ static void set_detours(struct host *host, const struct service *const *services
         want(host, "net/ipv4/conf/all/rp_filter", any ? "2" : NULL);
 }
 
-/* A server that gets no new clients must get none of those either that IPVS remembers, and a packet for a
- * server that went is to be answered, not swallowed. */
+/* A server of weight 0 must not get new connections from persistent clients either.  A connection to a
+ * removed server must expire, so that its packets are not dropped silently. */
 static void set_kernel(struct host *host, const struct service *const *services, size_t count)
 {
     bool masquerade = false;
@@ -87,14 +87,14 @@ static void set_kernel(struct host *host, const struct service *const *services,
         masquerade = masquerade || services[i]->masquerade;
     want(host, "net/ipv4/vs/expire_quiescent_template", count > 0 ? "1" : NULL);
     want(host, "net/ipv4/vs/expire_nodest_conn", count > 0 ? "1" : NULL);
-    /* Others turn that off; then a client that uses its port again would stay with its old server. */
+    /* Other software turns this off.  A client that reuses a port would then stay with its old server. */
     if (count == 0 || has_value("/proc/sys/net/ipv4/vs/conn_reuse_mode", '0'))
         want(host, "net/ipv4/vs/conn_reuse_mode", count > 0 ? "1" : NULL);
     want(host, "net/ipv4/vs/conntrack", masquerade ? "1" : NULL);
     set_detours(host, services, count);
 }
 
-/* --- time-outs --- */
+/* --- timeouts --- */
 
 static void take_timeouts(void *context, const struct nlmsghdr *answer)
 {
@@ -106,7 +106,7 @@ static uint32_t longer(uint32_t a, uint32_t b)
     return a > b ? a : b;
 }
 
-/* They hold for the whole kernel: of several services' the longest, so that none loses connections early. */
+/* Timeouts apply to all services.  The longest one wins, so that no service loses connections early. */
 static struct timeouts wanted_timeouts(const struct service *const *services, size_t count)
 {
     struct timeouts wanted = {0};
@@ -142,7 +142,7 @@ static void write_before(const struct host *host, const struct timeouts *before)
         hf_warn("cannot write %s: %s", host->timeouts_file, strerror(errno));
 }
 
-/* Those that nobody names are as they were before. */
+/* Timeouts that no service specifies get their original values. */
 static void set_timeouts(struct host *host, const struct service *const *services, size_t count)
 {
     struct timeouts wanted = wanted_timeouts(services, count), before = {0};
@@ -207,7 +207,7 @@ void host_status(const struct host *host, struct hf_buf *out)
     sync_status(host->sync, out);
 }
 
-/* --- beginning and end --- */
+/* --- creation and cleanup --- */
 
 struct hf_error *host_new(qb_loop_t *loop, const struct host_spec *spec, struct host **result)
 {

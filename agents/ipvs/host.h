@@ -1,5 +1,5 @@
-/* host.h - what this machine does for its services beside the kernel's table: settings, time-outs, the packet
- * filter's rules, and connections told to other directors.  All of it goes with the last service. */
+/* host.h - what services need in addition to the IPVS table: sysctls, timeouts, nftables rules and connection
+ * synchronization.  All of it is undone when the last service is removed. */
 #ifndef HF_IPVS_HOST_H
 #define HF_IPVS_HOST_H
 
@@ -11,8 +11,8 @@
 
 struct host;
 
-/* ready: host_is_ready() has changed.  folder: for what was there before.  table (the kernel's) and repairs
- * are the caller's, and stay where they are. */
+/* ready() is called when host_is_ready() changes.  The original settings are saved in folder.  table (the
+ * kernel's) and repairs belong to the caller, and must remain valid. */
 struct host_spec {
     const char *folder;
     const struct table *table;
@@ -22,18 +22,18 @@ struct host_spec {
 };
 
 struct hf_error *host_new(qb_loop_t *loop, const struct host_spec *spec, struct host **host) HF_MUST_CHECK;
-/* All goes on as it is.  NULL is fine. */
+/* Leaves the kernel's settings unchanged.  Accepts NULL. */
 void host_free(struct host *host);
 
-/* These are the services from now on; to be called before the kernel's table gets them.  HF_REFUSED: this
- * machine cannot, and nothing has changed. */
+/* Prepares the machine for a new set of services.  Call it before adding them to the kernel's table.
+ * HF_REFUSED means that the machine cannot support them, and that nothing has changed. */
 struct hf_error *host_serve(struct host *host, const struct service *const *services,
                             size_t count) HF_MUST_CHECK;
-/* Puts right what somebody else changed. */
+/* Undoes external changes. */
 void host_compare(struct host *host);
-/* Whether it may be preferred to other directors: sync_is_ready(). */
+/* Whether this director may be preferred to others; see sync_is_ready(). */
 bool host_is_ready(const struct host *host);
-/* XML elements. */
+/* Appends the status as XML. */
 void host_status(const struct host *host, struct hf_buf *out);
 
 #endif

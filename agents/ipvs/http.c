@@ -1,7 +1,7 @@
-/* http.c - the dialogue of HTTP checks (RFC 9112): a request, and an answer of which no more is read than the
- * check needs.
+/* http.c - the dialogue of HTTP checks (RFC 9112).
  *
- * Redirects are not followed: their status is the answer. */
+ * Only as much of the response is read as the check needs.  Redirects are not followed, but judged by their
+ * status. */
 #include <ctype.h>
 #include <openssl/evp.h>
 #include <stdio.h>
@@ -25,7 +25,7 @@ enum step {
 
 /* --- the request --- */
 
-/* A blank in a path would end it. */
+/* Encodes spaces and control characters, which would break the request line. */
 static void put_path(struct hf_buf *out, const char *path)
 {
     if (*path != '/' && *path != '*' && strstr(path, "://") == NULL)
@@ -85,9 +85,9 @@ static void http_clear(struct dialogue *dialogue)
     EVP_MD_CTX_free(dialogue->http.digest);
 }
 
-/* --- the head of the answer --- */
+/* --- the response header --- */
 
-/* "HTTP/1.1 200 OK": 200; 0: not whole yet; -1: something else. */
+/* Returns 200 for "HTTP/1.1 200 OK", 0 if the line is incomplete, and -1 if it is not a status line. */
 static int status_of(const char *text, size_t length)
 {
     const char *end = memchr(text, '\n', length), *blank;
@@ -129,7 +129,7 @@ static void read_status(struct dialogue *dialogue)
     }
 }
 
-/* The end of the head: where the body begins; 0: not there yet. */
+/* Returns the offset of the body, or 0 if the header is incomplete. */
 static size_t head_length(struct dialogue *dialogue)
 {
     const char *text = hf_buf_text(&dialogue->in);
@@ -147,7 +147,7 @@ static size_t head_length(struct dialogue *dialogue)
     return 0;
 }
 
-/* The value of a header, up to the end of the text; NULL: it has none. */
+/* Returns a pointer to the value of a header field, or NULL.  The value is not terminated. */
 static const char *header(const char *head, size_t length, const char *name)
 {
     size_t name_length = strlen(name);
@@ -167,7 +167,7 @@ static bool line_has(const char *line, const char *word)
     return false;
 }
 
-/* How long the body is (RFC 9112, 6.3), and what came of it already. */
+/* Determines the length of the body (RFC 9112, 6.3) and processes the part that has already arrived. */
 static void end_head(struct dialogue *dialogue, size_t length)
 {
     const char *text = hf_buf_text(&dialogue->in), *content_length = header(text, length, "content-length");
@@ -209,7 +209,7 @@ static void end_head(struct dialogue *dialogue, size_t length)
         dialogue->protocol->take(dialogue, rest, rest_length);
 }
 
-/* --- its body --- */
+/* --- the response body --- */
 
 static void end_body(struct dialogue *dialogue)
 {
@@ -252,11 +252,11 @@ static int hexadecimal(char c)
 static void begin_chunk(struct dialogue *dialogue)
 {
     dialogue->step = STEP_CHUNK;
-    if (dialogue->http.left == 0) /* the last; what follows are trailers */
+    if (dialogue->http.left == 0) /* the last chunk; only trailers follow */
         end_body(dialogue);
 }
 
-/* One byte of what stands around chunks. */
+/* Processes one byte of chunk framing. */
 static void frame_byte(struct dialogue *dialogue, char c)
 {
     int digit = hexadecimal(c);

@@ -22,9 +22,9 @@ enum {
 struct kernel {
     qb_loop_t *loop;
     struct exchange *exchange;
-    struct nl_sock *socket; /* NULL: it could not be opened again yet */
+    struct nl_sock *socket; /* NULL until it can be reopened */
     uint16_t family;
-    bool sends; /* in this turn of the loop */
+    bool sends; /* a send is scheduled */
     qb_loop_timer_handle timer;
     char bytes[MESSAGE_MOST] __attribute__((aligned(NLMSG_ALIGNTO)));
 };
@@ -49,7 +49,7 @@ static void close_socket(struct kernel *kernel)
     nl_socket_free(HF_STEAL(kernel->socket));
 }
 
-/* Loads the module if need be.  0, or libnl's error. */
+/* Loads the module if necessary.  Returns 0 or a libnl error. */
 static int open_socket(struct kernel *kernel)
 {
     struct nl_sock *socket = nl_socket_alloc();
@@ -73,7 +73,7 @@ static int open_socket(struct kernel *kernel)
     return 0;
 }
 
-/* What the old socket would still bring belongs to nothing any more; the module may have another number. */
+/* Reopens the socket to discard stale answers.  A reloaded module may also have a new family id. */
 static void begin_afresh(struct kernel *kernel, const char *why)
 {
     close_socket(kernel);
@@ -130,7 +130,7 @@ static void send_queued(void *context)
     arm(kernel);
 }
 
-/* When this turn of the loop is over: what is asked in it goes together. */
+/* Defers sending to the end of this loop iteration, so that requests are batched. */
 static void send_soon(struct kernel *kernel)
 {
     if (!kernel->sends)
@@ -155,8 +155,8 @@ static bool receive(struct kernel *kernel, int fd)
     return false;
 }
 
-/* The kernel answers each change by a message of its own.  All are taken before more is sent, or each would
- * make room for one change, and that would go alone. */
+/* The kernel answers each change with a separate message.  All answers are read before more is sent.
+ * Otherwise each answer would make room for one change, and changes would no longer be batched. */
 static int32_t on_readable(int32_t fd, int32_t events, void *context)
 {
     struct kernel *kernel = context;
@@ -185,7 +185,7 @@ bool kernel_idle(const struct kernel *kernel)
     return exchange_is_idle(kernel->exchange);
 }
 
-/* --- beginning and end --- */
+/* --- creation and cleanup --- */
 
 struct hf_error *kernel_open(qb_loop_t *loop, const struct exchange_hooks *hooks, void *context,
                              struct kernel **result)

@@ -1,8 +1,8 @@
-/* kernel.h - the kernel's IPVS, over generic netlink: the socket and the clock of exchange.h.
+/* kernel.h - the generic netlink socket and the timer that drive exchange.h.
  *
- * Never waits: what is asked in one turn of the loop goes out together, and the kernel's "no" comes back with
- * the change it is about.  When answers are lost, or the module was loaded anew, it begins afresh and says
- * so. */
+ * Never blocks.  The requests of one loop iteration are sent together, and an error is reported with the
+ * change that caused it.  If answers are lost or the module is reloaded, the socket is reopened and the
+ * lost() hook is called. */
 #ifndef HF_IPVS_KERNEL_H
 #define HF_IPVS_KERNEL_H
 
@@ -15,12 +15,12 @@ struct kernel;
 /* HF_REFUSED: this kernel has no IPVS, and the module cannot be loaded. */
 struct hf_error *kernel_open(qb_loop_t *loop, const struct exchange_hooks *hooks, void *context,
                              struct kernel **kernel) HF_MUST_CHECK;
-/* NULL is fine. */
+/* Accepts NULL. */
 void kernel_close(struct kernel *kernel);
 
 void kernel_change(struct kernel *kernel, enum table_change change, const struct table_service *service,
                    const struct table_server *server);
-/* Asks for the whole table.  What is queued before is in it. */
+/* Requests the whole table.  The result includes the changes queued so far. */
 void kernel_read(struct kernel *kernel);
 /* Nothing is queued or unanswered. */
 bool kernel_idle(const struct kernel *kernel);

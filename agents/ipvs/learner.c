@@ -5,10 +5,10 @@
 
 enum {
     ASK_MS = 1000,
-    ALONE_MS = 3000,    /* nobody tells */
-    GIVE_UP_MS = 60000, /* not all arrives */
-    CUT_MS = 5000,      /* of silence: who tells may have new ones */
-    SETTLE_MS = 300,    /* until the kernel has taken what it was told */
+    ALONE_MS = 3000,    /* how long to wait if no director answers */
+    GIVE_UP_MS = 60000, /* how long to wait for missing connections */
+    CUT_MS = 5000,      /* after this much silence, connections may have been missed */
+    SETTLE_MS = 300,    /* time for the kernel to process the sync messages */
     NOTE_VERSION = 1,
 };
 

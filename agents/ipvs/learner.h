@@ -1,13 +1,13 @@
-/* learner.h - how a director that has just started learns of the connections that others have.
+/* learner.h - how a newly started director learns the connections of the other directors.
  *
- *     newcomer                        who has the address of a service
- *     ASK  ->                         tells of all its connections, as the kernel would (connections.h)
- *                                <-   TOLD: how many that were
- *     counts what it knows now; asks again if that is less
+ *     new director                    owner of a service's address (a teller)
+ *     ASK  ->                         sends all its connections as sync messages (connections.h)
+ *                                <-   TOLD, with their number
+ *     counts its connections, and asks again if it has fewer
  *
- * Who tells says HERE each second.  A director that heard nothing of it for a while, because a cable was cut,
- * learns anew.  Nobody waits for ever: where nobody tells, or not all arrives, the newcomer is taken for one
- * that knows after a time.
+ * A teller sends HERE every second.  A director that misses these for a while, for example because a cable
+ * was cut, learns again.  If no teller answers or connections remain missing, the new director counts as
+ * ready after a timeout.
  *
  * Pure. */
 #ifndef HF_IPVS_LEARNER_H
@@ -27,13 +27,13 @@ enum note_kind { NOTE_HERE, NOTE_ASK, NOTE_TOLD };
 
 struct note {
     enum note_kind kind;
-    uint8_t id;           /* of the directors that belong together: struct sync_daemon */
+    uint8_t id;           /* the sync id, as in struct sync_daemon */
     uint32_t connections; /* of NOTE_TOLD */
-    uint64_t from;        /* a number for each start of the program */
+    uint64_t from;        /* identifies the sender; changes with every start */
 };
 
 void note_write(const struct note *note, uint8_t bytes[NOTE_BYTES]);
-/* False: it is none. */
+/* Returns false if the bytes are not a valid note. */
 bool note_read(const uint8_t *bytes, size_t length, struct note *note);
 
 struct teller {
@@ -43,9 +43,9 @@ struct teller {
 
 struct learner {
     bool knows;
-    bool late;                          /* it was taken for one that knows, and lacks some */
-    uint32_t known;                     /* when it counted last */
-    int64_t since, heard, asks, counts; /* ms: learning, a teller, the next of each; INT64_MAX: never */
+    bool late;                          /* ready by timeout, with connections missing */
+    uint32_t known;                     /* connections at the last count */
+    int64_t since, heard, asks, counts; /* ms: start, last note, next ASK, next count; INT64_MAX: never */
     struct teller tellers[LEARNER_TELLERS];
     size_t teller_count;
 };
@@ -54,13 +54,13 @@ struct learner_update {
     bool ask, count; /* what is to be done now */
 };
 
-/* knows: the kernel listened before this program came. */
+/* knows is true if the kernel was already receiving sync messages before this program started. */
 void learner_begin(struct learner *learner, bool knows, int64_t now);
 void learner_hear(struct learner *learner, const struct note *note, int64_t now);
 void learner_counted(struct learner *learner, uint32_t known, int64_t now);
 struct learner_update learner_step(struct learner *learner, int64_t now);
 int64_t learner_deadline(const struct learner *learner);
-/* How many connections others told of that are not known here. */
+/* Returns how many of the connections that the tellers reported are missing here. */
 uint32_t learner_lacks(const struct learner *learner);
 
 #endif

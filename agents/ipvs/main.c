@@ -1,6 +1,6 @@
-/* main.c - holdfast-checkd: checks real servers and keeps the kernel's IPVS table.  doc/ipvs.md.
+/* main.c - holdfast-checkd checks real servers and maintains the kernel's IPVS table.  See doc/ipvs.md.
  *
- * The same program is its own client: the resource agent and people ask the daemon by it. */
+ * The same program is also the client with which the resource agent and administrators query the daemon. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -74,7 +74,7 @@ static void say_goodbye(void *context)
 {
     struct daemon *daemon = context;
 
-    if (!director_is_idle(daemon->director)) /* another resource came */
+    if (!director_is_idle(daemon->director)) /* another resource has started */
         return;
     if (director_is_telling(daemon->director))
         qb_loop_timer_add(daemon->loop, QB_LOOP_LOW, GOODBYE_MS * 1000000ULL, daemon, say_goodbye, NULL);
@@ -88,7 +88,7 @@ static void on_settled(void *context, const char *refused)
 
     answer(daemon, daemon->waiting, refused == NULL ? HF_OK : HF_REFUSED, refused == NULL ? "" : refused, "");
     daemon->waiting = 0;
-    if (director_is_idle(daemon->director)) /* the last resource went; the answer is on its way */
+    if (director_is_idle(daemon->director)) /* no resource is left; exit after the answer is sent */
         qb_loop_timer_add(daemon->loop, QB_LOOP_LOW, GOODBYE_MS * 1000000ULL, daemon, say_goodbye, NULL);
 }
 
@@ -118,7 +118,8 @@ static void on_counted(void *context)
     daemon->asking_count = 0;
 }
 
-/* For holdfast-webd, which asks many times a second: the kernel is not read, and nothing is said twice. */
+/* holdfast-webd polls many times a second, so this neither reads the kernel's table nor repeats an unchanged
+ * status. */
 static void answer_if_changed(struct daemon *daemon, uint64_t client, const char *after)
 {
     HF_CLEANUP(hf_freep) char *status = NULL, *content = NULL;
@@ -143,7 +144,7 @@ static void on_request(void *context, uint64_t client, const char *user, const c
     if (root != NULL && hf_xml_is(root, "reload")) {
         reload(daemon, client);
     } else if (root != NULL && hf_xml_is(root, "status") && hf_xml_get(root, "resource") != NULL) {
-        /* A monitor's: each service has one, so it must not cost a reading of the whole table. */
+        /* Every service's monitor sends this request, so it must not cause a read of the whole table. */
         HF_CLEANUP(hf_freep) char *status = director_status(daemon->director, hf_xml_get(root, "resource"));
 
         answer(daemon, client, HF_OK, "", status);
@@ -161,7 +162,8 @@ static void on_request(void *context, uint64_t client, const char *user, const c
     hf_error_free(error);
 }
 
-/* A refusal does not end the daemon, not even at its start: the agent learns the reason by asking it. */
+/* An invalid statement does not stop the daemon, even at startup, because the agent asks it for the
+ * reason. */
 static void load(struct daemon *daemon)
 {
     struct hf_error *error = director_load(daemon->director);
@@ -182,7 +184,7 @@ static int32_t on_signal(int32_t number, void *context)
     return 0;
 }
 
-/* Each check under way takes a descriptor. */
+/* Raises the file limit, because each running check needs a descriptor. */
 static void take_descriptors(void)
 {
     struct rlimit limit;
@@ -201,7 +203,7 @@ static struct hf_error *serve(const char *folder)
 
     take_descriptors();
     hf_make_folder_of(inside);
-    /* The socket first: a second daemon ends before it has touched anything. */
+    /* Listen first, so that a second daemon exits before it changes anything. */
     error = hf_control_listen(daemon.loop, IPVS_CONTROL_NAME, on_request, &daemon, &daemon.control);
     if (error == NULL)
         error = director_new(daemon.loop, folder, &daemon.director);
@@ -221,9 +223,9 @@ static struct hf_error *serve(const char *folder)
     return error;
 }
 
-/* --- its client --- */
+/* --- the client --- */
 
-/* Takes the writer; what was written is shown also beside an error. */
+/* Prints the output and frees the writer. */
 static void show(struct hf_writer *writer)
 {
     HF_CLEANUP(hf_freep) char *text = hf_writer_finish(writer);
@@ -254,7 +256,7 @@ static struct hf_error *read_statement(char *const *words, struct hf_buf *statem
     return NULL;
 }
 
-/* Which parameters of the agent a statement comes to. */
+/* Prints the agent parameters that correspond to a statement. */
 static struct hf_error *run_parameters(char *const *words)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf statement = {0};
@@ -273,7 +275,7 @@ static struct hf_error *run_parameters(char *const *words)
     return error;
 }
 
-/* Whether a statement is a good one on this machine; with a writer, also what its servers say. */
+/* Validates a statement on this machine.  With a writer, also checks its servers once. */
 static struct hf_error *run_check(char *const *words, struct hf_writer *writer)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf statement = {0};
@@ -358,7 +360,7 @@ int main(int argc, char **argv)
         return hf_program_fail(NAME, ipvs_reload());
     if (strcmp(command, "state") == 0 && argv[optind + 1] != NULL)
         return hf_program_fail(NAME, ipvs_check_state(argv[optind + 1]));
-    if (strcmp(command, "report") == 0) /* the daemon's own, cluster.h */
+    if (strcmp(command, "report") == 0) /* internal; see cluster.h */
         return hf_program_fail(NAME, cluster_report());
     if (strcmp(command, "status") == 0)
         return hf_program_fail(NAME, run_status(json));

@@ -136,7 +136,7 @@ void message_ask_timeouts(struct hf_buf *out, uint16_t family, uint32_t sequence
 
 /* --- from the kernel --- */
 
-/* The attributes in one nest of a message, or false. */
+/* Parses one nested attribute of a message.  Returns false if it is missing or malformed. */
 static bool read_nest(const struct nlmsghdr *message, int which, struct nlattr **attributes, int most)
 {
     struct nlattr *outer[IPVS_CMD_ATTR_MAX + 1];
@@ -145,7 +145,7 @@ static bool read_nest(const struct nlmsghdr *message, int which, struct nlattr *
            outer[which] != NULL && nla_parse_nested(attributes, most, outer[which], NULL) >= 0;
 }
 
-/* The number in an attribute; 0 if it is missing or of another size. */
+/* Returns the number in an attribute, or 0 if the attribute is missing or too short. */
 static uint32_t number(const struct nlattr *attribute, int size)
 {
     if (attribute == NULL || nla_len(attribute) < size)

@@ -1,6 +1,6 @@
-/* message.h - the messages of IPVS's generic netlink family, as <linux/ip_vs.h> has their attributes.
+/* message.h - encodes and decodes the generic netlink messages of IPVS, as defined in <linux/ip_vs.h>.
  *
- * Pure: bytes from tables, tables from bytes.  exchange.h knows what is said when. */
+ * Pure.  exchange.h decides when to send them. */
 #ifndef HF_IPVS_MESSAGE_H
 #define HF_IPVS_MESSAGE_H
 
@@ -9,33 +9,33 @@
 #include "agents/ipvs/table.h"
 #include "lib/buf.h"
 
-/* Append a message with this number, which the kernel's answers have, too.  family: of IPVS in this kernel.
- */
+/* These functions append a message to out.  The kernel's answers carry the same sequence number.  family is
+ * the generic netlink family id of IPVS. */
 void message_change(struct hf_buf *out, uint16_t family, uint32_t sequence, enum table_change change,
                     const struct table_service *service, const struct table_server *server);
 /* Asks for all services, or for the servers of one. */
 void message_ask(struct hf_buf *out, uint16_t family, uint32_t sequence, const struct table_service *of);
 
-/* One of the kernel's two daemons that tell other directors of connections, or hear of them. */
+/* One of the kernel's two connection synchronization daemons. */
 struct sync_daemon {
-    uint32_t state; /* IP_VS_STATE_MASTER tells, IP_VS_STATE_BACKUP hears */
-    uint32_t id;    /* 1 to 255: of the directors that belong together */
+    uint32_t state; /* IP_VS_STATE_MASTER sends, IP_VS_STATE_BACKUP receives */
+    uint32_t id;    /* 1 to 255; shared by directors that synchronize with each other */
     char interface[INTERFACE_TEXT];
 };
 
-/* Starts or stops one (of which the state is enough). */
+/* Starts or stops a daemon.  Stopping needs only its state. */
 void message_daemon(struct hf_buf *out, uint16_t family, uint32_t sequence, bool start,
                     const struct sync_daemon *daemon);
 void message_ask_daemons(struct hf_buf *out, uint16_t family, uint32_t sequence);
-/* A time-out of 0 stays as it is. */
+/* A value of 0 leaves that timeout unchanged. */
 void message_timeouts(struct hf_buf *out, uint16_t family, uint32_t sequence,
                       const struct timeouts *timeouts);
 void message_ask_timeouts(struct hf_buf *out, uint16_t family, uint32_t sequence);
 
-/* False if the message is none. */
+/* These functions return false if the message is of another kind. */
 bool message_take_daemon(const struct nlmsghdr *message, struct sync_daemon *daemon);
 bool message_take_timeouts(const struct nlmsghdr *message, struct timeouts *timeouts);
-/* The service that a message describes, added to the table; NULL if it is none. */
+/* Adds the service in a message to table and returns it.  Returns NULL if the message has no service. */
 struct table_service *message_take_service(const struct nlmsghdr *message, struct table *table);
 /* The same for a server. */
 struct table_server *message_take_server(const struct nlmsghdr *message, struct table_service *service);

@@ -16,7 +16,7 @@ struct news {
     struct cluster *cluster;
 };
 
-/* What a listener works on. */
+/* The context of the pool listener. */
 struct telling {
     struct news *news;
     const char *resource;
@@ -24,7 +24,7 @@ struct telling {
     enum { UNKNOWN, OTHERS, OURS } clients;
 };
 
-/* --- who tells the others --- */
+/* --- which director reports --- */
 
 static bool is_in(const struct sockaddr *address, const struct reach *reach)
 {
@@ -40,8 +40,8 @@ static bool is_in(const struct sockaddr *address, const struct reach *reach)
            memcmp(bytes, reach->last.address, length) <= 0;
 }
 
-/* All directors check the servers; the one with the address tells of them.  A mark has none: then all do, and
- * the cluster takes what it knows already for what it is. */
+/* Every director checks the servers, but only the owner of the address reports changes.  A firewall mark
+ * service has no address, so all directors report and the cluster ignores duplicates. */
 static bool is_ours(const struct service *service)
 {
     struct ifaddrs *addresses;
@@ -93,7 +93,7 @@ static void run_command(const struct telling *telling, const struct notify *noti
 
 /* --- servers and services --- */
 
-/* Who comes up for the first time is no news to anybody but the log. */
+/* A server that comes up for the first time is only logged. */
 static void tell_server(struct telling *telling, const struct pool *pool, const struct member *member,
                         bool first)
 {
@@ -141,7 +141,8 @@ static void on_change(void *context, const struct pool *pool, const struct membe
 
 /* --- attributes --- */
 
-/* A connection that is closed is remembered for a while; of UDP none is ever closed. */
+/* The kernel keeps closed connections for a while, so only active ones count.  UDP has no close, so all its
+ * entries count. */
 static bool is_idle(const struct service *service, const struct table_server *server)
 {
     bool closes = service->reaches.count > 0 && service->reaches.at[0].protocol != IPPROTO_UDP;
@@ -149,7 +150,7 @@ static bool is_idle(const struct service *service, const struct table_server *se
     return server == NULL || (closes ? server->load.active : server->connections) == 0;
 }
 
-/* Servers that are out of use by order, and have no connections any more. */
+/* Reports the servers that are draining or in maintenance and have no connections left. */
 static void tell_idle(struct telling *telling, const struct pool *pool, const struct table_service *is)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s%s", HF_BALANCER_IDLE, telling->resource);
@@ -163,7 +164,7 @@ static void tell_idle(struct telling *telling, const struct pool *pool, const st
         if (member->state != SERVER_DRAINING && member->state != SERVER_MAINTENANCE)
             continue;
         ordered = true;
-        if (is == NULL || is->read <= member->idle || /* counted before its last client came */
+        if (is == NULL || is->read <= member->idle || /* the count may miss the last client */
             !is_idle(pool->service, table_find_server(is, &member->server->at)))
             continue;
         endpoint_text(&member->server->at, address);

@@ -1,5 +1,5 @@
-/* news.h - who is told that a server or a service changed: the log, the commands of its statement, the
- * cluster's alerts, and the node attribute that its statement names. */
+/* news.h - reports changes of servers and services to the log, the notify commands, the cluster's alerts and
+ * the configured node attribute. */
 #ifndef HF_IPVS_NEWS_H
 #define HF_IPVS_NEWS_H
 
@@ -10,20 +10,20 @@
 struct news;
 
 struct news *news_new(qb_loop_t *loop);
-/* NULL is fine. */
+/* Accepts NULL. */
 void news_free(struct news *news);
 
-/* What changed since the last time; resource: whose service it is; service: its name.  is: what the kernel
- * has of it.  ready: this director knows the connections of the others. */
+/* Reports the changes since the last call.  service is the name of the resource's service, and `is' its entry
+ * in the kernel's table.  ready means that this director knows the connections of the others. */
 void news_tell(struct news *news, const char *resource, const char *service, struct pool *pool,
                const struct table_service *is, bool ready);
-/* Its statement is another one. */
+/* Call this when the statement of a service has changed. */
 void news_change(struct news *news, const struct service *before, const struct service *after);
-/* The service is stopped here. */
+/* Call this when a service stops on this node. */
 void news_end(struct news *news, const char *resource, const struct pool *pool);
-/* Now and then: what the cluster may have forgotten. */
+/* Call this periodically to resend attributes that the cluster may have lost. */
 void news_repeat(struct news *news);
-/* Commands run, or the cluster is being told. */
+/* Whether notify commands or reports to the cluster are still running. */
 bool news_are_under_way(const struct news *news);
 
 #endif

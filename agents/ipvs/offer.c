@@ -29,7 +29,7 @@ static int change(struct trial *trial, enum table_change what, const struct tabl
     return talk_say(&trial->talk, &request, NULL, NULL);
 }
 
-/* Whether the kernel knows a kind of tunnel: one that does not takes it for ipip. */
+/* Whether the kernel supports a tunnel type.  A kernel without support silently uses ipip. */
 static bool has_tunnel(struct trial *trial, const struct tunnel *tunnel)
 {
     struct table_server server = {
@@ -64,7 +64,7 @@ static struct hf_error *refusal(int error, const struct service *service, const 
                         strerror(error));
 }
 
-/* A service with this engine ("": none) comes and goes; between that, its tunnels are tried. */
+/* Adds a trial service with this persistence engine ("" for none), tests the tunnels, and removes it. */
 static struct hf_error *try_service(struct trial *trial, const struct service *service, const char *engine)
 {
     static const char *const tunnels[] = {"ipip", "gue", "gre"};
@@ -72,7 +72,7 @@ static struct hf_error *try_service(struct trial *trial, const struct service *s
     int result;
 
     memcpy(trial->service.engine, engine, strlen(engine) + 1);
-    change(trial, TABLE_REMOVE_SERVICE, NULL); /* of who was killed */
+    change(trial, TABLE_REMOVE_SERVICE, NULL); /* a killed daemon may have left it */
     result = change(trial, TABLE_ADD_SERVICE, NULL);
     if (result != 0)
         return refusal(result, service, engine);
@@ -89,7 +89,7 @@ static struct hf_error *try_service(struct trial *trial, const struct service *s
     return error;
 }
 
-/* What is tried, in words: found again, it needs no trial. */
+/* Returns the features that a service needs, as a key for the cache of successful trials. */
 static char *needs_of(const struct service *service)
 {
     unsigned tunnels = 0;

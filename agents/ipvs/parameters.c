@@ -62,7 +62,7 @@ static void take_phrase(void *context, enum phrase about, const char *word, cons
     length -= blanks;
     while (length > 0 && strchr(" \t\r\n", text[length - 1]) != NULL)
         length--;
-    /* The parameter's name says it already. */
+    /* Drop a keyword that the parameter's name implies. */
     for (size_t i = 0; i < HF_ARRAY_LENGTH(named); i++)
         if (strcmp(word, named[i]) == 0)
             skip_word(word, &text, &length);

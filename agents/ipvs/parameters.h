@@ -1,5 +1,4 @@
-/* parameters.h - a statement as the parameters of ocf:holdfast:IPVS, which makes a statement of them again.
- */
+/* parameters.h - splits a statement into the parameters of ocf:holdfast:IPVS, which joins them again. */
 #ifndef HF_IPVS_PARAMETERS_H
 #define HF_IPVS_PARAMETERS_H
 
@@ -18,11 +17,11 @@ enum parameter {
     PARAMETERS,
 };
 
-/* As the agent has them: "service", "real_servers", ... */
+/* Returns the agent's name for a parameter, such as "real_servers". */
 const char *parameter_name(enum parameter parameter);
 
-/* The values, each the caller's, or NULL for one that the statement does not mention.  HF_USAGE if it is not
- * a good one or too large for a resource; then all are NULL. */
+/* Sets the values, which the caller frees.  Those that the statement does not mention are NULL.  If the
+ * statement is invalid or too large for a resource, the error is HF_USAGE and all values are NULL. */
 struct hf_error *parameters_parse(const char *statement, char *values[PARAMETERS]) HF_MUST_CHECK;
 void parameters_free(char *values[PARAMETERS]);
 

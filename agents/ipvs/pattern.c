@@ -30,7 +30,7 @@ struct hf_error *pattern_new(const char *expression, struct pattern **result)
         return hf_error_new(HF_USAGE, "expression '%s': %s at character %zu", expression, (char *)why,
                             at + 1);
     }
-    pcre2_jit_compile(code, PCRE2_JIT_COMPLETE); /* without it the expression is interpreted */
+    pcre2_jit_compile(code, PCRE2_JIT_COMPLETE); /* on failure, the expression is interpreted */
     pattern = hf_calloc(1, sizeof(*pattern));
     *pattern = (struct pattern){.text = hf_strdup(expression),
                                 .code = code,

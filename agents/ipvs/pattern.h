@@ -10,12 +10,12 @@ struct pattern;
 
 /* HF_USAGE says what is wrong, and where. */
 struct hf_error *pattern_new(const char *expression, struct pattern **pattern) HF_MUST_CHECK;
-/* NULL is fine. */
+/* Accepts NULL. */
 void pattern_free(struct pattern *pattern);
-/* As it was written. */
+/* Returns the source text of the expression. */
 const char *pattern_text(const struct pattern *pattern);
 
-enum pattern_result { PATTERN_FOUND, PATTERN_ABSENT, PATTERN_TOO_MUCH /* it would take too long to say */ };
+enum pattern_result { PATTERN_FOUND, PATTERN_ABSENT, PATTERN_TOO_MUCH /* the search hit a limit */ };
 
 enum pattern_result pattern_search(const struct pattern *pattern, const char *bytes, size_t length);
 

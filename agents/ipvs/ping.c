@@ -20,7 +20,7 @@ static uint16_t checksum(const unsigned char *bytes, size_t length)
     return (uint16_t)~sum;
 }
 
-/* The kernel makes IPv6's checksum, and on a ping socket another identifier. */
+/* The kernel computes the ICMPv6 checksum.  On a ping socket, it also replaces the identifier. */
 static void ping_begin(struct dialogue *dialogue)
 {
     bool six = dialogue->at.family == AF_INET6;

@@ -8,9 +8,9 @@
 #include "lib/alloc.h"
 
 enum {
-    LOOK_AGAIN_MS = 5000, /* at connections that are to end */
-    CLOCK_MS = 60 * 1000, /* somebody may set the clock that orders end by */
-    STEPS = 20,           /* in which a weight grows */
+    LOOK_AGAIN_MS = 5000, /* interval for counting draining connections */
+    CLOCK_MS = 60 * 1000, /* orders expire by the wall clock, which may be stepped */
+    STEPS = 20,           /* steps of a slow start */
     WEIGHT_MOST = 65535,
 };
 
@@ -46,7 +46,7 @@ bool pool_is_quorate(const struct pool *pool)
 
 /* --- members --- */
 
-/* A weight of 1 cannot grow. */
+/* Slow start scales all weights up, because a weight of 1 cannot be reached in steps. */
 static uint32_t scale_of(const struct service *service)
 {
     uint32_t most = 1;
@@ -118,7 +118,7 @@ void pool_change(struct pool *pool, struct checks *checks, struct service *servi
 {
     struct pool old = *pool;
 
-    join(pool, checks, service, now, true); /* before the old ones go: checks that stay are not begun anew */
+    join(pool, checks, service, now, true); /* join first, so that unchanged checks keep running */
     take_over(pool, &old);
     leave(old.members, old.service, checks, pool);
 }
@@ -141,7 +141,7 @@ static bool is_ordered(const struct pool *pool, const struct member *member, enu
     return until == ORDER_STANDS || (until != 0 && (now + pool->epoch) / 1000 < until);
 }
 
-/* A person's order goes before what the server says of itself, and that before what the check found. */
+/* An administrator's order overrides the server's agent, which overrides the health check. */
 static enum server_state state_of(const struct pool *pool, const struct member *member, int64_t now)
 {
     const struct check_job *agent = member->job->agent;
@@ -166,7 +166,7 @@ static uint32_t checked_weight(const struct member *member)
     return member->job->weight >= 0 ? (uint32_t)member->job->weight : member->server->weight;
 }
 
-/* The weight that it has while it is up.  The server's agent may ask for a percentage of it. */
+/* The weight of a server that is up.  The server's agent may ask for a percentage of it. */
 static uint32_t full_weight(const struct member *member)
 {
     uint32_t weight = checked_weight(member);
@@ -198,8 +198,8 @@ unsigned pool_share(const struct pool *pool, const struct member *member, int64_
     return (unsigned)((now - member->grows) / step + 1) * 100 / STEPS;
 }
 
-/* The kernel's weight for it. Nothing is known of who has just been added; who got clients before this
- * program came goes on. */
+/* Returns the weight to set in the kernel.  Until its first check ends, a server that is already in the
+ * kernel keeps its weight, and a new server gets 0. */
 static uint32_t weight_of(const struct pool *pool, const struct member *member, const struct table_server *is,
                           int64_t now)
 {
@@ -214,8 +214,8 @@ static uint32_t weight_of(const struct pool *pool, const struct member *member, 
     return weight > WEIGHT_MOST ? WEIGHT_MOST : (uint32_t)weight;
 }
 
-/* A server comes back: all at once, or little by little.  One that had a part of its weight when this program
- * came goes on from there. */
+/* Begins the slow start of a server that has come up, if one is configured.  A slow start that was in
+ * progress when the daemon started resumes from the kernel's weight. */
 static void begin_to_grow(const struct pool *pool, struct member *member, enum server_state before,
                           const struct table_server *is, int64_t now)
 {
@@ -232,14 +232,14 @@ static void begin_to_grow(const struct pool *pool, struct member *member, enum s
 
 /* --- the quorum --- */
 
-/* How long it takes from a server's death until its check has noticed. */
+/* The longest time that a check takes to detect a failure. */
 static int64_t notice_ms(const struct check *check)
 {
     return (int64_t)check->interval_ms * check->fall + check->timeout_ms +
            (int64_t)check->retries * (check->retry_ms + check->timeout_ms);
 }
 
-/* Three quarters of the servers, two at least, went down in the time that it takes to notice one death. */
+/* Whether three quarters of the servers, and at least two, went down within one detection time. */
 static bool failed_together(const struct pool *pool)
 {
     const struct service *service = pool->service;
@@ -319,7 +319,8 @@ static struct table_server *want(struct table_service *wanted, const struct real
     return entry;
 }
 
-/* Whether it stays in the table without clients to come: until its connections, counted since, are over. */
+/* Whether a server that gets no new clients stays in the table.  It stays until the drain timeout, or until a
+ * count taken after `since' shows no connections. */
 static bool lingers(const struct pool *pool, const struct table_service *is,
                     const struct table_server *server, int64_t since, int64_t now)
 {
@@ -327,7 +328,7 @@ static bool lingers(const struct pool *pool, const struct table_service *is,
            (server->connections > 0 || is->read <= since);
 }
 
-/* The kernel's weight for a member, whoever has the clients. */
+/* Like weight_of(), but takes the panic and sorry modes into account. */
 static uint32_t planned_weight(const struct pool *pool, const struct member *member,
                                const struct table_server *is, int64_t now)
 {
@@ -367,7 +368,7 @@ static struct leaver *find_leaver(struct pool *pool, const struct endpoint *at)
     return NULL;
 }
 
-/* What the kernel has beside the members drains, whoever put it there. */
+/* Drains the kernel's servers that are not members, regardless of who added them. */
 static void plan_leavers(struct pool *pool, const struct table_service *is, int64_t now,
                          struct table_service *wanted)
 {

@@ -1,7 +1,7 @@
 /* probe.c - see probe.h.
  *
- * The sockets have an epoll set of their own, which a loop sees as one descriptor.  A plain TCP check is what
- * there are thousands of: it takes no more than opening, waiting for, and closing a connection. */
+ * The sockets have their own epoll set, which the main loop sees as one descriptor.  There may be thousands
+ * of plain TCP checks, so these only open a connection, wait for it and close it. */
 #include "agents/ipvs/probe.h"
 
 #include <errno.h>
@@ -31,23 +31,23 @@ struct prober {
     probe_result *result;
     void *context;
     struct secure *secure;
-    struct probe *probes; /* all that are under way */
-    uint16_t number;      /* the last that a dialogue got */
+    struct probe *probes; /* all running probes */
+    uint16_t number;      /* the id of the latest dialogue */
     struct epoll_event events[AT_ONCE];
-    int event_count; /* of these, while they are told */
+    int event_count; /* number of events being dispatched */
 };
 
 struct probe {
     struct probe *next, **at;
-    struct check_job *job; /* NULL once it dies */
+    struct check_job *job; /* NULL in STAGE_DYING */
     enum stage stage;
     struct wire wire;
-    struct dialogue *dialogue; /* NULL: there is nothing to say */
+    struct dialogue *dialogue; /* NULL if the check exchanges no data */
     struct script *script;
     char *password, *nonce; /* of a login; NULL: there is no password */
 };
 
-/* --- beginning and end --- */
+/* --- creation and cleanup --- */
 
 static void forget_events(struct prober *prober, const struct probe *probe)
 {
@@ -66,7 +66,7 @@ static void drop(struct prober *prober, struct probe *probe)
      * unfinished handshake.  It does not count connections that were reset. */
     if (probe->dialogue != NULL && probe->dialogue->protocol == &mysql_protocol && !probe->dialogue->judged)
         wire_abort(&probe->wire);
-    wire_close(&probe->wire); /* which takes it out of the epoll set */
+    wire_close(&probe->wire); /* this also removes it from the epoll set */
     script_free(probe->script);
     if (probe->dialogue != NULL)
         dialogue_clear(probe->dialogue);
@@ -76,7 +76,7 @@ static void drop(struct prober *prober, struct probe *probe)
     free(probe);
 }
 
-/* A script that is killed may take its time: nobody waits for it. */
+/* A killed script may take a while to exit, so it is reaped later. */
 static void end(struct prober *prober, struct probe *probe)
 {
     probe->job->probe = NULL;
@@ -89,7 +89,7 @@ static void end(struct prober *prober, struct probe *probe)
     }
 }
 
-/* Takes why, which may be NULL. */
+/* Ends the probe and reports its result.  Frees why, which may be NULL. */
 static void tell(struct prober *prober, struct probe *probe, enum probe_outcome outcome, char *why,
                  int weight)
 {
@@ -104,7 +104,7 @@ static void tell(struct prober *prober, struct probe *probe, enum probe_outcome 
     prober->result(prober->context, job, outcome, reason, weight);
 }
 
-/* Takes the error, which is this machine's fault. */
+/* Reports a local failure, and frees error. */
 static void tell_impossible(struct prober *prober, struct probe *probe, struct hf_error *error)
 {
     tell(prober, probe, PROBE_IMPOSSIBLE, hf_strdup(hf_error_text(error)), -1);
@@ -123,8 +123,8 @@ static bool watch(struct prober *prober, struct probe *probe, int fd, uint32_t e
 
 /* --- talking --- */
 
-/* What a call came to; *why, which it set, is taken.  True if it is done, false if the probe waits or is
- * over. */
+/* Handles the result of a wire function and takes ownership of *why.  Returns true if the call completed, and
+ * false if the probe must wait or has ended. */
 static bool go_on(struct prober *prober, struct probe *probe, enum wire_result result, char **why)
 {
     if (result == WIRE_DONE)
@@ -137,7 +137,7 @@ static bool go_on(struct prober *prober, struct probe *probe, enum wire_result r
     return false;
 }
 
-/* The verdict.  What came unasked is read first: else the server would see its connection reset. */
+/* Discards unread data before reporting the verdict.  Otherwise closing the socket would send a reset. */
 static void tell_verdict(struct prober *prober, struct probe *probe)
 {
     struct dialogue *dialogue = probe->dialogue;
@@ -149,7 +149,7 @@ static void tell_verdict(struct prober *prober, struct probe *probe)
     tell(prober, probe, reason == NULL ? PROBE_GOOD : PROBE_BAD, reason, is_agent ? 0 : -1);
 }
 
-/* Sends what the dialogue wants to say.  False if the probe waits for that, or is over. */
+/* Sends the dialogue's output.  Returns false if the probe must wait or has ended. */
 static bool say(struct prober *prober, struct probe *probe)
 {
     struct hf_buf *out = &probe->dialogue->out;
@@ -202,7 +202,7 @@ static void begin_talk(struct prober *prober, struct probe *probe)
         probe->dialogue = hf_calloc(1, sizeof(*probe->dialogue));
         dialogue_begin(probe->dialogue, job->check, &job->at, ++prober->number,
                        &(struct dialogue_secrets){probe->password, probe->nonce});
-    } else { /* it has started TLS, and goes on */
+    } else { /* the dialogue continues after starting TLS */
         hf_buf_add(&probe->dialogue->out, probe->dialogue->after_tls.data, probe->dialogue->after_tls.length);
         hf_buf_reset(&probe->dialogue->after_tls);
     }
@@ -275,7 +275,7 @@ static void on_script(struct prober *prober, struct probe *probe)
         drop(prober, probe);
         return;
     }
-    probe->stage = STAGE_TALK; /* it has ended */
+    probe->stage = STAGE_TALK; /* the script has exited, so end() must not kill it */
     reason = script_verdict(probe->script, &weight);
     tell(prober, probe, reason == NULL ? PROBE_GOOD : PROBE_BAD, reason, weight);
 }
@@ -329,7 +329,8 @@ static void on_event(struct prober *prober, const struct epoll_event *event)
         on_socket(prober, probe, event->events);
 }
 
-/* All that has come is taken before anybody's time is up: this program may have been late itself. */
+/* Processes all pending events before any check can time out, because the daemon itself may have been
+ * delayed. */
 void prober_turn(struct prober *prober, int wait_ms)
 {
     int count = AT_ONCE;

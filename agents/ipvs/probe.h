@@ -1,6 +1,7 @@
-/* probe.h - asking servers: connections, requests, scripts.
+/* probe.h - runs health checks: connections, requests and scripts.
  *
- * The shell of checks.h.  Thousands may be under way; each says once what came of it, or is called off. */
+ * This is the shell of checks.h.  Thousands of probes may run at once.  Each reports one result unless it is
+ * cancelled. */
 #ifndef HF_IPVS_PROBE_H
 #define HF_IPVS_PROBE_H
 
@@ -11,30 +12,30 @@ struct prober;
 enum probe_outcome {
     PROBE_GOOD,
     PROBE_BAD,
-    PROBE_IMPOSSIBLE, /* this machine lacks what it takes to ask: descriptors, memory, ports */
+    PROBE_IMPOSSIBLE, /* a local problem, such as a lack of descriptors, memory or ports */
 };
 
-/* reason: what is wrong, NULL if it is good.  weight: as in checks_result().  The job's probe is over, and
- * may be begun anew. */
+/* reason is NULL on success, and weight is as in checks_result().  The job's probe has ended, so a new one
+ * may be started. */
 typedef void probe_result(void *context, struct check_job *job, enum probe_outcome outcome,
                           const char *reason, int weight);
 
 struct prober *prober_new(probe_result *result, void *context);
-/* All are called off.  NULL is fine. */
+/* Cancels all probes.  Accepts NULL. */
 void prober_free(struct prober *prober);
 
 /* Readable when prober_turn() has something to do. */
 int prober_fd(const struct prober *prober);
-/* It is readable then, too (CLOCK_MONOTONIC, ms; INT64_MAX: never). */
+/* Makes prober_fd() readable at the given time (CLOCK_MONOTONIC, ms; INT64_MAX: never). */
 void prober_wake(struct prober *prober, int64_t at);
-/* Takes what came, and tells results; waits at most so long for the first. */
+/* Processes events and reports results.  Waits at most wait_ms for the first event. */
 void prober_turn(struct prober *prober, int wait_ms);
 
-/* Begins; the result may be told before this returns. */
+/* Starts a probe.  The result may be reported before this function returns. */
 void probe_begin(struct prober *prober, struct check_job *job);
-/* Its time is up: tells that as its result. */
+/* Ends a probe that has timed out, and reports its result. */
 void probe_expire(struct prober *prober, struct check_job *job);
-/* Nobody wants to know any more.  Fine if there is none. */
+/* Cancels the job's probe, if it has one, without reporting a result. */
 void probe_cancel(struct prober *prober, struct check_job *job);
 
 #endif

@@ -11,7 +11,7 @@
 
 enum { REACHES_MOST = 1000 };
 
-/* Marks of groups: nobody else's, as far as one can know. */
+/* Groups use a range of marks that other software is unlikely to use. */
 #define MARK_BASE 0x40000000U
 #define MARK_BITS 0x3fffffffU
 
@@ -20,7 +20,7 @@ static const struct {
     uint16_t number;
 } protocols[] = {{"tcp", IPPROTO_TCP}, {"udp", IPPROTO_UDP}, {"sctp", IPPROTO_SCTP}};
 
-/* Cuts "/udp" off. */
+/* Parses and removes a suffix such as "/udp". */
 static struct hf_error *take_protocol(char *word, uint16_t *protocol)
 {
     char *slash = strchr(word, '/');
@@ -37,7 +37,7 @@ static struct hf_error *take_protocol(char *word, uint16_t *protocol)
     return hf_error_new(HF_USAGE, "protocol '%s', expected tcp, udp or sctp", slash);
 }
 
-/* Cuts ":PORTS" off, with the brackets around the address; NULL: there are none. */
+/* Removes ":PORTS" and any brackets around the address.  Returns PORTS, or NULL if there are none. */
 static char *cut_ports(char **word)
 {
     char *end = **word == '[' ? strchr(*word, ']') : strchr(*word, ':');
@@ -47,7 +47,7 @@ static char *cut_ports(char **word)
         *end++ = '\0';
     }
     if (end == NULL || *end != ':' || (*word != end && strchr(end + 1, ':') != NULL))
-        return NULL; /* an IPv6 address alone has more of them */
+        return NULL; /* several colons mean a bare IPv6 address */
     *end = '\0';
     return end + 1;
 }

@@ -6,7 +6,7 @@
 
 #include "lib/alloc.h"
 
-/* The place for a new one. */
+/* Returns the slot for a new entry, replacing the oldest if all are in use. */
 static struct repair *add(struct repairs *repairs, int64_t now)
 {
     struct repair *repair = &repairs->last[repairs->count++ % REPAIRS_MOST];
@@ -67,7 +67,7 @@ static void take(void *context, enum table_change change, const struct table_ser
 {
     struct comparison *comparison = context;
 
-    /* Of a service that is gone its servers are, too. */
+    /* If the whole service is missing, its servers are not reported separately. */
     if (comparison->found != NULL || server == NULL)
         add(comparison->repairs, comparison->now)->what = describe(comparison, change, server);
     comparison->differences++;

@@ -1,7 +1,7 @@
-/* repairs.h - what somebody else changed in the kernel's table, and was put right.
+/* repairs.h - records external changes to the kernel's table that the daemon has undone.
  *
- * Pure.  The table as it was left is compared with what is found there later; the last of the differences are
- * kept, for status. */
+ * Pure.  The expected table is compared with the actual one, and the latest differences are kept for the
+ * status output. */
 #ifndef HF_IPVS_REPAIRS_H
 #define HF_IPVS_REPAIRS_H
 
@@ -14,19 +14,19 @@ struct repair {
     char *what; /* "10.0.0.10:80 was missing" */
 };
 
-/* Zero-initialised is empty; repairs_free(). */
+/* Empty when zero-initialised.  Free it with repairs_free(). */
 struct repairs {
     struct repair last[REPAIRS_MOST]; /* the newest is at (count - 1) % REPAIRS_MOST */
-    size_t count;                     /* of all that there were */
+    size_t count;                     /* total, including overwritten entries */
 };
 
-/* name: the service's.  left: how it was; found: how it is, NULL if it is gone.  The number of differences.
- */
+/* Records the differences between the expected service (left) and the actual one (found, or NULL if it is
+ * missing), and returns their number.  name is the name of the service. */
 size_t repairs_find(struct repairs *repairs, const char *name, const struct table_service *left,
                     const struct table_service *found, int64_t now);
-/* The same for what is no part of that table. */
+/* Records a repair outside the IPVS table. */
 void repairs_add(struct repairs *repairs, int64_t now, const char *format, ...) HF_PRINTF(3, 4);
-/* By its number, from 0 to count - 1; NULL: it is not kept any more. */
+/* Returns a repair by its number, from 0 to count - 1, or NULL if it has been overwritten. */
 const struct repair *repairs_get(const struct repairs *repairs, size_t number);
 void repairs_free(struct repairs *repairs);
 

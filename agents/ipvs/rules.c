@@ -42,7 +42,7 @@ static void put_marks(struct hf_buf *out, const struct service *service, const c
     }
 }
 
-/* What clients asked for is in the connection's first direction. */
+/* The address that the client connected to is in conntrack's original direction. */
 static void put_source(struct hf_buf *out, const struct service *service)
 {
     struct endpoint at = service->key.at;
@@ -77,7 +77,7 @@ char *rules_text(const struct service *const *services, size_t count)
         if (services[i]->masquerade)
             put_source(&sources, services[i]);
     }
-    /* Packets of other machines, and of this one, which marks its checks by itself. */
+    /* Mark both incoming and local packets.  Health checks set their own marks. */
     if (marks.length > 0)
         hf_buf_printf(&out,
                       "    chain mark_in {\n        type filter hook prerouting priority mangle;\n%s    }\n"

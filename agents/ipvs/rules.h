@@ -1,7 +1,7 @@
-/* rules.h - what a packet filter does for the services: marks for groups of addresses and ports, and this
- * machine's address as the source of what fullnat sends on.
+/* rules.h - generates the nftables rules for services: marks for groups of addresses and ports, and
+ * masquerading for fullnat.
  *
- * Pure: nftables' language from services.  All is in one table of our own. */
+ * Pure.  All rules are in one dedicated table. */
 #ifndef HF_IPVS_RULES_H
 #define HF_IPVS_RULES_H
 

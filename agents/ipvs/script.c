@@ -13,7 +13,7 @@
 
 enum {
     LINE_MOST = 200,
-    READS_MOST = 16 /* then it is others' turn */,
+    READS_MOST = 16 /* per turn, so that other checks are not starved */,
     CANNOT_RUN = 126,
     NOT_FOUND = 127,
 };
@@ -22,12 +22,11 @@ struct script {
     struct hf_child child; /* pid 0: reaped */
     int status;
     bool weighs;                 /* exit statuses from 2 on are weights */
-    char line[2][LINE_MOST + 1]; /* the last that came from output and errors */
+    char line[2][LINE_MOST + 1]; /* the last lines of stdout and stderr */
     size_t length[2];
 };
 
-/* The daemon takes all the descriptors that it can get; programs that close each that there might be would be
- * slow. */
+/* The daemon raises its file limit, which would slow down programs that close every possible descriptor. */
 #define USUAL_LIMIT "ulimit -Sn 1024 2>/dev/null\n"
 
 struct hf_error *script_begin(const struct check *check, const struct endpoint *at, struct script **result)
@@ -63,7 +62,7 @@ void script_fds(const struct script *script, int fds[3])
     fds[2] = script->child.errors;
 }
 
-/* An empty line says nothing, and the one before it stays. */
+/* Keeps the last line that is not empty. */
 static void keep(struct script *script, int which, const char *bytes, size_t length)
 {
     for (size_t i = 0; i < length; i++) {
@@ -102,7 +101,7 @@ bool script_turn(struct script *script)
     listen_to(script, 1, &script->child.errors);
     if (waitid(P_PID, (id_t)script->child.pid, &ended, WEXITED | WNOHANG | WNOWAIT) == 0 && ended.si_pid == 0)
         return false;
-    hf_child_signal(&script->child, SIGKILL); /* what it left behind */
+    hf_child_signal(&script->child, SIGKILL); /* kill any processes that it left behind */
     hf_child_reap(&script->child, &script->status);
     script->child.pid = 0;
     return true;
@@ -136,7 +135,7 @@ void script_free(struct script *script)
 {
     if (script == NULL)
         return;
-    if (script->child.pid != 0) { /* at the program's end: whoever comes next reaps it */
+    if (script->child.pid != 0) { /* only when the daemon exits; init reaps the script */
         script_kill(script);
         hf_child_reap(&script->child, &script->status);
     }

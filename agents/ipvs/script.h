@@ -1,7 +1,7 @@
-/* script.h - a script that checks a server.
+/* script.h - runs a script that checks a server.
  *
- * It runs as the check's user, in a process group of its own that ends with it.  What it says is read all the
- * time, so that it never waits for us, and the last line kept. */
+ * The script runs as the check's user, in its own process group, which is killed when the script exits.  Its
+ * output is read continuously so that it never blocks, and the last line is kept. */
 #ifndef HF_IPVS_SCRIPT_H
 #define HF_IPVS_SCRIPT_H
 
@@ -14,13 +14,14 @@ struct hf_error *script_begin(const struct check *check, const struct endpoint *
                               struct script **script) HF_MUST_CHECK;
 /* Descriptors that are readable when script_turn() has something to do; -1: none (any more). */
 void script_fds(const struct script *script, int fds[3]);
-/* True once it has ended. */
+/* Reads the script's output.  Returns true once the script has exited. */
 bool script_turn(struct script *script);
-/* What its end means: NULL is good, else the caller's text.  weight: that it wants, or -1. */
+/* Returns NULL on success, otherwise the reason, which the caller frees.  *weight is the weight that the
+ * script asks for, or -1. */
 char *script_verdict(const struct script *script, int *weight);
-/* Ends it and all that it started; script_turn() says when it is gone. */
+/* Kills the script's process group.  script_turn() reports when the script has exited. */
 void script_kill(struct script *script);
-/* NULL is fine. */
+/* Accepts NULL. */
 void script_free(struct script *script);
 
 #endif

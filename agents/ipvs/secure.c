@@ -1,6 +1,7 @@
 /* secure.c - see secure.h.
  *
- * Authorities take long to read and much memory, so checks that name the same files share them. */
+ * CA certificates are slow to load and use much memory, so checks that name the same files share a
+ * context. */
 #include "agents/ipvs/secure.h"
 
 #include <arpa/inet.h>
@@ -15,7 +16,7 @@
 enum { CONTEXTS = 32, FILES = 3, NAME_MOST = 256 };
 
 struct entry {
-    char *names[FILES]; /* authority, certificate, key; NULL: none */
+    char *names[FILES]; /* CA, certificate, key; NULL: none */
     struct timespec changed[FILES];
     SSL_CTX *context;
     uint64_t used;
@@ -62,7 +63,7 @@ static char *date_of(const ASN1_TIME *time)
     return hf_strdup(text);
 }
 
-/* Whom the certificate is for: its first name. */
+/* Returns the first name that the certificate was issued for. */
 static char *subject_of(X509 *certificate)
 {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
@@ -103,7 +104,7 @@ static char *explain_certificate(SSL *ssl, X509 *certificate, int problem)
     }
 }
 
-/* OpenSSL asks about each certificate, and forgets the one that it refused. */
+/* Saves the reason for a rejection, because OpenSSL does not keep the rejected certificate. */
 static int on_verified(int good, X509_STORE_CTX *store)
 {
     SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
@@ -215,7 +216,7 @@ struct hf_error *secure_check_files(const struct check *check)
 
 /* --- connections --- */
 
-/* The name that the certificate must have: as asked for, else the host's, else the address. */
+/* The certificate must match `sni' if that is set, otherwise `host', otherwise the server's address. */
 static void expect_name(SSL *ssl, const struct check *check, const struct endpoint *at)
 {
     char name[NAME_MOST], address[16], *port;
@@ -228,7 +229,7 @@ static void expect_name(SSL *ssl, const struct check *check, const struct endpoi
     else
         endpoint_text(&bare, name);
     if (inet_pton(AF_INET6, name, address) != 1 && (port = strchr(name, ':')) != NULL)
-        *port = '\0'; /* of a host: "example.com:8443" */
+        *port = '\0'; /* remove the port from "example.com:8443" */
     if (X509_VERIFY_PARAM_set1_ip_asc(verify, name) == 1)
         return;
     ERR_clear_error();

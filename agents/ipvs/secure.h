@@ -1,4 +1,4 @@
-/* secure.h - TLS to a server that is checked: whose certificate is good, and ours. */
+/* secure.h - TLS for health checks: server verification and client certificates. */
 #ifndef HF_IPVS_SECURE_H
 #define HF_IPVS_SECURE_H
 
@@ -6,21 +6,21 @@
 
 #include "agents/ipvs/check.h"
 
-/* What was read of authorities and certificates; read again when a file has changed. */
+/* A cache of loaded CAs and certificates.  A file is loaded again when it changes. */
 struct secure;
 
 struct secure *secure_new(void);
-/* NULL is fine. */
+/* Accepts NULL. */
 void secure_free(struct secure *secure);
 
-/* Whether its files can be used. */
+/* Verifies that the check's CA, certificate and key files can be loaded. */
 struct hf_error *secure_check_files(const struct check *check) HF_MUST_CHECK;
 
-/* TLS on a connected socket, which SSL_free() does not close.  An error is this machine's: a file that cannot
- * be used. */
+/* Sets up TLS on a connected socket, which SSL_free() does not close.  An error is a local problem, such as
+ * an unusable file. */
 struct hf_error *secure_connect(struct secure *secure, const struct check *check, const struct endpoint *at,
                                 int fd, SSL **ssl) HF_MUST_CHECK;
-/* After the handshake or a read has failed: why.  The caller frees. */
+/* Explains why the handshake or a read failed.  The caller frees. */
 char *secure_explain(SSL *ssl, int result);
 
 #endif

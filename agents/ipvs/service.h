@@ -1,8 +1,8 @@
-/* service.h - virtual services, as a statement describes them (doc/ipvs.md has the words):
+/* service.h - the definition of a virtual service, parsed from a statement (see doc/ipvs.md):
  *
  *     10.0.0.10:80 wlc dr to 10.0.0.21:80 weight 2 to 10.0.0.22:80 check http /health
  *
- * Reads and describes; knows neither kernel nor time. */
+ * This module uses neither the kernel nor the clock. */
 #ifndef HF_IPVS_SERVICE_H
 #define HF_IPVS_SERVICE_H
 
@@ -24,15 +24,15 @@ enum {
 /* The kernel's numbers, IP_VS_CONN_F_*. */
 enum forward { FORWARD_NAT = 0, FORWARD_TUN = 2, FORWARD_DR = 3 };
 
-/* What packets to a server are wrapped in, of FORWARD_TUN. */
+/* The encapsulation for FORWARD_TUN. */
 struct tunnel {
     uint8_t type;  /* IP_VS_CONN_F_TUNNEL_TYPE_*: ipip, gue, gre */
     uint8_t flags; /* IP_VS_TUNNEL_ENCAP_FLAG_*: checksums */
-    uint16_t port; /* of gue */
+    uint16_t port; /* gue only */
 };
 
-/* Times after which the kernel forgets silent connections, in seconds; 0: as they are.  They hold for all
- * services of a machine. */
+/* The kernel's timeouts for idle connections, in seconds; 0 means unchanged.  They apply to all services of a
+ * machine. */
 struct timeouts {
     uint32_t tcp, fin, udp;
 };
@@ -49,62 +49,63 @@ struct notify {
 
 struct real_server {
     struct endpoint at;
-    int64_t orders[ORDERS]; /* until when, in seconds since 1970; 0: there is none; or ORDER_STANDS */
+    int64_t orders[ORDERS]; /* end times in seconds since 1970, or ORDER_STANDS; 0: no order */
     enum forward forward;
     struct tunnel tunnel;
     uint32_t weight;
-    uint32_t most, least; /* connections: from most on it gets none until it has fewer than least; 0: any */
-    struct check *check;  /* the service's, or its own */
-    struct notify notify[2]; /* what is run when it is down, and up again; none: as the service has it */
+    uint32_t most, least;    /* no new connections from `most' until below `least'; 0: no limit */
+    struct check *check;     /* the service's, or its own */
+    struct notify notify[2]; /* commands for down and up; if unset, the service's apply */
 };
 
 struct service {
     struct service_key key;
-    struct reaches reaches; /* empty for a mark that somebody else gives */
+    struct reaches reaches; /* empty if the mark is set externally */
     char scheduler[SCHEDULER_TEXT];
-    char engine[SCHEDULER_TEXT]; /* what tells persistent clients apart, "sip"; "": their address */
-    uint32_t flags;              /* of the scheduler and one-packet: IP_VS_SVC_F_* */
+    char engine[SCHEDULER_TEXT]; /* persistence engine, such as "sip"; "": by client address */
+    uint32_t flags;              /* IP_VS_SVC_F_*: scheduler flags and one-packet */
     uint32_t persist;            /* seconds; 0: not persistent */
     uint32_t netmask;            /* IPv4: the mask, network order; IPv6: the length of the prefix */
     enum forward forward;
     struct tunnel tunnel;
-    bool masquerade; /* NAT with this machine's address as source, too */
+    bool masquerade; /* fullnat: also rewrite the source to this machine's address */
     struct timeouts timeouts;
     char sync[INTERFACE_TEXT];   /* an interface, SYNC_AUTO or SYNC_NONE */
-    struct real_server *servers; /* by endpoint */
+    struct real_server *servers; /* sorted by endpoint */
     size_t count, capacity;
     struct endpoint sorry; /* family 0: none */
-    /* Sums of weights: it has its quorum from enough on, and until it has less than least. */
+    /* The quorum is reached when the sum of weights rises to `enough', and lost when it falls below
+     * `least'. */
     uint32_t enough, least;
     bool initial_up;         /* servers get clients before their first check has ended */
-    bool panic;              /* when they fail together, they all get clients */
-    bool cut;                /* who is down loses its connections */
-    uint32_t drain_ms;       /* how long a server that leaves keeps them */
-    uint32_t slow_ms;        /* in which the weight of a server that comes back grows; 0: at once */
+    bool panic;              /* if the servers fail together, all of them get clients */
+    bool cut;                /* a server that is down loses its connections */
+    uint32_t drain_ms;       /* how long a leaving server keeps its connections */
+    uint32_t slow_ms;        /* duration of slow start; 0: none */
     struct notify notify[2]; /* for each server: when it is down, and up again */
     struct notify quorum[2]; /* when the quorum is lost, and reached */
-    char *attribute;         /* of the node: 1 while there is a quorum, else 0; or NULL */
+    char *attribute;         /* node attribute that is 1 with a quorum and 0 without; may be NULL */
 };
 
-/* A whole statement; *service is the caller's (service_free()).  HF_USAGE names the word, and what was
- * expected in its place. */
+/* Parses a statement.  The caller frees *service with service_free().  HF_USAGE names the invalid word and
+ * what was expected instead. */
 struct hf_error *service_parse(const char *statement, struct service **service) HF_MUST_CHECK;
 
 bool service_is_scheduler(const char *word);
 
-/* What a phrase of a statement, a word and what belongs to it, describes. */
+/* The subject of a phrase.  A phrase is a keyword with its arguments. */
 enum phrase { PHRASE_KEY, PHRASE_SERVICE, PHRASE_SERVER, PHRASE_CHECK, PHRASE_ORDER };
 
-/* text: the phrase as it was written; word: what it begins with. */
+/* text is the phrase as it was written, and word is its keyword. */
 typedef void phrase_listener(void *context, enum phrase about, const char *word, const char *text,
                              size_t length);
 
-/* The same as service_parse(), and each phrase is told as it is read. */
+/* Like service_parse(), but also calls listener for each phrase. */
 struct hf_error *service_parse_phrases(const char *statement, struct service **service,
                                        phrase_listener *listener, void *context) HF_MUST_CHECK;
-/* NULL is fine. */
+/* Accepts NULL. */
 void service_free(struct service *service);
-/* What it is reached by, as it may be written.  The caller frees. */
+/* Formats the service's addresses or mark in statement syntax.  The caller frees. */
 char *service_text(const struct service *service);
 
 /* The server at this address, or NULL. */

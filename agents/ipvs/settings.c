@@ -15,7 +15,7 @@ enum { VALUE_MOST = 128 };
 
 struct setting {
     char *name, *before;
-    char *wanted; /* NULL: it is known from an earlier program, and nobody has said yet */
+    char *wanted; /* NULL: saved by an earlier daemon and not requested since */
 };
 
 struct settings {
@@ -26,7 +26,7 @@ struct settings {
 
 /* --- the kernel --- */
 
-/* Its value, with one blank between numbers; false and errno if there is none. */
+/* Reads a setting, with single spaces between numbers.  On failure, returns false and sets errno. */
 static bool read_value(const struct settings *settings, const char *name, char value[VALUE_MOST])
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", settings->root, name);
@@ -56,7 +56,7 @@ static struct hf_error *write_value(const struct settings *settings, const char 
     return error;
 }
 
-/* --- the memory --- */
+/* --- saved values --- */
 
 static struct setting *add(struct settings *settings, const char *name, const char *before)
 {
@@ -130,7 +130,7 @@ void settings_free(struct settings *settings)
     free(settings);
 }
 
-/* --- what is wanted --- */
+/* --- changing settings --- */
 
 struct hf_error *settings_want(struct settings *settings, const char *name, const char *value)
 {

@@ -1,6 +1,6 @@
-/* settings.h - settings of the kernel that services need, and what they were before.
+/* settings.h - changes the sysctls that services need, and restores them.
  *
- * What was there is kept in a file, so that it is put back also by a program that starts later. */
+ * The original values are saved in a file, so that they can be restored even after the daemon restarts. */
 #ifndef HF_IPVS_SETTINGS_H
 #define HF_IPVS_SETTINGS_H
 
@@ -8,16 +8,16 @@
 
 struct settings;
 
-/* root: of the settings, "/proc/sys"; memory: the file for what was there before. */
+/* root is normally "/proc/sys".  memory is the file that stores the original values. */
 struct settings *settings_new(const char *root, const char *memory);
-/* The kernel goes on with what it has.  NULL is fine. */
+/* Leaves the kernel's settings unchanged.  Accepts NULL. */
 void settings_free(struct settings *settings);
 
-/* name: "net/ipv4/vs/conntrack".  value NULL: as it was before. */
+/* Changes a setting such as "net/ipv4/vs/conntrack".  A NULL value restores the original. */
 struct hf_error *settings_want(struct settings *settings, const char *name, const char *value) HF_MUST_CHECK;
-/* Puts right what somebody else changed, and notes it. */
+/* Undoes external changes and records them in repairs. */
 void settings_compare(struct settings *settings, struct repairs *repairs, int64_t now);
-/* All are as they were before. */
+/* Restores all original values. */
 void settings_restore(struct settings *settings);
 
 #endif

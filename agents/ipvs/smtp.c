@@ -8,7 +8,7 @@
 
 enum { LINES_MOST = 16 * 1024, SHOWN = 100 };
 
-/* What the server answers to, the code that is a good answer, and what we say then. */
+/* For each step: what the server is replying to, the expected code, and our next command. */
 static const struct {
     const char *to;
     int code;
@@ -24,7 +24,7 @@ static void smtp_begin(struct dialogue *dialogue)
     dialogue->awaits = "no greeting";
 }
 
-/* The last line of an answer has a blank, or nothing, behind its code: "250-one", "250 two". */
+/* In the last line of a reply, no hyphen follows the code: "250-one", "250 two". */
 static bool is_last(const char *line)
 {
     return strlen(line) < 4 || line[3] != '-';
@@ -66,7 +66,7 @@ static void smtp_take(struct dialogue *dialogue, const char *bytes, size_t lengt
     const char *line;
 
     if (length == 0 && steps[dialogue->step].then == NULL) {
-        dialogue_good(dialogue); /* it need not say goodbye */
+        dialogue_good(dialogue); /* the reply to QUIT is optional */
         return;
     }
     if (length == 0) {

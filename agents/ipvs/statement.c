@@ -1,7 +1,7 @@
-/* statement.c - a service from the words of its statement; see service.h.
+/* statement.c - parses a statement into a service; see service.h.
  *
- * First comes what the service is reached by.  `to' begins a server, `check' the check of all servers,
- * `own-check' that of the last one: what follows describes it, up to the next of these. */
+ * A statement starts with the service's address or mark.  `to' begins a server, `check' the check for all
+ * servers, and `own-check' the check for the preceding server.  Other words apply to the latest of these. */
 #include <inttypes.h>
 #include <linux/ip_vs.h>
 #include <stdio.h>
@@ -19,14 +19,14 @@ enum {
     COMMAND_MOST = 4096,
 };
 
-/* An order about a server, by address; it may stand before its server, or be about none. */
+/* A drain or maintenance order.  It may appear before its server, or match no server. */
 struct standing_order {
     enum order order;
     struct endpoint at;
     int64_t until;
 };
 
-/* A sum of weights, or a part of all of them. */
+/* A sum of weights, or a percentage of the total weight. */
 struct amount {
     uint32_t value;
     bool percent;
@@ -37,7 +37,7 @@ enum part { PART_SERVICE, PART_SERVER, PART_CHECK };
 struct reader {
     struct words words;
     struct service *service;
-    struct check *common, *check; /* check: the one that is described */
+    struct check *common, *check; /* check: the one being parsed */
     struct notify *notify;        /* the command that the previous word gave, or NULL */
     enum part part;
     struct standing_order *orders;
@@ -47,7 +47,7 @@ struct reader {
 
 struct word {
     const char *name;
-    unsigned parts; /* 1 << where it may stand */
+    unsigned parts; /* bit mask of the parts in which the word is allowed */
     struct hf_error *(*take)(struct reader *reader);
 };
 
@@ -64,7 +64,7 @@ static struct hf_error *take_scheduler(struct reader *reader)
     return NULL;
 }
 
-/* nat, fullnat, dr, tun; ipip, gue PORT and gre are tun. */
+/* Parses nat, fullnat, dr or tun.  The words ipip, gue PORT and gre imply tun. */
 static struct hf_error *take_forward(struct reader *reader)
 {
     static const struct {
@@ -96,7 +96,7 @@ static struct hf_error *take_forward(struct reader *reader)
     return error;
 }
 
-/* checksum, remote-checksum: of gue and gre. */
+/* Parses checksum or remote-checksum, which apply to gue and gre. */
 static struct hf_error *take_checksum(struct reader *reader)
 {
     struct tunnel *tunnel =
@@ -150,7 +150,7 @@ static struct hf_error *take_sync(struct reader *reader)
     return NULL;
 }
 
-/* A further ADDRESS:PORT that the service is reached by. */
+/* Parses an additional ADDRESS:PORT of the service. */
 static struct hf_error *take_also(struct reader *reader)
 {
     char *text;
@@ -396,7 +396,8 @@ static struct hf_error *take_least(struct reader *reader)
     return words_number(&reader->words, 0, UINT32_MAX, &last_server(reader)->least);
 }
 
-/* ADDRESS, or ADDRESS@2026-07-01T12:00:00Z: until then.  Without a port it is about all of the address. */
+/* Parses ADDRESS or, with an end time, ADDRESS@2026-07-01T12:00:00Z.  Without a port, the order applies to
+ * all servers at that address. */
 static struct hf_error *take_order(struct reader *reader)
 {
     struct standing_order *order;
@@ -454,7 +455,7 @@ static struct hf_error *take_check(struct reader *reader)
 #define ANYWHERE (IN_SERVICE | IN_SERVER | IN_CHECK)
 
 static const struct word words[] = {
-    {"to", ANYWHERE, take_to}, /* first, as there are thousands */
+    {"to", ANYWHERE, take_to}, /* first, because it may occur thousands of times */
     {"rr", IN_SERVICE, take_scheduler},
     {"wrr", IN_SERVICE, take_scheduler},
     {"lc", IN_SERVICE, take_scheduler},
@@ -556,7 +557,7 @@ static struct hf_error *take_word(struct reader *reader)
                         part_names[reader->part]);
 }
 
-/* --- what only the whole shows --- */
+/* --- validation of the whole statement --- */
 
 static struct hf_error *server_fits(const struct service *service, const struct real_server *server)
 {
@@ -590,7 +591,7 @@ static uint64_t amount_of(const struct amount *amount, uint64_t all)
     return amount->percent ? (all * amount->value + 99) / 100 : amount->value;
 }
 
-/* What no set of servers reaches, or what is reached without any, is no quorum. */
+/* Rejects a quorum that could never be reached or never be lost. */
 static struct hf_error *take_sums(struct reader *reader, uint64_t all)
 {
     uint64_t quorum = amount_of(&reader->quorum, all), hysteresis = amount_of(&reader->hysteresis, all);
@@ -644,8 +645,8 @@ static struct hf_error *check_whole(struct reader *reader)
     return NULL;
 }
 
-/* Servers without a check of their own get the service's.  One of a group that has the ports of its clients
- * is asked at the first of them. */
+/* Servers without their own check get the service's.  In a group, a server without a port is checked at the
+ * group's first port. */
 static void spread_check(struct reader *reader)
 {
     struct service *service = reader->service;
@@ -664,7 +665,7 @@ static void spread_check(struct reader *reader)
     check_release(reader->common);
 }
 
-/* What the word at hand described. */
+/* Returns the subject of the phrase that was just parsed. */
 static enum phrase phrase_of(const struct reader *reader)
 {
     if (strcmp(reader->words.word, "drained") == 0 || strcmp(reader->words.word, "maintenance") == 0)
@@ -674,7 +675,7 @@ static enum phrase phrase_of(const struct reader *reader)
     return reader->part == PART_SERVICE ? PHRASE_SERVICE : PHRASE_SERVER;
 }
 
-/* A service lives long, and gets no more of them. */
+/* Frees the spare capacity, because a service is long-lived and gains no servers after parsing. */
 static void trim_servers(struct service *service)
 {
     if (service->count == service->capacity)

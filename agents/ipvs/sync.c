@@ -21,13 +21,13 @@
 #include "lib/alloc.h"
 #include "lib/log.h"
 
-#define GROUP 0xe0000051U /* 224.0.0.81, the kernel's */
+#define GROUP 0xe0000051U /* 224.0.0.81, the multicast group of the kernel's sync daemons */
 
 enum {
     NOTES_PORT = CONNECTIONS_PORT - 1,
     ROLES = IP_VS_STATE_MASTER | IP_VS_STATE_BACKUP,
     LINE_MOST = 256,
-    READ_MS = 5, /* of the list of connections, in one piece */
+    READ_MS = 5, /* time slice for reading the connection list */
     REST_MS = 5,
     AGAIN_MS = 1000,
     TELL_REFUSALS = 3,
@@ -45,15 +45,15 @@ struct sync {
     void (*ready)(void *context);
     void *context;
 
-    /* What the statements say. */
+    /* Configuration from the statements. */
     struct reaches reached;
-    struct reaches servers;      /* to know whether this machine is one */
-    const char *why_not;         /* NULL: connections are told and heard */
-    char wanted[INTERFACE_TEXT]; /* SYNC_AUTO */
+    struct reaches servers;      /* to detect that this machine is also a real server */
+    const char *why_not;         /* why synchronization is off, or NULL */
+    char wanted[INTERFACE_TEXT]; /* an interface or SYNC_AUTO */
 
-    struct sync_daemon now; /* state: which of them run */
-    unsigned refusals;      /* in a row */
-    int64_t again_at;       /* ms: what the kernel refused is tried again; INT64_MAX: it refused nothing */
+    struct sync_daemon now; /* state is a bit mask of the running daemons */
+    unsigned refusals;      /* consecutive refusals by the kernel */
+    int64_t again_at;       /* when to retry after a refusal, ms; INT64_MAX: never */
 
     int64_t here_at;
     uint64_t self;
@@ -67,7 +67,7 @@ struct sync {
     char bytes[LINE_MOST * 16];
     struct connection_message message;
 
-    bool marks;   /* services whose addresses nobody knows */
+    bool marks;   /* a service has only a mark, so its addresses are unknown */
     bool ends;    /* there is no service any more */
     bool nowhere; /* no interface has the network of a service */
     bool addresses_known, was_ready;
@@ -92,7 +92,7 @@ static bool is_between(const struct endpoint *at, const struct reach *reach)
            memcmp(at->address, reach->last.address, sizeof(at->address)) <= 0;
 }
 
-/* Real servers of the same services have the address on the loopback interface: that does not count. */
+/* Ignores the loopback interface, where real servers keep the service's address. */
 static bool is_here(const struct sync *sync, const struct reach *reach)
 {
     size_t count;
@@ -161,7 +161,7 @@ static void take_daemon(void *context, const struct nlmsghdr *answer)
     *now = found;
 }
 
-/* Starts or stops one of them; it may be so already. */
+/* Starts or stops a daemon.  It is not an error if the daemon is already in that state. */
 static void set_daemon(struct sync *sync, struct talk *talk, uint32_t role, bool runs,
                        const struct sync_daemon *as)
 {
@@ -172,7 +172,8 @@ static void set_daemon(struct sync *sync, struct talk *talk, uint32_t role, bool
     daemon.state = role;
     message_daemon(&request, talk->family, talk->sequence, runs, &daemon);
     error = talk_say(talk, &request, NULL, NULL);
-    /* It does while a service that is about to go has servers of another address family. */
+    /* The first refusals are not logged.  They are expected while a service that is about to be removed has
+     * servers of another address family. */
     if (error != 0 && error != (runs ? EEXIST : ESRCH) && ++sync->refusals == TELL_REFUSALS)
         hf_warn("the kernel does not %s connections over %s: %s; it is tried again",
                 role == IP_VS_STATE_MASTER ? "tell" : "hear of", daemon.interface, strerror(error));
@@ -193,7 +194,7 @@ static void want_setting(struct sync *sync, const char *name, const char *value)
     hf_error_free(error);
 }
 
-/* A director that is a real server, too, must not send on what another director sent it. */
+/* A director that is also a real server must not forward the packets that another director sent to it. */
 static bool is_server(const struct sync *sync)
 {
     for (size_t i = 0; i < sync->servers.count; i++)
@@ -202,8 +203,8 @@ static bool is_server(const struct sync *sync)
     return false;
 }
 
-/* Each connection is told at once, and again after half a minute with packets: the kernel's default, once in
- * 50 packets, lets others forget those that speak seldom. */
+/* Each connection is synchronized at once, and every 30 seconds while it has traffic.  With the kernel's
+ * default of once in 50 packets, quiet connections would expire on the other directors. */
 static void set_kernel(struct sync *sync, uint32_t roles)
 {
     want_setting(sync, "net/ipv4/vs/backup_only",
@@ -236,7 +237,7 @@ static void follow(struct sync *sync)
     if (sync->now.state == 0)
         learner_begin(&sync->learner, false, now_ms());
     set_kernel(sync, wanted.state);
-    /* Who tells begins before who hears ends; over another interface both begin anew. */
+    /* Start the new role before stopping the old one.  If the interface changed, restart both daemons. */
     for (uint32_t role = IP_VS_STATE_MASTER; role <= IP_VS_STATE_BACKUP; role <<= 1) {
         if (other && (sync->now.state & role) != 0)
             set_daemon(sync, &talk, role, false, &sync->now);
@@ -342,7 +343,7 @@ static void send_message(struct sync *sync)
     sync->message.length = sync->message.count = 0;
 }
 
-/* Each director tells of its own: those whose address is here; the newcomer counts the others. */
+/* A director sends the connections to its own addresses.  A learning director counts all the others. */
 static void take_line(struct sync *sync, char *line)
 {
     struct connection connection;
@@ -400,7 +401,7 @@ static void read_on(struct sync *sync)
         sync->have = strlen(line);
         memmove(sync->bytes, line, sync->have);
         if (sync->have > LINE_MOST)
-            sync->have = 0; /* no line that the kernel writes */
+            sync->have = 0; /* the kernel never writes such a long line */
     }
 }
 
@@ -439,14 +440,14 @@ static void on_time(void *context)
         say(sync, NOTE_HERE, 0);
         sync->here_at = now + HERE_MS;
         if (sync->now.state == IP_VS_STATE_MASTER)
-            sync->learner.heard = now; /* there is nobody to hear of */
+            sync->learner.heard = now; /* no other director is expected to send */
     }
     if (sync->reading != READ_NOTHING)
         read_on(sync);
     arm(sync);
 }
 
-/* Who has the address has the connections. */
+/* The owner of the address already has the connections. */
 bool sync_is_ready(const struct sync *sync)
 {
     return sync->now.state == 0 || (sync->now.state & IP_VS_STATE_MASTER) != 0 || sync->learner.knows;
@@ -474,7 +475,7 @@ static void arm(struct sync *sync)
     sync->ready(sync->context);
 }
 
-/* --- what is served --- */
+/* --- services --- */
 
 static void on_addresses(void *context)
 {
@@ -532,7 +533,8 @@ static void take_service(struct sync *sync, const struct service *service)
     }
 }
 
-/* The same on all directors of these services, and seldom that of others in the same network. */
+/* Derives a sync id that is equal on all directors of these services and unlikely to match another
+ * cluster's. */
 static uint32_t id_of(const struct reaches *reached)
 {
     const struct endpoint *least = NULL;
@@ -546,7 +548,7 @@ static uint32_t id_of(const struct reaches *reached)
     return hash % 255 + 1;
 }
 
-/* What runs already: then this director has heard of connections all the time. */
+/* Adopts sync daemons that are already running, in which case this director has missed no connections. */
 static void find_daemons(struct sync *sync)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
@@ -560,7 +562,7 @@ static void find_daemons(struct sync *sync)
         talk_close(&talk);
     }
     hf_error_free(error);
-    if (found.state != 0 && found.id != sync->now.id) { /* of other services, or somebody else's */
+    if (found.state != 0 && found.id != sync->now.id) { /* they are not for these services */
         sync->now.state = found.state;
         memcpy(sync->now.interface, "", 1);
         return;
@@ -594,7 +596,7 @@ void sync_serve(struct sync *sync, const struct service *const *services, size_t
     if (before == 0 && count > 0)
         find_daemons(sync);
     else if (before != sync->now.id)
-        memcpy(sync->now.interface, "", 1); /* begin anew, with the new number */
+        memcpy(sync->now.interface, "", 1); /* forces a restart with the new id */
     if (sync->addresses_known || sync->why_not != NULL || sync->ends)
         follow(sync);
     arm(sync);
@@ -619,7 +621,7 @@ void sync_status(const struct sync *sync, struct hf_buf *out)
     hf_buf_puts(out, "'/>");
 }
 
-/* --- beginning and end --- */
+/* --- creation and cleanup --- */
 
 struct hf_error *sync_new(qb_loop_t *loop, struct settings *settings, const struct table *table,
                           void (*ready)(void *context), void *context, struct sync **result)

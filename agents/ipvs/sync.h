@@ -1,8 +1,8 @@
-/* sync.h - directors that know each other's connections, so that these live through a failover.
+/* sync.h - synchronizes connections between directors, so that they survive a failover.
  *
- * The kernel's sync daemons do it: one tells, where the address of a service is, one hears, where it is not,
- * and they follow the addresses as soon as these move.  What a director missed that has just started it is
- * told here (learner.h). */
+ * The kernel's master daemon runs on the director that has a service's address, and the backup daemon on the
+ * others.  The roles change as soon as an address moves.  A newly started director is also sent the
+ * connections that it missed (learner.h). */
 #ifndef HF_IPVS_SYNC_H
 #define HF_IPVS_SYNC_H
 
@@ -15,20 +15,22 @@
 
 struct sync;
 
-/* ready: sync_is_ready() has changed.  settings and table are the caller's, and stay where they are; table is
- * the kernel's. */
+/* ready() is called when sync_is_ready() changes.  settings and table (the kernel's) belong to the caller,
+ * and must remain valid. */
 struct hf_error *sync_new(qb_loop_t *loop, struct settings *settings, const struct table *table,
                           void (*ready)(void *context), void *context, struct sync **sync) HF_MUST_CHECK;
-/* The kernel's daemons go on.  NULL is fine. */
+/* Leaves the kernel's daemons running.  Accepts NULL. */
 void sync_free(struct sync *sync);
 
-/* HF_REFUSED: they do not go together. */
+/* Fails with HF_REFUSED if the sync settings of the services conflict. */
 struct hf_error *sync_check(const struct service *const *services, size_t count) HF_MUST_CHECK;
-/* The services from now on; before the kernel's table is made to have them.  None: the daemons end. */
+/* Sets the services.  Call it before adding them to the kernel's table.  With no services, the daemons
+ * stop. */
 void sync_serve(struct sync *sync, const struct service *const *services, size_t count);
-/* Whether this director may be preferred to others: it knows the connections, or nobody will tell it more. */
+/* Whether this director may be preferred to others: it knows the connections, or has stopped waiting for
+ * them. */
 bool sync_is_ready(const struct sync *sync);
-/* An XML element. */
+/* Appends the status as XML. */
 void sync_status(const struct sync *sync, struct hf_buf *out);
 
 #endif

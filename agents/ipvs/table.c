@@ -6,7 +6,7 @@
 
 #include "lib/alloc.h"
 
-/* The place of key among count sorted elements of size bytes that begin with theirs. */
+/* Binary search in elements that begin with their key.  Returns the index of key, or where to insert it. */
 static size_t place_of(const void *elements, size_t count, size_t size, const void *key, size_t key_size,
                        bool *found)
 {
@@ -114,7 +114,7 @@ void table_difference(const struct table_service *is, const struct table_service
         sink(context, TABLE_ADD_SERVICE, wanted, NULL);
     else if (service_differs(is, wanted))
         sink(context, TABLE_SET_SERVICE, wanted, NULL);
-    /* Who gets clients comes before who loses them. */
+    /* Enable servers before disabling others, so that clients always have one. */
     for (int gets = 1; gets >= 0; gets--) {
         for (size_t i = 0; i < wanted->count; i++) {
             const struct table_server *server = &wanted->servers[i], *old;
@@ -161,7 +161,7 @@ void table_become(struct table *table, struct table_service *wanted)
     *wanted = (struct table_service){0};
 }
 
-/* The servers and what was counted stay. */
+/* Copies the settings, but keeps the servers and their connection counts. */
 static void set_service(struct table_service *service, const struct table_service *other)
 {
     struct table_service old = *service;

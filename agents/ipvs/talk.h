@@ -1,6 +1,6 @@
-/* talk.h - questions to the kernel's IPVS whose answer is waited for: it is there before the send is over.
+/* talk.h - synchronous requests to the kernel's IPVS, which answers before the send returns.
  *
- * For what is seldom asked; the table has exchange.h. */
+ * Use this for infrequent requests, and exchange.h for the table. */
 #ifndef HF_IPVS_TALK_H
 #define HF_IPVS_TALK_H
 
@@ -17,10 +17,10 @@ struct talk {
 
 /* HF_REFUSED: this kernel has no IPVS. */
 struct hf_error *talk_open(struct talk *talk) HF_MUST_CHECK;
-/* Also for HF_CLEANUP; one that was not opened is fine. */
+/* Suitable for HF_CLEANUP.  Accepts a talk that was not opened. */
 void talk_close(struct talk *talk);
-/* Says one message and empties the buffer; take gets what comes back, and may be NULL.  0, or an errno value.
- */
+/* Sends message and empties it.  take() receives the answers, and may be NULL.  Returns 0 or an errno
+ * value. */
 int talk_say(struct talk *talk, struct hf_buf *message,
              void (*take)(void *context, const struct nlmsghdr *answer), void *context);
 

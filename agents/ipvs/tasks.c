@@ -27,7 +27,7 @@ struct task {
 
 struct tasks {
     qb_loop_t *loop;
-    struct task **at; /* in order */
+    struct task **at; /* oldest first */
     size_t count, capacity, running;
 };
 
@@ -71,9 +71,9 @@ static void free_task(struct task *task)
     free(task);
 }
 
-/* --- its end --- */
+/* --- finishing a task --- */
 
-/* The last line that it wrote, or how it ended. */
+/* Returns the task's last line of error output, or a description of how it ended. */
 static char *words_of(const struct task *task, int status)
 {
     char bytes[4096];
@@ -135,7 +135,7 @@ static void on_late(void *context)
     hf_child_signal(&task->child, SIGKILL);
 }
 
-/* --- its beginning --- */
+/* --- starting a task --- */
 
 static void start(struct task *task)
 {
@@ -174,7 +174,7 @@ static bool is_first_of_its_name(const struct task *task)
     return task->tasks->at[place] == task;
 }
 
-/* The first that may begin, or NULL. */
+/* Returns the first task that may start, or NULL. */
 static struct task *next_ready(const struct tasks *tasks)
 {
     for (size_t i = 0; i < tasks->count && tasks->running < RUNNING_MOST; i++)

@@ -1,7 +1,7 @@
-/* tasks.h - programs that are run because something happened, beside the daemon's loop.
+/* tasks.h - runs programs in the background in response to events.
  *
- * Those with the same name run one after the other, in the order in which things happened; the others beside
- * them.  What does not end in its time is ended, with all that it started. */
+ * Tasks with the same name run one at a time, in the order in which they were added.  Others run in parallel.
+ * A task that times out is killed together with its children. */
 #ifndef HF_IPVS_TASKS_H
 #define HF_IPVS_TASKS_H
 
@@ -12,15 +12,15 @@
 
 struct tasks;
 
-/* What a task came to: NULL, or what it said last, or how it ended. */
+/* reason is NULL on success.  Otherwise it is the last line of error output, or says how the task ended. */
 typedef void tasks_ended(void *context, const char *reason);
 
 struct task_spec {
-    const char *name;         /* what waits for each other */
+    const char *name;         /* tasks with the same name run one at a time */
     const char *path;         /* of the program */
     char *const *argv;        /* copied */
     char *const *environment; /* copied; NULL: this program's */
-    const char *input;        /* what it reads; NULL: nothing */
+    const char *input;        /* standard input, or NULL */
     bool unprivileged;        /* as nobody, if this program is root */
     const char *user;         /* unprivileged: USER[:GROUP] in place of nobody; may be NULL */
     tasks_ended *ended;       /* may be NULL: a failure is logged then */
@@ -28,7 +28,7 @@ struct task_spec {
 };
 
 struct tasks *tasks_new(qb_loop_t *loop);
-/* What runs goes on; nobody is told.  NULL is fine. */
+/* Running tasks continue, but their callbacks are not called.  Accepts NULL. */
 void tasks_free(struct tasks *tasks);
 void tasks_add(struct tasks *tasks, const struct task_spec *spec);
 bool tasks_are_running(const struct tasks *tasks);

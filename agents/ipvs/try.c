@@ -11,12 +11,12 @@ enum { WAIT_MS = 1000 };
 
 enum trial_state { TRIAL_WAITS, TRIAL_UP, TRIAL_DOWN, TRIAL_IMPOSSIBLE };
 
-/* What is known of a server; its first result counts. */
+/* The state of one server.  Only its first result counts. */
 struct trial {
     const struct real_server *server;
     struct check_job *job;
     enum trial_state state;
-    bool heard; /* its agent has had its turn */
+    bool heard; /* its agent check has finished */
     uint32_t took_ms;
     char *reason;
 };
@@ -24,7 +24,7 @@ struct trial {
 struct trials {
     struct checks *checks;
     struct trial *at;
-    size_t count, waiting; /* waiting: for servers and for agents */
+    size_t count, waiting; /* waiting: outstanding results of servers and agents */
 };
 
 static int64_t now_ms(void)

@@ -1,11 +1,11 @@
-/* try.h - asks the servers of a service once: does the check do what it was written for? */
+/* try.h - checks each server of a service once, so that users can test a check's definition. */
 #ifndef HF_IPVS_TRY_H
 #define HF_IPVS_TRY_H
 
 #include "agents/ipvs/service.h"
 #include "lib/writer.h"
 
-/* Writes what came of each.  HF_REFUSED: some are down. */
+/* Writes the result for each server.  Fails with HF_REFUSED if any is down. */
 struct hf_error *try_service(const struct service *service, struct hf_writer *writer) HF_MUST_CHECK;
 
 #endif

@@ -42,9 +42,9 @@ static enum wire_result blame(int error, wire_reason *why)
     return WIRE_BAD;
 }
 
-/* --- beginning --- */
+/* --- connecting --- */
 
-/* Users may send pings where net.ipv4.ping_group_range says so; root always can. */
+/* Ping sockets are limited to net.ipv4.ping_group_range.  Root can use a raw socket instead. */
 static int open_ping(struct wire *wire, int family)
 {
     int protocol = family == AF_INET6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
@@ -68,7 +68,7 @@ static bool reset_on_close(int fd)
     return setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once)) == 0;
 }
 
-/* What the check says of this end; NULL: all is set, else the word that could not be. */
+/* Applies the check's socket options.  Returns NULL, or the keyword of the option that failed. */
 static const char *set_options(int fd, const struct check *check)
 {
     struct sockaddr_storage from;
@@ -88,7 +88,7 @@ static const char *set_options(int fd, const struct check *check)
     return bind(fd, (struct sockaddr *)&from, address_of(&check->from, &from)) == 0 ? NULL : "from";
 }
 
-/* Marks it, and gives it the address that this machine speaks to the server with. */
+/* Marks the socket and binds it to the source address that this machine uses to reach the server. */
 static bool take_detour(int fd, const struct detour *detour)
 {
     struct sockaddr_storage own, to;

@@ -1,5 +1,4 @@
-/* wire.h - the way to a server that is checked: a socket that does not block, with TLS if the check wants it.
- */
+/* wire.h - the non-blocking socket of a health check, with optional TLS. */
 #ifndef HF_IPVS_WIRE_H
 #define HF_IPVS_WIRE_H
 
@@ -19,30 +18,31 @@ enum wire_result {
     WIRE_WAITS_TO_READ,
     WIRE_WAITS_TO_WRITE,
     WIRE_BAD,        /* the server's fault */
-    WIRE_IMPOSSIBLE, /* this machine's */
+    WIRE_IMPOSSIBLE, /* this machine's fault */
 };
 
 /* Why something failed; the caller frees. */
 typedef char *wire_reason;
 
-/* Opens it; a stream may still be connecting when this is done (it is then writable once it is connected). */
+/* Opens the socket.  A stream may still be connecting on return, and becomes writable when that is
+ * finished. */
 enum wire_result wire_open(struct wire *wire, const struct check *check, const struct endpoint *at,
                            const struct detour *detour, wire_reason *why);
-/* Once it is connected: whether it is, or why not. */
+/* Returns the result of connecting.  Call it once the socket is writable. */
 enum wire_result wire_connected(const struct wire *wire, wire_reason *why);
 /* Once it is connected: sends the PROXY protocol header of that version. */
 enum wire_result wire_announce(struct wire *wire, int version, wire_reason *why);
 /* The TLS handshake, to be called until it is done. */
 enum wire_result wire_secure(struct wire *wire, struct secure *secure, const struct check *check,
                              const struct endpoint *at, wire_reason *why);
-/* Sends the first *length bytes, or as many as go, and says how many in *length. */
+/* Sends up to *length bytes, and sets *length to the number sent. */
 enum wire_result wire_send(struct wire *wire, const char *bytes, size_t *length, wire_reason *why);
-/* Reads; *length 0 is the end of a stream.  *more: there is more, of which poll() does not know. */
+/* Sets *length to 0 at the end of a stream.  *more means that data is buffered which poll() cannot see. */
 enum wire_result wire_read(struct wire *wire, char *bytes, size_t size, size_t *length, bool *more,
                            wire_reason *why);
 /* Makes wire_close() reset the connection. */
 void wire_abort(struct wire *wire);
-/* Fine if it was never opened. */
+/* Accepts a wire that was never opened. */
 void wire_close(struct wire *wire);
 
 #endif

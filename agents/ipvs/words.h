@@ -1,7 +1,7 @@
-/* words.h - a statement cut into words, and what they stand for.
+/* words.h - splits a statement into words and parses their values.
  *
- * Words are separated by blanks; "double quotes" keep blanks, and \ takes the next character as it is. Errors
- * are HF_USAGE: they name the word at hand, and what was expected behind it. */
+ * Words are separated by whitespace.  Double quotes protect whitespace, and \ escapes the next character.
+ * Errors are HF_USAGE, and name the current keyword and the value that was expected after it. */
 #ifndef HF_IPVS_WORDS_H
 #define HF_IPVS_WORDS_H
 
@@ -11,22 +11,22 @@
 #include "lib/error.h"
 
 struct words {
-    char *text; /* where the next word begins; it is cut up in place */
-    char *word; /* the one at hand, that the functions below read for */
-    bool open;  /* the last one has a quote that does not end */
+    char *text; /* the remaining text, which is split in place */
+    char *word; /* the current keyword, whose value the functions below read */
+    bool open;  /* the last word has an unterminated quote */
 };
 
-/* The next word, cut out of the text; NULL at the end.  The one at hand stays. */
+/* Returns the next word, or NULL at the end.  Does not change the current keyword. */
 char *words_next(struct words *words);
-/* The same where a word of the language is due: in small letters, and of WORD=VALUE the value comes next. */
+/* Like words_next(), but in lower case.  For WORD=VALUE, returns WORD and leaves VALUE as the next word. */
 char *words_keyword(struct words *words);
-/* Passes over the next word if it is this one. */
+/* Skips the next word if it equals word. */
 void words_optional(struct words *words, const char *word);
 
 struct hf_error *words_argument(struct words *words, const char *expected, char **value) HF_MUST_CHECK;
 struct hf_error *words_number(struct words *words, uint32_t least, uint32_t most,
                               uint32_t *value) HF_MUST_CHECK;
-/* Seconds, if it has no unit. */
+/* A number without a unit means seconds. */
 struct hf_error *words_duration(struct words *words, uint32_t least, uint32_t *ms) HF_MUST_CHECK;
 
 #endif
