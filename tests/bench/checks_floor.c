@@ -1,8 +1,8 @@
-/* checks_floor.c - the least that checks by TCP cost, for tests/bench/checks: connect, and close.  No result,
- * no table.
+/* checks_floor.c - the baseline of tests/bench/checks: TCP checks that only connect and close.
  *
- *     checks_floor COUNT PORT INTERVAL_MS      each of checks_world.c's servers once in the interval, evenly
- * spread */
+ *     checks_floor COUNT PORT INTERVAL_MS
+ *
+ * Connects to each server of checks_world.c once per interval, at evenly spread times. */
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdint.h>

@@ -1,17 +1,18 @@
-/* checks_world.c - what a checker of real servers sees of the world, for tests/bench/checks: thousands of
- * servers, and a kernel with IPVS.
+/* checks_world.c - simulates thousands of real servers and the kernel's IPVS for tests/bench/checks.
  *
  *     checks_world SOCKET COUNT PORT
  *
- * Server i listens at its own address, from 127.1.0.1 on.  At SOCKET the kernel's netlink family answers
- * whatever checks_preload.c sends there; the table is agents/ipvs/table.h's.  Orders come on stdin, a line
- * each, and are answered by one line:
+ * Each server listens on its own address, starting at 127.1.0.1.  SOCKET answers the netlink requests that
+ * checks_preload.c redirects, using agents/ipvs/table.h.  Each command on stdin gets one line in reply:
  *
- *     watch MS        forget what was measured; each server is to be checked once in MS
- *     kill I          nobody listens at server I any more
- *     report          a JSON object: checks, late_ms (worst time between two checks of a server, less MS),
- * quiet_ms (the longest time without any check), out_ms (for each server that was killed: until it got no
- * clients) have            how many servers of the table get clients */
+ *     watch MS   resets the measurements; each server should be checked once every MS
+ *     kill I     closes the listener of server I
+ *     have       prints the number of servers in the table that get clients
+ *     report     prints a JSON object:
+ *                  checks     the number of checks
+ *                  late_ms    the longest time between two checks of a server, minus MS
+ *                  quiet_ms   the longest time without any check
+ *                  out_ms     for each killed server, the time until it got no more clients */
 #include <errno.h>
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
@@ -30,20 +31,20 @@
 
 enum {
     FAMILY = 30,
-    PART = 16 * 1024, /* of a dump, in one packet */
+    PART = 16 * 1024, /* bytes of a dump per packet */
     PACKET_MOST = 1024 * 1024,
     ROOM = 64 * 1024 * 1024,
     PER_NETWORK = 250,
     IPVS_VERSION = 0x010201,
 };
 
-/* What an event is about; of servers and connections the lower half says which. */
+/* The tag of an epoll event.  The lower half identifies the server or connection. */
 #define TAG(kind, number) ((uint64_t)(kind) << 32 | (uint32_t)(number))
 enum { TAG_ORDERS, TAG_KERNEL, TAG_CHECKER, TAG_SERVER, TAG_CONNECTION };
 
 struct server {
     int listener;
-    int64_t checked, killed, out; /* ms; 0: not */
+    int64_t checked, killed, out; /* ms; 0: not yet */
 };
 
 static struct {
@@ -150,7 +151,7 @@ static void say_end(int fd, const struct nlmsghdr *asked, uint16_t type, int err
     send(fd, &end, sizeof(end), MSG_NOSIGNAL);
 }
 
-/* Which number IPVS has, and which version. */
+/* Answers the request for the family id and version of IPVS. */
 static void tell_family(int fd, const struct nlmsghdr *asked)
 {
     const uint16_t family = FAMILY;
@@ -177,7 +178,7 @@ static void tell_info(int fd, const struct nlmsghdr *asked)
     hf_buf_free(&body);
 }
 
-/* An entry of a dump has the form of the request that makes it. */
+/* A dump entry has the same format as the request that creates the entry. */
 static void dump_one(int fd, struct hf_buf *part, const struct nlmsghdr *asked,
                      const struct table_service *service, const struct table_server *server)
 {
@@ -214,7 +215,7 @@ static void dump(int fd, const struct nlmsghdr *asked, uint8_t command)
     say_end(fd, asked, NLMSG_DONE, 0);
 }
 
-/* A server that was killed gets no clients any more. */
+/* Records when a killed server stops getting clients. */
 static void note(const struct endpoint *at, uint32_t weight)
 {
     int number = ((at->address[2] * PER_NETWORK) + at->address[3]) - 1;
@@ -302,7 +303,7 @@ static void open_kernel(const char *path)
     watch(world.kernel, TAG(TAG_KERNEL, 0));
 }
 
-/* --- orders --- */
+/* --- commands --- */
 
 static void forget(int64_t interval)
 {
@@ -362,7 +363,7 @@ static void obey(void)
     fflush(stdout);
 }
 
-/* A checker closes its connection; then there is nothing to be read. */
+/* Closes a connection once the checker has closed its end. */
 static void on_connection(int fd)
 {
     char bytes[256];

@@ -85,7 +85,7 @@ class Writer:
     def run(self):
         while not self.stopping.is_set():
             begin = now()
-            # Deletions become more frequent as the tags become more, so the configuration stays small.
+            # The more tags there are, the likelier a deletion is, so the configuration stays small.
             self.rng.choices([self.add, self.delete, self.set_register], [6, 1 + len(self.present_tags()) // 4, 3])[0]()
             time.sleep(max(0.1, begin + INTERVAL_S - now()))
 

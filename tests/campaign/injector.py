@@ -63,7 +63,7 @@ class Injector:
         self.active.remove(active)
 
     def run(self, seconds):
-        """Injects faults for so long, and then undoes all except those that need a command."""
+        """Injects faults for the given time, and then undoes all except those that need a command."""
         end, next_fault = now() + seconds, now() + 1
         pauses = random.Random(f"{self.options.seed}/pauses/{self.number}")
         while now() < end:

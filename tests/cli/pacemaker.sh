@@ -1,5 +1,5 @@
 #!/bin/bash
-# pacemaker.sh - `make check`: Pacemaker's own programs take what `holdfast export' writes.
+# pacemaker.sh - `make check`: Pacemaker's own programs accept what `holdfast export' writes.
 . "$(dirname "$0")/../lib.sh"
 
 program=$(readlink -f "${HOLDFAST_BUILD:-.}/holdfast")
@@ -13,7 +13,7 @@ fi
 
 holdfast() { CIB_file=$work/cib.xml "$program" --force "$@"; }
 
-# The answer of `crm_verify' is "no" for a configuration that Pacemaker finds fault with.
+# crm_verify fails if Pacemaker finds an error in the configuration.
 takes() { # FILE
     xmllint --noout --relaxng "$schema" "$1" 2>&1 && CIB_file='' /usr/sbin/crm_verify -V -x "$1"
 }
@@ -22,7 +22,7 @@ cp "$top/tests/runner/compat.xml" "$work/cib.xml"
 check "a configuration is exported" holdfast export "$work/export.xml"
 check "Pacemaker takes it" takes "$work/export.xml"
 
-# a VIP with what belongs to it, in words that are newer than 2.1.5
+# a VIP and its related resources, in syntax that is newer than Pacemaker 2.1.5
 sed -n '/^> primitive vip/,/^> X/{/^> X/d;s/^> //;s/ no-quorum-policy=fence//;p}' "$top/tests/cli/export.t" >"$work/web.crm"
 check "a load balancer is configured" holdfast configure load replace "$work/web.crm"
 check "and exported" holdfast export "$work/export.xml"

@@ -1,8 +1,8 @@
 #!/bin/bash
-# why.sh - `make check`: troubles as users have them, in clusters that exist on paper: the first cause that `explain`
-# names must be the true one, `status` must have a line for it, and the remedy must mend it when it is typed.
+# why.sh - `make check`: typical problems in simulated clusters.  `explain` must name the true cause first, `status`
+# must mention the problem, and the suggested command must fix it.
 #
-# (tests/lab/t/why.sh has those that need machines: what agents, fence devices and lock servers say.)
+# tests/lab/t/why.sh covers the problems that need real agents, fence devices and lock servers.
 program=$(readlink -f ./holdfast)
 tests=$(cd "$(dirname "$0")" && pwd)
 export OCF_ROOT=$tests/ocf LC_ALL=C TZ=UTC CIB_file=cib.xml
@@ -21,15 +21,15 @@ fail() {
     holdfast status | sed -n '/^Not Running/,/^$/p' | sed 's/^/        | /'
 }
 
-# What the cluster comes to when it has done all that it would.
+# Simulates transitions until the cluster has settled.
 settle() {
-    for _ in 1 2 3; do # a failure is seen when it has happened
+    for _ in 1 2 3; do # the scheduler reacts to a failure in its next run
         holdfast simulate -x cib.xml -S -O after.xml "$@" >simulated 2>&1 && mv after.xml cib.xml || return
         grep -q 'Executing Cluster Transition' simulated || return 0
     done
 }
 
-# OPTION... [+ OPTION... | + run COMMAND...]...: one thing after the other
+# OPTION... [+ OPTION... | + run COMMAND...]...: applies these steps in order
 happen() {
     local options=()
     for word in "$@" +; do
@@ -43,7 +43,7 @@ happen() {
 first_cause() { holdfast explain "$1" | awk '/^ +-?(INFINITY|[0-9]+)  / { if (n++) exit; print } n && /change it: /' ; }
 
 # NAME RESOURCE[@NODE] "CAUSE" "REMEDY" [WHAT-HAPPENS...], with the configuration on standard input.  CAUSE and REMEDY
-# are extended regular expressions; a remedy that works on a file is typed: afterwards the resource runs (there).
+# are extended regular expressions; a remedy that works on a CIB file is run, and must start the resource (on NODE).
 trouble() {
     name=$1 asked=$2 resource=${2%@*}
     local cause=$3 remedy=$4 said typed node=
@@ -62,7 +62,7 @@ XML
     typed=$(sed -n 's/^ *change it: //p' <<<"$said")
     grep -qE -- "^($remedy)$" <<<"$typed" || { fail "the remedy is not '$remedy'"; return; }
     case $typed in
-    '' | *' resource cleanup '* | *' site ticket '* | *' fence confirm '* | *' VALUE' | ssh*) ;; # a cluster's, see above
+    '' | *' resource cleanup '* | *' site ticket '* | *' fence confirm '* | *' VALUE' | ssh*) ;; # these need a real cluster
     *)
         (eval "$typed") >out 2>&1 || { fail "the remedy is refused: $(cat out)"; return; }
         settle || { fail "it cannot be simulated: $(tail -3 simulated)"; return; }
@@ -72,7 +72,7 @@ XML
     passed=$((passed + 1))
 }
 
-# --- somebody asked for it ---
+# --- requested by an administrator ---
 
 trouble "the group is stopped" b 'to be stopped \(target-role=Stopped\)' 'holdfast resource start g' <<'CRM'
 primitive a Dummy
@@ -210,7 +210,7 @@ primitive a Dummy
 CRM
 
 lost='/node_state.*n2/s/in_ccm="true"/in_ccm="false"/'
-# WHAT-THE-COORDINATOR-WAS-TOLD: n2 is lost, fencing it failed, and is tried again
+# REASON: n2 is lost, and fencing it has failed for this reason and is being retried
 unfenced() {
     local event='<fence-event id="%s" action="reboot" target="n2" state="%s" time="1" reason="%s"/>'
     # shellcheck disable=SC2059
@@ -235,7 +235,7 @@ EDIT=$(unfenced 'power: failed on n1: /usr/sbin/fence_nowhere: No such file or d
 
 # --- a node that is waited for ---
 
-left() { # EXPECTED: n2 is in maintenance, because nobody is there who could do anything
+left() { # EXPECTED: n2 is in maintenance because its daemon is gone
     printf '/node_state.*n2/{s/expected="[a-z]*"/expected="%s"/;s|$|%s|}' "$1" '<transient_attributes id="2"><instance_attributes id="s2"><nvpair id="s21" name="maintenance" value="true"\/><nvpair id="s22" name="left-alone" value="true"\/><\/instance_attributes><\/transient_attributes>'
 }
 EDIT=$(left down) trouble "a node left with something that runs" a 'n2: the node left' 'holdfast fence confirm n2' <<'CRM'
@@ -275,7 +275,7 @@ trouble "it could not be stopped" a 'stop failed' 'holdfast resource cleanup a' 
 primitive a Dummy
 CRM
 
-# AGENT'S-WORDS: with which the last operation that failed ended
+# REASON: sets the exit reason of the failed operations
 said() { printf '/rc-code="1"/s|exit-reason="[^"]*"|exit-reason="%s"|' "$1"; }
 blamed() { # NAME PARAMETER=VALUE WHAT-THE-AGENT-SAYS
     EDIT=$(said "$3") trouble "$1" a "$3" "holdfast resource param a set ${2%%=*} VALUE" -F a_start_0@n1=1 -F a_start_0@n2=1 \
@@ -289,14 +289,14 @@ EDIT=$(said 'write /var/lib/db/log: No space left on device') trouble "a disk is
 primitive a Dummy
 CRM
 
-# the remedy has the operation, as it is configured
+# The remedy must name the operation as it is configured.
 late='/rc-code="1"/{s/op-status="[0-9]*"/op-status="2"/;s/exit-reason="[^"]*"//}'
 EDIT=$late trouble "a start takes too long" a 'start failed: it did not end in time' \
     'holdfast configure set a.start.timeout 90s && holdfast resource cleanup a' -F a_start_0@n1=1 -F a_start_0@n2=1 <<'CRM'
 primitive a Dummy op start interval=0 timeout=30s op monitor interval=10s timeout=5s
 CRM
 
-# --- what the guards say of an address ---
+# --- VIP faults that the guards report ---
 
 # FAULT: of the VIP vip, on both nodes
 unfit() {
@@ -318,7 +318,7 @@ EDIT=$(unfit '10.0.0.9 is in use by another machine, with the MAC address 02:00:
 
 # --- moves ---
 
-# What is left of the last cluster: one is moved to where what it should be with has failed.
+# A resource is moved to a node on which the resource that it is colocated with has failed.
 trouble "a proxy fails on one node" proxies@n2 'start failed' 'holdfast resource cleanup proxies' -F proxy_start_0@n2=5 <<'CRM'
 primitive web ocf:pacemaker:Stateful
 clone webs web meta promotable=true interleave=true
@@ -329,7 +329,7 @@ location l webs role=Promoted 5: n1
 CRM
 name="a move away from the proxy" resource=webs
 cp cib.xml failed.xml
-# What the coordinator does before it tries again: the failure is forgotten, and the proxy is not there for that.
+# Imitates the coordinator before a retry: the failure is cleared, but the proxy is still not running.
 tried_again() { python3 - <<'PY'
 import xml.etree.ElementTree as tree
 cib = tree.parse("cib.xml")

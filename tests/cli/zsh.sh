@@ -1,5 +1,5 @@
 #!/bin/bash
-# zsh.sh - `make check`: what a person who types in zsh is offered, by a real one with a terminal.
+# zsh.sh - `make check`: tests completion in a real zsh on a terminal.
 . "$(dirname "$0")/../lib.sh"
 
 build=$(readlink -f "${HOLDFAST_BUILD:-.}")
@@ -13,7 +13,7 @@ mkdir "$work/bin"
 ln -s "$build/holdfast" "$work/bin/holdfast"
 cp "$top/tests/runner/compat.xml" "$work/cib.xml"
 
-# ^G writes the line as it has become, and ends.
+# ^G prints the completed line and exits.
 cat >"$work/setup" <<SETUP
 PS1=; PATH=$work/bin:\$PATH; export CIB_file=$work/cib.xml
 fpath=($top/cli/zsh-completion \$fpath); autoload -Uz compinit; compinit -u -d $work/dump

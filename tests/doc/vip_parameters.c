@@ -1,10 +1,10 @@
-/* vip_parameters.c - the agent and the manual say what daemon/guard/vip_parameters.c says.
+/* vip_parameters.c - keeps the VIP agent and the manual consistent with daemon/guard/vip_parameters.c.
  *
  *     srcdir=TREE vip_parameters [--write]
  *
- * Each of these files has a part between two marks that is made of the table.  This compares the parts, or
- * writes them.  They are kept in the tree, so that the agent answers `meta-data' without another program, the
- * manual can be read where it lies, and a cross build runs nothing that it has compiled. */
+ * Each file has a section between two marks that is generated from the parameter table.  This program
+ * compares or rewrites those sections.  They are committed, so that the agent's `meta-data' needs no other
+ * program, the manual is readable in the source tree, and a cross build need not run what it compiles. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -27,8 +27,8 @@ static size_t column(const struct hf_buf *out)
     return strlen(newline != NULL ? newline + 1 : text);
 }
 
-/* Appends text in lines of WIDTH, with a backslash before each of the special characters.  No line begins
- * with what roff takes for a request. */
+/* Appends text wrapped at WIDTH, with a backslash before each special character.  No line begins with a roff
+ * control character. */
 static void put_folded(struct hf_buf *out, const char *text, const char *special)
 {
     for (; *text != '\0'; text++) {
@@ -43,7 +43,7 @@ static void put_folded(struct hf_buf *out, const char *text, const char *special
 
 /* --- the agent --- */
 
-/* A word of the shell that is text of XML. */
+/* Appends text, escaped for XML and quoted as a shell word. */
 static void put_word(struct hf_buf *out, const char *text)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf xml = {0};
@@ -151,7 +151,7 @@ static struct hf_error *write_file(const char *path, const char *text)
     return written ? NULL : hf_error_errno(errno, "cannot write %s", path);
 }
 
-/* The file's text with the lines between the marks made anew. */
+/* Appends the file's text with the lines between the marks regenerated. */
 static struct hf_error *renew(const struct part *part, const char *text, struct hf_buf *out)
 {
     const char *mark = strstr(text, BEGIN_MARK);

@@ -1,5 +1,5 @@
-/* fuzz_import.c - libFuzzer policy: any text is a keepalived.conf of which every word has an answer, and what
- * is made of it is statements of the crm language; or it is refused for its size. */
+/* fuzz_import.c - libFuzzer target for the import.  Unless the input is refused for its size, every word must
+ * be accounted for and the result must be valid crm statements. */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* Each file is there, and is the input once more: it may include itself. */
+/* Every included file contains the fuzzer's input again, which exercises recursive includes. */
 static char **match(void *context, const char *pattern)
 {
     char **found = hf_calloc(2, sizeof(*found));
@@ -32,7 +32,7 @@ static const char *variable(void *context, const char *name)
     return *name == 'x' ? NULL : "$A value";
 }
 
-/* What came of it has an answer for each word, and is a text of statements. */
+/* The result must account for every word and parse as crm statements. */
 static void check(struct hf_error *error, struct import *import)
 {
     struct crm_statements statements;

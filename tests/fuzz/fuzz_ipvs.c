@@ -1,9 +1,9 @@
-/* fuzz_ipvs.c - libFuzzer target: whatever a statement of a virtual service says, it is read or refused by
- * name, and its checks read the same when they are written again; whatever a server answers to them, in
- * whatever pieces, there is no more than one verdict, and no more is kept than the limit.
+/* fuzz_ipvs.c - libFuzzer target for IPVS statements and check dialogues.
  *
- * The input is a statement, and behind its first zero byte what the servers answer; the byte after that says
- * in which pieces. */
+ * A statement must be parsed or refused with a message, and its checks must survive printing and parsing
+ * again.  Any answer from a server must give at most one verdict and stay within the buffer limit.
+ *
+ * The input is a statement, a zero byte, a byte that sets the size of the pieces, and the server's answer. */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +43,7 @@ static void talk(const struct check *check, const struct endpoint *at, const uin
     dialogue_begin(&dialogue, check, at, 0x4142, &(struct dialogue_secrets){check->password, "nonce"});
     for (size_t from = 1; from < length && !dialogue.judged; from += piece) {
         size_t part = length - from < piece ? length - from : piece;
-        char *copy = hf_memdup(answer + from, part); /* so that reading beyond it is seen */
+        char *copy = hf_memdup(answer + from, part); /* lets ASan detect reads past the end */
 
         dialogue_take(&dialogue, copy, part);
         free(copy);

@@ -1,5 +1,5 @@
-/* fuzz_upgrade.c - libFuzzer target: a configuration of any age and shape is brought into today's words, and
- * has nothing left to say in old ones.  `tests/fuzz/all 60 upgrade` builds and runs it. */
+/* fuzz_upgrade.c - libFuzzer target: upgrading any configuration must leave no obsolete syntax in it.
+ * `tests/fuzz/all 60 upgrade` builds and runs it. */
 #include <stdint.h>
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
-/* fuzz_web.c - the same bytes as a DNS query, HAProxy's statistics, web.conf, a Host header, a token and a
- * zone. */
+/* fuzz_web.c - libFuzzer target that parses its input as a DNS query, HAProxy's statistics, web.conf, a Host
+ * header, a token and a zone. */
 #include <string.h>
 
 #include "web/core/admission.h"

@@ -15,7 +15,7 @@ struct rig_frame {
     uint8_t bytes[FRAME_MAX];
 };
 
-/* --- the heap, which the linker leads through here --- */
+/* --- allocator wrappers, which count the calls --- */
 
 static size_t heap_calls;
 
@@ -117,7 +117,7 @@ static struct guard_address *find_gate(struct rig *rig, const struct gate_addres
     return NULL;
 }
 
-/* All gates of a lock, or of a VIP. */
+/* Asserts that all gates of a lock or of a VIP are shut. */
 static void assert_shut(const struct rig *rig, const char *lock, const char *vip)
 {
     for (size_t i = 0; i < rig->gate_count; i++) {
@@ -144,7 +144,7 @@ static void note_protect(struct rig *rig, const struct guard_address *address)
     hf_buf_printf(&rig->done, "protect %s %s by %s; ", gate->id, text, gate->lock);
 }
 
-/* Renewals and probes are not written down. */
+/* Renewals and probes are not recorded. */
 static void note_gate(struct rig *rig, const struct guard_update *update)
 {
     struct guard_address *gate = find_gate(rig, &update->gate.address);
@@ -194,7 +194,7 @@ static void note_advert(struct rig *rig, const struct guard_update *update)
                   vrrp_address_text(&update->advert.destination, text));
 }
 
-/* As a client has it: through the protocol. */
+/* Passes the frame through the protocol, so that tests see what a client would. */
 static void note_news(struct rig *rig, const struct guard_frame *frame)
 {
     struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
@@ -280,7 +280,7 @@ static void perform(struct rig *rig)
     }
 }
 
-/* Until nothing is on its way any more. */
+/* Delivers messages until none is in flight. */
 static void settle(struct rig *rig)
 {
     perform(rig);
@@ -323,7 +323,7 @@ static int64_t earlier(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-/* The guard is ticked when it has asked for it, and not otherwise. */
+/* The guard gets a tick only at the deadlines that it asks for. */
 void rig_elapse(struct rig *rig, int64_t ns)
 {
     int64_t end = rig->now + ns;

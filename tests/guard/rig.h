@@ -1,8 +1,7 @@
-/* rig.h - a guard on the bench: events go in, and its updates are written down as words.
+/* rig.h - a test rig that feeds events to a guard and records its updates as text.
  *
- * Its lock server is the real table, and the other node that bids there the real lease holder.  Whatever a
- * test does, the rig fails it if a lock is released or a VIP resigns before its gates are shut, or if a step
- * touches the heap. */
+ * The lock server and the competing node use the real lock table and lease holder.  The rig fails any test in
+ * which a lock is released or a VIP resigns before its gates are shut, or in which a step uses the heap. */
 #ifndef TESTS_GUARD_RIG_H
 #define TESTS_GUARD_RIG_H
 
@@ -40,16 +39,16 @@ struct rig {
     size_t wire_count, wire_capacity;
 };
 
-/* With a lock server; change the settings, then rig_start(). */
+/* Creates a rig with a lock server.  Adjust the settings, then call rig_start(). */
 struct rig *rig_new(void);
 void rig_free(struct rig *rig);
-/* Starts a guard, in place of one that is killed. */
+/* Starts a guard.  A running guard is killed first. */
 void rig_start(struct rig *rig);
 
-/* An event and all that follows from it at once; time and network are filled in. */
+/* Processes an event and its immediate consequences.  The rig fills in the time and the network. */
 void rig_step(struct rig *rig, struct guard_event event);
 void rig_elapse(struct rig *rig, int64_t ns);
-/* node2 takes part in a lock, or gives it up. */
+/* Makes node2 bid for a lock or give it up. */
 void rig_rival(struct rig *rig, const char *lock, bool wants);
 
 #endif

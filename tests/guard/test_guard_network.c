@@ -1,5 +1,5 @@
-/* test_guard_network.c - VIPs on a real interface, in a namespace of its own: what the machine speaks by, and
- * what is left beside a VIP that goes.  The kernel's own answers (ip) are what counts. */
+/* test_guard_network.c - tests VIPs on a real interface in a private namespace: which source address the
+ * machine uses, and what remains after a VIP is removed.  Results are checked with ip(8). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -121,11 +121,11 @@ static void ipv6_vip_is_no_source(void **state)
 static void ipv4_vip_is_no_source(void **state)
 {
     netlab_run("ip addr add 10.9.0.1/16 dev v0");
-    change(true, "10.9.0.7", 24); /* its own network within the machine's */
+    change(true, "10.9.0.7", 24); /* a subnet of the machine's network */
     netlab_run("ip route get 10.9.0.55 | grep -q 'src 10.9.0.1 '");
     change(false, "10.9.0.7", 24);
     netlab_run("ip addr flush dev v0");
-    change(true, "10.9.0.7", 24); /* it is there before the machine's own address */
+    change(true, "10.9.0.7", 24); /* added before the machine's own address */
     netlab_run("ip addr add 10.9.0.1/24 dev v0");
     change(true, "10.9.0.7", 24);
     netlab_run("ip route get 10.9.0.55 | grep -q 'src 10.9.0.1 '");
@@ -148,14 +148,14 @@ static void neighbours_stay(void **state)
     netlab_run("ip addr show dev v0 | grep -q 'inet 10.9.0.9/24'");
 }
 
-/* As ocf:heartbeat:IPaddr2 does beside a VIP. */
+/* Adds and removes other addresses next to a VIP, as ocf:heartbeat:IPaddr2 does. */
 static void others_come_and_go_beside_a_vip(void **state)
 {
     netlab_run("ip addr add 10.9.0.9/24 dev v0");
     change(true, "10.9.0.7", 24);
     netlab_run("ip addr del 10.9.0.9/24 dev v0");
     netlab_run("ip addr show dev v0 | grep -q 'inet 10.9.0.7/24'");
-    change(true, "10.9.0.7", 24); /* as at each look */
+    change(true, "10.9.0.7", 24); /* as in each periodic check */
     netlab_run("ip route get 10.9.0.55 | grep -q 'dev v0'");
     netlab_run("ip addr add 10.9.0.9/24 dev v0");
     change(true, "10.9.0.7", 24);
@@ -167,11 +167,11 @@ static void others_come_and_go_beside_a_vip(void **state)
 static void other_prefix_lengths(void **state)
 {
     netlab_run("ip addr add 10.9.0.1/25 dev v0");
-    change(true, "10.9.0.7", 24); /* clients are in all of it */
+    change(true, "10.9.0.7", 24); /* clients are anywhere in the /24 */
     netlab_run("ip route get 10.9.0.200 | grep -q 'dev v0 src 10.9.0.1 '");
     change(false, "10.9.0.7", 24);
     netlab_run("ip addr flush dev v0");
-    change(true, "10.9.0.7", 16); /* before the machine's own, which is in a smaller one */
+    change(true, "10.9.0.7", 16); /* added before the machine's own address, in a larger network */
     netlab_run("ip addr add 10.9.0.1/24 dev v0; ip route add default via 10.9.0.254");
     change(true, "10.9.0.7", 16);
     netlab_run("ip route get 10.200.0.1 | grep -q 'src 10.9.0.1 '");
@@ -208,7 +208,7 @@ static void added_by_hand(void **state)
     netlab_run("! ip addr show dev v0 | grep -q -e 10.9.0.7 -e fd09::7");
 }
 
-/* The interface is in another network: clients of the VIP's are on it all the same. */
+/* The VIP's clients must be reachable even if the interface's own address is in another network. */
 static void a_network_of_its_own_is_reached_while_it_is_there(void **state)
 {
     netlab_run("ip addr add 10.8.0.1/24 dev v0");

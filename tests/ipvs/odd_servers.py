@@ -1,4 +1,4 @@
-"""odd_servers.py - servers as health checks meet them: each mode of MODES has a port of its own, from 9000 on.
+"""odd_servers.py - misbehaving servers for health checks: each mode of MODES has a port of its own, from 9000 on.
 
 Prints `ready' once all listen, and `closed' or `reset' as connections to the last one end.
 """

@@ -1,6 +1,6 @@
-/* test_ipvs_firewall.c - the packet filter's rules of agents/ipvs in a real kernel, in a namespace of its
- * own: groups get their mark, fullnat its source, and what somebody flushes comes back.  IPVS is not needed:
- * where it would send a packet on, a rule of the test does. */
+/* test_ipvs_firewall.c - tests the nftables rules of agents/ipvs in a private network namespace: marks for
+ * groups, the source address for fullnat, and repair after a flush.  A test rule forwards the packets, so the
+ * kernel does not need IPVS. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -21,7 +21,7 @@ static qb_loop_t *loop;
 static struct repairs repairs;
 static struct firewall *firewall;
 
-/* A shell command, which may fail if may is true. */
+/* Runs a shell command and returns whether it succeeded. */
 static bool run(const char *command)
 {
     return system(command) == 0; /* NOLINT(cert-env33-c): the test's own words */

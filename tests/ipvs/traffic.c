@@ -1,14 +1,17 @@
-/* traffic.c - servers and clients of the load balancer's tests, each all in one process: there are few to pay
- * for in a User Mode Linux machine.
+/* traffic.c - servers and clients for the load balancer's tests.  Each side is a single process, because
+ * processes are expensive in User Mode Linux.
  *
- *     traffic serve NAME@ADDRESS:PORT...    each says its name for whatever it hears
- *     traffic client                        does what the lines on stdin say, with a line each:
+ *     traffic serve NAME@ADDRESS:PORT...    each server answers any input with its name
+ *     traffic client                        reads commands from stdin and prints one line for each
  *
- * open N ADDRESS:PORT [FROM]    N connections that stay, each heard once; FROM: their source address
- * silent N ADDRESS:PORT         N more that say nothing for now
- * ask                           all say something, and are heard: "200 answer, 0 silent, 0 closed"
- * fetch N ADDRESS:PORT [FROM]   N short ones: "3*a 3*b", by who answered; "closed" and "silent" are names,
- * too close                         all */
+ * The client's commands are:
+ *
+ *     open N ADDRESS:PORT [FROM]    opens N connections from the address FROM, and uses each once
+ *     silent N ADDRESS:PORT         opens N connections without sending anything
+ *     ask                           uses all open connections: "200 answer, 0 silent, 0 closed"
+ *     fetch N ADDRESS:PORT [FROM]   makes N short connections and counts them by server: "3*a 3*b";
+ *                                   failures appear under the names "closed" and "silent"
+ *     close                         closes all connections */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>
@@ -24,7 +27,7 @@
 enum { MOST = 2048, NAME = 16, WAIT_MS = 4000 };
 
 static struct pollfd fds[MOST];
-static char names[MOST][NAME]; /* of servers: who is asked; of clients: who answered */
+static char names[MOST][NAME]; /* the name of the server on each socket */
 static int count;
 
 static int64_t now_ms(void)
@@ -141,7 +144,7 @@ static void open_one(const char *to, const char *from)
     add(-1, errno == EINPROGRESS || errno == EAGAIN || errno == ETIMEDOUT ? "silent" : "closed");
 }
 
-/* Those from first on say something, and are heard: afterwards they have the names of who answered. */
+/* Sends a request on each connection from index first on, and records which server answers. */
 static void ask(int first)
 {
     int waiting = 0;

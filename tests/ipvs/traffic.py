@@ -1,8 +1,9 @@
 """traffic.py - real servers and clients for tests/ipvs/machine, in one process each.
 
-serve ADDRESS...        answers on port 80 of each with its name (HTTP, also a second request on a connection); an
-                        address that the folder `dead' names refuses
-client FOLDER ADDRESS   orders are files in FOLDER: `fetch' N new connections, `reuse' one from port N, `hold' one that stays; answers in `said'
+  serve ADDRESS...           answers HTTP on port 80 of each address with its name, with keep-alive; an address that
+                             has a file in the directory `dead' refuses connections
+  client DIRECTORY ADDRESS   takes commands from files in DIRECTORY and answers in `said': `fetch' makes N new
+                             connections, `reuse' connects from port N, and `hold' keeps a connection open
 """
 import os, selectors, socket, sys, time
 

@@ -1,8 +1,9 @@
-/* arpsweep.c - lab-arpsweep FIRST COUNT SECONDS: asks by ARP on eth0 for COUNT addresses from FIRST on, round
- * after round, until each is answered by another machine than at first.
+/* arpsweep.c - lab-arpsweep FIRST COUNT SECONDS: repeatedly sends ARP requests on eth0 for COUNT addresses,
+ * starting at FIRST, until every address has moved to another machine.
  *
- * Prints "began at S" once all have answered, and at the end "moved N last-ms N gap-ms N twice N": when the
- * last one had moved, the longest silence of any, and how often a former owner answered after the next. */
+ * Prints "began at S" once all have answered, and finally "moved N last-ms N gap-ms N twice N".  last-ms is
+ * when the last address moved, gap-ms is the longest outage, and twice counts answers from a former owner
+ * after the new one had answered. */
 #include <arpa/inet.h>
 #include <net/if.h>
 #include <netinet/if_ether.h>
@@ -50,7 +51,7 @@ static void sweep_open(struct sweep *sweep)
     setsockopt(sweep->fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
 }
 
-/* From the address 0.0.0.0, so that it needs none in the targets' network. */
+/* The sender is 0.0.0.0, so the machine needs no address in the targets' network. */
 static void sweep_ask(const struct sweep *sweep, uint32_t number)
 {
     struct ether_arp arp = {
@@ -86,7 +87,7 @@ static void sweep_hear(struct sweep *sweep, struct target *target, const uint8_t
     target->heard_at = now;
 }
 
-/* Announcements are no answers. */
+/* Gratuitous ARP does not count as an answer. */
 static void sweep_listen(struct sweep *sweep)
 {
     struct ether_arp arp;

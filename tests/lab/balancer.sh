@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# balancer.sh - for stories with a balanced service, on a kernel that may have no IPVS; sourced after stories.sh.
+# balancer.sh - helpers for load balancer tests on a kernel that may have no IPVS; sourced after stories.sh.
 
 stand_in_for_ipvs() { # NODE
     put "$1" /var/lib/kernel.so <"$HOLDFAST_BUILD/tests/ipvs/standin.so" || return 1
@@ -16,7 +16,7 @@ SH
 }
 
 one=10.77.0.221 two=10.77.0.222
-real_servers() { # those two, on the client's machine; one refuses while there is a file /root/dead/ADDRESS
+real_servers() { # starts both on the client's machine; one refuses connections while /root/dead/ADDRESS exists
     put client /root/traffic.py <"$top/tests/ipvs/traffic.py"
     on client sh -c "ip address add $one/24 dev eth0; ip address add $two/24 dev eth0; mkdir -p /root/dead; cd /root
         setsid python3 traffic.py serve $one $two </dev/null >/dev/null 2>&1 &"

@@ -1,6 +1,6 @@
-/* cmap_preload.c - kills corosync as the value of the key $FATAL_KEY is fetched, after its size was.
+/* cmap_preload.c - kills corosync between the requests for the size and the value of the key $FATAL_KEY.
  *
- * LD_PRELOAD, on a machine of the lab; $FATAL_PID is its corosync. */
+ * Load it with LD_PRELOAD on a lab machine.  $FATAL_PID is the pid of that machine's corosync. */
 #include <corosync/cmap.h>
 #include <dlfcn.h>
 #include <signal.h>

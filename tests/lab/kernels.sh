@@ -1,5 +1,5 @@
 # kernels.sh - two nodes with kernels of their own (tools/lab-kernel), and an arbiter; sourced after stories.sh, marker.sh and
-# rack.sh.  Cables and power are the lab's as ever; `on` and `hf` reach into those kernels.
+# rack.sh.  The lab still controls cables and power.  `on` and `hf` run their commands inside those kernels.
 # shellcheck shell=bash disable=SC2154
 need linux.uml ipmi_sim ipmitool fence_ipmilan
 
@@ -7,25 +7,25 @@ on() { # NODE CMD...
     if [ -e "$scratch/$1.kernel" ]; then lab exec "$1" lab-kernel exec "${@:2}"; else lab exec "$@"; fi
 }
 hf() { on "$1" holdfast "${@:2}"; }                                                  # NODE ARG...
-resets() { cut -d' ' -f3 "$share/resets" | xargs; }                                  # whose kernels have ended, in that order
+resets() { cut -d' ' -f3 "$share/resets" | xargs; }                                  # the nodes that were reset, in order
 were_reset() { equal_text "$(resets)" "^$*\$"; }                                     # NODE...
 forget_resets() { : >"$share/resets"; }
 both_there() { sleep 2 && online n2 n1 n2 && online n1 n1 n2 && settled n1; }
-freeze() { on "$1" sh -c 'echo 1 >/sys/fs/cgroup/system.slice/cgroup.freeze'; }      # NODE: no daemon comes back from the kernel
+freeze() { on "$1" sh -c 'echo 1 >/sys/fs/cgroup/system.slice/cgroup.freeze'; }      # NODE: freezes all its daemons
 
-# By the agents' notes, since each command in such a kernel costs a good part of a second.
+# Reads the agents' log, because a command inside such a kernel takes most of a second.
 runs_on() { equal_text "$(grep ' start ' "$share/marker.log" | tail -1)" " start $1"; } # NODE
 
 power_on() { # NODE
     { is_on "$1" || lab on "$1"; } && touch "$scratch/$1.kernel" && lab exec "$1" lab-kernel run
 }
 
-# By force: on a busy host an agent in there takes longer over its meta-data than the command waits.
+# Uses --force because, on a busy host, an agent's meta-data action can time out in these kernels.
 configure() { # NODE: from standard input
     cat >"$share/update.crm" && hf "$1" --force --wait=300 configure load update /mnt/update.crm
 }
 
-# Of the host's services and settings nothing stays.  hostfs makes all files root's, so the lock server has to be root.
+# Removes the host's services and settings.  On hostfs root owns all files, so the lock server must run as root.
 install_system() { # NODE
     on "$1" sh -e <<'SCRIPT'
 rm -rf /etc/systemd/system/* /etc/rc?.d /usr/lib/systemd/system-generators /usr/lib/modules

@@ -8,10 +8,10 @@ password=open-sesame
 strip_address=10.77.0.210
 
 board_address() { echo "10.77.0.21${1#n}"; }                            # NODE
-plug_in() { on client ip address add "$1/24" dev eth0; }                # ADDRESS: that device has power
+plug_in() { on client ip address add "$1/24" dev eth0; }                # ADDRESS: connects that device
 unplug() { on client ip address del "$1/24" dev eth0; }                 # ADDRESS
 relay_takes() { mkdir -p "$relays" && echo "$2" >"$relays/$1.takes"; }  # DEVICE SECONDS|never
-orders() { paste -sd, "$relays/orders"; }                               # all that devices have accepted
+orders() { paste -sd, "$relays/orders"; }                               # the commands that the devices have accepted
 forget_orders() { : >"$relays/orders"; }
 is_on() { lab pid "$1" >/dev/null 2>&1; }                               # NODE
 is_off() { ! is_on "$1"; }                                              # NODE

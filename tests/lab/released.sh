@@ -31,7 +31,7 @@ install_today() { # into $scratch/today
     make -s -C "$HOLDFAST_BUILD" install DESTDIR="$scratch/today" >"$scratch/install.log" 2>&1 || { tail -5 "$scratch/install.log"; return 1; }
 }
 put_tree() { tar -C "$2" -cf - . | on "$1" tar -C / --keep-directory-symlink -xf -; } # NODE TREE
-replaced() { # NODE: its programs, as by a package, and its services end
+replaced() { # NODE: replaces its programs as a package upgrade would, and stops its services
     local daemon
     put_tree "$1" "$scratch/today" || return 1
     for daemon in holdfastd holdfast-runner holdfast-guard holdfast-arbiterd; do

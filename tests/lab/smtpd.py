@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""smtpd.py PORT FOLDER [REFUSALS] - a mail server for tests: puts each mail that it takes into FOLDER/N, with who it was
-for in front.  It says "try again later" to the first REFUSALS mails."""
+"""smtpd.py PORT DIRECTORY [REFUSALS] - a mail server for tests.
+
+Stores each mail in DIRECTORY/N, preceded by its recipients.  The first REFUSALS mails get "try again later"."""
 import os
 import socketserver
 import sys

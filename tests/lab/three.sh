@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# three.sh - a VIP of three nodes, for faults.sh; sourced after it.  $owner and $next are that one's.
+# three.sh - adapts faults.sh to a VIP on three nodes; sourced after faults.sh, which defines $owner and $next.
 nodes="n1 n2 n3"
 
 guard_says() { on "$1" holdfast-guard --status 2>/dev/null; }
@@ -10,7 +10,7 @@ vip_owner() {
     [ "$(wc -w <<<"$owners")" = 1 ] && echo "${owners# }"
 }
 booted() { :; }
-other() { # where the scheduler would have it if it were not there
+other() { # the node that the scheduler would move the VIP to
     local n
     for n in $nodes; do
         [ "$n" = "$1" ] || ! guard_says "$n" | grep -qE '^router vip: BACKUP.*priority 240' || { echo "$n"; return; }

@@ -53,7 +53,7 @@ static struct hf_error *full(void)
     return hf_error_new(HF_FAILED, "the disk is full");
 }
 
-/* --- as copyfile.h has it --- */
+/* --- the interface of copyfile.h --- */
 
 struct hf_error *copyfile_open(const char *folder, const char *cluster, struct copyfile **file)
 {

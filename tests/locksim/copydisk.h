@@ -1,6 +1,6 @@
 /* copydisk.h - the disks of simulated lock servers: arbiter/copyfile.h without files.
  *
- * A folder is the number of a server. */
+ * The directory name is the number of a server. */
 #ifndef LOCKSIM_COPYDISK_H
 #define LOCKSIM_COPYDISK_H
 
@@ -8,11 +8,11 @@
 
 enum { COPYDISKS = 9 };
 
-/* Empties all. */
+/* Erases all disks. */
 void copydisks_reset(void);
 void copydisk_lose(int server);
 void copydisk_fill(int server, bool full);
-/* Whether there is a copy on it that is not blank. */
+/* Whether the server's disk has a copy that is not blank. */
 bool copydisk_knows(int server);
 
 #endif

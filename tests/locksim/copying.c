@@ -17,8 +17,8 @@
 enum {
     NODES = 3,
     SERVERS = COPYDISKS,
-    CHANGES = 256, /* of one run; no more are made then */
-    TICK_MS = 50,  /* as holdfast-copy looks around */
+    CHANGES = 256, /* the limit for one run */
+    TICK_MS = 50,  /* the polling interval of holdfast-copy */
     AGAIN_MS = 500,
     RESEND_MS = 200,
     LIMIT = 1024 * 1024,
@@ -26,7 +26,7 @@ enum {
 
 /* --- configurations --- */
 
-/* What a node has on its disk, and a copy comes to. */
+/* A configuration, on a node's disk or reconstructed from a copy. */
 struct config {
     uint64_t generation; /* term << 32 | count, as doc/cib.md has it */
     uint64_t count;
@@ -66,28 +66,28 @@ static bool is_newer(const struct config *a, const struct config *b)
     return a->generation != b->generation ? a->generation > b->generation : a->count > b->count;
 }
 
-/* --- the cast --- */
+/* --- participants --- */
 
-/* Between a node and a server: what is on its way keeps its order. */
+/* The connection between a node and a server.  Messages stay in order. */
 struct line {
-    uint64_t number; /* of the connection, at the node */
-    uint64_t served; /* ... that the server has; 0: none */
+    uint64_t number; /* the connection id at the node */
+    uint64_t served; /* the connection id at the server; 0: none */
     enum keeper_link link;
-    const char *why; /* the keeper closed it */
+    const char *why; /* why the keeper closed it */
     struct copytalk talk;
-    int64_t last[2];    /* when the last message arrives there, and here */
-    int64_t stalled[2]; /* what was lost is sent again then, and the rest behind it */
+    int64_t last[2];    /* arrival time of the last message in each direction */
+    int64_t stalled[2]; /* time of the retransmission, which later messages wait for */
 };
 
 /* holdfastd and holdfast-copy on one machine. */
 struct node {
-    bool runs, leads, open;     /* leads: in its own eyes; open: it knows what the servers keep */
-    bool based;                 /* that is kept, and the next generation has its number */
-    bool begun;                 /* the generation is kept: changes may be made */
+    bool runs, leads, open;     /* leads: it believes that it coordinates; open: it has read the copy */
+    bool based;                 /* the base is stored, and the next generation is numbered */
+    bool begun;                 /* the generation is stored, so changes may be made */
     uint64_t life, term, reign; /* reign: since when it leads */
     struct keeper *keeper;
     struct config config;
-    uint64_t ticket, first;   /* tickets of this opening: the last, and that of the whole configuration */
+    uint64_t ticket, first;   /* this opening's latest ticket, and that of the full configuration */
     unsigned change[CHANGES]; /* made with ticket first + 1 + i */
 };
 
@@ -97,17 +97,17 @@ enum kind {
     CONNECT,
     CLOSED, /* the node hears that its connection is gone */
     LEAD,   /* the node coordinates from now on */
-    REST,   /* it notices that another does */
-    CHANGE, /* somebody wants a change */
-    AGAIN,  /* it asks once more */
+    REST,   /* the node notices that another one coordinates */
+    CHANGE, /* a client requests a change */
+    AGAIN,  /* the node retries */
     TICK,
 };
 
 struct event {
     struct event *next;
     int64_t time;
-    uint64_t order; /* kept when it is put off */
-    bool put_off;   /* until a stopped process goes on */
+    uint64_t order; /* unchanged when the event is postponed */
+    bool put_off;   /* postponed until a stopped process continues */
     enum kind kind;
     int node, server;
     uint64_t life, number; /* of the node's process, or the connection */
@@ -158,7 +158,7 @@ static void drop(struct event *event)
 
 /* --- the network --- */
 
-/* The next message of what was sent together, without its head; false: there is none. */
+/* Gets the next message of a batch, without its header.  Returns false at the end. */
 static bool next_message(const struct event *event, size_t *at, const char **message, size_t *length)
 {
     int64_t size = copy_size(event->bytes + *at, event->length - *at);
@@ -189,7 +189,7 @@ static void post(struct copying *c, int node, int server, bool to_server, const 
                            .length = length});
 }
 
-/* As TCP does it: nothing overtakes, and what was lost is sent again. */
+/* As in TCP, messages stay in order and lost ones are retransmitted. */
 static bool is_lost(struct copying *c, struct event *event)
 {
     struct line *line = &c->lines[event->node][event->server];
@@ -206,7 +206,7 @@ static bool is_lost(struct copying *c, struct event *event)
     return true;
 }
 
-/* The node hears that its connection is gone, if it hears anything. */
+/* Tells the node that its connection is closed, if the node is reachable. */
 static void hang_up(struct copying *c, int node, int server, uint64_t number)
 {
     int64_t trip = world_trip(c->world, node, server, false);
@@ -225,7 +225,7 @@ static void end_at_server(struct copying *c, int node, int server)
     c->lines[node][server].served = 0;
 }
 
-/* The server has it from now on; an earlier one of the same node is over. */
+/* The server accepts the connection, which replaces any earlier one from the same node. */
 static void connect(struct copying *c, const struct event *event)
 {
     struct line *line = &c->lines[event->node][event->server];
@@ -250,8 +250,8 @@ static void connect(struct copying *c, const struct event *event)
 
 /* --- what is checked --- */
 
-/* Only one connection of a cluster may write at a server.  One that lost its disk lets a former writer open,
- * too: it counts against a writer of an earlier term once that has dared to fill it. */
+/* A server lets only one connection of a cluster write.  After losing its disk, it also lets a former writer
+ * open the copy.  It counts for a writer of an earlier term once that writer has refilled it. */
 static bool may_write(const struct copying *c, int node)
 {
     int servers = 0;
@@ -324,7 +324,7 @@ static void put_whole(struct copying *c, int index)
     c->nodes[index].first = c->nodes[index].ticket;
 }
 
-/* Takes over what is newer. */
+/* Adopts the copy if it is newer. */
 static void opened(struct copying *c, int index, struct hf_reader *news)
 {
     struct node *node = &c->nodes[index];
@@ -458,7 +458,7 @@ static void perform(struct copying *c, int index)
     keeper_updates_reset(&c->updates);
 }
 
-/* What the keeper says is heard, which may give it new orders. */
+/* Processes the keeper's output, which may lead to new orders for it. */
 static void perform_all(struct copying *c, int index)
 {
     while (c->updates.count > 0 || c->updates.news.length > 0) {
@@ -493,7 +493,7 @@ static void serve(struct copying *c, const struct event *event)
     size_t at = 0, length;
 
     if (event->number != line->served) {
-        hang_up(c, event->node, event->server, event->number); /* a reset, for what it does not know */
+        hang_up(c, event->node, event->server, event->number); /* reset an unknown connection */
         return;
     }
     while (next_message(event, &at, &message, &length))
@@ -503,7 +503,7 @@ static void serve(struct copying *c, const struct event *event)
     check(c);
 }
 
-/* --- what happens --- */
+/* --- inputs --- */
 
 static void hear_server(struct copying *c, const struct event *event)
 {
@@ -540,7 +540,7 @@ static void happen(struct copying *c, const struct event *event)
         break;
     case LEAD:
         if (event->number < node->term)
-            return; /* it knows better by now */
+            return; /* the node already knows a later term */
         node->leads = true;
         node->reign = ++c->numbers;
         node->term = event->number;
@@ -613,7 +613,7 @@ int64_t copying_deadline(const struct copying *c)
     return c->events == NULL ? NEVER : c->events->time;
 }
 
-/* Whoever coordinated before hears of it some time later. */
+/* The previous coordinator finds out only after a delay. */
 static void appoint(struct copying *c, int next, int64_t wait)
 {
     for (int i = 0; i < c->node_count; i++)
@@ -637,7 +637,7 @@ void copying_owned(struct copying *c, int owner, uint64_t term)
     int other = (int)world_pick(c->world, c->node_count);
 
     if (term <= c->term)
-        return; /* it was stopped, and says it late */
+        return; /* a late report from a process that was stopped */
     c->term = term;
     /* C leaves the order of arguments open, and a seed must give the same run with every compiler. */
     int64_t wait = world_pick(c->world, 20 * MS);

@@ -1,13 +1,12 @@
-/* copying.h - the copies of the configuration at the lock servers, in the simulated cluster of world.h.
+/* copying.h - the lock servers' copies of the configuration, in the simulated cluster of world.h.
  *
- * The real C of both ends (daemon/copy/keeper.c, arbiter/copytalk.c) speaks over the same network, between
- * the same processes and disks as the locks.  Who coordinates opens the copy with the term of the lock
- * `cluster', learns what the servers keep, and makes changes.  It need not be the owner of the lock, does not
- * know at once that another coordinates, and its process ends while its machine, or the guard with the lock,
- * goes on.
+ * The real code of both ends (daemon/copy/keeper.c, arbiter/copytalk.c) shares the network, processes and
+ * disks with the locks.  The coordinator opens the copy with the term of the lock `cluster', reads it, and
+ * makes changes.  The coordinator need not own the lock, may notice late that it was replaced, and may die
+ * while its machine or the guard with the lock keeps running.
  *
- * Checked at every step: whoever may write at a majority of the servers knows each change that was ever
- * acknowledged.  Checked at the end: a change is acknowledged again. */
+ * At every step, a node that may write to a majority of the servers must know every acknowledged change.  At
+ * the end, changes must be acknowledged again. */
 #ifndef LOCKSIM_COPYING_H
 #define LOCKSIM_COPYING_H
 
@@ -21,12 +20,12 @@ struct copying;
 struct copying *copying_new(struct world *world, int nodes, int servers, bool known);
 void copying_free(struct copying *copying);
 
-/* --- what happens --- */
+/* --- inputs --- */
 
 /* A node owns the lock `cluster'. */
 void copying_owned(struct copying *copying, int node, uint64_t term);
-/* Who coordinates opens the copy anew, as holdfastd does from time to time: a server that was taken by
- * another opening with the same term is given the copy then. */
+/* The coordinator reopens the copy, as holdfastd does periodically.  This updates a server that another
+ * opening with the same term had taken over. */
 void copying_anew(struct copying *copying);
 void copying_node_starts(struct copying *copying, int node);
 void copying_node_ends(struct copying *copying, int node);
@@ -34,36 +33,36 @@ void copying_server_ends(struct copying *copying, int server);
 void copying_disk_lost(struct copying *copying, int server);
 void copying_disk_full(struct copying *copying, int server, bool full);
 
-/* No process is stopped any more, earlier than was said. */
+/* Call this when all stopped processes continue earlier than scheduled. */
 void copying_wake(struct copying *copying);
 
 /* When copying_step() has something to do, true ns. */
 int64_t copying_deadline(const struct copying *copying);
 void copying_step(struct copying *copying);
 
-/* --- what is so --- */
+/* --- queries --- */
 
-/* Whether this server would say, after a restart, that it knows what there is. */
+/* Whether this server would report a valid copy after a restart. */
 bool copying_knows(const struct copying *copying, int server);
-/* Whether who coordinates now had a change acknowledged. */
+/* Whether the current coordinator has had a change acknowledged. */
 bool copying_goes_on(const struct copying *copying);
 
 /* --- the world, as the copies see it (world.c) --- */
 
 int64_t world_now(const struct world *world);
-/* Below that. */
+/* Returns a random number less than below. */
 int64_t world_pick(struct world *world, int64_t below);
 void world_say(struct world *world, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Two rules are broken: what was acknowledged is lost. */
+/* Reports a violation: an acknowledged change was lost. */
 void world_lost(struct world *world, int node, int change);
-/* ns that a message needs; -1: it does not arrive. */
+/* Returns the latency of a message in ns, or -1 if it is lost. */
 int64_t world_trip(struct world *world, int node, int server, bool to_server);
-/* When their processes go on, true ns; now if they run; INT64_MAX if they are dead. */
+/* When the process can next run, in true ns: now if it is running, INT64_MAX if it is dead. */
 int64_t world_node_at(const struct world *world, int node);
 int64_t world_server_at(const struct world *world, int server);
-/* Whether the server grants this cluster something, and so speaks of its copy. */
+/* Whether the server grants locks to this cluster, and therefore also serves its copy. */
 bool world_grants(struct world *world, int server);
-/* ns until its disk has something. */
+/* Returns the duration of a disk write in ns. */
 int64_t world_write(struct world *world, int server);
 
 #endif

@@ -1,11 +1,11 @@
 /* copies.pml - the copies of the configuration as a model for spin: doc/cib.md, "Who goes on without a node".
  *
- * Two nodes with a disk each and three lock servers that keep a copy.  The lock itself is lease.pml's: here a node wins
- * it at any time, with a higher term, and its last owner may notice that late.  Any step may come at any time
- * or not at all: so a cut cable, a slow one, a paused process and a machine without power need no state of their own, and
- * whoever comes back begins anew with what is on its disk.
+ * There are two nodes with a disk each, and three lock servers that keep a copy.  lease.pml models the lock itself.
+ * Here a node may win it at any time with a higher term, and the previous owner may notice late.  Any step may happen
+ * at any time or never, so cut or slow links, paused processes and power cuts need no state of their own.  A node
+ * that returns restarts from its disk.
  *
- * A configuration is the term and count of its generation and the changes in it.  Safety: whoever decides with the newest
+ * A configuration is the term and count of its generation and the changes in it.  Safety: a node that decides with the newest
  * lock starts from all that was acknowledged.  One of the servers may lose its disk (WIPES).  tests/model/run checks that,
  * and that spin rejects each variant without one rule:
  *
@@ -15,7 +15,7 @@
  *   -DBROKEN_TERM    two openings at one term are alike
  *   -DBROKEN_BLANK   a server that lost its disk answers as if nothing had been there
  *   -DBROKEN_WAIT    ... takes part while an opening that began before goes on
- *   -DBROKEN_REFILL  ... is given a copy by who may have been refused since */
+ *   -DBROKEN_REFILL  ... is given a copy by a node that may have been refused since */
 #ifndef TERMS
 #define TERMS 2
 #endif
@@ -42,13 +42,14 @@
 #define HAS(set, s) (((set) & BIT(s)) != 0)
 #define MAJORITY(set) ((set) == 3 || (set) >= 5)
 
-/* nodes: the configuration on the disk, the term at which it holds the lock as far as it knows; one group with the other,
- * or has noticed that it is alone; is quorate */
+/* For each node: the configuration on its disk, the term at which it believes that it holds the lock, whether
+ * it is in one group with the other or has noticed that it is alone, and whether it is quorate. */
 byte disk[NODES], term[NODES];
 bool together = true, alone[NODES], decides[NODES];
 
-/* what holdfast-copy knows: the number of its opening (0: closed), who answered it, who of these was blank, who confirmed it
- * since, who keeps what is on the disk now; the best copy heard of, until there are enough */
+/* The state of holdfast-copy: the number of its opening (0: closed); the servers that answered, that were
+ * blank, that have confirmed since, and that store the current configuration; and the best copy seen so
+ * far. */
 byte opening[NODES], heard[NODES], lost[NODES], sure[NODES], kept[NODES], best[NODES];
 bool read[NODES];
 
@@ -88,7 +89,7 @@ inline shut(n)
     read[n] = false
 }
 
-/* The nodes are alike: let node 0 be the first to own it. */
+/* The nodes are symmetric, so node 0 can be the first owner. */
 inline win_lock(n)
 {
     top < TERMS && (n == 0 || top > 0);
@@ -130,8 +131,8 @@ inline meet()
     disk[1] = disk[0]
 }
 
-/* With no node missing nobody waits for the servers.  The lock's last owner let go before it can hear of the next one:
- * by the clock. */
+/* If no node is missing, the nodes do not wait for the servers.  The lease's timing ensures that the previous
+ * owner has let go before it can hear of the next one. */
 inline decide_together()
 {
     together && !decides[0] && MORE(term[0], term[1]) > 0;
@@ -166,7 +167,7 @@ inline change(n)
 
 /* --- the copy --- */
 
-/* Node 1 coordinates where there are two, so that the owner of the lock may be another. */
+/* Node 1 coordinates when both are present, so that the coordinator need not own the lock. */
 #define TERM_HERE(n) (alone[n] -> term[n] : MORE(term[0], term[1]))
 #define MAY_OPEN(n) (TERM_HERE(n) > 0 && (alone[n] || n == 1))
 #ifdef BROKEN_TERM
@@ -222,7 +223,7 @@ inline learn(n)
     fi
 }
 
-#ifdef BROKEN_TERM /* then the one that asked last writes, and who is refused does not ask again */
+#ifdef BROKEN_TERM /* the last node to ask then writes, and a refused node does not retry */
 byte writer[SERVERS];
 #define WRITES(n, s) writer[s] = n
 #define IS_WRITER(n, s) (promised[s] == opening[n] && writer[s] == n)
@@ -234,7 +235,7 @@ byte writer[SERVERS];
 #define IS_WRITER(n, s) (promised[s] == opening[n])
 #endif
 
-/* Who was asked is asked again when another was found to be blank. */
+/* A server is asked again after another one turned out to be blank. */
 inline ask(n, s)
 {
     opening[n] != 0 && opening[n] >= promised[s] &&
@@ -290,7 +291,7 @@ inline put(n, s)
 
 /* --- a lost disk --- */
 
-/* The server takes no part for max-hold, and no opening goes on for so long. */
+/* The server stays out for max-hold, which is longer than any opening lasts. */
 inline forget(n, s)
 {
 #ifdef BROKEN_WAIT
@@ -317,9 +318,9 @@ inline lose_disk(s)
     forget(1, s)
 }
 
-/* --- states that are alike --- */
+/* --- merging equivalent states --- */
 
-/* Who refuses an opening that was read does so for ever. */
+/* Once an opening has been read, a server that refuses it will always refuse it. */
 inline forget_refusing(n)
 {
     k = 0;
@@ -335,7 +336,7 @@ inline forget_refusing(n)
     k = 0
 }
 
-/* The servers are alike: of their orders one is enough (see lease.pml). */
+/* The servers are symmetric, so one ordering of them is enough (see lease.pml). */
 hidden int key[SERVERS], other;
 #define BITS(n, s)                                                                                         \
     ((heard[n] >> s & 1) | (lost[n] >> s & 1) << 1 | (sure[n] >> s & 1) << 2 | (kept[n] >> s & 1) << 3)

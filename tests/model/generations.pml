@@ -1,8 +1,8 @@
 /* generations.pml - how views number their generations, as a model for spin: doc/cib.md, "Why nothing acknowledged is lost".
  *
- * Three stores; any two of them make a view, which begins with the better of their states.  Each store writes what the view
- * has when it likes, and the view may end at any step.  The lock's term may rise at any time.  That a view which has ended
- * writes no more is copies.pml's business.
+ * There are three stores.  Any two form a view, which begins with the better of their states.  Each store writes the
+ * view's state at any time, the view may end at any step, and the lock's term may rise at any time.  copies.pml shows
+ * that a view stops writing once it has ended.
  *
  * Safety: each view begins with all that was acknowledged.  Variants without one rule:
  *
@@ -25,7 +25,7 @@ short disk[3], now;
 mtype phase = ENDED;
 byte one, other, term, views, changes, acknowledged;
 
-/* Of equal lineages either may win. */
+/* If the lineages are equal, either may win. */
 inline meet(winner, loser)
 {
     views < VIEWS && LINEAGE(disk[winner]) >= LINEAGE(disk[loser]);

@@ -1,4 +1,4 @@
-/* coordination.c - what the coordinator does while something takes its time, or is away. */
+/* coordination.c - tests the coordinator while operations are slow or components are absent. */
 #include "tests/sim/story.h"
 
 #include <inttypes.h>
@@ -33,7 +33,7 @@ static struct cluster *make(const struct report *report, unsigned nodes, uint64_
     return cluster_new(&options);
 }
 
-/* Without fencing a node whose daemon is gone is left alone, and nothing is decided again and again. */
+/* Without fencing, a node whose daemon is gone is left alone, and the scheduler does not run repeatedly. */
 static void a_daemon_that_stays_away_is_left_in_peace(struct report *report)
 {
     for (unsigned node = 0; node < 2; node++) {
@@ -57,7 +57,7 @@ static void slow_everywhere(struct cluster *cluster, const char *operation, int6
         cluster_slow(cluster, node, "slow", operation, ms);
 }
 
-/* What has nothing to do with what is slow runs again soon after it stopped. */
+/* A resource that is independent of the slow one must be restarted promptly. */
 static void expect_quick(struct report *report, struct cluster *cluster)
 {
     for (int round = 0; round < 3; round++) {
@@ -90,8 +90,8 @@ static void a_slow_start_holds_up_what_follows_it_only(struct report *report)
     }
 }
 
-/* The instances of a clone are told of a promotion, however slow it is and whatever happens meanwhile: they
- * have to follow it. */
+/* All instances of a clone must be notified of a promotion, however slow it is and whatever happens
+ * meanwhile. */
 static void a_slow_promotion_is_told_to_all_instances(struct report *report)
 {
     static const char *const single[] = {"quick", NULL};
@@ -153,7 +153,7 @@ static void a_slow_stop_holds_up_what_precedes_it_only(struct report *report)
     }
 }
 
-/* What is new is not looked for where nobody can look. */
+/* A new resource is not probed on a node whose daemon is gone. */
 static void a_daemon_that_stays_away_holds_up_nothing_new(struct report *report)
 {
     for (unsigned node = 0; node < 2; node++) {
@@ -169,7 +169,7 @@ static void a_daemon_that_stays_away_holds_up_nothing_new(struct report *report)
     }
 }
 
-/* As for an upgrade: the node is in maintenance, its daemon leaves in good order, corosync, too. */
+/* As in an upgrade, the node is in maintenance, and its daemon and corosync stop cleanly. */
 static void what_is_left_running_is_not_started_twice(struct report *report)
 {
     for (unsigned seed = 0; seed < 4; seed++) {
@@ -195,7 +195,7 @@ static void what_is_left_running_is_not_started_twice(struct report *report)
         cluster_cut(cluster, side);
         cluster_elapse(cluster, 30000);
         expect(report, cluster_where(cluster, "quick") == where, "what is left running runs once");
-        if (seed % 2 == 1) { /* a person knows better */
+        if (seed % 2 == 1) { /* an administrator intervenes */
             cluster_power_off(cluster, (unsigned)where);
             cluster_heal(cluster);
             expect_done(report, cluster, where == 0, confirm);
@@ -212,7 +212,7 @@ static void what_is_left_running_is_not_started_twice(struct report *report)
     }
 }
 
-/* Slow disks, as of a busy machine, are no reason to expel anybody: changes take long, and that is all. */
+/* Slow disks on a busy machine delay changes, but must not get a node expelled. */
 static void a_busy_machine_expels_nobody(struct report *report)
 {
     for (unsigned nodes = 2; nodes <= WORLD_NODES; nodes *= 2) {
@@ -228,10 +228,9 @@ static void a_busy_machine_expels_nobody(struct report *report)
                             "</change>",
                             change);
 
-            cluster_request(cluster, change % nodes, request,
-                            20000); /* it may be told that it takes too long */
+            cluster_request(cluster, change % nodes, request, 20000); /* the request may time out */
         }
-        for (unsigned round = 0; round < 8; round++) { /* nor is a process that does not run for a while */
+        for (unsigned round = 0; round < 8; round++) { /* a briefly paused process is not expelled either */
             unsigned busy = (unsigned)world_random(cluster_world(cluster), nodes);
 
             world_freeze(cluster_world(cluster), busy);
@@ -303,7 +302,7 @@ static void whatever_is_slow_ends(struct report *report)
     }
 }
 
-/* So they are of a start and of a stop. */
+/* All instances of a clone must also be notified of a slow start or stop. */
 static void a_slow_start_or_stop_is_told_to_all_instances(struct report *report)
 {
     static const char *const single[] = {"quick", NULL};
@@ -340,7 +339,7 @@ static void a_slow_start_or_stop_is_told_to_all_instances(struct report *report)
     }
 }
 
-/* Directors tell of real servers (lib/balancer.h); each sees the same. */
+/* Every director reports the same failed real server (lib/balancer.h). */
 static void a_server_that_fails_is_one_alert(struct report *report)
 {
 #define NEWS(node, time, state, good, reason)                                                                \
@@ -372,7 +371,7 @@ static void a_server_that_fails_is_one_alert(struct report *report)
 #undef NEWS
 }
 
-/* A daemon hangs and is expelled, and its machine is cut off before it is told: it comes back as it was. */
+/* A hung daemon is expelled, but is cut off before it learns of that.  It returns with its old state. */
 static void who_never_heard_that_it_was_expelled_is_a_member_again(struct report *report)
 {
     static const unsigned side[] = {0, 1};
@@ -385,8 +384,7 @@ static void who_never_heard_that_it_was_expelled_is_a_member_again(struct report
         expect_settled(report, cluster);
         world_freeze(world, !there);
         cluster_request(cluster, there, "<cleanup refresh='true'/>", 1000);
-        cluster_elapse(cluster,
-                       7000 + (int64_t)seed * 100); /* what it does not acknowledge costs it the group */
+        cluster_elapse(cluster, 7000 + (int64_t)seed * 100); /* it is expelled for not acknowledging */
         cluster_cut(cluster, side);
         cluster_elapse(cluster, 1000);
         world_thaw(world, !there);
@@ -400,7 +398,7 @@ static void who_never_heard_that_it_was_expelled_is_a_member_again(struct report
     }
 }
 
-/* What is asked about machines comes from all that are there, and who is not there is named without an
+/* A query about machines is answered by all nodes that are present.  Absent nodes are listed without an
  * answer. */
 static void all_machines_are_asked(struct report *report)
 {
@@ -425,7 +423,7 @@ static void all_machines_are_asked(struct report *report)
     cluster_free(cluster);
 }
 
-/* The runner of the coordinator is back, and says what it knows, while all agree on who is a member. */
+/* The coordinator's runner reconnects and reports its history during a membership change. */
 static void a_runner_comes_back_while_members_change(struct report *report)
 {
     for (int64_t ms = 0; ms < 60; ms++) {
@@ -489,7 +487,7 @@ static void members_are_listed_while_they_agree(struct report *report)
     cluster_free(cluster);
 }
 
-/* It is told to leave right after a refresh, when nobody knows what runs there. */
+/* The node is told to leave right after a refresh, while the state of its resources is unknown. */
 static void a_node_leaves_after_its_probes(struct report *report)
 {
     for (int64_t ms = 0; ms <= 1000; ms += 500) {

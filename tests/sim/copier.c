@@ -1,5 +1,4 @@
-/* copier.c - holdfast-copy: the real keeper between holdfastd and the lock servers.  It lives and is stopped
- * with its holdfastd. */
+/* copier.c - simulates holdfast-copy with the real keeper.  It starts, pauses and ends with its holdfastd. */
 #include "arbiter/copywire.h"
 #include "daemon/copy/keeper.h"
 #include "daemon/copy/orders.h"

@@ -1,4 +1,4 @@
-/* daemon.c - holdfastd: what daemon/holdfastd/main.c does around the real node, in the simulated world. */
+/* daemon.c - simulates holdfastd: the counterpart of daemon/holdfastd/main.c around the real node. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -17,8 +17,8 @@
 enum {
     PLAN_MS = 8,
     PLAN_SLOW_MS = 500,
-    RESTART_MS = 200, /* holdfastd.service */
-    SPINS = 1000,     /* ticks in a row after which the deadline has passed still */
+    RESTART_MS = 200, /* as in holdfastd.service */
+    SPINS = 1000,     /* limit of consecutive ticks that leave the deadline in the past */
 };
 
 struct daemon {
@@ -59,7 +59,7 @@ static void daemon_planned(void *context)
     daemon_step(machine, &(struct node_event){.type = NODE_PLANNED, .planned = &result});
 }
 
-/* A thread that is to begin another job has ended the one before. */
+/* The thread finishes its previous job before it begins another. */
 static void daemon_plan(struct machine *machine, const struct planner_job *job)
 {
     struct daemon *daemon = machine->daemon;
@@ -152,7 +152,7 @@ static void daemon_told(void *context, const void *bytes, size_t length)
                                               .told = {(uint32_t)effect->client, effect->ticket, text}});
 }
 
-/* The runner will not say it again. */
+/* The runner will not repeat this result, so the CIB must no longer show the operation as pending. */
 static void daemon_check_result(struct machine *machine, uint64_t sequence)
 {
     const struct operation_result *result = &machine->daemon->result;
@@ -259,7 +259,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
     case NODE_FENCE:
         sim_fence(machine, effect);
         break;
-    case NODE_FENCE_FORGET: /* the switch may have its order already */
+    case NODE_FENCE_FORGET: /* the power switch may already have the command */
         machine->cluster->power.ended++;
         break;
     case NODE_PLAN:
@@ -397,7 +397,7 @@ static void daemon_on_attached(void *context, bool same)
 
 static void daemon_on_detached(void *context)
 {
-    ((struct machine *)context)->daemon->result.sequence = 0; /* the next runner counts anew */
+    ((struct machine *)context)->daemon->result.sequence = 0; /* the next runner restarts its count */
     daemon_step(context, &(struct node_event){.type = NODE_RUNNER_LOST});
 }
 
@@ -467,7 +467,7 @@ static void daemon_tell_ring(struct machine *machine, struct node_event event)
     daemon_step(machine, &event);
 }
 
-/* Those of some that are not among others; how many. */
+/* Copies the members of some that are not in others, and returns their number. */
 static int daemon_except(const cib_member *some, size_t count, const cib_member *others, size_t n_others,
                          world_set stayed, struct node_member *to)
 {
@@ -529,7 +529,7 @@ static void daemon_event(void *process, const struct world_event *event)
     }
 }
 
-/* --- life --- */
+/* --- start and stop --- */
 
 static struct node *daemon_make_node(struct machine *machine, cib_member self)
 {

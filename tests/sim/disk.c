@@ -1,4 +1,4 @@
-/* disk.c - the disk with a node's CIB: the real snapshot and log, written slowly, torn or not at all. */
+/* disk.c - the disk with a node's real CIB snapshot and log.  Writes may be slow, torn or lost. */
 #include <string.h>
 
 #include "tests/sim/world-private.h"
@@ -118,7 +118,7 @@ static void finish_write(void *context, const void *bytes, size_t length)
     world_tell(host, &event);
 }
 
-/* Power off in the middle of a write: some of its bytes may be there, perhaps not the right ones. */
+/* After a power cut, an unfinished write may be partly on disk, possibly with wrong bytes. */
 static void lose_power(struct world *world, struct disk *disk)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf batch = {0};
@@ -143,7 +143,7 @@ void disk_interrupt(struct host *host, bool power)
 {
     struct disk *disk = &host->disk;
 
-    if (disk->in_progress > 0 && world_chance(host->world, 30)) { /* it is done, and nobody hears of it */
+    if (disk->in_progress > 0 && world_chance(host->world, 30)) { /* the write completes unreported */
         if (disk->writes[0].snapshot)
             put_snapshot(host->world, disk);
         else

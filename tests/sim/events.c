@@ -6,7 +6,7 @@
 #include "lib/alloc.h"
 
 struct event {
-    struct event *next; /* of those that are held */
+    struct event *next; /* in the list of held events */
     int64_t at;
     uint64_t order;
     struct process *process;
@@ -125,7 +125,7 @@ void process_post(struct process *process, int64_t delay, event_handler *handler
     events_push(process->events, event);
 }
 
-/* --- alarms: one that is put off keeps its event, and posts another when that comes --- */
+/* --- alarms: a postponed alarm keeps its event, and posts a new one when that fires --- */
 
 static void alarm_look(void *context, const void *bytes, size_t length)
 {

@@ -1,8 +1,8 @@
-/* events.h - the simulation's time: what is to happen when, and to which process.
+/* events.h - the simulation's clock and event queue.
  *
- * The earliest event comes first, and of two at one time the one that was posted first.  An event for a
- * process that has ended since is dropped; one for a stopped process waits until that goes on.  Times are
- * true ones, in ns: no machine's clock shows them. */
+ * Events run in order of time, and then in the order in which they were posted.  An event is dropped if its
+ * process has ended, and held while its process is stopped.  Times are true times in ns, independent of any
+ * machine's clock. */
 #ifndef SIM_EVENTS_H
 #define SIM_EVENTS_H
 
@@ -25,17 +25,17 @@ struct events {
     size_t count, capacity;
 };
 
-/* The place of one program on one machine, for all its lives.  It outlives its events. */
+/* One program on one machine, across all its restarts.  It must outlive its events. */
 struct process {
     struct events *events;
     unsigned life;
     bool runs, stopped;
-    struct event *held; /* came while it was stopped */
+    struct event *held; /* events that arrived while it was stopped */
 };
 
 typedef void event_handler(void *context, const void *bytes, size_t length);
 
-/* Handles the next event; false, and the time is `until', if there is none up to then. */
+/* Handles the next event.  If none is due by `until', advances the time to `until' and returns false. */
 bool events_next(struct events *events, int64_t until);
 /* All processes must have ended. */
 void events_free(struct events *events);
@@ -48,7 +48,7 @@ void process_stop(struct process *process, bool stopped);
 void process_post(struct process *process, int64_t delay, event_handler *handler, void *context,
                   const void *bytes, size_t length);
 
-/* A deadline that may be moved at little cost.  It stays in its place as long as its process runs. */
+/* A deadline that is cheap to change.  The struct must not move while its process runs. */
 struct alarm {
     struct process *process;
     void (*ring)(void *context);
@@ -56,12 +56,12 @@ struct alarm {
     int64_t at, posted_at;
 };
 
-/* For each life of the process anew. */
+/* Call this each time the process starts. */
 void alarm_init(struct alarm *alarm, struct process *process, void (*ring)(void *context), void *context);
-/* at: SIM_NEVER for not at all. */
+/* SIM_NEVER cancels the alarm. */
 void alarm_set(struct alarm *alarm, int64_t at);
 
-/* The next number below limit of the sequence that *state stands for (splitmix64); 0 if limit is. */
+/* Returns a random number below limit (splitmix64), or 0 if limit is 0. */
 uint64_t sim_random(uint64_t *state, uint64_t limit);
 
 #endif

@@ -1,7 +1,7 @@
-/* faults.c - makes a cluster as its plan has it at one moment.
+/* faults.c - applies a plan's faults to a cluster.
  *
- * The state follows from all faults that last, so that they overlap freely and any one can be left out.  What
- * no fault keeps down is started again, as a BIOS or systemd would. */
+ * The state is computed from all active faults, so faults may overlap and any one can be removed.  Anything
+ * that no fault keeps down is restarted, as a BIOS or systemd would do. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 #define BOOT_TIME (3000 * SIM_MS) /* at least, after a fence device or a watchdog has reset the machine */
 
-/* The size of each kind of fault on one machine, or 1 if it has none; 0: the machine does not have it. */
+/* For each kind of fault on one machine: 0 if it is inactive, otherwise its size, or 1 if it has no size. */
 typedef int64_t fault_sizes[FAULTS];
 
 int64_t faults_next(const struct plan *plan, int64_t now)
@@ -26,7 +26,7 @@ int64_t faults_next(const struct plan *plan, int64_t now)
     return next;
 }
 
-/* --- what happens once --- */
+/* --- one-time faults --- */
 
 char *faults_request(const struct fault *fault, bool begins)
 {
@@ -36,7 +36,7 @@ char *faults_request(const struct fault *fault, bool begins)
                        fault->kind == FAULT_STANDBY ? "standby" : "maintenance", begins ? "on" : "off");
 }
 
-/* One loss at a time is what the lock protocol promises to stand. */
+/* The lock protocol tolerates only one lost disk at a time. */
 static void faults_lose_disk(struct machine *machine)
 {
     for (unsigned i = 0; i < machine->cluster->n_servers; i++)
@@ -67,9 +67,9 @@ static void faults_strike(struct cluster *cluster, const struct fault *fault, bo
             cluster_break(cluster, machine->number, service->id);
 }
 
-/* --- what lasts --- */
+/* --- lasting faults --- */
 
-/* Corosync takes a link that works one way for dead. */
+/* Corosync treats a one-way link as dead. */
 static void faults_lay_cables(struct cluster *cluster, fault_sizes *has)
 {
     world_set cut[SIM_MACHINES] = {0};

@@ -1,5 +1,5 @@
-/* fence.c - a fence agent and its power switch.  The machine goes off some time after the order, and the
- * agent says so some time after that. */
+/* fence.c - simulates a fence agent and its power switch.  The machine goes off after a delay, and the agent
+ * reports that after a further delay. */
 #include <string.h>
 
 #include "tests/sim/machine.h"
@@ -14,7 +14,7 @@ static const char fence_metadata[] =
 
 struct shot {
     struct node_fence_result result;
-    unsigned life; /* of the daemon that wants to know */
+    unsigned life; /* the run of the daemon that awaits the result */
     int64_t ordered_ms;
     char input[1024];
 };

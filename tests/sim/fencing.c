@@ -1,6 +1,6 @@
-/* fencing.c - a fencing that is disturbed on its way, and the tests of fencing that the coordinator makes.
+/* fencing.c - tests disturbed fencing operations, and the coordinator's own fence tests.
  *
- * n1 coordinates and "db" runs on the last node; the judge sees to it that db never runs twice. */
+ * n1 coordinates and "db" runs on the last node.  The judge checks that db never runs twice. */
 #include <string.h>
 
 #include "lib/xml.h"
@@ -37,7 +37,7 @@ static struct cluster *make(struct report *report, unsigned nodes, uint64_t seed
                                                                     .print = report->print});
 
     expect_settled(report, cluster);
-    for (unsigned node = N2; node < nodes; node++) { /* attempts go round by seniority */
+    for (unsigned node = N2; node < nodes; node++) { /* the nodes take turns in order of seniority */
         cluster_crash(cluster, node, 100);
         cluster_elapse(cluster, 2000);
     }

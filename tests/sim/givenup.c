@@ -1,5 +1,5 @@
-/* givenup.c - a change that only one part of the cluster had is kept when the parts meet, and nothing else
- * is. */
+/* givenup.c - when partitions merge, a discarded configuration is saved if, and only if, it has a change that
+ * the others lack. */
 #include <stdio.h>
 #include <string.h>
 
@@ -7,9 +7,9 @@
 #include "tests/sim/story.h"
 
 enum {
-    LATER = 12000, /* ms: whoever can know has been asked */
+    LATER = 12000, /* ms until every node that could know has been asked */
     SEEDS = 20,
-    SEEDS_MAX = 200, /* until a configuration was given up at all */
+    SEEDS_MAX = 200, /* seeds to try until a configuration is discarded */
 };
 
 static const char *const exclusive[] = {"r", NULL};
@@ -53,8 +53,8 @@ static void expect_nothing(struct report *report, struct cluster *cluster)
                "nobody speaks of a configuration that was given up");
 }
 
-/* A node asks for a change, and its cable fails before the others, who are busy, have read of it.  Whether
- * the ring delivers it to them still is the seed's to say. */
+/* A node requests a change and is cut off before the busy other nodes have read it.  The seed decides whether
+ * the ring still delivers it to them. */
 static void cut_off_with(struct cluster *cluster, unsigned node, const char *change)
 {
     struct world *world = cluster_world(cluster);
@@ -150,7 +150,7 @@ static bool misses_something(const struct cluster *cluster, const char *snapshot
     return false;
 }
 
-/* Of two nodes, the one that the lock servers hear goes on. */
+/* With two nodes, the one that reaches the lock servers continues. */
 static void move_locks(struct cluster *cluster)
 {
     struct world *world = cluster_world(cluster);
@@ -188,7 +188,7 @@ static void fail_somehow(struct cluster *cluster, const char *change)
     }
 }
 
-/* Everybody changes something while everything fails; how many configurations were given up. */
+/* All nodes make changes during random faults.  Returns the number of discarded configurations. */
 static unsigned one_run(struct report *report, unsigned nodes, uint64_t seed)
 {
     struct cluster *cluster = make(report, nodes, seed);

@@ -1,4 +1,4 @@
-/* groups.c - stories of sync groups and of preempt_delay; see story.h.
+/* groups.c - scenarios for sync groups and preempt_delay; see story.h.
  *
  * The VIP `inner' is on eth0 and `outer' on eth1.  Corosync's token is much longer than the lease, so a move
  * within a lease is the guards' work. */

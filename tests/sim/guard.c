@@ -1,7 +1,7 @@
-/* guard.c - holdfast-guard: what daemon/guardd does around the real guard, in the simulated world.
+/* guard.c - simulates holdfast-guard: the counterpart of daemon/guardd around the real guard.
  *
- * The gates, the addresses and the watchdog are the kernel's: they go on as they were told when the guard is
- * stopped or killed.  Node N is 192.0.2.N on eth0. */
+ * Gates, addresses and the watchdog belong to the kernel, so they keep their state when the guard is stopped
+ * or killed.  Node N is 192.0.2.N on eth0. */
 #include "daemon/guard/guard.h"
 
 #include <string.h>
@@ -10,13 +10,13 @@
 
 #define LINK_PAUSE_FIRST (20 * SIM_MS)
 #define LINK_PAUSE_LAST (1000 * SIM_MS)
-#define OWNER UINT64_MAX /* as a client; an agent goes by its runner's life and its run */
+#define OWNER UINT64_MAX /* holdfastd's client id; an agent's is made of its runner's life and its run */
 
 enum { GUARD_PID = 3 };
 
 struct server_link {
     struct machine *machine;
-    struct connection *connection; /* NULL: none is tried */
+    struct connection *connection; /* NULL: neither connected nor connecting */
     int64_t pause;
     struct alarm retry;
 };
@@ -227,7 +227,7 @@ static void guard_set_watchdog(struct machine *machine, bool running)
     watchdog->running = running;
 }
 
-/* Its fault; NULL: none. */
+/* Returns the reason for a failure, or NULL. */
 static const char *guard_perform(struct machine *machine, const struct guard_update *update)
 {
     switch (update->action) {
@@ -261,7 +261,7 @@ static const char *guard_perform(struct machine *machine, const struct guard_upd
     case GUARD_DO_LOG:
         machine_log(machine, "guard: %s", update->log.text);
         break;
-    default: /* there are no neighbours and no routes here, and nobody takes a gate away */
+    default: /* neighbours, routes and the external removal of gates are not simulated */
         break;
     }
     return NULL;
@@ -330,7 +330,7 @@ void cluster_carrier(struct cluster *cluster, unsigned node, bool up)
     process_post(&machine->guard_process, SIM_LOCAL_DELAY, guard_on_network, machine, NULL, 0);
 }
 
-/* --- life --- */
+/* --- start and stop --- */
 
 static void guard_take_orders(struct machine *machine)
 {
@@ -414,7 +414,7 @@ bool sim_guard_has_servers(const struct machine *machine)
     return machine->guard != NULL && machine->guard->servers > 0;
 }
 
-/* The nodes have arranged lock servers: it gives up what it has by quorum, and begins anew. */
+/* Once the nodes have arranged lock servers, the guard gives up what it owns by quorum and restarts. */
 static void guard_on_sighup(void *context, const void *bytes, size_t length)
 {
     struct machine *machine = context;

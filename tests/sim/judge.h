@@ -1,13 +1,13 @@
-/* judge.h - what must always be true.  The shells tell the judges what their programs do, as they do it.
+/* judge.h - the invariants of the simulation.  The shells report each action of their programs to the judges.
  *
- * A judge goes by what machines do and what is on wires and disks, not by what a program believes. */
+ * A judge looks at what machines do and at what is on wires and disks, not at what a program believes. */
 #ifndef SIM_JUDGE_H
 #define SIM_JUDGE_H
 
 #include "arbiter/table.h"
 #include "tests/sim/machine.h"
 
-/* rule: a few words that are the same whenever it is broken; static. */
+/* rule is a short static string that identifies the invariant. */
 void judge_fail(struct cluster *cluster, const char *rule, const char *format, ...) HF_PRINTF(3, 4);
 
 /* --- owners.c: one owner --- */
@@ -17,21 +17,21 @@ void owners_claim(struct machine *machine, const struct operation *operation, en
 /* The gate or the address of a VIP has changed. */
 void owners_vip(struct machine *machine, unsigned vip);
 bool owners_answers(const struct machine *machine, unsigned vip);
-/* A guard sends a frame to a lock server; an advert of priority 0. */
+/* Called when a guard sends a frame to a lock server, or an advert of priority 0. */
 void owners_request(struct machine *machine, const void *bytes, size_t length);
 void owners_resign(struct machine *machine, unsigned vip);
 
-/* --- promises.c: lock servers keep their word, and holders count on no more --- */
+/* --- promises.c: lock servers honour their grants, and holders do not exceed them --- */
 
 struct promises *promises_new(void);
-/* A frame of locks reaches the server, or leaves it. */
+/* A frame of the lock protocol reaches or leaves the server. */
 void promises_frame(const struct connection *connection, const void *bytes, size_t length);
-/* A message about the copy and its answer, without their heads. */
+/* A message about the copy and its answer, without their headers. */
 void promises_copy(const struct connection *connection, const void *message, const void *answer);
 void promises_restored(struct machine *server, const struct table *table);
 void promises_written(struct machine *server);
 void promises_disk_lost(struct machine *server);
-/* A guard tells of its locks. */
+/* A guard reports the state of its locks. */
 void promises_news(struct machine *machine, const struct guard_frame *frame);
 /* The token with which the node owned the lock last; 0: it never did. */
 uint64_t promises_token(const struct machine *machine, const char *lock);
@@ -44,7 +44,7 @@ uint64_t promises_token(const struct machine *machine, const char *lock);
 /* A client of this node adds something to the configuration. */
 void ledger_write(struct machine *machine);
 void ledger_answer(struct machine *machine, uint64_t client, enum hf_error_kind answer);
-/* The node may decide with the configuration that it has.  at_rest: and nothing newer can be anywhere. */
+/* Checks the configuration of a node that may decide.  at_rest means that no newer one can exist. */
 void ledger_check(struct machine *machine, bool at_rest);
 unsigned ledger_acknowledged(const struct cluster *cluster);
 

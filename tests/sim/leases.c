@@ -1,6 +1,7 @@
-/* leases.c - three and more nodes become lock servers for each other (daemon/node/servers.c): all at once,
- * and with never a moment at which one may have an address by quorum and another by lease.  That is looked at
- * all the time (owners.c). */
+/* leases.c - three or more nodes become each other's lock servers (daemon/node/servers.c).
+ *
+ * They must switch together, so that an address is never owned by quorum on one node and by lease on another.
+ * owners.c checks this continuously. */
 #include "tests/sim/story.h"
 
 static const char *const exclusive[] = {"r", NULL};
@@ -15,7 +16,7 @@ enum {
     LONG = 3000, /* ms; longer than nodes wait for one that is missing */
 };
 
-/* All run the first release still. */
+/* All nodes start with version 0.1.0. */
 static struct cluster *make(const struct report *report, unsigned nodes, uint64_t seed)
 {
     struct cluster_options options = {.nodes = nodes,
@@ -140,7 +141,7 @@ static void mend(struct cluster *cluster, enum trouble trouble, unsigned node)
         cluster_power_on(cluster, node);
 }
 
-/* At each point of it, whichever node it is. */
+/* Interrupts the switch at various points and on various nodes. */
 static void it_is_broken_off_and_goes_on(struct report *report)
 {
     for (unsigned run = 0; run < RUNS && !report->bad; run++) {

@@ -1,7 +1,8 @@
-/* ledger.c - clients that change the configuration, and what they were told.
+/* ledger.c - clients that change the configuration and record the answers.
  *
- * A change that is acknowledged is on a majority of the nodes' disks or of the lock servers' at that moment,
- * and in every configuration that is decided with from then on.  One that was refused is in none. */
+ * When a change is acknowledged, it must be on the disks of a majority of the nodes or of the lock servers.
+ * It must also be in every configuration that is used for decisions afterwards.  A refused change must be in
+ * none. */
 #include <stdio.h>
 #include <string.h>
 
@@ -30,7 +31,7 @@ void ledger_write(struct machine *machine)
     cluster->ledger[cluster->n_written++] = written;
 }
 
-/* A server that has lost its disk may have had it. */
+/* A server that has lost its disk counts, because it may have had the change. */
 static bool ledger_server_has(unsigned server, const struct seal_keys *keys, const char *id)
 {
     HF_CLEANUP(hf_freep) char *folder = hf_asprintf("%u", server);

@@ -1,4 +1,4 @@
-/* load.c - what the clusters of random runs are configured to run. */
+/* load.c - the resources of the clusters in random runs. */
 #include <string.h>
 
 #include "lib/buf.h"
@@ -14,8 +14,7 @@ static void load_pair(struct hf_buf *xml, const char *set, const char *id, const
                   name, name, value, set);
 }
 
-/* Its timeout is longer than the cluster may take to get well: nobody can afford to wait for a lost result.
- */
+/* The timeout exceeds the allowed recovery time, so a run fails if the cluster waits for a lost result. */
 static void load_monitor(struct hf_buf *xml, const char *id, int seconds, const char *role)
 {
     hf_buf_printf(xml, "<op id='%s-%d' name='monitor' interval='%ds' timeout='120s'%s/>", id, seconds,

@@ -17,7 +17,7 @@ unsigned sim_lock_servers(const struct machine *machine)
     return machine->cluster->options.locks || machine->arranged != NULL ? machine->cluster->n_servers : 0;
 }
 
-/* --- guard.conf: it is there, and nobody edits it --- */
+/* --- guard.conf, which always exists and never changes --- */
 
 SIM_WRAP(int, access, const char *path, int mode)
 {

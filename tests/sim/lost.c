@@ -1,4 +1,5 @@
-/* lost.c - no device fences a machine that is lost: nobody starts what may still run there. */
+/* lost.c - without a fence device, no node may start a resource that could still be running on a lost
+ * node. */
 #include "tests/sim/story.h"
 
 #include <stdio.h>
@@ -11,7 +12,7 @@
 
 static const char *const exclusive[] = {"slow", "after", "quick", NULL};
 
-/* A resource whose stop is given so long. */
+/* A resource with the given stop timeout. */
 #define STOPS(id, timeout)                                                                                   \
     STORY_RESOURCE("<primitive id='" id "' class='ocf' provider='heartbeat' type='Dummy'><operations>"       \
                    "<op id='" id "-m' name='monitor' interval='100ms' timeout='20s'/>"                       \
@@ -60,7 +61,7 @@ static void expect_all_but_on(struct report *report, const struct cluster *clust
                "it runs on a node that decides");
 }
 
-/* Its node is cut off, and needs 8 s for each of the two, one after the other. */
+/* The node is cut off, and stops the two resources in sequence, taking 8 s for each. */
 static void what_stops_slowly_is_waited_for(struct report *report)
 {
     for (uint64_t seed = 1; seed <= 12; seed++) {
@@ -72,7 +73,7 @@ static void what_stops_slowly_is_waited_for(struct report *report)
         cut_off(cluster, (unsigned)where);
         cluster_elapse(cluster, 12000);
         expect(report, cluster_where(cluster, "quick") >= 0, "what stops soon is not held up by the others");
-        if (seed % 3 == 0) /* whoever coordinates: the next one knows what the last one waited for */
+        if (seed % 3 == 0) /* the wait must survive a restart of all daemons */
             for (unsigned node = 0; node < world_size(cluster_world(cluster)); node++)
                 cluster_crash(cluster, node, 200);
         cluster_elapse(cluster, 45000);
@@ -99,7 +100,7 @@ static void a_clock_set_back_delays_no_takeover(struct report *report)
     cluster_free(cluster);
 }
 
-/* A person knows that the machine is off. */
+/* An administrator confirms that the machine is off. */
 static void a_confirmed_death_is_not_waited_for(struct report *report)
 {
     char request[64];
@@ -123,8 +124,8 @@ static void a_confirmed_death_is_not_waited_for(struct report *report)
     }
 }
 
-/* The daemon that took over begins anew: what runs there runs on.  After a power cut nobody knows what the
- * other machine runs, so that all is waited for. */
+/* If the surviving daemon restarts, its resources keep running.  After a power cut, it no longer knows what
+ * the other machine runs, so all resources must wait. */
 static void who_begins_anew_waits_for_what_may_run(struct report *report)
 {
     struct cluster *cluster = make(report, 2, 30, true);
@@ -154,8 +155,7 @@ static void who_begins_anew_waits_for_what_may_run(struct report *report)
     cluster_free(cluster);
 }
 
-/* Nothing is stopped on a node in maintenance, and all that the others knew of it is gone with their daemons.
- */
+/* A node in maintenance stops nothing.  The others must respect that even after their daemons restart. */
 static void maintenance_outlives_the_others(struct report *report)
 {
     char request[128];
@@ -186,7 +186,7 @@ static void maintenance_outlives_the_others(struct report *report)
     }
 }
 
-/* Who boots alone takes the others for lost, and says so while they are found: each of them contradicts. */
+/* A node that boots alone declares the others lost just as they join.  Each of them must correct that. */
 static void who_is_there_is_not_called_lost(struct report *report)
 {
     for (int64_t i = 0; i < 120; i++) {
@@ -197,7 +197,7 @@ static void who_is_there_is_not_called_lost(struct report *report)
         cluster_power_off(cluster, 0);
         cluster_elapse(cluster, 5000);
         cluster_power_on(cluster, 0);
-        cluster_elapse(cluster, 10 + i % 30); /* it says so after some 24 ms */
+        cluster_elapse(cluster, 10 + i % 30); /* the declaration comes after about 24 ms */
         cluster_heal(cluster);
         expect_settled(report, cluster);
 
@@ -217,7 +217,7 @@ static void put_on_standby(struct report *report, struct cluster *cluster, unsig
     expect_done(report, cluster, node, request);
 }
 
-/* The node is cut off before, as or after it begins a start of 15 s, behind which its stop has to wait. */
+/* The node is cut off around the beginning of a 15 s start.  Its stop has to wait for that start. */
 static void a_start_under_way_is_waited_for(struct report *report)
 {
     static const char one[] = STORY_BEGIN("false") STOPS("quick", "2s") "</change>";
@@ -245,7 +245,7 @@ static void a_start_under_way_is_waited_for(struct report *report)
     }
 }
 
-/* --- a machine that is heard without its daemon --- */
+/* --- a reachable machine without its daemon --- */
 
 enum { FOR_GOOD_MS = 3600 * 1000 };
 
@@ -323,7 +323,7 @@ static void a_node_that_left_is_not_waited_for(struct report *report)
     }
 }
 
-/* The copy at the lock servers shows that it has decided since. */
+/* The copy at the lock servers shows that the node has made decisions since it left. */
 static void a_node_that_left_may_have_come_back(struct report *report)
 {
     struct cluster *cluster = make(report, 2, 75, true);

@@ -87,7 +87,7 @@ void machine_boot(struct machine *machine)
     machine->clock.base = (2000 + machine_random(machine, 20000)) * SIM_MS;
 }
 
-/* The kernel goes first: nobody hears of connections that end. */
+/* The kernel stops first, so that peers are not notified of closed connections. */
 void machine_halt(struct machine *machine)
 {
     if (!machine->kernel.runs)

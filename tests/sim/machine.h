@@ -1,6 +1,6 @@
-/* machine.h - a simulated machine from the inside: what the files behind cluster.h share.
+/* machine.h - the internals of a simulated machine, shared by the files that implement cluster.h.
  *
- * Each program of a real machine has a file here that is its shell; doc/simulation.md has the table. */
+ * Each real program has a simulated shell in this directory.  doc/simulation.md lists them. */
 #ifndef SIM_MACHINE_H
 #define SIM_MACHINE_H
 
@@ -15,24 +15,24 @@ enum {
     SIM_MACHINES = WORLD_NODES + 1, /* the arbiter comes after the nodes */
     SIM_VIPS = 3,
     SIM_FIRST_VIP = 100,   /* the last byte of its address */
-    SIM_DRIFT_PPM = 50000, /* what the lock protocol allows a clock, either way */
+    SIM_DRIFT_PPM = 50000, /* the clock drift that the lock protocol tolerates, in either direction */
 };
 
-/* What is wrong with a machine for a while.  Zero-initialised: nothing. */
+/* The temporary faults of a machine.  All zero means healthy. */
 struct ailments {
-    int64_t server_disk_ms; /* a write of its lock server takes up to so long */
+    int64_t server_disk_ms; /* maximum duration of a write by its lock server */
     bool server_disk_full;
     bool gates_stuck;
-    char barred[GUARD_NAME_MAX + 1];      /* what its guard asks about this lock never arrives */
-    unsigned start_percent, stop_percent; /* fail */
-    unsigned lie_percent;                 /* of starts and recurring monitors */
-    int64_t agent_ms;                     /* any operation may take so much longer */
+    char barred[GUARD_NAME_MAX + 1];      /* its guard's requests for this lock are dropped */
+    unsigned start_percent, stop_percent; /* failure rates */
+    unsigned lie_percent;                 /* rate of false results from starts and recurring monitors */
+    int64_t agent_ms;                     /* maximum extra duration of any operation */
 };
 
-/* One direction between two machines, for all but corosync.  Zero-initialised is sound. */
+/* One direction of a link, for all traffic except corosync's.  All zero means healthy. */
 struct cable {
     bool cut;
-    bool garbles; /* frames of locks are lost, repeated and overtaken: more than TCP does to them */
+    bool garbles; /* lock frames are lost, repeated and reordered, which is worse than TCP */
     int64_t lag_ms;
 };
 
@@ -44,13 +44,13 @@ struct machine {
     char name[12];
     struct ailments ailments;
     struct {
-        int64_t base, since; /* it read base at the true time since */
-        int64_t ppm;         /* it gains so much */
-        int64_t wall_step;   /* s by which the wall clock is off */
+        int64_t base, since; /* the clock showed `base' at the true time `since' */
+        int64_t ppm;         /* drift; positive is fast */
+        int64_t wall_step;   /* offset of the wall clock in seconds */
     } clock;
     struct process kernel, guard_process, runner_process, server_process; /* kernel: runs while it is on */
 
-    /* Each is its file's own, and NULL while that program does not run. */
+    /* Each is private to its file, and NULL while that program is not running. */
     struct daemon *daemon;
     struct system *system;
     struct copier *copier;
@@ -58,7 +58,7 @@ struct machine {
     struct sim_runner *runner;
     struct sim_server *server;
 
-    /* Until the power goes. */
+    /* State that a power cut erases. */
     uint64_t boot;
     struct service *services;
     char *attributes;           /* NODE_REMEMBER */
@@ -70,7 +70,7 @@ struct machine {
     uint64_t asking[SIM_VIPS];      /* the run of an agent that waits for the guard; 0: none */
     struct alarm watchdog, restart; /* restart: of holdfastd */
 
-    /* On its disk, beside the CIB and the lock server's copy. */
+    /* State on disk, in addition to the CIB and the lock server's copy. */
     struct node_kept *kept;
     size_t n_kept, kept_capacity;
     struct hf_buf given_up, records;
@@ -83,7 +83,7 @@ struct machine {
     bool first_release; /* its guard knows nothing of arranged servers */
     unsigned shots;
     int64_t halted_at;
-    bool abandoned;      /* an operator has ended its maintenance, and it could not hear of that */
+    bool abandoned;      /* its maintenance was ended while it was unreachable */
     int64_t hindered_at; /* when it was last unable to stop what it runs; 0: never */
 };
 
@@ -110,14 +110,14 @@ struct cluster {
     bool is_split, was_split; /* corosync has had a fault */
     char *last_shot;
     int64_t last_shot_at;
-    uint64_t requests; /* by cluster_request(); the last one's reply: */
+    uint64_t requests; /* counts cluster_request() calls; the last reply follows */
     char *reply;
     enum hf_error_kind answer;
 };
 
 /* --- machine.c: power, clock and log --- */
 
-/* CLOCK_BOOTTIME, ns; the true time at which it reads that; seconds since 1970. */
+/* Return CLOCK_BOOTTIME in ns, the true time at which that clock shows local, and seconds since 1970. */
 int64_t machine_now(const struct machine *machine);
 int64_t machine_when(const struct machine *machine, int64_t local);
 int64_t machine_wall(const struct machine *machine);
@@ -125,7 +125,7 @@ void machine_drift(struct machine *machine, int64_t ppm);
 int64_t machine_random(const struct machine *machine, int64_t limit);
 bool machine_chance(const struct machine *machine, unsigned percent);
 void machine_log(const struct machine *machine, const char *format, ...) HF_PRINTF(2, 3);
-/* The kernel alone: no program runs yet. */
+/* Starts only the kernel, without any program. */
 void machine_boot(struct machine *machine);
 void machine_halt(struct machine *machine);
 void machine_free(struct machine *machine);
@@ -134,9 +134,9 @@ void machine_free(struct machine *machine);
 
 /* A client's handlers. */
 struct tcp_client {
-    bool copies;         /* it speaks of the copy of the configuration, and not of locks */
+    bool copies;         /* it uses the copy protocol instead of the lock protocol */
     event_handler *data; /* with the connection as context */
-    void (*changed)(struct connection *connection, bool up); /* it stands; or it failed, or has ended */
+    void (*changed)(struct connection *connection, bool up); /* up: connected; else failed or closed */
 };
 
 struct connection {
@@ -144,7 +144,7 @@ struct connection {
     struct machine *node, *server;
     struct process *process; /* on the node */
     const struct tcp_client *client;
-    bool at_node, at_server; /* open there */
+    bool at_node, at_server; /* whether each end is open */
     bool up;
     struct copytalk *talk; /* the server's */
     struct tcp_way {
@@ -157,7 +157,7 @@ struct connection {
 struct connection *tcp_connect(struct machine *node, struct process *process, unsigned server,
                                const struct tcp_client *client);
 void tcp_send(struct tcp_way *way, const void *bytes, size_t length);
-/* Closes the end from which this way leads; what was sent still arrives. */
+/* Closes the sending end of this direction.  Data that was already sent still arrives. */
 void tcp_close(struct tcp_way *way);
 void tcp_free(struct cluster *cluster);
 
@@ -165,24 +165,24 @@ void tcp_free(struct cluster *cluster);
 
 void sim_server_start(struct machine *machine);
 void sim_server_kill(struct machine *machine);
-/* It gets the key; is_new: and the word that the cluster begins at term. */
+/* Gives the server the cluster's key.  With is_new, also tells it that the cluster begins at term. */
 void sim_server_introduce(struct machine *machine, bool is_new, uint64_t term);
 void sim_server_lose_disk(struct machine *machine);
 bool sim_server_accepts(const struct machine *machine, bool copies);
-/* No bytes: the client has closed it. */
+/* Length 0 means that the client has closed the connection. */
 void sim_server_receive(struct connection *connection, const void *bytes, size_t length);
 
-/* --- system.c: what holdfastd's own shell finds in place of Linux and libqb --- */
+/* --- system.c: replacements for Linux and libqb in holdfastd's real shell --- */
 
 void system_open(struct machine *machine);
 void system_close(struct machine *machine);
-/* The calls that follow are this machine's holdfastd's. */
+/* Attributes the following calls to this machine's holdfastd. */
 void system_enter(struct machine *machine);
 struct machine *system_machine(void);
-/* The other end of one of its sockets writes, or is gone. */
+/* The peer of one of holdfastd's sockets writes or hangs up. */
 void system_write(struct machine *machine, enum sim_socket socket, const void *bytes, size_t length);
 void system_hang_up(struct machine *machine, enum sim_socket socket);
-/* Those ends read; the context is the machine.  No bytes: holdfastd has closed the socket. */
+/* The peers' read handlers.  The context is the machine.  Length 0 means that holdfastd closed the socket. */
 event_handler sim_guard_read, sim_runner_read, copier_read;
 
 /* --- daemon.c: holdfastd; copier.c: holdfast-copy; fence.c: fence agents --- */
@@ -193,7 +193,7 @@ void daemon_request(struct machine *machine, uint64_t client, const char *text);
 void daemon_sigterm(struct machine *machine);
 /* NULL if the daemon does not run. */
 const struct node *daemon_node(const struct machine *machine);
-/* It has heard of all machines that are on and all daemons that run, and of no others. */
+/* Whether the daemon sees exactly the machines that are on and the daemons that are running. */
 bool daemon_knows_all(const struct machine *machine);
 
 void copier_start(struct machine *machine);
@@ -206,9 +206,9 @@ void sim_fence(struct machine *machine, const struct node_effect *effect);
 void sim_guard_start(struct machine *machine);
 void sim_guard_kill(struct machine *machine);
 void sim_guard_sighup(struct machine *machine);
-/* An agent's order; the agent ends with the answer. */
+/* Sends an agent's order to the guard.  The agent exits when the answer arrives. */
 void sim_guard_order(struct machine *machine, uint64_t run, const struct guard_frame *order);
-/* What it says of a VIP; NULL if it has none. */
+/* Returns the guard's state of a VIP, or NULL if it does not know the VIP. */
 const struct vip_state *sim_guard_vip(const struct machine *machine, const char *id);
 bool sim_guard_has_servers(const struct machine *machine);
 
@@ -225,7 +225,7 @@ void sim_runner_exit(struct machine *machine, uint64_t run, int rc);
 
 enum service_state { SERVICE_STOPPED, SERVICE_STARTED, SERVICE_PROMOTED };
 
-/* What an agent looks after on one machine. */
+/* The actual state of a resource on one machine. */
 struct service {
     struct service *next;
     char *id;
@@ -245,11 +245,11 @@ const char *agent_param(const struct operation *operation, const char *name);
 void agent_begin(struct machine *machine, uint64_t run, const struct operation *operation);
 void agent_exit(struct machine *machine, uint64_t run, int rc);
 
-/* Its place among options.vips; -1: it is none. */
+/* Returns the index of id in options.vips, or -1. */
 int vip_agent_index(const struct cluster *cluster, const char *id);
-/* False while the guard cannot be spoken to. */
+/* Returns false while the guard is unreachable. */
 bool vip_agent_act(struct machine *machine, uint64_t run, const struct operation *operation);
-/* The guard has answered one; it is gone. */
+/* Called when the guard has answered an agent, and when the guard has died. */
 void vip_agent_answered(struct machine *machine, uint64_t run, bool done);
 void vip_agents_hang_up(struct machine *machine);
 

@@ -1,14 +1,14 @@
-/* owners.c - one owner for each VIP and each exclusive resource.
+/* owners.c - checks that each VIP and each exclusive resource has at most one owner.
  *
- * A second owner can only come about when a gate opens, an address is assigned or an agent begins to start or
- * promote: judging each of these is judging every moment. */
+ * A second owner can appear only when a gate opens, an address is assigned, or an agent begins a start or
+ * promotion.  Checking these events therefore covers every moment. */
 #include <inttypes.h>
 #include <string.h>
 
 #include "tests/locksim/gate.h"
 #include "tests/sim/judge.h"
 
-#define HINDRANCE_LASTS (30000 * SIM_MS) /* until a machine that can act again has stopped what it must */
+#define HINDRANCE_LASTS (30000 * SIM_MS) /* time for a recovered machine to stop its resources */
 
 /* --- resources --- */
 
@@ -20,9 +20,9 @@ static bool owners_is_exclusive(const struct cluster *cluster, const char *resou
     return claim == SERVICE_PROMOTED;
 }
 
-/* What a user gives up who has neither fence device nor watchdog: a machine has to stop things by itself
- * after a partition.  As long as the others hear it they know better.  A daemon that leaves in maintenance
- * disarms the watchdog. */
+/* Without a fence device or a watchdog, safety depends on a partitioned machine stopping its own resources. A
+ * machine that cannot do so is excused, unless the others can still reach it.  A daemon that leaves in
+ * maintenance disarms the watchdog. */
 static bool owners_is_excused(const struct machine *machine)
 {
     bool disarmed = machine->cluster->options.watchdog_ms > 0 && machine->watchdog.at == SIM_NEVER;
@@ -89,7 +89,7 @@ void owners_vip(struct machine *machine, unsigned vip)
                        cluster->options.vips[vip]);
 }
 
-/* The guard's updates are performed in their order: what is open now was not shut earlier in the list. */
+/* The guard's updates are performed in order, so a gate that is open now was not shut before this request. */
 void owners_request(struct machine *machine, const void *bytes, size_t length)
 {
     struct cluster *cluster = machine->cluster;

@@ -1,4 +1,5 @@
-/* partitions.c - two nodes and their lock servers: what was acknowledged is there, whoever goes on alone. */
+/* partitions.c - with two nodes and lock servers, acknowledged changes survive whichever node continues
+ * alone. */
 #include "tests/sim/story.h"
 
 #include <stdio.h>
@@ -27,7 +28,7 @@ static struct cluster *make(const struct report *report, unsigned nodes, uint64_
     return cluster_new(&options);
 }
 
-/* The lock servers hear this node, and the others neither them nor it. */
+/* Partitions the cluster so that only this node reaches the lock servers. */
 static void leave_alone(struct cluster *cluster, unsigned node)
 {
     unsigned side[WORLD_NODES] = {0};
@@ -72,7 +73,7 @@ static void cables_lose_nothing(struct report *report)
     }
 }
 
-/* One works alone and dies; the other comes back alone and goes on where that one ended. */
+/* One node works alone and dies.  The other restarts alone and resumes with the latest configuration. */
 static void who_comes_back_alone_goes_on(struct report *report)
 {
     for (uint64_t seed = 1; seed <= 12; seed++) {
@@ -103,7 +104,7 @@ static void who_comes_back_alone_goes_on(struct report *report)
     }
 }
 
-/* Lock servers of the first release keep nothing: then it is as it was. */
+/* Lock servers of version 0.1.0 store no copy, so the cluster behaves as in that version. */
 static void old_servers_do_not_hold_it_up(struct report *report)
 {
     struct cluster *cluster = make(report, 2, 5, true);
@@ -145,7 +146,7 @@ static void a_part_hands_over_to_another(struct report *report)
     }
 }
 
-/* Cables, the way to the lock servers, power and daemons, in any order. */
+/* Injects a random fault in the cables, the path to the lock servers, the power or a daemon. */
 static void disturb(struct cluster *cluster)
 {
     struct world *world = cluster_world(cluster);

@@ -1,6 +1,6 @@
-/* plan.h - all that makes one random run: the kind of cluster, and which fault strikes when.
+/* plan.h - the definition of a random run: the kind of cluster and the schedule of faults.
  *
- * A plan can be printed as a story and read back; doc/simulation.md has an example. */
+ * A plan can be printed as text and read back.  doc/simulation.md has an example. */
 #ifndef SIM_PLAN_H
 #define SIM_PLAN_H
 
@@ -10,7 +10,8 @@
 
 #include "lib/error.h"
 
-/* Its name in a story, and what it means: @ is the machine it is on, & the other one, # its size. */
+/* Each fault's name and description.  @ stands for its machine, & for the other machine, and # for its
+ * size. */
 #define FAULT_KINDS(X)                                                                                       \
     X(FAULT_CUT, "cut", "the cable between @ and & is cut")                                                  \
     X(FAULT_MUTE, "mute", "nothing gets from @ to &")                                                        \
@@ -64,18 +65,18 @@ struct fault {
 
 enum plan_right { RIGHT_SERVERS, RIGHT_ARRANGED, RIGHT_QUORUM };
 enum plan_protection { PROTECTION_FENCE, PROTECTION_WATCHDOG, PROTECTION_NONE };
-/* What is configured; each is 0 or 1. */
+/* The resources that a plan may configure.  Each is 0 or 1. */
 enum plan_load { LOAD_VIP, LOAD_VIP_PAIR, LOAD_PLAIN, LOAD_LEASED, LOAD_GROUP, LOAD_PROMOTABLE, LOADS };
 
 enum {
     PLAN_FAULTS_MAX = 160,
-    PLAN_BEGIN_MS = 10000, /* no fault before: the cluster is being set up */
+    PLAN_BEGIN_MS = 10000, /* no faults before this time, while the cluster is set up */
     PLAN_END_MS = 60000,
     PLAN_TIMEOUT_MS = 5000, /* of starts, stops, promotions and demotions */
 };
 
 struct plan {
-    int64_t seed; /* of all that is not said here */
+    int64_t seed; /* determines everything that the plan does not specify */
     int64_t nodes, right, protection, lease_ms, token_ms;
     int64_t load[LOADS];
     struct fault faults[PLAN_FAULTS_MAX];
@@ -84,7 +85,7 @@ struct plan {
 
 void plan_print(const struct plan *plan, FILE *to);
 void plan_print_fault(const struct plan *plan, const struct fault *fault, FILE *to);
-/* Whether these words could be among those of its first line. */
+/* Whether the plan matches words, which have the syntax of its first line. */
 bool plan_is(const struct plan *plan, const char *words);
 struct hf_error *plan_read(const char *path, struct plan *plan) HF_MUST_CHECK;
 

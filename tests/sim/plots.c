@@ -1,8 +1,8 @@
-/* plots.c - where faults come from.
+/* plots.c - generates random faults.
  *
- * Each run has some kinds of fault and lacks the others, which finds more than a little of everything: few
- * things go wrong in a cluster that is down all the time.  Faults come alone, or in plots: a few that belong
- * together, at random distances.  Most are aimed at a node that owns something. */
+ * Each run uses only some kinds of fault.  That finds more bugs than using all kinds, because little can go
+ * wrong in a cluster that is always down.  Faults come alone or in plots, which are related faults at random
+ * intervals.  Most are aimed at a node that owns something. */
 #include "tests/sim/machine.h"
 #include "tests/sim/run.h"
 
@@ -25,7 +25,7 @@ static bool one_in(struct plotter *plotter, int64_t count)
     return between(plotter, 1, count) == 1;
 }
 
-/* One of the bits that are set. */
+/* Picks one of the set bits at random. */
 static unsigned one_of(struct plotter *plotter, uint64_t bits)
 {
     for (int64_t skip = between(plotter, 1, __builtin_popcountll(bits)); skip > 1; skip--)
@@ -67,7 +67,7 @@ static int64_t size_of(struct scene *scene, enum fault_kind kind)
     }
 }
 
-/* The plan stays in the order of time. */
+/* Inserts a fault, keeping the plan sorted by time. */
 static void add(struct scene *scene, enum fault_kind kind, int64_t on, int64_t lasts)
 {
     struct plan *plan = scene->plan;
@@ -93,7 +93,7 @@ static void later(struct scene *scene, int64_t least, int64_t most)
 
 /* --- plots --- */
 
-/* Any one, and often a client just then. */
+/* A single fault of any kind, often with a client's request at the same time. */
 static void plot_single(struct scene *scene)
 {
     enum fault_kind kind = one_of(scene->plotter, scene->plotter->kinds);
@@ -139,7 +139,7 @@ static void plot_busy(struct scene *scene)
         scene->plan->lease_ms + a_while(scene));
 }
 
-/* An owner's requests are late, so that others bid, at a server whose disk ails and which then dies. */
+/* The owner's requests are delayed, so that others bid.  A server has disk problems and then dies. */
 static void plot_contest(struct scene *scene)
 {
     int64_t lease = scene->plan->lease_ms;
@@ -151,7 +151,7 @@ static void plot_contest(struct scene *scene)
         between(scene->plotter, 1, 50));
 }
 
-/* Leases are lost again while the cluster is at work on their last loss. */
+/* Leases are lost again while the cluster is still recovering from the previous loss. */
 static void plot_flutter(struct scene *scene)
 {
     add(scene, FAULT_SLOW_AGENTS, scene->victim, 20000);
@@ -181,7 +181,7 @@ static void plot_upgrade(struct scene *scene)
     add(scene, FAULT_COROSYNC, scene->victim, 22000);
 }
 
-/* A node is away for longer than the others wait for it, and has trouble of its own. */
+/* A node is away for longer than the others wait for it, and has a fault of its own. */
 static void plot_exile(struct scene *scene)
 {
     static const enum fault_kind troubles[] = {FAULT_SLOW_AGENTS, FAULT_SLOW_AGENTS, FAULT_STOP_DAEMON,
@@ -275,10 +275,10 @@ struct plotter plots_begin(int64_t seed, struct plan *plan)
     plan->right = plan->nodes == 2 ? RIGHT_SERVERS : between(&plotter, RIGHT_SERVERS, RIGHT_QUORUM);
     plan->protection = between(&plotter, PROTECTION_FENCE, PROTECTION_NONE);
     if (plan->right == RIGHT_QUORUM && plan->protection == PROTECTION_WATCHDOG)
-        plan->protection = PROTECTION_NONE; /* it guards locks */
+        plan->protection = PROTECTION_NONE; /* the watchdog needs locks */
     plan->lease_ms = leases[between(&plotter, 0, HF_ARRAY_LENGTH(leases) - 1)];
     if (plan->nodes > 3 && plan->lease_ms == 100)
-        plan->lease_ms = 300; /* renewals would take most of the time of all runs */
+        plan->lease_ms = 300; /* renewals would dominate the simulation's run time */
     plan->token_ms = one_in(&plotter, 3) ? 3000 : 1000;
     plan->load[LOAD_VIP] = !one_in(&plotter, 3);
     plan->load[LOAD_VIP_PAIR] = one_in(&plotter, 10);

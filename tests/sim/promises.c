@@ -1,7 +1,7 @@
-/* promises.c - lock servers keep their word, and holders count on no more than they were promised.
+/* promises.c - checks that lock servers honour their grants, and that holders do not exceed them.
  *
- * Two owners take a broken promise on a majority of servers at the wrong moment.  Judging each promise by
- * itself, from the frames on the wire, shows a fault of the protocol without that coincidence. */
+ * Split-brain needs broken promises on a majority of servers at the same moment.  Checking each promise
+ * separately, from the frames on the wire, finds protocol bugs without that coincidence. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -10,18 +10,18 @@
 
 enum { LOCKS = 8 };
 
-/* What one server said last of one lock. */
+/* One server's latest grant of one lock. */
 struct promise {
     const struct machine *holder;
     uint64_t term;
-    int64_t until; /* true time, had the server the fastest clock that is allowed */
+    int64_t until; /* true time, assuming the fastest server clock that is allowed */
     uint64_t boot; /* of the holder */
 };
 
 struct judged_lock {
     char name[FRAME_NAME_MAX + 1];
     struct promise promises[GUARD_SERVERS_MAX];
-    char on_disk[GUARD_SERVERS_MAX][FRAME_NAME_MAX + 1]; /* the holder, to a server that started now */
+    char on_disk[GUARD_SERVERS_MAX][FRAME_NAME_MAX + 1]; /* the holder that a restarted server would see */
     uint64_t tokens[WORLD_NODES], top;
     const struct machine *owner; /* of the top token */
     int64_t until;
@@ -83,7 +83,7 @@ static void promises_grant(const struct connection *connection, const struct fra
                          cluster->promises->boots[connection->server->number][connection->node->number]};
 }
 
-/* A server owes nothing to a boot that has ended, and all to the next one. */
+/* A revocation voids the grants to a boot that has ended, but not those to the next boot. */
 static void promises_revoke(const struct machine *server, uint64_t boot)
 {
     struct cluster *cluster = server->cluster;
@@ -104,7 +104,7 @@ void promises_frame(const struct connection *connection, const void *bytes, size
     uint64_t boot;
 
     if (frame_decode(bytes, length, &frame, items) != NULL)
-        abort(); /* no cable changes a byte */
+        abort(); /* the simulated network never corrupts data */
     memcpy(&boot, frame.boot, sizeof(boot));
     if (frame.type == FRAME_HELLO)
         connection->node->cluster->promises->boots[connection->server->number][connection->node->number] =
@@ -157,7 +157,7 @@ void promises_written(struct machine *server)
     hf_error_free(record_read(server->records.data, server->records.length, promises_record, server, &file));
 }
 
-/* Its leases hold all the same. */
+/* The server's leases remain valid even though its disk is lost. */
 void promises_disk_lost(struct machine *server)
 {
     struct promises *promises = server->cluster->promises;

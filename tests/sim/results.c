@@ -19,7 +19,7 @@ static struct cluster *make(const struct report *report, unsigned nodes, uint64_
     return cluster_new(&options);
 }
 
-/* A member that is silent while the group changes keeps all others from saying anything for seconds. */
+/* A member that is silent during a membership change blocks all messages for several seconds. */
 static void a_result_waits_for_the_group(struct report *report)
 {
     for (uint64_t seed = 1; seed <= 5; seed++) {
@@ -40,8 +40,8 @@ static void a_result_waits_for_the_group(struct report *report)
     }
 }
 
-/* What was under way ends with the runner, and is no failure of the resource: it is looked for and stopped,
- * or started, again. */
+/* An operation that dies with the runner is not a resource failure.  The resource is probed, and the stop or
+ * start is repeated. */
 static void what_a_runner_takes_along_is_done_again(struct report *report)
 {
     static const char *const operations[] = {"stop", "start"};

@@ -11,7 +11,7 @@ enum {
     WELL_WITHIN_MS = 90000,
     WELL_FOR_MS = 2000,
     WATCHDOG_MS = 2000,
-    OPERATOR_MS = 20000, /* after the faults, until a person looks at a stop that failed */
+    OPERATOR_MS = 20000, /* time after the faults until an operator handles a failed stop */
 };
 
 static struct cluster *run_set_up(const struct plan *plan, bool print)
@@ -37,7 +37,7 @@ static struct cluster *run_set_up(const struct plan *plan, bool print)
     });
 }
 
-/* Drawing does not touch the cluster: the run is the same without it. */
+/* Drawing faults does not affect the cluster, so replaying the plan gives the same run. */
 static void run_faults(struct cluster *cluster, struct plan *plan, struct plotter *plotter)
 {
     int64_t draw_at = plotter == NULL ? INT64_MAX : PLAN_BEGIN_MS;
@@ -56,7 +56,7 @@ static void run_faults(struct cluster *cluster, struct plan *plan, struct plotte
     }
 }
 
-/* --- getting well --- */
+/* --- recovery --- */
 
 static bool run_agree(const struct node *one, const struct node *other)
 {
@@ -67,7 +67,7 @@ static bool run_agree(const struct node *one, const struct node *other)
            cib_digest_equal(cib_document_status_digest(a), cib_document_status_digest(b));
 }
 
-/* The rule that is broken if it stays so, and by what; NULL: all is well. */
+/* Returns the rule that the current state would break if it lasted, and sets *what.  NULL means recovered. */
 static const char *run_ailment(const struct cluster *cluster, const struct plan *plan, const char **what)
 {
     for (const struct machine *machine = cluster->machines; machine < cluster->machines + plan->nodes;
@@ -86,8 +86,8 @@ static const char *run_ailment(const struct cluster *cluster, const struct plan 
     return cluster_is_settled(cluster) ? NULL : "the cluster comes to rest";
 }
 
-/* An operator ends each standby and maintenance, until that is acknowledged; from which fault on it is not.
- */
+/* Ends each standby and maintenance as an operator would.  Returns the index of the first fault for which
+ * that was not acknowledged. */
 static size_t run_take_back(struct cluster *cluster, const struct plan *plan, size_t from)
 {
     for (; from < plan->count; from++) {

@@ -7,7 +7,7 @@
 
 enum { N1, N2, WATCHDOG_MS = 2000, LONG_MS = 60000 };
 
-/* Without quorum n2 keeps the resource: nothing but a reset ends it. */
+/* n2 keeps the resource without quorum, so only a reset stops it. */
 #define CONFIGURATION(timeout)                                                                               \
     STORY_BEGIN("true")                                                                                      \
     "<create into='crm_config'><cluster_property_set id='watchdog'>"                                         \

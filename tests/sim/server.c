@@ -19,7 +19,7 @@ struct sim_server {
     int64_t copies_busy_until;
     struct record *queue; /* for the next batch */
     size_t queued, capacity;
-    struct hf_buf writing;        /* the batch that the disk is at; empty: none */
+    struct hf_buf writing;        /* the batch being written; empty: none */
     uint64_t batch;               /* its number */
     uint64_t first, last, ticket; /* its tickets, and the last one queued */
     bool must_snapshot;
@@ -34,8 +34,7 @@ static int64_t server_write_time(const struct machine *machine)
     return 100 * SIM_US + machine_random(machine, (1 + machine->ailments.server_disk_ms) * SIM_MS);
 }
 
-/* A write that nobody calls done is there in full, in part, or not; a new file has replaced the old, or not.
- */
+/* An unfinished write reaches the disk fully, partly or not at all.  A file is replaced atomically. */
 static void server_put_batch(struct machine *machine, bool done)
 {
     struct sim_server *server = machine->server;
@@ -135,7 +134,7 @@ static void server_tick(void *context)
     server_step(context, (struct table_event){.type = TABLE_TICK});
 }
 
-/* A request without what it asks about one lock; false if it is no request. */
+/* Copies a request without its items for one lock.  Returns false if the frame is not a request. */
 static bool server_bar(const char *lock, const void *bytes, size_t length, struct frame_writer *rest)
 {
     struct frame frame;
@@ -193,7 +192,7 @@ static void server_take_copy(void *context, const void *bytes, size_t length)
         size = (size_t)copy_size(message, length - at);
         if (!copytalk_take(&machine->server->book, connection->talk, message + COPY_HEAD, size - COPY_HEAD,
                            &answer))
-            abort(); /* the keeper made it */
+            abort(); /* the keeper sends only valid messages */
         promises_copy(connection, message + COPY_HEAD, answer.data + COPY_HEAD);
         tcp_send(&connection->to_node, answer.data, answer.length);
     }
@@ -217,7 +216,7 @@ void sim_server_receive(struct connection *connection, const void *bytes, size_t
     }
 }
 
-/* --- life --- */
+/* --- start and stop --- */
 
 bool sim_server_accepts(const struct machine *machine, bool copies)
 {

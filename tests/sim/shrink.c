@@ -1,7 +1,7 @@
-/* shrink.c - the fewest faults that break the same rule.
+/* shrink.c - finds the fewest faults that still break the same rule.
  *
- * Without one fault every later delay is drawn otherwise, and a race may go the other way although that fault
- * had no part in it.  So a smaller plan is given a few seeds. */
+ * Removing a fault changes all later random delays, so a race may end differently even if that fault was
+ * irrelevant.  Each smaller plan is therefore tried with several seeds. */
 #include <string.h>
 
 #include "tests/sim/run.h"
@@ -23,7 +23,7 @@ static bool shrink_try(struct plan *plan, struct plan *smaller, int seeds, struc
     return false;
 }
 
-/* Tries without each stretch of so many faults, the last first; whether any went. */
+/* Tries to remove each run of `stretch' faults, starting from the end.  Returns true if any was removed. */
 static bool shrink_faults(struct plan *plan, size_t stretch, struct verdict *verdict)
 {
     bool shrunk = false;

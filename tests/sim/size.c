@@ -138,7 +138,7 @@ static void a_new_view_does_not_wait_for_the_lock_that_it_has(struct report *rep
     cluster_free(cluster);
 }
 
-/* A large group is hardly ever idle, and each needless write would keep it from being so for the next. */
+/* A large group is rarely idle, and each redundant write would keep it busy until the next one. */
 static void a_score_that_is_said_again_is_not_written_while_others_write(struct report *report)
 {
     static const char score[] = "<attribute node='n1' name='master-r0' value='1000' lifetime='reboot'/>";

@@ -1,8 +1,8 @@
-/* story.h - what the programs that tell stories of whole clusters share: resources, expectations, options.
+/* story.h - resources, expectations and options shared by the programs that test whole clusters.
  *
  *     PROGRAM [--story NAME] [--print]
  *
- * A story makes a cluster (cluster.h), does something to it and says what must be so then. */
+ * Each scenario creates a cluster (cluster.h), acts on it and checks the result. */
 #ifndef SIM_STORY_H
 #define SIM_STORY_H
 
@@ -22,16 +22,16 @@ struct story {
 #define STORY(name) {#name, name}
 /* clang-format on */
 
-/* A resource that is watched every 100 ms. */
+/* A resource that is monitored every 100 ms. */
 #define STORY_PRIMITIVE(id)                                                                                  \
     "<primitive id='" id "' class='ocf' provider='heartbeat' type='Dummy'><operations>"                      \
     "<op id='" id "-m' name='monitor' interval='100ms' timeout='20s'/></operations></primitive>"
-/* The beginning of a <change>: no quorum is minded, and fencing is on or off. */
+/* The beginning of a <change> that turns fencing on or off. */
 #define STORY_BEGIN(fencing)                                                                                 \
     "<change><create into='crm_config'><cluster_property_set id='options'>"                                  \
     "<nvpair id='o1' name='stonith-enabled' value='" fencing "'/></cluster_property_set></create>"
 #define STORY_RESOURCE(xml) "<create into='resources'>" xml "</create>"
-/* A VIP, called so, that any node may have. */
+/* A VIP named "vip" that any node may own. */
 #define STORY_VIP                                                                                            \
     STORY_RESOURCE("<clone id='vip-clone'><meta_attributes id='vm'>"                                         \
                    "<nvpair id='vm1' name='promotable' value='true'/></meta_attributes>"                     \
@@ -46,7 +46,7 @@ struct story {
                    "</primitive>")
 
 void expect(struct report *report, bool holds, const char *what);
-/* The cluster comes to rest, and nothing was wrong on the way. */
+/* Expects the cluster to settle without having violated an invariant. */
 void expect_settled(struct report *report, struct cluster *cluster);
 /* A client's request to node, which must be answered with success. */
 void expect_done(struct report *report, struct cluster *cluster, unsigned node, const char *request);

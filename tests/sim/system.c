@@ -1,9 +1,8 @@
 /* system.c - the loop, the clock and the sockets of a simulated holdfastd.
  *
- * holdfastd's halves of the sockets to the guard, the runner and holdfast-copy decide things, too: when a
- * lease has run out, what was lost with a runner, which copy is the newest.  So the real ones run here, and
- * find these functions in place of Linux's and libqb's.  None of them reaches the machine that the simulation
- * runs on. */
+ * holdfastd's clients of the guard, the runner and holdfast-copy also make decisions: when a lease has
+ * expired, what was lost with a runner, and which copy is newest.  The simulation therefore runs the real
+ * code, with these functions in place of Linux and libqb.  None of them touches the host. */
 #include "tests/sim/system.h"
 
 #include <errno.h>
@@ -28,7 +27,7 @@ enum { TIMERS = 16, COPY_PID = 2 };
 /* Its descriptor is its enum sim_socket. */
 struct socket {
     struct machine *machine;
-    uint64_t connected, accepted; /* the same once the other end has come to this connection */
+    uint64_t connected, accepted; /* equal once the peer has accepted this connection */
     bool hung_up;
     struct hf_buf in; /* packets, each with its length */
     size_t read, read_of_packet;
@@ -97,7 +96,7 @@ SIM_WRAP(int32_t, qb_loop_timer_del, qb_loop_t *loop, qb_loop_timer_handle handl
     return 0;
 }
 
-/* There is no order between two sockets, and now and then the daemon is slow to come to one. */
+/* Sockets are served in no fixed order, and sometimes with a delay. */
 static void system_wake(struct socket *socket)
 {
     const struct machine *machine = socket->machine;
@@ -278,7 +277,7 @@ SIM_WRAP(pid_t, waitpid, pid_t pid, int *status, int options)
     return pid;
 }
 
-/* --- clock, chance and log --- */
+/* --- clock, randomness and log --- */
 
 SIM_WRAP(int, clock_gettime, clockid_t clock, struct timespec *time)
 {
@@ -306,7 +305,7 @@ __attribute__((format(printf, 2, 3))) SIM_WRAP(void, hf_log, uint8_t priority, c
     machine_log(current, "%s", text);
 }
 
-/* --- life --- */
+/* --- start and stop --- */
 
 void system_open(struct machine *machine)
 {

@@ -4,7 +4,7 @@
 #ifndef SIM_SYSTEM_H
 #define SIM_SYSTEM_H
 
-/* Begins the definition; the compiler holds it to the declaration of the real one. */
+/* Begins the definition of a wrapper.  The compiler checks it against the real function's declaration. */
 #define SIM_WRAP(type, name, ...)                                                                            \
     __typeof__(name) __wrap_##name;                                                                          \
     type __wrap_##name(__VA_ARGS__)

@@ -1,5 +1,5 @@
-/* takeover.c - a node is cut off from everybody: how long until the other one runs what it ran, whatever
- * happened before.  The time is the simulation's. */
+/* takeover.c - checks the failover time after a node is isolated, with various histories.  Times are
+ * simulated. */
 #include "tests/sim/story.h"
 
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 enum {
     LEASE_MS = 300,
     DRAIN_MS = 3500,
-    ENOUGH_MS = LEASE_MS + DRAIN_MS + 3000, /* to lose it, to see that it is gone, to start it */
+    ENOUGH_MS = LEASE_MS + DRAIN_MS + 3000, /* to lose the lease, detect that, and start the resource */
 };
 
 static const char configuration[] =
@@ -42,7 +42,7 @@ static struct cluster *make(const struct report *report, uint64_t seed)
     return cluster_new(&options);
 }
 
-/* The lock servers hear this node, and the other one neither them nor it. */
+/* Partitions the cluster so that only this node reaches the lock servers. */
 static void leave_alone(struct cluster *cluster, unsigned node)
 {
     unsigned side[WORLD_NODES] = {0};
@@ -52,7 +52,7 @@ static void leave_alone(struct cluster *cluster, unsigned node)
     cluster_favour(cluster, node);
 }
 
-/* The node that runs it; it is given the time to run somewhere. */
+/* Waits until the resource runs, and returns its node. */
 static int runner(struct cluster *cluster)
 {
     for (int ms = 0; cluster_where(cluster, "r") < 0 && ms < 90000; ms += 100)
@@ -60,7 +60,7 @@ static int runner(struct cluster *cluster)
     return cluster_where(cluster, "r");
 }
 
-/* Cuts its node off; the time until the other one runs it, or more than enough. */
+/* Isolates the resource's node, and expects the other node to take over in time. */
 static void expect_takeover(struct report *report, struct cluster *cluster)
 {
     int from = runner(cluster);
@@ -78,7 +78,7 @@ static void expect_takeover(struct report *report, struct cluster *cluster)
     expect(report, cluster_wrong(cluster)[0] == '\0', cluster_wrong(cluster));
 }
 
-/* Its start waits for the lock, which the other node has: it fails, and no agent ever ran. */
+/* The start waits for a lock that the other node holds, and fails without running an agent. */
 static void a_start_that_never_got_its_lock_is_no_obstacle(struct report *report)
 {
     for (uint64_t seed = 1; seed <= 10; seed++) {
@@ -87,7 +87,7 @@ static void a_start_that_never_got_its_lock_is_no_obstacle(struct report *report
         expect_settled(report, cluster);
         expect(report, cluster_where(cluster, "r") == 1, "it runs where it is wanted");
         cluster_bar(cluster, 1, "rsc/r", true);
-        cluster_elapse(cluster, 1000 + (int64_t)seed * 100); /* started there again, it waits */
+        cluster_elapse(cluster, 1000 + (int64_t)seed * 100); /* the new start there waits for the lock */
         leave_alone(cluster, 0);
         cluster_elapse(cluster, 8000);
         cluster_bar(cluster, 1, "rsc/r", false);
@@ -98,8 +98,8 @@ static void a_start_that_never_got_its_lock_is_no_obstacle(struct report *report
     }
 }
 
-/* It has the lock by which all decide, and its guard keeps that for it: nobody else has to stop anything, and
- * no watchdog finds that it did not. */
+/* The absent daemon's guard keeps the cluster lock.  No other node has to stop anything, and no watchdog
+ * fires. */
 static void a_daemon_that_is_away_costs_no_other_node(struct report *report)
 {
     for (uint64_t seed = 1; seed <= 10; seed++) {

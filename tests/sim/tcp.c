@@ -1,8 +1,7 @@
-/* tcp.c - connections from nodes to lock servers.
+/* tcp.c - simulates the connections from nodes to lock servers.
  *
- * A cut loses nothing: the sender's kernel tries again, less and less often, also after the program has
- * closed the connection.  So a request may arrive long after everybody has forgotten it.  A message of no
- * bytes is the FIN. */
+ * A cut loses no data.  The sender's kernel retransmits with backoff, even after the program has closed the
+ * connection, so a request may arrive very late.  An empty message represents FIN. */
 #include "lib/wire.h"
 #include "tests/sim/machine.h"
 

@@ -1,8 +1,8 @@
-/* totem.c - corosync: rings of machines, and the closed process group on them.
+/* totem.c - simulates corosync: rings of machines, and the closed process group on them.
  *
- * A ring orders messages while all its machines hear each other.  When they do not, each machine finds out
- * at a time of its own, and gathers those that all hear each other; the rest go on believing in the old ring.
- * With some cables cut and others not that takes several rounds, and does not come to rest. */
+ * A ring orders messages while all its machines reach each other.  After a fault, each machine notices at a
+ * different time and forms a ring of fully connected machines, while the rest still assume the old ring.  In
+ * a partial partition, this takes several rounds and never settles. */
 #include <string.h>
 
 #include "tests/sim/world-private.h"
@@ -100,7 +100,7 @@ static void totem_deliver(void *context)
     hf_buf_free(&item.bytes);
 }
 
-/* The members on these machines hear that they are the group now. */
+/* Tells the members on these machines that they now form the group. */
 static void totem_announce(struct world *world, world_set machines, const struct ring *ring, bool with_quorum)
 {
     struct item view = {.event = {.type = WORLD_VIEW,
@@ -129,7 +129,7 @@ static cib_member totem_member(const struct host *host)
     return host->process.runs ? host->member : 0;
 }
 
-/* The token is here.  That a process left or joined is ordered as messages are. */
+/* The host has the token.  Joins and leaves are ordered like messages. */
 static void totem_send(void *context)
 {
     struct host *host = context;
@@ -173,7 +173,7 @@ void world_multicast(struct world *world, unsigned node, const void *bytes, size
 
 /* --- from one ring to the next --- */
 
-/* What the old ring ordered after position is lost here; the host's own goes out again in the next. */
+/* Drops the old ring's messages after position.  The host's own messages are sent again in the next ring. */
 static void totem_cut_inbox(struct host *host, uint64_t position)
 {
     struct queue kept = {0}, again = {0};
@@ -205,8 +205,8 @@ static world_set totem_in_ring(struct world *world, uint64_t id)
     return set;
 }
 
-/* Machines that come from one ring into the next deliver the same of the old one.  They may hear who left
- * before they hear who joined; of a machine that does both they always do. */
+/* Machines that move from one ring to the next together deliver the same messages of the old ring.  They may
+ * see leaves before joins, and always do for a machine that both leaves and joins. */
 static void totem_flush(struct world *world, world_set together, struct ring old, const struct ring *next)
 {
     world_set left = old.machines & ~together;
@@ -248,7 +248,7 @@ static void totem_form(struct world *world, world_set machines)
     totem_announce(world, machines, &ring, world_chance(world, 50));
 }
 
-/* --- who hears whom --- */
+/* --- reachability --- */
 
 static world_set totem_heard_by(const struct host *host)
 {
@@ -270,7 +270,7 @@ static bool totem_all_hear(struct world *world, world_set machines)
     return true;
 }
 
-/* The host hears a machine that hears others than it does. */
+/* Whether the host reaches a machine whose set of reachable machines differs from its own. */
 static bool totem_is_partial(const struct host *host)
 {
     world_set heard = totem_heard_by(host);
@@ -297,7 +297,7 @@ static int64_t totem_gather_at(const struct host *host)
     return world_within(world, host->ring.turns ? QUICK_LEAST_MS : least, world_notice_ms(world));
 }
 
-/* After any change: which rings turn, and who will look for another. */
+/* After any change, determines which rings still work and which hosts will form a new one. */
 static void totem_review(struct world *world)
 {
     for (struct host *host = world->hosts; host < world->hosts + world->n; host++) {
@@ -317,7 +317,7 @@ static void totem_review(struct world *world)
     }
 }
 
-/* A ring that turns is mostly taken whole or not at all; now and then it is torn apart. */
+/* A working ring usually joins the new ring as a whole or not at all, but is occasionally split. */
 static void totem_gather(void *context)
 {
     struct host *host = context;
@@ -340,7 +340,7 @@ static void totem_gather(void *context)
     totem_review(world);
 }
 
-/* --- what happens to it --- */
+/* --- inputs --- */
 
 void totem_boot(struct host *host)
 {

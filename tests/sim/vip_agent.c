@@ -5,7 +5,7 @@
 #include "daemon/guard/vip_options.h"
 #include "tests/sim/machine.h"
 
-enum { AGENT_SPARE_MS = 2000 }; /* of its timeout, to say why */
+enum { AGENT_SPARE_MS = 2000 }; /* part of the timeout that is reserved for reporting the reason */
 
 struct answer {
     uint64_t run;

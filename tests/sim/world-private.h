@@ -17,14 +17,14 @@ struct ring {
     uint64_t sequence; /* corosync's number for it */
     world_set machines;
     uint64_t position; /* of the last message that it ordered */
-    uint64_t safe;     /* up to there all its machines have them */
+    uint64_t safe;     /* all its machines have the messages up to this position */
     bool turns;        /* its token goes round */
 };
 
 struct disk {
     uint64_t serial;
     struct hf_buf snapshot, log, old_snapshot; /* durable; old_snapshot: before the last, for the mutation */
-    bool unsynced;                             /* the last snapshot is not really there */
+    bool unsynced;                             /* the last snapshot is not durable */
     struct write *writes;                      /* waiting, in order */
     size_t n_writes, c_writes;
     size_t in_progress; /* how many of them are being written now */
@@ -40,9 +40,9 @@ struct host {
     /* corosync */
     struct process corosync; /* runs while the machine is on */
     bool alone;              /* see world_corosync() */
-    world_set cut;           /* whom it does not hear */
+    world_set cut;           /* the machines that it cannot receive from */
     struct ring ring;
-    cib_member listed; /* whom the group has as this machine's member; 0: nobody */
+    cib_member listed; /* this machine's member in the group; 0: none */
     struct queue inbox, outbox;
     uint64_t delivered; /* position in the ring */
     struct alarm gather, send;
@@ -63,7 +63,7 @@ struct world {
     void *context;
     struct host hosts[WORLD_NODES];
     world_set exiting;
-    uint64_t names;   /* of rings and views, so far */
+    uint64_t names;   /* counter for the ids of rings and views */
     int64_t token_ms; /* 0: see world_token() */
     unsigned witness;
     uint32_t term;

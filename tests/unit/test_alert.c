@@ -1,4 +1,4 @@
-/* test_alert.c - unit tests of daemon/node/alert.h and mailbox.h: who is told what, and when a mail goes. */
+/* test_alert.c - unit tests of daemon/node/alert.h and mailbox.h: recipients and the timing of mails. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -205,7 +205,7 @@ static void it_is_tried_again_and_given_up(void **state)
 
     add(box, &lost, 0);
     while ((now = mailbox_deadline(box)) != INT64_MAX) {
-        /* Who had it first goes on with it, coordinator or not. */
+        /* The node that made the first attempt keeps retrying, even if it no longer coordinates. */
         text = mailbox_due(box, now, tries == 0, &number);
         assert_non_null(text);
         free(text);
@@ -250,7 +250,7 @@ static void a_storm_is_bounded(void **state)
     mailbox_free(box);
 }
 
-/* A mail's lines, at the time when it is due; sent. */
+/* Marks the mail that is due as sent, and returns its number of lines. */
 static int lines_told(struct mailbox *box, int64_t now)
 {
     uint64_t number = 0;

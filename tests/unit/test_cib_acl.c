@@ -1,4 +1,4 @@
-/* test_cib_acl.c - unit tests of daemon/cib/acl.h: what somebody sees of a CIB, and may make of it. */
+/* test_cib_acl.c - unit tests of daemon/cib/acl.h: what a user may read and change in a CIB. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -154,7 +154,7 @@ static void who_may_see_all_sees_all(void **state)
 
 /* --- changing --- */
 
-/* The refusal, or "" if name may make resources of what is there. */
+/* Returns the refusal, or "" if the user may replace the resources with these. */
 static char *refusal(const char *name, const char *group, const char *resources)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = whole_cib();
@@ -176,7 +176,7 @@ static void judge(const char *name, const char *group, const char *resources, co
         has(said, expected, true);
 }
 
-/* text with one part of it replaced; the caller's. */
+/* Returns text with part replaced by other.  The caller frees. */
 static char *with(const char *text, const char *part, const char *other)
 {
     const char *at = strstr(text, part);

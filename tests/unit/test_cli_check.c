@@ -1,4 +1,4 @@
-/* test_cli_check.c - what `holdfast check' finds, from facts as machines say them. */
+/* test_cli_check.c - the findings of `holdfast check' for given facts about machines. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -63,7 +63,7 @@ static void test_rules_that_let_in(void **state)
     assert_cure(NULL, "vrrp", 0, CHAIN("drop", RULE("ip protocol { tcp, vrrp } accept")) "}\n");
 }
 
-/* What cannot be told is no reason for an alarm. */
+/* Rules that cannot be interpreted must not cause a warning. */
 static void test_rules_that_are_not_understood(void **state)
 {
     assert_cure(NULL, "udp", 5405, CHAIN("drop", RULE("ip saddr @friends accept")) "}\n");
@@ -207,7 +207,7 @@ static void test_files(void **state)
     assert_found(NULL, none, 2, NULL, 0);
 }
 
-/* What may not run on a node need not be there, and what is there is somebody else's. */
+/* A resource that is banned from a node needs no files there, and does not conflict with a service there. */
 static void test_barred(void **state)
 {
     const struct check_machine machines[] = {
@@ -266,7 +266,7 @@ static void test_versions(void **state)
     FOUND(NULL, misnamed, {"version", "", "0.2.0 on a, 0.3.0 on b", ""});
 }
 
-/* The most harmful first, and what is only worth knowing does not make a cluster unready. */
+/* Findings are sorted by severity, and informational ones do not make a cluster unready. */
 static void test_order(void **state)
 {
     const struct check_machine machines[] = {

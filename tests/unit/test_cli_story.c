@@ -1,4 +1,4 @@
-/* test_cli_story.c - a night, told from two nodes whose clocks are an hour apart. */
+/* test_cli_story.c - merges the event logs of two nodes whose clocks are an hour apart. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

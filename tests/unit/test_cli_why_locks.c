@@ -1,5 +1,4 @@
-/* test_cli_why_locks.c - why this machine does not get the lock that gives quorum, and what is to be typed.
- */
+/* test_cli_why_locks.c - the explanation and the remedy when a node cannot get the lock that gives quorum. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +14,7 @@
     "scp -p root@" FROM ":" KEY " " KEY " && systemctl try-reload-or-restart holdfast-guard "                \
     "holdfast-arbiterd"
 
-/* A server that says nothing grants the lock; one that says "" does not answer. */
+/* A server with a NULL message grants the lock.  One with "" does not answer. */
 static struct guard_status servers(const char *const said[][2], size_t n)
 {
     struct guard_status status = {.server_count = n};
@@ -64,7 +63,7 @@ static void test_servers_that_are_not_started(void **state)
                  "ssh root@a.example systemctl start holdfast-arbiterd");
 }
 
-/* What is started would refuse the key, too. */
+/* Starting the stopped server would not help, because it would refuse the key too. */
 static void test_a_key_that_is_refused(void **state)
 {
     assert_locks(
@@ -81,7 +80,7 @@ static void test_machines_that_are_off(void **state)
                  "a: does not answer; b: did not answer", NULL);
 }
 
-/* What is typed goes through a shell. */
+/* The suggested command must be safe to paste into a shell. */
 static void test_a_key_file_with_another_name(void **state)
 {
     struct guard_status status = servers((const char *const[][2]){{"192.0.2.1", LOCK_KEY_REFUSED}}, 1);

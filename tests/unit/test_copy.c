@@ -50,7 +50,7 @@ static void who_has_the_key_reads_it(void **state)
     assert_int_equal(term, 7);
     assert_string_equal(hf_buf_text(&opened), "configuration");
     assert_false(seal_open(&two, sealed.data, sealed.length, &term, &later));
-    assert_int_equal(term, 7); /* how old it is can be seen all the same */
+    assert_int_equal(term, 7); /* the term is readable without the key */
     assert_true(seal_open(&both, sealed.data, sealed.length, &term, &later));
     assert_string_equal(hf_buf_text(&later), "configuration");
 }
@@ -72,7 +72,7 @@ static void what_was_changed_is_not_read(void **state)
     }
 }
 
-/* What format 1 was when it came. */
+/* A part as the first implementation of format 1 wrote it. */
 static void an_old_part_is_read(void **state)
 {
     static const uint8_t part[] = {0x01, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x07, 0x47, 0x73, 0xd1,
@@ -217,7 +217,7 @@ static void what_is_no_copy_is_set_aside(void **state)
 
 /* --- who writes --- */
 
-/* Says something to the server and returns how it answers. */
+/* Sends a message to the server and returns its answer. */
 static enum copy_answer say(struct copybook *book, struct copytalk *talk, enum copy_type type,
                             uint64_t number)
 {

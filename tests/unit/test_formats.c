@@ -1,4 +1,4 @@
-/* test_formats.c - what goes over the wire since the first release, as bytes that must stay readable.
+/* test_formats.c - wire formats added after version 0.1.0, as bytes that must stay readable.
  *
  * doc/cib.md and doc/protocol.md name the versions. */
 #include <setjmp.h>

@@ -1,4 +1,5 @@
-/* test_givenup.c - configurations that were given up, on disk: named until somebody has looked. */
+/* test_givenup.c - discarded configurations are stored on disk, and reported until a user has looked at
+ * them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +15,7 @@
 #include "daemon/holdfastd/givenup.h"
 #include "lib/xml.h"
 
-/* As it was written when there were such files first. */
+/* A file in the original format. */
 static const char written[] =
     "holdfast-cib 1 f33268a15179fa9e53f50c902a7e4d54 0 46 269 22946300687b20131c4307fe1e4ff80f\n"
     "<cib epoch=\"46\" admin_epoch=\"0\" num_updates=\"0\" cib-last-written=\"2025-12-22 03:43:"

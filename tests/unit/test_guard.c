@@ -1,5 +1,5 @@
-/* test_guard.c - which order, lock, packet or interface leads to which updates of the guard, and in which
- * order. */
+/* test_guard.c - the guard's updates, and their sequence, in response to orders, locks, packets and interface
+ * changes. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@
 
 static struct rig *rig;
 
-/* What was told last. */
+/* The guard's latest reports. */
 #define VIP (rig->told[GUARD_VIP_STATE].vip_state)
 #define POOR (rig->told[GUARD_FITNESS].fitness.poor)
 #define LOCK (rig->told[GUARD_LOCK].lock)
@@ -25,7 +25,7 @@ static struct rig *rig;
 #define SERVE "open web/1; " ADVERT "announce web/1 5; "
 #define CLAIMED "10.0.0.100 is in use by another machine, with the MAC address 02:00:00:00:00:fa"
 
-/* --- what a story is made of --- */
+/* --- helpers --- */
 
 static int begin(void **state)
 {
@@ -45,7 +45,7 @@ static void forget(void)
     hf_buf_reset(&rig->done);
 }
 
-/* Since the last time. */
+/* Asserts what the guard has done since the last call. */
 #define did(expected) (assert_string_equal(hf_buf_text(&rig->done), expected), forget())
 #define says(text, part) assert_string_equal(strstr(text, part) != NULL ? (part) : (text), part)
 
@@ -210,7 +210,7 @@ static void the_first_master_is_the_one_that_is_promoted(void **state)
     assert_true(VIP.stands_back);
     assert_int_equal(VIP.priority, 0);
     rig_elapse(rig, 10 * SECOND);
-    did(""); /* silence is no reason */
+    did(""); /* silence alone does not make it master */
     promote("web");
     did("acquire vip/web; " SERVE "done; ");
     assert_int_equal(VIP.state, VRRP_MASTER);
@@ -218,7 +218,7 @@ static void the_first_master_is_the_one_that_is_promoted(void **state)
     rig_elapse(rig, 100 * MS);
     did(ADVERT);
     promote("web");
-    did("announce web/1 5; done; "); /* it is already, and says so again */
+    did("announce web/1 5; done; "); /* already master, so it only announces again */
 }
 
 static void a_promotion_that_cannot_be_says_why(void **state)
@@ -257,7 +257,7 @@ static void a_planned_move_shuts_releases_and_resigns(void **state)
     assert_int_equal(VIP.state, VRRP_BACKUP);
     assert_true(VIP.stands_back);
     rig_elapse(rig, 10 * SECOND);
-    assert_int_equal(LOCK.state, LEASE_IDLE); /* not by itself */
+    assert_int_equal(LOCK.state, LEASE_IDLE); /* it does not bid on its own */
     hear(100);
     assert_int_equal(LOCK.state, LEASE_WAITING);
 }
@@ -282,7 +282,7 @@ static void lose_the_lock(void)
     await(VRRP_BACKUP);
 }
 
-/* What is lost may be another's: nothing is said, and it queues again. */
+/* Another node may already own a lost lock, so the guard sends no resignation and queues for it again. */
 static void a_lost_lock_is_no_resignation(void **state)
 {
     make_master("vip/web");
@@ -320,7 +320,7 @@ static void stopping_gives_the_lock_up_first(void **state)
     assert_int_equal(LOCK.state, LEASE_IDLE);
     assert_int_equal(rig->saved.vip_count, 0);
     tell(GUARD_VIP_STOP, "web", "");
-    did("done; "); /* stopped is stopped */
+    did("done; "); /* stopping twice is harmless */
 }
 
 static void the_owner_says_priorities(void **state)
@@ -331,7 +331,7 @@ static void the_owner_says_priorities(void **state)
     assert_int_equal(rig->saved.vips[0].priority, 0);
     rig_start(rig);
     forget();
-    start(vip("web", "vip/web")); /* which is no other configuration */
+    start(vip("web", "vip/web")); /* the configuration counts as unchanged */
     did("done; ");
     assert_int_equal(VIP.priority, 0);
     prioritise((struct vip_priority){"web", 150, 3});
@@ -489,7 +489,7 @@ static void a_failover_is_timed_from_the_last_advert(void **state)
 
 /* --- without a lock --- */
 
-/* The gate is open for as long as nobody else takes over: three silent intervals. */
+/* The gate stays open only until another node could take over, which is after three missed adverts. */
 static void without_a_lock_each_advert_opens_the_gate(void **state)
 {
     start(vip("web", ""));
@@ -500,9 +500,9 @@ static void without_a_lock_each_advert_opens_the_gate(void **state)
     rig_elapse(rig, 100 * MS);
     did(ADVERT);
     assert_in_range(rig->gates[0].until - rig->now, 200 * MS, 270 * MS);
-    rig_start(rig); /* what a killed guard left open goes on */
+    rig_start(rig); /* a new guard adopts the open gate */
     did("protect web/1 10.0.0.100 by none/web; " ADVERT "announce web/1 5; ");
-    rig->now += 2 * SECOND; /* stopped for longer than that, it listens before it speaks */
+    rig->now += 2 * SECOND; /* after a longer pause, it listens before advertising */
     hear(90);
     did("shut web/1; ");
     assert_int_equal(VIP.state, VRRP_BACKUP);
@@ -551,7 +551,7 @@ static void without_lock_servers_quorum_is_the_right(void **state)
     assert_false(VIP.has_right);
     quorum(true);
     rig_elapse(rig, 600 * MS);
-    did(""); /* another one may not have noticed that it lost it */
+    did(""); /* the previous owner may not have noticed its loss yet */
     rig_elapse(rig, 100 * MS);
     did(SERVE "done; ");
     quorum(false);
@@ -574,8 +574,8 @@ static void inherited_quorum_ends_with_the_inherited_gate(void **state)
     assert_int_equal(VIP.state, VRRP_BACKUP);
 }
 
-/* Two nodes bid for a place that the third gave up, and the other one is faster: the agent hears of it long
- * before its time-out. */
+/* Two nodes bid after a third has resigned, and the other one wins.  The agent must be told long before its
+ * timeout. */
 static void a_promotion_that_another_overtook_is_refused_soon(void **state)
 {
     int64_t began;
@@ -594,7 +594,7 @@ static void a_promotion_that_another_overtook_is_refused_soon(void **state)
 
 /* --- configurations --- */
 
-/* The numbers are those of every release: its nodes have to find each other. */
+/* Every release must choose the same VRIDs, so that nodes of different versions find each other. */
 static void a_taken_vrid_is_left(void **state)
 {
     struct vip_config config = vip("web", "vip/web");
@@ -603,7 +603,7 @@ static void a_taken_vrid_is_left(void **state)
     start(config);
     assert_int_equal(VIP.vrid, 137);
     assert_true(VIP.vrid_chosen);
-    hear_on("eth0", VIP.vrid, 100, address("10.0.0.55"), 2); /* a stranger, of whatever version */
+    hear_on("eth0", VIP.vrid, 100, address("10.0.0.55"), 2); /* a foreign router of any version */
     assert_int_equal(VIP.vrid, 238);
     assert_true(VIP.stands_back);                        /* it was no master of ours */
     hear_on("eth0", 200, 100, address("10.0.0.100"), 3); /* one of ours has moved further */
@@ -636,7 +636,7 @@ static void what_does_not_fit_is_refused(void **state)
     forget();
     start(config); /* the same again */
     config.interval_us = 200000;
-    start(config); /* another, and it does not serve */
+    start(config); /* a changed configuration while not serving */
     did("done; done; ");
     start(vip("web", "vip/new"));
     did("unprotect web/1; protect web/1 10.0.0.100 by vip/new; done; ");
@@ -659,7 +659,7 @@ static void a_master_is_changed_where_it_is(void **state)
     did("unprotect web/1; protect web/1 10.0.0.101 by vip/web; " SERVE "done; ");
     config.addresses[0].address = address("10.0.0.66");
     start(config);
-    did("refused; "); /* and it goes on as it was */
+    did("refused; "); /* the old configuration stays in effect */
     assert_int_equal(VIP.state, VRRP_MASTER);
     assert_int_equal(VIP.addresses[0].address.bytes[15], 101);
 }
@@ -701,7 +701,7 @@ static void what_another_machine_has_is_not_taken(void **state)
     start(vip("web", "vip/web"));
     assert_int_equal(rig->counts[GUARD_DO_PROBE], 1);
     claim(address("10.0.0.100"));
-    assert_string_equal(VIP.fault, ""); /* it may be one of ours, which is heard soon */
+    assert_string_equal(VIP.fault, ""); /* it may be one of our nodes, whose advert is still to come */
     forget();
     promote("web");
     says(ANSWER.text, CLAIMED);
@@ -710,7 +710,7 @@ static void what_another_machine_has_is_not_taken(void **state)
     assert_int_equal(VIP.state, VRRP_FAULT); /* an answer may be lost */
     did("refused; ");
     rig_elapse(rig, 3 * SECOND);
-    did("acquire vip/web; " SERVE); /* it was told to */
+    did("acquire vip/web; " SERVE); /* the earlier promotion still applies */
     assert_string_equal(VIP.fault, "");
 }
 
@@ -729,7 +729,7 @@ static void who_takes_over_does_not_ask(void **state)
     rig_elapse(rig, SECOND);
     assert_int_equal(rig->counts[GUARD_DO_PROBE], 2);
     claim(address("10.0.0.100"));
-    assert_int_equal(VIP.state, VRRP_MASTER); /* it stays, and says so */
+    assert_int_equal(VIP.state, VRRP_MASTER); /* it stays master and reports the conflict */
     assert_string_equal(VIP.fault, CLAIMED);
     assert_false(POOR);
 }
@@ -747,13 +747,13 @@ static void the_right_to_decide_is_left_while_holdfastd_is_away(void **state)
     did("release cluster to ''; ");
     rig_step(rig, (struct guard_event){.type = GUARD_ON_OWNER, .present = true});
     did("acquire cluster; ");
-    happen(GUARD_ON_RETIRE); /* what holdfastd runs under them runs on */
+    happen(GUARD_ON_RETIRE); /* resources under these locks keep running */
     assert_true(guard_retired(rig->guard));
     did("");
 }
 
-/* holdfastd gave it up and wanted it anew while it was not connected: it knows its lock by the serial number.
- */
+/* holdfastd released the lock and requested it again while disconnected.  It recognizes the answer by the
+ * serial number. */
 static void a_new_serial_is_news(void **state)
 {
     order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "cluster", .serial = 1}});
@@ -825,7 +825,7 @@ static void a_watchdog_that_cannot_be_stopped_is_fed_on(void **state)
     watchdog_is(FED, "does not let it be stopped");
 }
 
-/* By how much the clock is said to have been set. */
+/* Returns the clock step that the guard reports. */
 static int64_t clock_after(int64_t ns, int64_t wall)
 {
     rig->told[GUARD_CLOCK].clock.step = 0;
@@ -840,7 +840,7 @@ static void a_clock_that_is_set_is_noticed(void **state)
 
     assert_int_equal(clock_after(0, day), 0); /* nothing to compare with */
     assert_int_equal(clock_after(SECOND, day + SECOND), 0);
-    assert_int_equal(clock_after(SECOND, day + 2499 * MS), 0); /* slow looks */
+    assert_int_equal(clock_after(SECOND, day + 2499 * MS), 0); /* a delayed reading is not a step */
     assert_int_equal(clock_after(SECOND, 3499 * MS), -day);
     assert_int_equal(clock_after(SECOND, 4499 * MS), 0);
     assert_int_equal(clock_after(SECOND, 5999 * MS), 500 * MS);
@@ -849,7 +849,7 @@ static void a_clock_that_is_set_is_noticed(void **state)
 
 /* --- what the rig checks by itself, under load --- */
 
-/* The number-th of many, with so many addresses, and half as many of everything else. */
+/* Builds VIP `number' with `size' addresses, and half as many of everything else. */
 static struct vip_config numbered_vip(unsigned number, unsigned size)
 {
     struct vip_config config = vip("", "");
@@ -1014,7 +1014,7 @@ static void demotions_in_a_row_are_saved_together_before_they_are_answered(void 
     }
     rig_step(rig, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = true});
     memset(rig->counts, 0, sizeof(rig->counts));
-    /* To nobody: a VIP whose lock is kept for another is a candidate again at once. */
+    /* Name no successor, because a VIP whose lock is reserved for another node bids again at once. */
     for (unsigned i = 0; i < 100; i++)
         tell(GUARD_VIP_DEMOTE, numbered_vip(i, 1).id, "");
     assert_int_equal(open_gates(), 0);

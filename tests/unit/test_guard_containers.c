@@ -1,4 +1,4 @@
-/* test_guard_containers.c - the sorted set beside a plain array, while items come and go at random. */
+/* test_guard_containers.c - compares the sorted set with a plain array under random inserts and removals. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -25,7 +25,7 @@ static void assert_same(const struct sorted *set, char keys[KEYS][KEY_SIZE], cha
     assert_int_equal(set->count, count);
 }
 
-/* The keys are in their order. */
+/* keys must be sorted. */
 static void shuffle(size_t key_size, char keys[KEYS][KEY_SIZE])
 {
     struct sorted set = {.key_size = key_size};

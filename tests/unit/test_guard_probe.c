@@ -1,4 +1,4 @@
-/* test_guard_probe.c - questions for an address, and who speaks for one: frames as they are on the wire. */
+/* test_guard_probe.c - the wire format of address probes, and of the frames that claim an address. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -68,7 +68,7 @@ static void an_answer_speaks_for_its_address(void **state)
     assert_true(probe_claim(nd, sizeof(nd), &found, mac));
     assert_memory_equal(&found, &vip, sizeof(vip));
     assert_memory_equal(mac, other, 6);
-    nd[54] = 135; /* who asks does not have it */
+    nd[54] = 135; /* a solicitation does not claim the address */
     assert_false(probe_claim(nd, sizeof(nd), &found, mac));
     for (size_t length = 0; length < 42; length++)
         assert_false(probe_claim(arp, length, &found, mac));

@@ -1,5 +1,4 @@
-/* test_import.c - keepalived.conf as people write it: what is read, what becomes of it, and what is refused.
- */
+/* test_import.c - how typical keepalived.conf files are parsed, converted or refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -82,7 +81,7 @@ static bool is_doubted(const struct import *import, const char *part)
     return false;
 }
 
-/* --- what has to be so of any file --- */
+/* --- invariants for every file --- */
 
 static const char *parameter_in_any_set(const xmlNode *primitive, const char *name)
 {
@@ -93,7 +92,7 @@ static const char *parameter_in_any_set(const xmlNode *primitive, const char *na
     return NULL;
 }
 
-/* The parameters as the agent makes a statement of them. */
+/* Joins the parameters into a statement as the agent does, and checks it. */
 static void check_service(const xmlNode *primitive)
 {
     static const char *const names[] = {"service",      "scheduler",    "method", "options",
@@ -144,7 +143,7 @@ static void check_vip(const xmlNode *primitive)
         free(words[--count]);
 }
 
-/* Every word has its fate, and the statements are a configuration. */
+/* Every word must be accounted for, and the statements must form a valid configuration. */
 static void check(const struct import *import)
 {
     xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
@@ -428,7 +427,7 @@ static void what_is_too_much(void **state)
     hf_buf_free(&text);
 }
 
-/* The files given to a command of this name are all good: for many at once. */
+/* Checks the files named on the command line, for testing many at once. */
 static int check_files(int count, char **paths)
 {
     for (int i = 0; i < count; i++) {

@@ -257,7 +257,7 @@ static void elapse_with(struct story *story, int64_t ms, unsigned dead)
     }
 }
 
-/* The same with one that is dead, or -1. */
+/* Like elapse_with(), for one dead server or -1 for none. */
 static void elapse(struct story *story, int64_t ms, int dead)
 {
     elapse_with(story, ms, dead < 0 ? 0 : 1U << dead);
@@ -282,7 +282,7 @@ static void clients_come_after_the_first_good_check(void **state)
     assert_string_equal(weights(&story), "- 5");
     elapse(&story, 3000, -1);
     assert_string_equal(weights(&story), "1 5");
-    /* One failure is none. */
+    /* A single failure does not take a server down. */
     elapse(&story, 10, 1);
     assert_string_equal(weights(&story), "1 5");
     elapse(&story, 1600, 1);
@@ -357,7 +357,7 @@ static void below_the_quorum(void **state)
     end(&story);
 }
 
-/* Who was up has lost its clients to the sorry server, and keeps its connections like one that failed. */
+/* A server that is still up loses new clients to the sorry server, but keeps its connections. */
 static void the_sorry_server_cuts_nobody(void **state)
 {
     struct story story;
@@ -387,7 +387,7 @@ static void a_quorum_has_hysteresis(void **state)
     assert_int_equal(story.pool->service->least, 1);
     elapse_with(&story, 5000, 0);
     assert_string_equal(weights(&story), "1 1 1 1");
-    elapse_with(&story, 5000, 7); /* one is left: still */
+    elapse_with(&story, 5000, 7); /* one server still keeps the quorum */
     assert_string_equal(weights(&story), "0 0 0 1");
     elapse_with(&story, 5000, 15);
     assert_string_equal(weights(&story), "0 0 0 0");
@@ -414,7 +414,7 @@ static void all_failing_together_is_the_checks_fault(void **state)
     elapse_with(&story, 5000, 3);
     assert_string_equal(weights(&story), "0 0 1");
     end(&story);
-    /* One after the other it is the servers. */
+    /* Servers that fail one after another do not trigger panic mode. */
     begin(&story, statement);
     for (unsigned dead = 0; dead < 8; dead = dead * 2 + 1) {
         elapse_with(&story, 60000, dead);
@@ -433,7 +433,7 @@ static void a_weight_grows(void **state)
     (void)state;
     begin(&story, statement);
     elapse(&story, 3000, -1);
-    assert_string_equal(weights(&story), "20 40"); /* all begin together: nobody waits */
+    assert_string_equal(weights(&story), "20 40"); /* no slow start when all begin together */
     elapse(&story, 4000, 1);
     assert_string_equal(weights(&story), "20 0");
     elapse(&story, 2000, -1);
@@ -441,7 +441,7 @@ static void a_weight_grows(void **state)
     assert_in_range(pool_deadline(story.pool, story.now), story.now + 1, story.now + 1000);
     elapse(&story, 10000, -1);
     assert_string_equal(weights(&story), "20 22");
-    /* The program is another one; it goes on from there. */
+    /* A restarted daemon resumes from the kernel's weights. */
     table = story.table;
     story.table = (struct table){0};
     end(&story);
@@ -584,7 +584,7 @@ static void the_same_check_runs_once(void **state)
     checks_free(checks);
 }
 
-/* Ten thousand servers, a tenth of which never answers: everybody is asked in time. */
+/* All of ten thousand servers are checked on time, although a tenth of them never answer. */
 static void nobody_delays_another(void **state)
 {
     struct checks *checks = checks_new(drop, NULL);
@@ -623,7 +623,7 @@ static void nobody_delays_another(void **state)
     hf_buf_free(&statement);
 }
 
-/* Checks that read the same are one, in whatever order and service they were written. */
+/* Identical checks share one job, regardless of word order and service. */
 static void order_of_words_is_no_matter(void **state)
 {
     struct checks *checks = checks_new(drop, NULL);
@@ -645,7 +645,7 @@ static void order_of_words_is_no_matter(void **state)
     checks_free(checks);
 }
 
-/* What a check is in words is the same check again. */
+/* Printing a check and parsing the text gives the same check. */
 static void a_check_reads_what_it_writes(void **state)
 {
     static const char *const cases[] = {
@@ -722,7 +722,7 @@ static void rise_and_fall(void **state)
     checks_free(checks);
 }
 
-/* No descriptors left, an interface that is missing: no server is down for that. */
+/* A local problem, such as a lack of descriptors or a missing interface, takes no server down. */
 static void who_cannot_ask_knows_nothing(void **state)
 {
     struct checks *checks = checks_new(drop, NULL);
@@ -758,7 +758,7 @@ static void an_agent_speaks_for_its_server(void **state)
     assert_int_equal(agent->said.percent, 50);
     assert_int_equal(agent->said.order, AGENT_DRAIN);
     assert_false(agent->said.down);
-    /* Silence changes nothing, and is remembered. */
+    /* A silent agent is recorded, but its last report stays in effect. */
     assert_false(next_result(checks, agent, "Connection refused", -1, &now));
     assert_int_equal(agent->said.order, AGENT_DRAIN);
     assert_int_equal(agent->verdict, VERDICT_BAD);

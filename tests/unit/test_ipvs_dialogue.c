@@ -1,7 +1,7 @@
-/* test_ipvs_dialogue.c - unit tests of what checks say to servers and make of their answers
- * (agents/ipvs/dialogue.h).
+/* test_ipvs_dialogue.c - unit tests of the health check protocols (agents/ipvs/dialogue.h).
  *
- * Each answer comes whole, a byte at a time, and in pieces of three: the verdict is the same. */
+ * Each answer must give the same verdict when it arrives whole, byte by byte, and in pieces of three
+ * bytes. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -29,8 +29,8 @@ static struct check *read_check(const char *text)
 
 static const struct endpoint server = {.address = {10, 0, 0, 2}, .family = AF_INET, .port = 80};
 
-/* What came of it: "" is good, "?" no verdict, else the reason; the caller frees.  said: all that was sent.
- */
+/* Returns "" for success, "?" for no verdict, or the reason for failure.  The caller frees.  said receives
+ * everything that was sent. */
 static char *talk(const struct check *check, const char *answer, size_t length, size_t piece, bool closes,
                   struct hf_buf *said)
 {
@@ -102,7 +102,7 @@ static void http_answers(void **state)
         {"http / match fine", OK "Transfer-Encoding: chunked\r\n\r\n4\r\nfine", "closed in the middle"},
         {"http / digest fbe5e21a5d7b60ec33b0cb9d6e0fb0a4", OK "\r\nfine", "the digest of the answer is"},
     };
-    /* These know where the answer ends: nobody has to close. */
+    /* These responses have a known length, so the server need not close the connection. */
     static const struct talk kept[] = {
         {"http / match ^fine$", OK "content-length: 4\r\n\r\nfine and more", ""},
         {"http / match ^fine$", "HTTP/1.1 100 Continue\r\n\r\n" OK "Content-Length:4\r\n\r\nfine", ""},
@@ -250,7 +250,7 @@ static void plain_answers(void **state)
     check_release(check);
 }
 
-/* The question as it was sent, made an answer with a code, and maybe a record A 10.9.8.7. */
+/* Turns the query into a response with this code, and optionally an A record for 10.9.8.7. */
 static void answer_dns(struct dialogue *dialogue, uint8_t code, bool record)
 {
     static const uint8_t address[] = {0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 10, 9, 8, 7};
@@ -318,7 +318,7 @@ static void ping_answers(void **state)
     packet[0] = 0;
     assert_false(dialogue_take(&dialogue, packet, length - 1));
     packet[7] ^= 1;
-    assert_false(dialogue_take(&dialogue, packet, length)); /* somebody else's */
+    assert_false(dialogue_take(&dialogue, packet, length)); /* the reply to another request */
     packet[7] ^= 1;
     assert_true(dialogue_take(&dialogue, packet, length));
     assert_null(dialogue.reason);

@@ -1,5 +1,5 @@
-/* test_ipvs_host.c - unit tests of what a director does beside its table (agents/ipvs): connections told to
- * other directors, what a newcomer learns, and the packet filter's rules. */
+/* test_ipvs_host.c - unit tests of agents/ipvs: connection synchronization, how a new director learns
+ * connections, and the nftables rules. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -90,8 +90,7 @@ static void it_is_told_as_the_kernel_does(void **state)
 
 /* --- the newcomer --- */
 
-/* Two directors and the time between them: one tells `told' connections, of which `arrive' are known after.
- */
+/* Simulates two directors.  One reports `told' connections, of which `arrive' reach the other. */
 struct story {
     struct learner learner;
     int64_t now;
@@ -136,7 +135,7 @@ static void a_newcomer_learns(void **state)
     assert_int_equal(learner_lacks(&story.learner), 0);
     assert_in_range(story.asked, 2, 3);
     assert_true(learner_deadline(&story.learner) == INT64_MAX);
-    /* A cable is cut, and mended: there may be new ones. */
+    /* After a cut cable is repaired, there may be new connections to learn. */
     story.answers = false;
     elapse(&story, 10000);
     assert_true(story.learner.knows);

@@ -1,5 +1,5 @@
-/* test_ipvs_kernel.c - unit tests of the conversation with the kernel's IPVS (agents/ipvs/exchange.h), beside
- * a kernel that is made up here, and of its messages beside those of ipvsadm. */
+/* test_ipvs_kernel.c - tests agents/ipvs/exchange.h against a simulated kernel, and compares its messages
+ * with those of ipvsadm. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -29,7 +29,7 @@ struct world {
     struct table kernel;  /* what the kernel has */
     struct table seen;    /* what was read */
     struct hf_buf answer; /* on its way */
-    int refuse;           /* with this error the next change */
+    int refuse;           /* the error with which to refuse the next change */
     unsigned sends, done, refused, reads, losses, interrupt;
 };
 
@@ -43,7 +43,7 @@ static void say(struct world *world, uint32_t sequence, uint16_t type, int error
     hf_buf_add(&world->answer, &end, sizeof(end));
 }
 
-/* An entry of a dump has the form of the request that makes it. */
+/* A dump entry has the same format as the request that creates the entry. */
 static void say_entry(struct world *world, uint32_t sequence, const struct table_service *service,
                       const struct table_server *server)
 {
@@ -94,7 +94,7 @@ static void change(struct world *world, const struct nlmsghdr *request, uint8_t 
     say(world, request->nlmsg_seq, NLMSG_ERROR, error);
 }
 
-/* What is to be sent arrives; false if there was nothing. */
+/* Delivers pending requests to the kernel.  Returns false if there were none. */
 static bool deliver(struct world *world)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf out = {0};
@@ -256,7 +256,7 @@ static void a_refusal_comes_with_its_change(void **state)
     end(&world);
 }
 
-/* A dump is cut off by a full buffer, or is never answered: no part of it is told. */
+/* If a dump is truncated by a full buffer or never answered, no part of it is delivered. */
 static void half_a_table_is_none(void **state)
 {
     struct world world = begin();
@@ -315,7 +315,7 @@ static void a_table_that_changes_is_read_again(void **state)
     settle(&world);
     assert_int_equal(world.reads, 1);
     assert_int_equal(differences(&world.seen, &world.kernel), 0);
-    /* One that never stops changing is read all the same. */
+    /* A table that keeps changing is still read eventually. */
     world.interrupt = 1000;
     exchange_read(world.exchange);
     settle(&world);
@@ -388,8 +388,8 @@ static void a_hand_is_noticed(void **state)
 
 /* --- messages --- */
 
-/* Has every attribute of a nest in one message the same bytes in the other?  Of a service's key ours has
- * less. */
+/* Asserts that each attribute of inner has the same bytes in outer.  Our service keys have fewer
+ * attributes. */
 static void assert_within(const char *what, struct nlattr *inner, struct nlattr *outer)
 {
     struct nlattr *at;
@@ -446,7 +446,7 @@ static void say_change(void *context, enum table_change what, const struct table
     message_change(context, FAMILY, 1, what, service, server);
 }
 
-/* What a statement comes to, sent to an empty kernel. */
+/* Returns the messages that apply a statement to an empty table. */
 static struct hf_buf messages_of(const char *statement)
 {
     struct checks *checks = checks_new(NULL, NULL);

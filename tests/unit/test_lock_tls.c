@@ -1,4 +1,4 @@
-/* test_lock_tls.c - handshakes with a lock server that reads its keys anew meanwhile. */
+/* test_lock_tls.c - TLS handshakes during which the lock server reloads its keys. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -19,7 +19,7 @@ static const struct lock_keys *find(void *context, const char *cluster)
     return strcmp(keys->cluster, cluster) == 0 ? keys : NULL;
 }
 
-/* What was freed is somebody else's at once. */
+/* Overwrites freed memory, so that a use after free is noticed. */
 static void soil_the_heap(void)
 {
     void *pieces[64];

@@ -1,4 +1,4 @@
-/* test_measures.c - what a node counts of its own work. */
+/* test_measures.c - a node's metrics about its own work. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +14,7 @@ static void test_a_histogram_is_read_as_it_was_written(void **state)
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
     (void)state;
-    hf_histogram_add(&written, -3); /* a clock is read twice */
+    hf_histogram_add(&written, -3); /* two clock readings may give a negative duration */
     hf_histogram_add(&written, 1);
     hf_histogram_add(&written, 2);
     hf_histogram_add(&written, 1000000);
@@ -39,7 +39,7 @@ static void test_only_acknowledged_changes_count(void **state)
     measures_begin(&measures, 0, 5); /* the daemon's own */
     measures_begin(&measures, 7, 10);
     measures_begin(&measures, 8, 20);
-    measures_end(&measures, 9, true, 30); /* asked something else */
+    measures_end(&measures, 9, true, 30); /* a different kind of request */
     measures_end(&measures, 8, false, 40);
     assert_int_equal(measures.change.count, 0);
     measures_end(&measures, 7, true, 110);
@@ -55,7 +55,7 @@ static void test_a_loss_counts_where_it_is_coordinated(void **state)
 
     (void)state;
     measures_lost(&measures, 1000);
-    measures_lost(&measures, 1500); /* the second of two: all is done about the first as well */
+    measures_lost(&measures, 1500); /* a second loss belongs to the same recovery */
     measures_settled(&measures, true, true, 1500);
     assert_int_equal(measures.recovery.sum, 500);
     measures_lost(&measures, 2000);

@@ -1,5 +1,5 @@
-/* test_node_rename.c - daemon/node/rename.h: a node that corosync.conf calls otherwise has one name in the
- * configuration. */
+/* test_node_rename.c - tests daemon/node/rename.h.  A node that is renamed in corosync.conf ends up with one
+ * name in the configuration. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -47,7 +47,7 @@ static void count(void *context, const char *from, const char *to)
     ++*(int *)context;
 }
 
-/* Applies what is wanted; how many nodes were renamed. */
+/* Applies the renames and returns their number. */
 static int apply(struct cib_document *document, struct known_node names[2])
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};

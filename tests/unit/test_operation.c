@@ -1,4 +1,4 @@
-/* test_operation.c - an operation on its way to the agent and back has the bytes of the first release. */
+/* test_operation.c - operations and their results keep the wire format of version 0.1.0. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* test_recovery.c - when old failures are forgotten, and that nobody else pays for an attempt. */
+/* test_recovery.c - when old failures are cleared, and that a retry does not disturb other resources. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -53,7 +53,7 @@ static void a_change_may_be_the_cure(void **state)
     now += 6000;
     recovery_changed(recovery, now);
     assert_true(recovery_next(recovery, now, &due));
-    /* Not at every word of somebody who types many. */
+    /* A series of configuration changes does not cause a retry for each. */
     recovery_planned(recovery, &nowhere, 1, now + 100, WALL);
     recovery_changed(recovery, now + 100);
     assert_false(recovery_next(recovery, now + 200, &due));
@@ -89,8 +89,8 @@ static void an_attempt_has_an_end(void **state)
     recovery_free(recovery);
 }
 
-/* It failed everywhere once, runs on one node since, and that one is lost: what another node still has
- * against it is old. */
+/* The resource once failed on all nodes, and then ran on one, which is now lost.  Its old failures on other
+ * nodes must not delay it. */
 static void who_loses_its_last_place_is_not_kept_waiting(void **state)
 {
     struct recovery *recovery = recovery_new();
@@ -104,7 +104,7 @@ static void who_loses_its_last_place_is_not_kept_waiting(void **state)
     assert_true(recovery_tried(recovery));
     recovery_planned(recovery, &nowhere, 1, now, WALL + 60);
     assert_true(recovery_next(recovery, now, &due));
-    /* Not again before that one is forgotten. */
+    /* No further attempt until that failure has been cleared. */
     recovery_planned(recovery, &nowhere, 1, now + 10, WALL + 60);
     assert_false(recovery_next(recovery, now + 5000, &due));
     recovery_free(recovery);

@@ -1,4 +1,4 @@
-/* test_runner_reason.c - what is told of a failed agent. */
+/* test_runner_reason.c - the reason that is reported for a failed agent. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 /* test_sched_groups.c - where the scheduler promotes a sync group in states that last only for a moment, and
- * under unusual constraints.  tests/sim/groups.c has the stories of whole clusters. */
+ * under unusual constraints.  tests/sim/groups.c has the scenarios of whole clusters. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* test_secret.c - unit tests of lib/secret.h: what is a secret, and that it is gone from any text. */
+/* test_secret.c - unit tests of lib/secret.h: recognizing secrets and removing them from text. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* test_setup.c - tokens, and what the files of a cluster have to say. */
+/* test_setup.c - join tokens, and the configuration files that setup generates. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -27,7 +27,7 @@ static void a_token_comes_back(void **state)
         token_secret_new(token.secret);
         token.port = i % 2 == 0 ? SETUP_PORT : 7500;
         text = token_write(&token);
-        assert_null(strpbrk(text, " '\"*?[]{}()<>|&;$\\!~#`")); /* one word of any shell */
+        assert_null(strpbrk(text, " '\"*?[]{}()<>|&;$\\!~#`")); /* needs no quoting in any shell */
         assert_null(token_read(text, &read));
         assert_int_equal(read.role, SETUP_ARBITER);
         assert_int_equal(read.port, token.port);
@@ -148,7 +148,7 @@ static void links_are_what_both_have(void **state)
     expect_in(conf, "nodelist.node.ring1_addr", 1, NULL);
     free(conf);
 
-    /* In none of its networks: through a router, to where the question came from. */
+    /* A node that shares no network is reached through a router, at the source address of its request. */
     conf = join(plan_conf("web", "a", &two), "b", "172.16.0.1/16,172.17.0.1/16", "172.17.0.1");
     expect_in(conf, "nodelist.node.ring0_addr", 0, "10.0.0.1");
     expect_in(conf, "nodelist.node.ring0_addr", 1, "172.17.0.1");
@@ -285,7 +285,7 @@ static void nodes_agree_whatever_else_the_file_says(void **state)
          *more = join(plan_conf("web", "a", &two), "b", "10.0.0.2/24", "10.0.0.2");
 
     assert_true(plan_agrees(conf, conf));
-    assert_true(plan_agrees(conf, other)); /* corosync makes a number up */
+    assert_true(plan_agrees(conf, other)); /* corosync generates the node id */
     assert_false(plan_agrees(conf, more));
     assert_false(plan_agrees(more, conf));
     free(conf);

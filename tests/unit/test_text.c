@@ -53,10 +53,10 @@ static void utf_16_is_read(void **state)
 {
     assert_plain(BYTES("\xff\xfe[\0\xe4\0\n\0"), "[\xc3\xa4\n");
     assert_plain(BYTES("\xfe\xff\0[\0\xe4\0\n"), "[\xc3\xa4\n");
-    assert_plain(BYTES("\xff\xfe\xac\x20\x3d\xd8\x00\xde"), "\xe2\x82\xac\xf0\x9f\x98\x80"); /* a pair, too */
+    assert_plain(BYTES("\xff\xfe\xac\x20\x3d\xd8\x00\xde"), "\xe2\x82\xac\xf0\x9f\x98\x80"); /* surrogates */
     assert_plain(BYTES("a\0 \0=\0"
                        "b\0"),
-                 "a =b"); /* without a mark: what iconv -t UTF-16LE writes */
+                 "a =b"); /* without a BOM: what iconv -t UTF-16LE writes */
     assert_plain(BYTES("\xff\xfe"), "");
     assert_refused(BYTES("\xff\xfe"
                          "a\0b"),

@@ -183,9 +183,9 @@ static void a_blind_checker_keeps_the_last_good_list(void **state)
         {1, "uucu", "124"}, /* no clients before the first good check */
         {2, "uuuu", "1234"},     {3, "uuus", "123"},      {60, "suus", "23"}, /* the cable breaks */
         {61, "ssus", "3"},       {62, "ssss", "123 old"}, /* without the one that had died before */
-        {600, "sdss", "13 old"},                          /* an order needs no eyes */
+        {600, "sdss", "13 old"},                          /* a drain order applies even without checks */
         {601, "uuus", "123"},    {602, "uccc", "123"},    /* a reload */
-        {700, "rrrs", ""},                                /* they are heard, and say no */
+        {700, "rrrs", ""},                                /* reachable, but refusing */
         {701, "urrb", "1"},      {702, "rrrb", "4"},
     };
 

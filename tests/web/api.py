@@ -1,4 +1,4 @@
-"""api.py - the API against its description; who may do what; and requests that are no good."""
+"""api.py - tests the API against its OpenAPI description, with permissions and invalid requests."""
 import json
 import re
 import time
@@ -13,7 +13,7 @@ asked = set()
 
 
 def described(path, expected=200, method="GET", template=None, **more):
-    """Asks, and holds the answer against the OpenAPI file."""
+    """Sends a request and validates the response against the OpenAPI file."""
     template = template or path.split("?")[0]
     response = ask(path, method=method, **more)
     responses = SPEC["paths"][template][method.lower()]["responses"]
@@ -46,7 +46,7 @@ def raw(request):
 
 
 def trickle():
-    """For how many seconds a byte a second is put up with."""
+    """Returns how many seconds the server tolerates a client that sends one byte per second."""
     with connect() as connection:
         connection.sendall(b"GET / HTTP/1.1\r\nHost: n1\r\nSlow: ")
         for second in range(60):

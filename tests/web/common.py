@@ -21,7 +21,7 @@ def equal(claim, expected, got):
 
 
 def within(seconds, claim, look, wanted=bool):
-    """Until what look() sees is wanted: a function of it, a regular expression, or the value itself."""
+    """Waits until the result of look() matches a predicate, a regular expression or a value."""
     end = time.monotonic() + seconds * PATIENCE
     while True:
         try:
@@ -67,7 +67,7 @@ def connect(node="n1"):
 
 
 def ask(path, node="n1", method=None, body=None, token=None, **headers):
-    """A response with its .text, and .json if it is that; a dictionary as body is a form."""
+    """Returns a response with .text and, for JSON, .json.  A dictionary as body is sent as a form."""
     headers = {name.replace("_", "-"): value for name, value in headers.items()}
     if token:
         headers["Authorization"] = "Bearer " + token

@@ -1,6 +1,7 @@
-"""endpoints.py - clients that go direct, while servers die, the node that answers dies, and the network splits.
+"""endpoints.py - tests service discovery while servers die, the answering node dies, and the network splits.
 
-The check of `shop' comes each 0.5 s and may take 1 s; the limits here have room for a busy machine.  load.py has the times."""
+`shop' is checked every 0.5 s with a timeout of 1 s.  The limits here allow for a busy machine; load.py measures
+times."""
 import re
 import subprocess
 import time

@@ -53,7 +53,7 @@ def serve(waiting, seconds):
 
 
 def change(waiting, weight):
-    """From an order to HAProxy until the first and the last client has an answer to read, ms."""
+    """Measures the time in ms from a command to HAProxy until the first and the last client have an answer."""
     clients, times = [], []
     with socket.socket(socket.AF_UNIX) as haproxy:
         haproxy.connect(HAPROXY)

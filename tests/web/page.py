@@ -39,7 +39,7 @@ def keys(*typed):
 
 
 def press(selector):
-    """By the keyboard alone."""
+    """Activates an element using only the keyboard."""
     for _ in range(120):
         if script("return document.activeElement.matches(arguments[0])", selector):
             return keys(Keys.ENTER)

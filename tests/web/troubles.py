@@ -1,4 +1,4 @@
-"""troubles.py - ten troubles that users had: the page names each, and the command beside it mends it when it is typed."""
+"""troubles.py - ten typical problems.  The page must name each one, and the command that it shows must fix it."""
 import html
 import re
 
@@ -8,7 +8,7 @@ HAPROXY = "defaults\n mode http\n timeout connect 1s\n timeout client 5s\n timeo
 
 
 def shown():
-    """A line for each trouble on the page, its command behind a $."""
+    """Returns one line for each problem on the page, with its command after a $."""
     section = re.search(r"<section id=troubles.*?</section>", ask("/").text)[0]
     return html.unescape(re.sub(r"<small>.*?</small>|<[^>]*>", "", section.replace("<li ", "\n<li ").replace("<code>", "$ ")))
 

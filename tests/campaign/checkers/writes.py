@@ -5,7 +5,7 @@ import xml.etree.ElementTree as ET
 from ..clients import REGISTER, Outcome
 from .base import Checker
 
-ABSENT_TAGS_KEPT = 200  # So many of each writer's deleted tags are watched in later rounds, to see that they stay deleted.
+ABSENT_TAGS_KEPT = 200  # This many of each writer's deleted tags are checked again in later rounds.
 
 
 class WriteChecker(Checker):

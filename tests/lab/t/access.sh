@@ -1,6 +1,6 @@
 #!/bin/bash
-# access.sh - who sees and changes what: users with roles (acls) by every way there is, and secrets, which are in no
-# log, no history, no argument of a process and no report.
+# access.sh - ACL roles apply on every access path, and secrets never appear in logs, the history, process arguments or
+# reports.
 . "$(dirname "$0")/../stories.sh"
 
 as() { on "$2" runuser -u "$1" -- "${@:3}"; } # USER NODE CMD...
@@ -15,7 +15,7 @@ groupadd webbers && usermod -aG webbers web
 SH
 }
 
-talker() { # NODE: an agent that says all it knows when it fails
+talker() { # NODE: installs an agent that prints its secrets when it fails
     on "$1" sh -c 'mkdir -p /usr/lib/ocf/resource.d/lab && cat >/usr/lib/ocf/resource.d/lab/talker &&
         chmod 755 /usr/lib/ocf/resource.d/lab/talker' <<'AGENT'
 #!/bin/sh
@@ -38,7 +38,7 @@ esac
 AGENT
 }
 
-loud() { # NODE: its daemons begin again, and log all they can
+loud() { # NODE: restarts its daemons with the most verbose logging
     on "$1" sh -s <<'SH'
 daemon=$(readlink "/proc/$(pgrep -x holdfastd)/exe") runner=$(readlink "/proc/$(pgrep -x holdfast-runner)/exe")
 for d in holdfastd holdfast-runner; do # in this order, for the first starts the second

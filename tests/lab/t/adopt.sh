@@ -1,9 +1,9 @@
 #!/bin/bash
-# adopt.sh - `holdfast setup' takes over a cluster that corosync has already, by a file that somebody wrote in an editor of another
-# system: names for addresses, no numbers, udpu.  Corosync goes on meanwhile.  Then the cluster gets another arbiter.
+# adopt.sh - `holdfast setup' adopts a running corosync cluster without stopping it.  The corosync.conf was edited on
+# another operating system, and has host names, no node ids, and udpu.  The cluster then gets another arbiter.
 . "$(dirname "$0")/../stories.sh"
 
-conf() { # HOST...: as people write it
+conf() { # HOST...: prints a typical corosync.conf
     printf '# the shop\ntotem {\n  version: 2\n  cluster_name: shop\n  transport: udpu\n}\nnodelist {\n'
     printf '  node {\n    ring0_addr: %s\n  }\n' "$@"
     printf '}\nquorum {\n  provider: corosync_votequorum\n}\nlogging {\n  to_syslog: yes\n}\n'

@@ -1,11 +1,11 @@
 #!/bin/bash
-# alerts.sh - who is told what happens: Pacemaker's own alert agents as Debian ships them, and mails, while an owner of
-# a VIP freezes and is fenced.
+# alerts.sh - tests mail alerts and Debian's copies of Pacemaker's alert agents while a VIP's owner freezes and is
+# fenced.
 . "$(dirname "$0")/../stories.sh"
 samples=/usr/share/pacemaker/alerts
 [ -e $samples/alert_file.sh.sample ] || { fail "$samples is there (tests/packages)"; finish; }
 
-agents() { # NODE: the samples, and what they call in place of a mail system and an SNMP station
+agents() { # NODE: installs the sample agents, with stand-ins for the mail and SNMP commands
     on "$1" sh -s <<'SH'
 mkdir -p /var/lib/alerts /var/log/alerts
 chown hacluster /var/log/alerts

@@ -1,6 +1,6 @@
 #!/bin/bash
-# broken_off.sh - `arbiter move', `replace' and `leave' are broken off half way, and finished by saying them again.  Before that,
-# two nodes get their first arbiter.
+# broken_off.sh - `arbiter move', `replace' and `leave' are interrupted halfway, and completed by running them again.
+# Before that, two nodes get their first arbiter.
 . "$(dirname "$0")/../stories.sh"
 need strace
 
@@ -17,7 +17,8 @@ one_owner() { # NODE...
     for n; do ! has_vip "$n" || count=$((count + 1)); done
     [ $count = 1 ] && on client ping -c 1 -W 1 "$vip"
 }
-# The listener of that node dies when the node's guard is next restarted: it has other lock servers then, and the next node has not.
+# Kills the node's listener when its guard next restarts.  At that point this node has the new lock servers, and the
+# next node does not.
 trip() { # NODE
     put "$1" /run/systemd/system/holdfast-guard.service.d/trip.conf <<'UNIT'
 [Service]

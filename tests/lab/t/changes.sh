@@ -1,9 +1,9 @@
 #!/bin/bash
-# changes.sh - what people change every day while it runs: nothing of what was before stays on a machine, and a harmless
-# change moves and restarts nothing.
+# changes.sh - everyday changes to a running cluster.  The old configuration must leave nothing behind, and a harmless
+# change must not move or restart anything.
 . "$(dirname "$0")/../stories.sh"
 
-# What the nodes have: addresses of ours, and the states of Dummy, which are on the disk.
+# Lists the test's addresses and the state files of Dummy on each node.
 here() {
     local n
     for n in n1 n2; do
@@ -11,7 +11,7 @@ here() {
     done | sort | xargs
 }
 is_here() { [ "$(here)" = "$*" ] || { echo "there is: $(here)"; return 1; }; }
-change() { # CLAIM WHAT-IS-THERE-THEN ARG...
+change() { # CLAIM EXPECTED-STATE ARG...
     check "$1" hf n1 --wait=60 "${@:3}"
     # shellcheck disable=SC2086
     check "the machines have: ${2:-nothing}" is_here $2

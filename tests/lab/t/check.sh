@@ -1,11 +1,11 @@
 #!/bin/bash
-# check.sh - `holdfast check' names each trouble that a user makes, with what mends it; that is typed, and it is gone.
+# check.sh - `holdfast check' reports each misconfiguration with a command, and running that command fixes it.
 . "$(dirname "$0")/../stories.sh"
 
 check "the lab is up" lab up --nodes 2 --arbiter --fence --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
 
-found() { # CHECK NODES [ON]: is it named, there?
+found() { # CHECK NODES [ON]: succeeds if the finding is reported for these nodes
     hf "${3:-n1}" check --json >"$scratch/check" 2>&1
     python3 - "$1" "$2" "$scratch/check" <<'PY' || { cat "$scratch/check"; return 1; }
 import json, sys
@@ -20,7 +20,8 @@ import json, sys
 sys.exit(any(f["check"] == sys.argv[1] and f["serious"] for f in json.load(open(sys.argv[2]))["findings"]))
 PY
 }
-# Types what mends it, on the nodes that are named.  scp reaches the machines of the lab, and no systemd runs there.
+# Runs the suggested command on the nodes that the finding names.  scp works between the lab's machines, which have no
+# systemd.
 mend() { # CHECK, which was found
     python3 -c '
 import json, sys
@@ -47,7 +48,7 @@ exec curl -fsS -o "$3" "http://${host#root@}:8099${2#*:}"
 SH
     on $n chmod +x /root/typed/systemctl /root/typed/scp
     on $n sh -c 'python3 -m http.server 8099 --directory / >/dev/null 2>&1 &'
-    on $n sh -c 'rm -f /etc/systemd/system/*.wants/*.service' # what this machine starts is not the lab's business
+    on $n sh -c 'rm -f /etc/systemd/system/*.wants/*.service' # ignore the host's enabled services
     for f in web1.conf web2.conf; do put $n /etc/nginx/$f <"$top/tests/lab/service/$f"; done
     put $n /etc/haproxy/haproxy.cfg <"$top/tests/lab/service/haproxy.cfg"
 done

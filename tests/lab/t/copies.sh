@@ -1,9 +1,9 @@
 #!/bin/bash
-# copies.sh - two nodes and an arbiter: what was acknowledged is there, whoever goes on alone.
+# copies.sh - with two nodes and an arbiter, acknowledged changes survive whichever node continues alone.
 . "$(dirname "$0")/../stories.sh"
 
 quorate() { hf "$1" cluster status | grep -qx 'Quorate: yes'; }
-alone() { online "$1" "$1" && quorate "$1"; } # what it was told before it noticed is of unknown outcome
+alone() { online "$1" "$1" && quorate "$1"; } # a change sent before the node notices has an unknown outcome
 knows() { hf "$1" configure show | grep -q "tag $2:"; } # NODE TAG
 
 story "two nodes and an arbiter"
@@ -18,7 +18,7 @@ within 20 "the lock servers have a copy, with nobody missing" arbiter_has_copy
 refute "that nobody else can read" on arb grep -c -a -e heartbeat -e primitive /var/lib/holdfast-arbiter/copies/lab.copy
 
 story "the arbiter loses its disk while nothing changes"
-sleep 6 # until nothing is left that is brought to it anyway
+sleep 6 # let pending copies reach the arbiter first
 lab off arb
 lab on arb --wipe
 within 30 "it has a copy again" arbiter_has_copy

@@ -1,5 +1,5 @@
 #!/bin/bash
-# corosync_dies.sh - corosync dies while holdfastd reads its configuration: the daemon lives, and believes none of it.
+# corosync_dies.sh - corosync dies while holdfastd reads its configuration: the daemon survives and discards what it read.
 # shellcheck disable=SC2317 # the functions are called by check and within
 # shellcheck source=tests/lab/stories.sh
 . "$(dirname "$0")/../stories.sh"

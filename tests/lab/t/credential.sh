@@ -11,7 +11,7 @@ give() { # NODE PASSWORD
 
 story "two bare machines become a cluster"
 check "the lab is up" lab up --nodes 2 --systemd --fence
-# As systemd has it outside of a container: else no service sees its credentials.
+# systemd does this outside of containers.  Without it, services cannot see their credentials.
 for n in n1 n2; do on $n mount --make-shared /run; done
 check "setup" hf n1 setup web
 check "join" hf n2 join "$(hf n1 setup | sed -n 's/.*holdfast join \(node@.*\)/\1/p')"

@@ -1,6 +1,6 @@
 #!/bin/bash
-# databases.sh - Redis and MariaDB under the agents of resource-agents: promoted, and moved; what was written before is
-# on the new one, and what is written there reaches the old one.
+# databases.sh - promotes and moves Redis and MariaDB under the agents of resource-agents.  The new primary must have
+# the earlier writes, and must replicate new writes to the old primary.
 . "$(dirname "$0")/../stories.sh"
 need redis-server redis-cli mariadbd mariadb-install-db bc
 

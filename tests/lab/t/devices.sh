@@ -1,8 +1,8 @@
 #!/bin/bash
 # devices.sh [all] - the agents of Debian's fence-agents against devices that speak IPMI and SNMP, and fail as real ones do.
 #
-# In each story n2 runs the resource and is cut off.  Until it is dead n1 must not start it, and `status` has to say why.
-# Without `all`: the first stories alone.
+# In each scenario n2 runs the resource and is cut off.  Until it is dead n1 must not start it, and `status` has to say why.
+# Without `all`, only the first scenarios run.
 . "$(dirname "$0")/../stories.sh"
 . "$(dirname "$0")/../marker.sh"
 . "$(dirname "$0")/../rack.sh"
@@ -19,7 +19,7 @@ revive() {
     await 60 online n1 n1 n2 && await 60 marked n2 && await 60 settled n1 && hf n1 fence clear && forget_orders
 }
 
-begin() { # TITLE LINE...: n2 is back and runs the resource, and this is configured
+begin() { # TITLE LINE...: brings n2 back with the resource, and loads these configuration lines
     story "$1"
     check "n2 runs the resource" revive
     check "the devices are configured" configure "${@:2}"
@@ -29,7 +29,7 @@ begin() { # TITLE LINE...: n2 is back and runs the resource, and this is configu
 passes_test() { check "fence test: $1" equal_text "$(hf n1 fence test n2 | xargs -d '\n')" "n2: can be fenced .*$1"; } # PATTERN
 fails_test() { check "fence test fails: $1" says "$1" hf n1 fence test n2; }                                    # PATTERN
 
-is_held_up() { # PATTERN: of what status says
+is_held_up() { # PATTERN: the expected text in status
     within 40 "status says: $1" says_any n1 "Failed Fencing.* of n2 failed.*$1"
     check "n2 still runs the resource" marked n2
     check "n1 does not" unmarked n1

@@ -1,8 +1,8 @@
 #!/bin/bash
-# duel.sh [ROUNDS [CONTROL-ROUNDS]] - two nodes are cut apart, and each can still reach the other's management board: one
-# dies, never both, never none.  The control is corosync's two_node without locks: there both die.
+# duel.sh [ROUNDS [CONTROL-ROUNDS]] - two nodes are partitioned, but each still reaches the other's management board.
+# Exactly one must be fenced.  The control run uses corosync's two_node without locks, where both are fenced.
 #
-# A board takes a second to switch, and no device has a delay.  The cut is both ways, or one of the two.
+# A board takes a second to switch, and no device has a delay.  Cuts are two-way or one-way.
 . "$(dirname "$0")/../stories.sh"
 . "$(dirname "$0")/../marker.sh"
 . "$(dirname "$0")/../rack.sh"
@@ -24,7 +24,7 @@ ordered() { [ -s "$relays/orders" ]; }
 relays_rest() { flock "$relays/board-n1.lock" true && flock "$relays/board-n2.lock" true; }
 living() { for n in n1 n2; do is_off $n || echo $n; done | xargs; }
 
-duel() { # CUT...: until the first target is dead, and the boards have done all that they were told
+duel() { # CUT...: waits until the first target is off and the boards have executed all commands
     forget_orders
     lab cut "$@" && await 30 ordered && read -r _ _ target <"$relays/orders" && await 30 is_off "$target" && relays_rest
 }
@@ -48,7 +48,7 @@ round() { # NUMBER
     equal_text "$(orders)" "^board-$target off $target\$"
 }
 
-# The survivor has the lock, and would win each duel.
+# Moves the lock to the other node, because the survivor would otherwise win every duel.
 pass_lock() {
     local owner
     owner=$(holder)

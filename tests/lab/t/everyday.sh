@@ -1,10 +1,10 @@
 #!/bin/bash
-# everyday.sh - what people do on two machines all the time, and what the machines have then: maintenance, slow services,
-# things that come and go.
+# everyday.sh - everyday operations on two nodes, checked against the machines' actual state: maintenance, slow
+# services, and adding and removing resources.
 . "$(dirname "$0")/../stories.sh"
 
 states=/var/lib/dummies
-here() { # which machine runs what, as NODE:RESOURCE; the files are there as long as it runs
+here() { # lists the running resources as NODE:RESOURCE, from their state files
     local n
     for n in n1 n2; do on "$n" ls $states | sed "s/^/$n:/"; done | xargs
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# fence_test.sh - `holdfast fence test' and secrets by reference: what would fail is known before it is needed.
+# fence_test.sh - `holdfast fence test' finds fencing problems in advance, including with secrets given by reference.
 # shellcheck disable=SC2317 # the functions are called by check and within
 # shellcheck source=tests/lab/stories.sh
 . "$(dirname "$0")/../stories.sh"
@@ -20,7 +20,8 @@ all_that_is_kept() {
     on n1 sh -c 'cd /root && holdfast report report.tar.gz && tar -xOf report.tar.gz && grep -rah "" /var/lib/holdfast /var/log/holdfast'
 }
 
-# The lab's switch behind a login that repeats a wrong password.  With /etc/lies it says yes and does nothing.
+# Wraps the lab's power switch in a login that echoes a wrong password.  If /etc/lies exists, the agent reports success
+# without doing anything.
 equip() { # NODE
     put "$1" /usr/sbin/fence_pdu <<'AGENT'
 #!/bin/sh

@@ -1,5 +1,5 @@
 #!/bin/bash
-# files.sh - two nodes get the configuration that another cluster had ten years ago, as it was dumped then.
+# files.sh - two nodes load an unmodified configuration dump from a ten-year-old cluster.
 . "$(dirname "$0")/../stories.sh"
 
 fenced() { hf "$1" fence history "$2" | grep -qE "$3"; } # ASKED NODE PATTERN

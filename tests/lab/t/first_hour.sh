@@ -1,11 +1,11 @@
 #!/bin/bash
-# first_hour.sh - from bare machines that systemd runs to a page that clients get, by the five commands that README.md has.
+# first_hour.sh - runs the five commands of README.md on bare systemd machines, until clients get a web page.
 #
 #     first_hour.sh           the machines have the built tree in the place of packages
 #     first_hour.sh packages  with the packages
 #     first_hour.sh all       with the packages, and then with an import of each file in tests/lab/legacy as the fifth command
 #
-# HOLDFAST_PACKAGES names a folder with the packages, if they are made already.
+# HOLDFAST_PACKAGES names a directory with prebuilt packages.
 . "$(dirname "$0")/../stories.sh"
 need haproxy nginx
 examples=$top/tests/lab/legacy
@@ -17,7 +17,7 @@ bare() { # with HAProxy or nginx as Debian's packages leave them
     lab down
     lab up --systemd --nodes 2 --arbiter --token 3000 ${packages:+--peer none} || return 1
     for n in n1 n2 arb; do
-        on $n rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists # the one keeps services from starting, the other is 100,000 packages
+        on $n rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists # the first blocks service starts, the second slows apt down
         on $n systemctl start systemd-journald
     done
     for n in n1 n2; do
@@ -25,19 +25,19 @@ bare() { # with HAProxy or nginx as Debian's packages leave them
         on $n systemctl enable --now "$1" || return 1
     done
 }
-network() { # PREFIX: where the addresses of a file are; clients and nodes are in it, too
+network() { # PREFIX: adds the client and the nodes to the network that a file uses
     on client ip address add "$1.250/24" dev eth0
     on n1 ip address add "$1.201/24" dev eth0
     on n2 ip address add "$1.202/24" dev eth0
 }
-web() { # ADDRESS: a web server of somebody else's
+web() { # ADDRESS: starts an external web server
     on client ip address add "$1/24" dev eth0
     on client sh -c "lab-web $1:80 'the page of $1' >/dev/null 2>&1 &"
 }
 
-# --- what is typed ---
+# --- the README's commands ---
 
-steps() { # README's, a line each: MACHINE COMMAND
+steps() { # prints one line for each: MACHINE COMMAND
     sed -n '/^## First steps/,/^## [^F]/s/^    \([abc]\)# \(.*\)/\1 \2/p' "$top/README.md" | sed 's/  *#.*//'
 }
 installed() { # COMMAND: README's first line, on the nodes; its comment has the arbiter's package
@@ -60,7 +60,7 @@ type_on() { # MACHINE COMMAND: with the lab's names and addresses in the place o
     c-*) on arb holdfast join "$(token arbiter)" ;;
     esac
 }
-five() { # [COMMAND]: what is typed instead of the one that describes the service
+five() { # [COMMAND]: replaces the command that configures the service
     local number=0 name command
     while read -r name command <&3; do
         number=$((number + 1))
@@ -68,11 +68,11 @@ five() { # [COMMAND]: what is typed instead of the one that describes the servic
         check "$number: $name# $command" type_on "$name" "$command"
     done 3< <(steps)
     equal "that were all" 5 $number
-    # a lease that a busy machine keeps: it is not asked here how fast anything is
+    # Use a lease that is long enough for a busy machine.  Speed is not tested here.
     for n in n1 n2; do on $n sh -c 'sed -i "s/^lease.*/lease = 3s/" /etc/holdfast/guard.conf && systemctl restart holdfast-guard'; done
 }
 
-# --- what comes of it ---
+# --- checks ---
 
 gets() { on client curl -fsS -m 2 "$@"; }
 owner() { # ADDRESS: the one node that has it
@@ -84,7 +84,7 @@ ready() { # both nodes have the locks, and nothing is left to do: either could t
     for n in n1 n2; do hf $n status | grep -F 'Lock servers: 3 of 3 answer' && online $n n1 n2 || return 1; done
     settled n1 5
 }
-survives() { # ADDRESS COMMAND...: the command succeeds, and does again once the owner of the address has no power
+survives() { # ADDRESS COMMAND...: the command succeeds before and after the address's owner loses power
     local address=$1 from
     shift
     within 90 "clients have it" "$@"
@@ -95,7 +95,7 @@ survives() { # ADDRESS COMMAND...: the command succeeds, and does again once the
     equal "and it is on the other node" "$([ "$from" = n1 ] && echo n2 || echo n1)" "$(owner "$address")"
 }
 
-# --- the stories ---
+# --- scenarios ---
 
 if [ "${1:-}" = all ] || [ "${1:-}" = packages ]; then
     packages=${HOLDFAST_PACKAGES:-$HOLDFAST_BUILD/deb}

@@ -1,6 +1,7 @@
 #!/bin/bash
-# from_source.sh - README.md's commands that build and install, typed on a bare machine; another machine has the usual prefix and
-# another --sysconfdir, and both are one cluster.  Nothing is optimised, which saves most of the time.
+# from_source.sh - runs the build and install commands of README.md on a bare machine.  That machine then forms a
+# cluster with one that has the usual prefix and another --sysconfdir.  Optimisation is off, which saves most of the
+# time.
 . "$(dirname "$0")/../stories.sh"
 
 printed() { sed -n "/^## $2/,/^## /s/^    //p" "$top/$1"; } # PAGE HEADING: its commands

@@ -1,6 +1,6 @@
 #!/bin/bash
-# import.sh - what keepalived ran runs here: a file is imported, the address is on one machine, and when that loses power
-# the other has it.
+# import.sh - imports keepalived configurations.  The address must be on exactly one node, and must fail over when
+# that node loses power.
 #
 #     import.sh              short files of our own
 #     import.sh examples     those that people wrote, in $HOLDFAST_SHARED/examples
@@ -18,7 +18,7 @@ owner() { # ADDRESS: the one node that has it
     case $owners in n1 | n2) echo "$owners" ;; *) return 1 ;; esac
 }
 
-# The machines as they would be where the file comes from: its interfaces with addresses in its networks, its commands.
+# Gives a node what the imported file expects: its interfaces, addresses in its networks, and its commands.
 furnish() { # NODE NUMBER STATEMENTS
     local nic ip command user group
     while IFS=: read -r user group; do

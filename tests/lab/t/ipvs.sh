@@ -1,8 +1,8 @@
 #!/bin/bash
-# ipvs.sh - a balanced service in a cluster: one line makes it, a server that dies is one alert, an order holds on all
-# nodes, and the address leaves a node that sees no server.
+# ipvs.sh - a load-balanced service in a cluster.  One command creates it, a failed server causes one alert, a drain
+# order applies on all nodes, and the address leaves a node that reaches no server.
 #
-# What the kernel does with clients is in tests/ipvs; this kernel may have no IPVS, so its table is kept by a stand-in.
+# This kernel may have no IPVS, so a stand-in keeps the table.  tests/ipvs tests real traffic.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/balancer.sh"
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # kernels.sh - a cluster of machines with kernels of their own: power cuts, hangs, and resets by a real watchdog driver.
 #
-# Each story befalls n2, which has the resource and a VIP.
+# Each fault hits n2, which has the resource and a VIP.
 . "$(dirname "$0")/../stories.sh"
 . "$(dirname "$0")/../marker.sh"
 . "$(dirname "$0")/../rack.sh"

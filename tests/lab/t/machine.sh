@@ -1,6 +1,6 @@
 #!/bin/bash
-# machine.sh - Holdfast among the other programs of a machine: systemd's units, corosync that is told to end or has
-# another name for a node, corosync's quorum device.
+# machine.sh - Holdfast with the other programs of a machine: systemd units, a corosync that is stopped or renames a
+# node, and corosync's quorum device.
 . "$(dirname "$0")/../stories.sh"
 
 dummy_on() { on "$1" test -e /run/resource-agents/Dummy-d.state; }

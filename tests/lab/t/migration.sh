@@ -1,8 +1,8 @@
 #!/bin/bash
-# migration.sh - a live migration goes on where it was when its transition is given up half-way.
+# migration.sh - a live migration resumes where it was if its transition is aborted halfway.
 . "$(dirname "$0")/../stories.sh"
 
-# As with a virtual machine, it is on the target once migrate_to has ended: the test puts it there.
+# Like a virtual machine, the resource is on the target once migrate_to has ended.  The test puts it there.
 agent() { # NODE
     put "$1" /usr/lib/ocf/resource.d/lab/guest <<'AGENT'
 #!/bin/sh
@@ -26,13 +26,13 @@ AGENT
 }
 calls() { on "$1" cat /run/calls | xargs; } # NODE
 
-disturb() { # NODE TASK: the cluster decides anew while NODE does TASK
+disturb() { # NODE TASK: forces a new transition while NODE runs TASK
     within 30 "$1 is at $2" on "$1" grep -qx "$2" /run/calls
     check "something else changes" hf n1 node attribute n1 set disturbed "$1-$2"
     sleep 2
 }
 
-migrate() { # FROM TO TASK: which is disturbed
+migrate() { # FROM TO TASK: TASK is the step to disturb
     story "from $1 to $2, with a new transition during $3"
     on "$1" sh -c ': >/run/calls; touch /run/slow-migrate_to'
     on "$2" sh -c ': >/run/calls; touch /run/guest /run/slow-migrate_from'

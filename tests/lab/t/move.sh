@@ -1,6 +1,6 @@
 #!/bin/bash
-# move.sh - a VIP that is moved leaves no constraint, and does not go where its proxy is not; what was moved to a machine
-# that dies does not jump back to it when it returns.
+# move.sh - moving a VIP leaves no constraint, and a VIP does not move to a node without its proxy.  If the target node
+# dies and returns, there is no failback.
 . "$(dirname "$0")/../stories.sh"
 
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000

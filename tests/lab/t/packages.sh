@@ -1,7 +1,7 @@
 #!/bin/bash
-# packages.sh - Debian's packages on machines that systemd runs: nothing starts before the cluster is set up, an upgrade
-# moves nothing and stops nothing, and a purged machine is what it was.  HOLDFAST_PACKAGES names a folder with them, if
-# they are made already.  The upgrade begins with the packages of version 0.2.0.
+# packages.sh - tests the Debian packages on systemd machines.  Nothing starts before the cluster is set up, an upgrade
+# from version 0.2.0 moves and stops nothing, and a purge restores the machine.  HOLDFAST_PACKAGES may name a directory
+# with prebuilt packages.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/released.sh"
 need dpkg-deb dpkg-buildpackage dh
@@ -23,7 +23,7 @@ makes_packages() {
     cp "${HOLDFAST_PACKAGES:-$HOLDFAST_BUILD/deb}"/*.deb "$built"
 }
 
-# What is on the machine and is no book-keeping of dpkg, apt or systemd.
+# Lists the machine's accounts and files, except for the bookkeeping of dpkg, apt and systemd.
 contents() { # NODE
     on "$1" sh -c 'cat /etc/passwd /etc/group; ls /sys/fs/bpf
         find /etc /run /usr /var /tmp ! -type s | grep -vE "^/(var/(lib/(dpkg|apt|PackageKit|systemd)|cache|log|tmp)|run/(systemd|lab|log|lock)|tmp|etc/(systemd|rc..d|.*-$))(/|$)"
@@ -36,11 +36,11 @@ idle() { # NODE: nothing of ours runs, waits or is enabled
     [ -z "$found" ] || { echo "$found"; return 1; }
 }
 installed() { on "$1" dpkg-query -W -f '${Version}' "$2"; }
-programs() { # NODE: the daemons, each with the number of its process
+programs() { # NODE: lists the daemons with their pids
     on "$1" sh -c 'for unit in holdfastd holdfast-runner holdfast-guard holdfast-arbiterd; do
         echo "$unit $(systemctl show --value -p MainPID $unit)"; done'
 }
-all_new() { # NODE: every daemon is another process than in $scratch/NODE.programs, and runs
+all_new() { # NODE: every daemon runs, with a pid that differs from $scratch/NODE.programs
     programs "$1" | sort - "$scratch/$1.programs" | uniq -d | grep . && return 1
     ! programs "$1" | grep ' 0$'
 }
@@ -55,7 +55,7 @@ story "three bare machines"
 check "boot" lab up --systemd --peer none --nodes 2 --arbiter --token 3000
 [ "$failed" = 0 ] || finish
 for n in n1 n2 arb; do
-    on $n rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists # the one keeps services from starting, the other is 100,000 packages
+    on $n rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists # the first blocks service starts, the second slows apt down
     on $n systemctl start systemd-journald
     contents $n >"$scratch/$n.before"
 done
@@ -90,7 +90,7 @@ check "the arbiter has the command line" on arb holdfast --version
 story "the cluster serves"
 token() { hf n1 setup | sed -n "s/.*holdfast join \($1@.*\)/\1/p"; } # node|arbiter
 leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
-lasting() { # a lease that a busy machine keeps: what an upgrade does is asked here, not how fast
+lasting() { # sets a lease that is long enough for a busy machine
     on "$1" sh -c 'sed -i "s/^lease.*/lease = 20s/" /etc/holdfast/guard.conf && systemctl restart holdfast-guard'
 }
 check "one command" hf n1 setup web --arbiter arb

@@ -1,11 +1,11 @@
 #!/bin/bash
 # proxies.sh - HAProxy with static and web backends, and a pair of nginx, behind VIPs: a proxy that listens on the VIP alone
-# serves after a failover, servers stay drained, and files are loaded by order.
+# serves after a failover, servers stay drained, and files are reloaded on request.
 . "$(dirname "$0")/../stories.sh"
 second=10.77.0.101
 
 page() { on client curl -fsS -m 1 "http://$1"; }                        # ADDRESS[:PORT]/PATH
-pages() { for _ in 1 2 3 4 5 6; do page "$vip/"; done | sort -u | xargs; } # who answers
+pages() { for _ in 1 2 3 4 5 6; do page "$vip/"; done | sort -u | xargs; } # the servers that answer
 serves() { [ "$(page "$1")" = "$2" ]; }
 has() { on "$1" ip -br address show dev eth0 | grep -qF " $2/"; }
 

@@ -27,7 +27,7 @@ wipe() { # MACHINE...
     for machine; do lab on "$machine" --wipe || return 1; done
 }
 
-# --- what is true ---
+# --- checks ---
 
 has_configuration() { # NODE
     hf "$1" configure show | diff "$fixtures/$version/configuration.crm" - &&

@@ -1,7 +1,7 @@
 #!/bin/bash
 # sbd.sh - fencing by a shared disk, set up as doc/fencing.md says: Debian's sbd under its own unit, and no Pacemaker.
 #
-# sbd's watcher resets the kernel that it runs on.  Here it runs in User Mode Linux alone.
+# sbd's watcher resets the kernel that it runs on.  Here it runs only in User Mode Linux.
 . "$(dirname "$0")/../stories.sh"
 . "$(dirname "$0")/../marker.sh"
 . "$(dirname "$0")/../rack.sh"

@@ -1,9 +1,9 @@
 #!/bin/bash
-# setup.sh - from bare machines that systemd runs to an address that answers, by the three commands that README.md has;
-# tokens that are wrong, used or old; a corosync.conf that is there.
+# setup.sh - runs the three commands of README.md on bare systemd machines, until an address answers.  Also tests wrong,
+# used and expired tokens, and an existing corosync.conf.
 . "$(dirname "$0")/../stories.sh"
 
-token() { hf "$1" setup | sed -n "s/.*holdfast join \($2@.*\)/\1/p"; } # NODE ROLE: of the first line that has one
+token() { hf "$1" setup | sed -n "s/.*holdfast join \($2@.*\)/\1/p"; } # NODE ROLE: the join token that setup prints for this role
 two_online() { hf "$1" status | grep -F 'Online: [ n1 n2 ]'; }
 leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
 answers() { on client ping -c 1 -W 1 "$vip"; }

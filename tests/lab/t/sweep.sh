@@ -1,10 +1,10 @@
 #!/bin/bash
-# sweep.sh - resources of Debian's agents side by side: started, every parameter changed that says what they are, then
-# deleted.  After each step the machine has what the configuration says, and nothing of what was before.
+# sweep.sh - starts resources of Debian's agents, changes every identifying parameter, and deletes them.  After each
+# step, the machine must match the configuration, with no leftovers.
 . "$(dirname "$0")/../stories.sh"
 need nginx apache2 haproxy redis-server mariadbd exportfs psql
 
-# What the resources need, as its administrator puts it there.  Everything is there twice: 1, and 2 after the change.
+# Installs what the resources need, in two variants: 1 for before the change, and 2 for after it.
 prepare() {
     on n1 bash -s "$(postgres_programs)" <<'PREPARE'
 set -e
@@ -66,7 +66,7 @@ rmdir /var/srv/my2; cp -a /var/srv/my1 /var/srv/my2
 PREPARE
 }
 
-# The first three are a group: side by side their agents change routes that the others are reading.
+# The first three form a group.  If they ran in parallel, their agents would change routes that the others read.
 configuration() { # 1 or 2
     cat <<CRM
 property stonith-enabled=false
@@ -90,7 +90,7 @@ clone state-clone state meta promotable=true
 CRM
 }
 
-# What the machine has that a resource may have made, one line each.
+# Lists everything on the machine that a resource may have created.
 traces() {
     on n1 sh -c '
         ip -o -4 address show dev eth0 | awk "{ print \"address\", \$4 }"

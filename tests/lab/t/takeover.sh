@@ -1,6 +1,6 @@
 #!/bin/bash
-# takeover.sh - no fence device: what a lost machine may still run is started elsewhere when it must have stopped, and status
-# says when that is.
+# takeover.sh - without a fence device, a lost node's resources restart elsewhere only when they can no longer be
+# running there.  status shows the remaining time.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/marker.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/bash
-# upgrade.sh - a cluster of a released version is upgraded one machine after the other: nothing stops for it, and as long as
-# both versions are there, each does what the other's commands say.
+# upgrade.sh - a rolling upgrade from a released version.  No resource stops, and while the versions are mixed, each
+# daemon accepts the other version's commands.
 #
 #     upgrade.sh [0.1.0|0.2.0 [first|last]]      the old version (0.2.0), and when the arbiter is upgraded (last)
 . "$(dirname "$0")/../stories.sh"
@@ -12,7 +12,7 @@ choose_released "${1:-0.2.0}" || { skip "an upgrade" "the tree has no history wi
 old() { on "$1" $commands/released/holdfast "${@:2}"; }
 new() { on "$1" $commands/today/holdfast "${@:2}"; }
 program() { on "$1" sh -c 'sha256sum <"$(command -v holdfastd)"'; }
-# What runs is on the disk: Dummy's states; with the number of starts.
+# Lists the running resources from the state files of Dummy.
 here() { local n; for n in n1 n2; do on $n sh -c 'cd /var/lib/dummies && ls' | sed "s/^/$n:/"; done | xargs; }
 is_here() { [ "$(here)" = "$*" ] || { echo "there is: $(here)"; return 1; }; }
 alone_here() { [ "$(on n2 ls /var/lib/dummies | sed 's/^/n2:/' | xargs)" = "$*" ]; }
@@ -54,7 +54,7 @@ upgrade_arbiter() {
     check "and is the new one" lab start arb
 }
 
-# Each command line says to each daemon what people say every day.
+# Runs everyday commands with the old or the new CLI against a node's daemon.
 talk() { # COMMAND-LINE(old, new) NODE
     local other=n1
     [ "$2" = n2 ] || other=n2

@@ -1,6 +1,6 @@
 #!/bin/bash
 # upgrade_leases.sh - three machines of a released version are upgraded one after the other, while a client asks for a VIP
-# every millisecond, and two never answer. Version 0.1.0 goes by quorum, so leases begin with the last upgrade. Version 0.2.0
+# every millisecond, and two never answer. Version 0.1.0 relies on quorum, so leases begin with the last upgrade. Version 0.2.0
 # has them throughout.
 #
 #     upgrade_leases.sh [0.1.0|0.2.0 [first|last]]      the old version (0.2.0), and when the coordinator is upgraded (last)

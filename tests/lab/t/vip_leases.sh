@@ -1,8 +1,8 @@
 #!/bin/bash
-# vip_leases.sh - a VIP of three nodes, with nothing configured for it: they are lock servers for each other.
+# vip_leases.sh - three nodes protect a VIP by acting as each other's lock servers, without any configuration for it.
 #
-# A client asks for the address every millisecond.  Printed for each fault: how long nobody answered, and for how
-# long two did, which must be 0.
+# A client probes the address every millisecond.  For each fault, the test prints the outage and the duration of
+# split-brain, which must be 0.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/faults.sh"
 . "$top/tests/lab/three.sh"

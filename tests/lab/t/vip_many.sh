@@ -1,6 +1,6 @@
 #!/bin/bash
-# vip_many.sh - more VIPs leave a node than agents may run at once: they go together, each to its own successor, and
-# none that has to wait or to stay.
+# vip_many.sh - more VIPs leave a node than agents may run at once.  They must move together, each to its own successor,
+# except for those that have to wait or stay.
 . "$(dirname "$0")/../stories.sh"
 
 count=80
@@ -21,7 +21,7 @@ slow_agent() { # NODE: it stops when /mnt/go is there
         put "$1" /usr/lib/ocf/resource.d/lab/Slow
     on "$1" sh -c 'chmod +x /usr/lib/ocf/resource.d/lab/Slow; mkdir -p /mnt/running /mnt/last'
 }
-has() { # NODE FIRST STEP LAST: of the addresses, these and no others
+has() { # NODE FIRST STEP LAST: the node has exactly these addresses
     diff <(seq "${@:2}") <(on "$1" ip -4 address show dev eth0 | sed -n 's/.* 10\.78\.0\.\([0-9]*\).*/\1/p' | sort -n)
 }
 
@@ -39,7 +39,8 @@ check "all are on n1" has n1 1 1 $count
 [ "$failed" = 0 ] || finish
 
 story "the node is taken out of use"
-# Without the list of the first agent nothing behind the first 48 would move: each demotion lasts until /mnt/go.
+# Each demotion blocks until /mnt/go exists.  VIPs after the first 48 can therefore move only through the list that the
+# first agent gets.
 on n1 sed -i 's#^demote) demote ;;#demote) demote || exit; until [ -e /mnt/go ]; do sleep 1; done ;;#' /usr/lib/ocf/resource.d/holdfast/VIP
 check "demotions may take long" hf n1 --wait=200 configure op_defaults timeout=300s
 check "standby" hf n1 node standby n1

@@ -1,6 +1,6 @@
 #!/bin/bash
-# vip_network.sh - VIPs where the network is not as one would wish: interfaces without a link, interfaces that come late,
-# other people's addresses beside a VIP and in place of it.  What counts is which machine has the address.
+# vip_network.sh - VIPs with network problems: interfaces without a link, interfaces that appear late, and foreign
+# addresses next to a VIP or in conflict with it.  The test checks which machine actually has the address.
 . "$(dirname "$0")/../stories.sh"
 
 has() { on "$1" ip -o address show | grep -qF " $2/"; } # NODE ADDRESS

@@ -1,8 +1,8 @@
 #!/bin/bash
-# why.sh - troubles that need machines: `explain` and `status` name the true cause first, in the words of who knows it, and
-# the remedy that they print mends it when it is typed.
+# why.sh - problems that need real machines.  `explain` and `status` must name the true cause first, quoting the
+# component that reported it, and the suggested command must fix it.
 #
-# trouble                                  the first cause names                remedy typed, and it mends
+# problem                                  the first cause names                the remedy is run and works
 # a wrong line in a configuration file     file and line                        yes
 # a port that is taken                     port                                 free again: by itself
 # a start that takes longer than it may    the operation                        yes, its timeout
@@ -18,7 +18,7 @@
 # the fence device takes too long          device                               yes
 # the fence agent is not installed         program                              yes
 #
-# In tests/cli/why.sh, for which a configuration and a history do:
+# tests/cli/why.sh covers the problems that need only a configuration and a history:
 # a group is stopped, and its member asked for; the same with is-managed        yes, on the group
 # the cluster, the resource or the node is in maintenance; standby              yes
 # a ban or a move that was forgotten                                            yes
@@ -38,8 +38,8 @@ because() { # RESOURCE PATTERN: the first cause, and the line in status
     hf n1 status | grep ' why '
     false
 }
-# A machine's shell, as an administrator has it: `ssh', `scp' and `systemctl' reach the machines of the lab; nothing is
-# run outside of them.
+# Imitates an administrator's shell.  `ssh', `scp' and `systemctl' act on the lab's machines, and nothing runs outside
+# them.
 type_at() { # NODE COMMAND-LINE
     local here=$1 line=$2
     if grep -vE '^(holdfast|ssh|scp|systemctl) ' <<<"${line// && /$'\n'}"; then return 1; fi
@@ -62,7 +62,7 @@ type_at() { # NODE COMMAND-LINE
         eval "$line"
     )
 }
-typed() { # RESOURCE [VALUE]: types what `explain` says, with VALUE where it has that word
+typed() { # RESOURCE [VALUE]: runs the command that `explain` suggests, filling in the placeholder VALUE
     local remedy
     remedy=$(first "$1" | sed -n 's/^ *change it: //p')
     echo "$remedy"
@@ -151,7 +151,7 @@ story "no quorum"
 check "a resource" hf n1 --wait=60 configure primitive q ocf:heartbeat:Dummy
 check "it is to be on n2" hf n1 --wait=60 configure location q-there q 100: n2
 q_runs() { on "$1" test -e /run/resource-agents/Dummy-q.state; }
-back() { # n2 is switched on, and all is as it was
+back() { # switches n2 on and restores the initial state
     lab on n2 >/dev/null 2>&1
     within 60 "n2 is back" online n1 n1 n2
     within 60 "with the resource" q_runs n2
