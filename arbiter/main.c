@@ -17,13 +17,14 @@
 
 static const char usage_text[] =
     "usage: holdfast-arbiterd [-c FILE] [-f] [-v] [-t]\n"
-    "  -c, --config FILE  configuration [" ARBITER_CONFIG ", if it is there]\n"
+    "  -c, --config FILE  configuration file [" ARBITER_CONFIG ", if it exists]\n"
     "  -f, --foreground   log to standard error instead of syslog\n"
-    "  -v, --verbose      log more\n"
-    "  -t, --check        read the configuration and stop\n"
+    "  -v, --verbose      log debug messages too\n"
+    "  -t, --check        check the configuration and exit\n"
     "  -V, --version\n"
     "       holdfast-arbiterd status [--json] | teach CLUSTER TERM | new CLUSTER\n"
-    "       holdfast-arbiterd lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE\n";
+    "       holdfast-arbiterd lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE\n"
+    "Example: holdfast-arbiterd status --json\n";
 
 static int serve(const struct arbiter_config *config)
 {

@@ -175,20 +175,22 @@ static struct hf_error *run_list(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"new", "NAME [empty] [force]",
-     "Make a shadow CIB, a copy of the cluster's to try changes on, and use it", run_new, 1, 4, 0,
-     COMPLETE_NOTHING},
-    {"use", "[NAME|live]", "Work on a shadow CIB from now on, or on the cluster again", run_use, 0, 1, 0,
+    {"new", "NAME [empty] [force]", "Create a shadow CIB as a copy of the cluster's CIB, and switch to it",
+     "trial", run_new, 1, 4, 0, COMPLETE_NOTHING},
+    {"use", "[NAME|live]", "Switch to a shadow CIB, or back to the live cluster", "trial", run_use, 0, 1, 0,
      COMPLETE_SHADOWS},
-    {"reset", "[NAME]", "Make a shadow CIB what the cluster's is now", run_reset, 0, 1, 0, COMPLETE_SHADOWS},
-    {"diff", "[NAME]", "Show what differs between the cluster's CIB and a shadow", run_diff, 0, 1, 0,
+    {"reset", "[NAME]", "Replace a shadow CIB with the cluster's current CIB", "trial", run_reset, 0, 1, 0,
      COMPLETE_SHADOWS},
-    {"commit", "[NAME]", "Make the changes of a shadow CIB in the cluster, as one", run_commit, 0, 1, 0,
-     COMPLETE_SHADOWS},
-    {"import", "FILE [NAME]", "Make a shadow CIB of a file, and use it", run_import, 1, 2, 0, COMPLETE_FILES},
-    {"list", "", "List the shadow CIBs", run_list, 0, 0, 0, COMPLETE_NOTHING},
-    {"delete", "NAME", "Delete a shadow CIB", run_delete, 1, 1, 0, COMPLETE_SHADOWS},
+    {"diff", "[NAME]", "Show the differences between the cluster's CIB and a shadow CIB", "trial", run_diff,
+     0, 1, 0, COMPLETE_SHADOWS},
+    {"commit", "[NAME]", "Apply the changes in a shadow CIB to the cluster, in one transaction", "trial",
+     run_commit, 0, 1, 0, COMPLETE_SHADOWS},
+    {"import", "FILE [NAME]", "Create a shadow CIB from a file, and switch to it", "cib.xml trial",
+     run_import, 1, 2, 0, COMPLETE_FILES},
+    {"list", "", "List the shadow CIBs", "", run_list, 0, 0, 0, COMPLETE_NOTHING},
+    {"delete", "NAME", "Delete a shadow CIB", "trial", run_delete, 1, 1, 0, COMPLETE_SHADOWS},
 };
 
-const struct command_area area_cib = {"cib", "Shadow CIBs: copies to try changes on", commands,
-                                      HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_cib = {
+    "cib", "Shadow CIBs: copies of the configuration for trying out changes", commands,
+    HF_ARRAY_LENGTH(commands), NULL};

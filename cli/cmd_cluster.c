@@ -333,27 +333,30 @@ static struct hf_error *run_accept_loss(struct session *session, int argc, char 
 }
 
 static const struct command commands[] = {
-    {"status", "", "Print membership, quorum and coordinator", run_status, 0, 0, COMMAND_CLUSTER,
-     COMPLETE_NOTHING},
-    {"settle", "", "Wait until the cluster has nothing left to do (--wait=SECONDS)", run_settle, 0, 0,
+    {"status", "", "Print the members, the quorum state and the coordinator", "", run_status, 0, 0,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"health", "", "Check quorum, nodes, resources and fencing: exit status 1 if something is not well", run_health, 0, 0,
-     0, COMPLETE_NOTHING},
-    {"accept-loss", "", "Go on without the configuration that only a lost node knew", run_accept_loss, 0, 0,
+    {"settle", "", "Wait until the cluster has no actions left", "--wait=60", run_settle, 0, 0,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"start", "", "Start the cluster's services on this machine (--wait: until it has joined and settled)",
-     run_start, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"stop", "[--all|NODE...]", "Stop the services of this machine, or drain nodes and stop their daemons",
+    {"health", "", "Check quorum, nodes, resources and fencing; exit with status 1 if there is a problem", "",
+     run_health, 0, 0, 0, COMPLETE_NOTHING},
+    {"accept-loss", "",
+     "Discard the configuration changes that only a permanently lost node had, and continue", "",
+     run_accept_loss, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"start", "", "Start the cluster services on this machine; --wait waits until it has joined and settled",
+     "--wait", run_start, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"stop", "[--all|NODE...]",
+     "Stop the cluster services on this machine, or move resources off nodes and stop their daemons", "node2",
      run_stop, 0, -1, COMMAND_CLUSTER, COMPLETE_NODES},
-    {"restart", "", "Stop the services of this machine and start them again", run_restart, 0, 0,
-     COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"enable", "", "Have the services of this machine start at boot", run_enable, 0, 0, COMMAND_CLUSTER,
+    {"restart", "", "Restart the cluster services on this machine", "", run_restart, 0, 0, COMMAND_CLUSTER,
      COMPLETE_NOTHING},
-    {"disable", "", "Not have them start at boot", run_disable, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"wait_for_startup", "[SECONDS]", "Wait until the daemon of this machine has joined the others", run_wait,
-     0, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"enable", "", "Start the cluster services on this machine at boot", "", run_enable, 0, 0,
+     COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"disable", "", "Do not start the cluster services on this machine at boot", "", run_disable, 0, 0,
+     COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"wait_for_startup", "[SECONDS]", "Wait until this machine's daemon has joined the cluster", "30",
+     run_wait, 0, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
 };
 
-const struct command_area area_cluster = {"cluster",
-                                          "The membership, its health, and this machine's services", commands,
-                                          HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_cluster = {
+    "cluster", "Cluster membership and health, and this machine's cluster services", commands,
+    HF_ARRAY_LENGTH(commands), NULL};

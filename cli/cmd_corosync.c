@@ -168,16 +168,17 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
 }
 
 static const struct command commands[] = {
-    {"show", "", "Print this machine's corosync.conf", run_show, 0, 0, 0, COMPLETE_NOTHING},
-    {"get", "PATH", "Print the values of a path, such as totem.cluster_name", run_get, 1, 1, 0,
+    {"show", "", "Print this machine's corosync.conf", "", run_show, 0, 0, 0, COMPLETE_NOTHING},
+    {"get", "PATH", "Print the values at a path in this machine's corosync.conf", "totem.cluster_name",
+     run_get, 1, 1, 0, COMPLETE_NOTHING},
+    {"set", "PATH VALUE [NUMBER]", "Set a value in this machine's corosync.conf", "totem.token 3000", run_set,
+     2, 3, 0, COMPLETE_NOTHING},
+    {"edit", "", "Edit this machine's corosync.conf in an editor", "", run_edit, 0, 0, 0, COMPLETE_NOTHING},
+    {"reload", "", "Make corosync on every node reload its configuration file", "", run_reload, 0, 0, 0,
      COMPLETE_NOTHING},
-    {"set", "PATH VALUE [NUMBER]", "Set a value in this machine's corosync.conf", run_set, 2, 3, 0,
-     COMPLETE_NOTHING},
-    {"edit", "", "Change this machine's corosync.conf in an editor", run_edit, 0, 0, 0, COMPLETE_NOTHING},
-    {"reload", "", "Have corosync on all nodes read its file again", run_reload, 0, 0, 0, COMPLETE_NOTHING},
-    {"status", "[ring|quorum|cpg|qdevice|qnetd]", "Print the state of the links and the quorum", run_status,
-     0, 1, 0, COMPLETE_NOTHING},
+    {"status", "[ring|quorum|cpg|qdevice|qnetd]", "Print the state of the links and the quorum", "quorum",
+     run_status, 0, 1, 0, COMPLETE_NOTHING},
 };
 
-const struct command_area area_corosync = {"corosync", "The messaging layer below", commands,
-                                           HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_corosync = {
+    "corosync", "Corosync's configuration and status", commands, HF_ARRAY_LENGTH(commands), NULL};

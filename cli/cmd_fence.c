@@ -67,15 +67,20 @@ static struct hf_error *run_clear(struct session *session, int argc, char **argv
 }
 
 static const struct command commands[] = {
-    {"history", "[NODE]", "Print what was fenced, by whom, and how it ended", run_history, 0, 1, 0,
+    {"history", "[NODE]", "List the fencing actions and their results", "node2", run_history, 0, 1, 0,
      COMPLETE_NODES},
-    {"node", "NODE [reboot|off|on]", "Fence a node now", run_fence, 1, 2, COMMAND_CLUSTER, COMPLETE_NODES},
-    {"confirm", "NODE", "Vouch that a node which is not heard is down", run_confirm, 1, 1, COMMAND_CLUSTER,
-     COMPLETE_NODES},
-    {"test", "[DEVICE|NODE] | --really NODE", "Find out whether nodes could be fenced now", run_fence_test, 0, 2,
+    {"node", "NODE [reboot|off|on]", "Fence a node immediately, even if it is healthy", "node2 reboot",
+     run_fence, 1, 2, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"confirm", "NODE",
+     "Declare that an unreachable node is off. Warning: if it is still running, data can be corrupted",
+     "node2", run_confirm, 1, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"test", "[DEVICE|NODE] | --really NODE",
+     "Check whether nodes could be fenced now; --really resets the node", "node2", run_fence_test, 0, 2,
      COMMAND_CLUSTER, COMPLETE_NODES},
-    {"clear", "[NODE]", "Forget what was fenced", run_clear, 0, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"clear", "[NODE]", "Clear the fencing history", "node2", run_clear, 0, 1, COMMAND_CLUSTER,
+     COMPLETE_NODES},
 };
 
-const struct command_area area_fence = {"fence", "Fencing by hand, and its history", commands,
-                                        HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_fence = {
+    "fence", "Manual fencing, fencing tests and the fencing history", commands, HF_ARRAY_LENGTH(commands),
+    NULL};

@@ -293,13 +293,16 @@ struct hf_error *run_load_files(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"status", "[RESOURCE]", "Print the servers, their state and why one is down, as this node has them",
-     run_status, 0, 1, 0, COMPLETE_RESOURCES},
-    {"drain", "BACKEND/SERVER [RESOURCE]", "Send a server no new clients; it keeps those that it has",
-     run_order, 1, 2, 0, COMPLETE_NOTHING},
-    {"ready", "BACKEND/SERVER [RESOURCE]", "Use a server again", run_order, 1, 2, 0, COMPLETE_NOTHING},
-    {"weight", "BACKEND/SERVER N|N% [RESOURCE]",
-     "Change a server's share of the clients; 100% is as configured", run_order, 2, 3, 0, COMPLETE_NOTHING},
+    {"status", "[RESOURCE]",
+     "Print the servers as this node sees them, with the reason for each server that is down", "", run_status,
+     0, 1, 0, COMPLETE_RESOURCES},
+    {"drain", "BACKEND/SERVER [RESOURCE]",
+     "Stop sending new clients to a server; existing clients stay connected", "app/web1", run_order, 1, 2, 0,
+     COMPLETE_NOTHING},
+    {"ready", "BACKEND/SERVER [RESOURCE]", "Return a server to service", "app/web1", run_order, 1, 2, 0,
+     COMPLETE_NOTHING},
+    {"weight", "BACKEND/SERVER N|N% [RESOURCE]", "Set a server's weight; 100% restores the configured weight",
+     "app/web1 50%", run_order, 2, 3, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_haproxy = {"haproxy", "The servers behind HAProxy", commands,

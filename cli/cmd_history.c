@@ -447,26 +447,28 @@ static struct hf_error *run_story(struct session *session, int argc, char **argv
 
 static const struct command commands[] = {
     {"story", "[since=TIME] [until=TIME]",
-     "Tell what happened, from all nodes: what began it, what was decided, how long there was no service", run_story, 0, 2,
-     COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"revisions", "", "List the revisions of the configuration", run_revisions, 0, 0, COMMAND_CLUSTER,
+     "Print a timeline of events from all nodes, with causes, decisions and the length of outages",
+     "since=2h", run_story, 0, 2, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"revisions", "", "List the revisions of the configuration", "", run_revisions, 0, 0, COMMAND_CLUSTER,
      COMPLETE_NOTHING},
-    {"info", "", "Say what is known of the past, and since when", run_info, 0, 0, 0, COMPLETE_NOTHING},
+    {"info", "", "Show which records are available, and how far back they go", "", run_info, 0, 0, 0,
+     COMPLETE_NOTHING},
     {"events", "[since=TIME] [until=TIME]",
-     "Print what happened: changes, operations, fencing, and what the log warns of", run_events, 0, 2, 0,
+     "Print configuration changes, operations, fencing actions and logged warnings", "since=2h until=1h",
+     run_events, 0, 2, 0, COMPLETE_NOTHING},
+    {"resource", "RESOURCE... [since=TIME] [until=TIME]", "Print the events of resources", "web since=1d",
+     run_resource, 1, -1, 0, COMPLETE_RESOURCES},
+    {"node", "NODE... [since=TIME] [until=TIME]", "Print the events of nodes", "node1 since=1d", run_node, 1,
+     -1, 0, COMPLETE_NODES},
+    {"log", "[since=TIME] [until=TIME]", "Print this machine's cluster log", "since=10m", run_log, 0, -1, 0,
      COMPLETE_NOTHING},
-    {"resource", "RESOURCE... [since=TIME] [until=TIME]", "Print what happened to resources", run_resource, 1,
-     -1, 0, COMPLETE_RESOURCES},
-    {"node", "NODE... [since=TIME] [until=TIME]", "Print what happened to nodes", run_node, 1, -1, 0,
-     COMPLETE_NODES},
-    {"log", "[since=TIME] [until=TIME]", "Print this machine's log of the cluster", run_log, 0, -1, 0,
-     COMPLETE_NOTHING},
-    {"transitions", "[since=TIME] [until=TIME]", "List what the coordinator set out to do, and how it ended",
+    {"transitions", "[since=TIME] [until=TIME]",
+     "List the transitions (sets of actions that the coordinator planned) and their results", "since=1h",
      run_transitions, 0, 2, 0, COMPLETE_NOTHING},
     {"transition", "[NUMBER] [since=TIME] [until=TIME]",
-     "Print what happened in a transition; without a number, in the last one", run_transition, 0, 4, 0,
+     "Print the events of one transition, by default the last", "12", run_transition, 0, 4, 0,
      COMPLETE_NOTHING},
 };
 
-const struct command_area area_history = {"history", "What happened, and when", commands,
-                                          HF_ARRAY_LENGTH(commands), "revisions"};
+const struct command_area area_history = {
+    "history", "Past events and configuration changes", commands, HF_ARRAY_LENGTH(commands), "revisions"};

@@ -370,16 +370,19 @@ struct hf_error *run_ipvs(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"status", "[--watch]", "Print services, their servers and why one is down, as this node has them",
+    {"status", "[--watch]",
+     "Print services and servers as this node sees them, with the reason for each server that is down", "",
      run_status, 0, 1, COMMAND_IPVS, COMPLETE_NOTHING},
     {"drain", "SERVICE|all SERVER [--for TIME]",
-     "Send a server no new clients; it keeps its connections (--wait: until they are over)", run_order, 2, 4,
+     "Stop sending new clients to a server; --wait waits until its connections have ended",
+     "all 192.0.2.21 --for 30min", run_order, 2, 4, COMMAND_IPVS, COMPLETE_RESOURCES},
+    {"maintenance", "SERVICE|all SERVER [--for TIME]",
+     "Like drain, but mark the server as being under maintenance", "all 192.0.2.21 --for 2h", run_order, 2, 4,
      COMMAND_IPVS, COMPLETE_RESOURCES},
-    {"maintenance", "SERVICE|all SERVER [--for TIME]", "The same, because somebody works on it", run_order, 2,
-     4, COMMAND_IPVS, COMPLETE_RESOURCES},
-    {"ready", "SERVICE|all SERVER", "Use a server again", run_order, 2, 2, COMMAND_IPVS, COMPLETE_RESOURCES},
-    {"save", "", "Print the configured services as rules for ipvsadm -R", run_ipvs_save, 0, 0, COMMAND_IPVS,
-     COMPLETE_NOTHING},
+    {"ready", "SERVICE|all SERVER", "Return a server to service", "all 192.0.2.21", run_order, 2, 2,
+     COMMAND_IPVS, COMPLETE_RESOURCES},
+    {"save", "", "Print the configured services as rules for ipvsadm -R", "", run_ipvs_save, 0, 0,
+     COMMAND_IPVS, COMPLETE_NOTHING},
 };
 
 const struct command_area area_ipvs = {"ipvs", "The load balancer's services and real servers", commands,

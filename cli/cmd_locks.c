@@ -24,14 +24,17 @@ static struct hf_error *run_new_cluster(struct session *session, int argc, char 
 }
 
 static const struct command arbiter_commands[] = {
-    {"status", "[SOCKET]", "Print what the lock server on this machine has granted and refused", run_status,
-     0, 1, 0, COMPLETE_FILES},
-    {"move", "HOST,...", "On a node: print what to type on the machine that becomes the cluster's arbiter",
-     run_move_arbiter, 1, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"teach", "CLUSTER TERM", "Tell a lock server that lost its disk the highest term of a cluster",
+    {"status", "[SOCKET]", "Print this lock server's clusters, locks and refused clients", "", run_status, 0,
+     1, 0, COMPLETE_FILES},
+    {"move", "HOST,...",
+     "Replace or add the arbiter; run this on a node, and the printed command on the new arbiter",
+     "192.0.2.3", run_move_arbiter, 1, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"teach", "CLUSTER TERM",
+     "Tell a lock server that has lost its disk the highest term that a cluster has reached", "shop 42",
      run_teach, 2, 2, 0, COMPLETE_NOTHING},
-    {"new", "CLUSTER", "Tell a lock server that a cluster never had a lock", run_new_cluster, 1, 1, 0,
-     COMPLETE_NOTHING},
+    {"new", "CLUSTER",
+     "Declare that a cluster has never had a lock. Warning: if it has, two nodes can own one lock", "shop",
+     run_new_cluster, 1, 1, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_arbiter = {"arbiter", "The lock server on this machine", arbiter_commands,
@@ -60,11 +63,15 @@ static struct hf_error *run_prune(struct session *session, int argc, char **argv
 }
 
 static const struct command key_commands[] = {
-    {"new", "CLUSTER FILE", "Make the lock key of a cluster", run_new_key, 2, 2, 0, COMPLETE_FILES},
-    {"add", "FILE", "Add a key: accepted from now on, not used yet", run_add, 1, 1, 0, COMPLETE_FILES},
-    {"use", "FILE", "Make the key that was added last the one in use", run_use, 1, 1, 0, COMPLETE_FILES},
-    {"prune", "FILE", "Drop every key but the one in use", run_prune, 1, 1, 0, COMPLETE_FILES},
+    {"new", "CLUSTER FILE", "Create a key file for a cluster", "shop shop.key", run_new_key, 2, 2, 0,
+     COMPLETE_FILES},
+    {"add", "FILE", "Add a key, which is accepted but not used yet", "shop.key", run_add, 1, 1, 0,
+     COMPLETE_FILES},
+    {"use", "FILE", "Start using the most recently added key", "shop.key", run_use, 1, 1, 0, COMPLETE_FILES},
+    {"prune", "FILE", "Remove all keys except the one in use", "shop.key", run_prune, 1, 1, 0,
+     COMPLETE_FILES},
 };
 
-const struct command_area area_lock_key = {"lock-key", "The key of a cluster's locks", key_commands,
-                                           HF_ARRAY_LENGTH(key_commands), NULL};
+const struct command_area area_lock_key = {
+    "lock-key", "The key that a cluster's nodes and lock servers share", key_commands,
+    HF_ARRAY_LENGTH(key_commands), NULL};

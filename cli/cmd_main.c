@@ -394,25 +394,32 @@ static struct hf_error *run_version(struct session *session, int argc, char **ar
 }
 
 static void write_command(struct hf_writer *writer, const struct command_area *area,
-                          const struct command *command)
+                          const struct command *command, bool in_list)
 {
+    const char *space = area->name[0] != '\0' ? " " : "";
+    HF_CLEANUP(hf_freep) char *example = hf_asprintf("holdfast %s%s%s%s%s", area->name, space, command->name,
+                                                     command->example[0] != '\0' ? " " : "", command->example);
+
     hf_write_object(writer, NULL);
     hf_write_string(writer, "area", NULL, area->name);
     hf_write_string(writer, "name", NULL, command->name);
     hf_write_string(writer, "arguments", NULL, command->arguments);
     hf_write_string(writer, "summary", NULL, command->summary);
+    hf_write_string(writer, "example", NULL, example);
     hf_write_end(writer);
-    if (strncmp(command->summary, "The older word", 14) == 0)
+    if (in_list && (command->flags & COMMAND_ALIAS) != 0)
         return;
-    hf_write_line(writer, "  %s%s%s %s\n      %s", area->name, area->name[0] != '\0' ? " " : "",
-                  command->name, command->arguments, command->summary);
+    hf_write_line(writer, "  %s%s%s %s\n      %s", area->name, space, command->name, command->arguments,
+                  command->summary);
+    if (!in_list)
+        hf_write_line(writer, "      Example: %s", example);
 }
 
 static void write_area(struct hf_writer *writer, const struct command_area *area)
 {
     hf_write_line(writer, "%s:", area->summary);
     for (size_t i = 0; i < area->count; i++)
-        write_command(writer, area, &area->command[i]);
+        write_command(writer, area, &area->command[i], true);
 }
 
 static struct hf_error *run_help(struct session *session, int argc, char **argv)
@@ -425,15 +432,15 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
     if (argc == 1) {
         hf_write_line(session->writer,
                       "Usage: holdfast [--json] [--force] [--wait[=SECONDS]] [--file CIB] COMMAND\n"
-                      "       holdfast                   (a shell, or commands from standard input)\n");
+                      "       holdfast                   (start a shell, or read commands from standard input)\n");
         write_area(session->writer, area[0]);
         hf_write_line(session->writer,
-                      "\nCommands may be abbreviated. Exit codes: 0 done, 1 failed, 2 usage, 3 refused, "
-                      "4 no quorum,\n5 timed out or outcome unknown, 6 conflict (somebody else changed the "
-                      "same first).");
-        hf_write_line(session->writer, "\nMore, listed by 'holdfast help AREA':");
+                      "\nCommands may be abbreviated. Add --help to a command to see an example.\n"
+                      "Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,\n"
+                      "5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).");
+        hf_write_line(session->writer, "\nMore commands, listed by 'holdfast help AREA':");
         for (size_t i = 1; i < count; i++)
-            hf_write_line(session->writer, "  %-10s %s", area[i]->name, area[i]->summary);
+            hf_write_line(session->writer, "  %-11s %s", area[i]->name, area[i]->summary);
         hf_write_end(session->writer);
         return NULL;
     }
@@ -444,7 +451,7 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
 
         if (command == NULL)
             continue;
-        write_command(session->writer, asked != NULL ? asked : area[i], command);
+        write_command(session->writer, asked != NULL ? asked : area[i], command, false);
         found++;
         if (asked != NULL)
             break;
@@ -457,54 +464,63 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
 
 static const struct command commands[] = {
     {"status", "[--brief|--watch[=SECONDS]|full|inactive|ops|failcounts|tickets|protection ...]",
-     "Print the state of the cluster: all of it, in a few lines, or live on one screen", run_status, 0, 3, 0, COMPLETE_NOTHING},
-    {"check", "", "Say what is not ready on this machine and in its cluster, and what mends it: exit status 1 if something is not",
+     "Print the state of the cluster; --brief prints a summary, and --watch keeps it up to date", "--brief",
+     run_status, 0, 3, 0, COMPLETE_NOTHING},
+    {"check", "",
+     "List the problems of this machine and its cluster, with fixes; exit with status 1 if not ready", "",
      run_check, 0, 0, 0, COMPLETE_NOTHING},
-    {"verify", "[FILE]", "Check a CIB: grammar, references, and what the scheduler doubts", run_verify, 0, 1,
-     0, COMPLETE_FILES},
-    {"simulate", "[-x FILE|-L] [-S] [-t TIME] ...", "Print what the scheduler would do", run_simulate, 0, -1,
-     COMMAND_RAW, COMPLETE_FILES},
-    {"explain", "RESOURCE[@NODE]", "Say why a resource is, or is not, where it is", run_explain, 1, 1, 0,
-     COMPLETE_RESOURCES},
+    {"verify", "[FILE]", "Check a CIB for grammar errors, broken references and scheduler warnings",
+     "cib.xml", run_verify, 0, 1, 0, COMPLETE_FILES},
+    {"simulate", "[-x FILE|-L] [-S] [-t TIME] ...", "Print what the scheduler would do", "--node-fail node1",
+     run_simulate, 0, -1, COMMAND_RAW, COMPLETE_FILES},
+    {"explain", "RESOURCE[@NODE]", "Explain why a resource is or is not running on a node", "web@node2",
+     run_explain, 1, 1, 0, COMPLETE_RESOURCES},
     {"backup", "FILE [--passphrase FILE]",
-     "Write configuration, keys and settings of the whole cluster into one file, sealed with a passphrase", run_backup, 1, 3,
-     COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
+     "Write the cluster's configuration, keys and settings to a file, encrypted with a passphrase",
+     "shop.backup", run_backup, 1, 3, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
     {"restore", "FILE [--node NAME] [--passphrase FILE]",
-     "Give this machine its files of a backup, or the cluster that runs here its configuration", run_restore, 1, 5,
-     COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
+     "Restore this machine's files from a backup, or the configuration if the cluster is running",
+     "shop.backup --node node1", run_restore, 1, 5, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
     {"metrics", "[--file FILE|--listen [[ADDRESS:]PORT]]",
-     "Print the state of the cluster for Prometheus, write it into a file, or serve it on a port", run_metrics, 0, -1,
-     COMMAND_RAW, COMPLETE_FILES},
-    {"endpoints", "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec COMMAND]",
-     "Print the healthy servers of a balanced service, or keep a file of them true", run_endpoints, 1, -1,
-     COMMAND_RAW | COMMAND_WHOLE, COMPLETE_NOTHING},
+     "Print the cluster's metrics for Prometheus, write them to a file, or serve them on a port",
+     "--file holdfast.prom", run_metrics, 0, -1, COMMAND_RAW, COMPLETE_FILES},
+    {"endpoints",
+     "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec COMMAND]",
+     "Print the healthy servers of a load-balanced service, or keep a file of them up to date",
+     "app --format nginx", run_endpoints, 1, -1, COMMAND_RAW | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"report", "FILE",
-     "Write what is known of this cluster and its machines into a .tar.gz, for whoever is to help", run_report, 1,
-     1, 0, COMPLETE_FILES},
+     "Collect the cluster's status, configuration and logs in a .tar.gz archive for a bug report",
+     "report.tar.gz", run_report, 1, 1, 0, COMPLETE_FILES},
     {"import", "FILE [--peer FILE] [--explain] [--apply]",
-     "Convert a configuration of keepalived, Pacemaker, heartbeat, ipvsadm, ldirectord or ucarp", run_import_foreign, 1, -1, 0,
-     COMPLETE_FILES},
-    {"export", "[FILE] [--plain]", "Write the configuration as a CIB for Pacemaker", run_export, 0, 2,
-     COMMAND_WHOLE, COMPLETE_FILES},
-    {"tools", "on|off [FOLDER]", "Put crm_mon, cibadmin and Pacemaker's other commands on users' PATH, for this cluster",
+     "Convert a configuration of keepalived, Pacemaker, heartbeat, ipvsadm, ldirectord or ucarp",
+     "keepalived.conf --explain", run_import_foreign, 1, -1, 0, COMPLETE_FILES},
+    {"export", "[FILE] [--plain]", "Write the configuration as a CIB for Pacemaker", "pacemaker.xml --plain",
+     run_export, 0, 2, COMMAND_WHOLE, COMPLETE_FILES},
+    {"tools", "on|off [DIRECTORY]",
+     "Install or remove Holdfast's versions of crm_mon, cibadmin and other Pacemaker commands", "on",
      run_tools, 1, 2, COMMAND_WHOLE, COMPLETE_NOTHING},
     {"realserver", "[ADDRESS... [method=dr|tun|gre|gue] [port=N] | --stop [ADDRESS...] | status]",
-     "Make this machine a real server of a load balancer, without a cluster", run_realserver, 0, -1, 0, COMPLETE_NOTHING},
+     "Configure this machine as a real server behind a load balancer; no cluster is needed",
+     "192.0.2.10 method=dr", run_realserver, 0, -1, 0, COMPLETE_NOTHING},
     {"setup", "[CLUSTER] [--arbiter HOST,...] [--nodes N] [--lease TIME] [--address HOST,...] [--port N]",
-     "Make this machine the first node of a cluster, and print what to type on the others", run_setup, 0, -1, 0,
-     COMPLETE_NOTHING},
-    {"join", "TOKEN", "Make this machine a node, or the arbiter, of the cluster that the token is from", run_join, 1, 1, 0,
-     COMPLETE_NOTHING},
-    {"replace", "NODE", "Print what to type on the machine that takes the place of a node that is gone for good", run_replace,
-     1, 1, COMMAND_CLUSTER, COMPLETE_NODES},
-    {"rekey", "", "Give the cluster new keys while it serves; an arbiter gets its own by the line that this prints", run_rekey, 0,
-     0, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"address", "ADDRESS", "Give this node another address in its cluster; it has both until that is done", run_address, 1,
-     1, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"leave", "[NODE]", "Take this machine, or a node that is down, out of the cluster for good; its services move first",
-     run_leave, 0, 1, COMMAND_CLUSTER, COMPLETE_NODES},
-    {"version", "", "Print the version of this program", run_version, 0, 0, 0, COMPLETE_NOTHING},
-    {"help", "[AREA] [COMMAND]", "Print what commands there are", run_help, 0, 2, 0, COMPLETE_NOTHING},
+     "Make this machine the first node of a cluster, and print the commands to run on the others",
+     "shop --arbiter 192.0.2.3", run_setup, 0, -1, 0, COMPLETE_NOTHING},
+    {"join", "TOKEN",
+     "Add this machine to a cluster as a node or the arbiter, with a token from 'holdfast setup'",
+     "node@192.0.2.1/7kqm3-xw9p2-fd8hn-t4yzc", run_join, 1, 1, 0, COMPLETE_NOTHING},
+    {"replace", "NODE", "Replace a permanently lost node, and print the command to run on the new machine",
+     "node2", run_replace, 1, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"rekey", "", "Replace the keys of the running cluster, and print the command to run on the arbiter", "",
+     run_rekey, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"address", "ADDRESS",
+     "Change this node's cluster address; the machine needs both addresses during the change", "192.0.2.5",
+     run_address, 1, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"leave", "[NODE]",
+     "Remove this machine, or a node that is down, from the cluster permanently; resources move first",
+     "node3", run_leave, 0, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"version", "", "Print the version of this program", "", run_version, 0, 0, 0, COMPLETE_NOTHING},
+    {"help", "[AREA] [COMMAND]", "List the commands, or describe one with an example", "resource move",
+     run_help, 0, 2, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_main = {"", "Commands", commands, HF_ARRAY_LENGTH(commands), NULL};

@@ -208,7 +208,7 @@ struct hf_error *run_metrics(struct session *session, int argc, char **argv)
          port = length == 8 && strncmp(word, "--listen", 8) == 0;
     struct hf_error *error;
 
-    if (strcmp(word, "--help") == 0)
+    if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0)
         return command_named(&area_main, "help")
             ->run(session, 2, (char *[]){(char *)"help", (char *)"metrics", NULL});
     if ((argc > 1 && !file && !port) || argc > 3 || (value != NULL && argc > 2))

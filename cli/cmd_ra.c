@@ -214,16 +214,19 @@ static struct hf_error *run_validate(struct session *session, int argc, char **a
 }
 
 static const struct command commands[] = {
-    {"classes", "", "List the classes of agents and ocf's providers", run_classes, 0, 0, 0, COMPLETE_NOTHING},
-    {"list", "CLASS[:PROVIDER]", "List the agents of a class", run_list, 1, 2, 0, COMPLETE_NOTHING},
-    {"providers", "TYPE", "List the ocf providers that have an agent", run_providers, 1, 1, 0,
+    {"classes", "", "List the agent classes and the OCF providers", "", run_classes, 0, 0, 0,
      COMPLETE_NOTHING},
-    {"meta", "[CLASS:[PROVIDER:]]TYPE", "The older word for info", run_info, 1, 1, 0, COMPLETE_NOTHING},
-    {"validate", "[CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]", "Have an agent check parameters on this machine",
-     run_validate, 1, -1, 0, COMPLETE_NOTHING},
-    {"info", "[CLASS:[PROVIDER:]]TYPE", "Print what an agent says of itself", run_info, 1, 1, 0,
+    {"list", "CLASS[:PROVIDER]", "List the agents of a class", "ocf:heartbeat", run_list, 1, 2, 0,
      COMPLETE_NOTHING},
+    {"providers", "TYPE", "List the OCF providers that have an agent of this name", "IPaddr2", run_providers,
+     1, 1, 0, COMPLETE_NOTHING},
+    {"meta", "[CLASS:[PROVIDER:]]TYPE", "An older name for info", "ocf:holdfast:VIP", run_info, 1, 1,
+     COMMAND_ALIAS, COMPLETE_NOTHING},
+    {"validate", "[CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]", "Check parameters with an agent on this machine",
+     "ocf:holdfast:haproxy config=/etc/haproxy/haproxy.cfg", run_validate, 1, -1, 0, COMPLETE_NOTHING},
+    {"info", "[CLASS:[PROVIDER:]]TYPE", "Print an agent's description, parameters and actions",
+     "ocf:holdfast:VIP", run_info, 1, 1, 0, COMPLETE_NOTHING},
 };
 
-const struct command_area area_ra = {"ra", "The agents installed on this machine", commands,
-                                     HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_ra = {
+    "ra", "The resource agents installed on this machine", commands, HF_ARRAY_LENGTH(commands), NULL};

@@ -110,13 +110,13 @@ struct hf_error *run_tickets(struct session *session, int argc, char **argv)
 
 static const struct command commands[] = {
     {"ticket", "grant|revoke|standby|activate|show|time|delete TICKET",
-     "Grant a ticket to this cluster, take it away, or print what is known of it", run_ticket, 2, 2, 0,
+     "Grant a ticket to this cluster, revoke it, or print its state", "grant site-a", run_ticket, 2, 2, 0,
      COMPLETE_NOTHING},
-    {"list", "", "List the tickets that this cluster knows of", run_tickets, 0, 0, 0, COMPLETE_NOTHING},
+    {"list", "", "List the tickets", "", run_tickets, 0, 0, 0, COMPLETE_NOTHING},
 };
 
-const struct command_area area_site = {"site", "Tickets of clusters at several sites", commands,
-                                       HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_site = {
+    "site", "Tickets for clusters at several sites", commands, HF_ARRAY_LENGTH(commands), NULL};
 
 /* --- maintenance --- */
 
@@ -151,11 +151,12 @@ static struct hf_error *run_off(struct session *session, int argc, char **argv)
 }
 
 static const struct command maintenance_commands[] = {
-    {"on", "[RESOURCE]", "Leave all resources alone, or one: nothing is started, stopped or watched", run_on,
+    {"on", "[RESOURCE]",
+     "Turn on maintenance mode: all resources, or one, are not started, stopped or monitored", "web", run_on,
      0, 1, 0, COMPLETE_RESOURCES},
-    {"off", "[RESOURCE]", "End that", run_off, 0, 1, 0, COMPLETE_RESOURCES},
+    {"off", "[RESOURCE]", "Turn off maintenance mode", "web", run_off, 0, 1, 0, COMPLETE_RESOURCES},
 };
 
-const struct command_area area_maintenance = {"maintenance", "The whole cluster, or a resource, left alone",
-                                              maintenance_commands, HF_ARRAY_LENGTH(maintenance_commands),
-                                              NULL};
+const struct command_area area_maintenance = {
+    "maintenance", "Maintenance mode for the whole cluster or one resource", maintenance_commands,
+    HF_ARRAY_LENGTH(maintenance_commands), NULL};

@@ -253,7 +253,7 @@ struct hf_error *run_endpoints(struct session *session, int argc, char **argv)
         session->json = session->json || strcmp(argv[i], "--json") == 0;
     if (missing != NULL)
         return missing;
-    if (argc == 2 && argv[1][0] == '-' && strcmp(argv[1], "--help") != 0) {
+    if (argc == 2 && argv[1][0] == '-' && strcmp(argv[1], "--help") != 0 && strcmp(argv[1], "-h") != 0) {
         session->json = session->json || strcmp(argv[1], "--json") == 0;
         return hf_error_new(HF_USAGE, "found '%s', expected a service", argv[1]);
     }
@@ -271,19 +271,23 @@ static const struct command commands[] = {
     {"on",
      "[--listen ADDRESS|all] [--port N] [--name HOST] [--public] [--certificate FILE --key FILE] [--dns-port "
      "N] [--domain DOMAIN]",
-     "Have all nodes serve the page, the API and the endpoints: on localhost, or elsewhere with TLS", run_on,
-     0, -1, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
-    {"off", "", "End that", run_order, 0, 0, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
-    {"status", "", "Print where each node serves them, and its certificate's fingerprint", run_order, 0, 0,
+     "Serve the web page, API and endpoints on all nodes: on localhost, or on other addresses with TLS",
+     "--listen all", run_on, 0, -1, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
+    {"off", "", "Stop serving the web page, API and endpoints", "", run_order, 0, 0,
      COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
+    {"status", "", "Print where each node listens, and the fingerprint of its certificate", "", run_order, 0,
+     0, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
     {"token", "NAME read|operate [--for TIME]",
-     "Print a new token for the API, good at all nodes for 30 days or that time", run_token, 2, 4,
-     COMMAND_WEB, COMPLETE_NOTHING},
-    {"tokens", "", "List the tokens, their roles and ends", run_tokens, 0, 0, COMMAND_WEB, COMPLETE_NOTHING},
-    {"revoke", "NAME", "End a token now", run_revoke, 1, 1, COMMAND_WEB, COMPLETE_NOTHING},
-    {"zone", "NAME [NETWORK...]", "Give the endpoints in these networks a zone; without any, forget the zone",
-     run_zone, 1, -1, COMMAND_WEB, COMPLETE_NOTHING},
+     "Create and print an API token that is valid on all nodes, by default for 30 days",
+     "dashboard read --for 90d", run_token, 2, 4, COMMAND_WEB, COMPLETE_NOTHING},
+    {"tokens", "", "List the tokens with their roles and expiry times", "", run_tokens, 0, 0, COMMAND_WEB,
+     COMPLETE_NOTHING},
+    {"revoke", "NAME", "Revoke a token immediately", "dashboard", run_revoke, 1, 1, COMMAND_WEB,
+     COMPLETE_NOTHING},
+    {"zone", "NAME [NETWORK...]",
+     "Assign the endpoints in these networks to a zone; without a network, delete the zone",
+     "east 192.0.2.0/24", run_zone, 1, -1, COMMAND_WEB, COMPLETE_NOTHING},
 };
 
-const struct command_area area_web = {"web", "The page, the API, and endpoints for clients that go direct",
+const struct command_area area_web = {"web", "The web page, the HTTP API and server lists for clients",
                                       commands, HF_ARRAY_LENGTH(commands), NULL};

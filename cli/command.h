@@ -18,6 +18,7 @@ enum command_flags {
     COMMAND_WHOLE = 1 << 3,    /* not abbreviated: what it begins with meant another command before there was this one */
     COMMAND_WEB = 1 << 4,      /* refused in a build with --disable-web */
     COMMAND_IPVS = 1 << 5,     /* refused in a build with --disable-ipvs */
+    COMMAND_ALIAS = 1 << 6,    /* an older name of another command, which `help AREA` does not list */
 };
 
 /* What an argument can be completed to. */
@@ -39,6 +40,7 @@ struct command {
     const char *name;
     const char *arguments; /* "RESOURCE [NODE]" */
     const char *summary;   /* one sentence, no full stop */
+    const char *example;   /* the arguments of the example that --help prints: "web node2" */
     command_function *run;
     int least, most; /* number of arguments; most -1: any */
     unsigned flags;

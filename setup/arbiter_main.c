@@ -16,7 +16,8 @@ static const char usage_text[] =
     "       holdfast arbiter status [--json] | teach CLUSTER TERM | new CLUSTER\n"
     "       holdfast lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE\n"
     "       holdfast version\n"
-    "This build of Holdfast is for an arbiter only (--enable-arbiter-only).\n";
+    "This build of Holdfast is for an arbiter only (--enable-arbiter-only).\n"
+    "Example: holdfast join arbiter@192.0.2.1/m2fzd-90tqv-rr4xk-c8a1h\n";
 
 static struct hf_error *arbiter_join(const char *text)
 {
@@ -36,6 +37,11 @@ static int arbiter_run(int argc, char **argv)
 {
     const char *command = argc > 1 ? argv[1] : "";
 
+    if (strcmp(command, "help") == 0 || strcmp(command, "--help") == 0 ||
+        (argc > 2 && strcmp(argv[argc - 1], "--help") == 0)) {
+        fputs(usage_text, stdout);
+        return HF_OK;
+    }
     if (argc == 3 && strcmp(command, "join") == 0)
         return hf_program_fail(NAME, arbiter_join(argv[2]));
     if (argc > 2 && strcmp(command, "arbiter") == 0)
@@ -44,10 +50,6 @@ static int arbiter_run(int argc, char **argv)
         return lock_key_command(argc - 2, argv + 2);
     if (strcmp(command, "version") == 0 || strcmp(command, "--version") == 0) {
         puts(NAME " " HF_VERSION);
-        return HF_OK;
-    }
-    if (strcmp(command, "help") == 0 || strcmp(command, "--help") == 0) {
-        fputs(usage_text, stdout);
         return HF_OK;
     }
     fputs(usage_text, stderr);

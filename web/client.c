@@ -33,12 +33,13 @@ enum {
 static const char usage_text[] =
     "usage: holdfast endpoints [--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format "
     "FORMAT] [--exec COMMAND]\n"
-    "  --watch            go on, and do it again at each change\n"
-    "  --from URL,...     the nodes to ask, such as https://a:7480,https://b:7480 [this one]\n"
-    "  --ca FILE          their certificates, or that of their authority\n"
-    "  --file FILE        write the list there instead of printing it\n"
+    "  --watch            keep running, and repeat after each change\n"
+    "  --from URL,...     the nodes to ask, such as https://a:7480,https://b:7480 [this node]\n"
+    "  --ca FILE          the nodes' certificates, or the certificate of their CA\n"
+    "  --file FILE        write the list to FILE instead of printing it\n"
     "  --format FORMAT    plain (ADDRESS:PORT WEIGHT ZONE), nginx or json [plain]\n"
-    "  --exec COMMAND     run this when the list is another, with the list on its standard input\n";
+    "  --exec COMMAND     run COMMAND when the list changes, with the list on its standard input\n"
+    "Example: holdfast endpoints app --format nginx\n";
 
 struct node {
     CURL *curl;

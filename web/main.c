@@ -33,13 +33,15 @@
 enum { TICK_NS = 1000 * 1000 * 1000, JOBS_WAITING = 256 };
 
 static const char usage_text[] =
-    "usage: holdfast-webd [-f] [-v]   serve as " WEB_CONFIG " says; 'holdfast web on' writes that\n"
+    "usage: holdfast-webd [-f] [-v]\n"
+    "Serves the web page and the API. 'holdfast web on' writes the settings to " WEB_CONFIG ".\n"
     "  -f, --foreground     log to standard error instead of syslog\n"
-    "  -v, --verbose        log more\n"
+    "  -v, --verbose        log debug messages too\n"
     "  -V, --version\n"
-    "For holdfastd, when a node asks all:\n"
+    "holdfastd uses these options for requests from other nodes:\n"
     "      --servers        print the services and servers of this machine\n"
-    "      --switch         obey the order of 'holdfast web' on standard input\n";
+    "      --switch         apply a request of 'holdfast web' from standard input\n"
+    "Example: holdfast-webd --foreground\n";
 
 /* --- the server --- */
 

@@ -33,19 +33,19 @@
 enum { GOODBYE_MS = 100, INPUT_MOST = 64 * 1024 * 1024 };
 
 static const char usage_text[] =
-    "usage: holdfast-checkd [-d FOLDER] [-f] [-v]   keep the services whose statements are in FOLDER\n"
-    "       holdfast-checkd reload                  have the daemon read them anew; ends when the kernel has "
-    "them\n"
-    "       holdfast-checkd status [--json]         services, servers, and why they are down\n"
-    "       holdfast-checkd state RESOURCE          whether its service has enough servers\n"
-    "       holdfast-checkd check STATEMENT...      say whether a statement is a good one\n"
-    "       holdfast-checkd try [--json] STATEMENT... ask its servers once, and say what came of it\n"
-    "       holdfast-checkd parameters STATEMENT... the parameters of ocf:holdfast:IPVS that it comes to\n"
-    "  A STATEMENT of - is read from standard input.\n"
-    "  -d, --folder FOLDER  [" USUAL_FOLDER "]\n"
+    "usage: holdfast-checkd [-d DIR] [-f] [-v]         run the IPVS services that are defined in DIR\n"
+    "       holdfast-checkd reload                     reload them, and wait until the kernel is updated\n"
+    "       holdfast-checkd status [--json]            print the state of services and servers\n"
+    "       holdfast-checkd state RESOURCE             report whether a service has enough servers\n"
+    "       holdfast-checkd check STATEMENT...         validate a statement\n"
+    "       holdfast-checkd try [--json] STATEMENT...  check its servers once, and print the results\n"
+    "       holdfast-checkd parameters STATEMENT...    convert it to parameters of ocf:holdfast:IPVS\n"
+    "  If STATEMENT is -, it is read from standard input.\n"
+    "  -d, --folder DIR     the directory of statements [" USUAL_FOLDER "]\n"
     "  -f, --foreground     log to standard error instead of syslog\n"
-    "  -v, --verbose        log more\n"
-    "  -V, --version\n";
+    "  -v, --verbose        log debug messages too\n"
+    "  -V, --version\n"
+    "Example: holdfast-checkd try 192.0.2.10:80 to 192.0.2.21 check http /health\n";
 
 /* --- the daemon --- */
 

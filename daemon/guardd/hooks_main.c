@@ -267,7 +267,8 @@ int main(int argc, char **argv)
     const struct hf_program program = {.name = NAME,
                                        .usage =
                                            "usage: " NAME " [--foreground] [--socket PATH]\n"
-                                           "Runs the transition hooks of VIPs; PATH is the guard's socket.\n",
+                                           "Runs the transition hooks of VIPs; PATH is the guard's socket.\n"
+                                           "Example: " NAME " --foreground\n",
                                        .options = known,
                                        .option_count = HF_ARRAY_LENGTH(known)};
     int code = hf_program_options(&program, argc, argv);

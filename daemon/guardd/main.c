@@ -68,10 +68,11 @@ struct options {
 
 static const char usage_text[] =
     "usage: holdfast-guard [--config FILE] [--foreground] [--verbose]\n"
-    "       holdfast-guard --check [--config FILE]      read the configuration and stop\n"
+    "       holdfast-guard --check [--config FILE]      check the configuration and exit\n"
     "       holdfast-guard --status [--json] [--socket PATH]\n"
-    "       holdfast-guard --clear                      open all gates that an ended guard left shut\n"
-    "       holdfast-guard --version\n";
+    "       holdfast-guard --clear                      open all gates that a stopped guard left closed\n"
+    "       holdfast-guard --version\n"
+    "Example: holdfast-guard --status\n";
 
 /* The exit code to end with, or -1 to go on. */
 static int parse_options(int argc, char **argv, struct options *options)

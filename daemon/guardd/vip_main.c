@@ -45,16 +45,17 @@ struct command {
 
 static const char usage_text[] =
     "usage: holdfast-vip [--socket PATH] [--timeout SECONDS] [--successor NODE] COMMAND ID [WORD...]\n"
-    "       start ID NAME=VALUE...      take part as BACKUP; the names are ocf:holdfast:VIP's parameters\n"
-    "       stop ID                     give it up, here\n"
-    "       promote ID                  be MASTER\n"
-    "       demote ID [ID=NODE...]      be it no longer: the lock is for NODE, or for whoever comes\n"
-    "       monitor ID                  0 backup, 8 master, 7 not started, 9 master in trouble\n"
-    "       check ID NAME=VALUE...      what start would refuse\n"
-    "       validate ID NAME=VALUE...   and what this machine cannot do as it is now\n"
-    "       track ID WHAT up|down       whether a tracked script or attribute is up\n"
-    "       watch start|keep|stop|list|check   for the agent: the watcher of track_script\n"
-    "       status [--json]             everything the guard says\n";
+    "       start ID NAME=VALUE...      start a VIP as BACKUP, with parameters of ocf:holdfast:VIP\n"
+    "       stop ID                     demote the VIP, and remove it from this node's guard\n"
+    "       promote ID                  become MASTER\n"
+    "       demote ID [ID=NODE...]      resign as MASTER, and hand the lock to NODE or to any node\n"
+    "       monitor ID                  exit with 0 (BACKUP), 8 (MASTER), 7 (stopped), 9 (failed MASTER)\n"
+    "       check ID NAME=VALUE...      report the parameters that start would refuse\n"
+    "       validate ID NAME=VALUE...   like check, and test whether this machine can run the VIP\n"
+    "       track ID WHAT up|down       tell the guard whether a tracked script or attribute is up\n"
+    "       watch start|keep|stop|list|check   manage tracked scripts on behalf of the agent\n"
+    "       status [--json]             print the guard's full status\n"
+    "Example: holdfast-vip monitor vip\n";
 
 static int complain(int code, struct hf_error *error)
 {

@@ -683,10 +683,11 @@ static const char usage_text[] = "usage: holdfastd [-f] [-v] [-l FILE] [-d DIREC
                                  "  -v, --verbose          log debug messages too\n"
                                  "  -l, --log-file FILE    log to FILE too\n"
                                  "  -d, --directory DIR    keep the CIB in DIR [" HF_STATEDIR "]\n"
-                                 "  -r, --runner PROGRAM   the agent runner to start where there is none\n"
-                                 "  -g, --guard-config FILE  where the guard is configured\n"
+                                 "  -r, --runner PROGRAM   the agent runner to start if none is running\n"
+                                 "  -g, --guard-config FILE  the guard's configuration file\n"
                                  "  -V, --version\n"
-                                 "holdfastd stays in the foreground; see holdfastd(8).\n";
+                                 "holdfastd stays in the foreground; see holdfastd(8).\n"
+                                 "Example: holdfastd --foreground --verbose\n";
 
 /* The exit status, or -1 to go on. */
 static int parse_options(int argc, char **argv, struct options *options)

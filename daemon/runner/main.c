@@ -33,8 +33,9 @@ static const char usage_text[] =
     "                       CLASS[:PROVIDER]:TYPE ACTION [NAME=VALUE...]\n"
     "       holdfast-runner --list [--socket PATH]\n"
     "       holdfast-runner --version\n"
-    "Runs resource agents for holdfastd; one action in the foreground with --call.\n"
-    "--agents: the OCF root in place of " HF_OCF_ROOT "\n";
+    "Runs resource agents for holdfastd. With --call, runs one action in the foreground.\n"
+    "--agents sets the OCF root directory; the default is " HF_OCF_ROOT "\n"
+    "Example: holdfast-runner --call ocf:heartbeat:Dummy monitor\n";
 
 /* False if the value is no number of milliseconds. */
 static bool parse_ms(const char *text, uint32_t *value)

@@ -157,7 +157,7 @@ holdfast: line 1, column 10: found 'rol:x', expected one of role:ROLE, read, wri
 [2]
 $ printf 'node\ncd ..\ncd configure\nprimitive cd1 Dummy\ncd ..\nresource\ncd\nls\n' | holdfast | head -2; holdfast configure show cd1; printf 'resource\nls\n' | holdfast | head -1
 Usage: holdfast [--json] [--force] [--wait[=SECONDS]] [--file CIB] COMMAND
-       holdfast                   (a shell, or commands from standard input)
+       holdfast                   (start a shell, or read commands from standard input)
 primitive cd1 ocf:heartbeat:Dummy
 Start, stop, move and inspect resources:
 $ printf 'primitive tw1 Dummy\nprimitive tw2 Dummy\nprimitive tw1 Dummy meta priority=1\n' | holdfast --force configure load -; printf '<resources>\n<primitive id="tw1" class="ocf" provider="heartbeat" type="Dummy"/>\n<primitive id="tw1" class="ocf" provider="heartbeat" type="Dummy"/>\n</resources>' | holdfast configure load -; holdfast configure show tw1

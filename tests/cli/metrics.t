@@ -88,4 +88,5 @@ holdfast: found 'b', expected --file FILE or --listen [[ADDRESS:]PORT]
 [2]
 $ holdfast metrics --help
   metrics [--file FILE|--listen [[ADDRESS:]PORT]]
-      Print the state of the cluster for Prometheus, write it into a file, or serve it on a port
+      Print the cluster's metrics for Prometheus, write them to a file, or serve them on a port
+      Example: holdfast metrics --file holdfast.prom

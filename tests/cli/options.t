@@ -63,7 +63,7 @@ property x: \
 	no_quorum-policy=stop
 $ holdfast configure property stonith-enabled --help
 stonith-enabled
-    Whether nodes that are lost or fail to stop are fenced before their resources are recovered.
+    Whether a node that is lost, or fails to stop a resource, is fenced before its resources are recovered.
     Values: true or false
     Default: true
 $ holdfast configure property no-quorum-policy batch-limit --help
@@ -72,12 +72,12 @@ no-quorum-policy
     Values: stop, freeze, ignore, demote, suicide, fence
     Default: stop
 batch-limit
-    How many actions may run in the cluster at the same time; 0: no limit.
+    How many actions may run in the cluster at the same time; 0 means no limit.
     Values: a whole number
     Default: 0
 $ printf 'configure\nproperty cluster-delay --help\n' | holdfast
 cluster-delay
-    Time that an order to another node may take beyond the action's own.
+    How long to wait for the result of an action on another node, in addition to the action's timeout.
     Values: a time, such as 30s, 5min or PT1H
     Default: 60s
 $ holdfast configure property --help stonith-enabeld; holdfast configure property rabbit --help

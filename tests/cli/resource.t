@@ -103,7 +103,8 @@ $ holdfast version
 holdfast VERSION
 $ holdfast help node standby
   node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
-      Move everything off a node
+      Move all resources off a node
+      Example: holdfast node standby node1 --for 2h --reason 'kernel update'
 $ holdfast resource migrate a n1; holdfast configure show cli-prefer-a; holdfast resource unmove a
 'a' is to be on n1, for ever (constraint cli-prefer-a); 'holdfast resource clear a' ends that.
 location cli-prefer-a a inf: n1

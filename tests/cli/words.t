@@ -57,14 +57,16 @@ $ holdfast status full --json | grep -c '"operations"'; holdfast status html
 holdfast: found 'html', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, protection (--json for programs, 'node show' and 'resource status' for parts)
 [2]
 $ holdfast help | grep -A1 'Exit codes'
-Commands may be abbreviated. Exit codes: 0 done, 1 failed, 2 usage, 3 refused, 4 no quorum,
-5 timed out or outcome unknown, 6 conflict (somebody else changed the same first).
+Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,
+5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).
 $ holdfast configure primitive --help; holdfast configure location x y --help | head -1; holdfast version -h
   configure primitive ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]
       Define a resource
+      Example: holdfast configure primitive app systemd:myapp op monitor interval=10s
   configure location ID RESOURCE SCORE: NODE | rule SCORE: EXPRESSION...
   version 
       Print the version of this program
+      Example: holdfast version
 $ holdfast configure --help | head -2; holdfast --help | head -1; holdfast resource move --help --json | grep name; holdfast frob --help
 The configuration, in the crm shell's language:
   configure primitive ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]
@@ -74,9 +76,11 @@ holdfast: 'frob' is not a command; 'holdfast help' lists them
 [2]
 $ printf 'node\nstandby --help\nconfigure\nprimitive q Dummy --help\n' | holdfast; holdfast configure show q
   node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
-      Move everything off a node
+      Move all resources off a node
+      Example: holdfast node standby node1 --for 2h --reason 'kernel update'
   configure primitive ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]
       Define a resource
+      Example: holdfast configure primitive app systemd:myapp op monitor interval=10s
 holdfast: 'q' does not exist, expected the id of an object
 [3]
 $ holdfast --complete 'configure property stonith-e'; holdfast --complete 'configure rsc_defaults migr'; holdfast --complete 'configure op_defaults on'
