@@ -249,6 +249,15 @@ char *hf_secret_masked(const char *text)
 
 /* --- words of a command --- */
 
+/* A join token ends in a slash and its secret.  Either the command or the role may be abbreviated or
+ * mistyped. */
+static bool is_join_token(int i, char *const *words)
+{
+    return strchr(words[i], '@') != NULL && strchr(words[i], '/') != NULL &&
+           ((i > 0 && strcmp(words[i - 1], "join") == 0) || strcasestr(words[i], "node@") == words[i] ||
+            strcasestr(words[i], "arbiter@") == words[i]);
+}
+
 /* The secret in words[i], or NULL. */
 static char *secret_in(int i, char *const *words)
 {
@@ -262,7 +271,7 @@ static char *secret_in(int i, char *const *words)
     for (int k = 0; k < i - 1 && strcmp(words[i - 1], "password") == 0; k++)
         if (strcmp(words[k], "check") == 0 || strcmp(words[k], "own-check") == 0)
             return words[i];
-    return NULL;
+    return is_join_token(i, words) ? strrchr(words[i], '/') + 1 : NULL;
 }
 
 void hf_secret_put_words(struct hf_buf *out, int count, char *const *words)

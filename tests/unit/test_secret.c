@@ -88,6 +88,7 @@ static void the_values_of_a_process_are_its_own(void **state)
                  {"attrd_updater -n x --update=geheim -q", "attrd_updater -n x --update=****** -q"},
                  {"cibadmin -R -X <nvpair/>", "cibadmin -R -X *********"},
                  {"x --password geheim --wait=30", "x --password ****** --wait=30"},
+                 {"holdfast join --json NODE@a/7kqm3", "holdfast join --json NODE@a/*****"},
                  {"x --update-all --version", "x --update-all --version"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
