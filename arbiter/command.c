@@ -123,6 +123,23 @@ struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out)
     return error;
 }
 
+/* The JSON status is used because servers of all versions have it.  Names never need escaping. */
+struct hf_error *arbiter_list_records(const char *socket_path, struct hf_buf *identities)
+{
+    static const char before[] = "{\"cluster\":\"", after[] = "\",\"record\":true";
+    struct hf_buf answer HF_CLEANUP(hf_buf_free) = {0};
+    struct hf_error *error = ask(socket_path, "status json\n", &answer);
+
+    for (const char *at = hf_buf_text(&answer); error == NULL && (at = strstr(at, before)) != NULL;) {
+        const char *name = at + strlen(before);
+
+        at = strchrnul(name, '"');
+        if (strncmp(at, after, strlen(after)) == 0)
+            hf_buf_printf(identities, "%.*s\n", (int)(at - name), name);
+    }
+    return error;
+}
+
 static struct hf_error *ask_patiently(const char *path, const char *request, struct hf_buf *answer)
 {
     await_start(path);

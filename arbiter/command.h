@@ -6,11 +6,15 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "lib/buf.h"
 #include "lib/error.h"
 
 /* Prints the status of the lock server on this machine, for people or as one JSON object.
  * socket_path: NULL for the usual one. */
 struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out) HF_MUST_CHECK;
+
+/* Appends the identities of the clusters that it has a record of, one on each line. */
+struct hf_error *arbiter_list_records(const char *socket_path, struct hf_buf *identities) HF_MUST_CHECK;
 
 /* Tells it the highest term that a cluster has reached (decimal), or that a cluster never had a lock: what it
  * cannot know when it lost its disk. HF_USAGE if one of them is no name or number.  Both wait up to 5 s for a

@@ -13,7 +13,11 @@
 
 enum { ACCEPTS_PER_TURN = 8, SENDS_AT_ONCE = 4, READ_BYTES = 4 * FRAME_MAX, OUTPUT_MAX = 16 * FRAME_MAX };
 
-#define SILENCE (INT64_C(250) * NS_PER_MS)     /* so long may a newcomer say nothing while others wait */
+enum {
+    CLUSTER_BYTES_PER_TURN = 4 * READ_BYTES, /* then the other clusters are served */
+    COPIES_SHARE = 4,                        /* at most one connection in so many is for copies */
+};
+
 #define LOG_EVERY (INT64_C(10000) * NS_PER_MS) /* a refusal of one kind is logged at most so often */
 
 #define ACCEPT_AGAIN (INT64_C(100) * NS_PER_MS) /* after there was no file, or no memory, for a newcomer */
@@ -169,11 +173,41 @@ static void end(struct server *server, struct conn *conn)
                 &(struct table_event){.type = TABLE_CLOSED, .now = server_now(), .conn = conn->number});
 }
 
+static uint32_t *cluster_count(struct cluster_usage *usage, enum conn_kind kind)
+{
+    return kind == CONN_LOCKS ? &usage->locks : kind == CONN_COPIES ? &usage->copies : &usage->handshakes;
+}
+
+static void count(struct server *server, const struct conn *conn, int change)
+{
+    server->kinds[conn->kind] += (size_t)change;
+    conn->address->kinds[conn->kind] += (uint32_t)change;
+    if (conn->usage != NULL)
+        *cluster_count(conn->usage, conn->kind) += (uint32_t)change;
+}
+
+/* Makes it a connection of that kind, unless a limit is reached. */
+static enum refusal promote(struct server *server, struct conn *conn, enum conn_kind kind)
+{
+    struct cluster_usage *usage = keyring_usage(server->keys, conn->peer.cluster);
+
+    if (*cluster_count(usage, kind) >= server->config->connections_per_cluster)
+        return REFUSED_CLUSTER_LIMIT;
+    if (conn->address->kinds[kind] >= server->config->connections_per_address)
+        return REFUSED_ADDRESS_LIMIT;
+    if (kind == CONN_COPIES && server->kinds[kind] * COPIES_SHARE >= server->room)
+        return REFUSED_SERVER_LIMIT;
+    count(server, conn, -1);
+    conn->kind = (uint8_t)kind;
+    conn->usage = usage;
+    count(server, conn, 1);
+    return REFUSED_NOTHING;
+}
+
 static void forget(struct server *server, struct conn *conn)
 {
+    count(server, conn, -1);
     address_leave(server, conn->address);
-    if (conn->cluster_count != NULL)
-        --*conn->cluster_count;
     server->conns[conn->number] = NULL;
     server->free_numbers[server->free_count++] = conn->number;
     server->conn_count--;
@@ -214,14 +248,25 @@ static void hand_over(struct server *server, struct conn *conn)
 {
     epoll_ctl(server->handshake_fd, EPOLL_CTL_DEL, conn->fd, NULL);
     end(server, conn);
-    copies_take(server->copies, conn->fd, conn->ssl, &conn->peer);
-    forget(server, conn);
+    copies_take(server->copies, conn->number, conn->fd, conn->ssl, &conn->peer);
+}
+
+void conn_reap_copies(struct server *server)
+{
+    uint32_t number;
+
+    while (server->kinds[CONN_COPIES] > 0 && copies_next_closed(server->copies, &number))
+        forget(server, server->conns[number]);
 }
 
 void conn_close_all(struct server *server)
 {
-    for (size_t i = 0; i < server->conn_capacity; i++)
-        conn_close(server, (uint32_t)i, REFUSED_NOTHING);
+    for (size_t i = 0; i < server->conn_capacity; i++) {
+        if (server->conns[i] != NULL && server->conns[i]->kind == CONN_COPIES)
+            forget(server, server->conns[i]);
+        else
+            conn_close(server, (uint32_t)i, REFUSED_NOTHING);
+    }
 }
 
 void conn_recheck_keys(struct server *server)
@@ -254,21 +299,48 @@ static void add(struct server *server, int fd, const uint8_t address[16])
     conn->number = take_number(server);
     server->conns[conn->number] = conn;
     server->conn_count++;
+    count(server, conn, 1);
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
     conn->ssl = tls_server_accept(server->tls, fd, &conn->peer);
     list_append(server, conn, LIMIT_HANDSHAKE);
     server_watch(server->handshake_fd, fd, EPOLLIN | EPOLLRDHUP, WATCH_CONN, conn->number);
 }
 
-static enum refusal may_come(struct server *server, const uint8_t address[16])
+/* Afterwards there is one stranger less, of this address if it is not NULL.  The oldest is closed, unless
+ * what it has sent by now shows that it has a key. */
+static void evict_stranger(struct server *server, const struct address *address, enum refusal cause)
 {
-    struct address *known = *address_slot(server, address);
+    for (struct conn *conn = server->lists[LIMIT_HANDSHAKE].first; conn != NULL; conn = conn->after) {
+        uint32_t number = conn->number;
 
-    if (server->conn_count >= server->room)
-        return REFUSED_SERVER_LIMIT;
-    if (known != NULL && known->count >= server->config->connections_per_address)
-        return REFUSED_ADDRESS_LIMIT;
-    return REFUSED_NOTHING;
+        if (conn->kind != CONN_STRANGER || (address != NULL && conn->address != address))
+            continue;
+        conn_handshake(server, number);
+        conn = find(server, number);
+        if (conn != NULL && conn->kind == CONN_STRANGER)
+            conn_close(server, number, cause);
+        return;
+    }
+}
+
+/* A connection for copies counts twice, because it also keeps a file open. */
+static bool is_full(const struct server *server)
+{
+    return server->conn_count + server->kinds[CONN_COPIES] >= server->room;
+}
+
+/* Strangers never keep a newcomer out: it might be a node. */
+static enum refusal make_room(struct server *server, const uint8_t address[16])
+{
+    const struct address *known = *address_slot(server, address);
+
+    if (known != NULL && known->kinds[CONN_STRANGER] >= server->config->connections_per_address)
+        evict_stranger(server, known, REFUSED_ADDRESS_LIMIT);
+    if (server->kinds[CONN_STRANGER] >= server->config->half_open)
+        evict_stranger(server, NULL, REFUSED_HALF_OPEN);
+    while (is_full(server) && server->kinds[CONN_STRANGER] > 0)
+        evict_stranger(server, NULL, REFUSED_SERVER_LIMIT);
+    return is_full(server) ? REFUSED_SERVER_LIMIT : REFUSED_NOTHING;
 }
 
 void conn_accept(struct server *server, int listener)
@@ -286,7 +358,7 @@ void conn_accept(struct server *server, int listener)
             return;
         }
         address_bytes(&peer, address);
-        cause = may_come(server, address);
+        cause = make_room(server, address);
         if (cause != REFUSED_NOTHING) {
             refuse(server, cause, address, &(struct tls_peer){0});
             close(fd);
@@ -296,24 +368,14 @@ void conn_accept(struct server *server, int listener)
     }
 }
 
-/* When too many shake hands, one that has said nothing for a while makes room; else those who come wait in
- * the kernel's queue.  Dropping those who are at it would, with ten thousand nodes coming at once, let none
- * of them finish. */
+/* When too many nodes shake hands, those who come wait in the kernel's queue.  Dropping those who are at it
+ * would, with ten thousand nodes coming at once, let none of them finish.  One cluster alone cannot cause this. */
 void conn_admit(struct server *server, int64_t now)
 {
-    struct conn_list *list = &server->lists[LIMIT_HANDSHAKE];
-    int64_t began = server->config->handshake_ms * NS_PER_MS;
-    bool room;
+    size_t busy = server->kinds[CONN_HANDSHAKE];
+    bool room = (busy < server->config->half_open || busy <= server->config->connections_per_cluster) &&
+                now >= server->accept_at;
 
-    for (struct conn *conn = list->first, *next; conn != NULL && list->count >= server->config->half_open;
-         conn = next) {
-        next = conn->after;
-        if (now < conn->deadline - began + SILENCE)
-            break; /* so are those behind it */
-        if (!conn->heard)
-            conn_close(server, conn->number, REFUSED_HALF_OPEN);
-    }
-    room = list->count < server->config->half_open && now >= server->accept_at;
     if (room == server->accepting)
         return;
     server->accepting = room;
@@ -331,13 +393,14 @@ void conn_admit(struct server *server, int64_t now)
 static void establish(struct server *server, struct conn *conn)
 {
     enum refusal cause = tls_server_identify(conn->ssl, &conn->peer);
-    uint32_t *count;
 
+    if (cause == REFUSED_NOTHING)
+        cause = promote(server, conn, tls_speaks_of_copies(conn->ssl) ? CONN_COPIES : CONN_LOCKS);
     if (cause != REFUSED_NOTHING) {
         conn_close(server, conn->number, cause);
         return;
     }
-    if (tls_speaks_of_copies(conn->ssl)) {
+    if (conn->kind == CONN_COPIES) {
         /* Who lost its disk takes no part before all is over that began while it had one. */
         if (table_grants(server->table, conn->peer.cluster, server_now()))
             hand_over(server, conn);
@@ -345,13 +408,6 @@ static void establish(struct server *server, struct conn *conn)
             conn_close(server, conn->number, REFUSED_NOTHING);
         return;
     }
-    count = keyring_connections(server->keys, conn->peer.cluster);
-    if (*count >= server->config->connections_per_cluster) {
-        conn_close(server, conn->number, REFUSED_CLUSTER_LIMIT);
-        return;
-    }
-    ++*count;
-    conn->cluster_count = count;
     conn->established = true;
     epoll_ctl(server->handshake_fd, EPOLL_CTL_DEL, conn->fd, NULL);
     server_watch(server->epoll_fd, conn->fd, EPOLLIN | EPOLLRDHUP, WATCH_CONN, conn->number);
@@ -365,10 +421,9 @@ void conn_handshake(struct server *server, uint32_t number)
     struct epoll_event watch = {.events = EPOLLIN | EPOLLRDHUP};
     int result, why;
 
-    if (conn == NULL || conn->established)
+    if (conn == NULL || conn->established || conn->closing)
         return;
     ERR_clear_error();
-    conn->heard = true;
     result = SSL_accept(conn->ssl);
     if (result == 1) {
         establish(server, conn);
@@ -376,6 +431,8 @@ void conn_handshake(struct server *server, uint32_t number)
     }
     why = SSL_get_error(conn->ssl, result);
     if (why == SSL_ERROR_WANT_READ || why == SSL_ERROR_WANT_WRITE) {
+        if (conn->kind == CONN_STRANGER && conn->peer.by_key && SSL_session_reused(conn->ssl))
+            promote(server, conn, CONN_HANDSHAKE); /* beyond the limits it goes on as a stranger */
         if (why == SSL_ERROR_WANT_WRITE)
             watch.events = EPOLLOUT | EPOLLRDHUP;
         watch.data.u64 = (uint64_t)WATCH_CONN << 32 | number;
@@ -455,17 +512,49 @@ static bool take_bytes(struct server *server, struct conn *conn, const uint8_t *
     return true;
 }
 
+static void watch_output(struct server *server, struct conn *conn, bool wanted)
+{
+    struct epoll_event watch = {.events = EPOLLIN | EPOLLRDHUP | (wanted ? (uint32_t)EPOLLOUT : 0)};
+
+    watch.data.u64 = (uint64_t)WATCH_CONN << 32 | conn->number;
+    epoll_ctl(server->epoll_fd, EPOLL_CTL_MOD, conn->fd, &watch);
+}
+
+/* Whether the cluster has had its share of this turn.  epoll does not report input that TLS has buffered, so
+ * such a connection is woken by its socket being writable. */
+static bool must_yield(struct server *server, struct conn *conn)
+{
+    struct cluster_usage *usage = conn->usage;
+
+    if (usage->turn != server->turn) {
+        usage->turn = server->turn;
+        usage->bytes = 0;
+    }
+    if (usage->bytes < CLUSTER_BYTES_PER_TURN)
+        return false;
+    conn->unread = SSL_has_pending(conn->ssl);
+    if (conn->unread)
+        watch_output(server, conn, true);
+    return true;
+}
+
 static void read_frames(struct server *server, struct conn *conn)
 {
     uint8_t bytes[FRAME_MAX + READ_BYTES];
     size_t have = conn->partial_length;
     int got;
 
+    if (conn->unread)
+        watch_output(server, conn, conn->output != NULL);
+    conn->unread = false;
     do {
+        if (must_yield(server, conn))
+            return;
         if (have > 0)
             memcpy(bytes, conn->partial, have);
         ERR_clear_error();
         got = SSL_read(conn->ssl, bytes + have, READ_BYTES);
+        conn->usage->bytes += got > 0 ? (uint32_t)got : 0;
         if (got > 0 && !take_bytes(server, conn, bytes, have + (size_t)got))
             return;
         have = conn->partial_length;
@@ -485,14 +574,6 @@ static void read_frames(struct server *server, struct conn *conn)
         conn_close(server, conn->number, REFUSED_NOTHING);
         break;
     }
-}
-
-static void watch_output(struct server *server, struct conn *conn, bool wanted)
-{
-    struct epoll_event watch = {.events = EPOLLIN | EPOLLRDHUP | (wanted ? (uint32_t)EPOLLOUT : 0)};
-
-    watch.data.u64 = (uint64_t)WATCH_CONN << 32 | conn->number;
-    epoll_ctl(server->epoll_fd, EPOLL_CTL_MOD, conn->fd, &watch);
 }
 
 /* Writes as much as the socket takes; the number of bytes, or -1 if the connection is broken. */
@@ -529,7 +610,7 @@ static bool flush_output(struct server *server, struct conn *conn)
     if (conn->output_length == 0) {
         free(conn->output);
         conn->output = NULL;
-        watch_output(server, conn, false);
+        watch_output(server, conn, conn->unread);
     }
     return true;
 }
@@ -574,6 +655,6 @@ void conn_ready(struct server *server, uint32_t number, uint32_t events)
         return;
     if ((events & EPOLLOUT) != 0 && conn->output != NULL && !flush_output(server, conn))
         return;
-    if ((events & ~(uint32_t)EPOLLOUT) != 0)
+    if ((events & ~(uint32_t)EPOLLOUT) != 0 || conn->unread)
         read_frames(server, conn);
 }

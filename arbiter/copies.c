@@ -2,6 +2,9 @@
 #include "arbiter/copies.h"
 
 #include <errno.h>
+#include <malloc.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <pthread.h>
 #include <signal.h>
@@ -21,16 +24,25 @@ enum {
     MESSAGE_MS = 10 * 1000,
     AT_ONCE = 64,
     TURN_MS = 1000,
-    RECORD = 16 * 1024
+    RECORD = 16 * 1024,
+    READS_PER_TURN = 16,
+    PREFIX = COPY_HEAD + COPY_PUT_FIELDS,
+    UNSENT_MAX = 128 * 1024,        /* bytes in the kernel, for each connection */
+    BUFFERS_MAX = 64 * 1024 * 1024, /* bytes, for all connections */
+    NODES_PER_CLUSTER = 8,
 };
 
 /* A node's connection for its cluster's copy. */
 struct node {
     struct node *next;
+    uint32_t number;
     int fd;
     SSL *ssl;
     struct tls_peer peer;
-    struct hf_buf in, out;
+    char prefix[PREFIX];   /* the beginning of the message that is being read */
+    char *message;         /* all of it; NULL if it fits into prefix, or if the rest is discarded */
+    size_t size, received; /* of that message; size is 0 until its head is complete */
+    struct hf_buf out;
     size_t sent;      /* bytes of out already sent */
     int64_t deadline; /* ms: to finish a message, or to begin the next */
     struct copytalk talk;
@@ -46,6 +58,8 @@ struct copies {
     pthread_mutex_t mutex;
     struct node *arrived; /* under the mutex */
     bool drop, stop;
+    uint32_t *closed;
+    size_t closed_count, closed_capacity;
 };
 
 static int64_t now_ms(void)
@@ -63,17 +77,60 @@ static void node_free(struct copies *copies, struct node *node)
     SSL_free(node->ssl);
     ERR_clear_error();
     close(node->fd);
-    hf_buf_free(&node->in);
+    free(node->message);
     hf_buf_free(&node->out);
+    pthread_mutex_lock(&copies->mutex);
+    hf_grow(&copies->closed, &copies->closed_capacity, copies->closed_count + 1, sizeof(*copies->closed));
+    copies->closed[copies->closed_count++] = node->number;
+    pthread_mutex_unlock(&copies->mutex);
     free(node);
+}
+
+/* --- memory --- */
+
+static size_t buffered(const struct node *node)
+{
+    return (node->message != NULL ? node->size : 0) + node->out.length;
+}
+
+/* Frees its buffers at once.  sweep() closes it. */
+static void abandon(struct node *node)
+{
+    node->broken = true;
+    hf_freep(&node->message);
+    hf_buf_free(&node->out);
+    node->sent = 0;
+}
+
+/* Takes the buffers of former writers, and then the largest ones until the total is within the limit.  A
+ * cluster therefore never loses its connection to clusters with larger configurations. */
+static void limit_buffers(struct copies *copies)
+{
+    for (;;) {
+        struct node *largest = NULL;
+        size_t total = 0;
+
+        for (struct node *node = copies->nodes; node != NULL; node = node->next) {
+            if (!node->talk.writes)
+                hf_freep(&node->message);
+            if (!node->talk.writes && node->out.length > RECORD)
+                abandon(node);
+            total += buffered(node);
+            if (largest == NULL || buffered(node) >= buffered(largest))
+                largest = node;
+        }
+        if (total <= BUFFERS_MAX)
+            return;
+        hf_info("closed a connection of cluster %s: too many large configurations are being transferred",
+                largest->peer.cluster);
+        abandon(largest);
+    }
 }
 
 /* --- connections --- */
 
-static void write_answers(struct copies *copies, struct node *node)
+static void write_answer(struct node *node)
 {
-    struct epoll_event event = {.events = EPOLLIN, .data.ptr = node};
-
     while (!node->broken && node->sent < node->out.length) {
         size_t left = node->out.length - node->sent;
         int wrote;
@@ -82,11 +139,11 @@ static void write_answers(struct copies *copies, struct node *node)
         wrote = SSL_write(node->ssl, node->out.data + node->sent, (int)(left < RECORD ? left : RECORD));
         if (wrote > 0) {
             node->sent += (size_t)wrote;
+            node->deadline = now_ms() + (node->sent < node->out.length ? MESSAGE_MS : SILENCE_MS);
         } else {
             int why = SSL_get_error(node->ssl, wrote);
 
             node->broken = why != SSL_ERROR_WANT_WRITE && why != SSL_ERROR_WANT_READ;
-            event.events |= EPOLLOUT;
             break;
         }
     }
@@ -94,7 +151,6 @@ static void write_answers(struct copies *copies, struct node *node)
         hf_buf_free(&node->out);
         node->sent = 0;
     }
-    epoll_ctl(copies->epoll, EPOLL_CTL_MOD, node->fd, &event);
 }
 
 static void say_trouble(struct node *node)
@@ -106,52 +162,85 @@ static void say_trouble(struct node *node)
                      hf_error_text(error));
 }
 
-static void take_messages(struct copies *copies, struct node *node)
+static void begin_message(struct copies *copies, struct node *node)
 {
-    size_t at = 0;
+    int64_t size = copy_size(node->prefix, COPY_HEAD);
 
-    while (!node->broken) {
-        int64_t size = copy_size(node->in.data + at, node->in.length - at);
-
-        node->broken = size < 0;
-        if (size <= 0 || (size_t)size > node->in.length - at)
-            break;
-        node->broken = !copytalk_take(&copies->book, &node->talk, node->in.data + at + COPY_HEAD,
-                                      (size_t)size - COPY_HEAD, &node->out);
-        say_trouble(node);
-        at += (size_t)size;
+    if (size < 0) {
+        node->broken = true;
+        return;
     }
-    if (at == node->in.length) {
-        hf_buf_free(&node->in);
-    } else if (at > 0) {
-        memmove(node->in.data, node->in.data + at, node->in.length - at);
-        node->in.length -= at;
-    }
-    if (at > 0)
-        node->deadline = now_ms() + (node->in.length > 0 ? MESSAGE_MS : SILENCE_MS);
+    node->size = (size_t)size;
+    if (node->size <= PREFIX || !copytalk_wants(&copies->book, &node->talk, node->size - COPY_HEAD))
+        return;
+    node->message = hf_realloc(NULL, node->size, 1);
+    if (node->size > RECORD)
+        limit_buffers(copies);
 }
 
-static void serve(struct copies *copies, struct node *node)
+static void end_message(struct copies *copies, struct node *node)
 {
-    char bytes[RECORD];
+    const char *body = (node->message != NULL ? node->message : node->prefix) + COPY_HEAD;
+    size_t length = node->size - COPY_HEAD;
+
+    if (node->message != NULL)
+        memcpy(node->message, node->prefix, PREFIX);
+    if (node->message != NULL || node->size <= PREFIX)
+        node->broken = !copytalk_take(&copies->book, &node->talk, body, length, &node->out);
+    else
+        node->broken = !copytalk_refuse(&node->talk, body, length, &node->out);
+    say_trouble(node);
+    hf_freep(&node->message);
+    node->size = node->received = 0;
+    node->deadline = now_ms() + MESSAGE_MS;
+    if (node->out.length > RECORD)
+        limit_buffers(copies);
+}
+
+/* Reads the next piece of the current message; false if nothing has arrived. */
+static bool read_piece(struct copies *copies, struct node *node)
+{
+    char discarded[RECORD], *into = discarded;
+    size_t left = (node->size == 0 ? COPY_HEAD : node->size) - node->received, room = RECORD;
     int got;
 
-    do {
-        ERR_clear_error();
-        got = SSL_read(node->ssl, bytes, sizeof(bytes));
-        if (got > 0) {
-            if (node->in.length == 0)
-                node->deadline = now_ms() + MESSAGE_MS;
-            hf_buf_add(&node->in, bytes, (size_t)got);
-        }
-    } while (got > 0 && node->in.length < COPY_MESSAGE_MAX + (size_t)RECORD);
+    if (node->received < PREFIX) {
+        into = node->prefix + node->received;
+        room = PREFIX - node->received;
+    } else if (node->message != NULL) {
+        into = node->message + node->received;
+    }
+    ERR_clear_error();
+    got = SSL_read(node->ssl, into, (int)(left < room ? left : room));
     if (got <= 0) {
         int why = SSL_get_error(node->ssl, got);
 
         node->broken = why != SSL_ERROR_WANT_READ && why != SSL_ERROR_WANT_WRITE;
+        return false;
     }
-    take_messages(copies, node);
-    write_answers(copies, node);
+    if (node->received == 0)
+        node->deadline = now_ms() + MESSAGE_MS;
+    node->received += (size_t)got;
+    if (node->received == COPY_HEAD)
+        begin_message(copies, node);
+    else if (node->received == node->size)
+        end_message(copies, node);
+    return true;
+}
+
+/* Handles at most one message in a turn, and reads none until the previous answer has been sent. */
+static void serve(struct copies *copies, struct node *node)
+{
+    struct epoll_event event = {.events = EPOLLIN, .data.ptr = node};
+    bool more = true;
+
+    for (int i = 0; i < READS_PER_TURN && more && !node->broken && node->out.length == 0; i++)
+        more = read_piece(copies, node);
+    write_answer(node);
+    /* epoll does not report input that TLS has buffered, but a writable socket brings another turn. */
+    if (node->out.length > 0 || (more && SSL_has_pending(node->ssl)))
+        event.events = EPOLLOUT;
+    epoll_ctl(copies->epoll, EPOLL_CTL_MOD, node->fd, &event);
 }
 
 static void sweep(struct copies *copies, int64_t now, bool all)
@@ -166,16 +255,27 @@ static void sweep(struct copies *copies, int64_t now, bool all)
     }
 }
 
-/* Each node has one connection, so a new connection replaces the node's earlier one. */
+/* A node that connects again has lost its earlier connection.  Of the cluster's other connections, only the
+ * writer's and the newest ones stay. */
+static void make_room(struct copies *copies, const struct tls_peer *peer)
+{
+    unsigned kept = 1;
+
+    for (struct node *other = copies->nodes; other != NULL; other = other->next) {
+        if (other->broken || strcmp(other->peer.cluster, peer->cluster) != 0)
+            continue;
+        if (strcmp(other->peer.node, peer->node) == 0 || (!other->talk.writes && ++kept > NODES_PER_CLUSTER))
+            abandon(other);
+    }
+}
+
 static void welcome(struct copies *copies, struct node *arrived)
 {
     for (struct node *node = arrived, *next; node != NULL; node = next) {
         struct epoll_event event = {.events = EPOLLIN, .data.ptr = node};
 
         next = node->next;
-        for (struct node *other = copies->nodes; other != NULL; other = other->next)
-            other->broken |= strcmp(other->peer.cluster, node->peer.cluster) == 0 &&
-                             strcmp(other->peer.node, node->peer.node) == 0;
+        make_room(copies, &node->peer);
         node->next = copies->nodes;
         copies->nodes = node;
         epoll_ctl(copies->epoll, EPOLL_CTL_ADD, node->fd, &event);
@@ -219,9 +319,9 @@ static void *run(void *context)
             else
                 serve(copies, events[i].data.ptr);
         }
-        sweep(copies, now_ms(), false);
         if (called)
             goes_on = hear_the_server(copies);
+        sweep(copies, now_ms(), false);
     }
     sweep(copies, 0, true);
     return NULL;
@@ -246,6 +346,10 @@ struct hf_error *copies_start(const char *folder, size_t most, bool *first, stru
     *first = mkdir(folder, 0700) == 0;
     if (!*first && errno != EEXIST)
         return hf_error_errno(errno, "cannot make %s", folder);
+#ifdef M_MMAP_THRESHOLD
+    /* By default glibc raises this threshold, and then keeps large buffers after they were freed. */
+    mallopt(M_MMAP_THRESHOLD, 16 * RECORD);
+#endif
     copies = hf_calloc(1, sizeof(*copies));
     copies->folder = hf_strdup(folder);
     copies->book = (struct copybook){.folder = copies->folder, .most = most};
@@ -275,6 +379,7 @@ void copies_stop(struct copies *copies)
     close(copies->epoll);
     close(copies->event);
     pthread_mutex_destroy(&copies->mutex);
+    free(copies->closed);
     free(copies->folder);
     free(copies);
 }
@@ -288,10 +393,13 @@ void copies_begin(struct copies *copies, const char *cluster)
     hf_error_free(error);
 }
 
-void copies_take(struct copies *copies, int fd, SSL *ssl, const struct tls_peer *peer)
+void copies_take(struct copies *copies, uint32_t number, int fd, SSL *ssl, const struct tls_peer *peer)
 {
     struct node *node = hf_calloc(1, sizeof(*node));
+    const int unsent = UNSENT_MAX;
 
+    setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent, sizeof(unsent));
+    node->number = number;
     node->fd = fd;
     node->ssl = ssl;
     node->peer = *peer;
@@ -303,6 +411,18 @@ void copies_take(struct copies *copies, int fd, SSL *ssl, const struct tls_peer 
     copies->arrived = node;
     pthread_mutex_unlock(&copies->mutex);
     call(copies);
+}
+
+bool copies_next_closed(struct copies *copies, uint32_t *number)
+{
+    bool found;
+
+    pthread_mutex_lock(&copies->mutex);
+    found = copies->closed_count > 0;
+    if (found)
+        *number = copies->closed[--copies->closed_count];
+    pthread_mutex_unlock(&copies->mutex);
+    return found;
 }
 
 void copies_drop(struct copies *copies)

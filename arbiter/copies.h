@@ -1,7 +1,9 @@
 /* copies.h - the lock server's thread that stores the clusters' configurations.
  *
  * The thread owns the copy connections (copywire.h) and the files (copyfile.h), so a slow disk delays no lock
- * request.  Only the connection that opened a cluster's copy last may write it. */
+ * request.  Only the connection that opened a cluster's copy last may write it.
+ *
+ * A connection buffers one message or one answer, and only a cluster's writer may buffer a large one. */
 #ifndef ARBITER_COPIES_H
 #define ARBITER_COPIES_H
 
@@ -18,7 +20,9 @@ void copies_stop(struct copies *copies);
 /* Records that this server has never stored a copy for this cluster. */
 void copies_begin(struct copies *copies, const char *cluster);
 /* Passes ownership of a connection to the thread, after its TLS handshake. */
-void copies_take(struct copies *copies, int fd, SSL *ssl, const struct tls_peer *peer);
+void copies_take(struct copies *copies, uint32_t number, int fd, SSL *ssl, const struct tls_peer *peer);
+/* Returns the number of each connection once after it was closed; false if there is none. */
+bool copies_next_closed(struct copies *copies, uint32_t *number);
 /* Closes all connections because keys or certificates have changed. */
 void copies_drop(struct copies *copies);
 

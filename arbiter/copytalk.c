@@ -137,3 +137,21 @@ bool copytalk_take(struct copybook *book, struct copytalk *talk, const void *mes
     answer(out, COPY_KEPT, put(book, talk, type == COPY_WHOLE, part, size), number);
     return true;
 }
+
+bool copytalk_wants(const struct copybook *book, const struct copytalk *talk, size_t length)
+{
+    return length <= COPY_PUT_FIELDS + (talk->writes ? book->most : 0);
+}
+
+bool copytalk_refuse(const struct copytalk *talk, const void *fields, size_t length, struct hf_buf *out)
+{
+    struct hf_reader body = hf_reader(fields, COPY_PUT_FIELDS);
+    enum copy_type type = hf_get_u8(&body);
+    uint64_t number = hf_get_u64(&body);
+
+    if ((type != COPY_PUT && type != COPY_WHOLE) || hf_get_u32(&body) != length - COPY_PUT_FIELDS)
+        return false;
+    answer(out, COPY_KEPT, talk->writes && (talk->whole || type == COPY_WHOLE) ? COPY_LIMIT : COPY_TAKEN,
+           number);
+    return true;
+}

@@ -26,6 +26,10 @@ struct copybook {
 /* Handles a message without its length prefix and appends the reply.  Returns false if it is malformed. */
 bool copytalk_take(struct copybook *book, struct copytalk *talk, const void *message, size_t length,
                    struct hf_buf *out);
+/* Whether the part in a message of this length could be stored.  If not, it need not be buffered. */
+bool copytalk_wants(const struct copybook *book, const struct copytalk *talk, size_t length);
+/* Like copytalk_take() for an unwanted message, of which only the first COPY_PUT_FIELDS bytes are given. */
+bool copytalk_refuse(const struct copytalk *talk, const void *fields, size_t length, struct hf_buf *out);
 /* The connection is over. */
 void copytalk_end(struct copybook *book, struct copytalk *talk);
 

@@ -11,6 +11,7 @@
 enum {
     COPY_MESSAGE_MAX = 20 * 1024 * 1024, /* bytes: a whole CIB, sealed */
     COPY_HEAD = 4,
+    COPY_PUT_FIELDS = 1 + 8 + 4, /* bytes between the head and the part: type, number, length */
 };
 
 enum copy_type {

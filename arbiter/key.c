@@ -69,12 +69,14 @@ static struct hf_error *read_line(struct lock_keys *keys, char *line, const char
         return NULL;
     if (value == NULL || strtok_r(NULL, " \t\r", &line) != NULL)
         return hf_error_new(HF_REFUSED, "%s:%d: expected `cluster NAME' or `key HEX'", path, number);
-    if (strcmp(word, "cluster") == 0) {
-        if (!frame_name_ok(value) || keys->cluster[0] != '\0')
+    if (strcmp(word, "cluster") == 0 || strcmp(word, "identity") == 0) {
+        char *name = strcmp(word, "cluster") == 0 ? keys->cluster : keys->identity;
+
+        if (!frame_name_ok(value) || name[0] != '\0')
             return hf_error_new(HF_REFUSED,
                                 "%s:%d: expected one cluster name of at most %d letters, digits or ._-:@/",
                                 path, number, FRAME_NAME_MAX);
-        strcpy(keys->cluster, value);
+        strcpy(name, value);
         return NULL;
     }
     if (strcmp(word, "key") != 0)
@@ -107,24 +109,67 @@ static struct hf_error *slurp(const char *path, struct hf_buf *text)
     return hf_error_wrap(error, "not a lock key");
 }
 
+struct hf_error *lock_keys_parse(const char *text, const char *source, struct lock_keys *keys)
+{
+    char *copy HF_CLEANUP(hf_freep) = hf_strdup(text);
+    char *rest = copy, *line;
+    struct hf_error *error = NULL;
+
+    memset(keys, 0, sizeof(*keys));
+    for (int number = 1; error == NULL && (line = strsep(&rest, "\n")) != NULL; number++)
+        error = read_line(keys, line, source, number);
+    explicit_bzero(copy, strlen(text));
+    if (error == NULL && (keys->cluster[0] == '\0' || keys->count == 0))
+        error =
+            hf_error_new(HF_REFUSED, "%s: expected a line `cluster NAME' and at least one `key HEX'", source);
+    return error;
+}
+
 struct hf_error *lock_keys_read(const char *path, struct lock_keys *keys)
 {
     struct hf_buf text = {0};
     struct hf_error *error = slurp(path, &text);
-    char *rest = text.data, *line;
 
     memset(keys, 0, sizeof(*keys));
-    if (error != NULL)
-        return error;
-    for (int number = 1; error == NULL && (line = strsep(&rest, "\n")) != NULL; number++)
-        error = read_line(keys, line, path, number);
+    if (error == NULL)
+        error = lock_keys_parse(hf_buf_text(&text), path, keys);
     if (text.data != NULL)
         explicit_bzero(text.data, text.capacity);
     hf_buf_free(&text);
-    if (error == NULL && (keys->cluster[0] == '\0' || keys->count == 0))
-        error =
-            hf_error_new(HF_REFUSED, "%s: expected a line `cluster NAME' and at least one `key HEX'", path);
     return error;
+}
+
+void lock_keys_format(const struct lock_keys *keys, struct hf_buf *text)
+{
+    hf_buf_printf(text,
+                  "# Holdfast lock key: keep it secret; copy it to the cluster's nodes and lock servers.\n"
+                  "# Nodes use the first key, servers accept all of them.\ncluster %s\n",
+                  keys->cluster);
+    if (keys->identity[0] != '\0')
+        hf_buf_printf(text, "identity %s\n", keys->identity);
+    for (unsigned i = 0; i < keys->count; i++) {
+        hf_buf_puts(text, "key ");
+        for (size_t k = 0; k < LOCK_KEY_BYTES; k++)
+            hf_buf_printf(text, "%02x", keys->keys[i].secret[k]);
+        hf_buf_putc(text, '\n');
+    }
+}
+
+void lock_keys_wipe(struct lock_keys *keys)
+{
+    explicit_bzero(keys, sizeof(*keys));
+}
+
+const char *lock_keys_identity(const struct lock_keys *keys)
+{
+    return keys->identity[0] != '\0' ? keys->identity : keys->cluster;
+}
+
+bool lock_key_is_file_name(const char *name)
+{
+    size_t length = strlen(name);
+
+    return length > 4 && name[0] != '.' && strcmp(name + length - 4, ".key") == 0;
 }
 
 const struct lock_key *lock_keys_find(const struct lock_keys *keys, const char *id)
@@ -168,17 +213,7 @@ static struct hf_error *write_keys(const char *path, const struct lock_keys *key
         (fchown(fd, st.st_uid, st.st_gid) != 0 || fchmod(fd, st.st_mode & 07770) != 0)) {
         error = hf_error_errno(errno, "cannot give %s the owner of %s", name, path);
     } else {
-        hf_buf_printf(
-            &text,
-            "# Holdfast lock key: keep it secret; copy it to the cluster's nodes and lock servers.\n"
-            "# Nodes use the first key, servers accept all of them.\ncluster %s\n",
-            keys->cluster);
-        for (unsigned i = 0; i < keys->count; i++) {
-            hf_buf_puts(&text, "key ");
-            for (size_t k = 0; k < LOCK_KEY_BYTES; k++)
-                hf_buf_printf(&text, "%02x", keys->keys[i].secret[k]);
-            hf_buf_putc(&text, '\n');
-        }
+        lock_keys_format(keys, &text);
         error = write_whole(fd, &text, name);
         explicit_bzero(text.data, text.length);
     }

@@ -8,12 +8,16 @@
  *     cluster web
  *     key 64 hexadecimal digits
  *
+ * On a server that has several clusters of one name, a line `identity web@2' says under which name this
+ * cluster's records are kept (keydir.h).  Nodes do not need to know it.
+ *
  * The identity that TLS carries (and authenticates) is "hf1 CLUSTER NODE KEYID"; the key id says which of
  * the keys, and nothing about it. */
 #ifndef ARBITER_KEY_H
 #define ARBITER_KEY_H
 
 #include "arbiter/frame.h"
+#include "lib/buf.h"
 
 enum {
     LOCK_KEY_BYTES = 32,
@@ -29,6 +33,7 @@ struct lock_key {
 
 struct lock_keys {
     char cluster[FRAME_NAME_MAX + 1];
+    char identity[FRAME_NAME_MAX + 1]; /* "": the same as cluster */
     unsigned count;
     struct lock_key keys[LOCK_KEYS_MAX];
 };
@@ -36,6 +41,15 @@ struct lock_keys {
 /* Reads a key file.  HF_FAILED if it cannot be read, HF_REFUSED with file and line if it is not one, or if
  * others than its owner and group may read it. */
 struct hf_error *lock_keys_read(const char *path, struct lock_keys *keys) HF_MUST_CHECK;
+/* The same for the text of a file; source names it in errors. */
+struct hf_error *lock_keys_parse(const char *text, const char *source, struct lock_keys *keys) HF_MUST_CHECK;
+/* Appends the text of a key file. */
+void lock_keys_format(const struct lock_keys *keys, struct hf_buf *text);
+void lock_keys_wipe(struct lock_keys *keys);
+/* The name under which a server keeps the cluster's records. */
+const char *lock_keys_identity(const struct lock_keys *keys);
+/* Whether a server reads a file of this name in its key directory. */
+bool lock_key_is_file_name(const char *name);
 
 /* The key that a word makes; label: what it is for. */
 void lock_key_of(const char *label, const char *word, struct lock_key *key);

@@ -10,11 +10,18 @@
 struct entry {
     struct entry *next;
     struct lock_keys keys; /* count 0: none now */
-    uint32_t connections;
+    struct cluster_usage usage;
     bool seen; /* in this load */
 };
 
+struct key_index {
+    const char *cluster, *key_id;
+    const struct lock_keys *keys;
+};
+
 struct keyring {
+    struct key_index *index; /* of all keys, sorted */
+    size_t index_count, index_capacity;
     struct entry **buckets;
     size_t bucket_count, entries, with_keys;
 };
@@ -49,6 +56,7 @@ void keyring_free(struct keyring *ring)
         }
     }
     free(ring->buckets);
+    free(ring->index);
     free(ring);
 }
 
@@ -59,7 +67,7 @@ static void grow(struct keyring *ring)
 
     for (size_t i = 0; i < ring->bucket_count; i++) {
         for (struct entry *entry = ring->buckets[i], *next; entry != NULL; entry = next) {
-            struct entry **at = &buckets[hash(entry->keys.cluster) & (count - 1)];
+            struct entry **at = &buckets[hash(lock_keys_identity(&entry->keys)) & (count - 1)];
 
             next = entry->next;
             entry->next = *at;
@@ -75,7 +83,7 @@ static struct entry *find(const struct keyring *ring, const char *cluster)
 {
     struct entry *entry = ring->buckets[hash(cluster) & (ring->bucket_count - 1)];
 
-    while (entry != NULL && strcmp(entry->keys.cluster, cluster) != 0)
+    while (entry != NULL && strcmp(lock_keys_identity(&entry->keys), cluster) != 0)
         entry = entry->next;
     return entry;
 }
@@ -106,10 +114,12 @@ static void load_file(struct keyring *ring, const char *path, keyring_complain *
         complain(context, hf_error_text(error));
         return;
     }
-    entry = get(ring, keys.cluster);
+    entry = get(ring, lock_keys_identity(&keys));
     if (entry->seen) {
         char *text HF_CLEANUP(hf_freep) =
-            hf_asprintf("%s: cluster %s has another key file here, this one is not used", path, keys.cluster);
+            hf_asprintf("%s: cluster %s has another key file here, this one is not used "
+                        "(a different cluster of that name needs a line `identity NAME')",
+                        path, lock_keys_identity(&keys));
 
         complain(context, text);
     } else {
@@ -117,6 +127,21 @@ static void load_file(struct keyring *ring, const char *path, keyring_complain *
         entry->seen = true;
     }
     explicit_bzero(&keys, sizeof(keys));
+}
+
+static int compare_keys(const void *a, const void *b)
+{
+    const struct key_index *one = a, *other = b;
+    int order = strcmp(one->key_id, other->key_id);
+
+    return order != 0 ? order : strcmp(one->cluster, other->cluster);
+}
+
+static void index_keys(struct keyring *ring, const struct lock_keys *keys)
+{
+    hf_grow(&ring->index, &ring->index_capacity, ring->index_count + keys->count, sizeof(*ring->index));
+    for (unsigned i = 0; i < keys->count; i++)
+        ring->index[ring->index_count++] = (struct key_index){keys->cluster, keys->keys[i].id, keys};
 }
 
 struct hf_error *keyring_load(struct keyring *ring, const char *dir, keyring_complain *complain,
@@ -132,23 +157,24 @@ struct hf_error *keyring_load(struct keyring *ring, const char *dir, keyring_com
         for (struct entry *entry = ring->buckets[i]; entry != NULL; entry = entry->next)
             entry->seen = false;
     while ((file = hf_directory_next(directory, &failed)) != NULL) {
-        size_t length = strlen(file->d_name);
-
-        if (length > 4 && file->d_name[0] != '.' && strcmp(file->d_name + length - 4, ".key") == 0) {
+        if (lock_key_is_file_name(file->d_name)) {
             char *path HF_CLEANUP(hf_freep) = hf_asprintf("%s/%s", dir, file->d_name);
 
             load_file(ring, path, complain, context);
         }
     }
     closedir(directory);
-    ring->with_keys = 0;
+    ring->with_keys = ring->index_count = 0;
     for (size_t i = 0; i < ring->bucket_count; i++)
         for (struct entry *entry = ring->buckets[i]; entry != NULL; entry = entry->next) {
             /* An incomplete listing does not show that a key was removed. */
             if (!entry->seen && failed == 0)
                 entry->keys.count = 0;
             ring->with_keys += entry->keys.count > 0;
+            index_keys(ring, &entry->keys);
         }
+    if (ring->index_count > 0)
+        qsort(ring->index, ring->index_count, sizeof(*ring->index), compare_keys);
     return failed == 0 ? NULL : hf_error_errno(failed, "cannot read the lock keys in %s", dir);
 }
 
@@ -157,14 +183,23 @@ size_t keyring_count(const struct keyring *ring)
     return ring->with_keys;
 }
 
-const struct lock_keys *keyring_find(const struct keyring *ring, const char *cluster)
+const struct lock_keys *keyring_find(const struct keyring *ring, const char *identity)
 {
-    const struct entry *entry = find(ring, cluster);
+    const struct entry *entry = find(ring, identity);
 
     return entry != NULL && entry->keys.count > 0 ? &entry->keys : NULL;
 }
 
-uint32_t *keyring_connections(struct keyring *ring, const char *cluster)
+const struct lock_keys *keyring_match(const struct keyring *ring, const char *cluster, const char *key_id)
 {
-    return &get(ring, cluster)->connections;
+    const struct key_index wanted = {.cluster = cluster, .key_id = key_id}, *found = NULL;
+
+    if (ring->index_count > 0)
+        found = bsearch(&wanted, ring->index, ring->index_count, sizeof(wanted), compare_keys);
+    return found != NULL ? found->keys : NULL;
+}
+
+struct cluster_usage *keyring_usage(struct keyring *ring, const char *identity)
+{
+    return &get(ring, identity)->usage;
 }

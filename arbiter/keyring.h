@@ -18,10 +18,18 @@ struct hf_error *keyring_load(struct keyring *ring, const char *dir, keyring_com
 
 /* How many clusters have keys. */
 size_t keyring_count(const struct keyring *ring);
-/* A cluster's keys, or NULL; borrowed until the next keyring_load(). */
-const struct lock_keys *keyring_find(const struct keyring *ring, const char *cluster);
+/* The keys of the cluster with this identity, or NULL; borrowed until the next keyring_load(). */
+const struct lock_keys *keyring_find(const struct keyring *ring, const char *identity);
+/* The same for the cluster that has this name and this key. */
+const struct lock_keys *keyring_match(const struct keyring *ring, const char *cluster, const char *key_id);
 
-/* The cluster's counter of connections, made if it has none; stays where it is. */
-uint32_t *keyring_connections(struct keyring *ring, const char *cluster);
+/* What one cluster uses of the server. */
+struct cluster_usage {
+    uint32_t locks, copies, handshakes; /* connections of each kind */
+    uint32_t bytes, turn;               /* bytes of frames that were read in that turn of the loop */
+};
+
+/* The cluster's counters, made if it has none; they stay where they are. */
+struct cluster_usage *keyring_usage(struct keyring *ring, const char *identity);
 
 #endif

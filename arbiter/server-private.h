@@ -29,11 +29,20 @@ enum watch {
  * is sorted by the time at which it is over. */
 enum limit { LIMIT_HANDSHAKE, LIMIT_FRAME, LIMIT_IDLE, LIMITS };
 
+/* Each kind has its own limits, so that one kind cannot take the places of another. */
+enum conn_kind {
+    CONN_STRANGER,  /* has proved nothing, and may be closed to make room */
+    CONN_HANDSHAKE, /* its ClientHello was made with a cluster's key */
+    CONN_LOCKS,
+    CONN_COPIES, /* belongs to the thread in copies.c, and is only counted here */
+    CONN_KINDS
+};
+
 struct conn {
     struct conn *before, *after; /* in the list of its limit */
     SSL *ssl;
     struct address *address;
-    uint32_t *cluster_count; /* counted there, or NULL */
+    struct cluster_usage *usage; /* NULL for CONN_STRANGER */
     int64_t deadline;
     uint8_t *partial; /* the beginning of a frame, or NULL */
     uint8_t *output;  /* what is not written yet, or NULL */
@@ -46,7 +55,8 @@ struct conn {
     bool established; /* the handshake is done */
     bool greeted;     /* and a HELLO came */
     bool closing;
-    bool heard; /* something of the handshake came */
+    bool unread;  /* TLS holds input that has to wait for the next turn */
+    uint8_t kind; /* enum conn_kind */
     struct tls_peer peer;
 };
 
@@ -59,7 +69,7 @@ struct conn_list {
 struct address {
     struct address *next;
     uint8_t bytes[16];
-    uint32_t count;
+    uint32_t count, kinds[CONN_KINDS];
 };
 
 enum { ADDRESS_BUCKETS = 4096, ADMINS = 8 };
@@ -88,7 +98,7 @@ struct server {
     size_t conn_capacity;
     uint32_t *free_numbers;
     size_t free_count, free_capacity;
-    size_t conn_count;
+    size_t conn_count, kinds[CONN_KINDS];
     struct conn_list lists[LIMITS];
     struct address *addresses[ADDRESS_BUCKETS];
     struct table_updates updates;
@@ -140,6 +150,9 @@ void conn_expire(struct server *server, int64_t now);
 int64_t conn_deadline(const struct server *server);
 /* Ends those whose key is no longer accepted. */
 void conn_recheck_keys(struct server *server);
+/* Stops counting the connections that the thread for copies has closed. */
+void conn_reap_copies(struct server *server);
+/* That thread must have stopped. */
 void conn_close_all(struct server *server);
 
 /* --- control.c --- */

@@ -212,11 +212,13 @@ static void complain(void *context, const char *text)
     hf_error_log("%s", text);
 }
 
-static const struct lock_keys *find_keys(void *context, const char *cluster)
+static const struct lock_keys *find_keys(void *context, const char *cluster, const char *key_id)
 {
     const struct server *server = context;
+    const struct lock_keys *keys = keyring_match(server->keys, cluster, key_id);
 
-    return keyring_find(server->keys, cluster);
+    /* The second lookup lets TLS report a wrong key rather than an unknown cluster. */
+    return keys != NULL ? keys : keyring_find(server->keys, cluster);
 }
 
 static struct hf_error *load_tls(struct server *server)
@@ -368,12 +370,12 @@ void server_free(struct server *server)
 {
     if (server == NULL)
         return;
+    copies_stop(HF_STEAL(server->copies));
     conn_close_all(server);
     control_close(server);
     for (unsigned i = 0; i < server->listener_count; i++)
         close(server->listeners[i]);
     store_close(server->store);
-    copies_stop(server->copies);
     close(server->signal_fd);
     close(server->handshake_fd);
     close(server->epoll_fd);
@@ -501,6 +503,7 @@ void server_run(struct server *server)
         if (count < 0 && errno != EINTR)
             abort();
         server->turn++;
+        conn_reap_copies(server);
         serve(server, events, count);
         now = server_now();
         conn_expire(server, now);

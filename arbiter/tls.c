@@ -5,6 +5,7 @@
 #include <openssl/x509v3.h>
 #include <pthread.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "arbiter/words.h"
 
@@ -143,16 +144,19 @@ static int find_session(SSL *ssl, const unsigned char *identity, size_t length, 
     const struct lock_key *key;
 
     *session = NULL;
+    peer->by_key = false; /* a client may offer several identities */
     if (!lock_identity_read((const char *)identity, length, peer->cluster, peer->node, peer->key_id)) {
         peer->refusal = REFUSED_UNKNOWN_CLUSTER;
         return 1;
     }
-    keys = server->find(server->context, peer->cluster);
+    keys = server->find(server->context, peer->cluster, peer->key_id);
     key = keys != NULL ? lock_keys_find(keys, peer->key_id) : NULL;
     if (key == NULL) {
         peer->refusal = keys == NULL ? REFUSED_UNKNOWN_CLUSTER : REFUSED_WRONG_KEY;
         return 1;
     }
+    if (keys->identity[0] != '\0')
+        strcpy(peer->cluster, keys->identity);
     *session = session_of(ssl, key);
     peer->by_key = *session != NULL;
     return *session != NULL;
@@ -171,6 +175,14 @@ static int select_protocol(SSL *ssl, const unsigned char **agreed, unsigned char
     return SSL_TLSEXT_ERR_OK;
 }
 
+/* SSL_read() does not return while KeyUpdate messages keep arriving.  No node sends one. */
+static void refuse_key_update(int sent, int version, int type, const void *message, size_t length, SSL *ssl,
+                              void *context)
+{
+    if (!sent && type == SSL3_RT_HANDSHAKE && length > 0 && *(const uint8_t *)message == SSL3_MT_KEY_UPDATE)
+        shutdown(SSL_get_fd(ssl), SHUT_RDWR);
+}
+
 struct hf_error *tls_server_new(const char *certificate, const char *private_key, const char *ca,
                                 tls_find_keys *find, void *context, struct tls_server **result)
 {
@@ -185,6 +197,7 @@ struct hf_error *tls_server_new(const char *certificate, const char *private_key
     if (SSL_CTX_set_ex_data(server->ctx, server_index, server) != 1)
         abort();
     SSL_CTX_set_psk_find_session_callback(server->ctx, find_session);
+    SSL_CTX_set_msg_callback(server->ctx, refuse_key_update);
     SSL_CTX_set_alpn_select_cb(server->ctx, select_protocol, NULL);
     if (certificate != NULL)
         error = load_certificate(server->ctx, certificate, private_key, ca);

@@ -53,7 +53,7 @@ bool tls_speaks_of_copies(const SSL *ssl);
 
 /* Who is at the other end, as far as the handshake has come. */
 struct tls_peer {
-    char cluster[FRAME_NAME_MAX + 1];
+    char cluster[FRAME_NAME_MAX + 1]; /* by_key: its identity on this server */
     char node[FRAME_NAME_MAX + 1];
     char key_id[LOCK_KEY_ID + 1]; /* by_key */
     bool by_key;                  /* a key was found; the handshake then proves that the peer has it */
@@ -62,8 +62,8 @@ struct tls_peer {
 
 struct tls_server;
 
-/* The keys of a cluster, or NULL if there are none here. */
-typedef const struct lock_keys *tls_find_keys(void *context, const char *cluster);
+/* The keys of a cluster, or NULL if there are none here.  key_id tells clusters of one name apart. */
+typedef const struct lock_keys *tls_find_keys(void *context, const char *cluster, const char *key_id);
 
 /* certificate, private_key (PEM files) and ca may be NULL: then only keys are accepted. */
 struct hf_error *tls_server_new(const char *certificate, const char *private_key, const char *ca,

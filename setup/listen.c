@@ -51,7 +51,7 @@ struct question {
     char *known; /* the joiner's existing name in corosync.conf, or NULL */
 };
 
-static const struct lock_keys *find(void *context, const char *key_id)
+static const struct lock_keys *find(void *context, const char *cluster, const char *key_id)
 {
     struct question *question = context;
 

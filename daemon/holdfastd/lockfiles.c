@@ -14,7 +14,7 @@
 
 #include "arbiter/command.h"
 #include "arbiter/config.h"
-#include "arbiter/key.h"
+#include "arbiter/keydir.h"
 #include "daemon/guardd/config.h"
 #include "lib/durable.h"
 #include "lib/log.h"
@@ -183,49 +183,25 @@ char *lockfiles_try(char *const *addresses, unsigned count)
 
 /* --- the local lock server --- */
 
-static char *cluster_of(const char *text)
+static struct hf_error *claim_key(const struct arbiter_config *config, const char *status_socket,
+                                  const char *text, struct lock_keys *keys, struct keydir_entry *entry)
 {
-    const char *at = strstr(text, "\ncluster ");
+    HF_CLEANUP(hf_freep) char *key = hf_strndup(text, (size_t)(configuration_of(text) - text));
+    struct hf_error *error = lock_keys_parse(key, KEY_FILE, keys);
 
-    at = at == NULL ? "" : at + strlen("\ncluster ");
-    return hf_strndup(at, strcspn(at, "\n"));
-}
-
-/* A cluster's name may have a slash. */
-static char *served_path(const struct arbiter_config *config, const char *text)
-{
-    HF_CLEANUP(hf_freep) char *name = cluster_of(text);
-
-    for (char *slash; (slash = strchr(name, '/')) != NULL;)
-        *slash = '_';
-    return hf_asprintf("%s/%s.key", config->key_dir, name);
+    explicit_bzero(key, strlen(key));
+    return error != NULL ? error : keydir_claim(config->key_dir, status_socket, keys, entry);
 }
 
 bool lockfiles_served(const char *text)
 {
-    struct arbiter_config config;
-    HF_CLEANUP(hf_freep) char *path = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf had = {0};
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
 
     arbiter_config_here(&config);
-    path = served_path(&config, text);
-    arbiter_config_free(&config);
-    read_into(path, &had);
-    return had.length > 0 && had.length == (size_t)(configuration_of(text) - text) &&
-           memcmp(had.data, text, had.length) == 0;
-}
-
-/* The lock server runs as its own user, which is in the directory's group. */
-static struct hf_error *give_key(const struct arbiter_config *config, const char *text)
-{
-    HF_CLEANUP(hf_freep) char *path = served_path(config, text);
-    struct stat folder;
-
-    if (stat(config->key_dir, &folder) != 0)
-        return hf_error_errno(errno,
-                              "the lock server's keys have no place, %s (systemd-tmpfiles --create makes it)",
-                              config->key_dir);
-    return write_file(path, text, (size_t)(configuration_of(text) - text), 0640, folder.st_gid);
+    hf_error_free(claim_key(&config, NULL, text, &keys, &entry));
+    return entry.keys.count > 0;
 }
 
 static struct hf_error *introduce(const char *socket, const char *cluster, uint64_t term)
@@ -238,22 +214,26 @@ static struct hf_error *introduce(const char *socket, const char *cluster, uint6
 
 struct hf_error *lockfiles_serve(const char *text, bool is_new, uint64_t term)
 {
-    HF_CLEANUP(hf_freep) char *cluster = cluster_of(text);
-    struct arbiter_config config;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
     struct hf_error *error;
 
     arbiter_config_here(&config);
+    /* A record without a key file is this cluster's own, unless clusters may use certificates here. */
+    error = claim_key(&config, config.ca != NULL ? config.status_socket : NULL, text, &keys, &entry);
+    if (error != NULL)
+        return error;
     /* Register the cluster before installing its key, so that no node can connect and find its record
      * missing. */
-    error = is_new ? introduce(config.status_socket, cluster, term) : NULL;
+    error = is_new ? introduce(config.status_socket, lock_keys_identity(&entry.keys), term) : NULL;
     if (hf_error_kind(error) == HF_REFUSED) { /* an existing record is just as good */
         hf_notice("the lock server here: %s", hf_error_text(error));
         hf_error_free(HF_STEAL(error));
     }
     if (error == NULL)
-        error = give_key(&config, text);
+        error = keydir_add(&entry, &keys);
     if (error == NULL)
         error = arbiter_reload(config.status_socket);
-    arbiter_config_free(&config);
     return error;
 }

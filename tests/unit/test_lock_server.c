@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <poll.h>
@@ -27,9 +28,11 @@
 #include <cmocka.h>
 
 #include "arbiter/command.h"
-#include "arbiter/key.h"
+#include "arbiter/copywire.h"
+#include "arbiter/keydir.h"
 #include "daemon/guardd/link.h"
 #include "daemon/lease/lease.h"
+#include "lib/socket.h"
 
 #define MS INT64_C(1000000)
 
@@ -734,11 +737,11 @@ static void a_key_is_changed_without_losing_a_lease(void **state)
 static void limits_hold(void **state)
 {
     struct fixture f;
-    struct tls_client *tls[4];
-    SSL *ssl[4];
-    int fd[4];
+    struct tls_client *tls[3];
+    SSL *ssl[3];
+    int fd[3], silent[4];
 
-    set_up(&f, "connections-per-address = 3\nconnections-per-cluster = 2");
+    set_up(&f, "connections-per-address = 3\nconnections-per-cluster = 2\nhandshake-timeout = 60s");
     for (int i = 0; i < 2; i++) {
         ssl[i] = dial_tls(&f, &tls[i], i == 0 ? "n1" : "n2", &fd[i]);
         say_hello(ssl[i]);
@@ -746,20 +749,14 @@ static void limits_hold(void **state)
     ssl[2] = dial_tls(&f, &tls[2], "n3", &fd[2]);
     assert_true(closed_after(fd[2], 1000) < 500);
     assert_int_equal(refused(&f, "cluster-limit"), 1);
-    fd[3] = dial(&f);
-    close(fd[2]);
-    usleep(100000);
-    close(fd[3]);
-    fd[2] = dial(&f);
-    fd[3] = dial(&f);
-    assert_true(closed_after(fd[3], 1000) < 500);
-    assert_int_equal(refused(&f, "address-limit"), 1);
-    for (int i = 0; i < 3; i++) {
-        SSL_free(ssl[i]);
-        tls_client_free(tls[i]);
-    }
     for (int i = 0; i < 4; i++)
-        close(fd[i]);
+        silent[i] = dial(&f);
+    assert_true(closed_after(silent[0], 30000) < 30000); /* the oldest makes room */
+    assert_int_equal(refused(&f, "address-limit"), 1);
+    for (int i = 0; i < 3; i++)
+        hang_up(ssl[i], tls[i], fd[i]);
+    for (int i = 0; i < 4; i++)
+        close(silent[i]);
     tear_down(&f);
 }
 
@@ -911,6 +908,306 @@ static void certificates_name_cluster_and_node(void **state)
     tear_down(&f);
 }
 
+/* --- many clusters --- */
+
+#define PATIENT "handshake-timeout = 60s\nframe-timeout = 60s\nidle-timeout = 600s\n"
+
+enum { MIB = 1024 * 1024, WAIT_MS = 60000 };
+
+/* A blocking connection of one of several clusters, all of which are called web. */
+struct client {
+    struct tls_client *tls;
+    SSL *ssl;
+    int fd;
+};
+
+static struct lock_keys keys_of(int cluster)
+{
+    struct lock_keys keys = {.cluster = "web", .count = 1};
+
+    lock_key_of("test", (char[]){(char)('A' + cluster), '\0'}, &keys.keys[0]);
+    return keys;
+}
+
+static void set_up_clusters(struct fixture *f, int count, const char *more)
+{
+    set_up(f, more);
+    stop_server(f, SIGTERM);
+    for (int i = 0; i < count; i++) {
+        struct keydir_entry entry HF_CLEANUP(keydir_release) = {0};
+        const struct lock_keys keys = keys_of(i);
+
+        ok(keydir_claim(path_of(f, "keys"), NULL, &keys, &entry));
+        ok(keydir_add(&entry, &keys));
+    }
+    start_server(f);
+    for (int i = 0; i < count; i++) {
+        char *identity HF_CLEANUP(hf_freep) = hf_asprintf("web@%d", i + 2);
+
+        operator_says(f, "new", identity);
+    }
+}
+
+static struct client client_open(const struct fixture *f, int cluster, int node, bool copies)
+{
+    const struct timeval limit = {.tv_sec = WAIT_MS / 1000};
+    const struct lock_keys keys = keys_of(cluster);
+    char *name HF_CLEANUP(hf_freep) = hf_asprintf("n%d", node);
+    struct client client = {.fd = dial(f)};
+
+    setsockopt(client.fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
+    setsockopt(client.fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    ok(tls_client_new(&(struct tls_client_config){.cluster = "web", .node = name, .key = keys.keys}, &client.tls));
+    client.ssl = tls_client_connect(client.tls, client.fd, "");
+    SSL_clear_mode(client.ssl, SSL_MODE_ENABLE_PARTIAL_WRITE);
+    SSL_set_max_send_fragment(client.ssl, 16384);
+    SSL_set_split_send_fragment(client.ssl, 16384);
+    if (copies)
+        tls_client_ask_for_copies(client.ssl);
+    assert_int_equal(SSL_connect(client.ssl), 1);
+    if (!copies)
+        say_hello(client.ssl);
+    return client;
+}
+
+static void clients_close(struct client *clients, int count)
+{
+    for (int i = 0; i < count; i++)
+        hang_up(clients[i].ssl, clients[i].tls, clients[i].fd);
+}
+
+static void client_read(const struct client *client, uint8_t *into, int length)
+{
+    for (int got; length > 0; into += got, length -= got) {
+        got = SSL_read(client->ssl, into, length);
+        assert_true(got > 0);
+    }
+}
+
+static void lock_ask(const struct client *client, enum frame_op op, int times)
+{
+    static uint32_t seq = 1;
+    struct hf_buf frames HF_CLEANUP(hf_buf_free) = {0};
+    struct frame_writer writer;
+
+    for (int i = 0; i < times; i++) {
+        frame_begin(&writer, FRAME_REQUEST, 1, ++seq);
+        frame_add(&writer, &(struct frame_item){.op = (uint8_t)op, .term = 1, .lease_ms = 2000, .lock = "vip"});
+        hf_buf_add(&frames, writer.bytes, writer.length);
+    }
+    assert_int_equal(SSL_write(client->ssl, frames.data, (int)frames.length), frames.length);
+}
+
+static void lock_expect(const struct client *client, enum frame_answer answer)
+{
+    uint8_t bytes[FRAME_MAX];
+
+    client_read(client, bytes, FRAME_HEADER);
+    client_read(client, bytes + FRAME_HEADER, frame_size(bytes, FRAME_HEADER) - FRAME_HEADER);
+    assert_int_equal(bytes[FRAME_HEADER + 1], answer);
+}
+
+static struct client lock_owner(const struct fixture *f, int cluster, int node)
+{
+    struct client client = client_open(f, cluster, node, false);
+
+    lock_ask(&client, FRAME_ACQUIRE, 1);
+    lock_expect(&client, FRAME_GRANTED);
+    return client;
+}
+
+/* Announces a part of this length, and sends so many bytes of it.  The server may hang up meanwhile. */
+static void copy_send(const struct client *client, enum copy_type type, uint32_t length, uint32_t sent)
+{
+    static const char zeros[16384];
+    struct hf_buf head HF_CLEANUP(hf_buf_free) = {0};
+    int wrote;
+
+    hf_put_u32(&head, type == COPY_OPEN ? 1 + 8 : COPY_PUT_FIELDS + length);
+    hf_put_u8(&head, (uint8_t)type);
+    hf_put_u64(&head, 1);
+    if (type != COPY_OPEN)
+        hf_put_u32(&head, length);
+    wrote = SSL_write(client->ssl, head.data, (int)head.length);
+    for (; wrote > 0 && sent > 0; sent -= (uint32_t)wrote)
+        wrote = SSL_write(client->ssl, zeros, (int)(sent < sizeof(zeros) ? sent : sizeof(zeros)));
+}
+
+/* Returns the size of the message. */
+static int copy_expect(const struct client *client, enum copy_answer answer)
+{
+    uint8_t head[COPY_HEAD], *body HF_CLEANUP(hf_freep) = NULL;
+    int size;
+
+    client_read(client, head, COPY_HEAD);
+    size = (int)copy_size(head, COPY_HEAD);
+    body = hf_calloc(1, (size_t)size);
+    client_read(client, body, size - COPY_HEAD);
+    assert_int_equal(body[1], answer);
+    return size;
+}
+
+static struct client copy_writer(const struct fixture *f, int cluster, int node)
+{
+    struct client client = client_open(f, cluster, node, true);
+
+    copy_send(&client, COPY_OPEN, 0, 0);
+    copy_expect(&client, COPY_DONE);
+    return client;
+}
+
+/* Cluster 0 renews its lock and stores a copy. */
+static void expect_service(const struct fixture *f, const struct client *owner)
+{
+    struct client writer = copy_writer(f, 0, 1);
+
+    lock_ask(owner, FRAME_RENEW, 1);
+    lock_expect(owner, FRAME_RENEWED);
+    copy_send(&writer, COPY_WHOLE, 50000, 50000);
+    copy_expect(&writer, COPY_DONE);
+    clients_close(&writer, 1);
+}
+
+/* Each of the three loads would exceed the cap if the server buffered it. */
+static void copies_stay_under_a_memory_cap(void **state)
+{
+    enum { MANY = 20, OPENS = 200 };
+    const struct rlimit cap = {128 * MIB, 128 * MIB};
+    struct client owner, clients[MANY];
+    struct fixture f;
+
+    set_up_clusters(&f, MANY + 1, PATIENT);
+    if (SLOWER == 1) /* Sanitizers and emulators need far more address space. */
+        assert_int_equal(prlimit(f.pid, RLIMIT_DATA, &cap, NULL), 0);
+    owner = lock_owner(&f, 0, 1);
+    for (int clusters = 1; clusters <= MANY; clusters *= MANY) { /* unfinished messages of one, and of many */
+        for (int i = 0; i < MANY; i++) {
+            clients[i] = copy_writer(&f, 1 + i % clusters, i);
+            copy_send(&clients[i], COPY_WHOLE, 19 * MIB, 7 * MIB);
+        }
+        expect_service(&f, &owner);
+        clients_close(clients, MANY);
+    }
+    clients[0] = copy_writer(&f, 1, 0);
+    copy_send(&clients[0], COPY_WHOLE, MIB, MIB);
+    copy_expect(&clients[0], COPY_DONE);
+    for (int i = 0; i < OPENS; i++) /* answers that are never read */
+        copy_send(&clients[0], COPY_OPEN, 0, 0);
+    expect_service(&f, &owner);
+    clients_close(clients, 1);
+    clients_close(&owner, 1);
+    tear_down(&f);
+}
+
+static void copies_have_their_own_limits(void **state)
+{
+    struct client clients[7];
+    struct fixture f;
+
+    set_up_clusters(&f, 2, PATIENT "connections-per-cluster = 2\nconnections-per-address = 3\ncopy-kib = 64");
+    clients[0] = copy_writer(&f, 0, 1);
+    clients[1] = copy_writer(&f, 0, 2);
+    clients[2] = client_open(&f, 0, 3, true);
+    assert_true(closed_after(clients[2].fd, WAIT_MS) < WAIT_MS);
+    assert_int_equal(refused(&f, "cluster-limit"), 1);
+    clients[3] = copy_writer(&f, 1, 1);
+    clients[4] = client_open(&f, 1, 2, true);
+    assert_true(closed_after(clients[4].fd, WAIT_MS) < WAIT_MS);
+    assert_int_equal(refused(&f, "address-limit"), 1);
+    clients[5] = lock_owner(&f, 0, 1);
+    clients[6] = lock_owner(&f, 1, 2); /* the same lock and term, in another cluster of the same name */
+
+    copy_send(&clients[0], COPY_WHOLE, 50000, 50000);
+    copy_expect(&clients[0], COPY_TAKEN);
+    copy_send(&clients[1], COPY_WHOLE, 65537, 65537);
+    copy_send(&clients[1], COPY_WHOLE, 65536, 65536);
+    copy_expect(&clients[1], COPY_LIMIT);
+    copy_expect(&clients[1], COPY_DONE);
+    copy_send(&clients[3], COPY_OPEN, 0, 0);
+    assert_true(copy_expect(&clients[3], COPY_DONE) < 100);
+    clients_close(clients, 7);
+    for (int i = 0; i < WAIT_MS / 10 && refused(&f, "connections") > 0; i++)
+        usleep(10000);
+    assert_int_equal(refused(&f, "connections"), 0);
+    tear_down(&f);
+}
+
+/* Everything is queued while the server is stopped.  The status then shows how far it had got with the busy
+ * cluster in the turn after it answered the renewal. */
+static void a_renewal_does_not_wait_for_a_busy_cluster(void **state)
+{
+    enum { NODES = 16, FRAMES = 500 };
+    struct client owner, busy[NODES];
+    struct fixture f;
+    char status[512] = "";
+    int admin;
+
+    set_up_clusters(&f, 2, PATIENT);
+    owner = lock_owner(&f, 0, 1);
+    for (int i = 0; i < NODES; i++)
+        busy[i] = client_open(&f, 1, i, false);
+    kill(f.pid, SIGSTOP);
+    waitpid(f.pid, NULL, WUNTRACED);
+    for (int i = 0; i < NODES; i++)
+        lock_ask(&busy[i], FRAME_PROBE, FRAMES);
+    lock_ask(&owner, FRAME_RENEW, 1);
+    ok(hf_socket_connect(path_of(&f, "status"), SOCK_STREAM, 0, &admin));
+    assert_true(dprintf(admin, "status json\n") > 0);
+    kill(f.pid, SIGCONT);
+    lock_expect(&owner, FRAME_RENEWED);
+    assert_true(read(admin, status, sizeof(status) - 1) > 0);
+    assert_in_range(atoi(strstr(status, "\"frames\":") + strlen("\"frames\":")), 1, NODES * FRAMES / 4);
+    for (int i = 0; i < NODES * FRAMES; i++)
+        lock_expect(&busy[i % NODES], FRAME_FREE);
+
+    SSL_key_update(busy[0].ssl, SSL_KEY_UPDATE_NOT_REQUESTED);
+    SSL_do_handshake(busy[0].ssl);
+    assert_true(closed_after(busy[0].fd, WAIT_MS) < WAIT_MS);
+    close(admin);
+    clients_close(busy, NODES);
+    clients_close(&owner, 1);
+    tear_down(&f);
+}
+
+static void strangers_never_keep_a_node_out(void **state)
+{
+    static const char *const limits[] = {PATIENT "connections-per-address = 8", PATIENT "half-open = 8",
+                                         PATIENT "connections = 8"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(limits); i++) {
+        struct client owner;
+        struct fixture f;
+        int fds[40];
+
+        set_up_clusters(&f, 1, limits[i]);
+        for (size_t k = 0; k < HF_ARRAY_LENGTH(fds); k++) {
+            fds[k] = dial(&f);
+            assert_int_equal(write(fds[k], "\x16", k % 2), k % 2);
+        }
+        owner = lock_owner(&f, 0, 1);
+        expect_service(&f, &owner);
+        assert_int_equal(refused(&f, "handshake-timeout"), 0);
+        for (size_t k = 0; k < HF_ARRAY_LENGTH(fds); k++)
+            close(fds[k]);
+        clients_close(&owner, 1);
+        tear_down(&f);
+    }
+}
+
+/* A cluster that uses certificates has a record, but no key file. */
+static void a_new_key_does_not_get_another_clusters_record(void **state)
+{
+    struct keydir_entry entry HF_CLEANUP(keydir_release) = {0};
+    const struct lock_keys keys = keys_of(0);
+    struct fixture f;
+
+    set_up(&f, "");
+    unlink(path_of(&f, "keys/web.key"));
+    ok(keydir_claim(path_of(&f, "keys"), path_of(&f, "status"), &keys, &entry));
+    assert_string_equal(entry.keys.identity, "web@2");
+    tear_down(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -929,6 +1226,11 @@ int main(void)
         cmocka_unit_test(limits_hold),
         cmocka_unit_test(without_files_newcomers_wait),
         cmocka_unit_test(certificates_name_cluster_and_node),
+        cmocka_unit_test(copies_stay_under_a_memory_cap),
+        cmocka_unit_test(copies_have_their_own_limits),
+        cmocka_unit_test(a_renewal_does_not_wait_for_a_busy_cluster),
+        cmocka_unit_test(strangers_never_keep_a_node_out),
+        cmocka_unit_test(a_new_key_does_not_get_another_clusters_record),
     };
 
     signal(SIGPIPE, SIG_IGN);

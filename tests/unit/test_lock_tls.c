@@ -12,7 +12,7 @@
 
 #include "arbiter/tls.h"
 
-static const struct lock_keys *find(void *context, const char *cluster)
+static const struct lock_keys *find(void *context, const char *cluster, const char *key_id)
 {
     const struct lock_keys *keys = context;
 
