@@ -9,6 +9,7 @@
 #include "setup/address.h"
 #include "setup/begin.h"
 #include "setup/leave.h"
+#include "setup/token_input.h"
 
 enum { JOIN_MS = 600000, NODES_MAX = 32 };
 
@@ -87,13 +88,29 @@ static void write_state(struct hf_writer *writer, const struct setup_state *stat
     hf_write_end(writer);
 }
 
+static void write_rekeyed(struct hf_writer *writer, const struct setup_state *state)
+{
+    static const char warning[] =
+        "corosync.conf does not enable encryption, so new keys do not lock out a lost machine.";
+
+    if (state->count == 0 && state->has_corosync_key)
+        hf_write_line(writer, "The nodes have new keys.");
+    else if (state->count == 0 && state->has_lock_key)
+        hf_write_line(writer, "The lock servers have a new key.");
+    if (state->has_corosync_key)
+        return;
+    hf_write_string(writer, "warning", NULL, warning);
+    hf_write_line(writer, "WARNING  %s", warning);
+    hf_write_line(writer, "hint: set crypto_cipher and crypto_hash; see corosync.conf(5)");
+}
+
 static struct hf_error *grant(struct session *session, const struct setup_wish *wish)
 {
     struct setup_state state = {0};
     struct hf_error *error = setup_begin(wish, &state);
 
-    if (error == NULL && state.count == 0 && wish->rekeys)
-        hf_write_line(session->writer, "The nodes have new keys.");
+    if (error == NULL && wish->rekeys)
+        write_rekeyed(session->writer, &state);
     if (error == NULL && state.count == 0 && wish->replaced != NULL)
         hf_write_line(session->writer, "%s had joined already, and is a lock server now.", wish->replaced);
     if (error == NULL)
@@ -135,13 +152,15 @@ static int length_of_lines(const char *text)
 
 struct hf_error *run_join(struct session *session, int argc, char **argv)
 {
-    char *words[] = {(char *)"holdfast-join", argv[1], NULL};
+    char *words[] = {(char *)"holdfast-join", (char *)"-", NULL};
     struct hf_child_spec spec = {.path = HF_LIBEXECDIR "/holdfast-join", .argv = words};
     struct program_result result = {0};
     struct setup_token token;
-    struct hf_error *error = token_read(argv[1], &token);
+    struct hf_error *error = token_input(argc - 1, argv + 1, &token);
+    HF_CLEANUP(hf_freep) char *input = error == NULL ? token_write(&token) : NULL;
     const char *text;
 
+    spec.input = input;
     token_free(&token);
     if (error == NULL)
         error = program_run(&spec, JOIN_MS, SESSION_TEXT_LIMIT, &result);

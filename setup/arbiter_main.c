@@ -8,21 +8,22 @@
 #include "lib/program.h"
 #include "lib/secret.h"
 #include "setup/join.h"
+#include "setup/token_input.h"
 
 #define NAME "holdfast"
 
 static const char usage_text[] =
-    "usage: holdfast join TOKEN\n"
+    "usage: holdfast join " TOKEN_INPUT_USAGE "\n"
     "       holdfast arbiter status [--json] | teach CLUSTER TERM | new CLUSTER\n"
     "       holdfast lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE\n"
     "       holdfast version\n"
     "This build of Holdfast is for an arbiter only (--enable-arbiter-only).\n"
     "Example: holdfast join arbiter@192.0.2.1/m2fzd-90tqv-rr4xk-c8a1h\n";
 
-static struct hf_error *arbiter_join(const char *text)
+static struct hf_error *arbiter_join(int count, char **words)
 {
     struct setup_token token;
-    struct hf_error *error = token_read(text, &token);
+    struct hf_error *error = token_input(count, words, &token);
 
     if (error == NULL && token.role != SETUP_ARBITER)
         error = hf_error_new(HF_REFUSED, "this token is for a node, but this build of Holdfast is for an "
@@ -42,8 +43,8 @@ static int arbiter_run(int argc, char **argv)
         fputs(usage_text, stdout);
         return HF_OK;
     }
-    if (argc == 3 && strcmp(command, "join") == 0)
-        return hf_program_fail(NAME, arbiter_join(argv[2]));
+    if (strcmp(command, "join") == 0)
+        return hf_program_fail(NAME, arbiter_join(argc - 2, argv + 2));
     if (argc > 2 && strcmp(command, "arbiter") == 0)
         return arbiter_command(argc - 2, argv + 2);
     if (strcmp(command, "lock-key") == 0)

@@ -11,6 +11,7 @@
 #include "lib/buf.h"
 #include "setup/arbiter_paths.h"
 #include "setup/aside.h"
+#include "setup/corosync_key.h"
 #include "setup/down.h"
 #include "setup/files.h"
 #include "setup/machine.h"
@@ -318,8 +319,9 @@ static struct hf_error *rekey(const struct guard_config *guard, const char *conf
     if (guard->server_count > 0 && !guard->is_arranged)
         return hf_error_new(HF_REFUSED, GUARD_CONF
                             " names the lock servers and their key: 'holdfast lock-key add' changes it");
-    if (outsider != NULL)
-        return NULL;
+    error = corosync_key_check(conf);
+    if (error != NULL || outsider != NULL)
+        return error;
     new = rekey_make(guard->cluster);
     error = rekey_nodes(new);
     explicit_bzero(new, strlen(new));
@@ -380,6 +382,8 @@ static struct hf_error *begin(const struct setup_wish *wish, struct setup_state 
         state->cluster = hf_strdup(guard.cluster);
         state->arbiter = list_arbiter(&guard);
         state->nodes = list_nodes(conf);
+        state->has_corosync_key = corosync_key_is_used(conf);
+        state->has_lock_key = guard.is_arranged;
         error = done ? NULL : invite(wish, conf, state);
     }
     guard_config_free(&guard);

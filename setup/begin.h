@@ -23,6 +23,7 @@ struct setup_state {
     char *cluster, *arbiter; /* arbiter: "" for none */
     char *nodes;             /* names, with ", " between them */
     bool made;               /* this call created the cluster */
+    bool has_corosync_key, has_lock_key;
     struct {
         enum setup_role role;
         char *on; /* a node's or the arbiter's name; NULL: any machine */

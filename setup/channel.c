@@ -1,6 +1,10 @@
 /* channel.c - see channel.h. */
 #include "setup/channel.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <openssl/err.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -8,13 +12,12 @@
 
 #include "lib/wire.h"
 
-enum { HANDSHAKE_S = 10, LENGTH_BYTES = 4 };
+enum { RELAY_S = 30, LENGTH_BYTES = 4 };
 
 struct channel {
     int fd;
-    SSL *ssl;
+    SSL *ssl; /* NULL: a local channel */
     struct tls_client *client;
-    struct tls_server *server;
     struct tls_peer peer;
 };
 
@@ -74,6 +77,18 @@ static void limit(int fd, int seconds)
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &time, sizeof(time));
 }
 
+/* Only a TLS alert shows that the other end has looked at the key. */
+static struct hf_error *explain_handshake(void)
+{
+    unsigned long code = ERR_peek_error();
+
+    if (ERR_GET_LIB(code) == ERR_LIB_SSL && ERR_GET_REASON(code) >= SSL_AD_REASON_OFFSET)
+        return hf_error_new(HF_REFUSED, "the node does not know this token\n"
+                                        "hint: run 'holdfast setup' on the node for a new token");
+    return hf_error_new(HF_FAILED, "the node did not complete the TLS handshake\n"
+                                   "hint: it may be busy, or another program may be using its port");
+}
+
 struct hf_error *channel_connect(int fd, const struct lock_key *key, const char *name,
                                  struct channel **result)
 {
@@ -83,11 +98,12 @@ struct hf_error *channel_connect(int fd, const struct lock_key *key, const char 
 
     channel->fd = fd;
     error = tls_client_new(&config, &channel->client);
-    limit(fd, HANDSHAKE_S);
+    limit(fd, CHANNEL_HANDSHAKE_S);
     if (error == NULL) {
         channel->ssl = tls_client_connect(channel->client, fd, NULL);
+        ERR_clear_error();
         if (SSL_connect(channel->ssl) != 1)
-            error = hf_error_new(HF_REFUSED, "it does not know this token");
+            error = explain_handshake();
     }
     if (error != NULL) {
         channel_free(channel);
@@ -97,36 +113,50 @@ struct hf_error *channel_connect(int fd, const struct lock_key *key, const char 
     return NULL;
 }
 
-struct hf_error *channel_accept(int fd, tls_find_keys *find, void *context, struct channel **result)
+struct channel *channel_accept(struct tls_server *server, int fd)
+{
+    struct channel *channel = channel_local(fd);
+
+    channel->ssl = tls_server_accept(server, fd, &channel->peer);
+    return channel;
+}
+
+struct hf_error *channel_handshake(struct channel *channel, bool *done)
+{
+    enum refusal refusal;
+    int result;
+
+    *done = false;
+    ERR_clear_error();
+    result = SSL_accept(channel->ssl);
+    /* The server's part of the handshake is so short that writing it never blocks. */
+    if (SSL_get_error(channel->ssl, result) == SSL_ERROR_WANT_READ)
+        return NULL;
+    refusal = result == 1 ? tls_server_identify(channel->ssl, &channel->peer)
+                          : tls_server_explain(channel->ssl, &channel->peer);
+    *done = refusal == REFUSED_NOTHING;
+    return *done ? NULL
+                 : hf_error_new(HF_REFUSED, "%s",
+                                refusal == REFUSED_UNKNOWN_CLUSTER ? "an unknown token"
+                                                                   : refusal_text(refusal));
+}
+
+const char *channel_key_id(const struct channel *channel)
+{
+    return channel->peer.by_key ? channel->peer.key_id : "";
+}
+
+struct channel *channel_local(int fd)
 {
     struct channel *channel = hf_calloc(1, sizeof(*channel));
-    struct hf_error *error;
 
     channel->fd = fd;
-    error = tls_server_new(NULL, NULL, NULL, find, context, &channel->server);
-    limit(fd, HANDSHAKE_S);
-    if (error == NULL) {
-        enum refusal refusal;
-
-        channel->ssl = tls_server_accept(channel->server, fd, &channel->peer);
-        refusal = SSL_accept(channel->ssl) == 1 ? tls_server_identify(channel->ssl, &channel->peer)
-                                                : tls_server_explain(channel->ssl, &channel->peer);
-        if (refusal != REFUSED_NOTHING)
-            error =
-                hf_error_new(HF_REFUSED, "%s",
-                             refusal == REFUSED_UNKNOWN_CLUSTER ? "an unknown token" : refusal_text(refusal));
-    }
-    if (error != NULL) {
-        channel_free(channel);
-        return error;
-    }
-    *result = channel;
-    return NULL;
+    return channel;
 }
 
-const char *channel_identity(const struct channel *channel)
+int channel_fd(const struct channel *channel)
 {
-    return channel->peer.cluster;
+    return channel->fd;
 }
 
 struct hf_error *channel_say(struct channel *channel, const struct channel_word *word)
@@ -140,7 +170,9 @@ struct hf_error *channel_say(struct channel *channel, const struct channel_word 
     }
     hf_put_bytes(&frame, hf_buf_text(&body), body.length);
     while (done < frame.length) {
-        int wrote = SSL_write(channel->ssl, frame.data + done, (int)(frame.length - done));
+        ssize_t wrote = channel->ssl != NULL
+                            ? SSL_write(channel->ssl, frame.data + done, (int)(frame.length - done))
+                            : send(channel->fd, frame.data + done, frame.length - done, MSG_NOSIGNAL);
 
         if (wrote <= 0)
             break;
@@ -152,10 +184,22 @@ struct hf_error *channel_say(struct channel *channel, const struct channel_word 
     return done == frame.length ? NULL : hf_error_new(HF_FAILED, "the connection was lost");
 }
 
+struct hf_error *channel_tell(struct channel *channel, const char *name, const char *value)
+{
+    struct channel_word word = {0};
+    struct hf_error *error;
+
+    channel_put(&word, name, value);
+    error = channel_say(channel, &word);
+    channel_clear(&word);
+    return error;
+}
+
 static bool read_whole(struct channel *channel, char *into, size_t length)
 {
     while (length > 0) {
-        int got = SSL_read(channel->ssl, into, (int)length);
+        ssize_t got = channel->ssl != NULL ? SSL_read(channel->ssl, into, (int)length)
+                                           : read(channel->fd, into, length);
 
         if (got <= 0)
             return false;
@@ -165,7 +209,7 @@ static bool read_whole(struct channel *channel, char *into, size_t length)
     return true;
 }
 
-struct hf_error *channel_hear(struct channel *channel, int seconds, struct channel_word *word)
+static struct hf_error *receive(struct channel *channel, int seconds, struct channel_word *word)
 {
     char head[LENGTH_BYTES] = "", *body;
     struct hf_reader reader = hf_reader(head, sizeof(head));
@@ -187,24 +231,69 @@ struct hf_error *channel_hear(struct channel *channel, int seconds, struct chann
         channel_clear(word);
         return hf_error_new(HF_FAILED, "what the other end says is not understood");
     }
-    if (*channel_get(word, "refused") != '\0') {
-        struct hf_error *error = hf_error_new(HF_REFUSED, "%s", channel_get(word, "refused"));
-
-        channel_clear(word);
-        return error;
-    }
     return NULL;
+}
+
+struct hf_error *channel_hear(struct channel *channel, int seconds, struct channel_word *word)
+{
+    struct hf_error *error = receive(channel, seconds, word);
+
+    if (error == NULL && *channel_get(word, "refused") != '\0') {
+        error = hf_error_new(HF_REFUSED, "%s", channel_get(word, "refused"));
+        channel_clear(word);
+    }
+    return error;
+}
+
+static bool pass_word(struct channel *from, struct channel *to)
+{
+    HF_CLEANUP(channel_clear) struct channel_word word = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    alarm(RELAY_S);
+    error = receive(from, RELAY_S, &word);
+    if (error == NULL)
+        error = channel_say(to, &word);
+    alarm(0);
+    return error == NULL;
+}
+
+void channel_relay(struct channel *network, struct channel *local)
+{
+    bool open = fcntl(network->fd, F_SETFL, 0) == 0;
+
+    while (open) {
+        struct pollfd ready[] = {{.fd = local->fd, .events = POLLIN}, {.fd = network->fd, .events = POLLIN}};
+
+        if (poll(ready, HF_ARRAY_LENGTH(ready), SSL_has_pending(network->ssl) ? 0 : -1) < 0)
+            open = errno == EINTR;
+        else
+            open = ready[0].revents != 0 ? pass_word(local, network) : pass_word(network, local);
+    }
+    channel_free(network);
+    channel_drop(local);
+}
+
+void channel_drop(struct channel *channel)
+{
+    if (channel == NULL)
+        return;
+    SSL_free(channel->ssl);
+    tls_client_free(channel->client);
+    close(channel->fd);
+    free(channel);
 }
 
 void channel_free(struct channel *channel)
 {
     if (channel == NULL)
         return;
-    if (channel->ssl != NULL)
+    if (channel->ssl != NULL) {
         SSL_shutdown(channel->ssl);
-    SSL_free(channel->ssl);
-    tls_client_free(channel->client);
-    tls_server_free(channel->server);
-    close(channel->fd);
-    free(channel);
+    } else {
+        /* The relay hangs up when it has sent the last message.  It might not outlive this process. */
+        shutdown(channel->fd, SHUT_WR);
+        poll(&(struct pollfd){.fd = channel->fd}, 1, RELAY_S * 1000);
+    }
+    channel_drop(channel);
 }

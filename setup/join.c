@@ -1,114 +1,105 @@
 /* join.c - the joining machine's side of `holdfast join'; see join.h. */
 #include "setup/join.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <netdb.h>
-#include <poll.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "arbiter/command.h"
+#include "arbiter/config.h"
 #include "cli/corosync_conf.h"
-#include "lib/buf.h"
 #include "setup/aside.h"
-#include "setup/channel.h"
+#include "setup/corosync_key.h"
+#include "setup/dial.h"
 #include "setup/files.h"
 #include "setup/hex.h"
 #include "setup/lock_server.h"
 #include "setup/machine.h"
 
-enum { CONNECT_MS = 5000, PLAN_S = 120, OTHERS_S = 120 };
+enum { PLAN_S = 120, OTHERS_S = 120 };
 
-/* --- connecting to the listener --- */
-
-static struct hf_error *try_address(const struct addrinfo *at, int *fd)
+static struct hf_error *read_keys(const struct channel_word *plan, const char *text, struct lock_keys *keys)
 {
-    struct pollfd wait = {.fd = socket(at->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
-                          .events = POLLOUT};
-    int failed = 0;
-    socklen_t length = sizeof(failed);
+    struct hf_error *error = lock_keys_parse(text, "the cluster's lock key", keys);
 
-    if (wait.fd < 0)
-        return hf_error_errno(errno, "no socket");
-    if (connect(wait.fd, at->ai_addr, at->ai_addrlen) != 0) {
-        failed = errno;
-        if (failed == EINPROGRESS) {
-            failed = ETIMEDOUT;
-            if (poll(&wait, 1, CONNECT_MS) == 1)
-                getsockopt(wait.fd, SOL_SOCKET, SO_ERROR, &failed, &length);
-        }
-    }
-    if (failed != 0) {
-        close(wait.fd);
-        return hf_error_new(HF_FAILED, "%s", strerror(failed));
-    }
-    *fd = wait.fd;
-    return NULL;
-}
-
-static struct hf_error *reach(const char *host, uint32_t port, int *fd)
-{
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
-    struct addrinfo *found;
-    struct hf_error *error;
-    char number[8];
-    int code;
-
-    snprintf(number, sizeof(number), "%u", port);
-    code = getaddrinfo(host, number, &hints, &found);
-    if (code != 0)
-        return hf_error_new(HF_FAILED, "%s", gai_strerror(code));
-    error = try_address(found, fd);
-    freeaddrinfo(found);
+    if (error == NULL && strcmp(keys->cluster, channel_get(plan, "cluster")) != 0)
+        error = hf_error_new(HF_REFUSED, "the lock key that the node sent is for another cluster, %s",
+                             keys->cluster);
     return error;
-}
-
-static struct hf_error *connect_any(const struct setup_token *token, const char *name,
-                                    struct channel **channel)
-{
-    HF_CLEANUP(hf_freep) char *addresses = hf_strdup(token->addresses);
-    HF_CLEANUP(hf_buf_free) struct hf_buf why = {0};
-    char *rest = addresses, *host;
-    struct lock_key key;
-    int fd = -1;
-
-    while (fd < 0 && (host = strsep(&rest, ",")) != NULL) {
-        struct hf_error *error = reach(host, token->port, &fd);
-
-        if (error != NULL)
-            hf_buf_printf(&why, "%s%s: %s", why.length > 0 ? ", " : "", host, hf_error_text(error));
-        hf_error_free(error);
-    }
-    if (fd < 0)
-        return hf_error_new(
-            HF_REFUSED,
-            "nobody answers there at TCP port %u (%s): the token is used up or older than an hour, and "
-            "'holdfast setup' there prints a new one; or a firewall is between",
-            token->port, hf_buf_text(&why));
-    fcntl(fd, F_SETFL, 0); /* use blocking I/O from here on */
-    token_key(token->secret, &key);
-    return hf_error_wrap(channel_connect(fd, &key, name, channel),
-                         "'holdfast setup' there prints a new token");
 }
 
 /* --- a node --- */
 
+/* The name alone does not identify a cluster.  It must also have the same key, or another node in common. */
+static bool is_same_cluster(const char *conf, const struct channel_word *plan)
+{
+    const char *wanted = channel_get(plan, "corosync-conf");
+    HF_CLEANUP(hf_freep) char *path = corosync_key_file(conf), *key = files_hex(path);
+    bool same = key != NULL && strcmp(key, channel_get(plan, "corosync-key")) == 0;
+    HF_CLEANUP(hf_freep) char *self = NULL;
+    struct plan_addresses own;
+
+    machine_addresses(&own);
+    self = machine_find(conf, &own, "");
+    for (int i = 0; i < plan_count(conf) && !same; i++) {
+        HF_CLEANUP(hf_freep) char *node = plan_node(conf, i), *here = plan_address(conf, i);
+        HF_CLEANUP(hf_freep) char *there = here == NULL ? NULL : plan_address_of(wanted, node);
+
+        same = there != NULL && strcmp(here, there) == 0 && (self == NULL || strcmp(node, self) != 0);
+    }
+    return same;
+}
+
 /* Refuses to overwrite another cluster's files. */
-static struct hf_error *check_free(const char *cluster, const char *wanted)
+static struct hf_error *check_free(const struct channel_word *plan)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf();
     HF_CLEANUP(hf_freep) char *had = conf == NULL ? NULL : corosync_conf_get(conf, "totem.cluster_name", 0);
+    bool same_name = had != NULL && strcmp(had, channel_get(plan, "cluster")) == 0;
 
-    if (conf == NULL || (had != NULL && strcmp(had, cluster) == 0) || plan_agrees(conf, wanted))
+    if (conf == NULL || (same_name && is_same_cluster(conf, plan)) ||
+        plan_agrees(conf, channel_get(plan, "corosync-conf")))
         return NULL;
+    if (same_name)
+        return hf_error_new(HF_REFUSED,
+                            "this machine is a node of another cluster called %s\n"
+                            "hint: run 'holdfast leave' here to remove it from that cluster",
+                            had);
     return hf_error_new(HF_REFUSED,
                         "this machine is a node of the cluster '%s' by its " COROSYNC_CONF
                         ": 'systemctl disable --now "
                         "holdfastd corosync' and move the file away, if that cluster is not wanted any more",
                         had == NULL ? "?" : had);
+}
+
+/* A cluster that was set up by hand may keep its nodes' key in the lock server's directory. */
+static struct hf_error *check_key_file(const struct channel_word *plan, const char *key_file)
+{
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(hf_freep)
+    char *parent = hf_strdup(key_file), *directory = realpath(dirname(parent), NULL), *served = NULL;
+    struct hf_error *error;
+    bool is_own;
+
+    arbiter_config_here(&config);
+    served = realpath(config.key_dir, NULL);
+    if (directory == NULL || served == NULL || strcmp(directory, served) != 0)
+        return NULL;
+    error = read_keys(plan, channel_get(plan, "arbiter-key"), &keys);
+    if (error == NULL)
+        error = keydir_claim(config.key_dir, NULL, &keys, &entry);
+    if (error != NULL)
+        return error;
+    is_own = access(key_file, F_OK) != 0 || strcmp(strrchr(entry.path, '/'), strrchr(key_file, '/')) == 0;
+    if (is_own && strcmp(entry.keys.identity, keys.identity) == 0)
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "%s would displace the key of another cluster on this machine\n"
+                        "hint: if that cluster no longer uses this machine, remove its key from %s",
+                        key_file, config.key_dir);
 }
 
 static void add(struct files *files, const char *path, const char *text, mode_t mode)
@@ -119,7 +110,7 @@ static void add(struct files *files, const char *path, const char *text, mode_t 
 
 /* key_file: where guard.conf expects its key. */
 static struct hf_error *place_files(const struct channel_word *plan, const char *key_file,
-                                    struct files *files)
+                                    const char *corosync_key, struct files *files)
 {
     HF_CLEANUP(hf_freep) char *sample = files_read(COROSYNC_CONF), *had = machine_conf();
     size_t length;
@@ -129,21 +120,10 @@ static struct hf_error *place_files(const struct channel_word *plan, const char 
         add(files, COROSYNC_CONF ".sample", sample, 0644);
     add(files, COROSYNC_CONF, channel_get(plan, "corosync-conf"), 0644);
     if (length > 0)
-        files_add(files, COROSYNC_KEY, key, length, 0400);
+        files_add(files, corosync_key, key, length, 0400);
     add(files, key_file, channel_get(plan, "arbiter-key"), 0600);
     add(files, GUARD_CONF, channel_get(plan, "guard-conf"), 0644);
     return files_place(files);
-}
-
-static struct hf_error *tell(struct channel *channel, const char *name, const char *value)
-{
-    struct channel_word word = {0};
-    struct hf_error *error;
-
-    channel_put(&word, name, value);
-    error = channel_say(channel, &word);
-    channel_clear(&word);
-    return error;
 }
 
 static struct hf_error *hear_any(struct channel *channel)
@@ -162,17 +142,20 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
     bool afresh = had == NULL || !plan_agrees(had, channel_get(plan, "corosync-conf")), cleared = false;
     const char *named = channel_get(plan, "key-file");
     HF_CLEANUP(hf_freep) char *key_file = hf_asprintf(JOIN_KEYS "%s", *named == '\0' ? "arbiter.key" : named);
+    HF_CLEANUP(hf_freep) char *corosync_key = corosync_key_file(channel_get(plan, "corosync-conf"));
     struct files files = {0};
-    struct hf_error *error = check_free(channel_get(plan, "cluster"), channel_get(plan, "corosync-conf"));
+    struct hf_error *error = check_free(plan);
 
     if (error == NULL && strstr(named, "..") != NULL)
         error = hf_error_new(HF_REFUSED, "the cluster has its key at '%s', expected a place below " JOIN_KEYS,
                              named);
+    if (error == NULL)
+        error = check_key_file(plan, key_file);
     if (error != NULL)
         return error;
-    error = place_files(plan, key_file, &files);
+    error = place_files(plan, key_file, corosync_key, &files);
     if (error == NULL) {
-        error = tell(channel, "placed", "yes");
+        error = channel_tell(channel, "placed", "yes");
         if (error == NULL)
             error = hear_any(channel);
         /* The configuration that this machine had in another cluster might win over this one's. */
@@ -197,38 +180,76 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
 
 /* --- an arbiter --- */
 
-static struct hf_error *become_arbiter(const struct channel_word *plan, bool *unsupervised)
+/* Records from an earlier time as this cluster's arbiter are removed, but never those of another cluster. */
+static struct hf_error *prepare_records(const struct channel_word *plan, const struct keydir_entry *entry,
+                                        const char *status_socket, bool *unsupervised)
 {
-    HF_CLEANUP(hf_freep) char *path = machine_served_key(channel_get(plan, "cluster"));
-    struct files files = {0};
-    struct hf_error *error = lock_server_start(unsupervised);
+    struct hf_error *error = NULL;
 
-    add(&files, path, channel_get(plan, "arbiter-key"), 0600);
-    /* Prepare the cluster's record before installing the key that lets nodes connect. */
-    if (error == NULL && strcmp(channel_get(plan, "anew"), "yes") == 0 &&
-        lock_server_has_record(channel_get(plan, "cluster"))) {
-        error = lock_server_reset(channel_get(plan, "cluster"));
+    if (strcmp(channel_get(plan, "anew"), "yes") == 0 && lock_server_has_record(entry)) {
+        error = lock_server_reset(entry);
         if (error == NULL)
             error = lock_server_start(unsupervised);
     }
     if (error == NULL && strcmp(channel_get(plan, "new"), "yes") == 0)
-        error = arbiter_new_cluster(NULL, channel_get(plan, "cluster"));
-    if (hf_error_kind(error) == HF_REFUSED) /* it has a record of an earlier attempt */
+        error = arbiter_new_cluster(status_socket, lock_keys_identity(&entry->keys));
+    if (hf_error_kind(error) == HF_REFUSED) /* The server keeps the record that it has. */
         hf_error_free(HF_STEAL(error));
-    if (error == NULL)
-        error = files_place(&files);
-    if (error == NULL) {
-        error = lock_server_start(unsupervised); /* also lets the lock server's user read the key */
-        if (error != NULL)
-            files_undo(&files);
-    }
-    files_free(&files);
     return error;
+}
+
+/* What the user is told after an arbiter has joined. */
+struct arbiter_result {
+    char identity[FRAME_NAME_MAX + 1]; /* "": the cluster's name */
+    bool unsupervised;
+};
+
+static struct hf_error *become_arbiter(const struct channel_word *plan, struct arbiter_result *result)
+{
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    struct hf_error *error = read_keys(plan, channel_get(plan, "arbiter-key"), &keys);
+    bool is_new;
+
+    arbiter_config_here(&config);
+    if (error == NULL)
+        error = lock_server_start(&result->unsupervised);
+    if (error == NULL)
+        error = keydir_claim(config.key_dir, config.status_socket, &keys, &entry);
+    /* Prepare the cluster's record before installing the key that lets nodes connect. */
+    if (error == NULL)
+        error = prepare_records(plan, &entry, config.status_socket, &result->unsupervised);
+    if (error != NULL)
+        return error;
+    is_new = entry.keys.count == 0;
+    error = keydir_add(&entry, &keys);
+    if (error == NULL)
+        error = lock_server_start(&result->unsupervised); /* also lets the lock server's user read the key */
+    if (error != NULL && is_new)
+        unlink(entry.path);
+    memcpy(result->identity, entry.keys.identity, sizeof(result->identity));
+    return error;
+}
+
+static struct hf_error *keep_only(const struct channel_word *plan, const char *key)
+{
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    struct hf_error *error = read_keys(plan, key, &keys);
+
+    arbiter_config_here(&config);
+    if (error == NULL)
+        error = keydir_claim(config.key_dir, NULL, &keys, &entry);
+    if (error == NULL && entry.keys.count == 0)
+        error = hf_error_new(HF_REFUSED, "the nodes chose a key that this arbiter was not given");
+    return error != NULL ? error : keydir_replace(&entry, &keys);
 }
 
 /* --- both roles --- */
 
-static struct hf_error *hello(struct channel *channel, const char *name)
+static struct hf_error *hello(struct channel *channel, enum setup_role role, const char *name)
 {
     HF_CLEANUP(hf_freep) char *addresses = NULL;
     struct plan_addresses own;
@@ -238,6 +259,7 @@ static struct hf_error *hello(struct channel *channel, const char *name)
     machine_addresses(&own);
     addresses = plan_addresses_write(&own);
     channel_put(&word, "version", HF_VERSION);
+    channel_put(&word, "role", setup_role_name(role));
     channel_put(&word, "name", name);
     channel_put(&word, "paths", "yes"); /* guard.conf may list several addresses of a lock server */
     channel_put(&word, "addresses", addresses);
@@ -250,13 +272,12 @@ static struct hf_error *hello(struct channel *channel, const char *name)
 static struct hf_error *await_nodes(struct channel *channel, const struct channel_word *plan,
                                     bool *unsupervised)
 {
-    HF_CLEANUP(hf_freep) char *path = machine_served_key(channel_get(plan, "cluster"));
     struct channel_word word = {0};
     struct hf_error *error = channel_hear(channel, OTHERS_S, &word);
     const char *key = channel_get(&word, "only-key");
 
     if (error == NULL && *key != '\0') {
-        error = files_write(path, key, strlen(key), 0600);
+        error = keep_only(plan, key);
         if (error == NULL)
             error = lock_server_start(unsupervised);
     }
@@ -267,26 +288,33 @@ static struct hf_error *await_nodes(struct channel *channel, const struct channe
 static struct hf_error *converse(struct channel *channel, const struct setup_token *token, const char *name)
 {
     struct channel_word plan = {0};
-    struct hf_error *error = hello(channel, name);
-    bool unsupervised = false;
+    struct hf_error *error = hello(channel, token->role, name);
+    struct arbiter_result arbiter = {0};
 
     if (error == NULL)
         error = channel_hear(channel, PLAN_S, &plan);
     if (error != NULL)
         return error;
-    error = token->role == SETUP_ARBITER ? become_arbiter(&plan, &unsupervised) : become_node(channel, &plan);
+    /* A node of version 0.2.0 does not check the role, but its plan shows what the token is for. */
+    error = token_check_role(*channel_get(&plan, "corosync-conf") != '\0' ? SETUP_NODE : SETUP_ARBITER,
+                             setup_role_name(token->role));
     if (error == NULL)
-        error = tell(channel, "there", "yes");
+        error = token->role == SETUP_ARBITER ? become_arbiter(&plan, &arbiter) : become_node(channel, &plan);
+    if (error == NULL)
+        error = channel_tell(channel, "there", "yes");
     else
-        hf_error_free(tell(channel, "refused", hf_error_text(error)));
+        hf_error_free(channel_tell(channel, "refused", hf_error_text(error)));
     if (error == NULL && strcmp(channel_get(&plan, "waits"), "yes") == 0)
-        error = hf_error_wrap(await_nodes(channel, &plan, &unsupervised),
+        error = hf_error_wrap(await_nodes(channel, &plan, &arbiter.unsupervised),
                               "the nodes have not followed yet: say it again");
     if (error == NULL && token->role == SETUP_ARBITER)
         printf("This machine is an arbiter of the cluster %s.\n", channel_get(&plan, "cluster"));
     else if (error == NULL)
         printf("%s is a node of the cluster %s.\n", name, channel_get(&plan, "cluster"));
-    if (error == NULL && unsupervised)
+    if (error == NULL && arbiter.identity[0] != '\0')
+        printf("That name is already in use here, so 'holdfast arbiter status' lists this cluster as %s.\n",
+               arbiter.identity);
+    if (error == NULL && arbiter.unsupervised)
         puts("hint: holdfast-arbiterd now runs in the background. Without systemd, you must have it started "
              "at boot.");
     channel_clear(&plan);
@@ -296,16 +324,12 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
 struct hf_error *join_cluster(const struct setup_token *token)
 {
     char name[FRAME_NAME_MAX + 1];
-    struct channel *channel = NULL;
+    HF_CLEANUP(dial_end) struct dial dial = {0};
     struct hf_error *error = machine_check(token->role == SETUP_NODE);
 
     if (error == NULL)
         error = machine_name(name);
     if (error == NULL)
-        error = connect_any(token, name, &channel);
-    if (error != NULL)
-        return error;
-    error = converse(channel, token, name);
-    channel_free(channel);
-    return error;
+        error = dial_begin(token, name, &dial);
+    return error != NULL ? error : converse(dial.channel, token, name);
 }

@@ -8,6 +8,7 @@
 #include "lib/child.h"
 #include "lib/log.h"
 #include "setup/aside.h"
+#include "setup/corosync_key.h"
 #include "setup/down.h"
 #include "setup/files.h"
 #include "setup/machine.h"
@@ -38,9 +39,11 @@ static struct hf_error *check(const char *conf, const char *node, const char *ar
 /* corosync.conf is renamed last, because an interrupted `leave' can be run again while it exists. */
 static void put_files_aside(void)
 {
+    HF_CLEANUP(hf_freep) char *conf = machine_conf(), *key = corosync_key_file(conf == NULL ? "" : conf);
+
     aside_file(GUARD_CONF);
     aside_file(ARBITER_KEY);
-    aside_file(COROSYNC_KEY);
+    aside_file(key);
     aside_file(COROSYNC_CONF);
 }
 
@@ -49,7 +52,7 @@ static struct hf_error *end_here(const struct guard_config *guard)
     struct hf_error *error = machine_end_daemon();
 
     if (error == NULL)
-        error = servers_end(guard->cluster);
+        error = servers_end(guard->key);
     if (error != NULL)
         return error;
     /* From here on, the other nodes continue without this one even if a step fails. */

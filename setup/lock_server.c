@@ -14,14 +14,14 @@
 
 #include "arbiter/command.h"
 #include "arbiter/config.h"
-#include "cli/program.h"
+#include "lib/child.h"
 #include "lib/socket.h"
 #include "setup/machine.h"
 
 #define PROGRAM HF_SBINDIR "/holdfast-arbiterd"
 #define USER "holdfast-arbiter"
 
-enum { RUN_MS = 10000, POLL_MS = 100, UNIT_WAIT_MS = 90000, DETACHED_WAIT_MS = 10000 };
+enum { POLL_MS = 100, UNIT_WAIT_MS = 90000, DETACHED_WAIT_MS = 10000 };
 
 /* The caller calls globfree(). */
 static void lock_server_find_keys(const struct arbiter_config *config, glob_t *found)
@@ -171,37 +171,54 @@ struct hf_error *lock_server_start(bool *unsupervised)
                                  : lock_server_start_alone(&config, unsupervised);
 }
 
-bool lock_server_has_record(const char *cluster)
+struct hf_error *lock_server_claim(const char *key_file, struct keydir_entry *entry)
 {
-    char *argv[] = {(char *)"holdfast-arbiterd", (char *)"status", (char *)"--json", NULL};
-    HF_CLEANUP(hf_freep) char *known = hf_asprintf("\"cluster\":\"%s\",\"record\":true", cluster);
-    HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    struct hf_error *error = key_file != NULL ? lock_keys_read(key_file, &keys)
+                                              : hf_error_new(HF_REFUSED, "this node has no lock key");
 
-    hf_error_free(program_call(argv, NULL, RUN_MS, &output));
-    return strstr(hf_buf_text(&output), known) != NULL;
+    arbiter_config_here(&config);
+    return error != NULL ? error : keydir_claim(config.key_dir, NULL, &keys, entry);
 }
 
-static bool lock_server_serves_only(const struct arbiter_config *config, const char *cluster)
-{
-    HF_CLEANUP(hf_freep) char *own = machine_served_key(cluster);
-    bool only = true;
-    glob_t found;
+struct records {
+    bool own, others;
+};
 
-    lock_server_find_keys(config, &found);
-    for (size_t i = 0; i < found.gl_pathc; i++)
-        only = only && strcmp(found.gl_pathv[i], own) == 0;
-    globfree(&found);
-    return only;
+static struct records lock_server_records(const struct keydir_entry *entry)
+{
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    struct records found = {0};
+
+    arbiter_config_here(&config);
+    error = arbiter_list_records(config.status_socket, &list);
+    /* A stopped server cannot tell.  Only clusters with certificates are served without a key file. */
+    found.others = error != NULL && config.ca != NULL;
+    for (char *rest = list.data; rest != NULL && *rest != '\0';) {
+        if (strcmp(strsep(&rest, "\n"), lock_keys_identity(&entry->keys)) == 0)
+            found.own = true;
+        else
+            found.others = true;
+    }
+    return found;
 }
 
-struct hf_error *lock_server_reset(const char *cluster)
+bool lock_server_has_record(const struct keydir_entry *entry)
+{
+    return lock_server_records(entry).own;
+}
+
+struct hf_error *lock_server_reset(const struct keydir_entry *entry)
 {
     HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
     HF_CLEANUP(hf_freep) char *remove = NULL;
     struct hf_error *error;
 
     arbiter_config_here(&config);
-    if (!lock_server_serves_only(&config, cluster))
+    if (entry->others > 0 || lock_server_records(entry).others)
         return hf_error_new(HF_REFUSED,
                             "the lock server there also serves other clusters, so it cannot be reset");
     /* Whatever supervises the server might start it again while its records are being removed. */
@@ -209,7 +226,7 @@ struct hf_error *lock_server_reset(const char *cluster)
         return hf_error_new(HF_FAILED,
                             "the arbiter has outdated records of the cluster %s\n"
                             "hint: stop holdfast-arbiterd, empty %s, start it and join again",
-                            cluster, config.state_dir);
+                            entry->keys.cluster, config.state_dir);
     remove = hf_asprintf("rm -rf -- '%s'/*", config.state_dir);
     error = machine_run("systemctl", "stop", "holdfast-arbiterd", NULL);
     return error != NULL ? error : machine_run("sh", "-c", remove, NULL);

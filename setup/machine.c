@@ -10,7 +10,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
 #include "cli/program.h"
 #include "setup/files.h"
 #include "lib/distribution.h"
@@ -283,24 +282,13 @@ bool machine_serves_at_boot(void)
     return succeeds(machine_run("systemctl", "is-enabled", "holdfastd", NULL));
 }
 
-char *machine_served_key(const char *cluster)
-{
-    HF_CLEANUP(hf_freep) char *file = hf_strdup(cluster);
-    struct arbiter_config config;
-    char *path;
-
-    for (char *slash; (slash = strchr(file, '/')) != NULL;) /* a cluster name may contain '/' */
-        *slash = '_';
-    arbiter_config_here(&config);
-    path = hf_asprintf("%s/%s.key", config.key_dir, file);
-    arbiter_config_free(&config);
-    return path;
-}
-
 void machine_stop_node(bool corosync)
 {
     hf_error_free(machine_run("systemctl", "disable", "--now", "holdfastd", "holdfast-guard", NULL));
-    hf_error_free(machine_run("systemctl", "stop", "holdfast-runner", "holdfast-arbiterd", NULL));
+    hf_error_free(machine_run("systemctl", "stop", "holdfast-runner", NULL));
+    /* A lock server that is enabled in its own right may be the arbiter of other clusters. */
+    if (!succeeds(machine_run("systemctl", "is-enabled", "holdfast-arbiterd", NULL)))
+        hf_error_free(machine_run("systemctl", "stop", "holdfast-arbiterd", NULL));
     hf_error_free(machine_run("systemctl", "stop", "holdfast-hookd", NULL));
     if (corosync)
         hf_error_free(machine_run("systemctl", "disable", "--now", "corosync", NULL));

@@ -7,7 +7,6 @@
 #include "setup/plan.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
-#define COROSYNC_KEY "/etc/corosync/authkey"
 #define GUARD_CONF HF_SYSCONFDIR "/holdfast/guard.conf"
 #define ARBITER_KEY HF_SYSCONFDIR "/holdfast/arbiter.key" /* on nodes */
 
@@ -34,8 +33,6 @@ struct hf_error *machine_guard(struct guard_config *guard) HF_MUST_CHECK;
 struct hf_error *machine_start_node(bool afresh) HF_MUST_CHECK;
 /* Creates the users and directories that the units need. */
 struct hf_error *machine_make_users(void) HF_MUST_CHECK;
-/* Returns the path of a cluster's key for the local lock server. The caller frees the result. */
-char *machine_served_key(const char *cluster);
 /* Stops and disables holdfastd, and waits while its resources move to other nodes. */
 struct hf_error *machine_end_daemon(void) HF_MUST_CHECK;
 /* Stops holdfastd, the guard and corosync until machine_start_node() or the next boot. */

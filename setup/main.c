@@ -2,6 +2,7 @@
  * need not link TLS. */
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "lib/log.h"
@@ -13,11 +14,12 @@
 #include "setup/members.h"
 #include "setup/rekey.h"
 #include "setup/servers.h"
+#include "setup/token_input.h"
 
 #define NAME "holdfast-join"
 
 static const char usage_text[] =
-    "usage: holdfast-join TOKEN\n"
+    "usage: holdfast-join TOKEN | -\n"
     "       holdfast-join --listen | --forget NODE | --follow CHANGE\n"
     "       holdfast-join --take | --taken | --blank | --servers | --arbiter | --address |\n"
     "                     --corosync-key | --lock-key | --leave | --arbiter-paths\n"
@@ -39,11 +41,12 @@ static const char usage_text[] =
     "  -V, --version\n"
     "Example: holdfast-join arbiter@192.0.2.1/m2fzd-90tqv-rr4xk-c8a1h\n";
 
-static int join_with(const char *text)
+static int join_with(char *word)
 {
     struct setup_token token;
-    struct hf_error *error = token_read(text, &token);
+    struct hf_error *error = token_input(1, &word, &token);
 
+    memset(word, '*', strlen(word)); /* ps shows the arguments to every user. */
     if (error == NULL)
         error = join_cluster(&token);
     token_free(&token);

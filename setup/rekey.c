@@ -7,11 +7,12 @@
 
 #include "arbiter/command.h"
 #include "arbiter/key.h"
-#include "cli/corosync_conf.h"
 #include "daemon/guardd/config.h"
 #include "lib/buf.h"
+#include "setup/corosync_key.h"
 #include "setup/files.h"
 #include "setup/hex.h"
+#include "setup/lock_server.h"
 #include "setup/machine.h"
 #include "setup/members.h"
 #include "setup/servers.h"
@@ -67,17 +68,12 @@ static struct hf_error *give(const char *what, const char *word, const char *new
     return error;
 }
 
-/* Whether corosync encrypts its messages. */
-static bool has_key(const char *conf)
-{
-    HF_CLEANUP(hf_freep) char *cipher = corosync_conf_get(conf, "totem.crypto_cipher", 0);
-
-    return cipher != NULL && strcmp(cipher, "none") != 0;
-}
-
+/* Version 0.2.0 always writes the default file.  For any other file, use a request that it rejects. */
 static struct hf_error *give_corosync(const char *conf, const char *key)
 {
-    struct hf_error *error = members_have("write-corosync-key", key, conf, NULL);
+    HF_CLEANUP(hf_freep) char *path = corosync_key_file(conf);
+    const char *what = strcmp(path, COROSYNC_KEY) == 0 ? "write-corosync-key" : "write-corosync-keyfile";
+    struct hf_error *error = members_have(what, key, conf, NULL);
 
     if (error == NULL)
         error = machine_run("corosync-cfgtool", "-R", NULL);
@@ -86,9 +82,13 @@ static struct hf_error *give_corosync(const char *conf, const char *key)
 
 static struct hf_error *rekey_corosync(const char *conf)
 {
-    HF_CLEANUP(hf_freep) char *new = random_hex(COROSYNC_KEY_BYTES), *old = files_hex(COROSYNC_KEY);
-    struct hf_error *error = give_corosync(conf, new);
+    HF_CLEANUP(hf_freep) char *path = corosync_key_file(conf);
+    HF_CLEANUP(hf_freep) char *new = random_hex(COROSYNC_KEY_BYTES), *old = files_hex(path);
+    struct hf_error *error = NULL;
 
+    /* Some builds of corosync encrypt by default, so a key file is replaced even if it seems to be unused. */
+    if (old != NULL || corosync_key_is_used(conf))
+        error = give_corosync(conf, new);
     if (error != NULL && old != NULL)
         hf_error_free(give_corosync(conf, old));
     explicit_bzero(new, strlen(new));
@@ -106,7 +106,8 @@ struct hf_error *rekey_nodes(const char *new)
     if (conf == NULL)
         return hf_error_new(HF_REFUSED, "this machine is in no cluster");
     count = plan_count(conf);
-    if (access(GUARD_ARRANGED, F_OK) == 0) {
+    error = corosync_key_check(conf);
+    if (error == NULL && access(GUARD_ARRANGED, F_OK) == 0) {
         error = give("write-lock-key", "add", new, conf);
         for (int i = 0; i < count && error == NULL; i++) {
             HF_CLEANUP(hf_freep) char *node = plan_node(conf, i), *word = hf_asprintf("use@%s", node);
@@ -116,32 +117,45 @@ struct hf_error *rekey_nodes(const char *new)
         if (error == NULL)
             error = give("write-lock-key", "only", new, conf);
     }
-    return error == NULL && has_key(conf) ? rekey_corosync(conf) : error;
+    return error == NULL ? rekey_corosync(conf) : error;
 }
 
 /* --- each node --- */
 
 struct hf_error *rekey_take_corosync(void)
 {
-    HF_CLEANUP(hf_freep) char *question = members_question(), *key = NULL;
+    HF_CLEANUP(hf_freep)
+    char *question = members_question(), *key = NULL, *conf = machine_conf(), *path = NULL;
     struct hf_error *error;
     size_t length;
 
     key = hex_read(question, &length);
     if (length == 0)
         return hf_error_new(HF_REFUSED, "what came is no key");
-    error = files_write(COROSYNC_KEY, key, length, 0400);
+    if (conf == NULL)
+        return hf_error_new(HF_REFUSED, "this machine is in no cluster");
+    path = corosync_key_file(conf);
+    error = corosync_key_check(conf);
+    if (error == NULL)
+        error = files_write(path, key, length, 0400);
     explicit_bzero(key, length);
     return error;
 }
 
-static struct hf_error *accept_key(const char *cluster, const char *new, bool only)
+static struct hf_error *accept_key(const char *key_file, const char *new, bool only)
 {
-    HF_CLEANUP(hf_freep) char *path = machine_served_key(cluster), *old = files_read(path);
-    HF_CLEANUP(hf_freep) char *text = only || old == NULL ? hf_strdup(new) : rekey_add(old, new);
-    struct hf_error *error = files_write(path, text, strlen(text), 0600);
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
+    HF_CLEANUP(hf_freep) char *used = key_file == NULL ? NULL : files_read(key_file);
+    /* The key in use identifies the cluster's file, so it must stay however often a change is interrupted. */
+    HF_CLEANUP(hf_freep) char *text = only || used == NULL ? hf_strdup(new) : rekey_add(used, new);
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    struct hf_error *error = lock_keys_parse(text, "the new lock key", &keys);
 
     explicit_bzero(text, strlen(text));
+    if (error == NULL)
+        error = lock_server_claim(key_file, &entry);
+    if (error == NULL)
+        error = only ? keydir_replace(&entry, &keys) : keydir_add(&entry, &keys);
     if (error == NULL) /* let the lock server's user read the key */
         error = machine_run("systemd-tmpfiles", "--create", "holdfast-arbiter.conf", NULL);
     return error != NULL ? error : arbiter_reload(NULL);
@@ -178,7 +192,7 @@ struct hf_error *rekey_take_lock(void)
         return hf_error_new(HF_REFUSED, "what came is no key");
     error = machine_guard(&guard);
     if (error == NULL && strncmp(word, "use@", 4) != 0)
-        error = accept_key(guard.cluster, new, strcmp(word, "only") == 0);
+        error = accept_key(guard.key, new, strcmp(word, "only") == 0);
     else if (error == NULL && strcmp(word + 4, guard.node) == 0)
         error = use_key(new);
     guard_config_free(&guard);

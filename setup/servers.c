@@ -161,6 +161,17 @@ struct hf_error *servers_forget(void)
 
 /* --- each node --- */
 
+static struct hf_error *blank_here(const struct guard_config *guard)
+{
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
+    struct hf_error *error = lock_server_claim(guard->key, &entry);
+
+    if (error != NULL || !lock_server_has_record(&entry))
+        return error;
+    error = lock_server_reset(&entry);
+    return error != NULL ? error : machine_run("systemctl", "start", "holdfast-arbiterd", NULL);
+}
+
 struct hf_error *servers_blank(void)
 {
     HF_CLEANUP(hf_freep) char *address = members_question(), *conf = machine_conf(), *own = NULL;
@@ -172,11 +183,8 @@ struct hf_error *servers_blank(void)
         own = plan_address_of(conf, guard.node);
     /* On a repeated request this node may already be a lock server, and must then keep its records. */
     if (error == NULL && own != NULL && strcmp(own, address) == 0 && text != NULL &&
-        !succession_has(text, own) && lock_server_has_record(guard.cluster)) {
-        error = lock_server_reset(guard.cluster);
-        if (error == NULL)
-            error = machine_run("systemctl", "start", "holdfast-arbiterd", NULL);
-    }
+        !succession_has(text, own))
+        error = blank_here(&guard);
     guard_config_free(&guard);
     return error;
 }
@@ -262,17 +270,18 @@ struct hf_error *servers_take_arbiter(void)
     return number == 0 ? error : hf_error_errno(number, "cannot run " HF_LIBEXECDIR "/restart");
 }
 
-struct hf_error *servers_end(const char *cluster)
+struct hf_error *servers_end(const char *key_file)
 {
-    HF_CLEANUP(hf_freep) char *key = machine_served_key(cluster);
+    HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
     struct hf_error *error;
 
-    if (access(key, F_OK) != 0)
+    hf_error_free(lock_server_claim(key_file, &entry));
+    if (entry.keys.count == 0)
         return NULL;
-    error = lock_server_reset(cluster);
-    unlink(key);
+    error = lock_server_reset(&entry);
+    unlink(entry.path);
     if (error == NULL)
         return machine_run("systemctl", "disable", "holdfast-arbiterd", NULL);
     hf_error_free(error); /* the server keeps running for other clusters */
-    return machine_run("systemctl", "reload", "holdfast-arbiterd", NULL);
+    return machine_run("systemctl", "try-reload-or-restart", "holdfast-arbiterd", NULL);
 }

@@ -34,7 +34,7 @@ struct hf_error *servers_take(void) HF_MUST_CHECK;
 struct hf_error *servers_take_arbiter(void) HF_MUST_CHECK;
 /* Restarts the local guard, so that it rereads its configuration. */
 struct hf_error *servers_restart_guard(void) HF_MUST_CHECK;
-/* Stops the local lock server from serving this cluster. */
-struct hf_error *servers_end(const char *cluster) HF_MUST_CHECK;
+/* Stops the local lock server from serving the cluster that has this key. */
+struct hf_error *servers_end(const char *key_file) HF_MUST_CHECK;
 
 #endif

@@ -17,6 +17,15 @@ const char *setup_role_name(enum setup_role role)
     return role == SETUP_ARBITER ? "arbiter" : "node";
 }
 
+struct hf_error *token_check_role(enum setup_role issued, const char *used)
+{
+    if (strcmp(used, setup_role_name(issued)) == 0)
+        return NULL;
+    return hf_error_new(
+        HF_REFUSED, "the token is for %s\nhint: use the token that 'holdfast setup' printed for this machine",
+        issued == SETUP_NODE ? "a node, not for an arbiter" : "an arbiter, not for a node");
+}
+
 /* Returns the check character, which detects nearly all single wrong characters and swapped pairs. */
 static char sum_of(const char *secret)
 {
@@ -107,6 +116,8 @@ struct hf_error *token_read(const char *text, struct setup_token *token)
     else if (strcmp(word, setup_role_name(SETUP_NODE)) != 0)
         return hf_error_new(HF_USAGE, "the token begins with '%s', expected node or arbiter", word);
     plus = strchr(at + 1, '+');
+    if (plus == at + 1)
+        return hf_error_new(HF_USAGE, "the token has no address");
     if (plus != NULL) {
         *plus = '\0';
         if (!hf_ini_number(plus + 1, false, 1, 65535, &token->port))

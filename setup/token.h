@@ -26,6 +26,8 @@ struct setup_token {
 
 /* The word for a role, "node" or "arbiter". */
 const char *setup_role_name(enum setup_role role);
+/* HF_REFUSED unless a token that was issued for this role is used for the role with that name. */
+struct hf_error *token_check_role(enum setup_role issued, const char *used) HF_MUST_CHECK;
 void token_secret_new(char secret[TOKEN_SECRET + 1]);
 /* The caller frees the result. */
 char *token_write(const struct setup_token *token);

@@ -110,6 +110,14 @@ struct given_token *tokens_give(struct given_tokens *tokens, enum setup_role rol
     return token;
 }
 
+const struct given_token *tokens_find(const struct given_tokens *tokens, const char *key_id)
+{
+    for (size_t i = 0; i < tokens->count; i++)
+        if (strcmp(tokens->list[i].key.id, key_id) == 0)
+            return &tokens->list[i];
+    return NULL;
+}
+
 struct hf_error *tokens_use(const char *key_id, const char *user)
 {
     struct given_tokens tokens;

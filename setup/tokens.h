@@ -35,6 +35,8 @@ struct hf_error *tokens_save(const struct given_tokens *tokens) HF_MUST_CHECK;
  * The result is borrowed. */
 struct given_token *tokens_give(struct given_tokens *tokens, enum setup_role role, const char *replaced,
                                 int skip);
+/* The token whose key has this id, or NULL.  Borrowed. */
+const struct given_token *tokens_find(const struct given_tokens *tokens, const char *key_id);
 /* Marks one as used. */
 struct hf_error *tokens_use(const char *key_id, const char *user) HF_MUST_CHECK;
 

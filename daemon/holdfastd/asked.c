@@ -34,6 +34,7 @@ static const struct answer {
                {"write-arbiter-paths", HF_LIBEXECDIR "/holdfast-join", "--arbiter-paths"},
                {"write-address", HF_LIBEXECDIR "/holdfast-join", "--address"},
                {"write-corosync-key", HF_LIBEXECDIR "/holdfast-join", "--corosync-key"},
+               {"write-corosync-keyfile", HF_LIBEXECDIR "/holdfast-join", "--corosync-key"},
                {"write-lock-key", HF_LIBEXECDIR "/holdfast-join", "--lock-key"},
                {"write-leave", HF_LIBEXECDIR "/holdfast-join", "--leave"}};
 

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "cli/corosync_conf.h"
+#include "setup/corosync_key.h"
 #include "setup/plan.h"
 #include "setup/succession.h"
 #include "setup/token.h"
@@ -71,6 +72,7 @@ static void a_token_is_typed_by_people(void **state)
     wrong[strlen(wrong) - 1] = '\0';
     expect_refusal(wrong, "has 19 letters behind its slash, expected 20");
     expect_refusal("web", "'web' is no token");
+    expect_refusal("node@+7434/00000-00000-00000-00000", "has no address");
     expect_refusal("", "is no token");
     expect_refusal("server@a/7kqm3-xw9p2-fd8hn-t4yzc", "begins with 'server'");
     expect_refusal("node@a+x/7kqm3-xw9p2-fd8hn-t4yzc", "'x' for a port");
@@ -104,6 +106,33 @@ static char *join(char *conf, const char *name, const char *addresses, const cha
     assert_null(corosync_conf_check(changed));
     free(conf);
     return changed;
+}
+
+static void corosyncs_key_is_found(void **state)
+{
+    static const struct {
+        const char *options, *file;
+        bool used, replaceable;
+    } cases[] = {{"", COROSYNC_KEY, false, true},
+                 {"secauth: off", COROSYNC_KEY, false, true},
+                 {"secauth: on", COROSYNC_KEY, true, true},
+                 {"secauth: off\nsecauth: on", COROSYNC_KEY, true, true},
+                 {"crypto_hash: sha256", COROSYNC_KEY, true, true},
+                 {"secauth: on\ncrypto_cipher: none", COROSYNC_KEY, true, true},
+                 {"secauth: on\ncrypto_cipher: none\ncrypto_hash: none", COROSYNC_KEY, false, true},
+                 {"secauth: on\nkeyfile: /etc/k\nkey: x", "/etc/k", true, true},
+                 {"secauth: on\nkeyfile: k", COROSYNC_KEY, true, false},
+                 {"secauth: on\nkey: x", COROSYNC_KEY, true, false}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_freep) char *conf = hf_asprintf("totem {\n%s\n}\n", cases[i].options);
+        HF_CLEANUP(hf_freep) char *file = corosync_key_file(conf);
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = corosync_key_check(conf);
+
+        assert_string_equal(file, cases[i].file);
+        assert_int_equal(corosync_key_is_used(conf), cases[i].used);
+        assert_int_equal(error == NULL, cases[i].replaceable);
+    }
 }
 
 static void nodes_come_and_go(void **state)
@@ -305,6 +334,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_token_comes_back),
         cmocka_unit_test(a_token_is_typed_by_people),
+        cmocka_unit_test(corosyncs_key_is_found),
         cmocka_unit_test(nodes_come_and_go),
         cmocka_unit_test(links_are_what_both_have),
         cmocka_unit_test(a_node_without_a_link_is_refused),
