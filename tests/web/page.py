@@ -141,7 +141,7 @@ def power_off():
 
     story("the node that answers is not heard")
     lab("cut", other, "client")
-    within(20, "the page does not pass for live", text("#link"), "no word from this node")
+    within(20, "the page does not pass for live", text("#link"), "this node has been unreachable")
     lab("heal")
     within(40, "and comes back by itself", text("#link"), "^live$")
 

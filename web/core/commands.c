@@ -8,8 +8,8 @@
 
 enum { VALUE_MOST = 255 };
 
-#define DRAINS "The server gets no new clients, on all nodes; it keeps the connections that it has."
-#define READIES "The server gets clients again, if its check is good."
+#define DRAINS "The server gets no new clients from any node. Existing connections are kept."
+#define READIES "The server gets clients again if it passes its health check."
 
 static const struct web_command commands[] = {
     {"status", "status", WEB_MACHINE, NULL},
@@ -23,16 +23,17 @@ static const struct web_command commands[] = {
     {"history/story", "history story", 0, NULL},
     {"ipvs/status", "ipvs status", 0, NULL},
     {"haproxy/status", "haproxy status", WEB_MACHINE, NULL},
-    {"node/standby", "node standby $node --for $for?", WEB_SIMULATE, "Everything moves off the node."},
+    {"node/standby", "node standby $node --for $for?", WEB_SIMULATE, "All resources move off the node."},
     {"node/online", "node online $node", WEB_SIMULATE, "The node may run resources again."},
     {"node/maintenance", "node maintenance $node --for $for?", WEB_SIMULATE,
-     "What runs on the node is left as it is: not watched, not restarted, not moved."},
-    {"node/ready", "node ready $node", WEB_SIMULATE, "What runs on the node is watched and managed again."},
+     "The node's resources keep running, but are not monitored, restarted or moved."},
+    {"node/ready", "node ready $node", WEB_SIMULATE, "The node's resources are monitored and managed again."},
     {"resource/move", "resource move $resource $node --for $for?", WEB_SIMULATE,
-     "The resource goes to the node, and back if it does not come up there."},
-    {"resource/clear", "resource clear $resource", WEB_SIMULATE, "Moves and bans of the resource end."},
+     "The resource moves to the node. The move is undone if it fails to start there."},
+    {"resource/clear", "resource clear $resource", WEB_SIMULATE,
+     "The resource's moves and bans are removed."},
     {"resource/cleanup", "resource cleanup $resource", 0,
-     "Its failures are forgotten; it is looked at again, and started where it should run."},
+     "The resource's failures are cleared. It is checked again, and started where it should run."},
     {"ipvs/drain", "ipvs drain $resource $server --for $for?", 0, DRAINS},
     {"ipvs/ready", "ipvs ready $resource $server", 0, READIES},
     {"haproxy/drain", "haproxy drain $server $resource", 0, DRAINS},

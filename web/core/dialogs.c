@@ -7,7 +7,7 @@
 
 void dialog_login(struct hf_buf *out, const char *why, const char *next)
 {
-    html(out, "<h1>Log in</h1><p>With your account on this machine; it has to be in the group haclient.</p>");
+    html(out, "<h1>Log in</h1><p>Use your account on this machine. It must be in the group haclient.</p>");
     if (*why != '\0')
         html(out, "<p class='notice bad' role=alert>%s</p>", why);
     html(out, "<form method=post action=/login><input type=hidden name=next value='%s'>", next);
@@ -41,7 +41,7 @@ void dialog_explain(struct hf_buf *out, const char *resource, const json_t *answ
         html(out, "</li>");
     }
     if (json_array_size(reasons) == 0)
-        html(out, "<li class=idle>Nothing speaks for or against any node.</li>");
+        html(out, "<li class=idle>No node is preferred or excluded.</li>");
     html(out, "</ul><p>" BACK "</p>");
 }
 
@@ -62,7 +62,7 @@ static void dialog_preview(struct hf_buf *out, const json_t *preview)
 
 void dialog_what_if(struct hf_buf *out, const char *node, const json_t *preview)
 {
-    html(out, "<h1>If %s dies now</h1>", node);
+    html(out, "<h1>If %s fails now</h1>", node);
     dialog_preview(out, preview);
     html(out, "<p>" BACK "</p>");
 }
@@ -73,11 +73,11 @@ void dialog_confirm(struct hf_buf *out, const struct visitor *visitor, const cha
     const char *name;
     json_t *value;
 
-    html(out, "<h1>Run this as %s?</h1>", visitor->user);
+    html(out, "<h1>Run this command as %s?</h1>", visitor->user);
     dialog_preview(out, preview);
     html(out, "<form method=post action='%s'><input type=hidden name=proof value='%s'>", path,
          visitor->proof);
     json_object_foreach (parameters, name, value)
         html(out, "<input type=hidden name='%s' value='%s'>", name, js_text(parameters, name));
-    html(out, "<p>" BACK " <button class=primary>Run it</button></p></form>");
+    html(out, "<p>" BACK " <button class=primary>Run</button></p></form>");
 }

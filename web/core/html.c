@@ -32,7 +32,7 @@ void html_frame(struct hf_buf *out, const struct visitor *visitor, const char *t
     html(out, "<link rel=stylesheet href=/page.css><link rel=icon href=/icon.svg>");
     if (live)
         html(out, "<script type=module src=/page.js></script>");
-    html(out, "<header><a class=brand href='/'>Holdfast</a><span>as %s sees it</span>", visitor->node);
+    html(out, "<header><a class=brand href='/'>Holdfast</a><span>connected to %s</span>", visitor->node);
     html(out, "<span id=link role=status></span>");
     if (*visitor->user == '\0') {
         html(out, "<a class=button href=/login>Log in</a>");

@@ -31,14 +31,14 @@ static const char *page_verdict(struct hf_buf *out, const json_t *status, const 
          worst != NULL ? js_text(worst, "level") : "ok", verdict);
     html(out, "<p>%lld of %lld nodes online", online, (long long)json_array_size(nodes));
     if (*js_text(status, "dc") != '\0')
-        html(out, " · %s coordinates", js_text(status, "dc"));
-    html(out, " · configuration of %s</p></section>", js_text(status, "last-change"));
+        html(out, " · coordinator: %s", js_text(status, "dc"));
+    html(out, " · last configuration change: %s</p></section>", js_text(status, "last-change"));
     return verdict;
 }
 
 static void page_troubles(struct hf_buf *out, const json_t *troubles)
 {
-    html(out, "<section id=troubles class=wide%s><h2>What is wrong</h2><ul>",
+    html(out, "<section id=troubles class=wide%s><h2>Problems</h2><ul>",
          json_array_size(troubles) > 0 ? "" : " hidden");
     JS_EACH (each, troubles) {
         html(out, "<li class=%s><strong>%s</strong> <span>%s</span>", js_text(each, "level"),
@@ -46,12 +46,13 @@ static void page_troubles(struct hf_buf *out, const json_t *troubles)
         if (*js_text(each, "remedy") != '\0')
             html(out, " <code>%s</code>", js_text(each, "remedy"));
         if (strstr(js_text(each, "remedy"), "VALUE") != NULL)
-            html(out, "<small>with the right value for VALUE</small>");
+            html(out, "<small>Replace VALUE with the correct value.</small>");
         else if (strstr(js_text(each, "remedy"), "fence confirm") != NULL)
-            html(out, "<small>only if you have seen that it is off</small>");
+            html(out, "<small>Warning: never confirm a node that may still be running. Two nodes could then "
+                      "write to the same data.</small>");
         else if (strncmp(js_text(each, "remedy"), "holdfast resource cleanup",
                          strlen("holdfast resource cleanup")) == 0)
-            html(out, "<small>once the cause is mended</small>");
+            html(out, "<small>Run this after fixing the cause.</small>");
         html(out, "</li>");
     }
     html(out, "</ul></section>");
@@ -112,7 +113,7 @@ static void page_instances(json_t *resource, json_t *rows)
 static void page_instance(struct hf_buf *out, const json_t *instance)
 {
     bool vip = js_is(instance, "agent", "ocf:holdfast:VIP");
-    const char *level = "ok", *words = "runs";
+    const char *level = "ok", *words = "running";
 
     if (js_flag(instance, "failed") || js_flag(instance, "blocked")) {
         level = "bad";
@@ -167,8 +168,8 @@ static void page_rows(struct hf_buf *out, const json_t *status, json_t *top)
 
         JS_EACH (instance, instances)
             places += json_array_size(json_object_get(instance, "nodes"));
-        html(out, "<tr><th scope=row><a href='/explain?resource=%s' title='Why is it where it is?'>%s</a>",
-             id, id);
+        html(out, "<tr><th scope=row><a href='/explain?resource=%s' title='Explain its placement'>%s</a>", id,
+             id);
         if (places == 0)
             html(out, " <span class='state %s'>stopped</span>",
                  js_flag(json_array_get(instances, 0), "disabled") ? "idle" : "bad");
@@ -176,7 +177,7 @@ static void page_rows(struct hf_buf *out, const json_t *status, json_t *top)
             html(out, " <span class=actions><a href='/do/resource/cleanup?resource=%s'>clean up</a></span>",
                  js_text(top, "id"));
         if (move != NULL)
-            html(out, " <span class=actions><a href='/do/resource/clear?resource=%s'>end move</a></span>",
+            html(out, " <span class=actions><a href='/do/resource/clear?resource=%s'>clear move</a></span>",
                  js_text(top, "id"));
         html(out, "<small>%s", js_text(json_array_get(instances, 0), "agent"));
         if (!js_is(top, "id", id))
@@ -213,14 +214,14 @@ static void page_matrix(struct hf_buf *out, const struct page *page)
     html(out, "</tr></thead><tbody>");
     JS_EACH (resource, json_object_get(page->status, "resources"))
         page_rows(out, page->status, resource);
-    html(out, "</tbody><tfoot><tr><th scope=row>If it dies now</th>");
+    html(out, "</tbody><tfoot><tr><th scope=row>If this node fails</th>");
     JS_EACH (node, nodes) {
         const char *name = js_text(node, "name");
 
         html(out, "<td>");
         if (js_flag(node, "online")) {
             page_write_outlook(out, json_object_get(page->outlooks, name), OUTLOOK_LINES);
-            html(out, "<span class=actions><a href='/what-if?node=%s'>what if %s dies</a></span>", name,
+            html(out, "<span class=actions><a href='/what-if?node=%s'>what if %s fails</a></span>", name,
                  name);
         }
         html(out, "</td>");
@@ -241,7 +242,7 @@ static void page_vip(struct hf_buf *out, const json_t *vip)
     if (js_is(master, "right", "lock"))
         html(out, "<td>term %lld</td>", js_number(master, "term"));
     else
-        html(out, "<td>%s</td>", js_is(master, "right", "quorum") ? "none: by quorum" : "none");
+        html(out, "<td>%s</td>", js_is(master, "right", "quorum") ? "none (follows quorum)" : "none");
     for (const char *const *key = (const char *const[]){"lease-ms", "failover-ms", NULL}; *key != NULL;
          key++) {
         if (js_number(master, *key) > 0)
@@ -311,7 +312,7 @@ static void page_story(struct hf_buf *out, const json_t *story)
 {
     size_t count = 0;
 
-    html(out, "<section id=story><h2>What happened</h2><ol tabindex=0 aria-label='Events, newest first'>");
+    html(out, "<section id=story><h2>Events</h2><ol tabindex=0 aria-label='Events, newest first'>");
     for (size_t i = json_array_size(story); i > 0 && count < STORY_LINES; i--) {
         const json_t *line = json_array_get(story, i - 1);
         time_t seconds = (time_t)(js_number(line, "time-ms") / 1000);

@@ -41,7 +41,7 @@ let heard = new Date();
 
 /** @param {boolean} live */
 function tell(live) {
-  const text = live ? "live" : `no word from this node since ${heard.toLocaleTimeString()}: try another`;
+  const text = live ? "live" : `this node has been unreachable since ${heard.toLocaleTimeString()}; try another node`;
   if (live) heard = new Date();
   if (link.textContent !== text) link.textContent = text;
   link.className = live ? "state ok" : "state bad";
@@ -81,9 +81,9 @@ async function present(asked) {
     const response = await asked;
     if (response.type === "opaqueredirect") return dialog.close(); // success: the overview shows the result
     const content = new DOMParser().parseFromString(await response.text(), "text/html").querySelector("main");
-    dialog.replaceChildren(...(content?.childNodes ?? [`The node answers: ${response.status} ${response.statusText}`]));
+    dialog.replaceChildren(...(content?.childNodes ?? [`The node returned HTTP status ${response.status} ${response.statusText}`]));
   } catch {
-    dialog.replaceChildren("This node does not answer. Whether it has done anything is unknown.");
+    dialog.replaceChildren("This node is unreachable. The request may or may not have been carried out.");
   }
   dialog.setAttribute("aria-label", dialog.querySelector("h1")?.textContent ?? "Problem");
   dialog.close();
