@@ -26,9 +26,9 @@ const struct vip_parameter vip_parameters[] = {
         .example = "192.0.2.10/24 2001:db8::10/64",
         .wrong = "192.0.2.300",
         .summary = "Addresses",
-        .description = "IPv4 and IPv6 addresses, separated by spaces, each with /NETMASK or without. They "
-                       "move together. Only a VIP with hooks or routes may have no address; it needs nic "
-                       "and vrid instead.",
+        .description =
+            "IPv4 and IPv6 addresses, separated by spaces, each with an optional /NETMASK. They move "
+            "together. A VIP with hooks or routes may omit this parameter, but then needs nic and vrid.",
     },
     {
         .name = "cidr_netmask",
@@ -36,9 +36,9 @@ const struct vip_parameter vip_parameters[] = {
         .example = "24",
         .wrong = "255.0.255.0",
         .summary = "Netmask",
-        .description = "Netmask of the addresses that have none of their own, as a number of bits (or "
-                       "255.255.255.0). By default that of the network of the interface; all bits if the "
-                       "addresses are in none.",
+        .description = "Netmask for addresses that are given without one, such as 24 or 255.255.255.0. The "
+                       "default is the netmask of the interface's network. An address outside the "
+                       "interface's networks gets /32 or /128.",
     },
     {
         .name = "nic",
@@ -47,8 +47,8 @@ const struct vip_parameter vip_parameters[] = {
         .example = "eth1",
         .wrong = "a/b",
         .summary = "Network interface",
-        .description = "Network interface. By default the one that has an address in the first address' "
-                       "network.",
+        .description = "Network interface. The default is the interface that is on the same network as the "
+                       "first address.",
     },
     {
         .name = "advert_nic",
@@ -66,9 +66,10 @@ const struct vip_parameter vip_parameters[] = {
         .example = "51",
         .wrong = "0",
         .summary = "Virtual router id, 1 to 255",
-        .description = "Virtual router id, 1 to 255. By default one is chosen from the names of cluster "
-                       "and resource, the same on all nodes, and another if somebody in the network uses "
-                       "it. A given one that is taken is said in status and log.",
+        .description =
+            "Virtual router id, 1 to 255. By default, all nodes derive the same id from the names of the "
+            "cluster and the resource, and choose another if it is already in use on the network. If you set "
+            "an id that is in use, the status and the log report the conflict.",
     },
     {
         .name = "version",
@@ -77,8 +78,8 @@ const struct vip_parameter vip_parameters[] = {
         .example = "2",
         .wrong = "4",
         .summary = "Version of VRRP, 2 or 3",
-        .description = "Version of VRRP: 3 (RFC 9568) for IPv4 and IPv6 and intervals down to 10 ms; 2 "
-                       "(RFC 3768) for old routers, IPv4 only.",
+        .description = "VRRP version. Version 3 (RFC 9568) supports IPv4, IPv6 and intervals down to 10 ms. "
+                       "Version 2 (RFC 3768) is for old routers, and supports only IPv4.",
     },
     {
         .name = "advert_int",
@@ -96,9 +97,9 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "100",
         .example = "150",
         .wrong = "255",
-        .summary = "VRRP priority until the cluster has said one",
-        .description = "VRRP priority, 1 to 254, until the cluster has said which one its scores make. 0: "
-                       "do not become MASTER without being promoted.",
+        .summary = "Initial VRRP priority",
+        .description = "VRRP priority, 1 to 254. It applies until the cluster has derived a priority from "
+                       "its scores. With 0, the node does not become MASTER unless it is promoted.",
     },
     {
         .name = "preempt",
@@ -107,8 +108,9 @@ const struct vip_parameter vip_parameters[] = {
         .example = "false",
         .wrong = "maybe",
         .summary = "With lock=none: take over from a lower priority",
-        .description = "With lock=none: take over from a master of lower priority. With a lock the "
-                       "cluster's scores and its resource-stickiness decide that, by a planned move.",
+        .description =
+            "With lock=none: whether to take over from a master that has a lower priority. With a lock, the "
+            "cluster's scores and resource-stickiness decide about failback, which is a planned move.",
     },
     {
         .name = "preempt_delay",
@@ -129,9 +131,9 @@ const struct vip_parameter vip_parameters[] = {
         .example = "none",
         .wrong = "maybe",
         .summary = "auto, or none for plain VRRP",
-        .description = "auto: a lock (or, without lock servers, quorum) is needed to be MASTER. none: "
-                       "plain VRRP, for a foreign router as peer, such as keepalived; two nodes may then "
-                       "have the address while the network is cut.",
+        .description = "With auto, a node needs a lock to be MASTER, or quorum if there are no lock servers. "
+                       "With none, the VIP uses plain VRRP, so its peer can be a router outside the cluster, "
+                       "such as keepalived. A network partition can then cause split-brain.",
     },
     {
         .name = "sync_group",
@@ -140,7 +142,7 @@ const struct vip_parameter vip_parameters[] = {
         .example = "gateway",
         .wrong = "two words",
         .summary = "Sync group",
-        .description = "Name of a sync group: all VIPs with the same one have one lock and move together.",
+        .description = "Name of a sync group. All VIPs in the group share one lock and move together.",
     },
     {
         .name = "unicast_peer",
@@ -149,8 +151,8 @@ const struct vip_parameter vip_parameters[] = {
         .example = "192.0.2.1 192.0.2.2",
         .wrong = "192.0.2.0/24",
         .summary = "Unicast peers",
-        .description = "Addresses of all nodes (of the other ones, where they differ), separated by "
-                       "spaces, to send adverts to instead of to the multicast group.",
+        .description = "Addresses to send adverts to instead of the multicast group, separated by spaces. "
+                       "List all nodes, or only the other nodes if each node has its own value.",
     },
     {
         .name = "unicast_src_ip",
@@ -158,9 +160,9 @@ const struct vip_parameter vip_parameters[] = {
         .hosts = true,
         .example = "192.0.2.1",
         .wrong = "192.0.2",
-        .summary = "Own address in adverts",
-        .description = "This node's address in adverts, one for each family, if the interface has it. By "
-                       "default one of the interface's.",
+        .summary = "Source address of adverts",
+        .description = "Source address of this node's adverts, one for each address family. It is used only "
+                       "if the interface has that address. The default is one of the interface's addresses.",
     },
     {
         .name = "min_ttl",
@@ -168,10 +170,9 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "255",
         .example = "64",
         .wrong = "0",
-        .summary = "Lowest TTL of an advert that is heeded",
-        .description = "Lowest TTL (or hop limit) of an advert that is heeded; lower than 255 only for "
-                       "unicast peers behind a router, and for keepalived with IPv6 unicast, which sends "
-                       "64.",
+        .summary = "Minimum TTL of received adverts",
+        .description = "Adverts with a lower TTL or hop limit are ignored. Set this below 255 only for "
+                       "unicast peers behind a router, or for keepalived with IPv6 unicast, which sends 64.",
     },
     {
         .name = "auth_pass",
@@ -189,8 +190,8 @@ const struct vip_parameter vip_parameters[] = {
         .example = "plain",
         .wrong = "good",
         .summary = "Version 3, IPv4: pseudo or plain",
-        .description = "Version 3 over IPv4: pseudo sends the checksum of RFC 5798, as keepalived does, "
-                       "which refuses the other; plain that of RFC 9568. Both are understood.",
+        .description = "Checksum to send with version 3 over IPv4: pseudo (RFC 5798) or plain (RFC 9568). "
+                       "keepalived sends pseudo and rejects plain. Holdfast accepts both.",
     },
     {
         .name = "use_vmac",
@@ -209,9 +210,9 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "true",
         .example = "false",
         .wrong = "2",
-        .summary = "Let programs of a backup node reach the address",
-        .description = "Let programs of a node that does not have the address speak with it where it "
-                       "lives.",
+        .summary = "Let programs on a backup node reach the address",
+        .description =
+            "Whether programs on a backup node can connect to the address on the node that owns it.",
     },
     {
         .name = "garp_master_repeat",
@@ -219,9 +220,10 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "5",
         .example = "3",
         .wrong = "0",
-        .summary = "Announcements of each burst",
-        .description = "Gratuitous ARPs (or unsolicited neighbour advertisements) of each burst. A new "
-                       "master sends one, and so does a master that heard another router with its VRID.",
+        .summary = "Number of announcements in a burst",
+        .description = "Number of gratuitous ARPs or unsolicited neighbour advertisements in a burst. A node "
+                       "sends a burst when it becomes MASTER. A master also sends one when it detects "
+                       "another router with its VRID.",
     },
     {
         .name = "garp_interval",
@@ -229,7 +231,7 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "0",
         .example = "50ms",
         .wrong = "50us",
-        .summary = "Time between those of one burst, in seconds",
+        .summary = "Time between the announcements in a burst, in seconds",
     },
     {
         .name = "garp_master_delay",
@@ -245,7 +247,7 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "60",
         .example = "5min",
         .wrong = "1h",
-        .summary = "Time between later announcements, in seconds; 0 for none",
+        .summary = "Time between periodic announcements, in seconds; 0 for none",
     },
     {
         .name = "garp_master_refresh_repeat",
@@ -253,7 +255,7 @@ const struct vip_parameter vip_parameters[] = {
         .by_default = "1",
         .example = "2",
         .wrong = "256",
-        .summary = "Announcements of each later one",
+        .summary = "Number of packets in each periodic announcement",
     },
     {
         .name = "track_interface",
@@ -261,13 +263,13 @@ const struct vip_parameter vip_parameters[] = {
         .example = "eth1 eth2:-50",
         .wrong = "eth1:999",
         .summary = "Interfaces to track",
-        .description = "Interfaces, separated by spaces, each with :WEIGHT or without. Without one (or "
-                       "with 0) this node offers the address to others while the interface is down, and "
-                       "keeps it if nobody is better off; with lock=none it gives it up. A weight above 0 "
-                       "is added to the priority while it is up, one below 0 while it is down. The sum of "
-                       "the weights is added to the node's promotion score, too: if another node's is "
-                       "better by more than what makes the VIP stay (resource-stickiness), the cluster "
-                       "moves it.",
+        .description =
+            "Interfaces, separated by spaces, each with an optional :WEIGHT. While an interface with no "
+            "weight or weight 0 is down, this node offers the address to the other nodes, and keeps it only "
+            "if none is healthier. With lock=none, it always gives up the address. A positive weight is "
+            "added to the priority while the interface is up, and a negative weight while it is down. The "
+            "sum of the weights is also added to the node's promotion score. The cluster moves the VIP if "
+            "another node's score is higher by more than resource-stickiness.",
     },
     {
         .name = "track_script",
@@ -291,10 +293,9 @@ const struct vip_parameter vip_parameters[] = {
         .example = "uplink:-150",
         .wrong = "uplink:much",
         .summary = "Node attributes to track",
-        .description = "Node attributes, separated by spaces, each with :WEIGHT or without, that the "
-                       "monitor action looks at; it runs at once when one changes. One is up if the node "
-                       "has it and it is neither false nor 0 or less. Weights are those of "
-                       "track_interface.",
+        .description = "Node attributes, separated by spaces, each with an optional :WEIGHT. The monitor "
+                       "action checks them, and runs immediately when one changes. An attribute is down if "
+                       "it is missing, false, 0 or negative. Weights work as in track_interface.",
     },
     {
         .name = "virtual_routes",
@@ -302,10 +303,9 @@ const struct vip_parameter vip_parameters[] = {
         .example = "default via 192.0.2.254 table 7",
         .wrong = "default",
         .summary = "Routes that follow the address",
-        .description =
-            "Routes that are there while the address is, separated by semicolons: "
-            "[blackhole|unreachable|prohibit|throw|local] DESTINATION [via ADDRESS] [dev NIC] [src "
-            "ADDRESS] [table N] [metric N] [onlink] [mtu N] [advmss N].",
+        .description = "Routes that exist only on the node that owns the address, separated by semicolons: "
+                       "[blackhole|unreachable|prohibit|throw|local] DESTINATION [via ADDRESS] [dev NIC] "
+                       "[src ADDRESS] [table N] [metric N] [onlink] [mtu N] [advmss N].",
     },
     {
         .name = "virtual_rules",
@@ -313,10 +313,10 @@ const struct vip_parameter vip_parameters[] = {
         .example = "from 192.0.2.10 table 7",
         .wrong = "from 192.0.2.10 table",
         .summary = "Routing rules that follow the address",
-        .description = "Routing rules that are there while the address is, separated by semicolons: [not] "
-                       "[inet6] [from ADDRESS/BITS] [to ADDRESS/BITS] [iif NIC] [oif NIC] [fwmark N[/MASK]] "
-                       "[priority N] [suppress_prefixlength N], and one of table N, blackhole, unreachable "
-                       "and prohibit.",
+        .description =
+            "Routing rules that exist only on the node that owns the address, separated by semicolons: [not] "
+            "[inet6] [from ADDRESS/BITS] [to ADDRESS/BITS] [iif NIC] [oif NIC] [fwmark N[/MASK]] [priority "
+            "N] [suppress_prefixlength N], and one of table N, blackhole, unreachable and prohibit.",
     },
     {
         .name = "notify_master",
