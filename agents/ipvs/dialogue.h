@@ -1,6 +1,6 @@
 /* dialogue.h - the protocol of a health check: what to send, and how to judge the answers.
  *
- * Pure: takes the bytes from the server, and returns the bytes to send and finally a verdict.  probe.h
+ * Pure: takes the bytes from the server, and returns the bytes to send and finally a verdict.  conversation.h
  * provides the transport, which is TCP, TLS or datagrams.  A stream may be split at any point.  Each protocol
  * is a table of functions. */
 #ifndef HF_IPVS_DIALOGUE_H

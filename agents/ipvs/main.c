@@ -16,6 +16,7 @@
 #include "agents/ipvs/director.h"
 #include "agents/ipvs/files.h"
 #include "agents/ipvs/parameters.h"
+#include "agents/ipvs/sandbox.h"
 #include "agents/ipvs/save.h"
 #include "agents/ipvs/try.h"
 #include "lib/alloc.h"
@@ -362,6 +363,8 @@ int main(int argc, char **argv)
         return hf_program_fail(NAME, ipvs_check_state(argv[optind + 1]));
     if (strcmp(command, "report") == 0) /* internal; see cluster.h */
         return hf_program_fail(NAME, cluster_report());
+    if (strcmp(command, SANDBOX_COMMAND) == 0)
+        return hf_program_fail(SANDBOX_NAME, sandbox_main());
     if (strcmp(command, "status") == 0)
         return hf_program_fail(NAME, run_status(json));
     return hf_program_fail(

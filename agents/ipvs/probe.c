@@ -1,12 +1,12 @@
 /* probe.c - see probe.h.
  *
  * The sockets have their own epoll set, which the main loop sees as one descriptor.  There may be thousands
- * of plain TCP checks, so these only open a connection, wait for it and close it. */
+ * of plain TCP checks, so these only open a connection, wait for it and close it.
+ * This process never reads from a server: a check that must read continues in the sandbox (sandbox.h). */
 #include "agents/ipvs/probe.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,22 +17,21 @@
 #include "agents/ipvs/dialogue.h"
 #include "agents/ipvs/file_check.h"
 #include "agents/ipvs/files.h"
+#include "agents/ipvs/sandbox.h"
 #include "agents/ipvs/script.h"
 #include "agents/ipvs/wire.h"
 #include "lib/alloc.h"
-#include "lib/random.h"
 
-enum { AT_ONCE = 256, ROUNDS_MOST = 64, READ_AT_ONCE = 16 * 1024, UNREAD_MOST = 64 * 1024 };
+enum { AT_ONCE = 256, ROUNDS_MOST = 64 };
 
-enum stage { STAGE_CONNECT, STAGE_TLS, STAGE_TALK, STAGE_SCRIPT, STAGE_DYING /* a script that was killed */ };
+enum stage { STAGE_CONNECT, STAGE_SANDBOX, STAGE_SCRIPT, STAGE_DYING /* a killed script */, STAGE_DONE };
 
 struct prober {
     int epoll, timer;
     probe_result *result;
     void *context;
-    struct secure *secure;
+    struct sandbox *sandbox;
     struct probe *probes; /* all running probes */
-    uint16_t number;      /* the id of the latest dialogue */
     struct epoll_event events[AT_ONCE];
     int event_count; /* number of events being dispatched */
 };
@@ -42,9 +41,10 @@ struct probe {
     struct check_job *job; /* NULL in STAGE_DYING */
     enum stage stage;
     struct wire wire;
-    struct dialogue *dialogue; /* NULL if the check exchanges no data */
     struct script *script;
-    char *password, *nonce; /* of a login; NULL: there is no password */
+    char *password; /* of a login, or NULL */
+    uint32_t id;    /* of its request to the sandbox */
+    int64_t began;  /* ms; only set if it needs the sandbox */
 };
 
 /* --- creation and cleanup --- */
@@ -62,17 +62,11 @@ static void drop(struct prober *prober, struct probe *probe)
     *probe->at = probe->next;
     if (probe->next != NULL)
         probe->next->at = probe->at;
-    /* A MySQL server that hangs would later find each closed connection in its queue, and count it as an
-     * unfinished handshake.  It does not count connections that were reset. */
-    if (probe->dialogue != NULL && probe->dialogue->protocol == &mysql_protocol && !probe->dialogue->judged)
-        wire_abort(&probe->wire);
+    if (probe->stage == STAGE_SANDBOX)
+        sandbox_forget(prober->sandbox, probe->id);
     wire_close(&probe->wire); /* this also removes it from the epoll set */
     script_free(probe->script);
-    if (probe->dialogue != NULL)
-        dialogue_clear(probe->dialogue);
-    free(probe->dialogue);
     free(probe->password);
-    free(probe->nonce);
     free(probe);
 }
 
@@ -96,10 +90,6 @@ static void tell(struct prober *prober, struct probe *probe, enum probe_outcome 
     struct check_job *job = probe->job;
     HF_CLEANUP(hf_freep) char *reason = why;
 
-    if (outcome == PROBE_BAD && probe->dialogue != NULL && probe->dialogue->optional) {
-        outcome = PROBE_GOOD;
-        free(HF_STEAL(reason));
-    }
     end(prober, probe);
     prober->result(prober->context, job, outcome, reason, weight);
 }
@@ -111,135 +101,80 @@ static void tell_impossible(struct prober *prober, struct probe *probe, struct h
     hf_error_free(error);
 }
 
-static bool watch(struct prober *prober, struct probe *probe, int fd, uint32_t events, int operation)
+static bool watch(struct prober *prober, struct probe *probe, int fd, uint32_t events)
 {
     struct epoll_event event = {.events = events, .data.ptr = probe};
 
-    if (epoll_ctl(prober->epoll, operation, fd, &event) == 0)
+    if (epoll_ctl(prober->epoll, EPOLL_CTL_ADD, fd, &event) == 0)
         return true;
     tell(prober, probe, PROBE_IMPOSSIBLE, hf_strdup(strerror(errno)), -1);
     return false;
 }
 
-/* --- talking --- */
+/* --- connections --- */
 
-/* Handles the result of a wire function and takes ownership of *why.  Returns true if the call completed, and
- * false if the probe must wait or has ended. */
-static bool go_on(struct prober *prober, struct probe *probe, enum wire_result result, char **why)
+static bool needs_sandbox(const struct check_job *job)
 {
-    if (result == WIRE_DONE)
-        return true;
-    if (result == WIRE_BAD || result == WIRE_IMPOSSIBLE)
-        tell(prober, probe, result == WIRE_BAD ? PROBE_BAD : PROBE_IMPOSSIBLE, *why, -1);
-    else
-        watch(prober, probe, probe->wire.fd, result == WIRE_WAITS_TO_READ ? EPOLLIN : EPOLLIN | EPOLLOUT,
-              EPOLL_CTL_MOD);
-    return false;
+    return job->check->tls || dialogue_is_needed(job->check, &job->at);
 }
 
-/* Discards unread data before reporting the verdict.  Otherwise closing the socket would send a reset. */
-static void tell_verdict(struct prober *prober, struct probe *probe)
+static void on_sandbox(void *context, void *owner, enum probe_outcome outcome, const char *reason, int weight)
 {
-    struct dialogue *dialogue = probe->dialogue;
-    char *reason = HF_STEAL(dialogue->reason);
-    bool is_agent = dialogue->check->kind == CHECK_AGENT;
+    struct probe *probe = owner;
 
-    if (probe->wire.ssl == NULL)
-        (void)!recv(probe->wire.fd, NULL, UNREAD_MOST, MSG_TRUNC | MSG_DONTWAIT);
-    tell(prober, probe, reason == NULL ? PROBE_GOOD : PROBE_BAD, reason, is_agent ? 0 : -1);
+    probe->stage = STAGE_DONE;
+    tell(context, probe, outcome, hf_strdup(reason), weight);
 }
 
-/* Sends the dialogue's output.  Returns false if the probe must wait or has ended. */
-static bool say(struct prober *prober, struct probe *probe)
+static void hand_over(struct prober *prober, struct probe *probe)
 {
-    struct hf_buf *out = &probe->dialogue->out;
-    char *why = NULL;
+    const struct check *check = probe->job->check;
+    int64_t left = probe->began + check->timeout_ms - probe_now_ms();
+    struct conversation_request request = {.timeout_ms = check->timeout_ms,
+                                           .left_ms = left > 0 ? (uint32_t)left : 0,
+                                           .is_raw = probe->wire.is_raw,
+                                           .at = probe->job->at};
+    struct hf_descriptors fds = {0};
+    struct hf_error *error = secure_open_files(check, &fds);
 
-    while (out->length > 0) {
-        size_t length = out->length;
-
-        if (!go_on(prober, probe, wire_send(&probe->wire, out->data, &length, &why), &why))
-            return false;
-        memmove(out->data, out->data + length, out->length - length);
-        out->length -= length;
+    if (error == NULL) {
+        fds.at[fds.count++] = probe->wire.fd;
+        probe->wire.fd = -1;
+        error = sandbox_ask(prober->sandbox, probe, &request, check, probe->password, &fds);
     }
-    if (probe->dialogue->judged) {
-        tell_verdict(prober, probe);
-    } else if (probe->dialogue->after_tls.length > 0) {
-        probe->stage = STAGE_TLS;
-        watch(prober, probe, probe->wire.fd, EPOLLOUT, EPOLL_CTL_MOD);
-    } else {
-        return true;
-    }
-    return false;
-}
-
-static void listen_to(struct prober *prober, struct probe *probe)
-{
-    char bytes[READ_AT_ONCE], *why = NULL;
-    bool more = true;
-    size_t length;
-
-    while (more) {
-        if (!go_on(prober, probe, wire_read(&probe->wire, bytes, sizeof(bytes), &length, &more, &why), &why))
-            return;
-        dialogue_take(probe->dialogue, bytes, length);
-        if (!say(prober, probe))
-            return;
-    }
-}
-
-static void begin_talk(struct prober *prober, struct probe *probe)
-{
-    const struct check_job *job = probe->job;
-
-    probe->stage = STAGE_TALK;
-    if (!dialogue_is_needed(job->check, &job->at)) {
-        tell(prober, probe, PROBE_GOOD, NULL, -1);
+    if (error != NULL) {
+        tell_impossible(prober, probe, error);
         return;
     }
-    if (probe->dialogue == NULL) {
-        probe->dialogue = hf_calloc(1, sizeof(*probe->dialogue));
-        dialogue_begin(probe->dialogue, job->check, &job->at, ++prober->number,
-                       &(struct dialogue_secrets){probe->password, probe->nonce});
-    } else { /* the dialogue continues after starting TLS */
-        hf_buf_add(&probe->dialogue->out, probe->dialogue->after_tls.data, probe->dialogue->after_tls.length);
-        hf_buf_reset(&probe->dialogue->after_tls);
-    }
-    if (say(prober, probe))
-        watch(prober, probe, probe->wire.fd, EPOLLIN, EPOLL_CTL_MOD);
+    probe->stage = STAGE_SANDBOX;
+    probe->id = request.id;
+}
+
+/* Takes ownership of why. */
+static void go_on(struct prober *prober, struct probe *probe, enum wire_result result, char *why)
+{
+    if (result == WIRE_BAD || result == WIRE_IMPOSSIBLE)
+        tell(prober, probe, result == WIRE_BAD ? PROBE_BAD : PROBE_IMPOSSIBLE, why, -1);
+    else if (result != WIRE_DONE)
+        watch(prober, probe, probe->wire.fd, EPOLLOUT);
+    else if (needs_sandbox(probe->job))
+        hand_over(prober, probe);
+    else
+        tell(prober, probe, PROBE_GOOD, NULL, -1);
 }
 
 static void on_socket(struct prober *prober, struct probe *probe, uint32_t events)
 {
-    const struct check_job *job = probe->job;
     char *why = NULL;
+    enum wire_result result =
+        (events & (EPOLLERR | EPOLLHUP)) != 0 ? wire_connected(&probe->wire, &why) : WIRE_DONE;
 
-    if (probe->stage == STAGE_TALK) {
-        if ((events & EPOLLOUT) == 0 || say(prober, probe))
-            listen_to(prober, probe);
-        return;
-    }
-    if (probe->stage == STAGE_CONNECT) {
-        if ((events & (EPOLLERR | EPOLLHUP)) != 0 &&
-            !go_on(prober, probe, wire_connected(&probe->wire, &why), &why))
-            return;
-        if (job->check->proxy != 0 &&
-            !go_on(prober, probe, wire_announce(&probe->wire, job->check->proxy, &why), &why))
-            return;
-        probe->stage = STAGE_TLS;
-    }
-    if (!job->check->tls || (check_negotiates_tls(job->check) && probe->dialogue == NULL) ||
-        go_on(prober, probe, wire_secure(&probe->wire, prober->secure, job->check, &job->at, &why), &why))
-        begin_talk(prober, probe);
-}
-
-static char *new_nonce(void)
-{
-    uint64_t bits[2];
-
-    hf_random(bits, sizeof(bits));
-    return hf_asprintf("%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
+    if (result == WIRE_DONE && probe->job->check->proxy != 0)
+        result = wire_announce(&probe->wire, probe->job->check->proxy, &why);
+    /* Closing does not remove a socket from the set while another process has it. */
+    if (result == WIRE_DONE && needs_sandbox(probe->job))
+        epoll_ctl(prober->epoll, EPOLL_CTL_DEL, probe->wire.fd, NULL);
+    go_on(prober, probe, result, why);
 }
 
 static void begin_connection(struct prober *prober, struct probe *probe)
@@ -248,18 +183,16 @@ static void begin_connection(struct prober *prober, struct probe *probe)
     char *why = NULL;
     enum wire_result result;
 
+    if (error == NULL && needs_sandbox(probe->job)) {
+        error = sandbox_start(prober->sandbox); /* before connections can use up the descriptors */
+        probe->began = probe_now_ms();
+    }
     if (error != NULL) {
         tell_impossible(prober, probe, error);
         return;
     }
-    if (probe->password != NULL)
-        probe->nonce = new_nonce();
     result = wire_open(&probe->wire, probe->job->check, &probe->job->at, &probe->job->detour, &why);
-    if (result == WIRE_BAD || result == WIRE_IMPOSSIBLE)
-        go_on(prober, probe, result, &why);
-    else if (watch(prober, probe, probe->wire.fd, result == WIRE_DONE ? EPOLLIN : EPOLLOUT, EPOLL_CTL_ADD) &&
-             result == WIRE_DONE)
-        begin_talk(prober, probe);
+    go_on(prober, probe, result, why);
 }
 
 /* --- scripts and files --- */
@@ -275,7 +208,7 @@ static void on_script(struct prober *prober, struct probe *probe)
         drop(prober, probe);
         return;
     }
-    probe->stage = STAGE_TALK; /* the script has exited, so end() must not kill it */
+    probe->stage = STAGE_DONE; /* the script has exited, so end() must not kill it */
     reason = script_verdict(probe->script, &weight);
     tell(prober, probe, reason == NULL ? PROBE_GOOD : PROBE_BAD, reason, weight);
 }
@@ -292,7 +225,7 @@ static void begin_script(struct prober *prober, struct probe *probe)
     probe->stage = STAGE_SCRIPT;
     script_fds(probe->script, fds);
     for (int i = 0; i < 3; i++)
-        if (!watch(prober, probe, fds[i], EPOLLIN, EPOLL_CTL_ADD))
+        if (!watch(prober, probe, fds[i], EPOLLIN))
             return;
 }
 
@@ -323,6 +256,8 @@ static void on_event(struct prober *prober, const struct epoll_event *event)
 
     if (event->data.ptr == prober)
         (void)!read(prober->timer, &times, sizeof(times));
+    else if (event->data.ptr == prober->sandbox)
+        sandbox_turn(prober->sandbox);
     else if (probe != NULL && probe->script != NULL)
         on_script(prober, probe);
     else if (probe != NULL)
@@ -378,14 +313,9 @@ void probe_begin(struct prober *prober, struct check_job *job)
 void probe_expire(struct prober *prober, struct check_job *job)
 {
     struct probe *probe = job->probe;
-    const char *what = probe->stage == STAGE_SCRIPT ? "did not end"
-                       : probe->stage == STAGE_TLS  ? "no TLS handshake"
-                       : probe->dialogue != NULL    ? probe->dialogue->awaits
-                                                    : "no connection";
+    const char *what = probe->stage == STAGE_SCRIPT ? "did not end" : "no connection";
 
-    if (probe->dialogue != NULL && probe->dialogue->patient)
-        tell(prober, probe, PROBE_GOOD, NULL, -1);
-    else
+    if (probe->stage != STAGE_SANDBOX) /* which reports its own timeouts */
         tell(prober, probe, PROBE_BAD, hf_asprintf("%s within %u ms", what, job->check->timeout_ms), -1);
 }
 
@@ -402,12 +332,12 @@ struct prober *prober_new(probe_result *result, void *context)
 
     prober->result = result;
     prober->context = context;
-    prober->secure = secure_new();
     prober->epoll = epoll_create1(EPOLL_CLOEXEC);
     prober->timer = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
     if (prober->epoll < 0 || prober->timer < 0 ||
         epoll_ctl(prober->epoll, EPOLL_CTL_ADD, prober->timer, &event) != 0)
         abort();
+    prober->sandbox = sandbox_new(prober->epoll, on_sandbox, prober);
     return prober;
 }
 
@@ -421,8 +351,8 @@ void prober_free(struct prober *prober)
             probe->job->probe = NULL;
         drop(prober, probe);
     }
+    sandbox_free(prober->sandbox);
     close(prober->timer);
     close(prober->epoll);
-    secure_free(prober->secure);
     free(prober);
 }

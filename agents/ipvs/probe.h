@@ -5,6 +5,8 @@
 #ifndef HF_IPVS_PROBE_H
 #define HF_IPVS_PROBE_H
 
+#include <time.h>
+
 #include "agents/ipvs/checks.h"
 
 struct prober;
@@ -20,6 +22,14 @@ enum probe_outcome {
 typedef void probe_result(void *context, struct check_job *job, enum probe_outcome outcome,
                           const char *reason, int weight);
 
+static inline int64_t probe_now_ms(void)
+{
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
 struct prober *prober_new(probe_result *result, void *context);
 /* Cancels all probes.  Accepts NULL. */
 void prober_free(struct prober *prober);
@@ -33,7 +43,7 @@ void prober_turn(struct prober *prober, int wait_ms);
 
 /* Starts a probe.  The result may be reported before this function returns. */
 void probe_begin(struct prober *prober, struct check_job *job);
-/* Ends a probe that has timed out, and reports its result. */
+/* Ends a probe that has timed out.  Its result is reported now or in a later turn. */
 void probe_expire(struct prober *prober, struct check_job *job);
 /* Cancels the job's probe, if it has one, without reporting a result. */
 void probe_cancel(struct prober *prober, struct check_job *job);

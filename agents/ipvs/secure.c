@@ -6,6 +6,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 #include <string.h>
@@ -13,7 +14,10 @@
 
 #include "lib/alloc.h"
 
-enum { CONTEXTS = 32, FILES = 3, NAME_MOST = 256 };
+enum { CONTEXTS = 32, NAME_MOST = 256 };
+enum { AUTHORITY, CERTIFICATE, KEY, FILES };
+
+static const char *const roles[FILES] = {"the authority", "the certificate", "the key"};
 
 struct entry {
     char *names[FILES]; /* CA, certificate, key; NULL: none */
@@ -131,22 +135,67 @@ static struct hf_error *cannot_use(const char *what, const char *file)
     return error;
 }
 
-static struct hf_error *load(SSL_CTX *context, char *const names[FILES])
+static bool is_file(char *const names[FILES], int i)
 {
-    const char *ca = names[0], *certificate = names[1], *key = names[2] != NULL ? names[2] : names[1];
+    return names[i] != NULL &&
+           (i == AUTHORITY ? strcmp(names[i], "system") != 0 : names[CERTIFICATE] != NULL);
+}
 
-    ERR_clear_error();
-    if (ca != NULL && (strcmp(ca, "system") == 0 ? SSL_CTX_set_default_verify_paths(context)
-                                                 : SSL_CTX_load_verify_file(context, ca)) != 1)
-        return cannot_use("the authority", ca);
-    if (certificate != NULL && SSL_CTX_use_certificate_chain_file(context, certificate) != 1)
-        return cannot_use("the certificate", certificate);
-    if (certificate != NULL && SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) != 1)
-        return cannot_use("the key", key);
+struct hf_error *secure_open_files(const struct check *check, struct hf_descriptors *files)
+{
+    char *const names[FILES] = {check->ca, check->certificate, check->key};
+
+    for (int i = 0; i < FILES; i++) {
+        int fd, number;
+
+        if (!is_file(names, i))
+            continue;
+        fd = open(names[i], O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+        if (fd < 0) {
+            number = errno;
+            hf_descriptors_close(files);
+            return hf_error_errno(number, "%s %s cannot be used", roles[i], names[i]);
+        }
+        files->at[files->count++] = fd;
+    }
     return NULL;
 }
 
-static struct hf_error *fill(struct secure *secure, struct entry *entry)
+static struct hf_error *load_copies(SSL_CTX *context, char *const names[FILES],
+                                    const struct hf_file_copy copies[FILES])
+{
+    int key = names[KEY] != NULL ? KEY : CERTIFICATE;
+
+    ERR_clear_error();
+    if (names[AUTHORITY] != NULL &&
+        (is_file(names, AUTHORITY) ? SSL_CTX_load_verify_file(context, copies[AUTHORITY].path)
+                                   : SSL_CTX_set_default_verify_paths(context)) != 1)
+        return cannot_use(roles[AUTHORITY], names[AUTHORITY]);
+    if (names[CERTIFICATE] == NULL)
+        return NULL;
+    if (SSL_CTX_use_certificate_chain_file(context, copies[CERTIFICATE].path) != 1)
+        return cannot_use(roles[CERTIFICATE], names[CERTIFICATE]);
+    if (SSL_CTX_use_PrivateKey_file(context, copies[key].path, SSL_FILETYPE_PEM) != 1)
+        return cannot_use(roles[KEY], names[key]);
+    return NULL;
+}
+
+static struct hf_error *load(SSL_CTX *context, char *const names[FILES], const struct hf_descriptors *files)
+{
+    struct hf_file_copy copies[FILES] = {{0}};
+    struct hf_error *error = NULL;
+
+    for (int i = 0, next = 0; i < FILES && error == NULL; i++)
+        if (is_file(names, i) && !hf_file_copy_make(files->at[next++], &copies[i]))
+            error = hf_error_errno(errno, "%s %s cannot be used", roles[i], names[i]);
+    if (error == NULL)
+        error = load_copies(context, names, copies);
+    for (int i = 0; i < FILES; i++)
+        hf_file_copy_free(&copies[i]);
+    return error;
+}
+
+static struct hf_error *fill(struct secure *secure, struct entry *entry, const struct hf_descriptors *files)
 {
     SSL_CTX *context = SSL_CTX_new(TLS_client_method());
 
@@ -159,7 +208,7 @@ static struct hf_error *fill(struct secure *secure, struct entry *entry)
     SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF | SSL_OP_NO_TICKET);
     SSL_CTX_set_verify(context, entry->names[0] != NULL ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, on_verified);
     SSL_CTX_set_app_data(context, secure);
-    return load(context, entry->names);
+    return load(context, entry->names, files);
 }
 
 static bool same_text(const char *a, const char *b)
@@ -167,7 +216,8 @@ static bool same_text(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-static struct hf_error *find(struct secure *secure, const struct check *check, SSL_CTX **context)
+static struct hf_error *find(struct secure *secure, const struct check *check,
+                             const struct hf_descriptors *files, SSL_CTX **context)
 {
     char *const names[FILES] = {check->ca, check->certificate, check->key};
     struct timespec changed[FILES] = {{0}};
@@ -175,8 +225,8 @@ static struct hf_error *find(struct secure *secure, const struct check *check, S
     struct hf_error *error;
     struct stat status;
 
-    for (int i = 0; i < FILES; i++)
-        if (names[i] != NULL && stat(names[i], &status) == 0)
+    for (size_t i = 0; i < files->count && i < FILES; i++)
+        if (fstat(files->at[i], &status) == 0)
             changed[i] = status.st_mtim;
     for (int i = 0; i < CONTEXTS; i++) {
         struct entry *entry = &secure->entries[i];
@@ -197,7 +247,7 @@ static struct hf_error *find(struct secure *secure, const struct check *check, S
     for (int i = 0; i < FILES; i++)
         oldest->names[i] = hf_strdup(names[i]);
     oldest->used = ++secure->turn;
-    error = fill(secure, oldest);
+    error = fill(secure, oldest, files);
     *context = oldest->context;
     if (error != NULL)
         clear(oldest);
@@ -208,8 +258,11 @@ struct hf_error *secure_check_files(const struct check *check)
 {
     struct secure *secure = secure_new();
     SSL_CTX *context;
-    struct hf_error *error = find(secure, check, &context);
+    HF_CLEANUP(hf_descriptors_close) struct hf_descriptors files = {0};
+    struct hf_error *error = secure_open_files(check, &files);
 
+    if (error == NULL)
+        error = find(secure, check, &files, &context);
     secure_free(secure);
     return error;
 }
@@ -237,11 +290,12 @@ static void expect_name(SSL *ssl, const struct check *check, const struct endpoi
     X509_VERIFY_PARAM_set1_host(verify, name, 0);
 }
 
-struct hf_error *secure_connect(struct secure *secure, const struct check *check, const struct endpoint *at,
-                                int fd, SSL **ssl)
+struct hf_error *secure_connect(struct secure *secure, const struct check *check,
+                                const struct hf_descriptors *files, const struct endpoint *at, int fd,
+                                SSL **ssl)
 {
     SSL_CTX *context;
-    struct hf_error *error = find(secure, check, &context);
+    struct hf_error *error = find(secure, check, files, &context);
 
     *ssl = NULL;
     if (error != NULL)

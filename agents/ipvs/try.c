@@ -2,7 +2,6 @@
 #include "agents/ipvs/try.h"
 
 #include <stdlib.h>
-#include <time.h>
 
 #include "agents/ipvs/probe.h"
 #include "lib/alloc.h"
@@ -27,14 +26,6 @@ struct trials {
     size_t count, waiting; /* waiting: outstanding results of servers and agents */
 };
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
-
 static void settle(struct trials *trials, struct trial *trial, enum trial_state state, const char *reason)
 {
     trial->state = state;
@@ -51,7 +42,7 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
     size_t count;
     void *const *users = check_users(job, &count);
 
-    checks_result(trials->checks, job, reason, weight, now_ms());
+    checks_result(trials->checks, job, reason, weight, probe_now_ms());
     for (size_t i = 0; i < count; i++) {
         struct trial *trial = users[i];
 
@@ -76,7 +67,7 @@ static void on_drop(void *context, struct check_job *job)
 
 static void begin(struct trials *trials, const struct service *service)
 {
-    int64_t now = now_ms();
+    int64_t now = probe_now_ms();
 
     trials->count = trials->waiting = service->count;
     trials->at = hf_calloc(service->count, sizeof(*trials->at));
@@ -99,10 +90,10 @@ static void ask(struct trials *trials, struct prober *prober)
     struct check_job *job;
 
     while (trials->waiting > 0) {
-        int64_t now = now_ms(), wait = checks_deadline(trials->checks) - now;
+        int64_t now = probe_now_ms(), wait = checks_deadline(trials->checks) - now;
 
         prober_turn(prober, wait < 0 ? 0 : wait < WAIT_MS ? (int)wait : WAIT_MS);
-        for (now = now_ms(); (job = checks_next(trials->checks, now)) != NULL;) {
+        for (now = probe_now_ms(); (job = checks_next(trials->checks, now)) != NULL;) {
             if (job->probe != NULL)
                 probe_expire(prober, job);
             else

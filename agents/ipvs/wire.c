@@ -192,19 +192,10 @@ static enum wire_result tls_result(const struct wire *wire, int result, wire_rea
     return WIRE_BAD;
 }
 
-enum wire_result wire_secure(struct wire *wire, struct secure *secure, const struct check *check,
-                             const struct endpoint *at, wire_reason *why)
+enum wire_result wire_secure(struct wire *wire, wire_reason *why)
 {
-    struct hf_error *error = NULL;
     int result;
 
-    if (wire->ssl == NULL)
-        error = secure_connect(secure, check, at, wire->fd, &wire->ssl);
-    if (error != NULL) {
-        *why = hf_strdup(hf_error_text(error));
-        hf_error_free(error);
-        return WIRE_IMPOSSIBLE;
-    }
     ERR_clear_error();
     errno = 0;
     result = SSL_do_handshake(wire->ssl);

@@ -32,9 +32,8 @@ enum wire_result wire_open(struct wire *wire, const struct check *check, const s
 enum wire_result wire_connected(const struct wire *wire, wire_reason *why);
 /* Once it is connected: sends the PROXY protocol header of that version. */
 enum wire_result wire_announce(struct wire *wire, int version, wire_reason *why);
-/* The TLS handshake, to be called until it is done. */
-enum wire_result wire_secure(struct wire *wire, struct secure *secure, const struct check *check,
-                             const struct endpoint *at, wire_reason *why);
+/* The TLS handshake on wire->ssl, to be called until it is done. */
+enum wire_result wire_secure(struct wire *wire, wire_reason *why);
 /* Sends up to *length bytes, and sets *length to the number sent. */
 enum wire_result wire_send(struct wire *wire, const char *bytes, size_t *length, wire_reason *why);
 /* Sets *length to 0 at the end of a stream.  *more means that data is buffered which poll() cannot see. */
