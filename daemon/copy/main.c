@@ -2,7 +2,8 @@
  *
  * holdfastd starts it if there are lock servers, and sends orders on its standard input (orders.h).  It exits
  * when that input is closed.  It starts early so that the servers' names are resolved before they are needed.
- * It is a separate program so that holdfastd does not need TLS.
+ * It is a separate program so that holdfastd does not need TLS.  It gives up root before it connects, and
+ * gets its files through opener.h.
  *
  * keeper.h makes the decisions.  This file handles the connections and the configuration. */
 #include <errno.h>
@@ -13,23 +14,26 @@
 
 #include "arbiter/copywire.h"
 #include "daemon/copy/keeper.h"
+#include "daemon/copy/opener.h"
 #include "daemon/copy/orders.h"
 #include "daemon/copy/remote.h"
 #include "daemon/guardd/config.h"
 #include "daemon/guardd/server_paths.h"
-#include "lib/ini.h"
 #include "lib/log.h"
+#include "lib/privilege.h"
 #include "lib/program.h"
 #include "lib/random.h"
 
-enum { PAUSE_MS = 50, NAMES_MS = 5000, DAEMON = 0, CONFIG_FILE_MAX = 64 * 1024 };
+#define NAME "holdfast-copy" /* of the program and of its user */
+
+enum { PAUSE_MS = 50, NAMES_MS = 5000, DAEMON = 0 };
 
 _Static_assert((int)GUARD_SERVERS_MAX <= (int)KEEPER_SERVERS_MAX, "the keeper has room for all servers");
 
 struct copy {
-    const char *path; /* of guard.conf */
-    char *text;       /* its content when last read; NULL: not read yet */
-    char *networks;   /* the text of GUARD_NETWORKS that the servers follow */
+    struct opener opener;
+    char *text;     /* guard.conf when last read; NULL: not read yet */
+    char *networks; /* the text of GUARD_NETWORKS that the servers follow */
     struct guard_config config;
     struct tls_client_config tls;
     struct remote *servers[GUARD_SERVERS_MAX];
@@ -99,6 +103,7 @@ static struct hf_error *take_servers(struct copy *copy)
 
         if (error != NULL)
             return error;
+        remote_set_tls_factory(copy->servers[i], opener_new_tls, &copy->opener);
         names[i] = remote_name(copy->servers[i]);
         copy->count++;
     }
@@ -106,32 +111,23 @@ static struct hf_error *take_servers(struct copy *copy)
     return NULL;
 }
 
-/* Reads guard.conf, followed by the file of automatically arranged lock servers if that exists. */
-static struct hf_error *read_texts(const char *path, char **text)
-{
-    HF_CLEANUP(hf_freep) char *configured = NULL;
-    HF_CLEANUP(hf_freep) char *arranged = NULL;
-    struct hf_error *error = hf_ini_read(path, CONFIG_FILE_MAX, &configured);
-
-    if (error == NULL && access(GUARD_ARRANGED, F_OK) == 0)
-        error = hf_ini_read(GUARD_ARRANGED, CONFIG_FILE_MAX, &arranged);
-    if (error == NULL)
-        *text = hf_asprintf("%s%s", configured, arranged == NULL ? "" : arranged);
-    return error;
-}
-
 /* Reads the configuration as the guard does.  Names are resolved when the configuration changes, not when a
  * machine is lost, because that machine may have been the name server. */
 static struct hf_error *read_config(struct copy *copy)
 {
-    HF_CLEANUP(hf_freep) char *text = NULL;
+    HF_CLEANUP(hf_freep) char *configured = NULL, *arranged = NULL, *text = NULL;
     struct guard_config config;
-    struct hf_error *error = read_texts(copy->path, &text);
+    struct hf_error *error = opener_read(&copy->opener, copy->opener.config, false, &configured);
 
-    if (error != NULL || (copy->text != NULL && strcmp(copy->text, text) == 0))
+    if (error == NULL)
+        error = opener_read(&copy->opener, GUARD_ARRANGED, true, &arranged);
+    if (error != NULL)
         return error;
+    text = hf_asprintf("%s%s", configured, arranged);
+    if (copy->text != NULL && strcmp(copy->text, text) == 0)
+        return NULL;
     guard_config_init(&config);
-    error = guard_config_read(copy->path, &config);
+    error = guard_config_take(configured, copy->opener.config, arranged, &config);
     if (error == NULL)
         error = guard_config_resolve(&config, 0);
     if (error != NULL) {
@@ -192,9 +188,11 @@ static void hear_servers(struct copy *copy)
 /* Names are not looked up again for this. */
 static struct hf_error *read_networks(struct copy *copy)
 {
-    HF_CLEANUP(hf_freep) char *before = copy->networks;
+    HF_CLEANUP(hf_freep) char *before = HF_STEAL(copy->networks);
 
-    copy->networks = server_paths_read_networks();
+    hf_error_free(opener_read(&copy->opener, GUARD_NETWORKS, true, &copy->networks));
+    if (copy->networks == NULL)
+        copy->networks = hf_strdup("");
     if (copy->text == NULL || strcmp(before, copy->networks) == 0)
         return NULL;
     drop_remotes(copy);
@@ -265,7 +263,7 @@ static int next_look(const struct copy *copy)
 static void serve(struct copy *copy)
 {
     for (bool there = true; there;) {
-        struct pollfd polls[GUARD_SERVERS_MAX + 1];
+        struct pollfd polls[GUARD_SERVERS_MAX + 2];
 
         if (copy->text == NULL)
             hf_error_free(read_config(copy)); /* errors are reported when a copy is opened */
@@ -273,8 +271,13 @@ static void serve(struct copy *copy)
             (struct pollfd){.fd = DAEMON, .events = (short)(POLLIN | (copy->out.length > 0 ? POLLOUT : 0))};
         for (unsigned i = 0; i < copy->count; i++)
             polls[i] = remote_poll(copy->servers[i]);
-        if (poll(polls, copy->count + 1, next_look(copy)) < 0 && errno != EINTR)
+        polls[copy->count + 1] = (struct pollfd){.fd = copy->opener.channel};
+        if (poll(polls, copy->count + 2, next_look(copy)) < 0 && errno != EINTR)
             return;
+        if (polls[copy->count + 1].revents != 0) {
+            hf_error_log("exiting because holdfast-keys has ended");
+            return;
+        }
         for (unsigned i = 0; i < copy->count; i++)
             if (polls[i].fd >= 0)
                 remote_step(copy->servers[i], polls[i].revents);
@@ -298,11 +301,20 @@ static uint64_t seed(void)
 
 int main(int argc, char **argv)
 {
-    struct copy copy = {.path = argc > 1 ? argv[1] : GUARD_CONFIG, .keeper = keeper_new(seed())};
+    struct copy copy = {0};
+    struct hf_error *error;
 
-    hf_daemon_begin("holdfast-copy", false, false);
-    copy.networks = server_paths_read_networks();
+    closefrom(STDERR_FILENO + 1); /* holdfastd's libraries may have left privileged sockets open. */
+    hf_daemon_begin(NAME, false, false);
+    error = opener_start(&copy.opener, argc > 1 ? argv[1] : GUARD_CONFIG);
+    if (error == NULL)
+        error = hf_privilege_drop(NAME);
+    if (error != NULL)
+        return hf_daemon_fail(NAME, error);
+    copy.keeper = keeper_new(seed());
+    hf_error_free(read_networks(&copy));
     serve(&copy);
+    opener_stop(&copy.opener);
     free(copy.networks);
     forget_servers(&copy);
     keeper_free(copy.keeper);

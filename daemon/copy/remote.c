@@ -29,6 +29,8 @@ struct path {
 
 struct remote {
     const struct tls_client_config *config;
+    remote_tls_factory *factory; /* or NULL */
+    void *factory_context;
     struct tls_client *tls; /* of this connection */
     char *server, *name, *why;
     struct path paths[PATHS_MAX];
@@ -80,6 +82,12 @@ struct hf_error *remote_new(const struct tls_client_config *tls, const char *ser
     else
         *result = remote;
     return error;
+}
+
+void remote_set_tls_factory(struct remote *remote, remote_tls_factory *factory, void *context)
+{
+    remote->factory = factory;
+    remote->factory_context = context;
 }
 
 static void end_attempts(struct remote *remote)
@@ -228,7 +236,9 @@ static bool choose_path(struct remote *remote)
 /* Starts TLS with the current keys and certificates. */
 static bool begin_tls(struct remote *remote)
 {
-    struct hf_error *error = tls_client_new(remote->config, &remote->tls);
+    struct hf_error *error = remote->factory != NULL
+                                 ? remote->factory(remote->factory_context, remote->config, &remote->tls)
+                                 : tls_client_new(remote->config, &remote->tls);
 
     if (error != NULL) {
         remote_close(remote, hf_error_text(error));

@@ -16,6 +16,10 @@ struct hf_error *remote_new(const struct tls_client_config *tls, const char *ser
                             struct remote **remote) HF_MUST_CHECK;
 /* Adds another address of the same server, up to PATHS_MAX in all.  HF_REFUSED if the address is invalid. */
 struct hf_error *remote_add_path(struct remote *remote, const char *server) HF_MUST_CHECK;
+/* Replaces tls_client_new(), for a process that cannot open those files itself. */
+typedef struct hf_error *remote_tls_factory(void *context, const struct tls_client_config *config,
+                                            struct tls_client **client);
+void remote_set_tls_factory(struct remote *remote, remote_tls_factory *factory, void *context);
 /* NULL is fine. */
 void remote_free(struct remote *remote);
 

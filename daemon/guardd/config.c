@@ -317,18 +317,18 @@ static void add_arbiter_paths(struct guard_config *config)
 }
 
 /* It has a key; what guard.conf may have of certificates was for other servers. */
-static struct hf_error *read_arranged(struct guard_config *config)
+static struct hf_error *read_arranged(struct guard_config *config, const char *given)
 {
-    char *text HF_CLEANUP(hf_freep) = NULL, *arbiter;
+    char *text HF_CLEANUP(hf_freep) = hf_strdup(given), *arbiter;
     struct hf_error *error;
 
-    if (access(config->arranged, F_OK) != 0)
+    if (given != NULL ? *given == '\0' : access(config->arranged, F_OK) != 0)
         return NULL;
     hf_freep(&config->certificate);
     hf_freep(&config->private_key);
     hf_freep(&config->ca);
     arbiter = HF_STEAL(config->arbiter); /* it is one of those servers */
-    error = hf_ini_read(config->arranged, CONFIG_FILE_MAX, &text);
+    error = given != NULL ? NULL : hf_ini_read(config->arranged, CONFIG_FILE_MAX, &text);
     if (error == NULL)
         error = guard_config_parse(text, config->arranged, config);
     config->arbiter = arbiter;
@@ -347,6 +347,14 @@ struct hf_error *guard_config_read(const char *path, struct guard_config *config
 
     if (error != NULL)
         return hf_error_wrap(error, "the guard's configuration");
-    error = guard_config_parse(text, path, config);
-    return error != NULL || config->server_count > 0 || config->quorum ? error : read_arranged(config);
+    return guard_config_take(text, path, NULL, config);
+}
+
+struct hf_error *guard_config_take(const char *text, const char *path, const char *arranged,
+                                   struct guard_config *config)
+{
+    struct hf_error *error = guard_config_parse(text, path, config);
+
+    return error != NULL || config->server_count > 0 || config->quorum ? error
+                                                                       : read_arranged(config, arranged);
 }

@@ -59,6 +59,10 @@ struct guard_config {
 
 /* Sets the defaults. */
 void guard_config_init(struct guard_config *config);
+/* Like guard_config_read(), with the text of path and that of the arranged file.  The latter is "" if there
+ * is no such file, or NULL to read it. */
+struct hf_error *guard_config_take(const char *text, const char *path, const char *arranged,
+                                   struct guard_config *config) HF_MUST_CHECK;
 /* Reads path and, if they apply, the arranged servers.  HF_FAILED if a file is unreadable; HF_REFUSED, with
  * file and line, if its content is invalid. */
 struct hf_error *guard_config_read(const char *path, struct guard_config *config) HF_MUST_CHECK;

@@ -5,6 +5,7 @@
 # This kernel may have no IPVS, so a stand-in keeps the table.  tests/ipvs tests real traffic.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/balancer.sh"
+. "$top/tests/lab/privileges.sh"
 
 node_of() { # NODE: its balancer talks to the stand-in, and alerts go into a file
     stand_in_for_ipvs "$1" && on "$1" sh -s <<'SH'
@@ -84,7 +85,16 @@ check "7,900 are accepted" hf n1 --wait=60 configure ipvs id=large 10.77.0.101:8
 within 30 "and are in use" has_many n1
 check "that service is deleted" hf n1 --wait=60 configure delete large large-clone
 
+story "network input is parsed without privileges, although systemd started nothing"
+for name in holdfast-probe holdfast-copy; do
+    within 10 "$name is unprivileged" runs_with n1 $name "$(user_or_nobody n1 $name)" 0
+done
+probe=$(on n1 pgrep -x holdfast-probe)
+check "holdfast-probe is killed" on n1 kill -KILL "$probe"
+within 20 "another one starts" on n1 sh -c "pgrep -x holdfast-probe | grep -vx $probe"
+
 story "it is deleted"
 check "by its names" hf n1 --wait=60 configure delete ipvs ipvs-clone
 within 20 "the daemon has ended" sh -c '! lab exec n1 pgrep -f "^/usr/sbin/holdfast-checkd"'
+within 20 "and so has holdfast-probe" exits 1 on n1 pgrep -x holdfast-probe
 finish
