@@ -733,7 +733,8 @@ static struct hf_error *start(struct daemon *daemon)
     qb_loop_signal_handle handle;
     struct hf_error *error;
 
-    mkdir(HF_RUNDIR, 0755);
+    if (mkdir(HF_RUNDIR, 0755) == 0)
+        chmod(HF_RUNDIR, 0755); /* the umask would keep holdfast-webd from its socket there */
     daemon->loop = qb_loop_create();
     daemon->timer_at = INT64_MAX;
     daemon->schema = cib_schema_new();
