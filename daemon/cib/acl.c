@@ -2,59 +2,35 @@
  *
  * Permissions are evaluated on a copy of the CIB.  Each element's _private field points into `marks`, and the
  * offset holds the element's permission bits. */
-#include "daemon/cib/acl.h"
+#include "daemon/cib/acl-private.h"
 
-#include <libxml/xpath.h>
-#include <libxml/xpathInternals.h>
 #include <string.h>
 
-#include "lib/secret.h"
+#include "daemon/cib/acl_path.h"
 #include "lib/xml.h"
-#include "lib/xml_compat.h"
-
-enum { READ = 1, WRITE = 2, DENY = 4, MATCHED = 8 /* has a counterpart in the other tree */ };
-
-/* Limits an expensive XPath expression, so that it cannot block the daemon. */
-#define XPATH_STEPS 200000000UL
-
-struct permission {
-    unsigned kind;
-    char *xpath;
-};
-
-struct cib_acl {
-    char *user;
-    struct permission *permissions;
-    size_t count, capacity;
-};
 
 /* --- reading <acls> --- */
 
-static bool enabled(const xmlNode *configuration)
+const xmlNode *acl_switch(const xmlNode *cib)
+{
+    HF_XML_EACH (set, hf_xml_child(hf_xml_child(cib, "configuration"), "crm_config"), "cluster_property_set")
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), "enable-acl") == 0)
+                return pair;
+    return NULL;
+}
+
+static bool enabled(const xmlNode *cib)
 {
     bool value = false;
 
-    HF_XML_EACH (set, hf_xml_child(configuration, "crm_config"), "cluster_property_set")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), "enable-acl") == 0) {
-                hf_parse_bool(hf_xml_get(pair, "value"), &value);
-                return value;
-            }
-    return false;
+    hf_parse_bool(hf_xml_get(acl_switch(cib), "value"), &value);
+    return value;
 }
 
 bool cib_acl_concerns(const xmlNode *cib, const char *user)
 {
-    return user != NULL && strcmp(user, "root") != 0 && strcmp(user, "hacluster") != 0 &&
-           enabled(hf_xml_child(cib, "configuration"));
-}
-
-/* XPath strings have no escapes.  A value with both kinds of quotes matches nothing, but no id has both. */
-char *cib_acl_path(const char *attribute, const char *value)
-{
-    const char *quote = strchr(value, '\'') == NULL ? "'" : "\"";
-
-    return hf_asprintf("//*[@%s=%s%s%s]", attribute, quote, value, quote);
+    return user != NULL && strcmp(user, "root") != 0 && strcmp(user, "hacluster") != 0 && enabled(cib);
 }
 
 static void add_permission(struct cib_acl *acl, const xmlNode *element)
@@ -93,14 +69,11 @@ static bool is_meant(const xmlNode *holder, const struct cib_acl_user *user)
     return false;
 }
 
-struct cib_acl *cib_acl_new(const xmlNode *cib, const struct cib_acl_user *user)
+struct cib_acl *acl_read(const xmlNode *cib, const struct cib_acl_user *user)
 {
     const xmlNode *acls = hf_xml_child(hf_xml_child(cib, "configuration"), "acls");
-    struct cib_acl *acl;
+    struct cib_acl *acl = hf_calloc(1, sizeof(*acl));
 
-    if (!cib_acl_concerns(cib, user->name))
-        return NULL;
-    acl = hf_calloc(1, sizeof(*acl));
     acl->user = hf_strdup(user->name);
     HF_XML_EACH_ANY (holder, acls) {
         if (!is_meant(holder, user))
@@ -111,6 +84,11 @@ struct cib_acl *cib_acl_new(const xmlNode *cib, const struct cib_acl_user *user)
                 add_permission(acl, permission);
     }
     return acl;
+}
+
+struct cib_acl *cib_acl_new(const xmlNode *cib, const struct cib_acl_user *user)
+{
+    return cib_acl_concerns(cib, user->name) ? acl_read(cib, user) : NULL;
 }
 
 void cib_acl_free(struct cib_acl *acl)
@@ -131,16 +109,16 @@ void cib_acl_freep(struct cib_acl **acl)
 
 /* --- evaluating --- */
 
-static char marks[READ + WRITE + DENY + MATCHED + 1];
+static char marks[READ + WRITE + DENY + MATCHED + WAS_DENIED + 1];
 
-static unsigned said(const xmlNode *element)
+unsigned acl_marks(const xmlNode *element)
 {
     return element->_private == NULL ? 0 : (unsigned)((char *)element->_private - marks);
 }
 
-static void say(xmlNode *element, unsigned kind)
+void acl_mark(xmlNode *element, unsigned kind)
 {
-    element->_private = &marks[said(element) | kind];
+    element->_private = &marks[acl_marks(element) | kind];
 }
 
 /* A match on an attribute or on text applies to the whole enclosing element. */
@@ -153,37 +131,15 @@ static xmlNode *element_of(xmlNode *found)
     return found;
 }
 
-static void be_silent(void *context, hf_xml_error *error)
+bool acl_apply(xmlDoc *document, const struct permission *permission)
 {
-}
-
-/* Returns NULL if the expression is invalid or too expensive.  The caller frees the result. */
-static xmlXPathObject *evaluate(xmlDoc *document, const char *xpath)
-{
-    xmlXPathContext *context = xmlXPathNewContext(document);
-    xmlXPathObject *found;
-
-    context->error = be_silent;
-#if LIBXML_VERSION >= 20911
-    context->opLimit = XPATH_STEPS;
-#endif
-    found = xmlXPathEvalExpression((const xmlChar *)xpath, context);
-    xmlXPathFreeContext(context);
-    if (found != NULL && found->type == XPATH_NODESET)
-        return found;
-    xmlXPathFreeObject(found);
-    return NULL;
-}
-
-static bool mark(xmlDoc *document, const struct permission *permission)
-{
-    xmlXPathObject *found = evaluate(document, permission->xpath);
+    xmlXPathObject *found = cib_acl_evaluate(document, permission->xpath);
 
     for (int i = 0; found != NULL && found->nodesetval != NULL && i < found->nodesetval->nodeNr; i++) {
         xmlNode *element = element_of(found->nodesetval->nodeTab[i]);
 
         if (element != NULL)
-            say(element, permission->kind);
+            acl_mark(element, permission->kind);
     }
     xmlXPathFreeObject(found);
     return found != NULL;
@@ -197,23 +153,23 @@ static void prohibit_all(xmlNode *element)
 }
 
 /* Returns a copy marked with the permissions.  A deny rule that cannot be evaluated denies everything. */
-static xmlDoc *marked_copy(const struct cib_acl *acl, const xmlNode *cib)
+xmlDoc *acl_marked_copy(const struct cib_acl *acl, const xmlNode *cib)
 {
     xmlDoc *copy = xmlNewDoc((const xmlChar *)"1.0");
     bool closed = false;
 
     xmlDocSetRootElement(copy, xmlDocCopyNode((xmlNode *)cib, copy, 1));
     for (size_t i = 0; i < acl->count; i++)
-        closed |= !mark(copy, &acl->permissions[i]) && acl->permissions[i].kind == DENY;
+        closed |= !acl_apply(copy, &acl->permissions[i]) && acl->permissions[i].kind == DENY;
     if (closed)
         prohibit_all(xmlDocGetRootElement(copy));
     return copy;
 }
 
 /* An element's effective permissions, given those of its parent. */
-static unsigned permitted(const xmlNode *element, unsigned inherited)
+unsigned acl_permitted(const xmlNode *element, unsigned inherited)
 {
-    unsigned own = said(element);
+    unsigned own = acl_marks(element);
 
     if ((own & DENY) != 0)
         return 0;
@@ -222,9 +178,39 @@ static unsigned permitted(const xmlNode *element, unsigned inherited)
     return (own & READ) != 0 ? READ : inherited;
 }
 
-/* --- reading --- */
+/* The permissions of the element, or else of its nearest ancestor that has any. */
+unsigned acl_rights(const xmlNode *element)
+{
+    for (; element != NULL && element->type == XML_ELEMENT_NODE; element = element->parent)
+        if ((acl_marks(element) & (READ | WRITE | DENY)) != 0)
+            return acl_permitted(element, 0);
+    return 0;
+}
 
-static bool is_among(const char *name, const char *const *names, size_t count)
+bool cib_acl_may_write(const struct cib_acl *acl, const xmlNode *cib, const char *xpath)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *copy = acl_marked_copy(acl, cib);
+    xmlXPathObject *found = cib_acl_evaluate(copy, xpath);
+    int count = found == NULL || found->nodesetval == NULL ? 0 : found->nodesetval->nodeNr;
+    bool may = count > 0;
+
+    for (int i = 0; i < count; i++)
+        may &= (acl_rights(element_of(found->nodesetval->nodeTab[i])) & WRITE) != 0;
+    xmlXPathFreeObject(found);
+    return may;
+}
+
+bool acl_all_have(const xmlNode *element, unsigned right)
+{
+    HF_XML_EACH_ANY (child, element)
+        if (!acl_all_have(child, right))
+            return false;
+    return (acl_rights(element) & right) != 0;
+}
+
+/* --- finding elements --- */
+
+bool acl_is_among(const char *name, const char *const *names, size_t count)
 {
     for (size_t i = 0; i < count; i++)
         if (strcmp(name, names[i]) == 0)
@@ -232,298 +218,43 @@ static bool is_among(const char *name, const char *const *names, size_t count)
     return false;
 }
 
-static void keep_attributes(xmlNode *element, const char *const *names, size_t count)
+static void index_below(xmlHashTable *index, const xmlNode *parent)
 {
-    for (xmlAttr *attribute = element->properties, *next; attribute != NULL; attribute = next) {
-        next = attribute->next;
-        if (!is_among((const char *)attribute->name, names, count))
-            xmlRemoveProp(attribute);
+    static const char *const references[] = {"obj_ref", "resource_ref", "role"};
+
+    HF_XML_EACH_ANY (element, parent) {
+        const xmlChar *id = (const xmlChar *)hf_xml_get(element, "id");
+
+        if (id != NULL && !acl_is_among((const char *)element->name, references, HF_ARRAY_LENGTH(references)))
+            xmlHashAddEntry2(index, id, element->name, element);
+        index_below(index, element);
     }
 }
 
-/* Every program expects these elements, and their presence reveals nothing. */
-static bool is_frame(const xmlNode *element)
+xmlHashTable *acl_index(const xmlNode *cib)
 {
-    static const char *const frame[] = {"cib",   "configuration", "status",     "crm_config",
-                                        "nodes", "resources",     "constraints"};
-    int depth = 0;
+    xmlHashTable *index = xmlHashCreate(1024);
 
-    for (const xmlNode *parent = element->parent; parent != NULL && parent->type == XML_ELEMENT_NODE;
-         parent = parent->parent)
-        depth++;
-    return depth <= 2 && is_among((const char *)element->name, frame, HF_ARRAY_LENGTH(frame));
+    index_below(index, hf_xml_child(cib, "configuration"));
+    return index;
 }
 
-/* The content that was removed from the user's view. */
-struct hidden {
-    bool any;
-    char **values; /* of nvpairs */
-    size_t count, capacity;
-};
-
-static void note_value(struct hidden *hidden, const xmlNode *element)
+void acl_index_freep(xmlHashTable **index)
 {
-    const char *value = hf_xml_is(element, "nvpair") ? hf_xml_get(element, "value") : NULL;
-
-    if (value == NULL)
-        return;
-    hf_grow(&hidden->values, &hidden->capacity, hidden->count + 1, sizeof(*hidden->values));
-    hidden->values[hidden->count++] = hf_strdup(value);
+    xmlHashFree(*index, NULL);
 }
 
-static void hidden_clear(struct hidden *hidden)
+const xmlNode *acl_find(xmlHashTable *index, const xmlNode *like, const char *attribute)
 {
-    for (size_t i = 0; i < hidden->count; i++)
-        free(hidden->values[i]);
-    free(hidden->values);
+    const char *id = hf_xml_get(like, attribute);
+
+    return id == NULL ? NULL : xmlHashLookup2(index, (const xmlChar *)id, like->name);
 }
 
-/* Removes unreadable content.  Returns false if the element itself can be removed. */
-static bool purge(xmlNode *element, unsigned inherited, struct hidden *hidden)
+const xmlNode *acl_source(xmlHashTable *index, const xmlNode *element)
 {
-    static const char *const names[] = {"id"};
-    static const char *const versions[] = {"admin_epoch", "epoch", "num_updates", "validate-with",
-                                           "crm_feature_set"};
-    unsigned rights = permitted(element, inherited);
-    bool visible = (rights & READ) != 0 || is_frame(element);
+    const char *template = hf_xml_get(element, "template");
 
-    for (xmlNode *child = element->children, *next; child != NULL; child = next) {
-        next = child->next;
-        if (child->type != XML_ELEMENT_NODE)
-            continue;
-        if (purge(child, rights, hidden))
-            visible = true;
-        else
-            hf_xml_remove(child);
-    }
-    if ((rights & READ) == 0) {
-        if (!is_frame(element))
-            hidden->any = true;
-        note_value(hidden, element);
-        if (hf_xml_is(element, "cib"))
-            keep_attributes(element, versions, HF_ARRAY_LENGTH(versions));
-        else
-            keep_attributes(element, names, HF_ARRAY_LENGTH(names));
-    }
-    return visible;
-}
-
-/* A user could guess a hidden parameter from its digest. */
-static void remove_digests(xmlNode *element)
-{
-    if (hf_xml_is(element, "lrm_rsc_op") && hf_xml_get(element, "op-digest") != NULL) {
-        hf_xml_set(element, "op-digest", HF_SECRET_DIGEST);
-        hf_xml_set(element, "op-restart-digest", NULL);
-        hf_xml_set(element, "op-secure-digest", NULL);
-    }
-    HF_XML_EACH_ANY (child, element)
-        remove_digests(child);
-}
-
-/* A failed agent may have printed hidden values in its exit reason. */
-static void remove_from_reasons(xmlNode *element, const struct hidden *hidden)
-{
-    const char *reason = hf_xml_is(element, "lrm_rsc_op") ? hf_xml_get(element, "exit-reason") : NULL;
-
-    if (reason != NULL && *reason != '\0') {
-        HF_CLEANUP(hf_freep) char *text = hf_strdup(reason);
-
-        for (size_t i = 0; i < hidden->count; i++)
-            hf_secret_erase(text, hidden->values[i]);
-        hf_xml_set(element, "exit-reason", text);
-    }
-    HF_XML_EACH_ANY (child, element)
-        remove_from_reasons(child, hidden);
-}
-
-/* The command line of the last change may contain hidden values. */
-static void remove_origin(xmlNode *cib)
-{
-    hf_xml_set(cib, "update-client", NULL);
-}
-
-xmlDoc *cib_acl_visible(const struct cib_acl *acl, const xmlNode *cib, bool *whole)
-{
-    xmlDoc *copy = marked_copy(acl, cib);
-    xmlNode *root = xmlDocGetRootElement(copy);
-    struct hidden configuration = {.any = false}, status = {.any = false};
-    unsigned rights = permitted(root, 0);
-
-    HF_XML_EACH (section, root, "configuration")
-        purge(section, rights, &configuration);
-    HF_XML_EACH (section, root, "status")
-        purge(section, rights, &status);
-    purge(root, 0, &status);
-    if (configuration.any) {
-        remove_digests(root);
-        remove_from_reasons(root, &configuration);
-        remove_origin(root);
-    }
-    if (whole != NULL)
-        *whole = !configuration.any;
-    hidden_clear(&configuration);
-    hidden_clear(&status);
-    return copy;
-}
-
-/* --- writing --- */
-
-/* The permissions of the element, or else of its nearest ancestor that has any. */
-static unsigned rights_of(const xmlNode *element)
-{
-    for (; element != NULL && element->type == XML_ELEMENT_NODE; element = element->parent)
-        if ((said(element) & (READ | WRITE | DENY)) != 0)
-            return permitted(element, 0);
-    return 0;
-}
-
-bool cib_acl_may_write(const struct cib_acl *acl, const xmlNode *cib, const char *xpath)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *copy = marked_copy(acl, cib);
-    xmlXPathObject *found = evaluate(copy, xpath);
-    int count = found == NULL || found->nodesetval == NULL ? 0 : found->nodesetval->nodeNr;
-    bool may = count > 0;
-
-    for (int i = 0; i < count; i++)
-        may &= (rights_of(element_of(found->nodesetval->nodeTab[i])) & WRITE) != 0;
-    xmlXPathFreeObject(found);
-    return may;
-}
-
-struct check {
-    const struct cib_acl *acl;
-    struct hf_error *error;
-};
-
-/* Whether the element is a mere container, with no attribute other than its id. */
-static bool is_scaffold(const xmlNode *element)
-{
-    for (const xmlNode *parent = element; parent != NULL; parent = parent->parent)
-        if (hf_xml_is(parent, "acls"))
-            return false;
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next)
-        if (strcmp((const char *)attribute->name, "id") != 0)
-            return false;
-    return true;
-}
-
-/* known: the user can read the element or supplied it, so the error may name it. */
-static void refuse(struct check *check, const char *what, const xmlNode *element, bool known)
-{
-    const char *id = hf_xml_get(element, "id");
-
-    if (check->error != NULL)
-        return;
-    if (!known)
-        check->error =
-            hf_error_new(HF_REFUSED, "user %s may not do that: it would %s what this user may not see",
-                         check->acl->user, what);
-    else
-        check->error = hf_error_new(HF_REFUSED,
-                                    "user %s may not %s <%s%s%s%s>, expected a role that permits to write it",
-                                    check->acl->user, what, element->name, id != NULL ? " id=\"" : "",
-                                    id != NULL ? id : "", id != NULL ? "\"" : "");
-}
-
-static void check_new(struct check *check, const xmlNode *element, unsigned inherited)
-{
-    unsigned rights = permitted(element, inherited);
-
-    if ((rights & WRITE) == 0 && !is_scaffold(element))
-        refuse(check, "create", element, true);
-    HF_XML_EACH_ANY (child, element)
-        check_new(check, child, rights);
-}
-
-static void check_gone(struct check *check, const xmlNode *element, unsigned inherited)
-{
-    unsigned rights = permitted(element, inherited);
-
-    if ((rights & WRITE) != 0)
-        return;
-    if (!is_scaffold(element))
-        refuse(check, "remove", element, (rights & READ) != 0);
-    HF_XML_EACH_ANY (child, element)
-        check_gone(check, child, rights);
-}
-
-static bool same_attributes(const xmlNode *a, const xmlNode *b)
-{
-    size_t count = 0;
-
-    for (const xmlAttr *attribute = a->properties; attribute != NULL; attribute = attribute->next, count++) {
-        const char *name = (const char *)attribute->name, *other = hf_xml_get(b, name);
-
-        if (other == NULL || strcmp(other, hf_xml_get_or(a, name, "")) != 0)
-            return false;
-    }
-    for (const xmlAttr *attribute = b->properties; attribute != NULL; attribute = attribute->next)
-        count--;
-    return count == 0;
-}
-
-static bool is_same_thing(const xmlNode *a, const xmlNode *b)
-{
-    return xmlStrEqual(a->name, b->name) &&
-           strcmp(hf_xml_get_or(a, "id", ""), hf_xml_get_or(b, "id", "")) == 0;
-}
-
-/* Finds the next unmatched sibling with the same name and id as element. */
-static xmlNode *find_from(xmlNode *from, const xmlNode *element)
-{
-    for (xmlNode *each = from; each != NULL; each = hf_xml_next(each, NULL))
-        if ((said(each) & MATCHED) == 0 && is_same_thing(each, element))
-            return each;
-    return NULL;
-}
-
-static void compare(struct check *check, const xmlNode *before, const xmlNode *after,
-                    unsigned before_inherited, unsigned after_inherited)
-{
-    unsigned old = permitted(before, before_inherited), new = permitted(after, after_inherited);
-    xmlNode *expected = hf_xml_child(before, NULL);
-    bool moved = false;
-
-    HF_XML_EACH_ANY (child, after) {
-        xmlNode *was = find_from(expected, child);
-
-        if (was == NULL) {
-            was = find_from(hf_xml_child(before, NULL), child);
-            moved |= was != NULL;
-        } else {
-            expected = hf_xml_next(was, NULL);
-        }
-        if (was == NULL) {
-            check_new(check, child, new);
-            continue;
-        }
-        say(was, MATCHED);
-        compare(check, was, child, old, new);
-    }
-    HF_XML_EACH_ANY (child, before)
-        if ((said(child) & MATCHED) == 0)
-            check_gone(check, child, old);
-    if ((moved || !same_attributes(before, after)) && (old & new &WRITE) == 0)
-        refuse(check, "change", before, (old & READ) != 0);
-}
-
-struct hf_error *cib_acl_check(const struct cib_acl *acl, const xmlNode *before, const xmlNode *after)
-{
-    static const char *const sections[] = {"configuration", "status"};
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *old = marked_copy(acl, before);
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *new = marked_copy(acl, after);
-    const xmlNode *old_root = xmlDocGetRootElement(old), *new_root = xmlDocGetRootElement(new);
-    struct check check = {.acl = acl};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(sections); i++) {
-        const xmlNode *was = hf_xml_child(old_root, sections[i]), *is = hf_xml_child(new_root, sections[i]);
-
-        if (was != NULL && is != NULL)
-            compare(&check, was, is, permitted(old_root, 0), permitted(new_root, 0));
-        else if (is != NULL)
-            check_new(&check, is, permitted(new_root, 0));
-        else if (was != NULL)
-            check_gone(&check, was, permitted(old_root, 0));
-    }
-    return check.error;
+    return template != NULL ? xmlHashLookup2(index, (const xmlChar *)template, (const xmlChar *)"template")
+                            : acl_find(index, element, "id-ref");
 }

@@ -10,7 +10,14 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "daemon/cib/document.h"
 #include "lib/error.h"
+
+/* The property set that holds the web tokens.  Changing it requires write permission for the whole CIB. */
+#define CIB_ACL_TOKENS "holdfast-web-tokens"
+
+/* A query on behalf of another user is shorter than this, so the shell need not parse large requests. */
+enum { CIB_ACL_QUERY_MAX = 512 };
 
 struct cib_acl;
 
@@ -31,12 +38,23 @@ void cib_acl_freep(struct cib_acl **acl);
 /* Returns a copy of cib without unreadable content, and without digests that could reveal it.  Sets *whole
  * (may be NULL) if the entire configuration is readable. */
 xmlDoc *cib_acl_visible(const struct cib_acl *acl, const xmlNode *cib, bool *whole);
+/* The same for the <cib> of an old revision, under the rules in cib.  An element stays hidden if it is hidden
+ * now under another path, or if it was denied then and no longer exists. */
+xmlDoc *cib_acl_visible_revision(const struct cib_acl_user *user, const xmlNode *cib, const xmlNode *old);
+/* The <restrictions> element of doc/control.md, which lists the hidden parameters.  The caller frees it. */
+xmlNode *cib_acl_restrictions(const struct cib_acl *acl, const xmlNode *cib);
+/* A copy of an error about cib, with the ids of hidden elements masked. */
+struct hf_error *cib_acl_conceal(const struct cib_acl *acl, const xmlNode *cib,
+                                 const struct hf_error *error) HF_MUST_CHECK;
+
+/* HF_REFUSED if an operation of the <change> overwrites something hidden.  Call this before trying the
+ * change, whose outcome would tell the user whether a guessed value was right. */
+struct hf_error *cib_acl_check_targets(const struct cib_acl *acl, const struct cib_document *document,
+                                       const xmlNode *change) HF_MUST_CHECK;
 /* Checks that the user may change the <cib> before into after.  HF_REFUSED names the forbidden change. */
 struct hf_error *cib_acl_check(const struct cib_acl *acl, const xmlNode *before,
                                const xmlNode *after) HF_MUST_CHECK;
 /* Whether the user may write everything that xpath finds in cib; false if it finds nothing. */
 bool cib_acl_may_write(const struct cib_acl *acl, const xmlNode *cib, const char *xpath);
-/* Returns the XPath of all elements whose attribute (id or uname) has this value.  The caller frees it. */
-char *cib_acl_path(const char *attribute, const char *value);
 
 #endif

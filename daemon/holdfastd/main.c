@@ -553,6 +553,7 @@ static void on_request(void *context, uint64_t client, const char *user, const c
 {
     struct daemon *daemon = context;
     struct node_event event = {.type = NODE_REQUEST};
+    HF_CLEANUP(hf_error_freep) struct hf_error *refusal = NULL;
     struct reader reader;
 
     if (length < 256 && ask_disk(daemon, client, user, text, length))
@@ -566,11 +567,15 @@ static void on_request(void *context, uint64_t client, const char *user, const c
         reply(daemon, client, error, "");
         return;
     }
+    refusal = reader_of_request(&reader, known_cib(daemon), user, text, length);
+    if (refusal != NULL) {
+        reply(daemon, client, refusal, "");
+        return;
+    }
     event.request.client = client;
-    event.request.user = user;
+    event.request.user = reader.user;
     event.request.text = text;
     event.request.length = length;
-    reader_find(&reader, known_cib(daemon), user);
     event.request.groups = (const char *const *)reader.groups;
     event.request.n_groups = reader.n_groups;
     step(daemon, &event);

@@ -2,6 +2,7 @@
 #include "daemon/holdfastd/readers.h"
 
 #include <grp.h>
+#include <limits.h>
 #include <pwd.h>
 #include <string.h>
 
@@ -19,16 +20,19 @@ struct readers {
     size_t count, capacity;
 };
 
-void reader_find(struct reader *reader, const xmlNode *cib, const char *user)
+static void reader_find(struct reader *reader, const xmlNode *cib, const char *user)
 {
-    gid_t groups[READER_GROUPS_MAX];
-    int count = READER_GROUPS_MAX;
-    const struct passwd *entry;
+    const struct passwd *entry = cib_acl_concerns(cib, user) ? getpwnam(user) : NULL;
+    HF_CLEANUP(hf_freep) gid_t *groups = NULL;
+    int count = NGROUPS_MAX; /* a group that is left out would lose its deny rules */
 
     *reader = (struct reader){.user = hf_strdup(user)};
-    entry = cib_acl_concerns(cib, user) ? getpwnam(user) : NULL;
-    if (entry == NULL || getgrouplist(user, entry->pw_gid, groups, &count) < 0)
+    if (entry == NULL)
         return;
+    groups = hf_calloc(NGROUPS_MAX, sizeof(*groups));
+    if (getgrouplist(user, entry->pw_gid, groups, &count) < 0)
+        count = NGROUPS_MAX;
+    reader->groups = hf_calloc((size_t)count, sizeof(*reader->groups));
     for (int i = 0; i < count; i++) {
         const struct group *group = getgrgid(groups[i]);
 
@@ -37,10 +41,27 @@ void reader_find(struct reader *reader, const xmlNode *cib, const char *user)
     }
 }
 
+struct hf_error *reader_of_request(struct reader *reader, const xmlNode *cib, const char *user,
+                                   const char *text, size_t length)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *request = NULL;
+    const char *other = NULL;
+
+    if (length < CIB_ACL_QUERY_MAX)
+        hf_error_free(hf_xml_parse(text, length, "request", &request));
+    if (hf_xml_is(xmlDocGetRootElement(request), "query"))
+        other = hf_xml_get(xmlDocGetRootElement(request), "user");
+    if (other != NULL && cib_acl_concerns(cib, user))
+        return hf_error_new(HF_REFUSED, "user %s may not query on behalf of other users", user);
+    reader_find(reader, cib, other != NULL ? other : user);
+    return NULL;
+}
+
 void reader_clear(struct reader *reader)
 {
     for (size_t i = 0; i < reader->n_groups; i++)
         free(reader->groups[i]);
+    free(reader->groups);
     free(reader->user);
     *reader = (struct reader){.user = NULL};
 }
@@ -65,13 +86,14 @@ static char *take_user(struct readers *readers, uint64_t client)
 }
 
 /* Filters an old <configuration> as if it were part of the current CIB. */
-static char *visible_configuration(const struct cib_acl *acl, const xmlNode *cib, xmlNode *configuration)
+static char *visible_configuration(const struct cib_acl_user *user, const xmlNode *cib,
+                                   xmlNode *configuration)
 {
     HF_CLEANUP(hf_xml_node_freep) xmlNode *old = xmlCopyNode((xmlNode *)cib, 2);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *visible = NULL;
 
     xmlAddChild(old, xmlCopyNode(configuration, 1));
-    visible = cib_acl_visible(acl, old, NULL);
+    visible = cib_acl_visible_revision(user, cib, old);
     return hf_xml_text(hf_xml_child(xmlDocGetRootElement(visible), "configuration"), false);
 }
 
@@ -101,6 +123,7 @@ char *readers_answer(struct readers *readers, uint64_t client, const xmlNode *ci
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *answer = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = hf_xml_parse(whole, strlen(whole), "answer", &answer);
     struct reader reader;
+    struct cib_acl_user asker;
     struct cib_acl *acl;
     xmlNode *configuration;
     char *visible = NULL;
@@ -108,13 +131,13 @@ char *readers_answer(struct readers *readers, uint64_t client, const xmlNode *ci
     if (error != NULL)
         return hf_strdup("");
     reader_find(&reader, cib, user);
-    acl = cib_acl_new(
-        cib, &(struct cib_acl_user){reader.user, (const char *const *)reader.groups, reader.n_groups});
+    asker = (struct cib_acl_user){reader.user, (const char *const *)reader.groups, reader.n_groups};
+    acl = cib_acl_new(cib, &asker);
     configuration = hf_xml_child(xmlDocGetRootElement(answer), "configuration");
     if (configuration == NULL)
         visible = visible_list(acl, cib, xmlDocGetRootElement(answer));
     else if (acl != NULL)
-        visible = visible_configuration(acl, cib, configuration);
+        visible = visible_configuration(&asker, cib, configuration);
     cib_acl_free(acl);
     reader_clear(&reader);
     return visible;

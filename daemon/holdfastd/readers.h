@@ -9,16 +9,17 @@
 
 #include "daemon/cib/acl.h"
 
-enum { READER_GROUPS_MAX = 64 };
-
 struct reader {
     char *user;
-    char *groups[READER_GROUPS_MAX];
+    char **groups;
     size_t n_groups;
 };
 
-/* Looks up the user's groups if the ACLs in cib apply to the user.  Free the result with reader_clear(). */
-void reader_find(struct reader *reader, const xmlNode *cib, const char *user);
+/* The user whose rights apply to a request: the client's, or the one that a query names.  Only an
+ * unrestricted client may name another.  Groups are looked up if the rules in cib apply.  To be cleared after
+ * success. */
+struct hf_error *reader_of_request(struct reader *reader, const xmlNode *cib, const char *user,
+                                   const char *text, size_t length) HF_MUST_CHECK;
 void reader_clear(struct reader *reader);
 
 struct readers;

@@ -1,8 +1,9 @@
 /* access.c - checks clients' requests against the ACLs (daemon/cib/acl.h).
  *
- * A change is applied to a copy, which is then compared with the original.  Other requests need write access
- * to the corresponding part of the CIB: the resource or its history for a cleanup, the node's state for
- * fencing, and the equivalent location constraint for a move. */
+ * A change is made on a copy first, and what came of it is compared with what was.  What is ordered beside
+ * the CIB needs the right to write what stands for it there: cleaning up the resource or its history, fencing
+ * the state of the node, a placement the location constraint that would do the same. */
+#include "daemon/cib/acl_path.h"
 #include "daemon/node/private.h"
 
 static struct hf_error *copy_of(const struct node *node, struct cib_document **copy)
@@ -16,14 +17,19 @@ static struct hf_error *copy_of(const struct node *node, struct cib_document **c
 struct hf_error *access_change(const struct node *node, const xmlNode *change)
 {
     HF_CLEANUP(cib_document_freep) struct cib_document *after = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *invalid = NULL;
     struct hf_error *error;
 
     if (node->asker_acl == NULL)
         return NULL;
-    error = copy_of(node, &after);
+    error = cib_acl_check_targets(node->asker_acl, cib_replica_document(node->replica), change);
     if (error == NULL)
-        error = cib_document_change(after, change);
-    return error != NULL ? error : cib_acl_check(node->asker_acl, node_cib(node), cib_document_root(after));
+        error = copy_of(node, &after);
+    if (error != NULL)
+        return error;
+    invalid = cib_document_change(after, change);
+    return invalid != NULL ? cib_acl_conceal(node->asker_acl, node_cib(node), invalid)
+                           : cib_acl_check(node->asker_acl, node_cib(node), cib_document_root(after));
 }
 
 struct hf_error *access_status(const struct node *node, const struct hf_buf *update)
@@ -46,6 +52,38 @@ static struct hf_error *refused(const struct node *node, const char *what, const
                         node->asker, what, *whom != '\0' ? " " : "", whom, expected);
 }
 
+/* A request that leaves the CIB as it is needs permission too: it replaces a value that dampening delays. */
+struct hf_error *access_attribute(const struct node *node, const char *node_id, const char *name,
+                                  const char *value)
+{
+    HF_CLEANUP(cib_document_freep) struct cib_document *after = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf update = {0};
+    HF_CLEANUP(hf_freep) char *any = NULL, *pair = NULL;
+    struct hf_error *error;
+
+    if (node->asker_acl == NULL)
+        return NULL;
+    any = cib_acl_path("name", name);
+    pair = hf_asprintf("/cib/status/node_state[@id='%s']/transient_attributes%s", node_id, any);
+    if (value == NULL && cib_acl_may_write(node->asker_acl, node_cib(node), pair))
+        return NULL;
+    cib_status_set_attribute(&update, node_id, name, value == NULL ? "" : value);
+    error = copy_of(node, &after);
+    if (error == NULL)
+        error = cib_document_status_update(after, update.data, update.length);
+    if (error == NULL && !cib_acl_may_write(node->asker_acl, cib_document_root(after), pair))
+        error = refused(node, "change the attribute", name, "it");
+    return error != NULL ? error : cib_acl_check(node->asker_acl, node_cib(node), cib_document_root(after));
+}
+
+/* A cleanup of a group, or of everything, affects each resource inside. */
+static bool may_write_with(const struct node *node, const char *path, const char *inside)
+{
+    HF_CLEANUP(hf_freep) char *all = hf_asprintf("%s | %s//%s", path, path, inside);
+
+    return cib_acl_may_write(node->asker_acl, node_cib(node), all);
+}
+
 struct hf_error *access_cleanup(const struct node *node, const char *resource)
 {
     HF_CLEANUP(hf_freep) char *base = hf_strndup(resource, strcspn(resource, ":"));
@@ -55,8 +93,8 @@ struct hf_error *access_cleanup(const struct node *node, const char *resource)
     HF_CLEANUP(hf_freep)
     char *history = hf_asprintf("/cib/status/node_state%s", *resource == '\0' ? "" : any);
 
-    if (node->asker_acl == NULL || cib_acl_may_write(node->asker_acl, node_cib(node), defined) ||
-        cib_acl_may_write(node->asker_acl, node_cib(node), history))
+    if (node->asker_acl == NULL || may_write_with(node, defined, "primitive") ||
+        may_write_with(node, history, "lrm_resource"))
         return NULL;
     return refused(node, "clean up", *resource == '\0' ? "everything" : resource, "it");
 }

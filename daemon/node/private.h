@@ -669,6 +669,8 @@ int64_t leases_deadline(const struct node *node);
 struct hf_error *access_change(const struct node *node, const xmlNode *change) HF_MUST_CHECK;
 struct hf_error *access_status(const struct node *node, const struct hf_buf *update) HF_MUST_CHECK;
 /* ... or have the history of a resource ("": of all) forgotten, */
+struct hf_error *access_attribute(const struct node *node, const char *node_id, const char *name,
+                                  const char *value) HF_MUST_CHECK;
 struct hf_error *access_cleanup(const struct node *node, const char *resource) HF_MUST_CHECK;
 /* ... or have something done to a node as such: what is the verb, */
 struct hf_error *access_node(const struct node *node, const char *what, const char *name) HF_MUST_CHECK;

@@ -39,12 +39,13 @@ static void query_cib(struct node *node, uint64_t client, bool status)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *visible = NULL;
     HF_CLEANUP(hf_freep) char *text = NULL;
     char version[CIB_VERSION_TEXT];
-    HF_CLEANUP(hf_freep)
-    char *attribute =
-        hf_asprintf("version=\"%s\"", cib_version_text(cib_document_version(document), version));
+    HF_CLEANUP(hf_freep) char *attribute = NULL;
+    bool whole = true;
 
     if (node->asker_acl != NULL)
-        visible = cib_acl_visible(node->asker_acl, cib_document_root(document), NULL);
+        visible = cib_acl_visible(node->asker_acl, cib_document_root(document), &whole);
+    attribute = hf_asprintf("version=\"%s\"%s", cib_version_text(cib_document_version(document), version),
+                            visible == NULL ? "" : whole ? " view=\"whole\"" : " view=\"partial\"");
     if (visible != NULL)
         text = hf_xml_text(xmlDocGetRootElement(visible), false);
     else
@@ -110,17 +111,31 @@ static void query_metrics(struct node *node, uint64_t client)
     node_reply(node, client, NULL, NULL, hf_buf_text(&text));
 }
 
+static void query_restrictions(struct node *node, uint64_t client)
+{
+    HF_CLEANUP(hf_xml_node_freep)
+    xmlNode *list = node->asker_acl == NULL ? NULL : cib_acl_restrictions(node->asker_acl, node_cib(node));
+    HF_CLEANUP(hf_freep) char *text = list == NULL ? NULL : hf_xml_text(list, false);
+
+    node_reply(node, client, NULL, NULL, text);
+}
+
+/* The shell has checked that the client may ask for the `user' of a query, and has made that user the asker. */
 static void handle_query(struct node *node, uint64_t client, const xmlNode *request, const char *text,
                          size_t length)
 {
     const char *what = hf_xml_get_or(request, "what", "");
 
-    if (strcmp(what, "cib") == 0 || strcmp(what, "configuration") == 0)
+    if (hf_xml_get(request, "user") != NULL && length >= CIB_ACL_QUERY_MAX)
+        node_reply(node, client, hf_error_new(HF_USAGE, "the query for another user is too long"), NULL, NULL);
+    else if (strcmp(what, "cib") == 0 || strcmp(what, "configuration") == 0)
         query_cib(node, client, strcmp(what, "cib") == 0);
     else if (strcmp(what, "node") == 0)
         query_node(node, client);
     else if (strcmp(what, "metrics") == 0)
         query_metrics(node, client);
+    else if (strcmp(what, "restrictions") == 0 && hf_xml_get(request, "user") != NULL)
+        query_restrictions(node, client);
     else
         node_reply(node, client,
                    hf_error_new(HF_USAGE,
@@ -275,9 +290,7 @@ static void handle_attribute(struct node *node, uint64_t client, const xmlNode *
         set_forever(node, client, id, name, value);
         return;
     }
-    cib_status_set_attribute(&update, node_id_text(id, number), name, value);
-    error = access_status(node, &update);
-    hf_buf_free(&update);
+    error = access_attribute(node, node_id_text(id, number), name, value);
     if (error == NULL)
         withheld_put(node, number, &asked, &update);
     if (update.length == 0)
@@ -742,7 +755,7 @@ static void handle_ask(struct node *node, uint64_t client, const xmlNode *reques
 
 static const struct request requests[] = {
     {"ask", "what", false, handle_ask},
-    {"query", "what", false, handle_query},
+    {"query", "what user", false, handle_query},
     {"change", "expect origin", true, handle_change},
     {"cleanup", "resource node refresh", false, handle_cleanup},
     {"hurry", "resource", false, handle_hurry},

@@ -12,7 +12,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define WEB_TOKENS "holdfast-web-tokens"
+#include "daemon/cib/acl.h"
+
+#define WEB_TOKENS CIB_ACL_TOKENS
 #define WEB_ZONES "holdfast-web-zones"
 #define WEB_SETTING "web."
 
