@@ -9,6 +9,7 @@
 
 #include "cli/balancers.h"
 #include "cli/command.h"
+#include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
 #include "cli/haproxies.h"
 #include "cli/options.h"
@@ -734,8 +735,12 @@ static struct hf_error *delete_editor(struct crm_edit *edit, void *context)
 static struct hf_error *rename_editor(struct crm_edit *edit, void *context)
 {
     const struct names_edit *wanted = context;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = xmlCopyDoc(edit->configuration->doc, 1);
+    struct hf_error *error = crm_edit_rename(edit, wanted->names[0], wanted->names[1]);
 
-    return crm_edit_rename(edit, wanted->names[0], wanted->names[1]);
+    if (error != NULL || wanted->session->force)
+        return error;
+    return crm_acl_rules_check(hf_xml_child(xmlDocGetRootElement(before), "configuration"), edit->configuration);
 }
 
 static struct hf_error *change_by(struct session *session, session_editor *editor, int argc, char **argv)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/ipvs/words.h"
+#include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "daemon/runner/protocol.h"
 #include "lib/balancer.h"
@@ -144,5 +145,9 @@ static struct hf_error *warn(const xmlNode *before, const xmlNode *primitive)
 
 void review_warn(const xmlNode *before, const xmlNode *after)
 {
+    HF_CLEANUP(hf_buf_free) struct hf_buf warnings = {0};
+
+    crm_acl_rules_warn(before, after, &warnings);
+    fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));
 }

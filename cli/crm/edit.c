@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
@@ -946,8 +947,30 @@ static void rename_references(xmlNode *element, const char *from, const char *to
         rename_device(element, from, to);
     if (strcmp(hf_xml_get_or(element, "id-ref", ""), from) == 0)
         hf_xml_set(element, "id-ref", to);
+    if (hf_xml_is(element, "role") && strcmp(hf_xml_get_or(element, "id", ""), from) == 0)
+        hf_xml_set(element, "id", to);
     HF_XML_EACH_ANY (child, element)
         rename_references(child, from, to);
+}
+
+static void rename_object(struct crm_edit *edit, xmlNode *object, const char *from, const char *to)
+{
+    crm_acl_rules_rename(edit->configuration, from, to);
+    rename_references(edit->configuration, from, to);
+    xmlHashRemoveEntry(edit->index, (const xmlChar *)from, NULL);
+    hf_xml_set(object, "id", to);
+    xmlHashUpdateEntry(edit->index, (const xmlChar *)to, object, NULL);
+}
+
+/* The ACL rule location:RESOURCE names the constraint of `resource move', whose id contains the resource's. */
+static void rename_move(struct crm_edit *edit, const char *from, const char *to)
+{
+    HF_CLEANUP(hf_freep) char *old_id = hf_asprintf("cli-prefer-%s", from), *new_id = hf_asprintf("cli-prefer-%s", to);
+    xmlNode *constraint = lookup(edit->index, old_id);
+
+    if (crm_acl_rules_rename(edit->configuration, old_id, new_id) && constraint != NULL &&
+        lookup(edit->index, new_id) == NULL)
+        rename_object(edit, constraint, old_id, new_id);
 }
 
 struct hf_error *crm_edit_rename(struct crm_edit *edit, const char *from, const char *to)
@@ -966,10 +989,8 @@ struct hf_error *crm_edit_rename(struct crm_edit *edit, const char *from, const 
                             to);
     if (lookup(edit->index, to) != NULL)
         return hf_error_new(HF_REFUSED, "id '%s' exists already, expected a new one", to);
-    rename_references(edit->configuration, from, to);
-    xmlHashRemoveEntry(edit->index, (const xmlChar *)from, NULL);
-    hf_xml_set(object, "id", to);
-    xmlHashUpdateEntry(edit->index, (const xmlChar *)to, object, NULL);
+    rename_object(edit, object, from, to);
+    rename_move(edit, from, to);
     return NULL;
 }
 
