@@ -254,7 +254,11 @@ static bool can_descend(const struct diff *diff, const xmlNode *before, const xm
             !is_reachable(diff, left, right))
             return false;
     }
-    return left == NULL && right == NULL;
+    /* Replacing the whole element for a set at its end would lose what ACLs hide from the user. */
+    for (const xmlNode *rest = left != NULL ? left : right; rest != NULL; rest = hf_xml_next(rest, NULL))
+        if (id_of(rest) == NULL || crm_is_resource(rest))
+            return false;
+    return true;
 }
 
 /* Two forms of one element, which has an id (or is reachable without). */

@@ -385,6 +385,47 @@ static struct hf_error *fresh_configuration(struct session *session, xmlDoc **ci
     return session_fresh(session, cib);
 }
 
+/* Puts back, empty, the sets that an object lost.  Returns whether there were any. */
+static bool restore_sets(const xmlNode *before, xmlNode *after)
+{
+    xmlNode *next = hf_xml_child(after, NULL);
+    bool restored = false;
+
+    HF_XML_EACH_ANY (old, before) {
+        if (hf_xml_is(next, (const char *)old->name) &&
+            strcmp(hf_xml_get_or(old, "id", ""), hf_xml_get_or(next, "id", "")) == 0) {
+            restored |= restore_sets(old, next);
+            next = hf_xml_next(next, NULL);
+        } else if (hf_xml_get(before, "id") != NULL && hf_xml_child(old, "nvpair") != NULL) {
+            xmlNode *set = xmlDocCopyNode(old, after->doc, 2);
+
+            restored |= (next != NULL ? xmlAddPrevSibling(next, set) : xmlAddChild(after, set)) != NULL;
+        }
+    }
+    return restored;
+}
+
+/* Commands remove a set with its last pair, but ACLs may hide further pairs.  Takes the refusal of that change, and
+ * returns it unless the change succeeds with the set left in place. */
+static struct hf_error *retry_with_sets(struct session *session, xmlDoc *before, xmlDoc *after, struct hf_error *refusal)
+{
+    HF_CLEANUP(hf_freep) char *change = NULL;
+    struct hf_error *error;
+
+    if (!restore_sets(configuration_of(before), configuration_of(after)))
+        return refusal;
+    change = change_text(session, before, after);
+    error = send_change(session, change);
+    if (hf_error_kind(error) == HF_REFUSED) {
+        hf_error_free(error);
+        return refusal;
+    }
+    hf_error_free(refusal);
+    return error;
+}
+
+static session_editor step_editor;
+
 /* Reads, edits and sends once. *again: somebody was faster, and the next try may succeed. */
 static struct hf_error *change_once(struct session *session, const struct session_edit *edit, bool *changed,
                                     bool *again)
@@ -405,6 +446,8 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     change = change_text(session, before, after);
     *changed = change != NULL;
     error = change != NULL ? send_change(session, change) : change_nothing(session, before);
+    if (hf_error_kind(error) == HF_REFUSED && session->file == NULL && geteuid() != 0 && edit->editor != step_editor)
+        error = retry_with_sets(session, before, after, error);
     if (error == NULL)
         review_warn(configuration_of(before), configuration_of(after));
     *again = hf_error_kind(error) == HF_CONFLICT;
