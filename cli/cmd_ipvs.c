@@ -296,34 +296,16 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
 
 /* --- status --- */
 
-static bool shows_service(void *cib, const char *id)
-{
-    const xmlNode *service = resource_in(cib, id);
-    HF_CLEANUP(hf_freep) char *servers = servers_of(service);
-
-    return *balancer_parameter(service, "service") != '\0' && *servers != '\0';
-}
-
-/* Filters the services here, because holdfast-checkd does not apply ACLs. */
-static struct hf_error *write_status(struct session *session)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = geteuid() == 0 ? NULL : session_fresh(session, &cib);
-
-    return error != NULL ? error
-                         : ipvs_write_status(session->writer, cib != NULL ? shows_service : NULL, cib);
-}
-
 static struct hf_error *run_status(struct session *session, int argc, char **argv)
 {
     struct hf_error *error;
 
     if (argc == 1)
-        return write_status(session);
+        return ipvs_write_status(session->writer);
     if (strcmp(argv[1], "--watch") != 0)
         return hf_error_new(HF_USAGE, "found '%s', expected --watch or nothing", argv[1]);
     do {
-        error = write_status(session);
+        error = ipvs_write_status(session->writer);
         if (error == NULL && session->interactive)
             fputs("\033[H\033[2J", stdout);
         if (error == NULL)

@@ -12,46 +12,18 @@
 
 enum { LIMIT_MS = 60000, LIMIT_BYTES = 256 * 1024 * 1024 };
 
-/* Appends each item of a parameter after the word, as the agent does.  Quotes protect separators. */
-static void put_items(struct hf_buf *statement, const xmlNode *service, const char *parameter,
-                      const char *word, const char *separators)
+static void put_service(xmlNode *services, const xmlNode *primitive)
 {
-    bool begins = true, quoted = false;
+    static const char *const names[] = {"service",      "scheduler", "method",  "options",
+                                        "real_servers", "check",     "drained", "maintenance"};
+    xmlNode *service = hf_xml_add(services, "service");
 
-    for (const char *at = balancer_parameter(service, parameter); *at != '\0'; at++) {
-        bool blank = strchr(" \t\r\n", *at) != NULL;
-
-        if (!quoted && strchr(separators, *at) != NULL)
-            begins = true;
-        else if (begins && !blank)
-            hf_buf_printf(statement, " %s ", word);
-        if (begins && (blank || strchr(separators, *at) != NULL))
-            continue;
-        begins = false;
-        if (*at == '\\' && (at[1] == '"' || at[1] == '\\'))
-            hf_buf_putc(statement, *at++);
-        else if (*at == '"')
-            quoted = !quoted;
-        hf_buf_putc(statement, (char)(blank ? ' ' : *at));
-    }
-}
-
-static void put_statement(struct hf_buf *statements, const xmlNode *service)
-{
-    static const struct {
-        const char *parameter, *word, *separators;
-    } parts[] = {{"service", "", ""},          {"scheduler", "", ""},
-                 {"method", "", ""},           {"options", "", ""},
-                 {"real_servers", "to", ","},  {"check", "check", ""},
-                 {"drained", "drained", ", "}, {"maintenance", "maintenance", ", "}};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
-        put_items(statements, service, parts[i].parameter, parts[i].word, parts[i].separators);
-    hf_buf_putc(statements, '\n');
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
+        hf_xml_set(service, names[i], balancer_parameter(primitive, names[i]));
 }
 
 /* A stopped service is not in the kernel's table. */
-static void put_statements(struct hf_buf *statements, const xmlNode *parent)
+static void put_services(xmlNode *services, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (element, parent) {
         const char *role = crm_attribute(element, "meta_attributes", "target-role");
@@ -59,18 +31,19 @@ static void put_statements(struct hf_buf *statements, const xmlNode *parent)
         if (role != NULL && strcasecmp(role, "Stopped") == 0)
             continue;
         if (balancer_is(element))
-            put_statement(statements, element);
+            put_service(services, element);
         else
-            put_statements(statements, element);
+            put_services(services, element);
     }
 }
 
-static struct hf_error *convert(struct session *session, const char *statements)
+static struct hf_error *convert(struct session *session, const xmlNode *services)
 {
+    HF_CLEANUP(hf_freep) char *input = hf_xml_text(services, false);
     const char *path = getenv("HOLDFAST_CHECKD");
     char *argv[] = {(char *)"holdfast-checkd", (char *)"save", NULL};
     const struct hf_child_spec spec = {
-        .path = path != NULL ? path : HF_SBINDIR "/holdfast-checkd", .argv = argv, .input = statements};
+        .path = path != NULL ? path : HF_SBINDIR "/holdfast-checkd", .argv = argv, .input = input};
     struct program_result result;
     struct hf_error *error = program_run(&spec, LIMIT_MS, LIMIT_BYTES, &result);
     const char *said = hf_buf_text(&result.errors);
@@ -92,12 +65,12 @@ static struct hf_error *convert(struct session *session, const char *statements)
 struct hf_error *run_ipvs_save(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf statements = {0};
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *services = xmlNewNode(NULL, (const xmlChar *)"services");
     struct hf_error *error = session_cib(session, &cib);
 
     if (error != NULL)
         return error;
-    put_statements(&statements,
-                   hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "resources"));
-    return convert(session, hf_buf_text(&statements));
+    put_services(services,
+                 hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "resources"));
+    return convert(session, services);
 }

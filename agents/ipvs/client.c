@@ -150,12 +150,10 @@ static void print_repair(struct hf_writer *writer, const xmlNode *repair)
     hf_write_line(writer, "put right at %s: %s", text, hf_xml_get_or(repair, "what", ""));
 }
 
-struct hf_error *ipvs_write_status(struct hf_writer *writer,
-                                   bool (*shows)(void *context, const char *resource), void *context)
+struct hf_error *ipvs_write_status(struct hf_writer *writer)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_error *error = ask("<status/>", &reply);
-    bool whole = true;
 
     if (error != NULL)
         return error;
@@ -165,10 +163,6 @@ struct hf_error *ipvs_write_status(struct hf_writer *writer,
         HF_CLEANUP(hf_freep) char *since = time_text(number(service, "for-ms"));
         bool good = strcmp(hf_xml_get_or(service, "mode", ""), "quorate") == 0;
 
-        if (shows != NULL && !shows(context, hf_xml_get_or(service, "resource", ""))) {
-            whole = false;
-            continue;
-        }
         hf_write_object(writer, NULL);
         write_properties(writer, service);
         hf_write_line(writer, "%s %s %s (%s)%s%s%s%s", hf_xml_get_or(service, "at", "?"),
@@ -189,8 +183,7 @@ struct hf_error *ipvs_write_status(struct hf_writer *writer,
     hf_write_end(writer);
     hf_write_list(writer, "repairs");
     HF_XML_EACH (repair, xmlDocGetRootElement(reply), "repair")
-        if (whole)
-            print_repair(writer, repair);
+        print_repair(writer, repair);
     hf_write_end(writer);
     return NULL;
 }

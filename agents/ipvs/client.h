@@ -10,10 +10,8 @@
 
 /* Makes the daemon reload the statements, and waits until they are applied to the kernel. */
 struct hf_error *ipvs_reload(void) HF_MUST_CHECK;
-/* Writes the services and servers of the resources that shows() accepts, or of all if shows is NULL. */
-struct hf_error *ipvs_write_status(struct hf_writer *writer,
-                                   bool (*shows)(void *context, const char *resource),
-                                   void *context) HF_MUST_CHECK;
+/* The services that this user may read, and their servers. */
+struct hf_error *ipvs_write_status(struct hf_writer *writer) HF_MUST_CHECK;
 /* Checks that a resource's service has enough servers.  HF_NO_QUORUM names a server that is down.  HF_REFUSED
  * means that the daemon does not know the service, and HF_FAILED that no daemon is running. */
 struct hf_error *ipvs_check_state(const char *resource) HF_MUST_CHECK;

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agents/ipvs/access.h"
 #include "agents/ipvs/client.h"
 #include "agents/ipvs/cluster.h"
 #include "agents/ipvs/director.h"
@@ -50,12 +51,18 @@ static const char usage_text[] =
 
 /* --- the daemon --- */
 
+struct asker {
+    uint64_t client;
+    xmlNode *restrictions; /* NULL: none */
+};
+
 struct daemon {
     qb_loop_t *loop;
     struct director *director;
     struct hf_control_server *control;
-    uint64_t waiting; /* a client whose reload is under way; 0: none */
-    uint64_t *asking; /* clients that want to know the status */
+    struct ipvs_access *access;
+    uint64_t waiting;     /* a client whose reload is under way; 0: none */
+    struct asker *asking; /* clients that want to know the status */
     size_t asking_count, asking_capacity;
 };
 
@@ -109,14 +116,28 @@ static void reload(struct daemon *daemon, uint64_t client)
     director_settle(daemon->director, on_settled, daemon);
 }
 
+static void answer_status(struct daemon *daemon, uint64_t client, const xmlNode *restrictions,
+                          const char *status)
+{
+    HF_CLEANUP(hf_freep) char *visible = ipvs_access_filter(status, restrictions);
+
+    answer(daemon, client, HF_OK, "", visible);
+}
+
+static void forget_askers(struct daemon *daemon)
+{
+    while (daemon->asking_count > 0)
+        xmlFreeNode(daemon->asking[--daemon->asking_count].restrictions);
+}
+
 static void on_counted(void *context)
 {
     struct daemon *daemon = context;
     HF_CLEANUP(hf_freep) char *status = director_status(daemon->director, NULL);
 
     for (size_t i = 0; i < daemon->asking_count; i++)
-        answer(daemon, daemon->asking[i], HF_OK, "", status);
-    daemon->asking_count = 0;
+        answer_status(daemon, daemon->asking[i].client, daemon->asking[i].restrictions, status);
+    forget_askers(daemon);
 }
 
 /* holdfast-webd polls many times a second, so this neither reads the kernel's table nor repeats an unchanged
@@ -135,32 +156,46 @@ static void answer_if_changed(struct daemon *daemon, uint64_t client, const char
     answer(daemon, client, HF_OK, "", content);
 }
 
+static void handle(void *context, uint64_t client, const xmlNode *request, const xmlNode *restrictions,
+                   const struct hf_error *error)
+{
+    struct daemon *daemon = context;
+
+    if (error != NULL) {
+        answer(daemon, client, hf_error_kind(error), hf_error_text(error), "");
+    } else if (hf_xml_is(request, "reload") && restrictions != NULL) {
+        answer(daemon, client, HF_REFUSED, "only root may reload while ACLs are enabled", "");
+    } else if (hf_xml_is(request, "reload")) {
+        reload(daemon, client);
+    } else if (!hf_xml_is(request, "status")) {
+        answer(daemon, client, HF_USAGE, "expected <reload/> or <status/>", "");
+    } else if (hf_xml_get(request, "resource") != NULL) {
+        /* Every service's monitor sends this request, so it must not cause a read of the whole table. */
+        HF_CLEANUP(hf_freep)
+        char *status = director_status(daemon->director, hf_xml_get(request, "resource"));
+
+        answer_status(daemon, client, restrictions, status);
+    } else if (hf_xml_get(request, "after") != NULL && restrictions == NULL) {
+        answer_if_changed(daemon, client, hf_xml_get(request, "after"));
+    } else {
+        hf_grow(&daemon->asking, &daemon->asking_capacity, daemon->asking_count + 1, sizeof(*daemon->asking));
+        daemon->asking[daemon->asking_count++] =
+            (struct asker){client, xmlCopyNode((xmlNode *)restrictions, 1)};
+        if (daemon->asking_count == 1)
+            director_count(daemon->director, on_counted, daemon);
+    }
+}
+
 static void on_request(void *context, uint64_t client, const char *user, const char *request, size_t length)
 {
     struct daemon *daemon = context;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
-    struct hf_error *error = hf_xml_parse(request, length, "request", &document);
-    const xmlNode *root = error == NULL ? xmlDocGetRootElement(document) : NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = hf_xml_parse(request, length, "request", &document);
 
-    if (root != NULL && hf_xml_is(root, "reload")) {
-        reload(daemon, client);
-    } else if (root != NULL && hf_xml_is(root, "status") && hf_xml_get(root, "resource") != NULL) {
-        /* Every service's monitor sends this request, so it must not cause a read of the whole table. */
-        HF_CLEANUP(hf_freep) char *status = director_status(daemon->director, hf_xml_get(root, "resource"));
-
-        answer(daemon, client, HF_OK, "", status);
-    } else if (root != NULL && hf_xml_is(root, "status") && hf_xml_get(root, "after") != NULL) {
-        answer_if_changed(daemon, client, hf_xml_get(root, "after"));
-    } else if (root != NULL && hf_xml_is(root, "status")) {
-        hf_grow(&daemon->asking, &daemon->asking_capacity, daemon->asking_count + 1, sizeof(*daemon->asking));
-        daemon->asking[daemon->asking_count++] = client;
-        if (daemon->asking_count == 1)
-            director_count(daemon->director, on_counted, daemon);
-    } else {
-        answer(daemon, client, HF_USAGE,
-               error != NULL ? hf_error_text(error) : "expected <reload/> or <status/>", "");
-    }
-    hf_error_free(error);
+    if (error != NULL)
+        answer(daemon, client, HF_USAGE, hf_error_text(error), "");
+    else
+        ipvs_access_look_up(daemon->access, client, user, xmlDocGetRootElement(document));
 }
 
 /* An invalid statement does not stop the daemon, even at startup, because the agent asks it for the
@@ -204,6 +239,7 @@ static struct hf_error *serve(const char *folder)
 
     take_descriptors();
     hf_make_folder_of(inside);
+    daemon.access = ipvs_access_new(daemon.loop, handle, &daemon);
     /* Listen first, so that a second daemon exits before it changes anything. */
     error = hf_control_listen(daemon.loop, IPVS_CONTROL_NAME, on_request, &daemon, &daemon.control);
     if (error == NULL)
@@ -218,6 +254,8 @@ static struct hf_error *serve(const char *folder)
         hf_notice("stopped; the kernel goes on with what it has");
     }
     hf_control_unlisten(daemon.control);
+    ipvs_access_free(daemon.access);
+    forget_askers(&daemon);
     free(daemon.asking);
     director_free(daemon.director);
     qb_loop_destroy(daemon.loop);
@@ -238,7 +276,7 @@ static void show(struct hf_writer *writer)
 static struct hf_error *run_status(bool json)
 {
     struct hf_writer *writer = hf_writer_new(json ? HF_WRITER_JSON : HF_WRITER_TEXT);
-    struct hf_error *error = ipvs_write_status(writer, NULL, NULL);
+    struct hf_error *error = ipvs_write_status(writer);
 
     if (error == NULL)
         show(writer);
@@ -304,13 +342,54 @@ static struct hf_error *run_try(char *const *words, bool json)
     return error;
 }
 
-/* For `holdfast ipvs save': statements on standard input, one in a line. */
+/* For the resource agent: the statement of the parameters in the environment. */
+static struct hf_error *run_statement(void)
+{
+    HF_CLEANUP(hf_freep) char *statement = NULL;
+    char *values[PARAMETERS];
+    struct hf_error *error;
+
+    for (enum parameter i = 0; i < PARAMETERS; i++) {
+        HF_CLEANUP(hf_freep) char *variable = hf_asprintf("OCF_RESKEY_%s", parameter_name(i));
+
+        values[i] = getenv(variable);
+    }
+    error = parameters_statement(values, &statement);
+    if (error == NULL)
+        fputs(statement, stdout);
+    return error;
+}
+
+/* Appends the statement of a <service>, whose attributes are the parameters, as one line. */
+static struct hf_error *put_statement(struct hf_buf *statements, const xmlNode *service)
+{
+    HF_CLEANUP(hf_freep) char *statement = NULL;
+    char *values[PARAMETERS];
+    struct hf_error *error;
+
+    for (enum parameter i = 0; i < PARAMETERS; i++)
+        values[i] = (char *)hf_xml_get(service, parameter_name(i));
+    error = parameters_statement(values, &statement);
+    if (error != NULL)
+        return hf_error_wrap(error, "%s", hf_xml_get_or(service, "service", ""));
+    for (char *end = statement; (end = strchr(end, '\n')) != NULL;)
+        *end = '\r'; /* a backslash could escape a blank */
+    hf_buf_printf(statements, "%s\n", statement);
+    return NULL;
+}
+
+/* For `holdfast ipvs save', which writes <services> to standard input. */
 static struct hf_error *run_save(void)
 {
-    enum { BYTES_MOST = 64 * 1024 * 1024 };
-    HF_CLEANUP(hf_buf_free) struct hf_buf statements = {0}, rules = {0}, warnings = {0};
-    struct hf_error *error = hf_text_read(STDIN_FILENO, BYTES_MOST, "standard input", &statements);
+    HF_CLEANUP(hf_buf_free) struct hf_buf input = {0}, statements = {0}, rules = {0}, warnings = {0};
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *services = NULL;
+    struct hf_error *error = hf_text_read(STDIN_FILENO, INPUT_MOST, "standard input", &input);
 
+    if (error == NULL)
+        error = hf_xml_parse(hf_buf_text(&input), input.length, "standard input", &services);
+    HF_XML_EACH (service, xmlDocGetRootElement(services), "service")
+        if (error == NULL)
+            error = put_statement(&statements, service);
     if (error == NULL)
         error = services_save(hf_buf_text(&statements), time(NULL), &rules, &warnings);
     if (error == NULL) {
@@ -355,6 +434,8 @@ int main(int argc, char **argv)
         return hf_program_fail(NAME, run_try(argv + optind + 1, json));
     if (strcmp(command, "parameters") == 0)
         return hf_program_fail(NAME, run_parameters(argv + optind + 1));
+    if (strcmp(command, "statement") == 0)
+        return hf_program_fail(NAME, run_statement());
     if (strcmp(command, "save") == 0)
         return hf_program_fail(NAME, run_save());
     if (strcmp(command, "reload") == 0)

@@ -95,3 +95,115 @@ void parameters_free(char *values[PARAMETERS])
     for (enum parameter i = 0; i < PARAMETERS; i++)
         free(HF_STEAL(values[i]));
 }
+
+/* --- from parameters to a statement --- */
+
+#define BLANKS " \t\r\n"
+
+/* In the order of the statement.  Each item of a value becomes a line that begins with the keyword. */
+static const struct part {
+    enum parameter parameter;
+    const char *keyword, *separators;
+} parts[PARAMETERS] = {
+    {PARAMETER_SERVICE, "", ""},
+    {PARAMETER_SCHEDULER, "", ""},
+    {PARAMETER_METHOD, "", ""},
+    {PARAMETER_OPTIONS, "", ""},
+    {PARAMETER_SORRY, "sorry ", ","},
+    {PARAMETER_SERVERS, "to ", ","},
+    {PARAMETER_CHECK, "check ", ""},
+    {PARAMETER_DRAINED, "drained ", "," BLANKS},
+    {PARAMETER_MAINTENANCE, "maintenance ", "," BLANKS},
+};
+
+struct composition {
+    struct hf_buf text;
+    size_t ends[PARAMETERS]; /* the offset in text after each of the parts */
+    struct hf_error *error;
+};
+
+/* Quotes and backslashes protect separators. */
+static size_t item_length(const char *item, const char *separators)
+{
+    bool quoted = false;
+    size_t length = 0;
+
+    for (; item[length] != '\0' && (quoted || strchr(separators, item[length]) == NULL); length++) {
+        if (item[length] == '\\' && item[length + 1] != '\0')
+            length++;
+        else if (item[length] == '"')
+            quoted = !quoted;
+    }
+    return length;
+}
+
+static void put_items(struct hf_buf *text, const struct part *part, const char *value)
+{
+    while (value != NULL && *(value += strspn(value, BLANKS)) != '\0') {
+        size_t length = item_length(value, part->separators);
+
+        if (length > 0) {
+            hf_buf_puts(text, part->keyword);
+            for (size_t i = 0; i < length; i++)
+                hf_buf_putc(text, part->parameter == PARAMETER_SERVERS && value[i] == '\n' ? ' ' : value[i]);
+            hf_buf_putc(text, '\n');
+        }
+        value += length + (value[length] != '\0');
+    }
+}
+
+static bool may_contain(enum parameter parameter, enum phrase about, const char *word)
+{
+    static const struct {
+        enum parameter parameter;
+        const char *word;
+    } details[] = {{PARAMETER_SERVICE, "also"},          {PARAMETER_SCHEDULER, "sh-port"},
+                   {PARAMETER_SCHEDULER, "sh-fallback"}, {PARAMETER_SCHEDULER, "mh-port"},
+                   {PARAMETER_SCHEDULER, "mh-fallback"}, {PARAMETER_METHOD, "checksum"},
+                   {PARAMETER_METHOD, "remote-checksum"}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(details); i++)
+        if (details[i].parameter == parameter && strcmp(details[i].word, word) == 0)
+            return true;
+    return parameter == parameter_of(about, word) ||
+           (parameter == PARAMETER_OPTIONS && about == PHRASE_SERVICE) ||
+           (about == PHRASE_CHECK && (parameter == PARAMETER_OPTIONS || parameter == PARAMETER_SERVERS));
+}
+
+static void check_phrase(void *context, enum phrase about, const char *word, const char *text, size_t length)
+{
+    struct composition *composition = context;
+    size_t offset = (size_t)(text - composition->text.data), i = 0;
+
+    while (i + 1 < PARAMETERS && offset + strspn(text, BLANKS) >= composition->ends[i])
+        i++;
+    if (composition->error != NULL)
+        return;
+    if (!may_contain(parts[i].parameter, about, word))
+        composition->error = hf_error_new(HF_USAGE, "parameter %s: '%s' belongs in the parameter %s",
+                                          names[parts[i].parameter], word, names[parameter_of(about, word)]);
+    else if (offset + length > composition->ends[i])
+        composition->error = hf_error_new(HF_USAGE, "parameter %s: '%s' lacks a value or a closing quote",
+                                          names[parts[i].parameter], word);
+}
+
+struct hf_error *parameters_statement(char *const values[PARAMETERS], char **statement)
+{
+    struct composition composition = {.error = NULL};
+    struct service *service;
+    struct hf_error *error;
+
+    for (size_t i = 0; i < PARAMETERS; i++) {
+        put_items(&composition.text, &parts[i], values[parts[i].parameter]);
+        composition.ends[i] = composition.text.length;
+    }
+    error = service_parse_phrases(hf_buf_text(&composition.text), &service, check_phrase, &composition);
+    service_free(service);
+    if (composition.error != NULL) {
+        hf_error_free(error);
+        error = composition.error;
+    }
+    *statement = error == NULL ? hf_buf_take(&composition.text) : NULL;
+    hf_buf_free(&composition.text);
+    return error;
+}

@@ -23,6 +23,10 @@ const char *parameter_name(enum parameter parameter);
 /* Sets the values, which the caller frees.  Those that the statement does not mention are NULL.  If the
  * statement is invalid or too large for a resource, the error is HF_USAGE and all values are NULL. */
 struct hf_error *parameters_parse(const char *statement, char *values[PARAMETERS]) HF_MUST_CHECK;
+/* The reverse: the statement of these values, which may be NULL.  The caller frees it.  HF_USAGE if it is
+ * invalid, or if a value contains words that belong to another parameter: ACLs grant each parameter
+ * separately. */
+struct hf_error *parameters_statement(char *const values[PARAMETERS], char **statement) HF_MUST_CHECK;
 void parameters_free(char *values[PARAMETERS]);
 
 #endif

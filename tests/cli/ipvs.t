@@ -121,3 +121,27 @@ holdfast: localhost is 127.0.0.1: that address is used from now on
 holdfast: localhost is 127.0.0.1: that address is used from now on
 named, in the clone named-clone.
 near has its address, and leaves a node that sees too few servers.
+$ statement() { env OCF_RESKEY_service=10.0.0.10:80 OCF_RESKEY_real_servers=10.0.0.21 "${@/#/OCF_RESKEY_}" "$HOLDFAST_CHECKD" statement; }
+$ statement scheduler='sh sh-port' options='persist 5' real_servers='10.0.0.21 own-check command "a,b", 10.0.0.22,' drained=$'10.0.0.21\t10.0.0.22\r\n'
+10.0.0.10:80
+sh sh-port
+persist 5
+to 10.0.0.21 own-check command "a,b"
+to 10.0.0.22
+drained 10.0.0.21
+drained 10.0.0.22
+$ for value in {drained,maintenance,sorry_server}=10.0.0.21 service=10.0.0.10:80 scheduler=rr method=dr options=cut check=tcp; do statement "$value"$'\tto\n10.0.0.66'; done
+holdfast-checkd: 'to' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80
+holdfast-checkd: 'to' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80
+holdfast-checkd: parameter sorry_server: 'to' belongs in the parameter real_servers
+holdfast-checkd: parameter service: 'to' belongs in the parameter real_servers
+holdfast-checkd: parameter scheduler: 'to' belongs in the parameter real_servers
+holdfast-checkd: parameter method: 'to' belongs in the parameter real_servers
+holdfast-checkd: parameter options: 'to' belongs in the parameter real_servers
+holdfast-checkd: parameter check: 'to' belongs in the parameter real_servers
+[2]
+$ statement scheduler='rr quorum-up reboot'; statement options='quorum-up "echo' sorry_server='x"'; statement check='tcp drained 10.0.0.21'
+holdfast-checkd: parameter scheduler: 'quorum-up' belongs in the parameter options
+holdfast-checkd: parameter options: 'quorum-up' lacks a value or a closing quote
+holdfast-checkd: parameter check: 'drained' belongs in the parameter drained
+[2]

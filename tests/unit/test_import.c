@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "agents/ipvs/service.h"
+#include "agents/ipvs/parameters.h"
 #include "cli/crm/edit.h"
 #include "cli/import/import.h"
 #include "daemon/guard/vip_options.h"
@@ -95,35 +95,15 @@ static const char *parameter_in_any_set(const xmlNode *primitive, const char *na
 /* Joins the parameters into a statement as the agent does, and checks it. */
 static void check_service(const xmlNode *primitive)
 {
-    static const char *const names[] = {"service",      "scheduler",    "method", "options",
-                                        "sorry_server", "real_servers", "check"},
-                             *const before[] = {"", " ", " ", " ", " sorry ", " to ", " check "};
-    struct hf_buf text = {0};
-    struct service *service;
+    char *values[PARAMETERS], *statement;
     struct hf_error *error;
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
-        const char *value = parameter_in_any_set(primitive, names[i]);
-        bool quoted = false;
-
-        if (value == NULL)
-            continue;
-        hf_buf_puts(&text, before[i]);
-        for (; *value != '\0'; value++) {
-            quoted = quoted != (*value == '"');
-            if (*value == '\\' && value[1] != '\0')
-                hf_buf_putc(&text, *value++);
-            if (*value == ',' && !quoted && strcmp(names[i], "real_servers") == 0)
-                hf_buf_puts(&text, " to ");
-            else
-                hf_buf_putc(&text, *value);
-        }
-    }
-    error = service_parse(hf_buf_text(&text), &service);
+    for (enum parameter i = 0; i < PARAMETERS; i++)
+        values[i] = (char *)parameter_in_any_set(primitive, parameter_name(i));
+    error = parameters_statement(values, &statement);
     if (error != NULL)
-        fail_msg("%s: %s", hf_buf_text(&text), hf_error_text(error));
-    service_free(service);
-    hf_buf_free(&text);
+        fail_msg("%s: %s", hf_xml_get(primitive, "id"), hf_error_text(error));
+    free(statement);
 }
 
 /* The parameters as the guard reads them. */

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/buf.h"
 #include "lib/log.h"
 #include "lib/text.h"
 #include "lib/xml.h"
@@ -123,35 +124,28 @@ static json_t *broker_outlooks(const json_t *request, const struct identity *who
     return run_success(outlooks);
 }
 
-/* Whether the user's view of the CIB includes the resource's parameters. */
-static bool broker_shows(const xmlNode *element, const char *id)
-{
-    if (hf_xml_child(hf_xml_child(hf_xml_child_by_id(element, "primitive", id), "instance_attributes"),
-                     "nvpair") != NULL)
-        return true;
-    HF_XML_EACH_ANY (child, element)
-        if (broker_shows(child, id))
-            return true;
-    return false;
-}
-
 static json_t *broker_servers(const json_t *request, const struct identity *who)
 {
     json_auto_t *services = balancers_everywhere();
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *seen = NULL;
-    struct hf_error *error;
+    HF_CLEANUP(hf_buf_free) struct hf_buf query = {0};
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    const xmlNode *restrictions;
     json_t *shown;
 
     if (!who->limited)
         return run_success(json_incref(services));
-    error = identity_become(who->account);
-    if (error != NULL)
-        return run_failure(error);
-    seen = run_request(RUN_CIB);
+    hf_buf_puts(&query, "<query what=\"restrictions\" user=\"");
+    hf_buf_xml(&query, who->account);
+    hf_buf_puts(&query, "\"/>");
+    reply = run_request(hf_buf_text(&query));
+    restrictions = hf_xml_child(xmlDocGetRootElement(reply), "restrictions");
     shown = json_array();
-    JS_EACH (service, services)
-        if (broker_shows(hf_xml_child(run_cib_in(seen), "configuration"), js_text(service, "resource")))
+    JS_EACH (service, services) {
+        const xmlNode *resource = hf_xml_child_by_id(restrictions, "resource", js_text(service, "resource"));
+
+        if (resource != NULL && hf_xml_child(resource, "hidden") == NULL)
             json_array_append(shown, service);
+    }
     return run_success(shown);
 }
 
