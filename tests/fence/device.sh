@@ -33,6 +33,8 @@ ip=good" ] || { echo "FAIL the agent was asked: $(cat "$ASKED")"; failed=1; }
 expect 0 "a probe of a started device" "$device" monitor "$name"
 OCF_RESKEY_CRM_meta_interval=60000 OCF_RESKEY_ip=bad expect 1 "a device that is out of reach" "$device" monitor "$name"
 grep -q "ocf-exit-reason:$name: cannot connect" "$work/out" || { echo "FAIL the reason: $(cat "$work/out")"; failed=1; }
+OCF_RESKEY_delay='1
+OCF_RESKEY_ip=bad' expect 0 "a line break in a value adds no parameter" "$device" monitor "$name"
 expect 0 "stop" "$device" stop "$name"
 expect 7 "a stopped device" "$device" monitor "$name"
 expect 5 "an agent that is not there" "$device" start fence_not_there
