@@ -1,43 +1,34 @@
 /* cmd_metrics.c - `holdfast metrics`: prints the metrics, writes them to a file for node_exporter, or serves
  * them to Prometheus. */
-#include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/in.h>
-#include <poll.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "cli/command.h"
 #include "cli/metrics.h"
+#include "cli/metrics_server.h"
+#include "daemon/cib/acl.h"
 #include "daemon/guardd/report.h"
 #include "lib/xml.h"
 
-enum {
-    PORT = 9664, /* as in ha_cluster_exporter */
-    GUARD_MS = 2000,
-    CLIENT_MS = 5000, /* timeout for reading a request */
-    REQUEST_MAX = 8192,
-};
+enum { GUARD_MS = 2000 };
 
 /* Omits the metrics of a daemon that does not answer; see holdfast_up. */
-static struct hf_error *gather(struct session *session, struct hf_buf *out)
+static struct hf_error *gather_with(struct session *session, const xmlDoc *cib, bool with_guard,
+                                    struct hf_buf *out)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *reply = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct guard_status guard = {0};
     struct metrics_input input = {.now = time(NULL)};
     struct timespec now;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error;
     bool guarded = false;
 
-    if (error != NULL && session->file != NULL)
-        return error;
-    hf_error_free(error);
     if (session->file == NULL && cib != NULL)
         hf_error_free(session_call(session, "<query what=\"metrics\"/>", SESSION_CALL_MS, &reply));
-    if (session->file == NULL && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) == 0) {
+    if (with_guard && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) == 0) {
         error = guard_ask(NULL, GUARD_MS, &guard);
         guarded = error == NULL;
         hf_error_free(error);
@@ -50,6 +41,17 @@ static struct hf_error *gather(struct session *session, struct hf_buf *out)
     error = metrics_write(&input, out);
     guard_status_clear(&guard);
     return error;
+}
+
+static struct hf_error *gather(struct session *session, struct hf_buf *out)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    if (error != NULL && session->file != NULL)
+        return error;
+    hf_error_free(error);
+    return gather_with(session, cib, session->file == NULL, out);
 }
 
 /* --- a file --- */
@@ -67,119 +69,52 @@ static struct hf_error *write_file(const char *path, const char *text)
 
 /* --- a port --- */
 
-/* Parses [IPv4-ADDRESS:]PORT. An empty text selects the defaults. */
-static struct hf_error *read_address(const char *text, struct sockaddr_in *address)
-{
-    const char *colon = strrchr(text, ':');
-    HF_CLEANUP(hf_freep)
-    char *host = colon != NULL ? hf_strndup(text, (size_t)(colon - text)) : hf_strdup("127.0.0.1");
-    int64_t port = PORT;
+struct exporter {
+    struct session *session;
+    bool open_to_all; /* ACLs were disabled when holdfastd last answered */
+};
 
-    *address = (struct sockaddr_in){.sin_family = AF_INET};
-    if ((*text != '\0' &&
-         (!hf_parse_int64(colon != NULL ? colon + 1 : text, &port) || port < 1 || port > 65535)) ||
-        inet_pton(AF_INET, host, &address->sin_addr) != 1)
-        return hf_error_new(HF_USAGE, "found --listen '%s', expected a port, or IPv4-ADDRESS:PORT", text);
-    address->sin_port = htons((uint16_t)port);
-    return NULL;
+/* Only an unrestricted user may ask for another one.  A restricted user's server offers that user's own view.
+ */
+static xmlDoc *query_for(struct session *session, const char *user)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf query = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    xmlDoc *reply;
+
+    hf_buf_puts(&query, "<query what=\"cib\" user=\"");
+    hf_buf_xml(&query, user);
+    hf_buf_puts(&query, "\"/>");
+    error = session_call(session, hf_buf_text(&query), SESSION_CALL_MS, &reply);
+    if (hf_error_kind(error) == HF_REFUSED && geteuid() != 0)
+        hf_error_free(session_call(session, "<query what=\"cib\"/>", SESSION_CALL_MS, &reply));
+    return reply;
 }
 
-static struct hf_error *listen_on(const char *text, int *fd)
+static struct hf_error *scrape(void *context, const char *user, struct hf_buf *out)
 {
-    struct sockaddr_in address;
-    struct hf_error *error = read_address(text, &address);
-    int on = 1;
+    struct exporter *exporter = context;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *cib = NULL;
+    const char *view;
+    xmlNode *root;
 
-    if (error != NULL)
-        return error;
-    *fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (*fd < 0)
-        return hf_error_errno(errno, "cannot make a socket");
-    setsockopt(*fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-    if (bind(*fd, (struct sockaddr *)&address, sizeof(address)) == 0 && listen(*fd, 8) == 0)
-        return NULL;
-    error = hf_error_errno(errno, "cannot listen on port %d", ntohs(address.sin_port));
-    close(*fd);
-    return error;
-}
-
-/* Reads the head of a request; false if none comes. */
-static bool read_request(int fd, char *text, size_t size)
-{
-    size_t length = 0;
-    struct pollfd wait = {.fd = fd, .events = POLLIN};
-
-    while (length + 1 < size && poll(&wait, 1, CLIENT_MS) > 0) {
-        ssize_t got = recv(fd, text + length, size - 1 - length, MSG_DONTWAIT);
-
-        if (got <= 0)
-            return false;
-        length += (size_t)got;
-        text[length] = '\0';
-        if (strstr(text, "\r\n\r\n") != NULL || strstr(text, "\n\n") != NULL)
-            return true;
-    }
-    return false;
-}
-
-static void send_all(int fd, const char *bytes, size_t length)
-{
-    struct timeval limit = {.tv_sec = CLIENT_MS / 1000};
-
-    setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
-    while (length > 0) {
-        ssize_t sent = send(fd, bytes, length, MSG_NOSIGNAL);
-
-        if (sent <= 0)
-            return;
-        bytes += sent;
-        length -= (size_t)sent;
-    }
-}
-
-static void answer(struct session *session, int fd)
-{
-    char request[REQUEST_MAX];
-    HF_CLEANUP(hf_buf_free) struct hf_buf body = {0}, whole = {0};
-    const char *status = "200 OK";
-    struct hf_error *error = NULL;
-
-    if (!read_request(fd, request, sizeof(request)))
-        return;
-    if (strncmp(request, "GET /metrics", 12) != 0 || strchr(" ?", request[12]) == NULL) {
-        status = "404 Not Found";
-        hf_buf_puts(&body, "The metrics are at /metrics.\n");
-    } else if ((error = gather(session, &body)) != NULL) {
-        status = "500 Internal Server Error";
-        hf_buf_reset(&body);
-        hf_buf_printf(&body, "%s\n", hf_error_text(error));
-    }
-    hf_error_free(error);
-    hf_buf_printf(
-        &whole,
-        "HTTP/1.1 %s\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8\r\nContent-Length: %zu\r\n"
-        "Connection: close\r\n\r\n%s",
-        status, body.length, hf_buf_text(&body));
-    send_all(fd, whole.data, whole.length);
-}
-
-/* Serves one request at a time until the process is terminated. */
-static struct hf_error *serve(struct session *session, const char *text)
-{
-    int listener;
-    struct hf_error *error = listen_on(text, &listener);
-
-    while (error == NULL) {
-        int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
-
-        if (fd >= 0) {
-            answer(session, fd);
-            close(fd);
-        } else if (errno != EINTR && errno != ECONNABORTED) {
-            error = hf_error_errno(errno, "cannot accept a connection");
-        }
-    }
-    return error;
+    if (exporter->session->file != NULL || strcmp(user, "root") == 0)
+        return gather(exporter->session, out);
+    reply = query_for(exporter->session, user);
+    root = hf_xml_child(xmlDocGetRootElement(reply), "cib");
+    if (root == NULL)
+        return gather_with(exporter->session, NULL, exporter->open_to_all, out);
+    view = hf_xml_get(xmlDocGetRootElement(reply), "view");
+    exporter->open_to_all = view == NULL && !cib_acl_concerns(root, METRICS_REMOTE_USER);
+    /* Metrics without the status would report an outage that does not exist. */
+    if (view != NULL && hf_xml_child(hf_xml_child(root, "status"), "node_state") == NULL)
+        return hf_error_new(HF_REFUSED,
+                            "user %s may not read the cluster's status\n"
+                            "hint: assign a role with 'holdfast configure acl_target %s ROLE'",
+                            user, user);
+    cib = xmlNewDoc((const xmlChar *)"1.0");
+    xmlDocSetRootElement(cib, xmlDocCopyNode(root, cib, 1));
+    return gather_with(exporter->session, cib, view == NULL || strcmp(view, "whole") == 0, out);
 }
 
 /* --- the command --- */
@@ -216,7 +151,7 @@ struct hf_error *run_metrics(struct session *session, int argc, char **argv)
                             file || port ? argv[argc - 1] : word);
     value = value != NULL ? value + 1 : argc > 2 ? argv[2] : "";
     if (port)
-        return serve(session, value);
+        return metrics_serve(value, scrape, &(struct exporter){.session = session});
     error = gather(session, &text);
     if (error == NULL && file)
         return write_file(value, hf_buf_text(&text));
