@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "arbiter/server-private.h"
+#include "lib/json.h"
 #include "lib/log.h"
 #include "lib/socket.h"
 
@@ -160,20 +161,6 @@ static void print_head_text(const struct server *server, struct hf_buf *out)
                           server->refused_from[i]);
 }
 
-static void json_string(struct hf_buf *out, const char *text)
-{
-    hf_buf_putc(out, '"');
-    for (; *text != '\0'; text++) {
-        if (*text == '"' || *text == '\\')
-            hf_buf_putc(out, '\\');
-        if ((unsigned char)*text < 0x20)
-            hf_buf_printf(out, "\\u%04x", *text);
-        else
-            hf_buf_putc(out, *text);
-    }
-    hf_buf_putc(out, '"');
-}
-
 static void print_head_json(const struct server *server, struct hf_buf *out)
 {
     const char *comma = "";
@@ -185,7 +172,7 @@ static void print_head_json(const struct server *server, struct hf_buf *out)
                   (server_now() - server->started) / NS_PER_MS, keyring_count(server->keys),
                   server->config->ca != NULL ? "true" : "false", server->conn_count,
                   server->lists[LIMIT_HANDSHAKE].count, server->frames, server->grants_synced, server->syncs);
-    json_string(out, server->disk_failed ? server->disk_error : "good");
+    hf_buf_json(out, server->disk_failed ? server->disk_error : "good");
     hf_buf_puts(out, ",\"refused\":{");
     for (int i = 1; i < REFUSAL_COUNT; i++) {
         if (server->refused[i] == 0)

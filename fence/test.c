@@ -5,6 +5,7 @@
 
 #include "fence/state.h"
 #include "fence/test-private.h"
+#include "lib/utf8.h"
 
 enum {
     AGENTS_AT_ONCE = 8,
@@ -184,19 +185,11 @@ static int64_t timeout_of(const struct fence_test *test, const struct tested_dev
 /* The agent's message, sanitised for XML and terminals. */
 static const char *words_of(struct fence_test *test, const struct fence_event *result, int64_t timeout_ms)
 {
-    char *words;
-    bool is_utf8;
-
     if (result->timed_out)
         return hf_arena_printf(test->arena, "no answer within %g s", (double)timeout_ms / 1000);
     if (result->reason == NULL || *result->reason == '\0')
         return hf_arena_printf(test->arena, "exit code %d", result->exit_status);
-    words = hf_arena_printf(test->arena, "%.*s", WORDS_MAX, result->reason);
-    is_utf8 = xmlCheckUTF8((const xmlChar *)words) != 0;
-    for (char *at = words; *at != '\0'; at++)
-        if (isascii(*at) ? iscntrl((unsigned char)*at) : !is_utf8)
-            *at = '?';
-    return words;
+    return hf_utf8_clean(hf_arena_printf(test->arena, "%.*s", WORDS_MAX, result->reason), HF_CHARS_LINE);
 }
 
 static void share_metadata(struct fence_test *test, const char *agent, const char *text)

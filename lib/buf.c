@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/utf8.h"
+
 static void room(struct hf_buf *buf, size_t more)
 {
     hf_grow(&buf->data, &buf->capacity, buf->length + more + 1, 1);
@@ -60,6 +62,8 @@ void hf_buf_printf(struct hf_buf *buf, const char *format, ...)
 void hf_buf_xml(struct hf_buf *buf, const char *text)
 {
     for (const char *c = text; *c != '\0'; c++) {
+        size_t length;
+
         switch (*c) {
         case '<':
             hf_buf_puts(buf, "&lt;");
@@ -82,8 +86,14 @@ void hf_buf_xml(struct hf_buf *buf, const char *text)
             hf_buf_printf(buf, "&#%d;", *c);
             break;
         default:
-            /* Other control characters cannot be written in XML 1.0 at all. */
-            hf_buf_putc(buf, (unsigned char)*c < 0x20 ? '?' : *c);
+            /* XML 1.0 cannot represent other control characters or invalid bytes at all. */
+            length = *c >= ' ' && *c <= '~' ? 1 : hf_utf8_length(c, SIZE_MAX, HF_CHARS_XML);
+            if (length == 0) {
+                hf_buf_putc(buf, '?');
+            } else {
+                hf_buf_add(buf, c, length);
+                c += length - 1;
+            }
         }
     }
 }

@@ -3,6 +3,8 @@
 
 #include <inttypes.h>
 
+#include "lib/json.h"
+
 enum { DEPTH_MAX = 32, INDENT = 2 };
 
 struct level {
@@ -42,26 +44,6 @@ bool hf_writer_is_empty(const struct hf_writer *writer)
     return writer->text.length == 0;
 }
 
-static void put_json_string(struct hf_buf *text, const char *value)
-{
-    hf_buf_putc(text, '"');
-    for (; *value != '\0'; value++) {
-        unsigned char c = (unsigned char)*value;
-
-        if (c == '"' || c == '\\')
-            hf_buf_printf(text, "\\%c", c);
-        else if (c == '\n')
-            hf_buf_puts(text, "\\n");
-        else if (c == '\t')
-            hf_buf_puts(text, "\\t");
-        else if (c < 0x20 || c == 0x7f)
-            hf_buf_printf(text, "\\u%04x", c);
-        else
-            hf_buf_putc(text, *value);
-    }
-    hf_buf_putc(text, '"');
-}
-
 /* What stands before a JSON value: comma, line end, indent, key. */
 static void begin_value(struct hf_writer *writer, const char *key)
 {
@@ -74,7 +56,7 @@ static void begin_value(struct hf_writer *writer, const char *key)
     hf_buf_printf(&writer->text, "%*s", (writer->depth + 1) * INDENT, "");
     if (level->list || key == NULL)
         return;
-    put_json_string(&writer->text, key);
+    hf_buf_json(&writer->text, key);
     hf_buf_puts(&writer->text, ": ");
 }
 
@@ -124,7 +106,7 @@ void hf_write_string(struct hf_writer *writer, const char *key, const char *labe
     if (writer->format == HF_WRITER_JSON) {
         begin_value(writer, key);
         if (value != NULL)
-            put_json_string(&writer->text, value);
+            hf_buf_json(&writer->text, value);
         else
             hf_buf_puts(&writer->text, "null");
     } else if (label != NULL) {

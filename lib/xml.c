@@ -13,6 +13,7 @@
 
 #include "lib/buf.h"
 #include "lib/text.h"
+#include "lib/utf8.h"
 #include "lib/xml_build.h"
 #include "lib/xml_compat.h"
 
@@ -226,6 +227,10 @@ const char *hf_xml_get_or(const xmlNode *element, const char *name, const char *
 
 void hf_xml_set(xmlNode *element, const char *name, const char *value)
 {
+    HF_CLEANUP(hf_freep) char *cleaned = NULL;
+
+    if (value != NULL && !hf_utf8_is_valid(value, HF_CHARS_XML))
+        value = cleaned = hf_utf8_clean(hf_strdup(value), HF_CHARS_XML);
     if (value == NULL)
         xmlUnsetProp(element, (const xmlChar *)name);
     else

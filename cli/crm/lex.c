@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/buf.h"
+#include "lib/utf8.h"
 
 void crm_lexer_init(struct crm_lexer *lexer, const char *text, size_t length)
 {
@@ -166,37 +167,9 @@ static void lex_raw(struct crm_lexer *lexer, struct crm_words *words)
     word->text = hf_buf_take(&text);
 }
 
-/* The length of the UTF-8 sequence at bytes, 0 if it is not a valid one of a character that XML allows. */
-static size_t sequence(const unsigned char *bytes, size_t left)
-{
-    static const unsigned least[] = {0, 0, 0x80, 0x800, 0x10000};
-    size_t length = bytes[0] < 0x80 ? 1 : bytes[0] < 0xc2 ? 0 : bytes[0] < 0xe0 ? 2 : bytes[0] < 0xf0 ? 3 : 4;
-    unsigned code;
-
-    if (length == 1)
-        return bytes[0] >= 0x20 || bytes[0] == '\t' || bytes[0] == '\n' || bytes[0] == '\r' ? 1 : 0;
-    if (length == 0 || length > left || bytes[0] > 0xf4)
-        return 0;
-    code = bytes[0] & (0xffu >> (length + 1));
-    for (size_t i = 1; i < length; i++) {
-        if ((bytes[i] & 0xc0) != 0x80)
-            return 0;
-        code = code << 6 | (bytes[i] & 0x3f);
-    }
-    if (code < least[length] || code > 0x10ffff || (code >= 0xd800 && code < 0xe000) || code == 0xfffe ||
-        code == 0xffff)
-        return 0;
-    return length;
-}
-
 bool crm_is_text(const char *text)
 {
-    size_t left = strlen(text), length;
-
-    for (; left > 0; text += length, left -= length)
-        if ((length = sequence((const unsigned char *)text, left)) == 0)
-            return false;
-    return true;
+    return hf_utf8_is_valid(text, HF_CHARS_XML);
 }
 
 /* Words end up in XML: refuse, before lexing a statement, bytes that cannot. */
@@ -205,7 +178,7 @@ static struct hf_error *check_bytes(const struct crm_lexer *lexer)
     struct crm_lexer at = *lexer;
 
     while (!at_end(&at)) {
-        size_t length = sequence((const unsigned char *)at.at, (size_t)(at.end - at.at));
+        size_t length = hf_utf8_length(at.at, (size_t)(at.end - at.at), HF_CHARS_XML);
 
         if (length == 0)
             return hf_error_new(HF_USAGE, "line %d, column %d: found byte 0x%02x, expected text in UTF-8",

@@ -11,6 +11,7 @@
 #include "daemon/cib/document-private.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/cib/schema.h"
+#include "lib/utf8.h"
 #include "lib/xml.h"
 
 int cib_version_compare(struct cib_version one, struct cib_version other)
@@ -731,12 +732,7 @@ size_t cib_document_size(const struct cib_document *document)
 
 bool cib_is_value(const char *text)
 {
-    if (!xmlCheckUTF8((const xmlChar *)text))
-        return false;
-    for (; *text != '\0'; text++)
-        if ((unsigned char)*text < 0x20 && *text != '\t' && *text != '\n' && *text != '\r')
-            return false;
-    return strstr(text, "\xef\xbf\xbe") == NULL && strstr(text, "\xef\xbf\xbf") == NULL;
+    return hf_utf8_is_valid(text, HF_CHARS_XML);
 }
 
 void cib_document_set_root(struct cib_document *document, const char *name, const char *value)

@@ -5,6 +5,7 @@
 
 #include "daemon/runner/protocol.h"
 #include "lib/buf.h"
+#include "lib/utf8.h"
 
 static const char prefix[] = RUNNER_REASON_PREFIX;
 
@@ -122,42 +123,13 @@ void runner_capture_add(struct runner_capture *capture, const char *bytes, size_
     keep(capture, bytes, length);
 }
 
-/* The length of the valid UTF-8 sequence of a printable character at text, or 0. */
-static size_t utf8_length(const unsigned char *text, size_t left)
-{
-    size_t length = text[0] < 0x80                      ? 1
-                    : text[0] >= 0xc2 && text[0] < 0xe0 ? 2
-                    : text[0] >= 0xe0 && text[0] < 0xf0 ? 3
-                    : text[0] >= 0xf0 && text[0] < 0xf5 ? 4
-                                                        : 0;
-
-    if (length == 0 || length > left)
-        return 0;
-    if (length == 1)
-        return (text[0] >= 0x20 && text[0] != 0x7f) || text[0] == '\t' || text[0] == '\n';
-    for (size_t i = 1; i < length; i++)
-        if ((text[i] & 0xc0) != 0x80)
-            return 0;
-
-    unsigned code = length == 2   ? (text[0] & 0x1fu) << 6 | (text[1] & 0x3fu)
-                    : length == 3 ? (text[0] & 0x0fu) << 12 | (text[1] & 0x3fu) << 6 | (text[2] & 0x3fu)
-                                  : (text[0] & 0x07u) << 18 | (text[1] & 0x3fu) << 12 |
-                                        (text[2] & 0x3fu) << 6 | (text[3] & 0x3fu);
-
-    /* Overlong forms, surrogates, beyond Unicode, and the two code points that XML 1.0 cannot carry. */
-    if ((length == 3 && code < 0x800) || (length == 4 && code < 0x10000) || code > 0x10ffff ||
-        (code >= 0xd800 && code < 0xe000) || code == 0xfffe || code == 0xffff)
-        return 0;
-    return length;
-}
-
 char *runner_clean_text(const char *bytes, size_t length)
 {
     struct hf_buf text = {0};
     size_t at = 0;
 
     while (at < length) {
-        size_t good = utf8_length((const unsigned char *)bytes + at, length - at);
+        size_t good = hf_utf8_length(bytes + at, length - at, HF_CHARS_LINES);
 
         if (good == 0)
             hf_buf_putc(&text, '?');

@@ -7,28 +7,13 @@
 
 #include "daemon/runner/client.h"
 #include "daemon/runner/engine.h"
+#include "lib/json.h"
 #include "lib/log.h"
-
-static void json_string(struct hf_buf *buf, const char *text)
-{
-    hf_buf_putc(buf, '"');
-    for (const char *c = text; *c != '\0'; c++) {
-        if (*c == '"' || *c == '\\')
-            hf_buf_printf(buf, "\\%c", *c);
-        else if (*c == '\n')
-            hf_buf_puts(buf, "\\n");
-        else if ((unsigned char)*c < 0x20)
-            hf_buf_printf(buf, "\\u%04x", (unsigned)(unsigned char)*c);
-        else
-            hf_buf_putc(buf, *c);
-    }
-    hf_buf_putc(buf, '"');
-}
 
 static void json_member(struct hf_buf *buf, const char *name, const char *value)
 {
     hf_buf_printf(buf, ", \"%s\": ", name);
-    json_string(buf, value);
+    hf_buf_json(buf, value);
 }
 
 void runner_result_json(struct hf_buf *buf, const struct operation_result *result)
@@ -36,7 +21,7 @@ void runner_result_json(struct hf_buf *buf, const struct operation_result *resul
     static const char *const kinds[] = {"last", "failure", "in-flight"};
 
     hf_buf_puts(buf, "{\"resource\": ");
-    json_string(buf, result->op.resource);
+    hf_buf_json(buf, result->op.resource);
     json_member(buf, "operation", result->op.task);
     hf_buf_printf(buf, ", \"interval_ms\": %u", result->op.interval_ms);
     json_member(buf, "class", result->op.class);

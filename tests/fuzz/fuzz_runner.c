@@ -3,7 +3,7 @@
  *
  *     clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -DHF_RUNDIR='""' -I. \
  *         tests/fuzz/fuzz_runner.c daemon/runner/protocol.c daemon/runner/queue.c
- * daemon/operation/operation.c \ lib/alloc.c lib/buf.c lib/error.c lib/wire.c -o fuzz_runner
+ * daemon/operation/operation.c \ lib/alloc.c lib/buf.c lib/utf8.c lib/error.c lib/wire.c -o fuzz_runner
  *     ./fuzz_runner -max_len=4096 -max_total_time=60
  *
  * The input is a row of frames, each behind one byte that is its length times four. */

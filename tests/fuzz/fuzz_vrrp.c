@@ -2,7 +2,7 @@
  * an advert that is heeded is written again as the same bytes.
  *
  *     clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -I. tests/fuzz/fuzz_vrrp.c \
- *         daemon/vrrp/packet.c daemon/vrrp/router.c lib/alloc.c lib/buf.c lib/error.c -o fuzz_vrrp
+ *         daemon/vrrp/packet.c daemon/vrrp/router.c lib/alloc.c lib/buf.c lib/utf8.c lib/error.c -o fuzz_vrrp
  *     ./fuzz_vrrp -max_len=600 -max_total_time=60
  *
  * The first byte chooses what the router is like and how the packet comes; the rest is the packet. */

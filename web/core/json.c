@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "lib/utf8.h"
+
 const char *js_text(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
@@ -50,10 +52,7 @@ json_t *js_string(const char *text)
 
     if (string != NULL)
         return string;
-    plain = hf_strdup(text);
-    for (char *c = plain; *c != '\0'; c++)
-        if ((unsigned char)*c >= 0x80)
-            *c = '?';
+    plain = hf_utf8_clean(hf_strdup(text), HF_CHARS_ANY);
     return json_string(plain);
 }
 

@@ -9,6 +9,7 @@
 #include "daemon/runner/compat/shadow_path.h"
 #include "lib/program.h"
 #include "lib/secret.h"
+#include "lib/utf8.h"
 
 enum { CALL_MS = 30000 };
 
@@ -202,6 +203,17 @@ static int run_pacemakerd(struct compat *compat, int argc, char **argv)
     return compat_fail(compat, COMPAT_USAGE, "expected --version: the cluster manager is holdfastd");
 }
 
+/* A value that XML cannot represent would be stored with question marks. */
+static int run_with_text(struct compat *compat, int (*run)(struct compat *, int, char **), int argc, char **argv)
+{
+    bool stores = run == compat_run_attribute || run == compat_run_attrd || run == compat_run_resource;
+
+    for (int i = 1; stores && i < argc; i++)
+        if (!hf_utf8_is_valid(argv[i], HF_CHARS_ANY))
+            return compat_fail(compat, COMPAT_USAGE, "argument %d is not valid UTF-8", i);
+    return run(compat, argc, argv);
+}
+
 int main(int argc, char **argv)
 {
     static const struct {
@@ -225,7 +237,7 @@ int main(int argc, char **argv)
         if (strcmp(commands[i].name, compat.name) != 0)
             continue;
 
-        int code = commands[i].run(&compat, argc, words);
+        int code = run_with_text(&compat, commands[i].run, argc, words);
 
         compat_forget(&compat);
         return code;
