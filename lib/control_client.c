@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "lib/control_frame.h"
+#include "lib/control_name.h"
 #include "lib/socket.h"
 #include "lib/xml.h"
 
@@ -30,11 +31,10 @@ static struct hf_error *check_server(qb_ipcc_connection_t *connection)
                   : hf_socket_check_server("holdfastd's socket", pid, user);
 }
 
-struct hf_error *hf_control_connect_to(const char *name, struct hf_control **control)
+static struct hf_error *open_connection(const char *name, struct hf_control **control)
 {
     qb_ipcc_connection_t *connection = qb_ipcc_connect(name, HF_CONTROL_FRAME);
 
-    *control = NULL;
     if (connection == NULL && (errno == EACCES || errno == EPERM))
         return hf_error_new(HF_REFUSED,
                             "not allowed to speak to holdfastd: be root or a member of group haclient");
@@ -53,6 +53,19 @@ struct hf_error *hf_control_connect_to(const char *name, struct hf_control **con
     *control = hf_calloc(1, sizeof(**control));
     (*control)->connection = connection;
     return NULL;
+}
+
+struct hf_error *hf_control_connect_to(const char *name, struct hf_control **control)
+{
+    HF_CLEANUP(hf_freep) char *substitute = control_name_substitute(name);
+    struct hf_error *error = NULL;
+    struct ucred holder;
+
+    *control = NULL;
+    /* libqb would wait forever for a process that holds the name and does not answer. */
+    if (substitute == NULL && control_name_holder(name, &holder))
+        error = hf_socket_check_server("holdfastd's socket", holder.pid, holder.uid);
+    return error != NULL ? error : open_connection(substitute != NULL ? substitute : name, control);
 }
 
 void hf_control_close(struct hf_control *control)

@@ -5,7 +5,9 @@
  * breaks the rules is disconnected: it can cost one connection and HF_CONTROL_LIMIT bytes, no more. */
 #include <errno.h>
 #include <grp.h>
+#include <inttypes.h>
 #include <pwd.h>
+#include <qb/qbdefs.h>
 #include <qb/qbipcs.h>
 #include <stddef.h>
 #include <string.h>
@@ -13,7 +15,11 @@
 
 #include "lib/buf.h"
 #include "lib/control_frame.h"
+#include "lib/control_name.h"
+#include "lib/durable.h"
 #include "lib/log.h"
+#include "lib/random.h"
+#include "lib/socket.h"
 
 enum {
     RETRY_NS = 1000000,   /* a full ring is tried again after this */
@@ -37,7 +43,11 @@ struct client {
 
 struct hf_control_server {
     qb_loop_t *loop;
-    qb_ipcs_service_t *service;
+    char *name;
+    qb_ipcs_service_t *service;    /* NULL while another user holds the name */
+    qb_ipcs_service_t *substitute; /* see control_name.h; usually NULL */
+    int claim;                     /* the lock that permits a substitute, or -1 */
+    qb_loop_timer_handle reclaim;
     hf_control_handler *handler;
     void *context;
     struct client *clients;
@@ -261,8 +271,8 @@ static int32_t delete_poll(int32_t fd)
     return qb_loop_poll_del(NULL, fd);
 }
 
-struct hf_error *hf_control_listen(qb_loop_t *loop, const char *name, hf_control_handler *handler,
-                                   void *context, struct hf_control_server **server)
+/* Returns 0 or an errno value. */
+static int serve(struct hf_control_server *server, const char *name, qb_ipcs_service_t **service)
 {
     struct qb_ipcs_service_handlers handlers = {
         .connection_accept = on_accept,
@@ -271,36 +281,120 @@ struct hf_error *hf_control_listen(qb_loop_t *loop, const char *name, hf_control
         .connection_destroyed = on_destroyed,
     };
     struct qb_ipcs_poll_handlers polls = {add_job, add_poll, modify_poll, delete_poll};
-    struct hf_control_server *made = hf_calloc(1, sizeof(*made));
+    qb_ipcs_service_t *made = qb_ipcs_create(name, 0, QB_IPC_SHM, &handlers);
+    int32_t rc;
 
-    *server = NULL;
-    made->loop = loop;
-    made->handler = handler;
-    made->context = context;
-    made->service = qb_ipcs_create(name, 0, QB_IPC_SHM, &handlers);
-    if (made->service == NULL) {
-        free(made);
-        return hf_error_errno(errno, "cannot make the control socket '%s'", name);
-    }
-    qb_ipcs_service_context_set(made->service, made);
-    qb_ipcs_enforce_buffer_size(made->service, HF_CONTROL_FRAME);
-    qb_ipcs_poll_handlers_set(made->service, &polls);
+    if (made == NULL)
+        return ENOMEM;
+    qb_ipcs_service_context_set(made, server);
+    qb_ipcs_enforce_buffer_size(made, HF_CONTROL_FRAME);
+    qb_ipcs_poll_handlers_set(made, &polls);
+    rc = qb_ipcs_run(made);
+    *service = rc < 0 ? NULL : made;
+    return rc < 0 ? -rc : 0;
+}
 
-    int32_t rc = qb_ipcs_run(made->service);
+/* Clients of versions 0.1.0 and 0.2.0 know only the usual name. */
+static void reclaim(void *data)
+{
+    struct hf_control_server *server = data;
 
-    if (rc < 0) {
-        free(made);
-        return hf_error_errno(-rc, "cannot listen on the control socket '%s': is holdfastd running already?",
-                              name);
-    }
-    *server = made;
+    server->reclaim = 0;
+    if (control_name_is_free(server->name) && serve(server, server->name, &server->service) == 0)
+        hf_notice("control: listening on the socket @%s again", server->name);
+    else
+        qb_loop_timer_add(server->loop, QB_LOOP_LOW, QB_TIME_NS_IN_SEC, server, reclaim, &server->reclaim);
+}
+
+static struct hf_error *already_running(const char *name)
+{
+    return hf_error_new(HF_FAILED, "cannot listen on the control socket '%s': the daemon is already running", name);
+}
+
+static struct hf_error *serve_substitute(struct hf_control_server *server)
+{
+    HF_CLEANUP(hf_freep) char *path = control_name_path(server->name), *name = NULL;
+    struct hf_error *error;
+    struct ucred holder;
+    uint64_t suffix;
+    bool taken;
+    int number;
+
+    hf_make_folder_of(path);
+    error = hf_socket_claim(path, &server->claim, &taken);
+    if (error != NULL || taken)
+        return error != NULL ? error : already_running(server->name);
+    hf_random(&suffix, sizeof(suffix));
+    name = hf_asprintf("%s-%016" PRIx64, server->name, suffix);
+    number = serve(server, name, &server->substitute);
+    if (number != 0)
+        return hf_error_errno(number, "cannot listen on the control socket '%s'", name);
+    number = hf_replace_file(path, name, strlen(name), 0644, (gid_t)-1);
+    if (number != 0)
+        return hf_error_errno(number, "cannot write %s", path);
+    if (control_name_holder(server->name, &holder))
+        hf_warn("control: process %d of user %u holds the socket @%s; using @%s", (int)holder.pid,
+                (unsigned)holder.uid, server->name, name);
+    else
+        hf_warn("control: another process holds the socket @%s ('ss -xap' shows it); using @%s", server->name, name);
+    reclaim(server);
     return NULL;
+}
+
+/* Two daemons may start at once, and the other one may have bound the name without listening yet. */
+static bool has_other_daemon(const char *name)
+{
+    enum { TRIES = 50, PAUSE_US = 10000 };
+    struct ucred holder;
+
+    for (int i = 0; i < TRIES && !control_name_holder(name, &holder); i++)
+        usleep(PAUSE_US);
+    return control_name_is_served(name);
+}
+
+static struct hf_error *start_serving(struct hf_control_server *server)
+{
+    HF_CLEANUP(hf_freep) char *other = control_name_substitute(server->name);
+    int number = other != NULL ? EADDRINUSE : serve(server, server->name, &server->service);
+
+    if (number == 0)
+        return NULL;
+    if (number != EADDRINUSE)
+        return hf_error_errno(number, "cannot listen on the control socket '%s'", server->name);
+    return other != NULL || has_other_daemon(server->name) ? already_running(server->name)
+                                                           : serve_substitute(server);
+}
+
+struct hf_error *hf_control_listen(qb_loop_t *loop, const char *name, hf_control_handler *handler,
+                                   void *context, struct hf_control_server **server)
+{
+    struct hf_error *error;
+
+    *server = hf_calloc(1, sizeof(**server));
+    **server = (struct hf_control_server){
+        .loop = loop, .name = hf_strdup(name), .claim = -1, .handler = handler, .context = context};
+    error = start_serving(*server);
+    if (error != NULL)
+        hf_control_unlisten(HF_STEAL(*server));
+    return error;
 }
 
 void hf_control_unlisten(struct hf_control_server *server)
 {
     if (server == NULL)
         return;
-    qb_ipcs_destroy(server->service);
+    if (server->reclaim != 0)
+        qb_loop_timer_del(server->loop, server->reclaim);
+    if (server->service != NULL)
+        qb_ipcs_destroy(server->service);
+    if (server->substitute != NULL) {
+        HF_CLEANUP(hf_freep) char *path = control_name_path(server->name);
+
+        unlink(path);
+        qb_ipcs_destroy(server->substitute);
+    }
+    if (server->claim >= 0)
+        close(server->claim);
+    free(server->name);
     free(server);
 }
