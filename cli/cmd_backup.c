@@ -16,7 +16,9 @@
 
 #include "cli/command.h"
 #include "cli/machine.h"
+#include "cli/node_files.h"
 #include "cli/program.h"
+#include "lib/durable.h"
 #include "lib/xml.h"
 
 #define SEAL HF_LIBEXECDIR "/holdfast-seal"
@@ -123,37 +125,42 @@ static struct hf_error *save_configuration(struct session *session, const char *
     return session_write_text(path, text);
 }
 
-/* Each file in the answer is "==> PATH LENGTH <==", a newline, LENGTH bytes and a newline. */
-static struct hf_error *save_answer(const char *folder, const char *node, const char *answer)
+static struct hf_error *save_file(const char *folder, const char *node, const struct node_file *file)
+{
+    HF_CLEANUP(hf_freep)
+    char *path = hf_asprintf("%s/nodes/%s%s", folder, node, file->path),
+         *parent = hf_strndup(path, (size_t)(strrchr(path, '/') - path));
+    struct hf_error *error = CALL((char *)"mkdir", (char *)"-p", parent);
+    int number = error != NULL ? 0 : hf_replace_file(path, file->bytes.data, file->bytes.length, file->mode, (gid_t)-1);
+
+    return number != 0 ? hf_error_errno(number, "cannot write %s", path) : error;
+}
+
+static struct hf_error *save_answer(struct session *session, const char *folder, const char *node,
+                                    const char *answer)
 {
     struct hf_error *error = NULL;
+    bool exact = true;
 
-    while (error == NULL && (answer = strstr(answer, "==> /")) != NULL) {
-        const char *name = answer + 4, *blank = strchr(name, ' ');
-        char *rest;
-        size_t length = blank == NULL ? 0 : strtoul(blank + 1, &rest, 10);
+    while (error == NULL) {
+        HF_CLEANUP(node_file_free) struct node_file file = {0};
 
-        if (blank == NULL || strncmp(rest, " <==\n", 5) != 0 || strlen(rest + 5) < length)
-            return hf_error_new(HF_FAILED, "the settings of %s came cut short", node);
-        HF_CLEANUP(hf_freep)
-        char *path = hf_asprintf("%s/nodes/%s%.*s", folder, node, (int)(blank - name), name),
-             *parent = hf_strndup(path, (size_t)(strrchr(path, '/') - path)),
-             *text = hf_strndup(rest + 5, length);
-
-        error = strstr(path, "/../") != NULL
-                    ? hf_error_new(HF_FAILED, "%s names a file outside of its settings", node)
-                    : CALL((char *)"mkdir", (char *)"-p", parent);
-        if (error == NULL)
-            error = session_write_text(path, text);
-        answer = rest + 5 + length;
+        error = node_files_next(&answer, &file);
+        if (error != NULL || file.path == NULL)
+            break;
+        exact &= file.exact;
+        error = save_file(folder, node, &file);
     }
-    return error;
+    if (!exact)
+        hf_write_line(session->writer,
+                      "%s runs an older version, so its files are saved as UTF-8 text and not byte for byte.", node);
+    return hf_error_wrap(error, "cannot back up the files of node %s", node);
 }
 
 static struct hf_error *save_nodes(struct session *session, const char *folder)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    struct hf_error *error = machine_ask(session, "settings", &reply);
+    struct hf_error *error = machine_ask(session, "settings " NODE_FILES_ENCODED, &reply);
 
     HF_XML_EACH (node, xmlDocGetRootElement(reply), "node") {
         const char *name = hf_xml_get_or(node, "name", "?"), *answer = machine_answer(node);
@@ -164,7 +171,7 @@ static struct hf_error *save_nodes(struct session *session, const char *folder)
             hf_write_line(session->writer, "%s does not answer: its own settings are missing in the backup.",
                           name);
         else
-            error = save_answer(folder, name, answer);
+            error = save_answer(session, folder, name, answer);
     }
     return error;
 }

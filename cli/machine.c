@@ -7,6 +7,7 @@
 
 #include "arbiter/config.h"
 #include "cli/events.h"
+#include "cli/node_files.h"
 #include "cli/secrets.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
@@ -78,12 +79,14 @@ static void add_file(struct hf_buf *out, const char *path)
     hf_error_free(error);
 }
 
-void machine_settings(struct hf_buf *out)
+void machine_settings(struct hf_buf *out, bool encoded)
 {
     static const char *const files[] = {"/etc/corosync/corosync.conf", HF_SYSCONFDIR "/holdfast/guard.conf",
                                         ARBITER_CONFIG};
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(files); i++) {
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(files) && encoded; i++)
+        node_files_add(out, files[i]);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(files) && !encoded; i++) {
         HF_CLEANUP(hf_freep) char *text = NULL;
         size_t length;
         struct hf_error *error =

@@ -11,8 +11,8 @@ void machine_chronicle(struct hf_buf *out);
 void machine_report(struct session *session, struct hf_buf *out);
 
 /* Appends this node's own settings, without keys. Each file is "==> PATH LENGTH <==", a newline, the content
- * and a newline. */
-void machine_settings(struct hf_buf *out);
+ * and a newline. If encoded is true, the form is that of node_files.h. */
+void machine_settings(struct hf_buf *out, bool encoded);
 
 /* Queries all nodes through the daemon. *reply has a <node name=> with an <answer> for each. The caller frees
  * it. */

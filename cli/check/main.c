@@ -5,6 +5,7 @@
 
 #include "cli/check/facts.h"
 #include "cli/machine.h"
+#include "cli/node_files.h"
 #include "cli/session.h"
 #include "lib/xml.h"
 
@@ -24,6 +25,14 @@ static void facts_of(struct session *session, struct hf_buf *facts)
     check_facts(cib, facts, print);
 }
 
+/* holdfastd passes the rest of the question on standard input. */
+static bool wants_encoded(void)
+{
+    char word[sizeof(NODE_FILES_ENCODED)];
+
+    return fgets(word, sizeof(word), stdin) != NULL && strcmp(word, NODE_FILES_ENCODED) == 0;
+}
+
 int main(int argc, char **argv)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
@@ -35,7 +44,7 @@ int main(int argc, char **argv)
     if (strcmp(what, "chronicle") == 0)
         machine_chronicle(&text);
     else if (strcmp(what, "settings") == 0)
-        machine_settings(&text);
+        machine_settings(&text, wants_encoded());
     else if (strcmp(what, "report") == 0)
         machine_report(&session, &text);
     else
