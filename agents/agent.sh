@@ -28,6 +28,11 @@ exit_reason() {
 log_info() { printf 'INFO: %s\n' "$*" >&2; }
 log_error() { printf 'ERROR: %s\n' "$*" >&2; }
 
+# Every user can read a process's arguments, so a command that may contain a password goes through the environment.
+run_shell() { # SECONDS COMMAND
+    HOLDFAST_COMMAND=$2 timeout "$1" sh -c 'eval "unset HOLDFAST_COMMAND; $HOLDFAST_COMMAND"'
+}
+
 is_true() {
     case $1 in
     1 | [Yy] | [Yy][Ee][Ss] | [Tt] | [Tt][Rr][Uu][Ee] | [Oo][Nn]) return 0 ;;

@@ -7,6 +7,8 @@
 #include "cli/until.h"
 #include "cli/vip_status.h"
 #include "daemon/sched/sched.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 
@@ -20,7 +22,8 @@ static struct brief_item *add(struct brief *brief, enum brief_kind kind, enum br
     hf_grow(&brief->item, &brief->capacity, brief->count + 1, sizeof(*brief->item));
     item = &brief->item[brief->count++];
     *item = (struct brief_item){.kind = kind, .level = level, .name = hf_strdup(name)};
-    item->says = says;
+    item->says = hf_utf8_clean(hf_secret_masked(says), HF_CHARS_LINE); /* --watch also prints it without a writer */
+    free(says);
     if (level == BRIEF_BAD)
         brief->well = false;
     return item;
@@ -260,8 +263,8 @@ void brief_write(struct hf_writer *writer, const struct brief *brief, bool colou
 
     hf_write_bool(writer, "well", NULL, brief->well);
     hf_write_string(writer, "summary", NULL, brief->summary);
-    hf_write_line(writer, "%s%s%s", colour ? colour_of(brief->well ? BRIEF_GOOD : BRIEF_BAD) : "",
-                  brief->summary, colour ? "\033[0m" : "");
+    hf_write_coloured(writer, colour ? colour_of(brief->well ? BRIEF_GOOD : BRIEF_BAD) : NULL, brief->summary);
+    hf_write_lines(writer, "");
     hf_write_list(writer, "items");
     for (size_t i = 0; i < brief->count; i++) {
         const struct brief_item *item = &brief->item[i];
@@ -274,8 +277,11 @@ void brief_write(struct hf_writer *writer, const struct brief *brief, bool colou
         hf_write_end(writer);
         if (is_told(brief, item))
             continue;
-        hf_write_line(writer, "%s%s %-*s%s %s", colour ? colour_of(item->level) : "", marks[item->level],
-                      *item->name == '\0' ? 0 : width, item->name, colour ? "\033[0m" : "", item->says);
+        HF_CLEANUP(hf_freep)
+        char *head = hf_asprintf("%s %-*s", marks[item->level], *item->name == '\0' ? 0 : width, item->name);
+
+        hf_write_coloured(writer, colour ? colour_of(item->level) : NULL, head);
+        hf_write_line(writer, " %s", item->says);
     }
     hf_write_end(writer);
 }

@@ -18,6 +18,7 @@
 #include "cli/statements.h"
 #include "cli/vips.h"
 #include "daemon/cib/document.h"
+#include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -398,10 +399,10 @@ static void show_object(struct shown *shown, const xmlNode *object)
         return;
     }
     if (shown->xml) {
-        HF_CLEANUP(hf_freep) char *xml = hf_xml_text(object, true);
+        HF_CLEANUP(hf_freep) char *xml = crm_xml_text(object);
 
-        hf_write_line(shown->session->writer, "%.*s",
-                      (int)strcspn(xml, "\0") - (xml[strlen(xml) - 1] == '\n'), xml);
+        hf_write_raw(shown->session->writer, xml);
+        hf_write_raw(shown->session->writer, xml[strlen(xml) - 1] == '\n' ? "" : "\n");
         return;
     }
     crm_print(&text, object, shown->significant);
@@ -506,7 +507,7 @@ static void show_all(struct session *session, const xmlNode *configuration, bool
         return;
     }
     if (xml) {
-        HF_CLEANUP(hf_freep) char *all = hf_xml_text(configuration, true);
+        HF_CLEANUP(hf_freep) char *all = crm_xml_text(configuration);
 
         hf_buf_puts(&text, all);
         if (text.length > 0 && text.data[text.length - 1] != '\n')
@@ -521,6 +522,7 @@ static void show_all(struct session *session, const xmlNode *configuration, bool
 /* asked: as struct selection has it; none is all. cib loses the values that are to be hidden. */
 static struct hf_error *show(struct session *session, xmlDoc *cib, char *const *asked, size_t count, bool xml)
 {
+    hf_writer_show_secrets(session->writer);
     for (size_t i = 0; i < count; i++)
         if (has_prefix(asked[i], "obscure:"))
             obscure(configuration_of(cib), asked[i] + 8);
@@ -700,7 +702,7 @@ static struct hf_error *run_edit(struct session *session, int argc, char **argv)
         error = configure_apply_text(session, cib, edited, length, argv + 1, (size_t)argc - 1);
         if (error == NULL || !session->interactive)
             return error;
-        fprintf(stderr, "holdfast: %s\n", hf_error_text(error));
+        hf_print_message("holdfast: %s\n", hf_error_text(error));
         if (!ask_yes(session, "edit again?"))
             return error;
         hf_error_free(error);
@@ -877,6 +879,7 @@ static struct hf_error *run_get_property(struct session *session, int argc, char
     struct hf_error *error = session_cib(session, &cib);
     bool truth = argc > 1 && (strcmp(argv[1], "-t") == 0 || strcmp(argv[1], "--true") == 0);
 
+    hf_writer_show_secrets(session->writer);
     if (error == NULL && argc == (truth ? 2 : 1))
         return list_options(session);
     for (int i = truth ? 2 : 1; error == NULL && i < argc; i++) {
@@ -894,8 +897,10 @@ static struct hf_error *run_get_property(struct session *session, int argc, char
         if (value == NULL)
             error = hf_error_new(HF_REFUSED, "cluster option '%s' is not set and has no default", argv[i]);
         hf_write_string(session->writer, argv[i], NULL, value);
-        if (value != NULL)
-            hf_write_line(session->writer, "%s", value);
+        if (value != NULL) {
+            hf_write_raw(session->writer, value);
+            hf_write_raw(session->writer, "\n");
+        }
     }
     return error;
 }

@@ -43,6 +43,7 @@ static struct hf_error *run_show(struct session *session, int argc, char **argv)
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct hf_error *error = read_conf(&text);
 
+    hf_writer_show_secrets(session->writer);
     if (error == NULL)
         write_lines(session->writer, "lines", text);
     return error;
@@ -54,6 +55,7 @@ static struct hf_error *run_get(struct session *session, int argc, char **argv)
     struct hf_error *error = read_conf(&text);
     int count = 0;
 
+    hf_writer_show_secrets(session->writer);
     hf_write_list(session->writer, "values");
     for (char *value; error == NULL && (value = corosync_conf_get(text, argv[1], count)) != NULL; count++) {
         hf_write_string(session->writer, NULL, NULL, value);

@@ -4,6 +4,7 @@
 
 #include "cli/command.h"
 #include "cli/export.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 /* Notes go to standard error, because the CIB may be redirected to a file. */
@@ -14,7 +15,7 @@ static void tell(void *context, const char *id, const char *text)
 
     hf_write_string(session->writer, NULL, NULL, line);
     if (!session->json)
-        fprintf(stderr, "%s\n", line);
+        hf_print_message("%s\n", line);
 }
 
 struct hf_error *run_export(struct session *session, int argc, char **argv)
@@ -26,6 +27,7 @@ struct hf_error *run_export(struct session *session, int argc, char **argv)
     struct hf_error *error;
     bool plain = false;
 
+    hf_writer_show_secrets(session->writer);
     for (int i = 1; i < argc; i++)
         if (strcmp(argv[i], "--plain") == 0)
             plain = true;

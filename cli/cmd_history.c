@@ -13,6 +13,7 @@
 #include "cli/logline.h"
 #include "cli/machine.h"
 #include "cli/story.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 
@@ -69,7 +70,7 @@ static struct hf_error *gather(struct session *session, struct events *events, x
     if (error != NULL && session->file != NULL)
         return error;
     if (error != NULL)
-        fprintf(stderr, "holdfast: warning: only the log is shown: %s\n", hf_error_text(error));
+        hf_print_message("holdfast: warning: only the log is shown: %s\n", hf_error_text(error));
     hf_error_free(error);
     if (reply != NULL)
         events_add_revisions(events, xmlDocGetRootElement(reply));
@@ -432,7 +433,7 @@ static struct hf_error *run_story(struct session *session, int argc, char **argv
     if (error == NULL)
         error = session_call(session, "<query what=\"revisions\"/>", SESSION_CALL_MS, &revisions);
     if (error != NULL)
-        fprintf(stderr, "holdfast: warning: only this machine tells: %s\n", hf_error_text(error));
+        hf_print_message("holdfast: warning: only this machine tells: %s\n", hf_error_text(error));
     input.since = period.since != 0 ? period.since : time(NULL) - 24 * 3600;
     input.until = period.until;
     input.cib = cib;

@@ -208,6 +208,7 @@ static struct hf_error *print_cib(struct session *session, const struct import *
     error = configure_text(session, cib, NULL, 0, &statements);
     if (error == NULL) {
         import_write_doubts(session->writer, import);
+        hf_writer_show_secrets(session->writer);
         hf_write_string(session->writer, "statements", NULL, statements);
         if (!session->json)
             hf_write_raw(session->writer, statements);

@@ -421,7 +421,8 @@ static struct hf_error *conclude(struct session *session, struct request *reques
         return go_back(session, request, error);
     if (!request->waits)
         return error;
-    hf_write_line(session->writer, "It is there, but %s", hf_error_text(error));
+    hf_write_raw(session->writer, "It is there, but ");
+    hf_write_lines(session->writer, hf_error_text(error));
     hf_error_free(error);
     return NULL;
 }

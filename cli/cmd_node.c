@@ -174,6 +174,7 @@ static struct hf_error *show_attribute(struct session *session, const char *name
     node = find_node(cib, name);
     if (node == NULL)
         return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", name);
+    hf_writer_show_secrets(session->writer);
     hf_write_answer(session->writer);
     HF_XML_EACH (each, node, set)
         HF_XML_EACH (pair, each, "nvpair") {
@@ -201,6 +202,7 @@ static struct hf_error *show_transient(struct session *session, const char *node
         return error;
     if (find_node(cib, node) == NULL)
         return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", node);
+    hf_writer_show_secrets(session->writer);
     hf_write_answer(session->writer);
     HF_XML_EACH (set, hf_xml_child(find_state(cib, node), "transient_attributes"), "instance_attributes")
         HF_XML_EACH (pair, set, "nvpair") {

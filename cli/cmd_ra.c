@@ -176,6 +176,7 @@ static struct hf_error *run_info(struct session *session, int argc, char **argv)
     struct hf_error *error = agent_metadata(&name, &metadata);
     const xmlNode *root = xmlDocGetRootElement(metadata);
 
+    hf_writer_show_secrets(session->writer);
     if (error != NULL)
         return error;
     if (metadata == NULL)

@@ -192,6 +192,7 @@ static struct hf_error *show_attribute(struct session *session, const char *id, 
     if (error != NULL)
         return error;
     crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    hf_writer_show_secrets(session->writer);
     resource = resource_find(&look, id);
     if (resource == NULL) {
         error = resource_missing(&look, id);
@@ -208,7 +209,8 @@ static struct hf_error *show_attribute(struct session *session, const char *id, 
         error = hf_error_new(HF_REFUSED, "'%s' has no '%s'", id, name);
     } else {
         hf_write_string(session->writer, "value", NULL, value);
-        hf_write_line(session->writer, "%s", value);
+        hf_write_raw(session->writer, value);
+        hf_write_raw(session->writer, "\n");
     }
     crm_edit_end(&look);
     return error;

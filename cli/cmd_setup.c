@@ -174,7 +174,7 @@ struct hf_error *run_join(struct session *session, int argc, char **argv)
         HF_CLEANUP(hf_freep) char *line = hf_strndup(text, strcspn(text, "\n"));
 
         hf_write_string(session->writer, "joined", NULL, line);
-        hf_write_line(session->writer, "%.*s", length_of_lines(text), text);
+        hf_write_raw(session->writer, text);
     }
     program_result_free(&result);
     return error;

@@ -8,6 +8,7 @@
 
 #include "cli/foreign.h"
 #include "cli/shadow.h"
+#include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -323,6 +324,7 @@ struct hf_error *command_dispatch(struct session *session, const struct command_
         return error;
     if (session->writer == NULL)
         session->writer = hf_writer_new(session->json ? HF_WRITER_JSON : HF_WRITER_TEXT);
+    hf_writer_set_terminal(session->writer, isatty(STDOUT_FILENO));
     if (argc == 0 && session->help)
         return run_help(session, level, NULL);
     if (argc == 0)
@@ -391,7 +393,7 @@ void command_print_error(struct session *session, const struct hf_error *error)
         hf_writer_free(writer);
         hf_error_free(session_write_text("-", text));
     }
-    fprintf(stderr, "holdfast: %s\n", hf_error_text(error));
+    hf_print_message("holdfast: %s\n", hf_error_text(error));
 }
 
 int command_run(struct session *session, const struct command_area *level, int argc, char **argv)

@@ -11,6 +11,7 @@
 
 #include "daemon/guard/vip_parameters.h"
 #include "lib/buf.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 #define BLANKS " \t\n"
@@ -61,7 +62,7 @@ struct hf_error *hosts_address(const char *text, char **address)
         return hf_error_new(HF_REFUSED,
                             "'%s' is no address, and this machine finds none for a host of that name (%s)",
                             host, gai_strerror(failed));
-    fprintf(stderr, "holdfast: %s is %s: that address is used from now on\n", host, found);
+    hf_print_message("holdfast: %s is %s: that address is used from now on\n", host, found);
     *address = hf_asprintf(strchr(found, ':') != NULL && text[length] == ':' ? "[%s]%s" : "%s%s", found,
                            text + length);
     return NULL;

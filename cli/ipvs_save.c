@@ -8,6 +8,7 @@
 #include "cli/balancers.h"
 #include "cli/command.h"
 #include "cli/program.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum { LIMIT_MS = 60000, LIMIT_BYTES = 256 * 1024 * 1024 };
@@ -52,7 +53,7 @@ static struct hf_error *convert(struct session *session, const xmlNode *services
         error = hf_error_new(HF_REFUSED, "%.*s", (int)strcspn(said, "\n"), said);
     for (size_t length; error == NULL && *(said += strspn(said, "\n")) != '\0'; said += length) {
         length = strcspn(said, "\n");
-        fprintf(stderr, "holdfast: warning: %.*s\n", (int)length, said);
+        hf_print_message("holdfast: warning: %.*s\n", (int)length, said);
     }
     if (error == NULL && session->json)
         hf_write_string(session->writer, "rules", NULL, hf_buf_text(&result.output));

@@ -31,15 +31,17 @@ void node_files_add(struct hf_buf *answer, const char *path)
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     FILE *file = fopen(path, "re");
     struct stat status = {0};
-    int number = file == NULL || fstat(fileno(file), &status) != 0 ? errno : encode(file, answer->length, &text);
+    int number =
+        file == NULL || fstat(fileno(file), &status) != 0 ? errno : encode(file, answer->length, &text);
 
     if (file != NULL)
         fclose(file);
     if (number == 0)
-        hf_buf_printf(answer, "==> %s %zu %o" HEAD_END "%s\n", path, text.length, status.st_mode & ACCESSPERMS,
-                      hf_buf_text(&text));
+        hf_buf_printf(answer, "==> %s %zu %o" HEAD_END "%s\n", path, text.length,
+                      status.st_mode & ACCESSPERMS, hf_buf_text(&text));
     else if (number == EFBIG)
-        hf_buf_printf(answer, "==> %s" FAILED "a node's files are limited to %d KiB in total\n", path, ANSWER_KIB);
+        hf_buf_printf(answer, "==> %s" FAILED "a node's files are limited to %d KiB in total\n", path,
+                      ANSWER_KIB);
     else if (number != ENOENT)
         hf_buf_printf(answer, "==> %s" FAILED "%s\n", path, strerror(number));
 }

@@ -9,6 +9,7 @@
 #include "cli/crm/parse.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "lib/buf.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum type { BOOLEAN, INTEGER, SCORE, TIME, SIGNED_TIME, PERCENTAGE, CHOICE, TEXT };
@@ -468,8 +469,8 @@ struct hf_error *option_check_element(const xmlNode *element, const char *sectio
 void option_tell_name(enum option_kind kind, const char *name)
 {
     if (*name != '$' && option_values(kind, name) == NULL && !is_old_name(kind, name))
-        fprintf(stderr, "holdfast: warning: there is no %s '%.60s': it is kept, and has no effect here\n",
-                kinds[kind], name);
+        hf_print_message("holdfast: warning: there is no %s '%.60s': it is kept, and has no effect here\n",
+                         kinds[kind], name);
 }
 
 static void tell_unknown(const xmlNode *set, enum option_kind kind)

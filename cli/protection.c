@@ -172,8 +172,10 @@ static void write_text(const struct survey *survey)
     }
     if (survey->model->fencing_enabled && survey->model->n_resources > 0)
         put_unfenceable(survey, &text);
-    if (text.length > 0)
-        hf_write_line(survey->writer, "\nProtection:%s", hf_buf_text(&text));
+    if (text.length == 0)
+        return;
+    hf_write_line(survey->writer, "\nProtection:");
+    hf_write_lines(survey->writer, text.data + strlen("\n"));
 }
 
 void protection_write(struct hf_writer *writer, const xmlDoc *cib, const struct status_model *model,

@@ -87,6 +87,10 @@ void secrets_find(struct secrets *secrets, const xmlNode *element, const char *t
         hf_grow(&secrets->values, &secrets->capacity, secrets->count + 1, sizeof(*secrets->values));
         secrets->values[secrets->count++] = hf_strdup(value);
     }
+    if (hf_xml_is(element, "recipient"))
+        value = hf_xml_get(element, "value");
+    if (value != NULL && hf_secret_occurs(value))
+        hf_buf_add(&secrets->carriers, value, strlen(value) + 1);
     HF_XML_EACH_ANY (child, element)
         secrets_find(secrets, child, text);
 }
@@ -95,6 +99,8 @@ void secrets_erase(const struct secrets *secrets, char *text)
 {
     for (size_t i = 0; i < secrets->count; i++)
         hf_secret_erase(text, secrets->values[i]);
+    for (size_t at = 0; at < secrets->carriers.length; at += strlen(secrets->carriers.data + at) + 1)
+        hf_secret_erase_parameter(text, "value", secrets->carriers.data + at);
 }
 
 void secrets_free(struct secrets *secrets)
@@ -105,6 +111,7 @@ void secrets_free(struct secrets *secrets)
         free(secrets->agents[i].name);
         free(secrets->agents[i].private);
     }
+    hf_buf_free(&secrets->carriers);
     free(secrets->values);
     free(secrets->agents);
     *secrets = (struct secrets){.count = 0};

@@ -7,9 +7,12 @@
 #include <libxml/tree.h>
 #include <stddef.h>
 
+#include "lib/buf.h"
+
 struct secrets {
     char **values;
     size_t count, capacity;
+    struct hf_buf carriers;       /* values that contain a secret, such as URLs, each followed by a NUL */
     struct secrets_agent *agents; /* cache of agent meta-data */
     size_t n_agents, agents_capacity;
 };

@@ -18,6 +18,7 @@
 #include "daemon/cib/document.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/cib/schema.h"
+#include "lib/print.h"
 #include "lib/text.h"
 #include "lib/xml.h"
 
@@ -231,7 +232,7 @@ void session_tell_upgraded(const char *lines)
 {
     for (size_t length; *lines != '\0'; lines += length + (lines[length] == '\n')) {
         length = strcspn(lines, "\n");
-        fprintf(stderr, "holdfast: warning: %.*s\n", (int)length, lines);
+        hf_print_message("holdfast: warning: %.*s\n", (int)length, lines);
     }
 }
 

@@ -10,6 +10,7 @@
 
 #include "cli/complete.h"
 #include "cli/statements.h"
+#include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -193,8 +194,8 @@ static void run_text(struct shell *shell, const char *text, size_t length)
         shell->code = 0;
         run_words(shell, &words, raw);
         if (shell->code != 0 && !shell->session->interactive) {
-            fprintf(stderr, "holdfast: stopped at line %d; %s\n", line,
-                    session_pending_count(shell->session) > 0 ? "changes collected before it were not made"
+            hf_print_message("holdfast: stopped at line %d; %s\n", line,
+                             session_pending_count(shell->session) > 0 ? "changes collected before it were not made"
                                                               : "later lines were not run");
             break;
         }
@@ -298,9 +299,7 @@ static void close_terminal(struct shell *shell)
 /* The file of the history outlives the session: a line with a password is not kept. */
 static bool has_secret(const char *text)
 {
-    HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(text);
-
-    return strcmp(masked, text) != 0;
+    return hf_secret_occurs(text);
 }
 
 /* Reads lines until one does not end in a backslash. */

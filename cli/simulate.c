@@ -3,12 +3,14 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "cli/simulate_run.h"
+#include "lib/print.h"
 #include "lib/region.h"
 #include "lib/text.h"
 #include "lib/xml.h"
@@ -52,9 +54,11 @@ static struct hf_error *read_cib(const struct simulate_options *o, const struct 
     return error;
 }
 
+/* A CIB and a graph contain the resources' secrets, so other users may not read a new file. */
 static struct hf_error *write_file(const char *path, const char *text)
 {
-    FILE *file = fopen(path, "w");
+    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
+    FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
 
     if (file == NULL)
         return hf_error_errno(errno, "cannot write %s", path);
@@ -393,7 +397,7 @@ static struct hf_error *print(struct simulation *s, int argc, char **argv, int c
 
     if (o->output_to != NULL && strcmp(o->output_to, "-") != 0)
         return write_file(o->output_to, text);
-    fputs(text, stdout);
+    hf_print_data("%s", text);
     return NULL;
 }
 
@@ -429,7 +433,7 @@ int cmd_simulate(int argc, char **argv, const struct simulate_host *host)
         }
         if (error != NULL) {
             fflush(stdout);
-            fprintf(stderr, "simulate: %s\n", hf_error_text(error));
+            hf_print_message("simulate: %s\n", hf_error_text(error));
             code = (int)hf_error_kind(error);
             hf_error_free(error);
         }

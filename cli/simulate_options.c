@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/simulate_run.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum { OPT_NODE_STANDBY = 256, OPT_CHANGE, OPT_JSON, OPT_OUTPUT_AS, OPT_OUTPUT_TO, OPT_TEXT_FANCY };
@@ -191,8 +192,8 @@ static bool *switch_of(struct simulate_options *o, int flag)
 
 static bool wrong(int *code, const char *problem, const char *found)
 {
-    fprintf(stderr, "simulate: %s%s%s%s\n", problem, found != NULL ? ", found '" : "",
-            found != NULL ? found : "", found != NULL ? "'" : "");
+    hf_print_message("simulate: %s%s%s%s\n", problem, found != NULL ? ", found '" : "",
+                     found != NULL ? found : "", found != NULL ? "'" : "");
     *code = HF_USAGE;
     return false;
 }

@@ -16,6 +16,7 @@
 #include "daemon/cib/schema.h"
 #include "daemon/sched/sched.h"
 #include "cli/resources.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum { LONGEST_ID = 200 };
@@ -196,7 +197,7 @@ static struct hf_error *refuse_or_tell(struct hf_error *error, bool refused)
     if (error != NULL && refused)
         return hf_error_wrap(error, "refused (--force overrides)");
     if (error != NULL)
-        fprintf(stderr, "holdfast: warning: %s\n", hf_error_text(error));
+        hf_print_message("holdfast: warning: %s\n", hf_error_text(error));
     hf_error_free(error);
     return NULL;
 }
@@ -284,8 +285,8 @@ static struct hf_error *check_twice(const struct crm_statements *statements)
         const struct crm_statement *first = key != NULL ? xmlHashLookup(lines, (const xmlChar *)key) : NULL;
 
         if (first != NULL && hf_xml_is(element, "node")) /* it was in the cluster before, by another number */
-            fprintf(stderr, "holdfast: warning: line %d: node %s is in line %d already: this one counts\n",
-                    statement->line, id, first->line);
+            hf_print_message("holdfast: warning: line %d: node %s is in line %d already: this one counts\n",
+                             statement->line, id, first->line);
         else if (first != NULL)
             error =
                 hf_error_new(HF_REFUSED, "line %d: '%s' is there already, in line %d, expected another id",
@@ -387,7 +388,7 @@ static void tell_absent(void *context, const xmlNode *element, const char *attri
     HF_CLEANUP(hf_freep) char *text = constraint_absent_text(element, attribute, name);
 
     if (hf_xml_is(element, "fencing-level") ? written->topology : is_among(written->constraints, element))
-        fprintf(stderr, "holdfast: warning: %s\n", text);
+        hf_print_message("holdfast: warning: %s\n", text);
 }
 
 static void copy_statements(const struct crm_statements *statements, struct crm_statements *copies)

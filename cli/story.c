@@ -148,7 +148,7 @@ static void put(struct story *story, int64_t ms, const char *node, const char *t
     hf_write_string(story->writer, "text", NULL, text);
     hf_write_end(story->writer);
     if (story->heading)
-        hf_write_line(story->writer, "%s%s  %s%s%s", story->chapter > 1 ? "\n" : "", when,
+        hf_write_line(story->writer, story->chapter > 1 ? "\n%s  %s%s%s" : "%s  %s%s%s", when,
                       node != NULL ? node : "", node != NULL ? ": " : "", text);
     else
         hf_write_line(story->writer, "  %s  %-10s %s", when, node != NULL ? node : "", text);

@@ -142,6 +142,7 @@ const char *fence_secrets_reason(const struct fence_input_text *text, struct hf_
         return reason;
     for (size_t at = 0; at < text->secrets.length; at += strlen(text->secrets.data + at) + 1)
         erase(errors->data, text->secrets.data + at);
+    hf_secret_erase_parameter(errors->data, "input", text->lines.data);
     for (char *rest = errors->data; rest != NULL;) {
         char *line = strsep(&rest, "\r\n");
 

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "lib/pidfd.h"
+#include "lib/secret.h"
 
 static void close_one(int *fd)
 {
@@ -199,7 +200,7 @@ static int launch(const struct hf_child_spec *spec, int input, int output, int e
     return error;
 }
 
-int hf_child_start(const struct hf_child_spec *spec, struct hf_child *child)
+static int start(const struct hf_child_spec *spec, struct hf_child *child)
 {
     int output[2] = {-1, -1}, errors[2] = {-1, -1};
     int input = spec->input != NULL ? open_text(spec->input) : open_null(O_RDONLY);
@@ -224,6 +225,43 @@ int hf_child_start(const struct hf_child_spec *spec, struct hf_child *child)
     close_pair(output);
     close_pair(errors);
     return error;
+}
+
+/* Returns a copy of the list, with one more item in front if first is not NULL. */
+static char **copy_list(char *first, char *const *list)
+{
+    size_t count = 0;
+    char **copy;
+
+    while (list[count] != NULL)
+        count++;
+    copy = hf_calloc(count + 2, sizeof(*copy));
+    copy[0] = first;
+    memcpy(copy + (first != NULL), list, count * sizeof(*copy));
+    return copy;
+}
+
+/* Every user can read a process's arguments, but not its environment. */
+static int start_secret_command(const struct hf_child_spec *spec, struct hf_child *child)
+{
+    HF_CLEANUP(hf_freep) char *variable = hf_asprintf("HOLDFAST_COMMAND=%s", spec->argv[2]);
+    HF_CLEANUP(hf_freep) char **argv = copy_list(NULL, spec->argv);
+    HF_CLEANUP(hf_freep) char **environment = copy_list(variable, spec->environment != NULL ? spec->environment : environ);
+    struct hf_child_spec hidden = *spec;
+
+    argv[2] = (char *)"eval \"unset HOLDFAST_COMMAND; $HOLDFAST_COMMAND\"";
+    hidden.argv = argv;
+    hidden.environment = environment;
+    return start(&hidden, child);
+}
+
+int hf_child_start(const struct hf_child_spec *spec, struct hf_child *child)
+{
+    const char *program = basename(spec->path);
+    bool is_command = (strcmp(program, "sh") == 0 || strcmp(program, "bash") == 0) && spec->argv[1] != NULL &&
+                      strcmp(spec->argv[1], "-c") == 0 && spec->argv[2] != NULL;
+
+    return is_command && hf_secret_occurs(spec->argv[2]) ? start_secret_command(spec, child) : start(spec, child);
 }
 
 void hf_child_signal(const struct hf_child *child, int number)

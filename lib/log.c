@@ -5,11 +5,13 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <time.h>
 
 #include "lib/secret.h"
+#include "lib/utf8.h"
 
 /* What nobody takes is not even written: the loudest of the targets. -1: there is none. */
 static int loudest = -1;
@@ -114,7 +116,9 @@ void hf_log(uint8_t priority, const char *format, ...)
     text = hf_vasprintf(format, arguments);
     va_end(arguments);
     masked = hf_secret_masked(text);
-    write_line(priority, masked);
+    for (char *at = masked; (at = strchr(at, '\n')) != NULL;)
+        *at = ' ';
+    write_line(priority, hf_utf8_clean(masked, HF_CHARS_LINE));
 }
 
 void hf_log_close(void)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "lib/log.h"
+#include "lib/print.h"
 
 enum { OPTIONS_MAX = 30, FIRST_VALUE = 256 /* no letter */ };
 
@@ -83,7 +84,7 @@ int hf_program_fail(const char *name, struct hf_error *error)
     int code = (int)hf_error_kind(error);
 
     if (error != NULL)
-        fprintf(stderr, "%s: %s\n", name, hf_error_text(error));
+        hf_print_message("%s: %s\n", name, hf_error_text(error));
     hf_error_free(error);
     return code;
 }

@@ -18,9 +18,11 @@
 bool hf_secret_name(const char *name);
 /* Returns a copy of any text (a log, a command, XML, JSON) with its secrets masked.  The caller frees it.
  * The recognised forms are NAME=VALUE, --NAME VALUE, set NAME VALUE, <nvpair name= value=>, "NAME": "VALUE",
- * NAME: VALUE at the start of a line, a URL's password, and "password VALUE" in a load balancer's database
- * check. */
+ * NAME: VALUE in a file, a URL's password, -u USER:PASSWORD, HTTP headers with credentials, and "password VALUE"
+ * in a load balancer's database check.  hf_log(), hf_print_message() and every hf_writer call this function. */
 char *hf_secret_masked(const char *text);
+/* Whether hf_secret_masked() would change the text. */
+bool hf_secret_occurs(const char *text);
 /* Appends a command's words, masked and separated by spaces.  A value may contain spaces. */
 void hf_secret_put_words(struct hf_buf *out, int count, char *const *words);
 /* Returns a NULL-terminated copy of argv in one block, which the caller frees.  Overwrites all values in the
@@ -29,5 +31,8 @@ char **hf_secret_take_words(int count, char **words);
 /* Masks every occurrence of value in text, in place.  Values under four bytes are ignored to avoid false
  * matches. */
 void hf_secret_erase(char *text, const char *value);
+/* The same for a parameter of the program that printed the text: the whole value if the name indicates a secret,
+ * and otherwise the secrets within the value, such as the password in a URL.  text and value may be NULL. */
+void hf_secret_erase_parameter(char *text, const char *name, const char *value);
 
 #endif

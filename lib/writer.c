@@ -2,8 +2,11 @@
 #include "lib/writer.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "lib/json.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
 
 enum { DEPTH_MAX = 32, INDENT = 2 };
 
@@ -13,6 +16,7 @@ struct level {
 
 struct hf_writer {
     enum hf_writer_format format;
+    bool shows_secrets, terminal;
     struct hf_buf text;
     struct level level[DEPTH_MAX]; /* JSON: level[0] is the outermost object */
     int depth;                     /* levels open, besides level[0] */
@@ -42,6 +46,28 @@ bool hf_writer_is_json(const struct hf_writer *writer)
 bool hf_writer_is_empty(const struct hf_writer *writer)
 {
     return writer->text.length == 0;
+}
+
+void hf_writer_show_secrets(struct hf_writer *writer)
+{
+    writer->shows_secrets = true;
+}
+
+void hf_writer_set_terminal(struct hf_writer *writer, bool terminal)
+{
+    writer->terminal = terminal;
+}
+
+static char *visible(const struct hf_writer *writer, const char *text)
+{
+    return writer->shows_secrets ? hf_strdup(text) : hf_secret_masked(text);
+}
+
+static void put_text(struct hf_writer *writer, const char *text, enum hf_charset charset)
+{
+    HF_CLEANUP(hf_freep) char *shown = visible(writer, text);
+
+    hf_buf_puts(&writer->text, hf_utf8_clean(shown, charset));
 }
 
 /* What stands before a JSON value: comma, line end, indent, key. */
@@ -104,13 +130,15 @@ void hf_write_end(struct hf_writer *writer)
 void hf_write_string(struct hf_writer *writer, const char *key, const char *label, const char *value)
 {
     if (writer->format == HF_WRITER_JSON) {
+        HF_CLEANUP(hf_freep) char *shown = value != NULL ? visible(writer, value) : NULL;
+
         begin_value(writer, key);
-        if (value != NULL)
-            hf_buf_json(&writer->text, value);
+        if (shown != NULL)
+            hf_buf_json(&writer->text, shown);
         else
             hf_buf_puts(&writer->text, "null");
     } else if (label != NULL) {
-        hf_buf_printf(&writer->text, "%s: %s\n", label, value != NULL ? value : "-");
+        hf_write_line(writer, "%s: %s", label, value != NULL ? value : "-");
     }
 }
 
@@ -134,25 +162,65 @@ void hf_write_bool(struct hf_writer *writer, const char *key, const char *label,
     }
 }
 
+/* Only the format may break a line.  A second pass without the format's line feeds finds those of the arguments. */
+static HF_PRINTF(2, 0) void replace_foreign_breaks(char *line, const char *format, va_list arguments)
+{
+    HF_CLEANUP(hf_freep) char *flat = hf_strdup(format), *other = NULL;
+
+    for (char *at = flat; (at = strchr(at, '\n')) != NULL;)
+        *at = ' ';
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
+    other = hf_vasprintf(flat, arguments);
+#pragma GCC diagnostic pop
+    for (const char *at = other; (at = strchr(at, '\n')) != NULL; at++)
+        line[at - other] = '\r'; /* still a blank for masking; put_text() replaces it */
+}
+
 void hf_write_line(struct hf_writer *writer, const char *format, ...)
 {
+    HF_CLEANUP(hf_freep) char *line = NULL;
     va_list arguments;
-    char *line;
 
     if (writer->format != HF_WRITER_TEXT)
         return;
     va_start(arguments, format);
     line = hf_vasprintf(format, arguments);
     va_end(arguments);
-    hf_buf_puts(&writer->text, line);
+    if (strchr(line, '\n') != NULL) {
+        va_start(arguments, format);
+        replace_foreign_breaks(line, format, arguments);
+        va_end(arguments);
+    }
+    hf_write_lines(writer, line);
+}
+
+void hf_write_lines(struct hf_writer *writer, const char *text)
+{
+    if (writer->format != HF_WRITER_TEXT)
+        return;
+    put_text(writer, text, HF_CHARS_LINES);
     hf_buf_putc(&writer->text, '\n');
-    free(line);
+}
+
+void hf_write_coloured(struct hf_writer *writer, const char *colour, const char *text)
+{
+    if (writer->format != HF_WRITER_TEXT)
+        return;
+    hf_buf_puts(&writer->text, colour != NULL ? colour : "");
+    put_text(writer, text, HF_CHARS_LINE);
+    hf_buf_puts(&writer->text, colour != NULL ? "\033[0m" : "");
 }
 
 void hf_write_raw(struct hf_writer *writer, const char *text)
 {
-    if (writer->format == HF_WRITER_TEXT)
-        hf_buf_puts(&writer->text, text);
+    HF_CLEANUP(hf_freep) char *cleaned = NULL;
+
+    if (writer->format != HF_WRITER_TEXT)
+        return;
+    if (writer->terminal)
+        text = cleaned = hf_utf8_clean(hf_strdup(text), HF_CHARS_LINES);
+    hf_buf_puts(&writer->text, text);
 }
 
 char *hf_writer_finish(struct hf_writer *writer)

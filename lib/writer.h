@@ -2,7 +2,9 @@
  *
  * A printer is written once: it opens objects and lists, names values, and adds the lines that a person
  * reads.  A text writer prints the lines and the values that have a label; a JSON writer prints the values
- * and no lines.  So both say the same thing, and a new value cannot be forgotten in one of them. */
+ * and no lines.  So both say the same thing, and a new value cannot be forgotten in one of them.
+ *
+ * The writer masks secrets (lib/secret.h) and replaces control characters, so a printer cannot forget that either. */
 #ifndef HF_WRITER_H
 #define HF_WRITER_H
 
@@ -21,6 +23,9 @@ struct hf_writer *hf_writer_new(enum hf_writer_format format);
 /* NULL is fine. */
 void hf_writer_free(struct hf_writer *writer);
 bool hf_writer_is_json(const struct hf_writer *writer);
+/* Turns masking off, for a command whose purpose is to print the configuration. */
+void hf_writer_show_secrets(struct hf_writer *writer);
+void hf_writer_set_terminal(struct hf_writer *writer, bool terminal);
 
 /* An object or list.  key is its name in the object around it; NULL inside a list. */
 void hf_write_object(struct hf_writer *writer, const char *key);
@@ -35,8 +40,13 @@ void hf_write_string(struct hf_writer *writer, const char *key, const char *labe
 void hf_write_int(struct hf_writer *writer, const char *key, const char *label, int64_t value);
 void hf_write_bool(struct hf_writer *writer, const char *key, const char *label, bool value);
 
-/* Text only: a line (the line end is added), or text as it is. */
+/* Text only: a line (the line end is added).  A line break in an argument becomes '?'. */
 void hf_write_line(struct hf_writer *writer, const char *format, ...) HF_PRINTF(2, 3);
+/* The same for a text whose line breaks are Holdfast's own. */
+void hf_write_lines(struct hf_writer *writer, const char *text);
+/* The beginning of a line.  colour is an escape sequence, or NULL. */
+void hf_write_coloured(struct hf_writer *writer, const char *colour, const char *text);
+/* Data that a program may read back.  It is not masked, and only a terminal gets '?' for control characters. */
 void hf_write_raw(struct hf_writer *writer, const char *text);
 
 /* What was written, whole: open objects are ended, JSON gets its last line end. The caller frees. */

@@ -25,6 +25,7 @@
 #include "lib/control.h"
 #include "lib/log.h"
 #include "lib/program.h"
+#include "lib/secret.h"
 #include "lib/socket.h"
 #include "lib/text.h"
 #include "lib/xml.h"
@@ -399,7 +400,7 @@ static struct hf_error *run_save(void)
     return error;
 }
 
-int main(int argc, char **argv)
+static int run(int argc, char **argv)
 {
     const char *folder = USUAL_FOLDER;
     bool foreground = false, verbose = false, json = false;
@@ -452,4 +453,11 @@ int main(int argc, char **argv)
         NAME,
         hf_error_new(HF_USAGE, "'%s' is not known, expected reload, status, state, check, try or parameters",
                      command));
+}
+
+int main(int argc, char **argv)
+{
+    HF_CLEANUP(hf_freep) char **words = hf_secret_take_words(argc, argv);
+
+    return run(argc, words);
 }

@@ -21,6 +21,8 @@
 #include "agents/ipvs/script.h"
 #include "agents/ipvs/wire.h"
 #include "lib/alloc.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
 
 enum { AT_ONCE = 256, ROUNDS_MOST = 64 };
 
@@ -83,6 +85,16 @@ static void end(struct prober *prober, struct probe *probe)
     }
 }
 
+/* A reason quotes a server or a command, which may repeat the check's secrets and may send any bytes. */
+static void clean_reason(const struct check *check, char *reason)
+{
+    hf_secret_erase_parameter(reason, "password", check->password);
+    hf_secret_erase_parameter(reason, "header", check->headers);
+    hf_secret_erase_parameter(reason, "send", check->send);
+    hf_secret_erase_parameter(reason, "argument", check->argument);
+    hf_utf8_clean(reason, HF_CHARS_LINE);
+}
+
 /* Ends the probe and reports its result.  Frees why, which may be NULL. */
 static void tell(struct prober *prober, struct probe *probe, enum probe_outcome outcome, char *why,
                  int weight)
@@ -91,6 +103,8 @@ static void tell(struct prober *prober, struct probe *probe, enum probe_outcome 
     HF_CLEANUP(hf_freep) char *reason = why;
 
     end(prober, probe);
+    if (reason != NULL)
+        clean_reason(job->check, reason);
     prober->result(prober->context, job, outcome, reason, weight);
 }
 

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "cli/crm/parse.h"
+#include "lib/utf8.h"
 #include "lib/xml.h"
 
 /* Takes back what was added since the text had this length. */
@@ -828,7 +829,9 @@ static bool try_print(struct hf_buf *text, const xmlNode *element, const crm_id_
             continue;
         printers[i].put(text, bare);
         hf_buf_putc(text, '\n');
-        done = is_faithful(text->data + begin, text->length - begin, flat, significant);
+        /* The statement syntax has no escape for control characters, but XML has. */
+        done = hf_utf8_is_valid(text->data + begin, HF_CHARS_LINES) &&
+               is_faithful(text->data + begin, text->length - begin, flat, significant);
     }
     if (!done)
         cut_back(text, begin);
@@ -838,9 +841,29 @@ static bool try_print(struct hf_buf *text, const xmlNode *element, const crm_id_
     return done;
 }
 
-static void put_xml(struct hf_buf *text, const xmlNode *element)
+char *crm_xml_text(const xmlNode *element)
 {
     HF_CLEANUP(hf_freep) char *xml = hf_xml_text(element, true);
+    struct hf_buf text = {0};
+
+    if (hf_utf8_is_valid(xml, HF_CHARS_LINES))
+        return HF_STEAL(xml);
+    for (const char *at = hf_utf8_clean(xml, HF_CHARS_XML); *at != '\0';) {
+        uint32_t code;
+        size_t length = hf_utf8_decode(at, SIZE_MAX, &code);
+
+        if (hf_utf8_allows(HF_CHARS_LINES, code))
+            hf_buf_add(&text, at, length);
+        else
+            hf_buf_printf(&text, "&#%u;", (unsigned)code);
+        at += length;
+    }
+    return hf_buf_take(&text);
+}
+
+static void put_xml(struct hf_buf *text, const xmlNode *element)
+{
+    HF_CLEANUP(hf_freep) char *xml = crm_xml_text(element);
     size_t length = strlen(xml);
 
     while (length > 0 && xml[length - 1] == '\n')

@@ -27,4 +27,7 @@ xmlNode *crm_flatten(const xmlNode *element);
 /* Whether elements of this name are resources (primitive, group, clone, master, bundle). */
 bool crm_is_resource(const xmlNode *element);
 
+/* Indented XML in which control characters are character references.  The caller frees it. */
+char *crm_xml_text(const xmlNode *element);
+
 #endif

@@ -190,6 +190,7 @@ void import_write_doubts(struct hf_writer *writer, const struct import *import)
 
 static void write_values(struct hf_writer *writer, const struct import *import)
 {
+    hf_writer_show_secrets(writer);
     hf_write_string(writer, "statements", NULL, import_statements(import));
     import_write_doubts(writer, import);
     hf_write_list(writer, "lines");

@@ -5,6 +5,7 @@
 
 #include "cli/agents.h"
 #include "cli/tools/tools.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum { OPT_STANDARDS = 256, OPT_PROVIDERS, OPT_ALTERNATIVES, OPT_AGENTS, OPT_METADATA };
@@ -84,7 +85,7 @@ static int print_metadata(struct tool *tool, const char *agent)
     if (metadata == NULL)
         return tool_fail(tool, TOOL_NO_SUCH, "%s has no meta-data", agent);
     text = hf_xml_text(xmlDocGetRootElement(metadata), true);
-    printf("<?xml version=\"1.0\"?>\n%s\n", text);
+    hf_print_data("<?xml version=\"1.0\"?>\n%s\n", text);
     return TOOL_OK;
 }
 

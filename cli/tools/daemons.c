@@ -5,6 +5,7 @@
 
 #include "cli/options.h"
 #include "cli/tools/tools.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 static void add_parameter(xmlNode *parameters, const char *name, const char *text, const char *usual)
@@ -68,6 +69,6 @@ int tool_daemon(struct tool *tool, int argc, char **argv)
     if (strcmp(tool->name, "pacemaker-fenced") == 0)
         add_device_options(parameters);
     text = hf_xml_text(agent, true);
-    puts(text);
+    hf_print_data("%s\n", text);
     return TOOL_OK;
 }

@@ -4,6 +4,7 @@
 
 #include "cli/tools/patch.h"
 #include "cli/tools/tools.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 struct source {
@@ -14,7 +15,7 @@ static void print(const xmlDoc *document)
 {
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(document), true);
 
-    puts(text);
+    hf_print_data("%s\n", text);
 }
 
 static int compare(struct tool *tool, xmlDoc *before, const struct source *newer, bool versions)

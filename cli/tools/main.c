@@ -5,18 +5,19 @@
 
 #include "daemon/runner/compat/shadow_path.h"
 #include "cli/tools/tools.h"
+#include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
 int tool_fail(const struct tool *tool, int code, const char *format, ...)
 {
+    HF_CLEANUP(hf_freep) char *text = NULL;
     va_list arguments;
 
-    fprintf(stderr, "%s: ", tool->name);
     va_start(arguments, format);
-    vfprintf(stderr, format, arguments);
+    text = hf_vasprintf(format, arguments);
     va_end(arguments);
-    fputc('\n', stderr);
+    hf_print_message("%s: %s\n", tool->name, text);
     return code;
 }
 
@@ -30,7 +31,7 @@ int tool_end(const struct tool *tool, struct hf_error *error)
     int code = codes[hf_error_kind(error)];
 
     if (error != NULL)
-        fprintf(stderr, "%s: %s\n", tool->name, hf_error_text(error));
+        hf_print_message("%s: %s\n", tool->name, hf_error_text(error));
     hf_error_free(error);
     return code;
 }

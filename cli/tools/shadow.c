@@ -10,6 +10,7 @@
 #include "cli/tools/patch.h"
 #include "daemon/runner/compat/shadow_path.h"
 #include "cli/tools/tools.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 #define EMPTY                                                                                                \
@@ -78,7 +79,7 @@ static int show(struct tool *tool, const char *path, bool difference)
             return TOOL_OK;
     }
     text = hf_xml_text(xmlDocGetRootElement(difference ? diff : copy), true);
-    puts(text);
+    hf_print_data("%s\n", text);
     return difference ? TOOL_ERROR : TOOL_OK;
 }
 

@@ -7,6 +7,7 @@
 #include "cli/tools/tools.h"
 #include "daemon/cib/document.h"
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 static struct hf_error *tell_warnings(const struct cib_document *document)
@@ -24,7 +25,7 @@ static struct hf_error *tell_warnings(const struct cib_document *document)
         return error;
     warning = sched_warnings(output, &count);
     for (int i = 0; i < count; i++)
-        fprintf(stderr, "warning: %s\n", warning[i]);
+        hf_print_message("warning: %s\n", warning[i]);
     sched_output_free(output);
     return NULL;
 }
@@ -41,7 +42,7 @@ static int verify(struct tool *tool, xmlDoc *cib, const char *source, bool verbo
     if (error == NULL)
         return TOOL_OK;
     if (verbose)
-        fprintf(stderr, "error: %s\n", hf_error_text(error));
+        hf_print_message("error: %s\n", hf_error_text(error));
     hf_error_free(error);
     fprintf(stderr, "Errors found during check: config not valid\n");
     if (!verbose)

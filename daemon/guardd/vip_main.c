@@ -15,7 +15,9 @@
 #include "daemon/guardd/tracked.h"
 #include "daemon/guardd/watch.h"
 #include "daemon/guard/vip_options.h"
+#include "lib/print.h"
 #include "lib/program.h"
+#include "lib/secret.h"
 
 /* OCF 1.1, "Exit status codes" */
 enum {
@@ -55,11 +57,12 @@ static const char usage_text[] =
     "       track ID WHAT up|down       tell the guard whether a tracked script or attribute is up\n"
     "       watch start|keep|stop|list|check   manage tracked scripts on behalf of the agent\n"
     "       status [--json]             print the guard's full status\n"
+    "With --environment, each WORD is a NAME, and its value is that of the variable OCF_RESKEY_NAME.\n"
     "Example: holdfast-vip monitor vip\n";
 
 static int complain(int code, struct hf_error *error)
 {
-    fprintf(stderr, "%s\n", hf_error_text(error));
+    hf_print_message("%s\n", hf_error_text(error));
     hf_error_free(error);
     return code;
 }
@@ -164,7 +167,7 @@ static int give_order(const struct command *command, struct guard_frame *frame)
         return complain(OCF_ERR_GENERIC, error);
     if (refusal == NULL)
         return OCF_SUCCESS;
-    fprintf(stderr, "%s\n", refusal);
+    hf_print_message("%s\n", refusal);
     return OCF_ERR_GENERIC;
 }
 
@@ -230,7 +233,7 @@ static struct hf_error *demote_others(const struct command *command)
         char *node = command->words[i], *id = strsep(&node, "=");
 
         if (node == NULL || strlen(id) > VIP_ID_MAX || !guard_name_ok(id) || !guard_name_ok(node)) {
-            fprintf(stderr, "%s: expected ID=NODE\n", id);
+            hf_print_message("%s: expected ID=NODE\n", id);
             continue;
         }
         guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), id);
@@ -342,7 +345,7 @@ static int run_monitor(const struct command *command)
         fflush(stdout);
         monitor_hooks(command);
         if (state->fault[0] != '\0')
-            fprintf(stderr, "%s\n", state->fault);
+            hf_print_message("%s\n", state->fault);
         code = !master                                                    ? OCF_SUCCESS
                : guard_agent_address_fault(agent, command->id)[0] != '\0' ? OCF_FAILED_PROMOTED
                                                                           : OCF_RUNNING_PROMOTED;
@@ -445,8 +448,26 @@ static int misuse(void)
     return OCF_ERR_ARGS;
 }
 
-int main(int argc, char **argv)
+/* Runs the command with NAME=VALUE in place of each NAME. */
+static int run_from_environment(int (*run)(const struct command *), struct command *command)
 {
+    int code;
+
+    for (int i = 0; i < command->count; i++) {
+        HF_CLEANUP(hf_freep) char *variable = hf_asprintf("OCF_RESKEY_%s", command->words[i]);
+        const char *value = getenv(variable);
+
+        command->words[i] = hf_asprintf("%s=%s", command->words[i], value != NULL ? value : "");
+    }
+    code = run(command);
+    for (int i = 0; i < command->count; i++)
+        free(command->words[i]);
+    return code;
+}
+
+static int dispatch(int argc, char **argv)
+{
+    bool environment = false;
     struct command command = {0};
     const char *timeout = "5";
     const struct hf_option known[] = {
@@ -454,6 +475,7 @@ int main(int argc, char **argv)
         {.name = "timeout", .letter = 't', .text = &timeout},
         {.name = "successor", .text = &command.successor},
         {.name = "json", .flag = &command.json},
+        {.name = "environment", .flag = &environment},
     };
     const struct hf_program program = {.name = "holdfast-vip",
                                        .usage = usage_text,
@@ -477,7 +499,14 @@ int main(int argc, char **argv)
         command.id = commands[i].id ? argv[optind + 1] : NULL;
         command.words = argv + optind + 1 + commands[i].id;
         command.count = argc - optind - 1 - commands[i].id;
-        return commands[i].run(&command);
+        return environment ? run_from_environment(commands[i].run, &command) : commands[i].run(&command);
     }
     return misuse();
+}
+
+int main(int argc, char **argv)
+{
+    HF_CLEANUP(hf_freep) char **words = hf_secret_take_words(argc, argv);
+
+    return dispatch(argc, words);
 }

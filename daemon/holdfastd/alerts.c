@@ -158,6 +158,13 @@ static char *last_words(struct job *job)
 
     HF_CLEANUP(hf_freep) char *line = hf_strndup(job->output + start, end - start);
 
+    for (char **entry = job->environment; entry != NULL && *entry != NULL; entry++) {
+        HF_CLEANUP(hf_freep) char *name = hf_strdup(*entry);
+        char *value = name;
+
+        strsep(&value, "=");
+        hf_secret_erase_parameter(line, name, value);
+    }
     return hf_secret_masked(line);
 }
 

@@ -12,6 +12,7 @@
 
 #include "daemon/cib/replica.h"
 #include "lib/secret.h"
+#include "lib/utf8.h"
 #include "lib/worker.h"
 
 struct lines {
@@ -112,7 +113,7 @@ void chronicle_add(struct chronicle *chronicle, const struct node *node, int pri
     hf_buf_printf(&lines->text, "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRId64 " %d ",
                   cib_replica_generation(replica), version.admin_epoch, version.epoch, version.num_updates,
                   (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, priority);
-    for (const char *at = masked; *at != '\0'; at++)
+    for (const char *at = hf_utf8_clean(masked, HF_CHARS_LINES); *at != '\0'; at++)
         hf_buf_putc(&lines->text, *at == '\n' ? ' ' : *at);
     hf_buf_putc(&lines->text, '\n');
     hf_worker_add(chronicle->worker, &lines->head);

@@ -17,7 +17,6 @@
 #include "daemon/runner/relay.h"
 #include "lib/child.h"
 #include "lib/log.h"
-#include "lib/secret.h"
 
 struct runner_process {
     qb_loop_t *loop;
@@ -156,30 +155,7 @@ static void complete_reason(const struct runner_process *process, const struct o
 static void finish_stream(const struct runner_process *process, int fd, struct runner_capture *capture)
 {
     if (drain(fd, capture, READS_AT_ONCE) && runner_relay_wanted(fd))
-        runner_relay(process->call.resource, fd);
-}
-
-/* As long as nobody knows what the agent calls private, what it was given is, other than paths. */
-static bool is_private(const char *list, const struct operation_param *param)
-{
-    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", param->name);
-
-    if (strcmp(list, RUNNER_PRIVATE_UNKNOWN) == 0)
-        return param->value[0] != '/' && strncmp(param->name, "CRM_meta_", strlen("CRM_meta_")) != 0;
-    return hf_secret_name(param->name) || strstr(list, word) != NULL;
-}
-
-/* An agent may print a password that it was given; what it says is recorded. */
-static void erase_secrets(const struct operation *call, char *text)
-{
-    const char *list = "";
-
-    for (size_t i = 0; i < call->n_params; i++)
-        if (strcmp(call->params[i].name, RUNNER_PRIVATE_PARAM) == 0)
-            list = call->params[i].value;
-    for (size_t i = 0; i < call->n_params; i++)
-        if (is_private(list, &call->params[i]))
-            hf_secret_erase(text, call->params[i].value);
+        runner_relay(&process->call, fd);
 }
 
 static int32_t ended(int32_t fd, int32_t revents, void *data)
@@ -204,8 +180,8 @@ static int32_t ended(int32_t fd, int32_t revents, void *data)
     struct operation_result end = end_of(process, status, &reason);
 
     complete_reason(process, &end, &reason);
-    erase_secrets(&process->call, reason);
-    erase_secrets(&process->call, output);
+    runner_erase_secrets(&process->call, reason);
+    runner_erase_secrets(&process->call, output);
     end.reason = reason;
     end.output = output;
     process->done(process->context, process->run, &end);
@@ -238,7 +214,7 @@ static void look(void *data)
     if (pipe >= 0) {
         hf_notice("%s: %s waited for the end of what a service prints; it goes on", process->call.resource,
                   process->call.task);
-        runner_relay(process->call.resource, pipe);
+        runner_relay(&process->call, pipe);
         close(pipe);
         next = RUNNER_LOOK_FIRST;
     }

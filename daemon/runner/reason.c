@@ -5,8 +5,9 @@
 #include <strings.h>
 
 #include "lib/buf.h"
+#include "lib/secret.h"
 
-enum { DETAIL_MAX = 300, SECRET_MIN = 3 };
+enum { DETAIL_MAX = 300 };
 
 bool runner_reason_wanted(int rc)
 {
@@ -73,34 +74,27 @@ static void shorten(char *text)
     text[length] = '\0';
 }
 
-static bool is_secret(const char *name)
+/* As long as nobody knows what the agent calls private, what it was given is, other than paths. */
+static bool is_private(const char *list, const struct operation_param *param)
 {
-    static const char *const words[] = {"passw", "secret", "token", "community", "key"};
+    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", param->name);
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
-        if (strcasestr(name, words[i]) != NULL)
-            return true;
-    return false;
+    if (strcmp(list, RUNNER_PRIVATE_UNKNOWN) == 0)
+        return param->value[0] != '/' && strncmp(param->name, "CRM_meta_", strlen("CRM_meta_")) != 0;
+    return strstr(list, word) != NULL;
 }
 
-static void mask(struct hf_buf *text, const char *detail, const struct operation *call)
+void runner_erase_secrets(const struct operation *call, char *text)
 {
-    while (*detail != '\0') {
-        size_t hidden = 0;
+    const char *list = "";
 
-        for (size_t i = 0; i < call->n_params; i++) {
-            const char *value = call->params[i].value;
-            size_t length = strlen(value);
-
-            if (length >= SECRET_MIN && length > hidden && is_secret(call->params[i].name) &&
-                strncmp(detail, value, length) == 0)
-                hidden = length;
-        }
-        if (hidden > 0)
-            hf_buf_puts(text, "****");
-        else
-            hf_buf_putc(text, *detail);
-        detail += hidden > 0 ? hidden : 1;
+    for (size_t i = 0; i < call->n_params; i++)
+        if (strcmp(call->params[i].name, RUNNER_PRIVATE_PARAM) == 0)
+            list = call->params[i].value;
+    for (size_t i = 0; i < call->n_params; i++) {
+        if (is_private(list, &call->params[i]))
+            hf_secret_erase(text, call->params[i].value);
+        hf_secret_erase_parameter(text, call->params[i].name, call->params[i].value);
     }
 }
 
@@ -114,10 +108,11 @@ char *runner_reason_full(const char *reason, const char *log, const char *printe
         detail = last_line(printed);
     if (detail == NULL || detail[0] == '\0')
         return hf_strdup(reason);
+    runner_erase_secrets(call, detail);
     shorten(detail);
     if (reason[0] != '\0')
         hf_buf_printf(&text, "%s (", reason);
-    mask(&text, detail, call);
+    hf_buf_puts(&text, detail);
     if (reason[0] != '\0')
         hf_buf_putc(&text, ')');
     return hf_buf_take(&text);

@@ -11,6 +11,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "daemon/runner/reason.h"
 #include "lib/log.h"
 
 enum { LINE_MAX_BYTES = 8192 };
@@ -23,19 +24,20 @@ bool runner_relay_wanted(int fd)
 }
 
 /* Logs the complete lines, or everything if the buffer is full.  Returns the number of bytes left. */
-static size_t log_lines(const char *name, char *text, size_t length)
+static size_t log_lines(const struct operation *call, char *text, size_t length)
 {
     char *line = text, *end;
 
     text[length] = '\0';
+    runner_erase_secrets(call, text);
     while ((end = memchr(line, '\n', length - (size_t)(line - text))) != NULL) {
         *end = '\0';
         if (end > line)
-            hf_info("%s: %s", name, line);
+            hf_info("%s: %s", call->resource, line);
         line = end + 1;
     }
     if (line == text && length == LINE_MAX_BYTES) {
-        hf_info("%s: %s", name, text);
+        hf_info("%s: %s", call->resource, text);
         return 0;
     }
     length -= (size_t)(line - text);
@@ -43,7 +45,7 @@ static size_t log_lines(const char *name, char *text, size_t length)
     return length;
 }
 
-static void relay(const char *name, int fd)
+static void relay(const struct operation *call, int fd)
 {
     static char text[LINE_MAX_BYTES + 1];
     size_t kept = 0;
@@ -55,7 +57,7 @@ static void relay(const char *name, int fd)
         poll(&pipe, 1, -1);
         length = read(fd, text + kept, LINE_MAX_BYTES - kept);
         if (length > 0)
-            kept = log_lines(name, text, kept + (size_t)length);
+            kept = log_lines(call, text, kept + (size_t)length);
         else if (length == 0 || (errno != EINTR && errno != EAGAIN))
             return;
     }
@@ -84,12 +86,12 @@ static int leave_runner(int fd)
     return STDERR_FILENO + 1;
 }
 
-void runner_relay(const char *name, int fd)
+void runner_relay(const struct operation *call, int fd)
 {
     pid_t pid = fork();
 
     if (pid < 0) {
-        hf_warn("%s: what it prints is lost: %s", name, strerror(errno));
+        hf_warn("%s: what it prints is lost: %s", call->resource, strerror(errno));
     } else if (pid > 0) {
         while (waitpid(pid, NULL, 0) < 0 && errno == EINTR)
             continue;
@@ -97,7 +99,7 @@ void runner_relay(const char *name, int fd)
         setsid();
         /* Fork again, so that init reaps the relay. */
         if (fork() == 0)
-            relay(name, leave_runner(fd));
+            relay(call, leave_runner(fd));
         _exit(0);
     }
 }

@@ -7,10 +7,12 @@
 
 #include <stdbool.h>
 
+#include "daemon/operation/operation.h"
+
 /* Whether a drained pipe still has a writer. */
 bool runner_relay_wanted(int fd);
-/* Logs the lines that come through the pipe, until its last writer has closed it. name: of the resource. The
+/* Logs the lines that come through the pipe, until its last writer has closed it, without the call's secrets. The
  * descriptor stays the caller's. */
-void runner_relay(const char *name, int fd);
+void runner_relay(const struct operation *call, int fd);
 
 #endif

@@ -2,6 +2,8 @@
 #include <strings.h>
 
 #include "daemon/sched/model.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
 
 struct printer {
     const struct status_model *model;
@@ -15,7 +17,9 @@ struct printer {
 
 static void line(struct printer *p, const char *text)
 {
-    hf_buf_printf(p->out, "%s%*s* %s\n", p->prefix, p->depth * 2, "", text);
+    HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(text);
+
+    hf_buf_printf(p->out, "%s%*s* %s\n", p->prefix, p->depth * 2, "", hf_utf8_clean(masked, HF_CHARS_LINE));
 }
 
 static HF_PRINTF(2, 3) void linef(struct printer *p, const char *format, ...)
@@ -516,7 +520,8 @@ static void print_attribute(struct printer *p, const struct sched_attribute *att
         linef(p, "%-32s\t: %-10s\t: Connectivity is degraded (Expected=%d)", attribute->name,
               attribute->value, attribute->expected);
     else
-        linef(p, "%-32s\t: %-10s", attribute->name, attribute->value);
+        linef(p, "%-32s\t: %-10s", attribute->name,
+              hf_secret_name(attribute->name) ? HF_SECRET_MASK : attribute->value);
 }
 
 static void print_attributes(struct printer *p, struct sched_output *output)

@@ -43,7 +43,7 @@ static void without_either_it_is_what_was_printed_last(void **state)
 
 static void secrets_are_masked(void **state)
 {
-    expect("command failed: db -p**** -h ::1", "", "x: ERROR: command failed: db -ps3cret -h ::1\n", "");
+    expect("command failed: db -p****** -h ::1", "", "x: ERROR: command failed: db -ps3cret -h ::1\n", "");
 }
 
 static void success_has_no_reason(void **state)

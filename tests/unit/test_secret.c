@@ -15,10 +15,11 @@ static void names_tell(void **state)
     static const char *const secret[] = {
         "passwd",         "password",   "ipmi_password", "PASSWORD",  "client_secret",
         "auth_token",     "key",        "api_key",       "apikey",    "community",
-        "trap_community", "passphrase", "admin_passwd",  "secret_key"};
+        "trap_community", "passphrase", "admin_passwd",  "secret_key", "auth_pass",
+        "dbpass",         "MYSQL_PWD"};
     static const char *const plain[] = {"password_file", "passwd_script", "keyfile",  "ip",
                                         "token_timeout", "monitor",       "keyboard", "transition-key",
-                                        "tokenize_path"};
+                                        "tokenize_path", "bypass", "valkey"};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(secret); i++)
         if (!hf_secret_name(secret[i]))
@@ -54,6 +55,34 @@ static void no_text_has_them(void **state)
         {"the password was refused", "the password was refused"},
         {"password_file=/etc/secret", "password_file=/etc/secret"},
         {"password=", "password="},
+        {"version=2 auth_pass=abc vrid=1", "version=2 auth_pass=****** vrid=1"},
+        {"password=it's<b>x a", "password=****** a"},
+        {"check=\"http / header \\\"Authorization: Bearer a b\\\" every 2s\"",
+         "check=\"http / header \\\"Authorization: ******\\\" every 2s\""},
+        {"check=\"http / HEADER=\\\"x-api-key:a\\\\\\\"b\\\" header \\\"Accept: text/html\\\"\"",
+         "check=\"http / HEADER=\\\"x-api-key:******\\\" header \\\"Accept: text/html\\\"\""},
+        {"value=\"http / header &quot;Cookie: a=b; c=d&quot; tls\"",
+         "value=\"http / header &quot;Cookie: ******&quot; tls\""},
+        {"check http / header Proxy-Authorization: Basic YTpi every 2s",
+         "check http / header Proxy-Authorization: ******"},
+        {"header 'Authorization Bearer abc', expected a line",
+         "header 'Authorization ******', expected a line"},
+        {"check=\"tcp send \\\"AUTH abc%0d%0a\\\" expect OK\"",
+         "check=\"tcp send \\\"AUTH ******\\\" expect OK\""},
+        {"check=\"MySQL user a\n PASSWORD b\\\\ c\"", "check=\"MySQL user a\n PASSWORD ******\""},
+        {"curl -H 'X-Auth: abc' -u me:abc http://h/?token=abc",
+         "curl -H 'X-Auth: ******' -u me:****** http://h/?token=******"},
+        {"redis://:a/b@c@db/0 and https://me@example.org:abc@[::1]/a@b",
+         "redis://:******@db/0 and https://me@example.org:******@[::1]/a@b"},
+        {"http://db:80/a@b http://[::1]/a@b", "http://db:80/a@b http://[::1]/a@b"},
+        {"api-key: Started n1", "api-key: Started n1"},
+        {"auth_pass: expected a password of at most 8 characters",
+         "auth_pass: expected a password of at most 8 characters"},
+        {"postgres  failed: password authentication failed",
+         "postgres  failed: password authentication failed"},
+        {"holdfast resource param power set password VALUE",
+         "holdfast resource param power set password VALUE"},
+        {"backup FILE [--passphrase FILE]", "backup FILE [--passphrase FILE]"},
         {"", ""},
     };
 
@@ -89,6 +118,7 @@ static void the_values_of_a_process_are_its_own(void **state)
                  {"cibadmin -R -X <nvpair/>", "cibadmin -R -X *********"},
                  {"x --password geheim --wait=30", "x --password ****** --wait=30"},
                  {"holdfast join --json NODE@a/7kqm3", "holdfast join --json NODE@a/*****"},
+                 {"x to http://a:geheim@b header Cookie:a", "x to http://a:******@b header Cookie:*"},
                  {"x --update-all --version", "x --update-all --version"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
@@ -122,6 +152,15 @@ static void known_values_are_erased(void **state)
     assert_string_equal(own, "a b a");
 }
 
+static void secrets_within_a_parameter_are_erased(void **state)
+{
+    char text[] = "no login for admin with hunter2 or t0ken";
+
+    hf_secret_erase_parameter(text, "url", "https://admin:hunter2@db/");
+    hf_secret_erase_parameter(text, "header", "Accept: login\r\nAuthorization: Bearer t0ken\r\n");
+    assert_string_equal(text, "no login for admin with ******* or *****");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -130,6 +169,7 @@ int main(void)
         cmocka_unit_test(nor_have_words),
         cmocka_unit_test(the_values_of_a_process_are_its_own),
         cmocka_unit_test(known_values_are_erased),
+        cmocka_unit_test(secrets_within_a_parameter_are_erased),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

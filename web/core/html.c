@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "lib/utf8.h"
+
 void html(struct hf_buf *out, const char *format, ...)
 {
     va_list arguments;
@@ -10,7 +12,9 @@ void html(struct hf_buf *out, const char *format, ...)
     va_start(arguments, format);
     while (*format != '\0') {
         if (strncmp(format, "%s", strlen("%s")) == 0) {
-            hf_buf_xml(out, va_arg(arguments, const char *));
+            HF_CLEANUP(hf_freep) char *text = hf_strdup(va_arg(arguments, const char *));
+
+            hf_buf_xml(out, hf_utf8_clean(text, HF_CHARS_LINES));
             format += strlen("%s");
         } else if (strncmp(format, "%lld", strlen("%lld")) == 0) {
             hf_buf_printf(out, "%lld", va_arg(arguments, long long));

@@ -114,7 +114,9 @@ struct MHD_Response *response_new(const char *type, const char *body)
 
 struct MHD_Response *response_json(const json_t *value)
 {
-    HF_CLEANUP(hf_freep) char *text = json_dumps(value, JSON_ENCODE_ANY), *line = hf_asprintf("%s\n", text);
+    /* Jansson would not escape the C1 controls otherwise, and curl prints to a terminal. */
+    HF_CLEANUP(hf_freep)
+    char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_ENSURE_ASCII), *line = hf_asprintf("%s\n", text);
 
     return response_new(HTTP_JSON, line);
 }

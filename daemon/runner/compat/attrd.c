@@ -9,6 +9,7 @@
 #include "daemon/runner/compat/compat.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
 
 struct attrd_request {
     int command; /* U, D, Q, or R for a command that does nothing */
@@ -41,7 +42,7 @@ static const char *newest(const xmlNode *state, const char *name)
 
 static void print(const char *name, const char *node, const char *value)
 {
-    printf("name=\"%s\" host=\"%s\" value=\"%s\"\n", name, node, value);
+    hf_print_data("name=\"%s\" host=\"%s\" value=\"%s\"\n", name, node, value);
 }
 
 /* A query for one node prints an empty value if only other nodes have the attribute. */

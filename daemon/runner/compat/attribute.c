@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/runner/compat/compat.h"
+#include "lib/print.h"
 
 enum place { PLACE_STATUS, PLACE_NODES, PLACE_CRM_CONFIG };
 
@@ -76,9 +77,9 @@ static int query(struct compat *compat, const struct request *request)
     if (value == NULL)
         value = request->missing;
     if (request->quiet)
-        printf("%s\n", value);
+        hf_print_data("%s\n", value);
     else
-        printf("scope=%s  name=%s value=%s\n", place_names[request->place], request->name, value);
+        hf_print_data("scope=%s  name=%s value=%s\n", place_names[request->place], request->name, value);
     return COMPAT_OK;
 }
 

@@ -1,5 +1,6 @@
 /* file.c - applies changes to the file that CIB_file names, instead of the cluster; see compat.h. */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,7 +14,8 @@ enum { FILE_LIMIT = 256 << 20 };
 static struct hf_error *write_file(const char *path, const xmlNode *root)
 {
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(root, true), *beside = hf_asprintf("%s.new", path);
-    FILE *file = fopen(beside, "we");
+    int fd = open(beside, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
     struct stat old;
     bool written = file != NULL && fprintf(file, "%s\n", text) > 0;
 

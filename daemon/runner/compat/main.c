@@ -7,6 +7,7 @@
 
 #include "daemon/runner/compat/compat.h"
 #include "daemon/runner/compat/shadow_path.h"
+#include "lib/print.h"
 #include "lib/program.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
@@ -15,13 +16,13 @@ enum { CALL_MS = 30000 };
 
 int compat_fail(const struct compat *compat, int code, const char *format, ...)
 {
+    HF_CLEANUP(hf_freep) char *text = NULL;
     va_list arguments;
 
-    fprintf(stderr, "%s: ", compat->name);
     va_start(arguments, format);
-    vfprintf(stderr, format, arguments);
+    text = hf_vasprintf(format, arguments);
     va_end(arguments);
-    fputc('\n', stderr);
+    hf_print_message("%s: %s\n", compat->name, text);
     return code;
 }
 
@@ -36,7 +37,7 @@ int compat_fail_error(const struct compat *compat, struct hf_error *error)
 
     if (compat->control == NULL)
         code = COMPAT_DISCONNECTED;
-    fprintf(stderr, "%s: %s\n", compat->name, hf_error_text(error));
+    hf_print_message("%s: %s\n", compat->name, hf_error_text(error));
     hf_error_free(error);
     return code;
 }

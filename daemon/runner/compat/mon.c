@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
 
 enum { EVERY_MS = 5000, OPT_OUTPUT_AS = 256, OPT_OUTPUT_TO, OPT_TITLE, OPT_NODE, OPT_RESOURCE, OPT_IGNORED };
 
@@ -241,7 +242,7 @@ static int show(struct compat *compat, const struct options *options)
         return compat_fail_error(compat, error);
     if (options->output_to != NULL && strcmp(options->output_to, "-") != 0)
         return write_file(compat, options->output_to, &text);
-    fputs(hf_buf_text(&text), stdout);
+    hf_print_data("%s", hf_buf_text(&text));
     fflush(stdout);
     return code;
 }

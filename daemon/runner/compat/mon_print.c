@@ -8,6 +8,8 @@
 #include "daemon/runner/compat/mon.h"
 #include "daemon/sched/sched.h"
 #include "lib/program.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
 
 struct state {
     const struct mon_view *view;
@@ -42,6 +44,14 @@ static void last_change(const struct state *state, char text[64])
         time_text((time_t)when, text);
     else
         snprintf(text, 64, "%s", written);
+}
+
+/* The origin of a change is a command line, which an older version may have recorded with its secrets. */
+static void put_origin(struct hf_buf *out, const char *word, const char *origin)
+{
+    HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(origin);
+
+    hf_buf_printf(out, " %s %s", word, hf_utf8_clean(masked, HF_CHARS_LINE));
 }
 
 static const char *dc_id(const struct state *state)
@@ -99,7 +109,7 @@ static void text_summary(const struct state *state, struct hf_buf *out)
         hf_buf_printf(out, "  * Last change:  %s", text);
         for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
             if (*hf_xml_get_or(state->root, parts[i].attribute, "") != '\0')
-                hf_buf_printf(out, " %s %s", parts[i].word, hf_xml_get(state->root, parts[i].attribute));
+                put_origin(out, parts[i].word, hf_xml_get(state->root, parts[i].attribute));
         hf_buf_putc(out, '\n');
     }
     if (sections & MON_COUNTS)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "daemon/runner/compat/compat.h"
+#include "lib/print.h"
 
 static void print_members(xmlNode *node, bool as_list)
 {
@@ -123,7 +124,7 @@ static int print_xpath(const struct compat *compat, const char *path)
     for (int i = 0; i < count; i++) {
         HF_CLEANUP(hf_freep) char *text = hf_xml_text(found->nodesetval->nodeTab[i], true);
 
-        printf("%s\n", text);
+        hf_print_data("%s\n", text);
     }
     if (count > 1)
         printf("</xpath-query>\n");
@@ -146,7 +147,7 @@ static int print_section(const struct compat *compat, xmlNode *root, const char 
 
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(found, true);
 
-    printf("%s\n", text);
+    hf_print_data("%s\n", text);
     return COMPAT_OK;
 }
 

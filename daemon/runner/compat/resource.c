@@ -6,6 +6,7 @@
 
 #include "daemon/runner/compat/resource.h"
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
 
 static bool is_resource(const xmlNode *element)
 {
@@ -175,7 +176,7 @@ static int print_parameter(struct compat *compat, const struct resource_options 
     if (value == NULL)
         return compat_fail(compat, COMPAT_NO_SUCH, "Attribute '%s' not found for '%s'", options->name,
                            options->resource);
-    printf("%s\n", value);
+    hf_print_data("%s\n", value);
     return COMPAT_OK;
 }
 
@@ -210,7 +211,7 @@ static int print_configuration(xmlNode *resource)
 {
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(resource, true);
 
-    printf("Resource XML:\n%s\n", text);
+    hf_print_data("Resource XML:\n%s\n", text);
     return COMPAT_OK;
 }
 
@@ -224,7 +225,7 @@ static int with_resource(struct compat *compat, const struct resource_options *o
     switch (options->command) {
     case 'W':
         if (!print_all_places(root, options, resource) && !options->quiet)
-            fprintf(stderr, "resource %s is NOT running\n", options->resource);
+            hf_print_message("resource %s is NOT running\n", options->resource);
         return COMPAT_OK;
     case 'g':
         return print_parameter(compat, options, root, resource);

@@ -6,6 +6,8 @@
 
 #include "daemon/runner/compat/resource.h"
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
+#include "lib/secret.h"
 
 static void put(struct hf_buf *buf, const char *name, const char *value)
 {
@@ -29,7 +31,7 @@ static void say_changed(const struct resource_options *options, const struct com
         printf(" set=%s", set != NULL ? set : options->set);
     printf(" name=%s", pair->name);
     if (!deleted)
-        printf(" value=%s", options->value);
+        hf_print_data(" value=%s", hf_secret_name(pair->name) ? HF_SECRET_MASK : options->value);
     putchar('\n');
 }
 

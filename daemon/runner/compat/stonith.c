@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "daemon/runner/compat/compat.h"
+#include "lib/print.h"
 
 enum { FENCE_MS = 120000, OPT_OUTPUT_AS = 256, OPT_IGNORED };
 
@@ -101,7 +102,7 @@ static int history(struct compat *compat, const struct stonith_options *options,
 
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(result, true);
 
-    printf("%s\n", text);
+    hf_print_data("%s\n", text);
     return COMPAT_OK;
 }
 
