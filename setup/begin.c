@@ -201,14 +201,20 @@ static void give(struct setup_state *state, struct given_tokens *tokens, const c
     explicit_bzero(&token, sizeof(token));
 }
 
+/* The nodes arrange their lock servers as soon as the arbiter's port is open.  On an arbiter that serves
+ * other clusters, that can happen before it has joined this one. */
 static bool arbiter_came(const struct given_tokens *tokens)
 {
-    if (access(GUARD_ARRANGED, F_OK) == 0)
-        return true;
-    for (size_t i = 0; i < tokens->count; i++)
-        if (tokens->list[i].role == SETUP_ARBITER && tokens->list[i].user[0] != '\0')
+    bool is_invited = false;
+
+    for (size_t i = 0; i < tokens->count; i++) {
+        const struct given_token *token = &tokens->list[i];
+
+        if (token->role == SETUP_ARBITER && token->user[0] != '\0')
             return true;
-    return false;
+        is_invited |= token->role == SETUP_ARBITER && token->replaced[0] == '\0';
+    }
+    return !is_invited && access(GUARD_ARRANGED, F_OK) == 0;
 }
 
 /* Issues tokens for the nodes of an existing cluster that run corosync but not holdfastd. Returns their
@@ -226,6 +232,20 @@ static size_t invite_known(struct setup_state *state, struct given_tokens *token
             give(state, tokens, addresses, SETUP_NODE, node, "", (int)found++);
     }
     return found;
+}
+
+static struct hf_error *open_port(uint32_t port, bool moves)
+{
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *failed = machine_run("systemctl", moves ? "restart" : "start", "holdfast-join", NULL);
+
+    if (failed == NULL)
+        return NULL;
+    return hf_error_new(
+        HF_FAILED,
+        "cannot accept joins on TCP port %u\n"
+        "hint: see 'journalctl -u holdfast-join'; if the port is in use, run 'holdfast setup --port N'",
+        port);
 }
 
 static struct hf_error *invite(const struct setup_wish *wish, const char *conf, struct setup_state *state)
@@ -256,9 +276,10 @@ static struct hf_error *invite(const struct setup_wish *wish, const char *conf, 
     if (state->count == 0)
         return NULL;
     error = tokens_save(&tokens);
+    if (error == NULL)
+        error = open_port(tokens.port, moves);
     explicit_bzero(&tokens, sizeof(tokens));
-    return error != NULL ? error
-                         : machine_run("systemctl", moves ? "restart" : "start", "holdfast-join", NULL);
+    return error;
 }
 
 /* --- the command --- */

@@ -15,7 +15,7 @@
 
 enum { CONNECT_MS = 5000, ATTEMPTS = 4, PAUSE_US = 500000, DIAL_S = 300 };
 
-static struct hf_error *try_address(const struct addrinfo *at, int *fd, bool *closed)
+static struct hf_error *try_address(const struct addrinfo *at, int *fd)
 {
     struct pollfd wait = {.fd = socket(at->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
                           .events = POLLOUT};
@@ -33,7 +33,6 @@ static struct hf_error *try_address(const struct addrinfo *at, int *fd, bool *cl
         }
     }
     if (failed != 0) {
-        *closed |= failed == ECONNREFUSED;
         close(wait.fd);
         return hf_error_new(HF_FAILED, "%s", strerror(failed));
     }
@@ -41,7 +40,7 @@ static struct hf_error *try_address(const struct addrinfo *at, int *fd, bool *cl
     return NULL;
 }
 
-static struct hf_error *reach(const char *host, uint32_t port, int *fd, bool *closed)
+static struct hf_error *reach(const char *host, uint32_t port, int *fd)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
     struct addrinfo *found;
@@ -53,7 +52,7 @@ static struct hf_error *reach(const char *host, uint32_t port, int *fd, bool *cl
     code = getaddrinfo(host, number, &hints, &found);
     if (code != 0)
         return hf_error_new(HF_FAILED, "%s", gai_strerror(code));
-    error = try_address(found, fd, closed);
+    error = try_address(found, fd);
     freeaddrinfo(found);
     return error;
 }
@@ -65,11 +64,10 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
     HF_CLEANUP(hf_buf_free) struct hf_buf why = {0};
     char *rest = addresses, *host;
     struct lock_key key;
-    bool closed = false;
     int fd = -1;
 
     while (fd < 0 && (host = strsep(&rest, ",")) != NULL) {
-        struct hf_error *error = reach(host, token->port, &fd, &closed);
+        struct hf_error *error = reach(host, token->port, &fd);
 
         if (error != NULL)
             hf_buf_printf(&why, "%s%s: %s", why.length > 0 ? ", " : "", host, hf_error_text(error));
@@ -77,7 +75,7 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
     }
     if (fd < 0)
         return hf_error_new(
-            closed ? HF_FAILED : HF_REFUSED,
+            HF_REFUSED,
             "nobody answers there at TCP port %u (%s): the token is used up or older than an hour, and "
             "'holdfast setup' there prints a new one; or a firewall is between",
             token->port, hf_buf_text(&why));
@@ -86,8 +84,7 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
     return channel_connect(fd, &key, name, channel);
 }
 
-/* A busy node closes connections before their handshake to make room, and the port opens a moment after
- * `holdfast setup' returns.  Both cases give HF_FAILED, and are tried again. */
+/* A busy node closes connections before their handshake to make room, so that failure is not final. */
 static struct hf_error *dial_connect(const struct setup_token *token, const char *name,
                                      struct channel **channel)
 {

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <systemd/sd-daemon.h>
 #include <unistd.h>
 
 #include "lib/descriptor.h"
@@ -114,6 +115,8 @@ struct hf_error *join_listen(void)
     struct hf_error *error = start_gateway(&gateway.fd);
     int running = 0;
 
+    if (error == NULL) /* `holdfast setup' prints the tokens only once the port is open. */
+        sd_notify(1, "READY=1");
     while (error == NULL && (running > 0 || any_open())) {
         if (poll(&gateway, 1, LOOK_MS) == 1)
             error = take_request(gateway.fd, &running);
@@ -123,7 +126,7 @@ struct hf_error *join_listen(void)
     if (gateway.fd >= 0)
         close(gateway.fd);
     /* A join that is in progress must finish or be undone, even if the gateway has failed. */
-    while (wait(NULL) > 0)
+    while (error != NULL && wait(NULL) > 0)
         continue;
     return error;
 }

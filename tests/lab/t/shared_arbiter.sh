@@ -80,12 +80,15 @@ nodelist {
 CONF
 on n3 corosync-keygen -k /etc/corosync/own.key >/dev/null
 hf n3 setup web --arbiter arb --lease 3000ms >"$scratch/second"
-within 30 "its join port is open" unprivileged n3 -l 'sport = 7434'
+check "its join port is open when setup returns" on n3 bash -c ': </dev/tcp/10.77.0.3/7434'
 check "a node of the first cluster cannot join it" says 'another cluster called web' hf n2 join "$(token node <"$scratch/second")"
+check "its second node joins" hf n4 join "$(token node <"$scratch/second")"
+within 60 "the nodes find the arbiter's port open" on n3 test -e /var/lib/holdfast/lock-servers.conf
+hf n3 setup >"$scratch/second"
+check "setup still prints the arbiter's token" grep arbiter@ "$scratch/second"
 printf '\xef\xbb\xbf%s\r\n' "$(token arbiter <"$scratch/second")" | put arb /root/token
 hf arb join --token-file /root/token >"$scratch/joined" 2>&1
 check "the arbiter joins with a token file, and names the identity" grep 'as web@2' "$scratch/joined"
-check "its second node joins" hf n4 join "$(token node <"$scratch/second")"
 for n in n3 n4; do within 60 "$n has three lock servers" leased $n; done
 for identity in web web@2; do within 60 "the arbiter serves $identity" connected $identity; done
 
