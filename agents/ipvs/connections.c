@@ -78,6 +78,14 @@ static bool take_state(const char *protocol, const char *state, struct connectio
     return false;
 }
 
+/* An entry of a sync message has one address family.  Connections through a tunnel to a server of the other
+ * family can stay in the list after their service was changed. */
+static bool has_one_family(const struct connection *connection)
+{
+    return connection->service.family == connection->client.family &&
+           connection->server.family == connection->client.family;
+}
+
 bool connection_parse(char *line, struct connection *connection)
 {
     enum { PROTOCOL, CLIENT, CLIENT_PORT, SERVICE, SERVICE_PORT, SERVER, SERVER_PORT, STATE, LEFT, FIELDS };
@@ -93,7 +101,7 @@ bool connection_parse(char *line, struct connection *connection)
            connection->left > 0 && take_address(fields[CLIENT], fields[CLIENT_PORT], &connection->client) &&
            take_address(fields[SERVICE], fields[SERVICE_PORT], &connection->service) &&
            take_address(fields[SERVER], fields[SERVER_PORT], &connection->server) &&
-           take_state(fields[PROTOCOL], fields[STATE], connection);
+           has_one_family(connection) && take_state(fields[PROTOCOL], fields[STATE], connection);
 }
 
 /* --- the message --- */

@@ -40,6 +40,8 @@ static void the_kernels_list_is_read(void **state)
         {"TCP C0A80102 9C40 C0A80164 0050 0A08000B 0050 SYN_RECV         59", false},
         {"TCP C0A80102 9C40 C0A80164 0050 0A08000B 0050 ESTABLISHED       0", false},
         {"UDP C0A80102 0000 C0A80164 13C4 0A08000B 13C4 NONE            299 sip abcd", false},
+        {"TCP C0A80102 9C40 C0A80164 0050 2001:db8::3 0050 ESTABLISHED 899", false},
+        {"UDP 2001:db8::1 9C40 C0A80164 0035 2001:db8::3 0035 UDP 299", false},
         {"Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData", false},
         {"", false},
     };
