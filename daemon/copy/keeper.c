@@ -282,6 +282,8 @@ static void take_answer(struct keeper *keeper, struct server *server, const char
 
     if (type == COPY_HAVE && !is_of_use(server))
         return;
+    if (type == COPY_KEPT && answer == COPY_DONE && number > keeper->put)
+        return; /* The server cannot have stored a part that was never sent. */
     if (type == COPY_HAVE && !reader.failed && (answer == COPY_DONE || answer == COPY_BLANK))
         have(keeper, server, answer == COPY_BLANK, &reader);
     else if (type == COPY_KEPT && !reader.failed && answer == COPY_DONE)

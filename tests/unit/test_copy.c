@@ -310,6 +310,36 @@ static void whoever_was_ill_or_away_is_asked_again(void **state)
     keeper_updates_free(&updates);
 }
 
+static void a_part_that_was_never_sent_is_not_kept(void **state)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf keys = {0}, order = {0}, answer = {0};
+    struct keeper *keeper = keeper_new(1);
+    struct keeper_updates updates = {0};
+
+    keeper_servers(keeper, (const char *[]){"a"}, 1, NULL);
+    hf_put_u8(&keys, COPY_ORDER_KEYS);
+    hf_put_string(&keys, KEY_ONE);
+    keeper_order(keeper, 0, keys.data, keys.length, &updates);
+    hf_put_u8(&order, COPY_ORDER_OPEN);
+    hf_put_u64(&order, 1);
+    hf_put_u64(&order, 0);
+    keeper_order(keeper, 0, order.data, order.length, &updates);
+    keeper_link(keeper, 0, KEEPER_UP, "");
+    keeper_step(keeper, 10, &updates);
+    answer_open(keeper, 0, COPY_DONE, &updates);
+    keeper_step(keeper, 20, &updates);
+    assert_int_equal(updates.news.data[COPY_HEAD], COPY_NEWS_OPENED);
+    keeper_updates_reset(&updates);
+    hf_put_u8(&answer, COPY_KEPT);
+    hf_put_u8(&answer, COPY_DONE);
+    hf_put_u64(&answer, 1);
+    keeper_answer(keeper, 0, answer.data, answer.length, &updates);
+    keeper_step(keeper, 30, &updates);
+    assert_int_equal(updates.news.length, 0);
+    keeper_free(keeper);
+    keeper_updates_free(&updates);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -322,6 +352,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(what_is_no_copy_is_set_aside, make_folder, remove_folder),
         cmocka_unit_test_setup_teardown(who_is_refused_takes_nothing_from_others, make_folder, remove_folder),
         cmocka_unit_test(whoever_was_ill_or_away_is_asked_again),
+        cmocka_unit_test(a_part_that_was_never_sent_is_not_kept),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
