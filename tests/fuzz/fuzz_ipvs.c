@@ -3,11 +3,14 @@
  * A statement must be parsed or refused with a message, and its checks must survive printing and parsing
  * again.  Any answer from a server must give at most one verdict and stay within the buffer limit.
  *
- * The input is a statement, a zero byte, a byte that sets the size of the pieces, and the server's answer. */
+ * The input is a statement, a zero byte, a byte that sets the size of the pieces, and the server's answer.
+ *
+ * Links: libipvs.a libholdfast.a */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/ipvs/agent.h"
 #include "agents/ipvs/dialogue.h"
 #include "agents/ipvs/service.h"
 #include "lib/alloc.h"
@@ -51,6 +54,8 @@ static void talk(const struct check *check, const struct endpoint *at, const uin
     dialogue_take(&dialogue, "", 0);
     if (dialogue.in.length > DIALOGUE_KEEPS + 0x10000 || (dialogue.reason != NULL && !dialogue.judged))
         abort();
+    if (check->kind == CHECK_AGENT && dialogue.reason != NULL)
+        agent_hear(&(struct agent_state){0}, dialogue.reason);
     dialogue_clear(&dialogue);
 }
 

@@ -188,6 +188,22 @@ static json_t *broker_log_in(const json_t *request)
     return error != NULL ? broker_wants_login(error) : run_success(json_pack("{ss}", "session", secret));
 }
 
+json_t *broker_answer(const json_t *request, const struct web_config *config)
+{
+    if (js_is(request, "job", "follow") && (unsigned long long)js_number(request, "source") < SOURCES) {
+        alarm(0);
+        balancers_follow((enum source)js_number(request, "source"), broker_tell);
+        return NULL;
+    }
+    if (js_is(request, "job", "login"))
+        return broker_log_in(request);
+    if (js_is(request, "job", "logout")) {
+        identity_log_out(js_text(request, "session"));
+        return run_success(json_object());
+    }
+    return broker_for_somebody(request, config);
+}
+
 static void broker_work(const struct web_config *config)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
@@ -197,20 +213,9 @@ static void broker_work(const struct web_config *config)
     alarm(LOOK_S);
     hf_error_free(hf_text_read(STDOUT_FILENO, REQUEST_MOST, "request", &text));
     request = json_loads(hf_buf_text(&text), 0, NULL);
-    if (js_is(request, "job", "follow") && (unsigned long long)js_number(request, "source") < SOURCES) {
-        alarm(0);
-        balancers_follow((enum source)js_number(request, "source"), broker_tell);
-        return;
-    }
-    if (js_is(request, "job", "login")) {
-        answer = broker_log_in(request);
-    } else if (js_is(request, "job", "logout")) {
-        identity_log_out(js_text(request, "session"));
-        answer = run_success(json_object());
-    } else {
-        answer = broker_for_somebody(request, config);
-    }
-    broker_tell(answer);
+    answer = broker_answer(request, config);
+    if (answer != NULL)
+        broker_tell(answer);
 }
 
 void broker_serve(int listener, int end, const struct web_config *config)

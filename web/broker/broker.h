@@ -22,9 +22,12 @@
 #include <stdbool.h>
 
 #include "web/core/config.h"
+#include "web/core/json.h"
 
 #define BROKER_SOCKET WEB_RUNDIR "/broker.sock"
 
+/* Does one job, which may change this process's user.  The caller owns the answer; `follow' has none. */
+json_t *broker_answer(const json_t *request, const struct web_config *config);
 /* Serves connections on listener until the descriptor `end' becomes readable. */
 void broker_serve(int listener, int end, const struct web_config *config);
 
