@@ -11,9 +11,10 @@ from collections import namedtuple
 from pathlib import Path
 
 from . import conf as confs
+from .site import PATIENCE
 from .topology import NODES, UNOBSERVED, Topology, instance_addresses
 
-ADVERT_INTERVAL = 0.1
+ADVERT_INTERVAL = min(PATIENCE, 3) / 10  # On a busy machine, keepalived can miss three adverts of 0.1 s and take over.
 COMMANDS = ("script", "notify", "notify_master", "notify_backup", "notify_fault", "notify_stop", "notify_deleted",
             "notify_master_rx_lower_pri", "startup_script", "shutdown_script", "notify_fifo_script", "vrrp_notify_fifo_script")
 PATHS = ("file", "notify_fifo", "vrrp_notify_fifo")

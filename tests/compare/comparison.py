@@ -10,11 +10,11 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from . import events, intended
-from .case import ADVERT_INTERVAL, Case
+from .case import ADVERT_INTERVAL, LIMITS, Case
 from .products import Control, Holdfast, Keepalived
 from .site import PATIENCE
 
-POLL = 0.05
+POLL = ADVERT_INTERVAL / 2
 QUIET = 4 * ADVERT_INTERVAL + 0.2  # keepalived has finished if it has changed nothing for longer than a takeover takes.
 LIMIT = 6 * PATIENCE  # Holdfast may take this much longer than keepalived.
 HOOK_LIMIT = 1 * PATIENCE
@@ -59,6 +59,8 @@ class Comparison:
         """How long keepalived can take to begin reacting to the step."""
         delay = self.case.longest("preempt_delay", "vrrp_startup_delay")
         polls = self.step.method == "set_tracked" and self.step.arguments[0].kind == "process"
+        if self.step.unsteady:  # A run that still hangs has to time out, or its hooks would count in the next step.
+            delay += LIMITS["timeout"] + LIMITS["interval"]
         return 0 if self.step.method == "power_on" else QUIET + delay + 0.5 * self.step.starts + 1 * polls
 
     def checks_have_run(self):

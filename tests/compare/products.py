@@ -37,7 +37,7 @@ class Keepalived(Site):
 
 
 class Holdfast(Site):
-    name, lab_options = "holdfast", ("--arbiter", "--token", "1000", "--lease", "600")
+    name, lab_options = "holdfast", ("--arbiter", "--token", "1000", "--lease", "600" if PATIENCE == 1 else "1200")
     DAEMONS = ("holdfastd", "holdfast-runner", "holdfast-guard")  # in the order in which systemd stops them
 
     def holdfast(self, node, *arguments, check=True):
