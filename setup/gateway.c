@@ -108,7 +108,9 @@ static const struct lock_keys *gateway_find_key(void *context, const char *clust
 
     snprintf(request.key_id, sizeof(request.key_id), "%s", key_id);
     if (send(gateway->parent, &request, sizeof(request), MSG_NOSIGNAL) < 0 ||
-        recv(gateway->parent, key, sizeof(*key), 0) != sizeof(*key) || key->id[0] == '\0')
+        recv(gateway->parent, key, sizeof(*key), 0) != sizeof(*key))
+        _exit(0); /* The parent has ended.  A TLS alert would wrongly report an unknown token. */
+    if (key->id[0] == '\0')
         return NULL;
     gateway->found.count = 1;
     return &gateway->found;

@@ -13,10 +13,22 @@
 #include "lib/descriptor.h"
 #include "lib/program.h"
 #include "setup/answer.h"
+#include "setup/channel.h"
 #include "setup/gateway.h"
 #include "setup/join.h"
 
 enum { LOOK_MS = 1000, BACKLOG = 1024 };
+
+/* Work that is finished even if no token is open any more, so that a machine learns why it is refused. */
+struct pending {
+    int conversations, handshakes;
+    int64_t handshakes_end;
+};
+
+static bool is_busy(const struct pending *pending)
+{
+    return pending->conversations > 0 || (pending->handshakes > 0 && tokens_now() <= pending->handshakes_end);
+}
 
 static bool any_open(void)
 {
@@ -80,7 +92,7 @@ static struct hf_error *start_gateway(int *gateway)
     return error;
 }
 
-static struct hf_error *take_request(int gateway, int *running)
+static struct hf_error *take_request(int gateway, struct pending *pending)
 {
     static const struct lock_key unknown;
     HF_CLEANUP(hf_descriptors_close) struct hf_descriptors fds = {0};
@@ -96,7 +108,11 @@ static struct hf_error *take_request(int gateway, int *running)
     token = tokens_find(&tokens, request.key_id);
     if (fds.count == 0) {
         send(gateway, token != NULL ? &token->key : &unknown, sizeof(unknown), MSG_NOSIGNAL | MSG_DONTWAIT);
-    } else if (token != NULL && *running < GATEWAY_RELAYS_MAX) {
+        if (token != NULL) {
+            pending->handshakes++;
+            pending->handshakes_end = tokens_now() + CHANNEL_HANDSHAKE_S + 1;
+        }
+    } else if (token != NULL && pending->conversations < GATEWAY_RELAYS_MAX) {
         pid_t child = fork();
 
         if (child == 0) {
@@ -104,7 +120,8 @@ static struct hf_error *take_request(int gateway, int *running)
             answer_join(fds.at[0], request.key_id, request.address);
             _exit(0);
         }
-        *running += child > 0;
+        pending->handshakes--;
+        pending->conversations += child > 0;
     }
     return NULL;
 }
@@ -113,15 +130,15 @@ struct hf_error *join_listen(void)
 {
     struct pollfd gateway = {.fd = -1, .events = POLLIN};
     struct hf_error *error = start_gateway(&gateway.fd);
-    int running = 0;
+    struct pending pending = {0};
 
     if (error == NULL) /* `holdfast setup' prints the tokens only once the port is open. */
         sd_notify(1, "READY=1");
-    while (error == NULL && (running > 0 || any_open())) {
+    while (error == NULL && (is_busy(&pending) || any_open())) {
         if (poll(&gateway, 1, LOOK_MS) == 1)
-            error = take_request(gateway.fd, &running);
-        while (running > 0 && waitpid(-1, NULL, WNOHANG) > 0)
-            running--;
+            error = take_request(gateway.fd, &pending);
+        while (pending.conversations > 0 && waitpid(-1, NULL, WNOHANG) > 0)
+            pending.conversations--;
     }
     if (gateway.fd >= 0)
         close(gateway.fd);

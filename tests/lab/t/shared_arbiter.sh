@@ -104,6 +104,17 @@ within 60 "the other node's running corosync has the same key" online n4 n3 n4
 on n3 sed -i 's/keyfile:.*/key: inline/' /etc/corosync/corosync.conf
 check "rekey refuses a key inside corosync.conf" says 'totem.key' hf n3 rekey
 
+story "a token expires while its machine connects"
+late=$(hf n1 setup --nodes 3 | token node)
+on n1 systemctl kill --kill-whom main --signal STOP holdfast-join
+on n1 sed -i -E 's/^([0-9a-z]{20} node) [0-9]+/\1 1/' /run/holdfast/tokens
+hf arb join "$late" >"$scratch/late" 2>&1 &
+joining=$!
+within 30 "the machine has connected" unprivileged arb 'dport = 7434'
+on n1 systemctl kill --kill-whom main --signal CONT holdfast-join
+wait $joining
+check "it is told the reason" grep 'older than an hour' "$scratch/late"
+
 story "the first cluster still survives a power cut"
 equal "its key is unchanged" "$first" "$(sum arb $keys/web.key)"
 check "fencing is disabled" hf n1 configure property stonith-enabled=false
