@@ -58,6 +58,7 @@ upgrade_arbiter() {
 talk() { # COMMAND-LINE(old, new) NODE
     local other=n1
     [ "$2" = n2 ] || other=n2
+    [ "$released" = 0.1.0 ] || check "$1 on $2: a backup" "$1" "$2" backup /root/backup --passphrase - <<<words
     check "$1 on $2: a resource" "$1" "$2" --wait=60 configure primitive c Dummy params state=/var/lib/dummies/c
     check "is moved" "$1" "$2" --wait=60 resource move c $other
     check "and there" is_here "$(printf '%s\n' n1:a n2:b $other:c | sort | xargs)"
