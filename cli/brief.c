@@ -22,7 +22,8 @@ static struct brief_item *add(struct brief *brief, enum brief_kind kind, enum br
     hf_grow(&brief->item, &brief->capacity, brief->count + 1, sizeof(*brief->item));
     item = &brief->item[brief->count++];
     *item = (struct brief_item){.kind = kind, .level = level, .name = hf_strdup(name)};
-    item->says = hf_utf8_clean(hf_secret_masked(says), HF_CHARS_LINE); /* --watch also prints it without a writer */
+    item->says =
+        hf_utf8_clean(hf_secret_masked(says), HF_CHARS_LINE); /* --watch also prints it without a writer */
     free(says);
     if (level == BRIEF_BAD)
         brief->well = false;
@@ -263,7 +264,8 @@ void brief_write(struct hf_writer *writer, const struct brief *brief, bool colou
 
     hf_write_bool(writer, "well", NULL, brief->well);
     hf_write_string(writer, "summary", NULL, brief->summary);
-    hf_write_coloured(writer, colour ? colour_of(brief->well ? BRIEF_GOOD : BRIEF_BAD) : NULL, brief->summary);
+    hf_write_coloured(writer, colour ? colour_of(brief->well ? BRIEF_GOOD : BRIEF_BAD) : NULL,
+                      brief->summary);
     hf_write_lines(writer, "");
     hf_write_list(writer, "items");
     for (size_t i = 0; i < brief->count; i++) {

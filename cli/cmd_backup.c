@@ -131,7 +131,9 @@ static struct hf_error *save_file(const char *folder, const char *node, const st
     char *path = hf_asprintf("%s/nodes/%s%s", folder, node, file->path),
          *parent = hf_strndup(path, (size_t)(strrchr(path, '/') - path));
     struct hf_error *error = CALL((char *)"mkdir", (char *)"-p", parent);
-    int number = error != NULL ? 0 : hf_replace_file(path, file->bytes.data, file->bytes.length, file->mode, (gid_t)-1);
+    int number = error != NULL
+                     ? 0
+                     : hf_replace_file(path, file->bytes.data, file->bytes.length, file->mode, (gid_t)-1);
 
     return number != 0 ? hf_error_errno(number, "cannot write %s", path) : error;
 }
@@ -153,7 +155,8 @@ static struct hf_error *save_answer(struct session *session, const char *folder,
     }
     if (!exact)
         hf_write_line(session->writer,
-                      "%s runs an older version, so its files are saved as UTF-8 text and not byte for byte.", node);
+                      "%s runs an older version, so its files are saved as UTF-8 text and not byte for byte.",
+                      node);
     return hf_error_wrap(error, "cannot back up the files of node %s", node);
 }
 

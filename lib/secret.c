@@ -160,7 +160,8 @@ static void erase(char *text, const char *value, size_t length, size_t least)
 {
     const char *end = text + strlen(text);
 
-    for (char *at = text; length >= least && (at = memmem(at, (size_t)(end - at), value, length)) != NULL; at += length)
+    for (char *at = text; length >= least && (at = memmem(at, (size_t)(end - at), value, length)) != NULL;
+         at += length)
         memset(at, '*', length);
 }
 

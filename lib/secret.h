@@ -18,8 +18,9 @@
 bool hf_secret_name(const char *name);
 /* Returns a copy of any text (a log, a command, XML, JSON) with its secrets masked.  The caller frees it.
  * The recognised forms are NAME=VALUE, --NAME VALUE, set NAME VALUE, <nvpair name= value=>, "NAME": "VALUE",
- * NAME: VALUE in a file, a URL's password, -u USER:PASSWORD, HTTP headers with credentials, and "password VALUE"
- * in a load balancer's database check.  hf_log(), hf_print_message() and every hf_writer call this function. */
+ * NAME: VALUE in a file, a URL's password, -u USER:PASSWORD, HTTP headers with credentials, and "password
+ * VALUE" in a load balancer's database check.  hf_log(), hf_print_message() and every hf_writer call this
+ * function. */
 char *hf_secret_masked(const char *text);
 /* Whether hf_secret_masked() would change the text. */
 bool hf_secret_occurs(const char *text);
@@ -31,8 +32,9 @@ char **hf_secret_take_words(int count, char **words);
 /* Masks every occurrence of value in text, in place.  Values under four bytes are ignored to avoid false
  * matches. */
 void hf_secret_erase(char *text, const char *value);
-/* The same for a parameter of the program that printed the text: the whole value if the name indicates a secret,
- * and otherwise the secrets within the value, such as the password in a URL.  text and value may be NULL. */
+/* The same for a parameter of the program that printed the text: the whole value if the name indicates a
+ * secret, and otherwise the secrets within the value, such as the password in a URL.  text and value may be
+ * NULL. */
 void hf_secret_erase_parameter(char *text, const char *name, const char *value);
 
 #endif

@@ -14,7 +14,8 @@ bool runner_reason_wanted(int rc);
  * are masked in the added text.  The caller frees the result. */
 char *runner_reason_full(const char *reason, const char *log, const char *printed,
                          const struct operation *call);
-/* An agent may print a password that it was given.  Overwrites the call's secrets in text, which may be NULL. */
+/* An agent may print a password that it was given.  Overwrites the call's secrets in text, which may be NULL.
+ */
 void runner_erase_secrets(const struct operation *call, char *text);
 
 #endif

@@ -11,8 +11,8 @@
 
 /* Whether a drained pipe still has a writer. */
 bool runner_relay_wanted(int fd);
-/* Logs the lines that come through the pipe, until its last writer has closed it, without the call's secrets. The
- * descriptor stays the caller's. */
+/* Logs the lines that come through the pipe, until its last writer has closed it, without the call's secrets.
+ * The descriptor stays the caller's. */
 void runner_relay(const struct operation *call, int fd);
 
 #endif

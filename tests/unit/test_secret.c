@@ -13,13 +13,12 @@
 static void names_tell(void **state)
 {
     static const char *const secret[] = {
-        "passwd",         "password",   "ipmi_password", "PASSWORD",  "client_secret",
-        "auth_token",     "key",        "api_key",       "apikey",    "community",
-        "trap_community", "passphrase", "admin_passwd",  "secret_key", "auth_pass",
-        "dbpass",         "MYSQL_PWD"};
+        "passwd",       "password",   "ipmi_password", "PASSWORD",  "client_secret",  "auth_token",
+        "key",          "api_key",    "apikey",        "community", "trap_community", "passphrase",
+        "admin_passwd", "secret_key", "auth_pass",     "dbpass",    "MYSQL_PWD"};
     static const char *const plain[] = {"password_file", "passwd_script", "keyfile",  "ip",
                                         "token_timeout", "monitor",       "keyboard", "transition-key",
-                                        "tokenize_path", "bypass", "valkey"};
+                                        "tokenize_path", "bypass",        "valkey"};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(secret); i++)
         if (!hf_secret_name(secret[i]))
