@@ -42,16 +42,18 @@ SH
 
 hold_name() { # NAME: an ordinary user listens on it on n1 and never answers, until /tmp/NAME is removed
     on n1 runuser -u nobody -- setsid python3 - "$1" >/dev/null 2>&1 <<'PY'
-import os, socket, sys, time
+import collections, os, select, socket, sys, time
 listener = socket.socket(socket.AF_UNIX)
 listener.bind(("\0" + sys.argv[1]).ljust(108, "\0"))
 listener.listen()
 path = "/tmp/" + sys.argv[1]
 open(path, "w").close()
 if os.fork() == 0:
-    for _ in range(3000):
-        if os.path.exists(path):
-            time.sleep(0.3)
+    # Accepting keeps the backlog free, so that clients can see who listens.
+    held, end = collections.deque(maxlen=100), time.monotonic() + 1800
+    while os.path.exists(path) and time.monotonic() < end:
+        if select.select([listener], [], [], 0.3)[0]:
+            held.append(listener.accept())
 PY
 }
 
