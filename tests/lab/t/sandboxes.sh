@@ -43,6 +43,16 @@ within 60 "the HTTP check passes" is_up "$one"
 within 10 "holdfast-probe is unprivileged" runs_with n1 holdfast-probe holdfast-probe 0
 within 60 "a check command has root's rights" on n1 test -e /etc/checked
 
+story "the metrics"
+scraped() { on n1 curl -fsS http://127.0.0.1:9664/metrics | grep "$1"; } # PATTERN
+check "the unit starts" on n1 systemctl start holdfast-metrics
+check "ACLs are enabled, so it must identify its clients" hf n1 configure property enable-acl=true
+within 30 "it reaches holdfastd" scraped '^holdfast_up 1'
+within 30 "it reaches the guard" scraped '^holdfast_lock_server_up'
+within 10 "its HTTP server is unprivileged" runs_with n1 holdfast-metric holdfast-web 0
+check "the unit stops" on n1 systemctl stop holdfast-metrics
+check "ACLs are disabled" hf n1 configure property enable-acl=false
+
 story "the web page"
 check "a user is created" on n1 sh -c 'useradd -G haclient ann && echo ann:opensesame | chpasswd'
 check "the page is enabled on a privileged port" hf n1 web on --listen all --port 443
