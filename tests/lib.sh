@@ -64,6 +64,16 @@ within() {
     check "$claim" await "$limit" "$@"
 }
 
+# `make deb` empties its directory first, so tests that share a build take turns and keep a copy.
+debian_packages() { # DIR: gets the packages of the build, or those in $HOLDFAST_PACKAGES
+    mkdir -p "$1"
+    if [ -n "${HOLDFAST_PACKAGES:-}" ]; then
+        cp "$HOLDFAST_PACKAGES"/*.deb "$1"
+    else
+        (flock 9 && make -C "$HOLDFAST_BUILD" deb && cp "$HOLDFAST_BUILD"/deb/*.deb "$1") 9<"$HOLDFAST_BUILD"
+    fi
+}
+
 finish() {
     if [ "$skipped" = 0 ]; then
         echo "$passed passed, $failed failed"

@@ -49,6 +49,8 @@ install_on() { # NODE FOLDER PACKAGE...: Debian's packages, by apt
     on "$node" sh -c 'DEBIAN_FRONTEND=noninteractive apt-get install -y /root/packages/*.deb && rm -r /root/packages'
 }
 
+lengthen_lease() { on "$1" sh -c "$(cat "$top/tests/lab/lengthen-lease")" sh "$2"; } # NODE TIME
+
 postgres_programs() { printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1; } # the directory of the newest version
 
 # --- what is true ---

@@ -31,7 +31,7 @@ differ() { [ "$(servers "$1")" != "$(servers "$2")" ] && ! on "$1" systemctl is-
 story "two nodes without an arbiter"
 check "the lab is up" lab up --nodes 4 --arbiter --systemd
 check "a# holdfast setup" hf n1 setup web
-on n1 sh -c 'sed -i "s/^lease.*/lease = 3s/" /etc/holdfast/guard.conf && systemctl restart holdfast-guard' # for a busy machine
+lengthen_lease n1 3s
 check "b# holdfast join" hf n2 join "$(token n1 setup)"
 check "without a fence device" hf n1 configure property stonith-enabled=false
 check "an address" hf n1 --wait=60 configure vip $vip/24

@@ -68,8 +68,7 @@ five() { # [COMMAND]: replaces the command that configures the service
         check "$number: $name# $command" type_on "$name" "$command"
     done 3< <(steps)
     equal "that were all" 5 $number
-    # Use a lease that is long enough for a busy machine.  Speed is not tested here.
-    for n in n1 n2; do on $n sh -c 'sed -i "s/^lease.*/lease = 3s/" /etc/holdfast/guard.conf && systemctl restart holdfast-guard'; done
+    for n in n1 n2; do lengthen_lease $n 3s; done
 }
 
 # --- checks ---
@@ -98,8 +97,8 @@ survives() { # ADDRESS COMMAND...: the command succeeds before and after the add
 # --- scenarios ---
 
 if [ "${1:-}" = all ] || [ "${1:-}" = packages ]; then
-    packages=${HOLDFAST_PACKAGES:-$HOLDFAST_BUILD/deb}
-    [ -n "${HOLDFAST_PACKAGES:-}" ] || check "packages are made" make -C "$HOLDFAST_BUILD" deb
+    packages=$scratch/deb
+    check "packages are made" debian_packages "$packages"
 fi
 
 story "README.md: an address with HAProxy"

@@ -29,7 +29,7 @@ story "other places"
 check "are built and installed" in_sources n2 './configure --sysconfdir=/etc/opt && make && make install'
 [ "$failed" = 0 ] || finish
 check "a# holdfast setup" hf n1 setup web --arbiter arb
-on n1 sh -c 'sed -i "s/^lease.*/lease = 3s/" /etc/holdfast/guard.conf && systemctl restart holdfast-guard' # for a busy machine
+lengthen_lease n1 3s
 check "b# holdfast join" hf n2 join "$(token node)"
 check "c# holdfast join" hf arb join "$(token arbiter)"
 check "guard.conf is in the other place alone" on n2 sh -c 'test -e /etc/opt/holdfast/guard.conf && ! test -e /etc/holdfast/guard.conf'

@@ -18,10 +18,6 @@ older() {
             dpkg-deb -Znone -b "$tree" "$scratch/old" || return 1
     done
 }
-makes_packages() {
-    [ -n "${HOLDFAST_PACKAGES:-}" ] || make -C "$HOLDFAST_BUILD" deb || return 1
-    cp "${HOLDFAST_PACKAGES:-$HOLDFAST_BUILD/deb}"/*.deb "$built"
-}
 
 # Lists the machine's accounts and files, except for the bookkeeping of dpkg, apt and systemd.
 contents() { # NODE
@@ -46,7 +42,7 @@ all_new() { # NODE: every daemon runs, with a pid that differs from $scratch/NOD
 }
 
 story "the packages"
-check "are made" makes_packages
+check "are made" debian_packages "$built"
 version=$(dpkg-deb -f "$(echo "$built"/holdfast_*.deb)" Version)
 if choose_released 0.2.0; then check "so are those of version 0.2.0" released_packages; else check "and could be older" older; fi
 [ "$failed" = 0 ] || finish
@@ -90,14 +86,11 @@ check "the arbiter has the command line" on arb holdfast --version
 story "the cluster serves"
 token() { hf n1 setup | sed -n "s/.*holdfast join \($1@.*\)/\1/p"; } # node|arbiter
 leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
-lasting() { # sets a lease that is long enough for a busy machine
-    on "$1" sh -c 'sed -i "s/^lease.*/lease = 20s/" /etc/holdfast/guard.conf && systemctl restart holdfast-guard'
-}
 check "one command" hf n1 setup web --arbiter arb
 check "and one on the arbiter" hf arb join "$(token arbiter)"
 check "and on the other node" hf n2 join "$(token node)"
 for n in n1 n2; do within 60 "$n has all lock servers" leased $n; done
-for n in n1 n2; do check "leases are long on $n" lasting $n; done
+for n in n1 n2; do check "leases are long on $n" lengthen_lease $n 20s; done
 for n in n1 n2; do
     put $n /etc/haproxy/haproxy.cfg <<'CFG'
 defaults
