@@ -16,6 +16,7 @@
 
 enum {
     RECORD = 16 * 1024,
+    INPUT_MAX = 2 * COPY_MESSAGE_MAX, /* bytes; a correct server never has this much outstanding */
     UNHEARD_MS = 5000,
     UNHEARD_PATH_MS = 600, /* with several paths: the keeper has time left to use another */
     HEAD_START_MS = 100,   /* of the path that worked last; the server logs each unused connection */
@@ -305,7 +306,16 @@ static void receive(struct remote *remote)
     char bytes[RECORD];
     int got;
 
+    if (remote->taken > 0) {
+        remote->in.length -= remote->taken;
+        memmove(remote->in.data, remote->in.data + remote->taken, remote->in.length + 1);
+        remote->taken = 0;
+    }
     do {
+        if (remote->in.length + RECORD > INPUT_MAX) {
+            remote->broken = true;
+            return;
+        }
         ERR_clear_error();
         got = SSL_read(remote->ssl, bytes, sizeof(bytes));
         if (got > 0)
