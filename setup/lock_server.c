@@ -214,7 +214,6 @@ bool lock_server_has_record(const struct keydir_entry *entry)
 struct hf_error *lock_server_reset(const struct keydir_entry *entry)
 {
     HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
-    HF_CLEANUP(hf_freep) char *remove = NULL;
     struct hf_error *error;
 
     arbiter_config_here(&config);
@@ -227,7 +226,7 @@ struct hf_error *lock_server_reset(const struct keydir_entry *entry)
                             "the arbiter has outdated records of the cluster %s\n"
                             "hint: stop holdfast-arbiterd, empty %s, start it and join again",
                             entry->keys.cluster, config.state_dir);
-    remove = hf_asprintf("rm -rf -- '%s'/*", config.state_dir);
     error = machine_run("systemctl", "stop", "holdfast-arbiterd", NULL);
-    return error != NULL ? error : machine_run("sh", "-c", remove, NULL);
+    return error != NULL ? error
+                         : machine_run("sh", "-c", "rm -rf -- \"${1:?}\"/*", "sh", config.state_dir, NULL);
 }
