@@ -202,6 +202,13 @@ static bool is_setting(const struct scanner *scanner, struct span name)
                                 : ends_with(name, WORDS("password", "passwd", "passphrase"));
 }
 
+/* "set NAME VALUE" is a command, but "Clone Set: NAME [RESOURCE]" is a line of the status. */
+static bool follows_set(const struct scanner *scanner)
+{
+    return scanner->previous.start != NULL && is_one_of(scanner->previous, WORDS("set")) &&
+           scanner->previous.start[scanner->previous.length] != ':';
+}
+
 /* Returns where the value of the name begins, or NULL if no value follows. */
 static const char *value_of(const struct scanner *scanner, struct span name)
 {
@@ -216,7 +223,7 @@ static const char *value_of(const struct scanner *scanner, struct span name)
         return skip_blanks(next + 1);
     if (next == end || quoted || *next == '-')
         return NULL;
-    return strncmp(name.start, "--", 2) == 0 || is_one_of(scanner->previous, WORDS("set")) ? next : NULL;
+    return strncmp(name.start, "--", 2) == 0 || follows_set(scanner) ? next : NULL;
 }
 
 static bool is_secret_header(const struct scanner *scanner, struct span name)

@@ -4,6 +4,7 @@
  * Not part of the model of status.h: a daemon that only wants the state should not pay for it. */
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+#include "lib/secret.h"
 
 /* Attributes that the cluster keeps for itself begin like this. */
 static bool is_internal(const char *name)
@@ -52,6 +53,32 @@ static void look_for_ping(struct run *run, const struct node *node, struct sched
     }
 }
 
+static void erase_ids(char *name, const struct resource *rsc)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(rsc->id, strcspn(rsc->id, ":"));
+    const char *at = strstr(name, id);
+
+    if (at != NULL && hf_secret_name(id) &&
+        (at == name ? at[strlen(id)] == '-' : strncmp(name, "master-", strlen("master-")) == 0))
+        hf_secret_erase(name, id);
+    for (int i = 0; i < rsc->children.n; i++)
+        erase_ids(name, rsc->children.at[i]);
+}
+
+/* Agents name attributes after their resource, such as master-tokens, and read them back from crm_mon.  The
+ * resource's name does not make such an attribute a secret. */
+static bool is_secret(const struct run *run, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *rest = NULL;
+
+    if (!hf_secret_name(name))
+        return false;
+    rest = hf_strdup(name);
+    for (int i = 0; i < run->resources.n; i++)
+        erase_ids(rest, run->resources.at[i]);
+    return hf_secret_name(rest);
+}
+
 static int by_name(const void *a, const void *b)
 {
     return strcmp(((const struct sched_attribute *)a)->name, ((const struct sched_attribute *)b)->name);
@@ -74,6 +101,8 @@ const struct sched_attribute *sched_attributes(struct sched_output *output, cons
         if (attribute.value == NULL || is_internal(attribute.name))
             continue;
         look_for_ping(run, node, &attribute);
+        if (!attribute.is_ping && is_secret(run, attribute.name))
+            attribute.value = HF_SECRET_MASK;
         SC_PUSH(run, &list, attribute);
     }
     if (list.n > 0)

@@ -520,8 +520,7 @@ static void print_attribute(struct printer *p, const struct sched_attribute *att
         linef(p, "%-32s\t: %-10s\t: Connectivity is degraded (Expected=%d)", attribute->name,
               attribute->value, attribute->expected);
     else
-        linef(p, "%-32s\t: %-10s", attribute->name,
-              hf_secret_name(attribute->name) ? HF_SECRET_MASK : attribute->value);
+        linef(p, "%-32s\t: %-10s", attribute->name, attribute->value);
 }
 
 static void print_attributes(struct printer *p, struct sched_output *output)

@@ -2,11 +2,19 @@
 #include <stdio.h>
 
 #include "daemon/sched/model.h"
+#include "lib/secret.h"
 #include "lib/xml.h"
 
 static void set_bool(xmlNode *element, const char *name, bool value)
 {
     hf_xml_set(element, name, value ? "true" : "false");
+}
+
+static void set_masked(xmlNode *element, const char *name, const char *text)
+{
+    HF_CLEANUP(hf_freep) char *masked = text != NULL ? hf_secret_masked(text) : NULL;
+
+    hf_xml_set(element, name, masked);
 }
 
 static void xml_node(xmlNode *parent, const struct status_node *node)
@@ -65,7 +73,7 @@ static void xml_primitive(xmlNode *parent, const struct status_model *model,
     if (rsc->pending != NULL && strcmp(rsc->pending, "monitor") == 0)
         hf_xml_set(xml, "pending", "Monitoring");
     hf_xml_set(xml, "locked_to", rsc->locked_to);
-    hf_xml_set(xml, "description", rsc->description);
+    set_masked(xml, "description", rsc->description);
     for (int i = 0; i < rsc->n_nodes; i++) {
         const struct status_node *node = find_node(model, rsc->nodes[i]);
         xmlNode *where = hf_xml_add(xml, "node");
@@ -94,7 +102,7 @@ static void xml_collective(xmlNode *xml, const struct status_resource *rsc)
         set_bool(xml, "failure_ignored", rsc->failure_ignored);
         hf_xml_set(xml, "target_role", rsc->target_role);
     }
-    hf_xml_set(xml, "description", rsc->description);
+    set_masked(xml, "description", rsc->description);
 }
 
 /* The agent of a replica's container says what the containers are: "ocf:heartbeat:docker". */
@@ -156,7 +164,7 @@ static void xml_attributes(xmlNode *parent, struct sched_output *output)
         for (int a = 0; a < n; a++) {
             xmlNode *attribute = hf_xml_add(node, "attribute");
             hf_xml_set(attribute, "name", at[a].name);
-            hf_xml_set(attribute, "value", at[a].value);
+            set_masked(attribute, "value", at[a].value);
             if (at[a].is_ping)
                 hf_xml_setf(attribute, "expected", "%d", at[a].expected);
         }
@@ -226,7 +234,7 @@ static void xml_failures(xmlNode *parent, const struct sched_output *output)
         hf_xml_set(xml, failure->key_is_id ? "id" : "op_key", failure->key);
         hf_xml_set(xml, "node", failure->node);
         hf_xml_set(xml, "exitstatus", failure->rc_text);
-        hf_xml_set(xml, "exitreason", failure->reasonless ? "none" : failure->exit_reason);
+        set_masked(xml, "exitreason", failure->reasonless ? "none" : failure->exit_reason);
         hf_xml_setf(xml, "exitcode", "%d", failure->rc);
         hf_xml_setf(xml, "call", "%d", failure->call_id);
         hf_xml_set(xml, "status", failure->status == 0 ? "Done" : failure->status_text);

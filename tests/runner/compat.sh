@@ -162,6 +162,29 @@ equal "crm_mon over it, as agents call it" "n1 n2 n3" \
     "$(CIB_file=<(cibadmin -Q | sed 's/<cib/& validate-with="none"/') crm_mon -1 --output-as=xml | grep -o '<node name="[^"]*" id' | cut -d'"' -f2 | xargs)"
 equal "a change without XML" 64 "$(code cibadmin -R)"
 
+story "crm_mon masks secrets, but not the names of resources"
+cat >"$dir/secrets.xml" <<'EOS'
+<cib validate-with="none" update-client="configure password=hunter2"><configuration><crm_config/>
+<nodes><node id="1" uname="n1"><instance_attributes id="a">
+<nvpair id="a1" name="tokens-password" value="hunter2"/><nvpair id="a2" name="peer" value="http://me:hunter2@db/"/>
+<nvpair id="a3" name="master-tokens" value="1001"/><nvpair id="a4" name="tokens-data-status" value="LATEST"/>
+</instance_attributes></node></nodes>
+<resources><clone id="tokens-clone"><primitive id="tokens" class="ocf" provider="heartbeat" type="pgsql"/></clone></resources>
+<constraints/></configuration><status>
+<node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="1"><lrm_resources>
+<lrm_resource id="tokens" class="ocf" provider="heartbeat" type="pgsql">
+<lrm_rsc_op id="tokens_last_failure_0" operation_key="tokens_start_0" operation="start" interval="0" call-id="1" rc-code="1" op-status="0"
+ transition-key="1:1:0:x" exit-reason="cannot open http://me:hunter2@db/"/>
+</lrm_resource></lrm_resources></lrm></node_state></status></cib>
+EOS
+for format in text xml; do
+    shown=$(CIB_file=$dir/secrets.xml crm_mon -1rA --output-as=$format)
+    equal "$format: no secret" "" "$(grep hunter2 <<<"$shown")"
+    check "$format: the exit reason" grep -q 'cannot open http://me:' <<<"$shown"
+    check "$format: the promotion score" grep -q 'master-tokens.*1001' <<<"$shown"
+    check "$format: the agent's attribute" grep -q 'tokens-data-status.*LATEST' <<<"$shown"
+done
+
 # Both read the same file.  Versions, the time of day, and words that Pacemaker 3 has changed are made equal.
 same() { # COMMAND ARG...
     local ours peer

@@ -74,6 +74,7 @@ static void no_text_has_them(void **state)
         {"redis://:a/b@c@db/0 and https://me@example.org:abc@[::1]/a@b",
          "redis://:******@db/0 and https://me@example.org:******@[::1]/a@b"},
         {"http://db:80/a@b http://[::1]/a@b", "http://db:80/a@b http://[::1]/a@b"},
+        {"Clone Set: tokens-clone [tokens]:", "Clone Set: tokens-clone [tokens]:"},
         {"api-key: Started n1", "api-key: Started n1"},
         {"auth_pass: expected a password of at most 8 characters",
          "auth_pass: expected a password of at most 8 characters"},

@@ -260,6 +260,7 @@ static void set_bool(xmlNode *element, const char *name, bool value)
 static void xml_times(const struct state *state, xmlNode *summary)
 {
     xmlNode *xml = hf_xml_add(summary, "last_update");
+    HF_CLEANUP(hf_freep) char *client = hf_secret_masked(hf_xml_get_or(state->root, "update-client", ""));
     char text[64];
 
     time_text(state->now, text);
@@ -268,7 +269,7 @@ static void xml_times(const struct state *state, xmlNode *summary)
     last_change(state, text);
     hf_xml_set(xml, "time", text);
     hf_xml_set(xml, "user", hf_xml_get_or(state->root, "update-user", ""));
-    hf_xml_set(xml, "client", hf_xml_get_or(state->root, "update-client", ""));
+    hf_xml_set(xml, "client", client);
     hf_xml_set(xml, "origin", hf_xml_get_or(state->root, "update-origin", ""));
 }
 
