@@ -222,8 +222,10 @@ void controller_run(struct node *node)
     if (controller->wanted && !controller->planning && controller->walk == NULL && !members_awaited(node) &&
         next_run(controller) <= node->now)
         planning_run(node);
-    if (recovery_deadline(controller->recovery) <= node->now && controller_idle(node))
+    if (recovery_deadline(controller->recovery) != INT64_MAX && controller_idle(node)) {
+        recovery_idle(controller->recovery, node->now);
         planning_forget_failures(node);
+    }
     settle_answer(node);
     end_lock(node);
 }

@@ -11,6 +11,7 @@ enum {
     ELSEWHERE_SOONEST_MS = 60 * 1000, /* for a resource that runs on another node */
     ELSEWHERE_LATEST_MS = 15 * 60 * 1000,
     FORGOTTEN_MS = 10 * 60 * 1000, /* a failure after this quiet time counts as a new problem */
+    VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
 };
 
 enum attempt {
@@ -28,12 +29,14 @@ struct trouble {
     int64_t tried; /* ms: when it was last cleared */
     bool standing; /* the current plan reports it */
     bool stood;    /* the previous plan reported it */
+    bool urgent;   /* it lost its last node, or the configuration changed */
     enum attempt attempt;
 };
 
 struct recovery {
     struct trouble *troubles;
     size_t count, capacity;
+    bool unseen; /* there was a new failure since the cluster was last idle */
 };
 
 struct recovery *recovery_new(void)
@@ -111,8 +114,11 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
     }
     trouble->seen = now;
     trouble->standing = true;
-    if (trouble->due == INT64_MAX)
+    if (trouble->due == INT64_MAX) {
         trouble->due = recovery_due_at(trouble, barred, now, wall);
+        trouble->urgent = trouble->due <= now;
+        recovery->unseen = true;
+    }
     if (trouble->attempt == TRYING)
         trouble->attempt = NOT_TRYING;
 }
@@ -141,6 +147,19 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
     }
 }
 
+void recovery_idle(struct recovery *recovery, int64_t now)
+{
+    if (!recovery->unseen)
+        return;
+    recovery->unseen = false;
+    for (size_t i = 0; i < recovery->count; i++) {
+        struct trouble *trouble = &recovery->troubles[i];
+
+        if (!trouble->urgent && trouble->due < now + VISIBLE_MS)
+            trouble->due = now + VISIBLE_MS;
+    }
+}
+
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due)
 {
     for (size_t i = 0; i < recovery->count; i++) {
@@ -166,6 +185,7 @@ void recovery_changed(struct recovery *recovery, int64_t now)
         if (trouble->node != NULL)
             continue;
         trouble->since = now;
+        trouble->urgent = true;
         if (trouble->due != INT64_MAX)
             trouble->due = trouble->tried + SOONEST_MS > now ? trouble->tried + SOONEST_MS : now;
     }

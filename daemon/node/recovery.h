@@ -29,6 +29,9 @@ void recovery_free(struct recovery *recovery);
  * seconds. */
 void recovery_planned(struct recovery *recovery, const struct sched_barred *barred, int count, int64_t now,
                       int64_t wall);
+/* The cluster has nothing to do.  After a new failure, routine retries wait briefly, so that clients that
+ * waited for the cluster to settle can read the failure before it is cleared. */
+void recovery_idle(struct recovery *recovery, int64_t now);
 /* Gets the next failure to clear.  Call repeatedly until it returns false. */
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due);
 /* The configuration changed. */

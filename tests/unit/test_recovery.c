@@ -36,6 +36,28 @@ static void attempts_become_rare(void **state)
     recovery_free(recovery);
 }
 
+/* The stop after a failed start takes longer than the delay of the retry. */
+static void a_failure_is_visible_before_it_is_cleared(void **state)
+{
+    struct recovery *recovery = recovery_new();
+    struct recovery_due due;
+
+    (void)state;
+    recovery_planned(recovery, &nowhere, 1, 0, WALL);
+    recovery_idle(recovery, 6000);
+    assert_false(recovery_next(recovery, 7900, &due));
+    recovery_planned(recovery, &nowhere, 1, 7900, WALL);
+    recovery_idle(recovery, 8000);
+    assert_true(recovery_next(recovery, 8000, &due));
+    /* The retry for a configuration change is not delayed. */
+    recovery_planned(recovery, NULL, 0, 8000, WALL);
+    recovery_planned(recovery, &nowhere, 1, 9000, WALL);
+    recovery_changed(recovery, 14000);
+    recovery_idle(recovery, 15000);
+    assert_true(recovery_next(recovery, 15000, &due));
+    recovery_free(recovery);
+}
+
 static void a_change_may_be_the_cure(void **state)
 {
     struct recovery *recovery = recovery_new();
@@ -194,6 +216,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(attempts_become_rare),
+        cmocka_unit_test(a_failure_is_visible_before_it_is_cleared),
         cmocka_unit_test(a_change_may_be_the_cure),
         cmocka_unit_test(an_attempt_has_an_end),
         cmocka_unit_test(who_loses_its_last_place_is_not_kept_waiting),
