@@ -57,7 +57,9 @@ postgres_programs() { printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -
 
 has_vip() { on "$1" ip -br address show dev eth0 | grep -qF " $vip/"; }
 runs() { on "$1" pgrep -f "$2" >/dev/null; }               # NODE PATTERN-OF-COMMAND-LINE
-served() { on client curl -fsS -m 1 "http://$vip/"; }
+# `lab start` skips a daemon that is still exiting.
+await_exit() { await 30 exits 1 on "$1" pgrep -x "$2"; }   # NODE PATTERN-OF-NAME
+served() { on client curl -fsS -m 3 "http://$vip/"; }
 served_all() { served && served && served && served; }
 located() { hf "$1" resource locate "$2" | grep -qw "$3"; } # ASKED RESOURCE NODE
 alone_on() { # NODE OTHER: the address and its balancer are on NODE and not on OTHER

@@ -79,6 +79,7 @@ equal "once, and nothing else" 1 "$(for n in n1 n2; do on $n cat /var/log/alerts
 refute "nothing goes to the third" on "$dc" test -e /var/log/alerts/off
 
 story "there is no mail server; the owner of the VIP freezes"
+within 30 "the arbiter has a copy" arbiter_has_copy
 owner=$(if has_vip n1; then echo n1; else echo n2; fi)
 other=$([ "$owner" = n1 ] && echo n2 || echo n1)
 lab stop "$owner" >/dev/null

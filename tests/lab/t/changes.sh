@@ -44,7 +44,9 @@ equal "and was not started again" "$before" "$(started "$node" d)"
 
 story "a daemon that was not there"
 on "$node" pkill -KILL -x holdfastd
-check "a change meanwhile" hf "$([ "$node" = n1 ] && echo n2 || echo n1)" resource param d set state /var/lib/dummies/d2
+other=$([ "$node" = n1 ] && echo n2 || echo n1)
+within 30 "the other node notices" online "$other" "$other"
+check "a change meanwhile" hf "$other" resource param d set state /var/lib/dummies/d2
 check "the daemon is started" lab start "$node"
 within 60 "the machines have what is configured" is_here d2
 

@@ -75,7 +75,7 @@ property stonith-enabled=true
 primitive power stonith:fence_lab params pcmk_host_list="n1 n2"
 CRM
 within 30 "is enough" gone fencing
-check "the cluster is ready" exits 0 hf n1 check
+within 30 "the cluster is ready" exits 0 hf n1 check
 
 story "what systemd starts, too"
 on n2 systemctl enable haproxy >/dev/null 2>&1

@@ -3,7 +3,7 @@
 # commands that work on a file.)
 . "$(dirname "$0")/../stories.sh"
 
-check "the lab is up" lab up --nodes 2
+check "the lab is up" lab up --nodes 2 --token 3000
 [ $failed = 0 ] || finish
 put n1 /root/c.crm <<'CRM'
 property stonith-enabled=false

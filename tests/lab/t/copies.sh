@@ -35,6 +35,7 @@ check "with what n2 was told" knows n1 precious
 check "n1 acknowledges another" hf n1 configure tag dear: d1
 lab heal
 within 30 "they are one cluster" online n1 n1 n2
+within 30 "n2 is in sync" online n2 n1 n2
 for n in n1 n2; do for t in precious dear; do check "$n knows $t" knows $n $t; done; done
 
 story "one works alone and dies, the other comes back alone"
@@ -55,6 +56,7 @@ within 30 "n2 is quorate, or is again" quorate n2
 within 30 "a change is taken" hf n2 configure tag later: d1
 lab on n1
 within 30 "they are one cluster" online n2 n1 n2
+within 30 "n1 is in sync" online n1 n1 n2
 check "n1 has it" knows n1 later
 check "all have the same configuration" same_configuration n1 n2
 

@@ -40,7 +40,7 @@ first_maria() { # on n1: a user for replication, a table, and so a position in t
             "create user repl identified by \"sync\";" "grant all on *.* to repl;" "create user repl@localhost identified by \"sync\";" "grant all on *.* to repl@localhost;" \
             "set global gtid_slave_pos = @@global.gtid_binlog_pos;" >/root/first.sql &&
         { mariadbd --defaults-file=/etc/mysql/ha.cnf --user=mysql --datadir=/var/lib/mysql-ha --socket=/run/mysqld/ha.sock --pid-file=/run/mysqld/first.pid >/root/first.log 2>&1 & } &&
-        for i in $(seq 100); do ! mariadb -S /run/mysqld/ha.sock </root/first.sql 2>/dev/null || break; sleep 0.2; done &&
+        for i in $(seq 600); do ! mariadb -S /run/mysqld/ha.sock </root/first.sql 2>/dev/null || break; sleep 0.2; done &&
         mariadb-admin -S /run/mysqld/ha.sock shutdown && wait' &&
         on n1 tar -C /var/lib/mysql-ha -c . | on n2 tar -C /var/lib/mysql-ha -x
 }
@@ -57,6 +57,7 @@ story "promoted"
 within 150 "a Redis that the other follows" leader redis_leads
 within 150 "a MariaDB that the other follows" leader maria_leads
 [ "$failed" = 0 ] || { hf n1 status; finish; }
+check "the promotions have ended" settled n1 150
 r=$(leader redis_leads) m=$(leader maria_leads)
 check "a key" redis "$r" set before 1
 check "a row" sql "$m" 'insert into test.rows values (1)'

@@ -57,6 +57,7 @@ pass_lock() {
 
 story "two nodes and an arbiter"
 check "the lab is up" arm --arbiter --lease 1000
+within 30 "the arbiter has a copy" arbiter_has_copy
 for ((i = 0; i < rounds && failed == 0; i++)); do
     check "cut $((i + 1)), ${cuts[i % 4]}: one shot, one dies, the other runs the resource" round $i
     ((i % 25 != 1)) || check "the owner of the lock is cut off from all: it dies" pass_lock

@@ -117,7 +117,7 @@ check "the lab is up" lab up --nodes 2 --peer pacemaker
 within 90 "both nodes are in the cluster" pacemaker_there
 collect pacemaker
 story "under Holdfast"
-check "the lab is up" lab up --nodes 2
+check "the lab is up" lab up --nodes 2 --token 3000
 collect holdfast
 
 story "side by side"

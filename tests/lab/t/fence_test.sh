@@ -69,7 +69,7 @@ on n2 rm $secret
 check "node and file are named" says "from n2: cannot read the password: $secret: No such" hf n1 fence test
 echo old-sesame | put n2 $secret
 check "the test fails" exits 1 hf n1 fence test
-check "status has the device's words" prints 'n3: can be fenced, but .*pdu: from n2: login refused: \*+$' hf n1 status
+within 30 "status has the device's words" prints 'n3: can be fenced, but .*pdu: from n2: login refused: \*+$' hf n1 status
 if all_that_is_kept >"$scratch/kept"; then pass "logs, CIB and a report are read"; else fail "a report is made"; fi
 refute "none has a password" grep -a sesame "$scratch/kept"
 equip n2

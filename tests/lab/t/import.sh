@@ -121,6 +121,8 @@ if [ $# = 0 ] || [ "$1" = all ]; then
     within 30 "so was n2" on n2 grep -qx master /var/log/told
     on n1 sh -c 'printf "#!/bin/sh\n" >/usr/local/bin/alive'
     within 60 "the check is good again: both go back" pair_on n1 n2
+    check "the move has ended" settled n1
+    within 30 "the arbiter has a copy" arbiter_has_copy
     lab off n1
     within 30 "n1 has no power: both are on n2" eval 'has n2 10.77.0.100 && has n2 10.88.0.100'
     [ $# != 0 ] || finish

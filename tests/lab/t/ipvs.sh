@@ -61,6 +61,7 @@ hf n1 --force resource param ipvs set scheduler nonsense >/dev/null
 within 30 "a bad change is refused, and status says what" sh -c "lab exec n1 holdfast status | grep -q \"'nonsense' is not known\""
 check "the service goes on" state "$owner" $two up
 hf n1 resource param ipvs set scheduler wlc >/dev/null
+within 30 "the arbiter has a copy" arbiter_has_copy
 lab off "$owner" >/dev/null
 within 30 "the address moved" has_vip "$other"
 check "the server is still drained" state "$other" $one draining

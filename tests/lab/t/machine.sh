@@ -44,6 +44,7 @@ story "holdfastd ends in order: the quorum device is none of this node any more"
 within 20 "the device is alive and votes on both" flags_are n1 2 A,V,NMW
 on n2 pkill -TERM -x holdfastd
 within 30 "it is not registered on n2" flags_are n2 2 NR
+await_exit n2 holdfastd
 lab start n2
 within 30 "and is again" flags_are n2 2 A,V,NMW
 
@@ -65,7 +66,7 @@ within 20 "status says what else has the old name" guard_named
 on n2 sed -i 's/^node = n2/node = new2/' /etc/holdfast/guard.conf
 on n2 pkill -TERM holdfast-guard
 on n2 pkill -KILL -x holdfastd
-sleep 0.5
+await_exit n2 'holdfastd|holdfast-guard'
 lab start n2
 within 30 "corrected, both are there" online n1 n1 new2
 unsaid() { ! guard_named; }

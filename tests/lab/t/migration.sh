@@ -49,7 +49,7 @@ migrate() { # FROM TO TASK: TASK is the step to disturb
 }
 
 story "a resource that can migrate"
-check "the lab is up" lab up --nodes 2
+check "the lab is up" lab up --nodes 2 --token 3000
 agent n1
 agent n2
 check "there is no fencing" hf n1 configure property stonith-enabled=false

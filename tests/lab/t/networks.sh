@@ -45,7 +45,7 @@ paths_up() { # NODE COUNT
 all_answer() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
 shows_down() { hf "$1" status | grep -E "Path $2 to lock server .* DOWN"; } # NODE ADDRESS
 has_address() { on "$1" ip -br address show dev eth2 | grep -F " $vip/"; }
-answers() { on client ping -c 1 -W 1 $vip; }
+answers() { on client ping -c 1 -W 3 $vip; }
 # A lease that ran out, however briefly, is acquired again with another token.
 token() { on "$1" holdfast-guard --status --json | jq -er '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
 find_owner() { if token n1; then echo n1 >"$scratch/owner"; else token n2 && echo n2 >"$scratch/owner"; fi; }

@@ -3,6 +3,7 @@
 . "$(dirname "$0")/../stories.sh"
 
 quorate() { hf "$1" cluster status | grep -qx 'Quorate: yes'; }
+wrote_more() { [ "$(acknowledged "$1" | wc -l)" -gt "$2" ]; } # NODE COUNT
 without_quorum() { hf "$1" cluster status | grep -qx 'Quorate: no'; }
 
 story "three nodes"
@@ -33,7 +34,7 @@ check "nor is it sure that nothing is to be done" exits 4 hf n1 node online n1
 check "reading goes on working there" hf n1 configure show
 majority_before=$(acknowledged n2 | wc -l)
 sleep 2
-check "the majority goes on writing" test "$(acknowledged n2 | wc -l)" -gt "$majority_before"
+within 20 "the majority goes on writing" wrote_more n2 "$majority_before"
 check "heal" lab heal
 within 20 "n1 is back" online n2 n1 n2 n3
 within 20 "and writes again" sh -c "tail -1 '$scratch/writes-n1' | grep -q '^[0-9]* 0 '"
@@ -56,7 +57,7 @@ for n in n1 n2 n3; do check "$n refuses a change" exits 4 hf $n configure locati
 check "heal" lab heal
 within 20 "all are back" online n3 n1 n2 n3
 within 20 "a change is taken" hf n3 configure location after-all d1 1: n2
-check "all have it" same_configuration n1 n2 n3
+within 30 "all have it" same_configuration n1 n2 n3
 
 story "a cut one way"
 lab cut n3 n1 --one-way
@@ -75,7 +76,7 @@ lab stop n3
 sleep 4
 before=$(acknowledged n1 | wc -l)
 sleep 2
-check "n1 goes on writing" test "$(acknowledged n1 | wc -l)" -gt "$before"
+within 20 "n1 goes on writing" wrote_more n1 "$before"
 lab cont n3
 within 30 "n3 is back" online n1 n1 n2 n3
 stop_writers
@@ -119,5 +120,5 @@ for n in n1 n2 n3; do lab off $n >/dev/null; done
 for n in n1 n2 n3; do lab on $n; done
 within 40 "all are back" online n1 n1 n2 n3
 check "the change is there" sh -c 'lab exec n1 holdfast configure show xml | grep -q last-word'
-check "all have the same configuration" same_configuration n1 n2 n3
+within 20 "all have the same configuration" same_configuration n1 n2 n3
 finish

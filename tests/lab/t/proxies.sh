@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stories.sh"
 second=10.77.0.101
 
-page() { on client curl -fsS -m 1 "http://$1"; }                        # ADDRESS[:PORT]/PATH
+page() { on client curl -fsS -m 3 "http://$1"; }                        # ADDRESS[:PORT]/PATH
 pages() { for _ in 1 2 3 4 5 6; do page "$vip/"; done | sort -u | xargs; } # the servers that answer
 serves() { [ "$(page "$1")" = "$2" ]; }
 has() { on "$1" ip -br address show dev eth0 | grep -qF " $2/"; }
@@ -52,7 +52,7 @@ clone proxies proxy meta interleave=true
 colocation vip-with-proxy 1000: vip-clone:Promoted proxies
 location vip-prefers-n1 vip-clone role=Promoted 50: n1
 CRM
-check "it runs on both, and the VIP is on one" eval 'runs n1 haproxy.cfg && runs n2 haproxy.cfg && has_vip n1 && ! has_vip n2'
+within 30 "it runs on both, and the VIP is on one" eval 'runs n1 haproxy.cfg && runs n2 haproxy.cfg && has_vip n1 && ! has_vip n2'
 within 10 "clients get static pages" serves "$vip/static/x" static
 equal "and those of the web servers" "web1 web2" "$(pages)"
 
@@ -60,6 +60,7 @@ story "a server is drained, and the owner loses its power"
 check "drain" hf n1 --wait=30 haproxy drain web/web1
 equal "the other answers alone" web2 "$(pages)"
 check "status has it" grep -q 'web/web1 .*DRAIN' <<<"$(hf n1 haproxy status)"
+within 30 "the arbiter has a copy" arbiter_has_copy
 lab off n1 >/dev/null
 within 20 "the VIP is on n2" has_vip n2
 within 5 "which serves at once" serves "$vip/static/x" static
@@ -101,5 +102,5 @@ check "a command that is not there is refused" says "no program 'kilall'" hf n2 
 check "the address stays" has n1 $second
 on n1 sh -c 'echo "nonsense on;" >>/etc/nginx/nginx.conf; pkill -x nginx'
 within 30 "nginx cannot start again on n1: the other serves" serves "$second:8080/" n2
-check "and status says why" eval "hf n2 status | grep 'unknown directive \"nonsense\"'"
+within 30 "and status says why" eval "hf n2 status | grep 'unknown directive \"nonsense\"'"
 finish

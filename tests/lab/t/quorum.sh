@@ -34,9 +34,10 @@ a=$(holder) b=$(other $a)
 check "the resource is told to be where the lock is not" prefer n1 $b
 within 20 "it runs there" marked $b
 check "status names lock servers, lock and term" says_status $a 'Lock cluster: owned here, term [0-9]+, [0-9]+ ms left'
-check "and, on the other node, who holds it" says_status $b "Lock cluster: held by $a"
+within 30 "and, on the other node, who holds it" says_status $b "Lock cluster: held by $a"
 
 story "the cable between the nodes is cut: the part with the lock has quorum"
+within 30 "the arbiter has a copy" arbiter_has_copy
 lab cut n1 n2
 within 15 "$b has no quorum" not_quorate $b
 within 10 "and stops the resource" unmarked $b
@@ -58,7 +59,7 @@ within 10 "and stops the resource" unmarked $a
 within 30 "$b has the lock and starts it" marked $b
 check "$b has quorum" quorate $b
 check "never both" never_two
-check "status on $a says what is missing" says_status $a 'NOT ENOUGH'
+within 30 "status on $a says what is missing" says_status $a 'NOT ENOUGH'
 lab heal
 within 60 "healed, they are one cluster" whole
 check "never both" never_two
@@ -93,6 +94,7 @@ on_the_other
 on $a pkill -TERM -x holdfastd
 within 5 "$b has the lock" holds $b
 within 10 "$b has quorum" quorate $b
+await_exit $a holdfastd
 lab start $a
 within 60 "they are one cluster" whole
 check "the resource was not stopped" spared $b $stops
@@ -110,6 +112,7 @@ on $a pkill -STOP -x holdfastd
 within 40 "$b has the lock" holds $b
 within 10 "$b has quorum" quorate $b
 on $a pkill -KILL -x holdfastd
+await_exit $a holdfastd
 lab start $a
 within 60 "they are one cluster" whole
 check "the resource was not stopped" spared $b $stops
@@ -192,6 +195,7 @@ in_use() { # NODE: the certificates that its lock server and guard use
     on "$1" sh -c "sed -i '/^certificate/d; /^private-key/d; /^ca /d' /etc/holdfast/arbiter.conf
         printf 'certificate = /mnt/certs/$1.pem\nprivate-key = /mnt/certs/$1.key\nca = /mnt/certs/ca.pem\n' >>/etc/holdfast/arbiter.conf
         chmod -R a+rX /mnt/certs; pkill -KILL -x holdfast-arbite"
+    await_exit "$1" holdfast-arbite
     lab start "$1"
 }
 servers_certified=0

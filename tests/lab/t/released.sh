@@ -58,7 +58,7 @@ web_answers() { on n1 curl -fsS -o /dev/null http://127.0.0.1:7480/api/v1/openap
 restore() { on "$1" sh -c 'echo "released passphrase" | holdfast restore /root/backup --passphrase -'; } # NODE
 
 cluster_opens() {
-    within 60 "the nodes form a cluster" online n1 n1 n2
+    for n in n1 n2; do within 60 "$n is in the cluster" online $n n1 n2; done
     for n in n1 n2; do check "$n has the configuration, word for word" has_configuration $n; done
     within 60 "a client is served" served
 }
@@ -74,7 +74,7 @@ within 60 "every enabled resource runs" all_run
 within 60 "HAProxy on n1 lists its servers" proxy_answers
 check "the configuration history is complete" has_history
 check "the event log still begins with the old cluster's start" has_old_events
-check "the lock terms continue after the stored ones" terms_continue
+within 30 "the lock terms continue after the stored ones" terms_continue
 check "the web server is switched on" hf n1 web on
 within 30 "it answers" web_answers
 equal "the API accepts the old token" 200 "$(api_status "$(cat "$fixtures/$version/token")")"

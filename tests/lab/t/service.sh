@@ -181,7 +181,7 @@ check "n2 boots alone" lab on n2
 within 30 "it serves" served_all
 check "from n2" has_vip n2
 check "n1 joins" lab on n1
-within 30 "both are online" online n2 n1 n2
+within 30 "both are online" eval 'online n2 n1 n2 && online n1 n1 n2'
 check "both have the same configuration" same_configuration n1 n2
 
 story "the member that is there longest coordinates"
@@ -206,6 +206,6 @@ for n in n1 n2; do put $n /etc/haproxy/refused.cfg <"$top/tests/lab/service/refu
 check "a resource with it is a failure" exits 1 hf n1 --wait=60 configure primitive refused ocf:holdfast:haproxy config=/etc/haproxy/refused.cfg
 why() { hf "$1" status | grep -q 'refused.*nbproc is not supported'; }
 within 20 "status says why haproxy refuses its file" why n1
-check "on the other node, too" why n2
-equal "it runs nowhere" "" "$(hf n1 resource locate refused | grep -oE '\bn[12]\b')"
+within 30 "on the other node, too" why n2
+within 20 "it runs nowhere" exits 1 located n1 refused 'n[12]'
 finish

@@ -47,6 +47,7 @@ story "an address"
 check "without a fence device" hf n1 configure property stonith-enabled=false
 check "one command" hf n1 --wait=60 configure vip $vip/24
 within 60 "it answers" answers
+within 60 "the arbiter has a copy" on arb sh -c 'find /var/lib/holdfast-arbiter -name "*.copy" -size +100c | grep .'
 lab off n1 >/dev/null
 within 60 "also when its owner lost power" answers
 check "that one boots" lab on n1

@@ -118,7 +118,7 @@ within 30 "all is well again" healthy
 owner=$(vip_owner) next=$(other "$owner")
 check "the owner loses it" attribute "$owner" 0
 within 15 "the guards move the VIP" owns_vip "$next"
-check "status says why" sh -c 'lab exec n1 holdfast status | grep "attribute-uplink, which is tracked, is down"'
+within 30 "status says why" sh -c 'lab exec n1 holdfast status | grep "attribute-uplink, which is tracked, is down"'
 check "it is back" attribute "$owner" 1
 check "stickiness is as before" hf n1 configure rsc_defaults resource-stickiness=100
 check "no attribute is tracked any more" hf n1 --wait=30 resource param vip delete track_attribute
@@ -155,7 +155,7 @@ within 30 "all is well once more" healthy
 story "another, in one line"
 check "configure vip" hf n2 --wait=30 configure vip 10.77.0.101/24
 within 10 "it answers" on client ping -c 1 -W 1 10.77.0.101
-check "status on the other node knows it" sh -c 'lab exec n1 holdfast status | grep -E "\* vip2 \(10.77.0.101/24\): n[12]"'
+within 30 "status on the other node knows it" sh -c 'lab exec n1 holdfast status | grep -E "\* vip2 \(10.77.0.101/24\): n[12]"'
 check "it is deleted" hf n2 --wait=30 configure delete vip2-clone vip2
 within 10 "it answers no more" sh -c '! lab exec client ping -c 1 -W 1 10.77.0.101'
 

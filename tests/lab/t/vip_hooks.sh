@@ -47,7 +47,9 @@ within 5 "notify_master ran as its user, with the address in place" ran n1 maste
 within 5 "notify_backup ran on the other node, as root" ran n2 backup "root 0022"
 within 5 "the group's hook ran once for each transition" ran n1 group "GROUP GW BACKUP 0,GROUP GW MASTER 0"
 within 10 "the VIP without an address has an owner" ran n1 float "INSTANCE float BACKUP 100,INSTANCE float MASTER 100"
-check "and only one" ran n2 float "INSTANCE float BACKUP 100"
+within 30 "and only one" ran n2 float "INSTANCE float BACKUP 100"
+within 10 "the backup's notify hook has run" last n2 all "INSTANCE lan BACKUP 150"
+within 10 "and so has its group's hook" last n2 group "GROUP GW BACKUP 0"
 within 10 "a hook that hangs was killed before the next transition's hook ran" ran n1 slow "began,next 0"
 
 story "a hook is changed while the VIP runs"
@@ -61,7 +63,7 @@ within 15 "the other member runs the changed hook, and for the fault alone" ran 
 
 story "the daemons are restarted"
 for n in n1 n2; do on $n sh -c 'pkill -KILL -x "holdfast-hookd|holdfastd"'; done
-for n in n1 n2; do lab start $n; done
+for n in n1 n2; do await_exit $n holdfastd; lab start $n; done
 within 20 "both nodes are members again" online n1 n1 n2
 for n in n1 n2; do within 20 "a monitor starts holdfast-hookd again on $n" on $n pgrep -x holdfast-hookd; done
 # A monitor that comes while the new guard bids for its lock would have the VIP restarted.
@@ -74,6 +76,7 @@ within 20 "n1 is the owner" is_master n1 lan
 check "monitors are resumed" hf n1 --wait=30 configure property maintenance-mode=false
 on n2 touch /etc/up
 within 15 "the faulty node went from FAULT to BACKUP once" ran n2 group "GROUP GW FAULT 0,GROUP GW BACKUP 0"
+within 10 "its notify hook has run, too" last n2 all "INSTANCE renamed BACKUP 150"
 check "the owner ran no hook" ran n1 all ""
 
 story "a planned move"

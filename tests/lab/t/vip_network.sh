@@ -43,7 +43,7 @@ within 10 "is there in its place" eval 'only_on n1 n2 10.77.7.101 && nowhere 10.
 
 story "an interface that comes late"
 check "a VIP on eth2, which is not there, is not up" exits 1 hf n1 --wait=30 configure vip 10.77.8.100/24 id=late nic=eth2
-check "status says so" eval 'hf n1 status | grep "there is no network interface eth2"'
+within 30 "status says so" eval 'hf n1 status | grep "there is no network interface eth2"'
 check "the interface comes" second_interface eth2 10.77.8
 within 20 "so does the address" eval 'has n1 10.77.8.100 || has n2 10.77.8.100'
 

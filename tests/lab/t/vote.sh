@@ -24,6 +24,7 @@ check "the resource is told to be where the lock is not" prefer n1 $b
 within 20 "it runs there" marked $b
 
 story "the holder is powered off"
+within 30 "the arbiter has a copy" arbiter_has_copy
 power_off $a
 within 20 "$b is quorate to both" both_say $b yes
 sleep 2

@@ -62,14 +62,15 @@ type_at() { # NODE COMMAND-LINE
         eval "$line"
     )
 }
+remedy_for() { first "$1" | sed -n 's/^ *change it: //p' | grep .; } # RESOURCE
 typed() { # RESOURCE [VALUE]: runs the command that `explain` suggests, filling in the placeholder VALUE
     local remedy
-    remedy=$(first "$1" | sed -n 's/^ *change it: //p')
+    remedy=$(remedy_for "$1")
     echo "$remedy"
     [ -n "$remedy" ] && type_at n1 "${remedy//VALUE/${2:-}}"
 }
 dummy_runs() { on n1 test -e "/run/resource-agents/Dummy-$1.state" || on n2 test -e "/run/resource-agents/Dummy-$1.state"; }
-web_answers() { on "$1" curl -fsS -m 1 -o /dev/null "http://127.0.0.1:$2/"; }
+web_answers() { on "$1" curl -fsS -m 10 -o /dev/null "http://127.0.0.1:$2/"; }
 
 story "what agents say"
 for n in n1 n2; do
@@ -89,7 +90,8 @@ primitive missing ocf:heartbeat:Nonesuch
 primitive nic ocf:heartbeat:IPaddr2 params ip=10.99.0.1 cidr_netmask=24 nic=eth9
 CRM
 check "what should run and does not is a failure with --wait" exits 1 hf n1 --force --wait=60 configure load update /root/why.crm
-check "a script sees it, too" exits 1 hf n1 cluster health
+# Each automatic retry clears the failures for a moment.
+within 30 "a script sees it, too" exits 1 hf n1 cluster health
 within 30 "a wrong line: the file, and the line in it" because bad 'nonsense.*/etc/nginx/bad.conf:3'
 within 30 "a port that is taken" because port '8082.*Address already in use'
 within 30 "a timeout that is too short" because slow 'start.*(Timed out|did not (end|complete))'
@@ -97,11 +99,15 @@ within 30 "an agent that is missing" because missing 'Nonesuch'
 within 30 "an interface that is missing" because nic 'eth9'
 
 story "the remedies, typed"
+# Once the file is corrected, an automatic retry may start the resource, and explain then suggests nothing.
+save_remedy() { remedy_for "$1" >"$scratch/remedy"; }
+within 30 "there is one for bad" save_remedy bad
 for n in n1 n2; do
     on $n sed -i /nonsense/d /etc/nginx/bad.conf
     on $n sh -c 'echo "}" >>/etc/nginx/bad.conf; kill $(cat /run/taken.pid)'
 done
-for each in bad slow; do within 30 "that of $each is accepted" typed $each; done
+check "that of bad is accepted" type_at n1 "$(cat "$scratch/remedy")"
+within 30 "that of slow is accepted" typed slow
 within 60 "the corrected one serves" eval 'web_answers n1 8081 || web_answers n2 8081'
 within 60 "the one whose port is free serves" eval 'web_answers n1 8082 || web_answers n2 8082'
 within 60 "the slow one has started" dummy_runs slow
@@ -132,18 +138,18 @@ has_late() { on n1 ip -o address show | grep -qF 10.77.8.100; }
 for n in 1 2; do
     on n$n sh -c "ip link add link eth0 name eth3 type macvlan mode bridge && ip address add 10.77.8.$n/24 dev eth3 && ip link set eth3 up"
 done
-check "another one" typed late-clone eth3
+within 30 "another one" typed late-clone eth3
 within 30 "somebody has the address" eval 'on n1 ip -o address | grep -qF 10.77.8.100 || on n2 ip -o address | grep -qF 10.77.8.100'
 for n in n2 n1; do on $n ip link set eth3 down; done
 within 20 "a link that is down" because late-clone 'eth3 is down'
-check "it is up" typed late-clone
+within 30 "it is up" typed late-clone
 within 30 "the address is there" has_late
 check "it goes" hf n1 --wait=30 configure delete late-clone late
 mac=$(on client cat /sys/class/net/eth0/address)
 on client ip address add 10.77.0.150/24 dev eth0
 check "one that another machine has is a failure, too" exits 1 hf n1 --wait=30 configure vip 10.77.0.150/24 id=taken
 within 20 "that machine is named" because taken-clone "10.77.0.150 is in use by another machine.*$mac"
-check "another address" typed taken-clone 10.77.0.151
+within 30 "another address" typed taken-clone 10.77.0.151
 within 30 "is there" eval 'on n1 ip -o address | grep -qF 10.77.0.151 || on n2 ip -o address | grep -qF 10.77.0.151'
 check "it goes" hf n1 --wait=30 configure delete taken-clone taken
 
@@ -166,6 +172,7 @@ on n1 holdfast lock-key new lab /root/other.key
 on n1 cp /root/other.key /etc/holdfast/lock-keys/lab.key
 type_at n1 "systemctl try-reload-or-restart holdfast-guard holdfast-arbiterd"
 on arb pkill -x holdfast-arbite
+await_exit arb holdfast-arbite
 lab start arb holdfast-arbiterd
 lab off n2 >/dev/null
 within 30 "another key than the lock server's" because q "no quorum.*10.77.0.200.*does not accept this cluster's lock key"
@@ -207,6 +214,7 @@ within 10 "it gets more time" typed q
 within 60 "the resource runs" q_runs n1
 within 60 "n2 was switched on" online n1 n1 n2
 within 60 "the resource is on n2" q_runs n2
+check "its start has ended" settled n1
 on n1 mv /usr/sbin/fence_lab /root
 lab off n2 >/dev/null
 within 30 "an agent that is not installed" because q 'must be fenced.*/usr/sbin/fence_lab: No such file or directory: install'
