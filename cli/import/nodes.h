@@ -5,6 +5,7 @@
 #define HF_CLI_IMPORT_NODES_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 
 #include "lib/arena.h"
 #include "lib/error.h"
