@@ -191,6 +191,7 @@ check "n2 is ready again" hf n1 node ready n2
 back
 
 story "a node that must be fenced"
+q_recovered() { q_runs n1 || q_runs n2; } # a rebooted n2 takes it back within a moment
 check "a fence device with a wrong password" hf n1 --force --wait=60 configure load update - <<'CRM'
 property stonith-enabled=true
 primitive power stonith:fence_lab params password=wrong accepts=right pcmk_host_list="n1 n2" pcmk_reboot_retries=1
@@ -200,7 +201,7 @@ within 60 "the resource is on n2" q_runs n2
 lab off n2 >/dev/null
 within 30 "a login that is refused" because q 'must be fenced.*power: failed on n1: Unable to connect/login to fencing device'
 within 10 "the password is corrected" typed q right
-within 60 "the resource runs" q_runs n1
+within 60 "the resource runs" q_recovered
 within 60 "n2 was switched on" online n1 n1 n2
 check "a device that takes longer than it may" hf n1 --wait=60 configure load update - <<'CRM'
 primitive power stonith:fence_lab params takes=3 pcmk_host_list="n1 n2" pcmk_reboot_retries=1 pcmk_reboot_timeout=2s
@@ -211,7 +212,7 @@ within 30 "it is named" because q 'must be fenced.*power: timed out on n1'
 confirms() { for _ in {1..10}; do first q; sleep 0.4; done | grep -c 'fence confirm'; }
 equal "the advice stays while it is tried again" 0 "$(confirms)"
 within 10 "it gets more time" typed q
-within 60 "the resource runs" q_runs n1
+within 60 "the resource runs" q_recovered
 within 60 "n2 was switched on" online n1 n1 n2
 within 60 "the resource is on n2" q_runs n2
 check "its start has ended" settled n1
