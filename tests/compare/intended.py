@@ -114,6 +114,12 @@ def route_scope(difference, situation):
 
 
 @rule
+def stale_route(difference, situation):
+    return difference.topic == "route" and difference.subject.startswith("IPv6 default ") and difference.holdfast is None and \
+        all(node != difference.place for _, node in situation.owners(0))
+
+
+@rule
 def initial_priority(difference, situation):
     def without_first_priority(hooks):
         return re.sub(r"^([^,]*\[(BACKUP|FAULT)\]) \[\d+\]", r"\1", hooks or "")
