@@ -1,6 +1,6 @@
 /* control.c - the status socket of a lock server: a line in, text out, closed.
  *
- *     status text | status json     what it has; see arbiter/command.h for who prints it
+ *     status text | status json     what it has; see proto/lock/command.h for who prints it
  *     teach CLUSTER TERM            the cluster goes on from TERM (after all records were lost)
  *     new CLUSTER                   the cluster is new: no lock of it was ever granted, do not wait
  *

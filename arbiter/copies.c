@@ -15,8 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/copytalk.h"
-#include "arbiter/copywire.h"
+#include "arbiter/copy_session.h"
+#include "proto/lock/copy_frame.h"
 #include "lib/log.h"
 
 enum {

@@ -2,7 +2,7 @@
 #ifndef ARBITER_KEYRING_H
 #define ARBITER_KEYRING_H
 
-#include "arbiter/key.h"
+#include "proto/lock/key.h"
 
 struct keyring;
 

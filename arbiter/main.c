@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "arbiter/command.h"
+#include "proto/lock/command.h"
 #include "arbiter/server.h"
 #include "lib/log.h"
 #include "lib/program.h"

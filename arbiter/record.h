@@ -11,7 +11,7 @@
 #ifndef ARBITER_RECORD_H
 #define ARBITER_RECORD_H
 
-#include "arbiter/frame.h"
+#include "proto/lock/frame.h"
 #include "lib/buf.h"
 
 enum record_kind {

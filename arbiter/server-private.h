@@ -10,7 +10,7 @@
 #include "arbiter/server.h"
 #include "arbiter/store.h"
 #include "arbiter/table.h"
-#include "arbiter/tls.h"
+#include "proto/lock/tls.h"
 
 #define NS_PER_MS INT64_C(1000000)
 

@@ -8,7 +8,7 @@
 #ifndef ARBITER_SERVER_H
 #define ARBITER_SERVER_H
 
-#include "arbiter/config.h"
+#include "proto/lock/config.h"
 
 struct server;
 

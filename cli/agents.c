@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "cli/crm/parse.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/buf.h"
 #include "lib/child.h"
 #include "lib/xml.h"

@@ -8,7 +8,7 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/error.h"
 
 enum {

@@ -6,7 +6,7 @@
 
 #include "cli/command.h"
 #include "cli/hosts.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "cli/sentence.h"
 #include "cli/vips.h"
 #include "lib/buf.h"

@@ -2,7 +2,7 @@
 #ifndef HF_CLI_BALANCERS_H
 #define HF_CLI_BALANCERS_H
 
-#include "agents/ipvs/key.h"
+#include "proto/checkd/key.h"
 #include "cli/crm/edit.h"
 
 /* Whether the element is an ocf:holdfast:IPVS primitive. */

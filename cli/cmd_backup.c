@@ -17,7 +17,7 @@
 #include "cli/command.h"
 #include "cli/machine.h"
 #include "cli/node_files.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/durable.h"
 #include "lib/xml.h"
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "cli/command.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "cli/status.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"

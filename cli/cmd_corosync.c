@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "cli/command.h"
-#include "cli/corosync_conf.h"
-#include "cli/program.h"
+#include "proto/conf/corosync_conf.h"
+#include "lib/process/program.h"
 #include "lib/xml.h"
 
 enum { TOOL_MS = 30000 };

@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "agents/ipvs/client.h"
+#include "proto/checkd/client.h"
 #include "cli/balancers.h"
 #include "cli/command.h"
 #include "cli/hosts.h"

@@ -2,8 +2,8 @@
  * and lock servers share. */
 #include <stdlib.h>
 
-#include "arbiter/command.h"
-#include "arbiter/key.h"
+#include "proto/lock/command.h"
+#include "proto/lock/key.h"
 #include "cli/command.h"
 
 /* --- arbiter --- */

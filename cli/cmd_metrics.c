@@ -10,7 +10,7 @@
 #include "cli/metrics.h"
 #include "cli/metrics_server.h"
 #include "daemon/cib/acl.h"
-#include "daemon/guardd/report.h"
+#include "proto/guard/report.h"
 #include "lib/xml.h"
 
 enum { GUARD_MS = 2000 };

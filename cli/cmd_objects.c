@@ -7,7 +7,7 @@
 #include "cli/constraints.h"
 #include "cli/crm/print.h"
 #include "cli/options.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "cli/simulate.h"
 #include "cli/statements.h"
 #include "daemon/cib/document.h"

@@ -8,7 +8,7 @@
 
 #include "cli/command.h"
 #include "cli/machine.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "cli/secrets.h"
 #include "lib/secret.h"
 #include "lib/xml.h"

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "cli/command.h"
-#include "cli/program.h"
-#include "daemon/guardd/config.h"
+#include "lib/process/program.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/ini.h"
 #include "setup/address.h"
 #include "setup/begin.h"

@@ -10,9 +10,9 @@
 #include "lib/ini.h"
 #include "lib/random.h"
 #include "lib/xml.h"
-#include "setup/hex.h"
-#include "web/core/config.h"
-#include "web/core/settings.h"
+#include "lib/hex.h"
+#include "proto/conf/web_conf.h"
+#include "proto/conf/web_settings.h"
 
 enum { DAY_S = 24 * 60 * 60, USUAL_DAYS = 30, MOST_DAYS = 3650, TOKEN_BYTES = 24 };
 

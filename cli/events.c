@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "cli/logline.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 #include "lib/zone.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agents/ipvs/endpoint.h"
+#include "proto/checkd/endpoint.h"
 #include "cli/hosts.h"
 #include "cli/resources.h"
 #include "cli/sentence.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "daemon/guard/vip_parameters.h"
+#include "proto/guard/vip_parameters.h"
 #include "lib/buf.h"
 #include "lib/print.h"
 #include "lib/xml.h"

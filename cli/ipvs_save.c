@@ -7,7 +7,7 @@
 
 #include "cli/balancers.h"
 #include "cli/command.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/print.h"
 #include "lib/xml.h"
 

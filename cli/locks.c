@@ -6,7 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/guardd/report.h"
+#include "proto/guard/report.h"
 
 #define MS INT64_C(1000000)
 

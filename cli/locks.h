@@ -1,10 +1,10 @@
 /* locks.h - what the guard of this machine knows of leases, gates and lock servers, as a part of the status.
  *
- * Asked of holdfast-guard itself (daemon/guardd/report.h), which is alive also when holdfastd is not. */
+ * Asked of holdfast-guard itself (proto/guard/report.h), which is alive also when holdfastd is not. */
 #ifndef HF_CLI_LOCKS_H
 #define HF_CLI_LOCKS_H
 
-#include "daemon/guardd/client.h"
+#include "proto/guard/client.h"
 #include "lib/writer.h"
 
 /* Where the guard is configured on this machine: writes the section (in JSON: the object "guard"), also when

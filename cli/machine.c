@@ -5,7 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
+#include "proto/lock/config.h"
 #include "cli/events.h"
 #include "cli/node_files.h"
 #include "cli/secrets.h"

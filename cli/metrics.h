@@ -8,7 +8,7 @@
 #include <libxml/tree.h>
 #include <stdint.h>
 
-#include "daemon/guardd/client.h"
+#include "proto/guard/client.h"
 #include "lib/buf.h"
 #include "lib/error.h"
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/ipvs/words.h"
+#include "proto/checkd/words.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 #include "lib/balancer.h"
 #include "lib/xml.h"
 

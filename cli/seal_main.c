@@ -4,7 +4,7 @@
  *
  * This is a separate program so that the CLI need not load libcrypto. scrypt derives the key from the
  * passphrase. The file consists of the line "holdfast-backup 1", 16 bytes of salt and a sealed part
- * (daemon/copy/seal.h). */
+ * (proto/copy/seal.h). */
 #include <errno.h>
 #include <fcntl.h>
 #include <openssl/evp.h>
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/copy/seal.h"
+#include "proto/copy/seal.h"
 
 #define HEAD "holdfast-backup 1\n"
 

@@ -4,10 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
-#include "arbiter/words.h"
+#include "proto/lock/config.h"
+#include "proto/lock/words.h"
 #include "cli/hosts.h"
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 
 /* Characters that need no quoting in a shell. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@%"

@@ -2,7 +2,7 @@
 #ifndef HF_CLI_WHY_LOCKS_H
 #define HF_CLI_WHY_LOCKS_H
 
-#include "daemon/guardd/report.h"
+#include "proto/guard/report.h"
 
 struct why_locks {
     char *said;   /* the servers that do not grant the lock, each with its reason; NULL: enough of them do */

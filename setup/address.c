@@ -4,10 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/log.h"
 #include "setup/files.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/leave.h"
 #include "setup/machine.h"
 #include "setup/members.h"

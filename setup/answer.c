@@ -9,15 +9,15 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "cli/corosync_conf.h"
-#include "daemon/guardd/config.h"
+#include "proto/conf/corosync_conf.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/log.h"
 #include "setup/arbiter_paths.h"
 #include "setup/channel.h"
 #include "setup/corosync_key.h"
 #include "setup/down.h"
 #include "setup/files.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/join.h"
 #include "setup/machine.h"
 #include "setup/members.h"

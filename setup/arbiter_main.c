@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "arbiter/command.h"
+#include "proto/lock/command.h"
 #include "lib/program.h"
 #include "lib/secret.h"
 #include "setup/join.h"

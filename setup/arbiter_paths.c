@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "arbiter/config.h"
-#include "daemon/guardd/server_paths.h"
+#include "proto/lock/config.h"
+#include "proto/conf/server_paths.h"
 #include "setup/files.h"
 #include "setup/machine.h"
 #include "setup/members.h"

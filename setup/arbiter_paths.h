@@ -5,7 +5,7 @@
 #ifndef SETUP_ARBITER_PATHS_H
 #define SETUP_ARBITER_PATHS_H
 
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 
 /* Checks "HOST,HOST,..." from the command line, and returns it without blanks.  HF_USAGE if it is invalid. */
 struct hf_error *arbiter_paths_read(const char *text, char **list) HF_MUST_CHECK;

@@ -6,8 +6,8 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "cli/corosync_conf.h"
-#include "daemon/guardd/config.h"
+#include "proto/conf/corosync_conf.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/buf.h"
 #include "setup/arbiter_paths.h"
 #include "setup/aside.h"

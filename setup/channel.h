@@ -6,7 +6,7 @@
 #ifndef SETUP_CHANNEL_H
 #define SETUP_CHANNEL_H
 
-#include "arbiter/tls.h"
+#include "proto/lock/tls.h"
 #include "lib/buf.h"
 
 #define CHANNEL_USER "holdfast-join" /* of the processes that handle the network */

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "cli/corosync_conf.h"
+#include "proto/conf/corosync_conf.h"
 
 /* Corosync uses the last value of an option that is repeated. */
 static char *corosync_key_option(const char *conf, const char *path)

@@ -12,7 +12,7 @@
 #include "lib/durable.h"
 #include "lib/ini.h"
 #include "lib/socket.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 
 enum { LIMIT = 1 << 20 };
 

@@ -6,14 +6,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "arbiter/command.h"
-#include "arbiter/config.h"
-#include "cli/corosync_conf.h"
+#include "proto/lock/command.h"
+#include "proto/lock/config.h"
+#include "proto/conf/corosync_conf.h"
 #include "setup/aside.h"
 #include "setup/corosync_key.h"
 #include "setup/dial.h"
 #include "setup/files.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/lock_server.h"
 #include "setup/machine.h"
 

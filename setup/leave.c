@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/child.h"
 #include "lib/log.h"
 #include "setup/aside.h"

@@ -12,8 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "arbiter/command.h"
-#include "arbiter/config.h"
+#include "proto/lock/command.h"
+#include "proto/lock/config.h"
 #include "lib/child.h"
 #include "lib/socket.h"
 #include "setup/machine.h"

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "arbiter/keydir.h"
+#include "proto/lock/keydir.h"
 
 /* Makes sure that it runs and has read its keys.  Sets *unsupervised if this call started it without systemd,
  * and otherwise leaves that as it is. */

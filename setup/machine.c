@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "setup/files.h"
 #include "lib/distribution.h"
 

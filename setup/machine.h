@@ -2,8 +2,8 @@
 #ifndef SETUP_MACHINE_H
 #define SETUP_MACHINE_H
 
-#include "arbiter/frame.h"
-#include "daemon/guardd/config.h"
+#include "proto/lock/frame.h"
+#include "proto/conf/guard_conf.h"
 #include "setup/plan.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"

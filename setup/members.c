@@ -5,13 +5,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/corosync_conf.h"
-#include "cli/program.h"
+#include "proto/conf/corosync_conf.h"
+#include "lib/process/program.h"
 #include "lib/buf.h"
 #include "lib/control.h"
 #include "lib/xml.h"
 #include "setup/files.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/machine.h"
 
 #define NOT_DONE "not done: "

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/corosync_conf.h"
+#include "proto/conf/corosync_conf.h"
 #include "lib/buf.h"
 #include "lib/ini.h"
 

@@ -5,13 +5,13 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "arbiter/command.h"
-#include "arbiter/key.h"
-#include "daemon/guardd/config.h"
+#include "proto/lock/command.h"
+#include "proto/lock/key.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/buf.h"
 #include "setup/corosync_key.h"
 #include "setup/files.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/lock_server.h"
 #include "setup/machine.h"
 #include "setup/members.h"

@@ -5,14 +5,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
+#include "proto/lock/config.h"
 #include "cli/locks.h"
-#include "cli/program.h"
-#include "daemon/guardd/config.h"
+#include "lib/process/program.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/buf.h"
 #include "lib/child.h"
 #include "setup/files.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/lock_server.h"
 #include "setup/machine.h"
 #include "setup/members.h"

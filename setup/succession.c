@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 #include "setup/plan.h"
 
 #define SERVER "server = "

@@ -8,7 +8,7 @@
 #ifndef SETUP_TOKEN_H
 #define SETUP_TOKEN_H
 
-#include "arbiter/key.h"
+#include "proto/lock/key.h"
 
 enum {
     SETUP_PORT = 7434,

@@ -2,7 +2,7 @@
 #ifndef WEB_CERTIFICATE_H
 #define WEB_CERTIFICATE_H
 
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 
 /* Returns the configured names and the host's own, separated by spaces. The caller frees the result. */
 char *certificate_names(const struct web_config *config);

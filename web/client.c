@@ -16,7 +16,7 @@
 #include "lib/ini.h"
 #include "lib/program.h"
 #include "web/clock.h"
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 #include "web/core/json.h"
 
 #define NAME "holdfast endpoints"

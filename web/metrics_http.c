@@ -12,7 +12,7 @@
 #include "lib/descriptor.h"
 #include "lib/privilege.h"
 #include "lib/program.h"
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 
 enum {
     IDLE_S = 10,

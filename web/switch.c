@@ -12,11 +12,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/durable.h"
 #include "lib/ini.h"
 #include "lib/socket.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "web/certificate.h"
 
 #define LOCK WEB_RUNDIR "/lock"

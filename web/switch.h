@@ -3,7 +3,7 @@
 #ifndef WEB_SWITCH_H
 #define WEB_SWITCH_H
 
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 
 /* order is "on HEX-OF-WEB.CONF", "off" or "status". Sets *state to "off" or "URL [FINGERPRINT]". The caller
  * frees it. */

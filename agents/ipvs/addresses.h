@@ -6,7 +6,7 @@
 
 #include <qb/qbloop.h>
 
-#include "agents/ipvs/endpoint.h"
+#include "proto/checkd/endpoint.h"
 
 struct address {
     struct endpoint at; /* port 0 */

@@ -8,9 +8,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "agents/ipvs/endpoint.h"
+#include "proto/checkd/endpoint.h"
 #include "agents/ipvs/pattern.h"
-#include "agents/ipvs/words.h"
+#include "proto/checkd/words.h"
 #include "lib/error.h"
 
 enum check_kind {

@@ -11,7 +11,7 @@
 
 #include "agents/ipvs/table.h"
 
-/* The range of marks for detours.  It does not overlap with the marks of groups (reach.c). */
+/* The range of marks for detours.  It does not overlap with the marks of groups (address_group.c). */
 #define DETOUR_MARK_FIRST 0x20000000U
 #define DETOUR_MARK_LAST 0x3fffffffU
 

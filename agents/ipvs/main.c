@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "agents/ipvs/access.h"
-#include "agents/ipvs/client.h"
+#include "proto/checkd/client.h"
 #include "agents/ipvs/cluster.h"
 #include "agents/ipvs/director.h"
 #include "agents/ipvs/files.h"

@@ -3,7 +3,7 @@
 #ifndef HF_IPVS_PROXY_H
 #define HF_IPVS_PROXY_H
 
-#include "agents/ipvs/endpoint.h"
+#include "proto/checkd/endpoint.h"
 #include "lib/buf.h"
 
 /* Appends the header of version 1 or 2 for a TCP connection.  Both endpoints have the same family. */

@@ -11,8 +11,8 @@
 #include <stdint.h>
 
 #include "agents/ipvs/check.h"
-#include "agents/ipvs/key.h"
-#include "agents/ipvs/reach.h"
+#include "proto/checkd/key.h"
+#include "proto/checkd/address_group.h"
 #include "lib/error.h"
 
 enum {

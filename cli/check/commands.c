@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "cli/resources.h"
-#include "daemon/guard/hooks_options.h"
+#include "proto/guard/hooks_options.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 

@@ -11,10 +11,10 @@
 #include <sys/timex.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
-#include "cli/program.h"
-#include "daemon/guardd/config.h"
-#include "daemon/guardd/report.h"
+#include "proto/lock/config.h"
+#include "lib/process/program.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/guard/report.h"
 #include "lib/distribution.h"
 #include "lib/hash.h"
 #include "lib/ini.h"

@@ -7,12 +7,12 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
+#include "proto/lock/config.h"
 #include "cli/check/facts.h"
 #include "cli/check/firewall.h"
-#include "cli/corosync_conf.h"
+#include "proto/conf/corosync_conf.h"
 #include "cli/hosts.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "cli/session.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"

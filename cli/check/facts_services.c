@@ -8,10 +8,10 @@
 #include "cli/agents.h"
 #include "cli/check/facts.h"
 #include "cli/crm/edit.h"
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "cli/resources.h"
 #include "cli/session.h"
-#include "daemon/guard/hooks_options.h"
+#include "proto/guard/hooks_options.h"
 #include "daemon/guardd/hooks_client.h"
 #include "lib/xml.h"
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "daemon/guard/hooks_options.h"
+#include "proto/guard/hooks_options.h"
 
 enum { PRIORITY_DEFAULT = 100, PRIORITY_MAX = 255, USER_WORD = 2 };
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "cli/import/work.h"
-#include "daemon/guard/vip.h"
+#include "proto/guard/vip.h"
 
 enum { FIRST_PRIORITY = 16384 }; /* keepalived counts down from here for rules that have no priority */
 

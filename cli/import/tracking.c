@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "daemon/guard/track.h"
+#include "proto/guard/track.h"
 
 enum kind { INTERFACE, SCRIPT, PROCESS, FILES };
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "cli/crm/print.h"
-#include "daemon/guard/vip_options.h"
+#include "proto/guard/vip_options.h"
 
 /* --- finding --- */
 

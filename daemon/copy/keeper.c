@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "arbiter/copywire.h"
-#include "daemon/copy/orders.h"
-#include "daemon/copy/seal.h"
+#include "proto/lock/copy_frame.h"
+#include "proto/copy/orders.h"
+#include "proto/copy/seal.h"
 #include "daemon/lease/mutant.h"
 #include "lib/alloc.h"
 

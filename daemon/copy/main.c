@@ -12,13 +12,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/copywire.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/copy/keeper.h"
 #include "daemon/copy/opener.h"
-#include "daemon/copy/orders.h"
+#include "proto/copy/orders.h"
 #include "daemon/copy/remote.h"
-#include "daemon/guardd/config.h"
-#include "daemon/guardd/server_paths.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/conf/server_paths.h"
 #include "lib/log.h"
 #include "lib/privilege.h"
 #include "lib/program.h"

@@ -11,8 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/guardd/config.h"
-#include "daemon/guardd/server_paths.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/conf/server_paths.h"
 #include "lib/buf.h"
 #include "lib/descriptor.h"
 #include "lib/ini.h"

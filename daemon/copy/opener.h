@@ -6,7 +6,7 @@
 #ifndef COPY_OPENER_H
 #define COPY_OPENER_H
 
-#include "arbiter/tls.h"
+#include "proto/lock/tls.h"
 
 struct opener {
     const char *config; /* the path of guard.conf; borrowed */

@@ -10,8 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/config.h"
-#include "arbiter/copywire.h"
+#include "proto/lock/config.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/lease/paths.h"
 
 enum {

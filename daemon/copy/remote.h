@@ -4,7 +4,7 @@
 
 #include <poll.h>
 
-#include "arbiter/tls.h"
+#include "proto/lock/tls.h"
 #include "lib/buf.h"
 
 struct remote;

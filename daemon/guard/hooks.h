@@ -9,7 +9,7 @@
 #define GUARD_HOOKS_H
 
 #include "daemon/guard/hooks_queue.h"
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 
 enum {
     HOOKS_SILENCE_MS = 3000, /* a guard that is silent this long serves no VIP */

@@ -5,7 +5,7 @@
 #ifndef GUARD_HOOKS_QUEUE_H
 #define GUARD_HOOKS_QUEUE_H
 
-#include "daemon/guard/hooks_options.h"
+#include "proto/guard/hooks_options.h"
 
 enum { HOOK_HEAD_START_MS = 20, HOOK_KILL_MS = 2000 /* from SIGTERM to SIGKILL */ };
 

@@ -3,8 +3,8 @@
 #define GUARD_HOOKS_VIEW_H
 
 #include "daemon/guard/containers.h"
-#include "daemon/guard/hooks_options.h"
-#include "daemon/guard/protocol.h"
+#include "proto/guard/hooks_options.h"
+#include "proto/guard/protocol.h"
 
 /* Zero-initialised is empty. */
 struct hooks_view {

@@ -5,7 +5,7 @@
 #ifndef GUARD_ORDERS_H
 #define GUARD_ORDERS_H
 
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 
 enum { ORDERS_BOOT_BYTES = 16, ORDERS_FILE_MAX = 8 * 1024 * 1024 };
 

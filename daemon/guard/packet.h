@@ -18,7 +18,7 @@
 #ifndef GUARD_PACKET_H
 #define GUARD_PACKET_H
 
-#include "daemon/guard/gate_map.h"
+#include "proto/guard/gate_map.h"
 
 enum gate_direction { GATE_INGRESS, GATE_EGRESS };
 

@@ -1,7 +1,7 @@
 /* track_state.c - how the results of a tracked command, file or process become its state; see track.h. */
 #include <string.h>
 
-#include "daemon/guard/track.h"
+#include "proto/guard/track.h"
 
 int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
                           int64_t now_ms)

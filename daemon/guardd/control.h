@@ -4,7 +4,7 @@
 #define GUARDD_CONTROL_H
 
 #include "daemon/guardd/loop.h"
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 
 struct control;
 

@@ -10,7 +10,7 @@ struct packet {
     struct __sk_buff *frame;
 };
 
-#include "daemon/guard/gate_map.h"
+#include "proto/guard/gate_map.h"
 
 /* Elements are allocated with the map: to shut a gate never needs memory. */
 struct {

@@ -15,7 +15,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "daemon/guard/gate_map.h"
+#include "proto/guard/gate_map.h"
 #include "lib/error.h"
 
 #define GATE_PINS "/sys/fs/bpf/holdfast"

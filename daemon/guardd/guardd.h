@@ -6,7 +6,7 @@
 #define GUARDD_GUARDD_H
 
 #include "daemon/guardd/addresses.h"
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 #include "daemon/guardd/control.h"
 #include "daemon/guardd/links.h"
 #include "daemon/guardd/orders_file.h"

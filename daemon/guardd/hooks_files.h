@@ -5,7 +5,7 @@
 #ifndef GUARDD_HOOKS_FILES_H
 #define GUARDD_HOOKS_FILES_H
 
-#include "daemon/guard/hooks_options.h"
+#include "proto/guard/hooks_options.h"
 
 #define HOOKS_DIRECTORY HF_RUNDIR "-hooks"
 #define HOOKS_SOCKET HOOKS_DIRECTORY "/hookd.sock"

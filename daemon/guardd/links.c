@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "daemon/guardd/link.h"
-#include "daemon/guardd/server_paths.h"
+#include "proto/lock/link.h"
+#include "proto/conf/server_paths.h"
 #include "lib/log.h"
 
 /* Further frames in one loop iteration are batched and sent at its end. */

@@ -5,7 +5,7 @@
 #define GUARDD_LINKS_H
 
 #include "daemon/guard/guard.h"
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 #include "daemon/guardd/control.h"
 #include "daemon/guardd/loop.h"
 

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "daemon/guardd/guardd.h"
-#include "daemon/guardd/report.h"
+#include "proto/guard/report.h"
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/socket.h"

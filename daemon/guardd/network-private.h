@@ -10,7 +10,7 @@
 
 #include <linux/rtnetlink.h>
 
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 #include "daemon/guardd/network.h"
 
 enum {

@@ -7,8 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "daemon/guard/gate_map.h"
-#include "daemon/guard/vip.h"
+#include "proto/guard/gate_map.h"
+#include "proto/guard/vip.h"
 #include "lib/error.h"
 
 struct network;

@@ -13,7 +13,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "daemon/guard/address.h"
+#include "proto/guard/address.h"
 
 enum {
     LISTEN_MS = 1000,

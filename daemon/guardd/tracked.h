@@ -2,7 +2,7 @@
 #ifndef GUARDD_TRACKED_H
 #define GUARDD_TRACKED_H
 
-#include "daemon/guard/track.h"
+#include "proto/guard/track.h"
 #include "lib/child.h"
 
 /* Starts the entry's command as its user.  The caller reads and closes the child's descriptors. */

@@ -9,12 +9,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guardd/agent.h"
+#include "proto/guard/agent_client.h"
 #include "daemon/guardd/hooks_client.h"
-#include "daemon/guardd/report.h"
+#include "proto/guard/report.h"
 #include "daemon/guardd/tracked.h"
 #include "daemon/guardd/watch.h"
-#include "daemon/guard/vip_options.h"
+#include "proto/guard/vip_options.h"
 #include "lib/print.h"
 #include "lib/program.h"
 #include "lib/secret.h"

@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/guardd/agent.h"
+#include "proto/guard/agent_client.h"
 #include "daemon/guardd/tracked.h"
 #include "lib/log.h"
 #include "lib/pidfd.h"

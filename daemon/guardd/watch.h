@@ -6,7 +6,7 @@
 #ifndef GUARDD_WATCH_H
 #define GUARDD_WATCH_H
 
-#include "daemon/guard/track.h"
+#include "proto/guard/track.h"
 
 struct watch_order {
     const char *socket; /* the guard's; NULL for the usual one */

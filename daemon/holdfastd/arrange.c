@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "daemon/guardd/config.h"
-#include "daemon/guard/protocol.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/guard/protocol.h"
 #include "daemon/holdfastd/lockfiles.h"
 #include "daemon/node/message.h"
 #include "lib/log.h"

@@ -9,9 +9,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "arbiter/copywire.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/cib/copy.h"
-#include "daemon/copy/orders.h"
+#include "proto/copy/orders.h"
 #include "lib/log.h"
 
 #define PROGRAM HF_LIBEXECDIR "/holdfast-copy"

@@ -1,6 +1,6 @@
 /* copykeys.h - the file of keys that encrypt the configuration's copy on the lock servers.
  *
- * It has one key on each line, newest first (daemon/copy/seal.h).  Each node generates a key, and the
+ * It has one key on each line, newest first (proto/copy/seal.h).  Each node generates a key, and the
  * coordinator distributes its keys, so that any node that continues alone can read the copy. */
 #ifndef HF_COPYKEYS_H
 #define HF_COPYKEYS_H

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guardd/client.h"
-#include "daemon/guardd/config.h"
+#include "proto/guard/client.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/log.h"
 
 #define MS UINT64_C(1000000)

@@ -1,7 +1,7 @@
 /* guard.h - holdfastd's side of the guard: locks that the node wants, what is owned, the VIPs, the watchdog's
  * heartbeat.
  *
- * A thin shell around daemon/guardd/client.h: what the guard says becomes node events, what the node wants
+ * A thin shell around proto/guard/client.h: what the guard says becomes node events, what the node wants
  * becomes orders.  Where guard.conf names no lock servers there are no locks. */
 #ifndef HF_HOLDFASTD_GUARD_H
 #define HF_HOLDFASTD_GUARD_H

@@ -12,10 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "arbiter/command.h"
-#include "arbiter/config.h"
-#include "arbiter/keydir.h"
-#include "daemon/guardd/config.h"
+#include "proto/lock/command.h"
+#include "proto/lock/config.h"
+#include "proto/lock/keydir.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/durable.h"
 #include "lib/log.h"
 

@@ -1,6 +1,6 @@
 /* lockfiles.h - the files for lock servers that run on the nodes, and the setup of the local server.
  *
- * A "text" is a key file (arbiter/key.h) followed by a [guard] section that lists the servers.  The guard
+ * A "text" is a key file (proto/lock/key.h) followed by a [guard] section that lists the servers.  The guard
  * reads that section from GUARD_ARRANGED if guard.conf has no servers.  These functions may block, and are
  * meant for a thread. */
 #ifndef HF_LOCKFILES_H

@@ -31,7 +31,7 @@
 #include "daemon/holdfastd/readers.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
-#include "daemon/runner/client.h"
+#include "proto/runner/client.h"
 #include "fence/runner.h"
 #include "lib/buf.h"
 #include "lib/control.h"

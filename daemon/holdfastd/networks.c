@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "daemon/guardd/server_paths.h"
+#include "proto/conf/server_paths.h"
 #include "lib/buf.h"
 #include "lib/durable.h"
 #include "lib/log.h"

@@ -1,6 +1,6 @@
 /* networks.h - tells the guard and holdfast-copy which corosync links each node has.
  *
- * They use the links as additional paths to the lock servers (daemon/guardd/server_paths.h).  Each node
+ * They use the links as additional paths to the lock servers (proto/conf/server_paths.h).  Each node
  * derives this file from its own corosync, so the list of lock servers that the nodes share does not change.
  */
 #ifndef HF_NETWORKS_H

@@ -2,7 +2,7 @@
  *
  * Pure: no clock, socket, randomness or allocation policy of its own.  Frames, time and wishes come in
  * through lease_step(); what the shell must do comes out, in order.  The guard is the shell, and
- * tests/locksim the other one.  The frames are arbiter/frame.h's, the rules doc/protocol.md's.
+ * tests/locksim the other one.  The frames are proto/lock/frame.h's, the rules doc/protocol.md's.
  *
  * A grant counts from when its request was sent, and for 0.9 of what the server holds: whatever the network
  * does to the answer, the holder lets go first.  The node owns a lock while grants of a majority of the
@@ -13,7 +13,7 @@
 #ifndef LEASE_LEASE_H
 #define LEASE_LEASE_H
 
-#include "arbiter/frame.h"
+#include "proto/lock/frame.h"
 #include "lib/buf.h"
 
 struct lease;

@@ -8,7 +8,7 @@
  *
  * After each event the state is compared with what it should be (leases_settle()); nothing depends on the
  * order in which the guard, the runner and the coordinator speak. */
-#include "arbiter/frame.h"
+#include "proto/lock/frame.h"
 #include "daemon/node/private.h"
 #include "daemon/node/userdata.h"
 

@@ -18,8 +18,8 @@
 #include <stdint.h>
 
 #include "daemon/cib/log.h"
-#include "daemon/guard/vip.h"
-#include "daemon/runner/protocol.h"
+#include "proto/guard/vip.h"
+#include "proto/runner/protocol.h"
 #include "lib/error.h"
 
 struct alert_call;

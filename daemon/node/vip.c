@@ -27,7 +27,7 @@
  * and their guards make VRRP priorities of it. */
 #include <stdio.h>
 
-#include "daemon/guard/vip_options.h"
+#include "proto/guard/vip_options.h"
 #include "daemon/node/coordinator.h"
 #include "daemon/sched/history.h"
 

@@ -12,7 +12,7 @@
 #ifndef HF_RUNNER_AGENT_H
 #define HF_RUNNER_AGENT_H
 
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 
 /* Where things are on this machine. */
 struct runner_places {

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 #include "lib/buf.h"
 #include "lib/utf8.h"
 

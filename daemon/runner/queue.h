@@ -15,7 +15,7 @@
 #ifndef HF_RUNNER_QUEUE_H
 #define HF_RUNNER_QUEUE_H
 
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 
 enum {
     RUNNER_GRACE_MS = 5000,      /* between SIGTERM and SIGKILL, and between SIGKILLs */

@@ -5,7 +5,7 @@
 #ifndef HF_RUNNER_REASON_H
 #define HF_RUNNER_REASON_H
 
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 
 /* Whether the exit code is a failure that needs a reason. */
 bool runner_reason_wanted(int rc);

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/runner/client.h"
+#include "proto/runner/client.h"
 #include "daemon/runner/engine.h"
 #include "lib/json.h"
 #include "lib/log.h"

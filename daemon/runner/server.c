@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "daemon/runner/engine.h"
-#include "daemon/runner/outbound.h"
+#include "proto/runner/outbound.h"
 #include "lib/log.h"
 #include "lib/socket.h"
 

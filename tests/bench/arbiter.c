@@ -3,7 +3,7 @@
  *     arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB]
  *
  * Starts the server on loopback with keys of its own, and plays all nodes with the real holder
- * (daemon/lease/) and the real connections (daemon/guardd/link.c) in this process: the first node of each
+ * (daemon/lease/) and the real connections (proto/lock/link.c) in this process: the first node of each
  * cluster owns its lock and renews it, the second waits for it and asks as often.  Prints the server's CPU
  * and memory and how long renewals took; asserts nothing about time.  Exits with 1 if a lock is lost.
  * --copies: each cluster changes its configuration of so many KiB once a minute, and brings it to the server.
@@ -25,10 +25,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/copywire.h"
-#include "arbiter/key.h"
+#include "proto/lock/copy_frame.h"
+#include "proto/lock/key.h"
 #include "daemon/copy/remote.h"
-#include "daemon/guardd/link.h"
+#include "proto/lock/link.h"
 #include "daemon/lease/lease.h"
 
 #define MS INT64_C(1000000)

@@ -1,4 +1,4 @@
-/* vip_parameters.c - keeps the VIP agent and the manual consistent with daemon/guard/vip_parameters.c.
+/* vip_parameters.c - keeps the VIP agent and the manual consistent with proto/guard/vip_parameters.c.
  *
  *     srcdir=TREE vip_parameters [--write]
  *
@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guard/vip_parameters.h"
+#include "proto/guard/vip_parameters.h"
 #include "lib/buf.h"
 #include "lib/text.h"
 
@@ -182,7 +182,7 @@ static struct hf_error *check_part(const struct part *part, const char *tree, bo
     if (writes)
         return write_file(path, hf_buf_text(&wanted));
     return hf_error_new(HF_FAILED,
-                        "%s differs from daemon/guard/vip_parameters.c: `make vip-parameters` writes it",
+                        "%s differs from proto/guard/vip_parameters.c: `make vip-parameters` writes it",
                         part->path);
 }
 

@@ -6,10 +6,10 @@
  * Links: daemon/copy/keeper.o daemon/copy/seal.o arbiter/copywire.o libholdfast.a */
 #include <assert.h>
 
-#include "arbiter/copywire.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/copy/keeper.h"
-#include "daemon/copy/orders.h"
-#include "daemon/copy/seal.h"
+#include "proto/copy/orders.h"
+#include "proto/copy/seal.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

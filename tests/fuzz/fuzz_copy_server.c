@@ -8,8 +8,8 @@
 #include <ftw.h>
 #include <stdio.h>
 
-#include "arbiter/copytalk.h"
-#include "arbiter/copywire.h"
+#include "arbiter/copy_session.h"
+#include "proto/lock/copy_frame.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

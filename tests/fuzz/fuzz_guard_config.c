@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 #include "daemon/guard/orders.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/guard/vip_options.h"
+#include "proto/guard/vip_options.h"
 
 enum { WORDS_MAX = 40 };
 

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/guard/gate_map.h"
+#include "proto/guard/gate_map.h"
 
 struct packet {
     const uint8_t *bytes;

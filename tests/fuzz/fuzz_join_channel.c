@@ -6,7 +6,7 @@
 
 #include "setup/channel.h"
 #include "setup/corosync_key.h"
-#include "setup/hex.h"
+#include "lib/hex.h"
 #include "setup/plan.h"
 
 enum { INPUT_MAX = 32 * 1024 }; /* fits into a socket's buffer */

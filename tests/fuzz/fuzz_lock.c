@@ -4,8 +4,8 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "arbiter/config.h"
-#include "arbiter/key.h"
+#include "proto/lock/config.h"
+#include "proto/lock/key.h"
 #include "arbiter/record.h"
 #include "arbiter/table.h"
 #include "daemon/lease/lease.h"

@@ -2,7 +2,7 @@
  * frame is written again as the same bytes, and a queue fed with frames keeps its rules.
  *
  *     clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -DHF_RUNDIR='""' -I. \
- *         tests/fuzz/fuzz_runner.c daemon/runner/protocol.c daemon/runner/queue.c
+ *         tests/fuzz/fuzz_runner.c proto/runner/protocol.c daemon/runner/queue.c
  * daemon/operation/operation.c \ lib/alloc.c lib/buf.c lib/utf8.c lib/error.c lib/wire.c -o fuzz_runner
  *     ./fuzz_runner -max_len=4096 -max_total_time=60
  *

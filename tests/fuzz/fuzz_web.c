@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "web/core/admission.h"
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 #include "web/core/dns.h"
 #include "web/core/page.h"
 #include "web/core/services.h"
-#include "web/core/settings.h"
+#include "proto/conf/web_settings.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

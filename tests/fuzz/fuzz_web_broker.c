@@ -12,7 +12,7 @@
 #include "web/broker/balancers.h"
 #include "web/broker/broker.h"
 #include "web/broker/run.h"
-#include "web/core/settings.h"
+#include "proto/conf/web_settings.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 struct hf_error *become(const char *account) __asm__("__wrap_identity_become");

@@ -18,7 +18,7 @@
 
 #include <net/if.h>
 
-#include "daemon/guardd/client.h"
+#include "proto/guard/client.h"
 #include "daemon/guardd/gate_clsact.h"
 #include "daemon/guardd/gate_tcx.h"
 

@@ -26,7 +26,7 @@
 
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/gate_tcx.h"
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 #include "tests/guard/netlab.h"
 
 #define MS INT64_C(1000000)

@@ -23,7 +23,7 @@
 
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/gate_clsact.h"
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 
 struct packet {
     const uint8_t *bytes;

@@ -12,7 +12,7 @@
 #include <net/if.h>
 #include <sys/socket.h>
 
-#include "daemon/guard/address.h"
+#include "proto/guard/address.h"
 #include "daemon/guardd/network.h"
 #include "tests/guard/netlab.h"
 

@@ -21,10 +21,10 @@
 #include <net/if.h>
 #include <qb/qbloop.h>
 
-#include "daemon/guardd/client.h"
+#include "proto/guard/client.h"
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/gate_tcx.h"
-#include "daemon/guardd/report.h"
+#include "proto/guard/report.h"
 #include "daemon/holdfastd/guard.h"
 #include "tests/guard/netlab.h"
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "arbiter/copytalk.h"
-#include "arbiter/copywire.h"
+#include "arbiter/copy_session.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/copy/keeper.h"
-#include "daemon/copy/orders.h"
+#include "proto/copy/orders.h"
 #include "lib/alloc.h"
 #include "tests/locksim/copydisk.h"
 

@@ -1,6 +1,6 @@
 /* copying.h - the lock servers' copies of the configuration, in the simulated cluster of world.h.
  *
- * The real code of both ends (daemon/copy/keeper.c, arbiter/copytalk.c) shares the network, processes and
+ * The real code of both ends (daemon/copy/keeper.c, arbiter/copy_session.c) shares the network, processes and
  * disks with the locks.  The coordinator opens the copy with the term of the lock `cluster', reads it, and
  * makes changes.  The coordinator need not own the lock, may notice late that it was replaced, and may die
  * while its machine or the guard with the lock keeps running.

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "daemon/guard/gate_map.h"
+#include "proto/guard/gate_map.h"
 
 struct packet {
     int64_t now;

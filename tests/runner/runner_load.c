@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "daemon/runner/client.h"
+#include "proto/runner/client.h"
 
 struct load {
     qb_loop_t *loop;

@@ -23,7 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/runner/client.h"
+#include "proto/runner/client.h"
 #include "daemon/runner/held.h"
 #include "lib/alloc.h"
 

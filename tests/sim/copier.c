@@ -1,7 +1,7 @@
 /* copier.c - simulates holdfast-copy with the real keeper.  It starts, pauses and ends with its holdfastd. */
-#include "arbiter/copywire.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/copy/keeper.h"
-#include "daemon/copy/orders.h"
+#include "proto/copy/orders.h"
 #include "tests/sim/machine.h"
 
 #define COPIER_PAUSE (50 * SIM_MS)

@@ -9,7 +9,7 @@
 #include "daemon/node/message.h"
 #include "daemon/node/planner.h"
 #include "daemon/node/private.h"
-#include "daemon/runner/client.h"
+#include "proto/runner/client.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
 #include "tests/sim/judge.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "arbiter/copyfile.h"
-#include "daemon/copy/seal.h"
+#include "proto/copy/seal.h"
 #include "lib/wire.h"
 #include "tests/sim/judge.h"
 

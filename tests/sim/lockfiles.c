@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 #include "lib/worker.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/system.h"

@@ -4,7 +4,7 @@
 #ifndef SIM_MACHINE_H
 #define SIM_MACHINE_H
 
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 #include "daemon/node/node.h"
 #include "tests/sim/cluster.h"
 

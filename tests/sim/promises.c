@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "arbiter/copywire.h"
+#include "proto/lock/copy_frame.h"
 #include "tests/sim/judge.h"
 
 enum { LOCKS = 8 };

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "arbiter/copytalk.h"
-#include "arbiter/copywire.h"
+#include "arbiter/copy_session.h"
+#include "proto/lock/copy_frame.h"
 #include "tests/locksim/copydisk.h"
 #include "tests/sim/judge.h"
 

@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 #include "lib/log.h"
 #include "lib/socket.h"
 #include "lib/wire.h"

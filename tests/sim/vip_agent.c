@@ -2,7 +2,7 @@
  * the exit code.  The agent's promotion score is left to a constraint. */
 #include <string.h>
 
-#include "daemon/guard/vip_options.h"
+#include "proto/guard/vip_options.h"
 #include "tests/sim/machine.h"
 
 enum { AGENT_SPARE_MS = 2000 }; /* part of the timeout that is reserved for reporting the reason */

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "arbiter/config.h"
-#include "arbiter/key.h"
+#include "proto/lock/config.h"
+#include "proto/lock/key.h"
 
 static void a_whole_file_is_read(void **state)
 {

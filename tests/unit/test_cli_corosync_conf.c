@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "cli/corosync_conf.h"
+#include "proto/conf/corosync_conf.h"
 
 static const char text[] = "# ours\n"
                            "totem {\n"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "arbiter/words.h"
+#include "proto/lock/words.h"
 #include "cli/why_locks.h"
 
 #define KEY "/etc/holdfast/lock-keys/web.key"

@@ -12,11 +12,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "arbiter/copytalk.h"
-#include "arbiter/copywire.h"
+#include "arbiter/copy_session.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/copy/keeper.h"
-#include "daemon/copy/orders.h"
-#include "daemon/copy/seal.h"
+#include "proto/copy/orders.h"
+#include "proto/copy/seal.h"
 #include "lib/wire.h"
 
 #define KEY_ONE "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff\n"

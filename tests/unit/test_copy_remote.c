@@ -9,7 +9,7 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "arbiter/copywire.h"
+#include "proto/lock/copy_frame.h"
 #include "daemon/copy/remote.h"
 
 enum { MESSAGE = 4096, STEPS_MAX = 60000 };

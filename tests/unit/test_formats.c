@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "arbiter/frame.h"
+#include "proto/lock/frame.h"
 #include "daemon/cib/message.h"
 #include "daemon/cib/release.h"
 #include "daemon/cib/replica.h"

@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guardd/config.h"
+#include "proto/conf/guard_conf.h"
 
 #define GOOD "[guard]\ncluster = web\nnode = node1\nserver = 192.0.2.1\nkey = /etc/holdfast/lock.key\n"
 

@@ -9,7 +9,7 @@
 #include <arpa/inet.h>
 #include <cmocka.h>
 
-#include "daemon/guard/gate_map.h"
+#include "proto/guard/gate_map.h"
 
 enum { NOW = 1000 };
 

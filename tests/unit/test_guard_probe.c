@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/address.h"
+#include "proto/guard/address.h"
 #include "daemon/guardd/probe.h"
 
 static const uint8_t own[6] = {2, 0, 0, 0, 0, 1}, other[6] = {2, 0, 0, 0, 0, 0xfa};

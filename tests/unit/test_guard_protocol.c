@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/protocol.h"
+#include "proto/guard/protocol.h"
 
 static struct gate_address address(const char *text)
 {

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "daemon/guard/track.h"
+#include "proto/guard/track.h"
 
 static char text[512], *rest;
 

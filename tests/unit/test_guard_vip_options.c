@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "daemon/guard/vip_options.h"
-#include "daemon/guard/vip_parameters.h"
+#include "proto/guard/vip_options.h"
+#include "proto/guard/vip_parameters.h"
 
 enum { WORDS = 8 };
 

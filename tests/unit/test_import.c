@@ -10,7 +10,7 @@
 #include "agents/ipvs/parameters.h"
 #include "cli/crm/edit.h"
 #include "cli/import/import.h"
-#include "daemon/guard/vip_options.h"
+#include "proto/guard/vip_options.h"
 #include "lib/xml.h"
 
 #define ROUTED(block, address)                                                                               \

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "arbiter/keydir.h"
+#include "proto/lock/keydir.h"
 #include "arbiter/keyring.h"
 
 #define LONG "0123456789012345678901234567890123456789012345678901234567890"

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "arbiter/frame.h"
+#include "proto/lock/frame.h"
 #include "arbiter/record.h"
 
 static struct frame_item items[FRAME_ITEMS_MAX];

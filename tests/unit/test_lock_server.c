@@ -1,6 +1,6 @@
 /* test_lock_server.c - the real lock server on loopback, with friendly and hostile clients.
  *
- * Friendly ones are the real holder (daemon/lease/) over the real connection (daemon/guardd/link.c); hostile
+ * Friendly ones are the real holder (daemon/lease/) over the real connection (proto/lock/link.c); hostile
  * ones are sockets.  Each test starts its own server in a directory of its own. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -27,10 +27,10 @@
 
 #include <cmocka.h>
 
-#include "arbiter/command.h"
-#include "arbiter/copywire.h"
-#include "arbiter/keydir.h"
-#include "daemon/guardd/link.h"
+#include "proto/lock/command.h"
+#include "proto/lock/copy_frame.h"
+#include "proto/lock/keydir.h"
+#include "proto/lock/link.h"
 #include "daemon/lease/lease.h"
 #include "lib/socket.h"
 

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "arbiter/tls.h"
+#include "proto/lock/tls.h"
 
 static const struct lock_keys *find(void *context, const char *cluster, const char *key_id)
 {

@@ -8,7 +8,7 @@
 
 #include "daemon/node/message.h"
 #include "daemon/node/userdata.h"
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 
 /* Numbers, and the lengths in front of texts, are in octal. */
 #define U32(last) "\0\0\0" last

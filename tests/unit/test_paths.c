@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/guardd/server_paths.h"
+#include "proto/conf/server_paths.h"
 #include "lib/durable.h"
 
 #define MS INT64_C(1000000)

@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "arbiter/key.h"
+#include "proto/lock/key.h"
 #include "arbiter/keyring.h"
 #include "lib/hash.h"
 #include "lib/multiply.h"

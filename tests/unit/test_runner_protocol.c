@@ -1,4 +1,4 @@
-/* test_runner_protocol.c - unit tests of daemon/runner/protocol.c: every frame there and back, every limit.
+/* test_runner_protocol.c - unit tests of proto/runner/protocol.c: every frame there and back, every limit.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/runner/protocol.h"
+#include "proto/runner/protocol.h"
 
 static struct operation sample_call(void)
 {

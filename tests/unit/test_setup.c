@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "cli/corosync_conf.h"
+#include "proto/conf/corosync_conf.h"
 #include "setup/corosync_key.h"
 #include "setup/plan.h"
 #include "setup/succession.h"

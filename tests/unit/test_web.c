@@ -12,7 +12,7 @@
 
 #include "web/core/admission.h"
 #include "web/core/commands.h"
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 #include "web/core/dns.h"
 #include "web/core/outlook.h"
 #include "web/core/page.h"

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "agents/ipvs/client.h"
+#include "proto/checkd/client.h"
 #include "lib/buf.h"
 #include "lib/control.h"
 #include "lib/socket.h"
@@ -15,7 +15,7 @@
 #include "web/broker/run.h"
 #include "web/clock.h"
 #include "web/core/services.h"
-#include "web/core/settings.h"
+#include "proto/conf/web_settings.h"
 
 /* The resource's id is appended; see agents/agent.sh. */
 #define HAPROXY_FOLDERS "/run/resource-agents/holdfast-haproxy-"

@@ -21,7 +21,7 @@
 
 #include <stdbool.h>
 
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 #include "web/core/json.h"
 
 #define BROKER_SOCKET WEB_RUNDIR "/broker.sock"

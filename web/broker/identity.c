@@ -17,9 +17,9 @@
 #include "lib/log.h"
 #include "lib/random.h"
 #include "lib/xml.h"
-#include "setup/hex.h"
-#include "web/core/config.h"
-#include "web/core/settings.h"
+#include "lib/hex.h"
+#include "proto/conf/web_conf.h"
+#include "proto/conf/web_settings.h"
 
 #define CLUSTER_ACCOUNT "hacluster"
 #define SESSIONS WEB_RUNDIR "/session-"

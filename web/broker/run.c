@@ -5,7 +5,7 @@
 #include <ftw.h>
 #include <string.h>
 
-#include "cli/program.h"
+#include "lib/process/program.h"
 #include "lib/control.h"
 #include "lib/durable.h"
 #include "lib/xml.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 
 bool admission_knows_host(const char *host, const char *names)
 {

@@ -4,9 +4,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 #include "web/core/services.h"
-#include "web/core/settings.h"
+#include "proto/conf/web_settings.h"
 
 struct directory {
     json_t *said[SOURCES];

@@ -5,7 +5,7 @@
 #include <ldns/ldns.h>
 #include <string.h>
 
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 
 enum {
     TTL_S = 1,

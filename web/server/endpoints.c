@@ -6,7 +6,7 @@
 
 #include "lib/ini.h"
 #include "web/clock.h"
-#include "web/core/settings.h"
+#include "proto/conf/web_settings.h"
 #include "web/server/job.h"
 
 enum { WAIT_MOST_S = 300, ETAG_DIGITS = 16, SWEEP_TICKS = 10 };

@@ -8,7 +8,7 @@
 #include "lib/ini.h"
 #include "web/clock.h"
 #include "web/core/dialogs.h"
-#include "web/core/settings.h"
+#include "proto/conf/web_settings.h"
 #include "web/server/job.h"
 
 #define COOKIE "holdfast"

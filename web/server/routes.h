@@ -3,7 +3,7 @@
 #define WEB_ROUTES_H
 
 #include "web/core/admission.h"
-#include "web/core/config.h"
+#include "proto/conf/web_conf.h"
 #include "web/server/endpoints.h"
 #include "web/server/views.h"
 
