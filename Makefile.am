@@ -52,7 +52,7 @@ include daemon/guard/module.am
 include daemon/guardd/module.am
 include daemon/vrrp/module.am
 include agents/module.am
-include agents/ipvs/module.am
+include daemon/checkd/module.am
 include fence/module.am
 include cli/module.am
 if WEB

@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/ipvs/agent.h"
-#include "agents/ipvs/dialogue.h"
-#include "agents/ipvs/service.h"
+#include "daemon/checkd/check/agent.h"
+#include "daemon/checkd/check/protocol.h"
+#include "daemon/checkd/service/service.h"
 #include "lib/alloc.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -6,8 +6,8 @@
 #include <assert.h>
 #include <string.h>
 
-#include "agents/ipvs/connections.h"
-#include "agents/ipvs/learner.h"
+#include "daemon/checkd/kernel/connections.h"
+#include "daemon/checkd/kernel/sync_bootstrap.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -13,8 +13,8 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-#include "agents/ipvs/firewall.h"
-#include "agents/ipvs/rules.h"
+#include "daemon/checkd/kernel/firewall.h"
+#include "daemon/checkd/kernel/nft_rules.h"
 #include "lib/alloc.h"
 
 static qb_loop_t *loop;

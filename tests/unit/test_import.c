@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "agents/ipvs/parameters.h"
+#include "daemon/checkd/service/parameters.h"
 #include "cli/crm/edit.h"
 #include "cli/import/import.h"
 #include "proto/guard/vip_options.h"

@@ -11,8 +11,8 @@
 #include <cmocka.h>
 #include <linux/ip_vs.h>
 
-#include "agents/ipvs/file_check.h"
-#include "agents/ipvs/pool.h"
+#include "daemon/checkd/check/file_check.h"
+#include "daemon/checkd/service/pool.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
 

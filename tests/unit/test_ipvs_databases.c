@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "agents/ipvs/dialogue.h"
-#include "agents/ipvs/scram.h"
-#include "agents/ipvs/service.h"
+#include "daemon/checkd/check/protocol.h"
+#include "daemon/checkd/check/scram.h"
+#include "daemon/checkd/service/service.h"
 
 struct talk {
     const char *check, *answer;

@@ -1,4 +1,4 @@
-/* test_ipvs_dialogue.c - unit tests of the health check protocols (agents/ipvs/dialogue.h).
+/* test_ipvs_dialogue.c - unit tests of the health check protocols (daemon/checkd/check/protocol.h).
  *
  * Each answer must give the same verdict when it arrives whole, byte by byte, and in pieces of three
  * bytes. */
@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "agents/ipvs/dialogue.h"
+#include "daemon/checkd/check/protocol.h"
 #include "lib/alloc.h"
 
 static struct check *read_check(const char *text)

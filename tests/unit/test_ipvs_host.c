@@ -11,10 +11,10 @@
 #include <cmocka.h>
 #include <linux/ip_vs.h>
 
-#include "agents/ipvs/connections.h"
-#include "agents/ipvs/detour.h"
-#include "agents/ipvs/learner.h"
-#include "agents/ipvs/rules.h"
+#include "daemon/checkd/kernel/connections.h"
+#include "daemon/checkd/check/via_service.h"
+#include "daemon/checkd/kernel/sync_bootstrap.h"
+#include "daemon/checkd/kernel/nft_rules.h"
 #include "lib/alloc.h"
 
 /* --- connections --- */

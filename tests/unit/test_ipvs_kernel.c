@@ -1,4 +1,4 @@
-/* test_ipvs_kernel.c - tests agents/ipvs/exchange.h against a simulated kernel, and compares its messages
+/* test_ipvs_kernel.c - tests daemon/checkd/kernel/request_queue.h against a simulated kernel, and compares its messages
  * with those of ipvsadm. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,10 +14,10 @@
 #include <linux/ip_vs.h>
 #include <netlink/msg.h>
 
-#include "agents/ipvs/exchange.h"
-#include "agents/ipvs/message.h"
-#include "agents/ipvs/pool.h"
-#include "agents/ipvs/repairs.h"
+#include "daemon/checkd/kernel/request_queue.h"
+#include "daemon/checkd/kernel/message.h"
+#include "daemon/checkd/service/pool.h"
+#include "daemon/checkd/kernel/repairs.h"
 #include "lib/alloc.h"
 
 enum { FAMILY = 30 };

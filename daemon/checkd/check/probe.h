@@ -1,0 +1,51 @@
+/* probe.h - runs health checks: connections, requests and scripts.
+ *
+ * This is the shell of schedule.h.  Thousands of probes may run at once.  Each reports one result unless it is
+ * cancelled. */
+#ifndef HF_CHECKD_CHECK_PROBE_H
+#define HF_CHECKD_CHECK_PROBE_H
+
+#include <time.h>
+
+#include "daemon/checkd/check/schedule.h"
+
+struct prober;
+
+enum probe_outcome {
+    PROBE_GOOD,
+    PROBE_BAD,
+    PROBE_IMPOSSIBLE, /* a local problem, such as a lack of descriptors, memory or ports */
+};
+
+/* reason is NULL on success, and weight is as in checks_result().  The job's probe has ended, so a new one
+ * may be started. */
+typedef void probe_result(void *context, struct check_job *job, enum probe_outcome outcome,
+                          const char *reason, int weight);
+
+static inline int64_t probe_now_ms(void)
+{
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+struct prober *prober_new(probe_result *result, void *context);
+/* Cancels all probes.  Accepts NULL. */
+void prober_free(struct prober *prober);
+
+/* Readable when prober_turn() has something to do. */
+int prober_fd(const struct prober *prober);
+/* Makes prober_fd() readable at the given time (CLOCK_MONOTONIC, ms; INT64_MAX: never). */
+void prober_wake(struct prober *prober, int64_t at);
+/* Processes events and reports results.  Waits at most wait_ms for the first event. */
+void prober_turn(struct prober *prober, int wait_ms);
+
+/* Starts a probe.  The result may be reported before this function returns. */
+void probe_begin(struct prober *prober, struct check_job *job);
+/* Ends a probe that has timed out.  Its result is reported now or in a later turn. */
+void probe_expire(struct prober *prober, struct check_job *job);
+/* Cancels the job's probe, if it has one, without reporting a result. */
+void probe_cancel(struct prober *prober, struct check_job *job);
+
+#endif

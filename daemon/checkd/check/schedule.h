@@ -1,0 +1,73 @@
+/* schedule.h - schedules health checks and turns their results into verdicts.
+ *
+ * Pure: takes the time and results, and returns the jobs to run.  Identical checks run once, however many
+ * services use them.  Checks are due at absolute times that are spread over their interval, so a late answer
+ * does not shift the schedule. */
+#ifndef HF_CHECKD_CHECK_SCHEDULE_H
+#define HF_CHECKD_CHECK_SCHEDULE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "daemon/checkd/check/agent.h"
+#include "daemon/checkd/check/definition.h"
+#include "daemon/checkd/check/via_service.h"
+
+enum verdict { VERDICT_NONE, VERDICT_GOOD, VERDICT_BAD };
+
+/* One check of one server.  Callers may read it, except for the private members that begin with `its_'. */
+struct check_job {
+    struct check *check;
+    struct endpoint at;
+    struct detour detour;
+    enum verdict verdict;
+    int weight;       /* set by a script, or -1; for a file with add-weight, the signed amount to add */
+    char *reason;     /* why the last check failed; cleared when the server is good */
+    int64_t since;    /* when the verdict last changed, ms */
+    int64_t answered; /* time of the last answer, ms; 0: none yet */
+    uint32_t took_ms; /* duration of the last check */
+    void *probe;      /* belongs to the shell; set while the check is running */
+
+    struct check_job *agent; /* the accompanying agent job, or NULL; its reason is its last report */
+    struct agent_state said; /* agent jobs only: the reported state */
+
+    struct check_way *its_way;
+    char *its_key;
+    int64_t its_due, its_planned, its_begin;
+    uint32_t its_failures, its_successes, its_falls;
+    size_t its_place; /* in the heap */
+    void **its_users;
+    size_t its_user_count, its_user_capacity;
+};
+
+struct checks;
+
+/* drop() is called when a running job loses its last user, before the job is freed. */
+struct checks *checks_new(void (*drop)(void *context, struct check_job *job), void *context);
+/* All jobs must have been released. */
+void checks_free(struct checks *checks);
+
+/* Finds or creates the job that checks server, and adds user to it.  A job is freed with its last user. */
+struct check_job *checks_hold(struct checks *checks, struct check *check, const struct endpoint *server,
+                              void *user, int64_t now);
+/* Like checks_hold(), but the check takes the detour if there is one. */
+struct check_job *checks_hold_through(struct checks *checks, struct check *check,
+                                      const struct endpoint *server, const struct detour *detour, void *user,
+                                      int64_t now);
+void checks_release(struct checks *checks, struct check_job *job, void *user);
+/* The users of a check, borrowed. */
+void *const *check_users(const struct check_job *job, size_t *count);
+
+/* Returns the next job that is due, or NULL.  If its probe is not NULL, the job has timed out and the caller
+ * must report the result. */
+struct check_job *checks_next(struct checks *checks, int64_t now);
+/* When checks_next() must be called again; INT64_MAX for never. */
+int64_t checks_deadline(const struct checks *checks);
+
+/* Records a result.  reason is NULL on success, and weight is as in struct check_job.  For an agent, weight
+ * is 0 if reason is its report, and -1 if it was silent.  Returns true if the job's users see a change. */
+bool checks_result(struct checks *checks, struct check_job *job, const char *reason, int weight, int64_t now);
+/* Reschedules a check that could not run because of a local problem.  The server keeps its verdict. */
+void checks_postpone(struct checks *checks, struct check_job *job, const char *reason, int64_t now);
+
+#endif

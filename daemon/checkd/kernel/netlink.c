@@ -1,0 +1,217 @@
+/* netlink.c - see netlink.h. */
+#include "daemon/checkd/kernel/netlink.h"
+
+#include <errno.h>
+#include <linux/ip_vs.h>
+#include <netlink/genl/ctrl.h>
+#include <netlink/genl/genl.h>
+#include <netlink/netlink.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "lib/alloc.h"
+
+enum {
+    MESSAGE_MOST = 64 * 1024,
+    RECEIVE_BUFFER = 1024 * 1024, /* for the answers to changes, and to a dump */
+    AGAIN_MS = 1000,              /* after a failure to open the socket */
+};
+
+struct kernel {
+    qb_loop_t *loop;
+    struct exchange *exchange;
+    struct nl_sock *socket; /* NULL until it can be reopened */
+    uint16_t family;
+    bool sends; /* a send is scheduled */
+    qb_loop_timer_handle timer;
+    char bytes[MESSAGE_MOST] __attribute__((aligned(NLMSG_ALIGNTO)));
+};
+
+static int64_t now_ms(void)
+{
+    struct timespec now;
+
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+/* --- the socket --- */
+
+static int32_t on_readable(int32_t fd, int32_t events, void *context);
+
+static void close_socket(struct kernel *kernel)
+{
+    if (kernel->socket == NULL)
+        return;
+    qb_loop_poll_del(kernel->loop, nl_socket_get_fd(kernel->socket));
+    nl_socket_free(HF_STEAL(kernel->socket));
+}
+
+/* Loads the module if necessary.  Returns 0 or a libnl error. */
+static int open_socket(struct kernel *kernel)
+{
+    struct nl_sock *socket = nl_socket_alloc();
+    const int room = RECEIVE_BUFFER;
+    int result;
+
+    if (socket == NULL)
+        abort();
+    result = genl_connect(socket);
+    if (result == 0)
+        result = genl_ctrl_resolve(socket, IPVS_GENL_NAME);
+    if (result < 0) {
+        nl_socket_free(socket);
+        return result;
+    }
+    kernel->family = (uint16_t)result;
+    setsockopt(nl_socket_get_fd(socket), SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
+    nl_socket_set_nonblocking(socket);
+    qb_loop_poll_add(kernel->loop, QB_LOOP_HIGH, nl_socket_get_fd(socket), POLLIN, kernel, on_readable);
+    kernel->socket = socket;
+    return 0;
+}
+
+/* Reopens the socket to discard stale answers.  A reloaded module may also have a new family id. */
+static void begin_afresh(struct kernel *kernel, const char *why)
+{
+    close_socket(kernel);
+    open_socket(kernel);
+    exchange_lose(kernel->exchange, kernel->family, why);
+}
+
+/* --- time --- */
+
+static void on_time(void *context);
+
+static void arm(struct kernel *kernel)
+{
+    int64_t now = now_ms(), due = exchange_deadline(kernel->exchange);
+
+    qb_loop_timer_del(kernel->loop, kernel->timer);
+    kernel->timer = 0;
+    if (kernel->socket == NULL)
+        due = now + AGAIN_MS;
+    if (due < INT64_MAX)
+        qb_loop_timer_add(kernel->loop, QB_LOOP_HIGH, (uint64_t)(due > now ? due - now : 1) * 1000000, kernel,
+                          on_time, &kernel->timer);
+}
+
+static void on_time(void *context)
+{
+    struct kernel *kernel = context;
+
+    kernel->timer = 0;
+    begin_afresh(kernel, kernel->socket == NULL ? "IPVS went away" : "no answer");
+    arm(kernel);
+}
+
+/* --- messages --- */
+
+static void send_queued(void *context)
+{
+    struct kernel *kernel = context;
+    struct sockaddr_nl to = {.nl_family = AF_NETLINK};
+    struct hf_buf out = {0};
+    struct iovec part;
+    struct msghdr header = {.msg_name = &to, .msg_namelen = sizeof(to), .msg_iov = &part, .msg_iovlen = 1};
+    ssize_t sent = 0;
+
+    kernel->sends = false;
+    if (kernel->socket != NULL)
+        exchange_send(kernel->exchange, now_ms(), &out);
+    part = (struct iovec){out.data, out.length};
+    if (out.length > 0)
+        sent = sendmsg(nl_socket_get_fd(kernel->socket), &header, 0);
+    hf_buf_free(&out);
+    if (sent < 0)
+        begin_afresh(kernel, strerror(errno));
+    arm(kernel);
+}
+
+/* Defers sending to the end of this loop iteration, so that requests are batched. */
+static void send_soon(struct kernel *kernel)
+{
+    if (!kernel->sends)
+        kernel->sends = qb_loop_job_add(kernel->loop, QB_LOOP_HIGH, kernel, send_queued) == 0;
+}
+
+/* Whether there was a message. */
+static bool receive(struct kernel *kernel, int fd)
+{
+    struct iovec part = {kernel->bytes, sizeof(kernel->bytes)};
+    struct msghdr header = {.msg_iov = &part, .msg_iovlen = 1};
+    ssize_t got = recvmsg(fd, &header, MSG_DONTWAIT | MSG_TRUNC);
+
+    if (got >= 0 && got <= (ssize_t)sizeof(kernel->bytes)) {
+        exchange_take(kernel->exchange, kernel->bytes, (size_t)got);
+        return true;
+    }
+    if (got >= 0)
+        begin_afresh(kernel, "a message was too long");
+    else if (errno != EAGAIN && errno != EINTR)
+        begin_afresh(kernel, strerror(errno));
+    return false;
+}
+
+/* The kernel answers each change with a separate message.  All answers are read before more is sent.
+ * Otherwise each answer would make room for one change, and changes would no longer be batched. */
+static int32_t on_readable(int32_t fd, int32_t events, void *context)
+{
+    struct kernel *kernel = context;
+
+    while (receive(kernel, fd) && exchange_deadline(kernel->exchange) < INT64_MAX)
+        continue;
+    send_queued(kernel);
+    return 0;
+}
+
+void kernel_change(struct kernel *kernel, enum table_change change, const struct table_service *service,
+                   const struct table_server *server)
+{
+    exchange_change(kernel->exchange, change, service, server);
+    send_soon(kernel);
+}
+
+void kernel_read(struct kernel *kernel)
+{
+    exchange_read(kernel->exchange);
+    send_soon(kernel);
+}
+
+bool kernel_idle(const struct kernel *kernel)
+{
+    return exchange_is_idle(kernel->exchange);
+}
+
+/* --- creation and cleanup --- */
+
+struct hf_error *kernel_open(qb_loop_t *loop, const struct exchange_hooks *hooks, void *context,
+                             struct kernel **result)
+{
+    struct kernel *kernel = hf_calloc(1, sizeof(*kernel));
+    int error;
+
+    kernel->loop = loop;
+    error = open_socket(kernel);
+    if (error < 0) {
+        free(kernel);
+        return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s), expected module ip_vs",
+                            nl_geterror(error));
+    }
+    kernel->exchange = exchange_new(kernel->family, hooks, context);
+    *result = kernel;
+    return NULL;
+}
+
+void kernel_close(struct kernel *kernel)
+{
+    if (kernel == NULL)
+        return;
+    qb_loop_timer_del(kernel->loop, kernel->timer);
+    qb_loop_job_del(kernel->loop, QB_LOOP_HIGH, kernel, send_queued);
+    close_socket(kernel);
+    exchange_free(kernel->exchange);
+    free(kernel);
+}

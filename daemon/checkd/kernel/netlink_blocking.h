@@ -1,0 +1,27 @@
+/* netlink_blocking.h - synchronous requests to the kernel's IPVS, which answers before the send returns.
+ *
+ * Use this for infrequent requests, and request_queue.h for the table. */
+#ifndef HF_CHECKD_KERNEL_NETLINK_BLOCKING_H
+#define HF_CHECKD_KERNEL_NETLINK_BLOCKING_H
+
+#include "daemon/checkd/kernel/message.h"
+
+struct nl_sock;
+
+/* family and sequence are for the next message. */
+struct talk {
+    struct nl_sock *socket;
+    uint16_t family;
+    uint32_t sequence;
+};
+
+/* HF_REFUSED: this kernel has no IPVS. */
+struct hf_error *talk_open(struct talk *talk) HF_MUST_CHECK;
+/* Suitable for HF_CLEANUP.  Accepts a talk that was not opened. */
+void talk_close(struct talk *talk);
+/* Sends message and empties it.  take() receives the answers, and may be NULL.  Returns 0 or an errno
+ * value. */
+int talk_say(struct talk *talk, struct hf_buf *message,
+             void (*take)(void *context, const struct nlmsghdr *answer), void *context);
+
+#endif
