@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/node/mailbox.h"
+#include "daemon/node/alert/mailbox.h"
 #include "lib/child.h"
 #include "lib/log.h"
 #include "lib/secret.h"

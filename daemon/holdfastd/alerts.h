@@ -7,7 +7,7 @@
 
 #include <qb/qbloop.h>
 
-#include "daemon/node/alert.h"
+#include "daemon/node/alert/alert.h"
 
 struct alerter;
 

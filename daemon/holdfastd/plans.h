@@ -1,14 +1,14 @@
 /* plans.h - the thread in which the scheduler runs.
  *
  * Shell.  A run over thousands of resources would keep the daemon from answering corosync and its clients for
- * a good part of a second.  Jobs (daemon/node/planner.h) are done in their order by one thread that has its
+ * a good part of a second.  Jobs (daemon/node/coordinator/planner.h) are done in their order by one thread that has its
  * own copy of the CIB; what came of them is told on the loop. */
 #ifndef HF_PLANS_H
 #define HF_PLANS_H
 
 #include <qb/qbloop.h>
 
-#include "daemon/node/planner.h"
+#include "daemon/node/coordinator/planner.h"
 
 struct plans;
 

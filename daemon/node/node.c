@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "daemon/node/alert.h"
+#include "daemon/node/alert/alert.h"
 #include "daemon/node/private.h"
 
 enum { LEAVE_LIMIT_MS = 20 * 60 * 1000 /* Pacemaker's shutdown-escalation */ };

@@ -112,7 +112,7 @@ struct node_own_lock {
     const char *holder; /* who else has it, as far as is known; "" */
 };
 
-/* The lock servers that the nodes are for each other, as far as this machine knows (daemon/node/servers.c).  The texts
+/* The lock servers that the nodes are for each other, as far as this machine knows (daemon/node/quorum/servers.c).  The texts
  * are the shell's: the node only hands them on. */
 struct node_servers {
     const char *kept;   /* what NODE_TAKE_SERVERS said last, in whichever life of the daemon; "" */
@@ -269,7 +269,7 @@ enum node_effect_type {
     NODE_FENCE,        /* run fence agent resource with bytes as its input, for at most interval_ms */
     NODE_FENCE_FORGET, /* the run called ticket is not wanted any more */
     NODE_PLAN,         /* planner_run() job beside the node; answer with NODE_PLANNED */
-    NODE_ALERT,        /* run the agent of alert, or put its text into a mail (daemon/node/alert.h) */
+    NODE_ALERT,        /* run the agent of alert, or put its text into a mail (daemon/node/alert/alert.h) */
     NODE_TELL,         /* a member asks what bytes say, about this machine; answer with NODE_TOLD */
     NODE_REMEMBER,     /* bytes, <transient_attributes> or "", are for the next incarnation of the daemon */
     NODE_LOG,          /* bytes are a line for the log, of syslog priority level */

@@ -1,5 +1,5 @@
 /* replication.c - the node's side of the CIB's replica: steps it, and turns its updates into effects. */
-#include "daemon/node/alert.h"
+#include "daemon/node/alert/alert.h"
 #include "daemon/node/private.h"
 
 /* The others need not wait for the lock: nothing runs here any more. */

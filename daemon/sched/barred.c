@@ -1,7 +1,7 @@
 /* barred.c - lists the old failures that keep resources off nodes.
  *
  * A failure counts against a node until it is cleared.  The coordinator clears the failures listed here when
- * they are due for a retry (daemon/node/recovery.c). */
+ * they are due for a retry (daemon/node/coordinator/recovery.c). */
 #include "daemon/sched/model.h"
 
 struct barred_list {

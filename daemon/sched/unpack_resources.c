@@ -195,7 +195,7 @@ static xmlNode *apply_template(struct run *run, xmlNode *xml)
 /* --- one resource --- */
 
 /* What must be there before the resource may be started: nothing, quorum, fencing, unfencing.  A lease comes
- * on top of what is asked for by default, and is the node's to get (daemon/node/leases.c). */
+ * on top of what is asked for by default, and is the node's to get (daemon/node/local/leases.c). */
 static void unpack_requires(struct run *run, struct resource *rsc)
 {
     const char *value = sc_attr(&rsc->meta, "requires");

@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/node/planner.h"
+#include "daemon/node/coordinator/planner.h"
 #include "lib/xml.h"
 
 static void must(struct hf_error *error)

@@ -5,9 +5,9 @@
 
 #include "daemon/holdfastd/arrange.h"
 #include "daemon/holdfastd/copies.h"
-#include "daemon/node/alert.h"
+#include "daemon/node/alert/alert.h"
 #include "daemon/node/message.h"
-#include "daemon/node/planner.h"
+#include "daemon/node/coordinator/planner.h"
 #include "daemon/node/private.h"
 #include "proto/runner/client.h"
 #include "daemon/sched/history.h"

@@ -1,4 +1,4 @@
-/* test_alert.c - unit tests of daemon/node/alert.h and mailbox.h: recipients and the timing of mails. */
+/* test_alert.c - unit tests of daemon/node/alert/alert.h and mailbox.h: recipients and the timing of mails. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/node/mailbox.h"
+#include "daemon/node/alert/mailbox.h"
 #include "lib/xml.h"
 
 enum { CALLS_MAX = 16 };

@@ -1,4 +1,4 @@
-/* test_node_rename.c - tests daemon/node/rename.h.  A node that is renamed in corosync.conf ends up with one
+/* test_node_rename.c - tests daemon/node/coordinator/rename.h.  A node that is renamed in corosync.conf ends up with one
  * name in the configuration. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "daemon/node/private.h"
-#include "daemon/node/rename.h"
+#include "daemon/node/coordinator/rename.h"
 
 static void change(struct cib_document *document, const char *text)
 {

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "daemon/node/message.h"
-#include "daemon/node/userdata.h"
+#include "daemon/node/local/userdata.h"
 #include "proto/runner/protocol.h"
 
 /* Numbers, and the lengths in front of texts, are in octal. */

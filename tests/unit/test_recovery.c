@@ -8,7 +8,7 @@
 #include <libxml/parser.h>
 #include <string.h>
 
-#include "daemon/node/recovery.h"
+#include "daemon/node/coordinator/recovery.h"
 
 enum { WALL = 1800000000 };
 

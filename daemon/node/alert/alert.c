@@ -1,0 +1,331 @@
+/* alert.c - see alert.h. */
+#include "daemon/node/alert/alert.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "daemon/sched/sched.h"
+#include "lib/xml.h"
+
+enum { TIMEOUT_MS = 30000, TIMEOUT_MAX_MS = 3600000 };
+
+#define TIMESTAMP_FORMAT "%H:%M:%S.%06N"
+
+static const struct {
+    const char *name, *select;
+} kinds[] = {
+    [ALERT_NODE] = {"node", "select_nodes"},
+    [ALERT_FENCING] = {"fencing", "select_fencing"},
+    [ALERT_RESOURCE] = {"resource", "select_resources"},
+    [ALERT_ATTRIBUTE] = {"attribute", "select_attributes"},
+};
+
+/* --- words --- */
+
+const char *alert_result_text(int64_t status, int64_t rc)
+{
+    static const struct {
+        int code;
+        const char *text;
+    } codes[] = {{0, "OK"},
+                 {1, "Error occurred"},
+                 {2, "Invalid parameter"},
+                 {3, "Unimplemented"},
+                 {4, "Insufficient privileges"},
+                 {5, "Not installed"},
+                 {6, "Not configured"},
+                 {7, "Not running"},
+                 {8, "Promoted"},
+                 {9, "Failed in promoted role"},
+                 {190, "Service is active but might fail soon"},
+                 {191, "Service is promoted but might fail soon"}};
+    static const char *const statuses[] = {
+        "complete",          "Cancelled",     "Timed Out",
+        "Not supported",     "Error",         "Hard error",
+        "Fatal error",       "Not installed", "Internal communication failure",
+        "Cannot execute now"};
+
+    if (status != 0)
+        return status > 0 && status < (int64_t)HF_ARRAY_LENGTH(statuses) ? statuses[status] : "Unknown";
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
+        if (codes[i].code == rc)
+            return codes[i].text;
+    return "Unknown exit status";
+}
+
+static const char *result_text(const struct alert_event *event)
+{
+    return event->desc != NULL ? event->desc : alert_result_text(event->status, event->rc);
+}
+
+static char *event_text(const struct alert_event *event)
+{
+    switch (event->kind) {
+    case ALERT_NODE:
+        return hf_asprintf("Node %s is now %s", event->node, event->desc);
+    case ALERT_FENCING:
+        return hf_asprintf("Fencing: %s", event->desc);
+    case ALERT_RESOURCE:
+        return hf_asprintf("%s of %s on %s: %s", event->task, event->resource, event->node,
+                           result_text(event));
+    case ALERT_ATTRIBUTE:
+        return event->value == NULL
+                   ? hf_asprintf("Attribute %s of %s was removed", event->name, event->node)
+                   : hf_asprintf("Attribute %s of %s is now %s", event->name, event->node, event->value);
+    }
+    return hf_strdup("");
+}
+
+/* --- what an alert wants --- */
+
+static bool names_attribute(const xmlNode *select, const char *name)
+{
+    if (name == NULL || hf_xml_child(select, "attribute") == NULL)
+        return true;
+    HF_XML_EACH (attribute, select, "attribute")
+        if (strcmp(hf_xml_get_or(attribute, "name", ""), name) == 0)
+            return true;
+    return false;
+}
+
+/* An alert without a selection receives everything except attribute events. */
+static bool wants(const xmlNode *alert, enum alert_kind kind, const char *name)
+{
+    const xmlNode *select = hf_xml_child(alert, "select");
+    const xmlNode *chosen = hf_xml_child(select, kinds[kind].select);
+
+    if (hf_xml_child(select, NULL) == NULL)
+        return kind != ALERT_ATTRIBUTE;
+    return chosen != NULL && (kind != ALERT_ATTRIBUTE || names_attribute(chosen, name));
+}
+
+bool alert_wanted(const xmlNode *alerts, enum alert_kind kind, const char *name)
+{
+    HF_XML_EACH (alert, alerts, "alert")
+        if (wants(alert, kind, name))
+            return true;
+    return false;
+}
+
+/* --- settings --- */
+
+static bool counts(const struct alert_reader *reader, const xmlNode *set)
+{
+    return hf_xml_child(set, "rule") == NULL ||
+           (reader->applies != NULL && reader->applies(reader->context, set));
+}
+
+/* The first set that has the attribute wins, as everywhere in the CIB. */
+static const char *meta(const struct alert_reader *reader, const xmlNode *element, const char *name,
+                        const char *missing)
+{
+    HF_XML_EACH (set, element, "meta_attributes") {
+        if (!counts(reader, set))
+            continue;
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
+                return hf_xml_get_or(pair, "value", missing);
+    }
+    return missing;
+}
+
+/* A recipient's own setting, else its alert's. */
+static const char *setting(const struct alert_reader *reader, const xmlNode *alert, const xmlNode *recipient,
+                           const char *name, const char *missing)
+{
+    return meta(reader, recipient, name, meta(reader, alert, name, missing));
+}
+
+static bool enabled(const struct alert_reader *reader, const xmlNode *element)
+{
+    bool value = true;
+
+    hf_parse_bool(meta(reader, element, "enabled", NULL), &value);
+    return value;
+}
+
+static uint32_t timeout_of(const struct alert_reader *reader, const xmlNode *alert, const xmlNode *recipient)
+{
+    int64_t ms;
+
+    if (!sched_parse_interval(setting(reader, alert, recipient, "timeout", "30s"), &ms) || ms <= 0)
+        return TIMEOUT_MS;
+    return ms < TIMEOUT_MAX_MS ? (uint32_t)ms : TIMEOUT_MAX_MS;
+}
+
+/* --- the environment --- */
+
+static struct alert_variable *find(const struct alert_call *call, const char *name)
+{
+    for (uint32_t i = 0; i < call->n_env; i++)
+        if (strcmp(call->env[i].name, name) == 0)
+            return &call->env[i];
+    return NULL;
+}
+
+const char *alert_call_get(const struct alert_call *call, const char *name, const char *missing)
+{
+    const struct alert_variable *pair = find(call, name);
+
+    return pair == NULL ? missing : pair->value;
+}
+
+static void put(struct alert_call *call, const char *name, const char *value)
+{
+    struct alert_variable *pair = find(call, name);
+
+    if (pair == NULL) {
+        call->env = hf_realloc(call->env, call->n_env + 1, sizeof(*call->env));
+        pair = &call->env[call->n_env++];
+        *pair = (struct alert_variable){.name = hf_strdup(name)};
+    }
+    free(pair->value);
+    pair->value = hf_strdup(value == NULL ? "" : value);
+}
+
+/* Scripts that were written for ocf:pacemaker:ClusterMon read CRM_notify_*. */
+static void put_fact(struct alert_call *call, const char *name, const char *value)
+{
+    HF_CLEANUP(hf_freep) char *alert = hf_asprintf("CRM_alert_%s", name);
+    HF_CLEANUP(hf_freep) char *notify = hf_asprintf("CRM_notify_%s", name);
+
+    put(call, alert, value);
+    put(call, notify, value);
+}
+
+static void put_number(struct alert_call *call, const char *name, int64_t value)
+{
+    char text[24];
+
+    snprintf(text, sizeof(text), "%" PRId64, value);
+    put_fact(call, name, text);
+}
+
+static void put_event(struct alert_call *call, const struct alert_event *event)
+{
+    put_fact(call, "kind", kinds[event->kind].name);
+    put_fact(call, "version", HF_VERSION);
+    put_fact(call, "recipient", call->recipient);
+    put_fact(call, "node", event->node);
+    switch (event->kind) {
+    case ALERT_NODE:
+        put_fact(call, "nodeid", event->node_id);
+        put_fact(call, "desc", event->desc);
+        break;
+    case ALERT_FENCING:
+        put_fact(call, "task", event->task);
+        put_fact(call, "desc", event->desc);
+        put_number(call, "rc", event->rc);
+        break;
+    case ALERT_RESOURCE:
+        put_fact(call, "rsc", event->resource);
+        put_fact(call, "task", event->task);
+        put_fact(call, "desc", result_text(event));
+        put_number(call, "interval", event->interval_ms);
+        put_number(call, "target_rc", event->target_rc);
+        put_number(call, "status", event->status);
+        put_number(call, "rc", event->rc);
+        put_number(call, "exec_time", event->exec_time_ms);
+        break;
+    case ALERT_ATTRIBUTE:
+        put_fact(call, "nodeid", event->node_id);
+        put_fact(call, "attribute_name", event->name);
+        put_fact(call, "attribute_value", event->value);
+        break;
+    }
+}
+
+/* The first set that has a name wins within an element. */
+static void put_settings(const struct alert_reader *reader, struct alert_call *call, const xmlNode *element)
+{
+    for (const xmlNode *set = element == NULL ? NULL : element->last; set != NULL; set = set->prev) {
+        if (!hf_xml_is(set, "instance_attributes") || !counts(reader, set))
+            continue;
+        HF_XML_EACH (pair, set, "nvpair") {
+            const char *name = hf_xml_get_or(pair, "name", "");
+
+            if (*name != '\0' && strchr(name, '=') == NULL)
+                put(call, name, hf_xml_get(pair, "value"));
+        }
+    }
+}
+
+/* --- calls --- */
+
+/* recipient is the <recipient> element, or NULL.  to is the recipient value for the call. */
+static void make_call(const struct alert_reader *reader, const struct alert_event *event,
+                      const xmlNode *alert, const xmlNode *recipient, const char *to)
+{
+    struct alert_call *call = hf_calloc(1, sizeof(*call));
+
+    call->alert = hf_strdup(hf_xml_get_or(alert, "id", ""));
+    call->path = hf_strdup(hf_xml_get_or(alert, "path", ""));
+    call->recipient = hf_strdup(to);
+    call->timestamp_format =
+        hf_strdup(setting(reader, alert, recipient, "timestamp-format", TIMESTAMP_FORMAT));
+    call->timeout_ms = timeout_of(reader, alert, recipient);
+    call->text = event_text(event);
+    put_event(call, event);
+    put_settings(reader, call, alert);
+    put_settings(reader, call, recipient);
+    reader->take(reader->context, call);
+}
+
+/* Successful monitors are not worth a mail. */
+static bool is_routine(const struct alert_event *event)
+{
+    return event->kind == ALERT_RESOURCE && strcmp(event->task, "monitor") == 0 && event->status == 0 &&
+           event->rc == event->target_rc;
+}
+
+static void make_mail(const struct alert_reader *reader, const struct alert_event *event,
+                      const xmlNode *alert)
+{
+    struct hf_buf to = {0};
+
+    HF_XML_EACH (recipient, alert, "recipient")
+        if (enabled(reader, recipient))
+            hf_buf_printf(&to, "%s%s", to.length > 0 ? " " : "", hf_xml_get_or(recipient, "value", ""));
+    if (to.length > 0 && !is_routine(event))
+        make_call(reader, event, alert, NULL, hf_buf_text(&to));
+    hf_buf_free(&to);
+}
+
+static void make_runs(const struct alert_reader *reader, const struct alert_event *event,
+                      const xmlNode *alert)
+{
+    if (hf_xml_child(alert, "recipient") == NULL)
+        make_call(reader, event, alert, NULL, "");
+    HF_XML_EACH (recipient, alert, "recipient")
+        if (enabled(reader, recipient))
+            make_call(reader, event, alert, recipient, hf_xml_get_or(recipient, "value", ""));
+}
+
+void alert_calls(const struct alert_reader *reader, const struct alert_event *event, bool here)
+{
+    HF_XML_EACH (alert, reader->alerts, "alert") {
+        if (!wants(alert, event->kind, event->name) || !enabled(reader, alert))
+            continue;
+        if (strcmp(hf_xml_get_or(alert, "path", ""), ALERT_MAIL_PATH) == 0)
+            make_mail(reader, event, alert);
+        else if (here)
+            make_runs(reader, event, alert);
+    }
+}
+
+void alert_call_free(struct alert_call *call)
+{
+    if (call == NULL)
+        return;
+    free(call->alert);
+    free(call->path);
+    free(call->recipient);
+    free(call->timestamp_format);
+    free(call->text);
+    for (uint32_t i = 0; i < call->n_env; i++) {
+        free(call->env[i].name);
+        free(call->env[i].value);
+    }
+    free(call->env);
+    free(call);
+}

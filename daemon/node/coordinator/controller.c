@@ -1,0 +1,301 @@
+/* controller.c - what the coordinator does besides its own part: one loop, whose steps are in the files
+ * beside it.
+ *
+ * Something changed (controller_want), the scheduler runs (planning.c), its graph is walked, actions are
+ * carried out (dispatch.c), results come in through the status (results.c); whatever was not foreseen by the
+ * graph in hand ends its walk and asks for the next run.  Nothing of this is kept elsewhere: a new
+ * coordinator starts from the CIB. */
+#include "daemon/node/coordinator/coordinator.h"
+
+enum {
+    GAP_MS = 30,            /* between two runs, so that a burst of changes costs one */
+    LAST_MS = 300,          /* a transition that was given up waits so long for what is under way */
+    EACH_MS = 20,           /* longer for each further operation: its result would outdate the next plan */
+    UNKNOWN_MS = 10 * 1000, /* and so long if the CIB does not say so */
+};
+
+void controller_want(struct node *node, const char *why)
+{
+    struct controller *controller = node->controller;
+
+    if (controller == NULL)
+        return;
+    controller->outdated = true;
+    controller->not_before = 0; /* what happened need not wait for a fencing that failed */
+    if (!controller->wanted) {
+        controller->wanted = true;
+        free(controller->why);
+        controller->why = hf_strdup(why);
+    }
+    if (controller->walk != NULL) {
+        struct transition_event event = {
+            .type = TRANSITION_ABORT,
+            .now = node->now,
+            .priority = TRANSITION_INFINITY,
+            .then = TRANSITION_RESTART,
+            .reason = why,
+        };
+
+        controller_walk(node, &event);
+    }
+}
+
+void controller_activate(struct node *node)
+{
+    if (!node->is_dc || !cib_replica_in_sync(node->replica)) {
+        controller_free(HF_STEAL(node->controller));
+    } else if (node->controller == NULL) {
+        node->controller = hf_calloc(1, sizeof(*node->controller));
+        node->controller->recovery = recovery_new();
+        members_note_joiners(node);
+        fencing_take_over(node);
+        controller_want(node, "a new coordinator");
+    }
+}
+
+/* The same plan for the same CIB would only fail in the same way, many times a second.  Of what was taken
+ * over it is not known whether it was begun with what is configured. */
+static bool must_run_again(const struct controller *controller, enum transition_then then)
+{
+    return controller->n_adopted > 0 ||
+           (then == TRANSITION_RESTART && controller->acted && !controller->gave_up);
+}
+
+static void ended(struct node *node, const struct transition_update *update)
+{
+    struct controller *controller = node->controller;
+    struct transition_counts counts = transition_counts(controller->walk);
+
+    node_log(node, LOG_NOTICE, "transition %d: %d of %d actions done, %d failed%s%s", node->transition,
+             counts.confirmed, counts.total, counts.failed,
+             update->reason != NULL ? ", given up because " : "",
+             update->reason != NULL ? update->reason : "");
+    if (must_run_again(controller, update->then))
+        controller->wanted = true;
+    else if (recovery_tried(controller->recovery))
+        controller_want(node, "what had failed was tried again");
+    transition_free(controller->walk);
+    controller->walk = NULL;
+}
+
+/* Steps the walk and does what it says.  Doing may end an action at once, which comes back here: the walk is
+ * therefore only ended when the outermost step is through. */
+void controller_walk(struct node *node, const struct transition_event *event)
+{
+    struct controller *controller = node->controller;
+    struct transition_update update = transition_step(controller->walk, event);
+    int count = update.n_dispatch;
+    HF_CLEANUP(hf_freep)
+    const struct graph_action **dispatch =
+        hf_memdup(update.dispatch, (size_t)count * sizeof(*update.dispatch));
+
+    for (int i = 0; i < update.n_failed; i++)
+        node_log(node, LOG_WARNING, "%s on %s failed", update.failed[i]->op.key,
+                 update.failed[i]->node_name == NULL ? "no node" : update.failed[i]->node_name);
+    controller->depth++;
+    for (int i = 0; i < count; i++)
+        dispatch_action(node, dispatch[i]);
+    controller->depth--;
+    if (update.ended)
+        controller->over = true;
+    if (controller->depth == 0 && controller->over) {
+        struct transition_event last = {.type = TRANSITION_TICK, .now = node->now};
+
+        update = transition_step(controller->walk, &last);
+        controller->over = false;
+        if (update.ended)
+            ended(node, &update);
+    }
+}
+
+/* The next transition knows of a start or promotion that is under way, but not whom it has to tell of it: the
+ * others would never hear whom they have to follow. */
+static bool must_tell(const struct transition *walk)
+{
+    const struct graph_action *action;
+
+    for (int i = 0; (action = transition_under_way(walk, i)) != NULL; i++)
+        if ((strcmp(action->op.task, "promote") == 0 || strcmp(action->op.task, "demote") == 0 ||
+             strcmp(action->op.task, "start") == 0) &&
+            transition_owes(walk, action))
+            return true;
+    return false;
+}
+
+static int64_t patient_until(const struct controller *controller)
+{
+    int64_t ms = LAST_MS + (int64_t)EACH_MS * (transition_counts(controller->walk).executing - 1);
+
+    return controller->stale_since + (ms < UNKNOWN_MS ? ms : UNKNOWN_MS);
+}
+
+/* What was given up need not wait for a slow agent: the next transition knows what is under way. */
+static void leave_behind(struct node *node)
+{
+    struct controller *controller = node->controller;
+    struct transition_counts counts;
+
+    if (controller->walk == NULL || transition_then(controller->walk) != TRANSITION_RESTART ||
+        (!controller->wanted && (controller->gave_up || !must_run_again(controller, TRANSITION_RESTART))))
+        return;
+    if (controller->stale_since == 0)
+        controller->stale_since = node->now;
+    if (node->now < patient_until(controller) || must_tell(controller->walk) ||
+        (node->now < controller->stale_since + UNKNOWN_MS && !underway_is_known(node)))
+        return;
+    counts = transition_counts(controller->walk);
+    node_log(node, LOG_NOTICE,
+             "transition %d: %d of %d actions done, %d are under way: the others need not wait",
+             node->transition, counts.confirmed, counts.total, counts.executing);
+    transition_free(controller->walk);
+    controller->walk = NULL;
+    controller->wanted = true;
+}
+
+static int64_t next_run(const struct controller *controller)
+{
+    int64_t next = controller->last_run == 0 ? 0 : controller->last_run + GAP_MS;
+
+    return next > controller->not_before ? next : controller->not_before;
+}
+
+/* Whether something runs here that another part would start, too, once it has the lock. */
+static bool has_something_running(const struct status_resource *resources, int count)
+{
+    for (int i = 0; i < count; i++) {
+        const struct status_resource *one = &resources[i];
+
+        if (one->n_children > 0 ? has_something_running(one->children, one->n_children)
+                                : one->active && (one->managed || one->blocked))
+            return true;
+    }
+    return false;
+}
+
+/* Corosync has no quorum here, but the lock is, and while it is nobody else can go on.  With fencing they
+ * make sure themselves that nothing runs here before they start it; without, it has to have stopped. */
+static void end_lock(struct node *node)
+{
+    struct controller *controller = node->controller;
+    const struct status_model *status;
+
+    if (!quorum_wastes_lock(node) || controller->plan == NULL || controller->drained)
+        return;
+    status = sched_status(controller->plan);
+    if (status->have_quorum)
+        return;
+    if (!node_fencing_enabled(node)) {
+        if (!controller_idle(node))
+            return;
+        if (sched_graph(controller->plan)->n_actions > 0) {
+            controller_want(node, "it must be seen whether all has stopped");
+            return;
+        }
+        controller->drained = true;
+        if (has_something_running(status->resources, status->n_resources))
+            return;
+    }
+    controller->drained = true;
+    node_send(node, &(struct node_message){.kind = NODE_MESSAGE_DRAINED});
+}
+
+void controller_run(struct node *node)
+{
+    struct controller *controller = node->controller;
+
+    if (controller == NULL)
+        return;
+    if (controller->walk != NULL && transition_deadline(controller->walk) <= node->now) {
+        struct transition_event tick = {.type = TRANSITION_TICK, .now = node->now};
+
+        controller_walk(node, &tick);
+    }
+    leave_behind(node);
+    members_mark_lost(node);
+    members_watch_joining(node);
+    configured_write_nodes(node);
+    if (controller->recheck_at != 0 && controller->walk == NULL &&
+        (controller->recheck_at <= node->wall || controller->recheck_by <= node->now)) {
+        controller->recheck_at = 0;
+        controller_want(node, "time has come for a change");
+    }
+    if (controller->wanted && !controller->planning && controller->walk == NULL && !members_awaited(node) &&
+        next_run(controller) <= node->now)
+        planning_run(node);
+    if (recovery_deadline(controller->recovery) != INT64_MAX && controller_idle(node)) {
+        recovery_idle(controller->recovery, node->now);
+        planning_forget_failures(node);
+    }
+    settle_answer(node);
+    end_lock(node);
+}
+
+/* The earlier of deadline and at, if that is still to come. */
+int64_t controller_earliest(int64_t deadline, int64_t at, int64_t now)
+{
+    return at > now && at < deadline ? at : deadline;
+}
+
+int64_t controller_deadline(const struct node *node)
+{
+    const struct controller *controller = node->controller;
+    int64_t deadline = INT64_MAX;
+
+    if (controller == NULL)
+        return INT64_MAX;
+    if (controller->walk != NULL) {
+        deadline = transition_deadline(controller->walk);
+        if (controller->stale_since != 0)
+            deadline = controller_earliest(
+                controller_earliest(deadline, patient_until(controller), node->now),
+                controller->stale_since + UNKNOWN_MS, node->now);
+    } else if (controller->wanted && !controller->planning && !members_awaited(node))
+        deadline = next_run(controller);
+    for (size_t i = 0; i < node->absences.n_away; i++)
+        deadline =
+            controller_earliest(controller_earliest(deadline, node->absences.away[i].awaited, node->now),
+                                node->absences.away[i].deadline, node->now);
+    deadline = controller_earliest(deadline, controller->join_by, node->now);
+    deadline = controller_earliest(deadline, controller->joiners_by, node->now);
+    deadline = controller_earliest(deadline, node->absences.takeover_at, node->now);
+    deadline = controller_earliest(deadline, vip_moving_until(node), node->now);
+    if (quorum_grace(node) < deadline)
+        deadline = quorum_grace(node);
+    if (recovery_deadline(controller->recovery) < deadline && controller_idle(node))
+        deadline = recovery_deadline(controller->recovery);
+    if (!controller->nodes_written)
+        deadline = controller_earliest(deadline, controller->nodes_retry, node->now);
+    if (controller->recheck_at != 0 && controller->walk == NULL) {
+        int64_t recheck = node->now + (controller->recheck_at - node->wall) * 1000;
+
+        if (controller->recheck_by < recheck)
+            recheck = controller->recheck_by;
+        if (recheck < deadline)
+            deadline = recheck;
+    }
+    return deadline;
+}
+
+void controller_free(struct controller *controller)
+{
+    if (controller == NULL)
+        return;
+    planning_drop(controller);
+    recovery_free(controller->recovery);
+    free(controller->joiners);
+    free(controller->adopted);
+    free(controller->why);
+    free(controller->warned);
+    free(controller->waiters);
+    free(controller->awaited);
+    for (size_t i = 0; i < controller->n_fencings; i++)
+        free(controller->fencings[i].target);
+    free(controller->fencings);
+    for (size_t i = 0; i < controller->n_moving; i++)
+        free(controller->moving[i].resource);
+    free(controller->moving);
+    for (size_t i = 0; i < controller->n_told; i++)
+        free(controller->told[i].resource);
+    free(controller->told);
+    free(controller);
+}

@@ -1,0 +1,212 @@
+/* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
+#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/rename.h"
+
+enum {
+    PATIENCE = 3,    /* consecutive outdated plans before one is made synchronously */
+    AGENTS_MAX = 48, /* concurrent agent processes on one node */
+    JOURNAL_MAX = 4 * 1024 * 1024,
+    RECHECK_MS = 15 * 60 * 1000, /* cluster-recheck-interval */
+};
+
+void planning_drop(struct controller *controller)
+{
+    transition_free(controller->walk);
+    controller->walk = NULL;
+    sched_output_free(controller->plan);
+    controller->plan = NULL;
+    free(HF_STEAL(controller->handed));
+    controller->stale_since = 0;
+    controller->acted = controller->gave_up = controller->drained = false;
+    underway_forget(controller);
+}
+
+static void log_warnings(struct node *node)
+{
+    struct controller *controller = node->controller;
+    struct hf_buf all = {0};
+    int count;
+    const char *const *warnings = sched_warnings(controller->plan, &count);
+
+    for (int i = 0; i < count; i++)
+        hf_buf_printf(&all, "%s\n", warnings[i]);
+    if (controller->warned == NULL || strcmp(controller->warned, hf_buf_text(&all)) != 0)
+        for (int i = 0; i < count; i++)
+            node_log(node, LOG_WARNING, "configuration: %s", warnings[i]);
+    free(controller->warned);
+    controller->warned = hf_buf_take(&all);
+}
+
+/* When to run again without an event: at the time that the scheduler requests, and periodically for date
+ * specifications and abandoned fencing. */
+static int64_t next_recheck(const struct node *node)
+{
+    int64_t said = sched_next_recheck(node->controller->plan), interval = RECHECK_MS, regular;
+    const char *given = node_property(node, "cluster-recheck-interval", NULL);
+
+    if (given != NULL && !sched_parse_interval(given, &interval))
+        interval = RECHECK_MS;
+    regular = interval <= 0 ? 0 : node->wall + (interval + 999) / 1000;
+    return said == 0 || (regular != 0 && regular < said) ? regular : said;
+}
+
+/* Resources that only old failures block are retried automatically (recovery.h). */
+static void note_failures(struct node *node)
+{
+    struct controller *controller = node->controller;
+    int count;
+    const struct sched_barred *barred = sched_barred(controller->plan, &count);
+
+    recovery_planned(controller->recovery, barred, count, node->now, node->wall);
+}
+
+void planning_forget_failures(struct node *node)
+{
+    struct recovery_due due;
+
+    while (recovery_next(node->controller->recovery, node->now, &due))
+        node_send(node, &(struct node_message){
+                            .kind = NODE_MESSAGE_CLEANUP,
+                            .to = due.node == NULL ? 0 : node_id_by_name(node, due.node),
+                            .text = (char *)due.resource,
+                        });
+}
+
+/* Takes a plan over and begins to walk it. */
+static void adopt(struct node *node, struct sched_output *plan, struct hf_error *error)
+{
+    struct controller *controller = node->controller;
+    struct transition_event start = {.type = TRANSITION_START, .now = node->now};
+
+    planning_drop(controller);
+    controller->plan = plan;
+    controller->discarded = 0;
+    if (error != NULL) {
+        node_log(node, LOG_CRIT, "the scheduler refuses the CIB: %s", hf_error_text(error));
+        hf_error_free(error);
+        controller->recheck_at = 0;
+        return;
+    }
+    log_warnings(node);
+    controller->recheck_at = next_recheck(node);
+    controller->recheck_by = node->now + (controller->recheck_at - node->wall) * 1000;
+    node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->transition,
+             sched_graph(controller->plan)->n_actions,
+             controller->why == NULL ? "of an abort" : controller->why);
+    note_failures(node);
+    lost_planned(node, controller->plan);
+    vip_distribute(node, controller->plan);
+    controller->walk = transition_new(sched_graph(controller->plan));
+    /* Without quorum, all stops run at once, because the other partition allows no time for queueing. */
+    if (sched_status(plan)->have_quorum)
+        transition_limit_nodes(controller->walk, AGENTS_MAX);
+    underway_take_over(node);
+    controller_walk(node, &start);
+}
+
+/* Asks the shell to run the scheduler on the current CIB in the background (planner.h). */
+static void order_plan(struct node *node, const struct sched_input *input)
+{
+    struct controller *controller = node->controller;
+    struct planner_job *job = hf_calloc(1, sizeof(*job));
+    const struct cib_document *document = cib_replica_document(node->replica);
+
+    if (node->mirrored)
+        planner_journal_root(&node->journal, node_cib(node));
+    else
+        planner_journal_whole(&node->journal, node_cib(node));
+    node->mirrored = true;
+    controller->planning = true;
+    controller->outdated = false;
+    job->number = (uint64_t)node->transition;
+    job->input = *input;
+    job->configuration = cib_document_configuration_digest(document);
+    job->status = cib_document_status_digest(document);
+    job->journal = node->journal;
+    node->journal = (struct hf_buf){0};
+    node_effect_add(node, NODE_PLAN)->job = job;
+}
+
+/* If changes arrive faster than plans, every background plan is outdated.  A plan is then made
+ * synchronously. */
+void planning_run(struct node *node)
+{
+    struct controller *controller = node->controller;
+    struct sched_input input = {
+        .now = node->wall,
+        .utc_offset = node->utc_offset,
+        .transition_id = ++node->transition,
+        .under_way = true,
+        .probes_first = true,
+        .frozen = quorum_is_blind(node),
+        .steady = recovery_trying(controller->recovery),
+    };
+    struct sched_output *plan = NULL;
+    struct hf_error *error;
+
+    lost_tell(node, &input);
+    controller->wanted = false;
+    controller->last_run = node->now;
+    if (controller->discarded < PATIENCE) {
+        order_plan(node, &input);
+        return;
+    }
+    error = sched_run(node_cib(node)->doc, &input, &plan);
+    adopt(node, plan, error);
+}
+
+void controller_planned(struct node *node, struct planner_result *result)
+{
+    struct controller *controller = node->controller;
+
+    if (controller == NULL || !controller->planning || result->number != (uint64_t)node->transition) {
+        planner_result_clear(result); /* this node stopped coordinating in between */
+        return;
+    }
+    controller->planning = false;
+    if (result->lost) {
+        node_log(node, LOG_ERR, "the scheduler's copy of the CIB was wrong: it gets a new one");
+        node->mirrored = false;
+        controller_want(node, "the scheduler had no copy of the CIB");
+    } else if (controller->outdated || members_awaited(node)) {
+        planner_result_clear(result);
+        controller->discarded++;
+        controller_want(node, "things changed while the scheduler ran");
+    } else {
+        adopt(node, HF_STEAL(result->plan), HF_STEAL(result->error));
+    }
+}
+
+static void planning_journal(struct node *node, const struct cib_update *update)
+{
+    if (!node->mirrored)
+        return;
+    if (update->configuration)
+        planner_journal_change(&node->journal, update->bytes.data, update->bytes.length);
+    else
+        planner_journal_status(&node->journal, update->bytes.data, update->bytes.length);
+    if (node->journal.length > JOURNAL_MAX)
+        controller_replaced(node);
+}
+
+void controller_applied(struct node *node, const struct cib_update *update)
+{
+    struct controller *controller = node->controller;
+
+    planning_journal(node, update);
+    if (controller == NULL)
+        return;
+    if (update->configuration &&
+        (configured_lacks_nodes(node) ||
+         rename_wanted(cib_document_configuration(cib_replica_document(node->replica)), node->names,
+                       node->n_names)))
+        controller->nodes_written = false;
+    if (update->configuration)
+        recovery_changed(controller->recovery, node->now);
+}
+
+void controller_replaced(struct node *node)
+{
+    node->mirrored = false;
+    hf_buf_free(&node->journal);
+}

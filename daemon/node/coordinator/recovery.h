@@ -1,0 +1,46 @@
+/* recovery.h - decides when to clear failures that keep a resource from running.
+ *
+ * Pure.  The cause of a failure often disappears without the cluster being told: a file is corrected, a port
+ * becomes free, a package is installed.  A resource that only old failures block is therefore retried, first
+ * soon and then at intervals of a quarter of its downtime.  A configuration change may be the fix, so it
+ * triggers a retry at once.  No other resource is moved to make room for an attempt.
+ *
+ * A resource that runs elsewhere stays there.  Only a node that reported being unable to run it at all is
+ * probed again, at long intervals. */
+#ifndef HF_NODE_COORDINATOR_RECOVERY_H
+#define HF_NODE_COORDINATOR_RECOVERY_H
+
+#include <stdint.h>
+
+#include "daemon/sched/sched.h"
+
+struct recovery;
+
+/* The failures to clear now. */
+struct recovery_due {
+    const char *resource;
+    const char *node; /* NULL: on all */
+};
+
+struct recovery *recovery_new(void);
+/* NULL is fine. */
+void recovery_free(struct recovery *recovery);
+/* Reports the failures that block resources in a new plan.  now is monotonic ms, and wall is epoch
+ * seconds. */
+void recovery_planned(struct recovery *recovery, const struct sched_barred *barred, int count, int64_t now,
+                      int64_t wall);
+/* The cluster has nothing to do.  After a new failure, routine retries wait briefly, so that clients that
+ * waited for the cluster to settle can read the failure before it is cleared. */
+void recovery_idle(struct recovery *recovery, int64_t now);
+/* Gets the next failure to clear.  Call repeatedly until it returns false. */
+bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due);
+/* The configuration changed. */
+void recovery_changed(struct recovery *recovery, int64_t now);
+/* Whether an attempt is in progress.  Running resources must not move during that time. */
+bool recovery_trying(const struct recovery *recovery);
+/* All that the last plan asked for was done.  True if that ends an attempt: others may move now. */
+bool recovery_tried(struct recovery *recovery);
+/* When the next retry is due, in monotonic ms; INT64_MAX for never. */
+int64_t recovery_deadline(const struct recovery *recovery);
+
+#endif

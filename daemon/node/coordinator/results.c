@@ -1,0 +1,181 @@
+/* results.c - the coordinator's handling of results and other status changes.  They advance the transition,
+ * update failcounts, and trigger the scheduler. */
+#include <stdio.h>
+
+#include "daemon/node/coordinator/coordinator.h"
+
+enum { INFINITY_SCORE = 1000000 };
+
+static int64_t failcount_now(const xmlNode *state, const char *name)
+{
+    const xmlNode *pair = executor_attribute(hf_xml_child(state, "transient_attributes"), name);
+    int64_t value = 0;
+
+    if (strcmp(hf_xml_get_or(pair, "value", ""), "INFINITY") == 0)
+        return INFINITY_SCORE;
+    hf_parse_int64(hf_xml_get(pair, "value"), &value);
+    return value;
+}
+
+/* The failcount after one more failure of this operation; Pacemaker's rule: a failed stop, and by default a
+ * failed start, counts as infinitely many; a failed probe or notification does not count. */
+static bool next_failcount(const struct node *node, const char *task, int64_t interval, int64_t now,
+                           int64_t *next)
+{
+    const struct sched_graph *graph =
+        node->controller->plan == NULL ? NULL : sched_graph(node->controller->plan);
+    const char *offset = NULL;
+
+    if (interval == 0 && strcmp(task, "start") == 0)
+        offset = graph == NULL ? "INFINITY" : graph->failed_start_offset;
+    else if (interval == 0 && strcmp(task, "stop") == 0)
+        offset = graph == NULL ? "INFINITY" : graph->failed_stop_offset;
+    else if (interval == 0 && strcmp(task, "promote") != 0 && strcmp(task, "demote") != 0)
+        return false;
+    *next = offset != NULL && strcmp(offset, "INFINITY") == 0 ? INFINITY_SCORE : now + 1;
+    if (*next > INFINITY_SCORE)
+        *next = INFINITY_SCORE;
+    return true;
+}
+
+/* An instance of an anonymous clone is counted under the clone's resource, as it is recorded. */
+static void count_failure(struct node *node, const char *node_id, const char *resource, const xmlNode *op)
+{
+    const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), node_id);
+    const char *task = hf_xml_get_or(op, "operation", "");
+    struct hf_buf update = {0};
+    int64_t interval = 0, next;
+    HF_CLEANUP(hf_freep) char *when = hf_asprintf("%" PRId64, node->wall);
+    HF_CLEANUP(hf_freep) char *count_name = NULL;
+    HF_CLEANUP(hf_freep) char *last_name = NULL;
+    HF_CLEANUP(hf_freep) char *value = NULL;
+
+    hf_parse_int64(hf_xml_get(op, "interval"), &interval);
+    count_name = hf_asprintf("fail-count-%s#%s_%" PRId64, resource, task, interval);
+    last_name = hf_asprintf("last-failure-%s#%s_%" PRId64, resource, task, interval);
+    if (!next_failcount(node, task, interval, failcount_now(state, count_name), &next))
+        return;
+    value = next == INFINITY_SCORE ? hf_strdup("INFINITY") : hf_asprintf("%" PRId64, next);
+    cib_status_set_attribute(&update, node_id, count_name, value);
+    cib_status_set_attribute(&update, node_id, last_name, when);
+    node_status_update(node, &update, 0);
+}
+
+/* Whether the operation with this key is a step of the present transition that is awaited; key->action is its
+ * number there. */
+static bool is_mine(const struct node *node, const char *text, struct node_key *key)
+{
+    const struct controller *controller = node->controller;
+
+    if (underway_action(node, text, &key->action))
+        return true;
+    return controller->walk != NULL && strcmp(key->uuid, node->config.uuid) == 0 &&
+           key->transition == sched_graph(controller->plan)->id &&
+           transition_state(controller->walk, key->action) == TRANSITION_EXECUTING;
+}
+
+/* A failure caused by a missing runner gets no failcount, which would remain until an administrator cleared
+ * it.  It counts only while it is in the history, which the node republishes when the runner is back. */
+static bool is_untried(const xmlNode *op)
+{
+    return strcmp(hf_xml_get_or(op, "exit-reason", ""), NODE_NO_RUNNER) == 0;
+}
+
+static void operation_seen(struct node *node, const char *node_id, const char *resource, const xmlNode *op)
+{
+    struct node_key key;
+    int64_t rc = 0, status = 0;
+
+    if (!node_key_parse(hf_xml_get(op, "transition-key"), &key) ||
+        !hf_parse_int64(hf_xml_get(op, "rc-code"), &rc) ||
+        !hf_parse_int64(hf_xml_get(op, "op-status"), &status) || status == RUNNER_PENDING)
+        return;
+    vip_move_seen(node, resource, op);
+    if ((status > 0 || rc != key.target_rc) && !is_untried(op))
+        count_failure(node, node_id, resource, op);
+    if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {
+        controller_want(node, "the result of an operation that is not of the present transition");
+        return;
+    }
+
+    struct transition_event event = {.type = TRANSITION_RESULT,
+                                     .now = node->now,
+                                     .action = key.action,
+                                     .rc = (int)rc,
+                                     .status = (int)status};
+
+    controller_walk(node, &event);
+}
+
+static void history_seen(struct node *node, const struct cib_status_seen *seen)
+{
+    size_t length = strlen(seen->name);
+    static const char copy[] = "_last_failure_0";
+
+    /* A failed one-time operation is recorded twice; the copy says nothing new. */
+    if (length > sizeof(copy) - 1 && strcmp(seen->name + length - (sizeof(copy) - 1), copy) == 0 &&
+        strcmp(hf_xml_get_or(seen->entry, "interval", "0"), "0") == 0)
+        return;
+    operation_seen(node, seen->node_id, seen->resource, seen->entry);
+}
+
+static void status_seen(void *context, const struct cib_status_seen *seen)
+{
+    struct node *node = context;
+
+    switch (seen->kind) {
+    case CIB_STATUS_HISTORY:
+        if (seen->name != NULL)
+            history_seen(node, seen);
+        break;
+    case CIB_STATUS_HISTORY_REMOVED:
+        /* A single operation is removed when it is cancelled, which a transition has already planned. */
+        if (seen->name == NULL)
+            controller_want(node, "the history of a resource was removed");
+        break;
+    case CIB_STATUS_NODE:
+        if (seen->name == NULL)
+            members_renewed(node, seen->node_id);
+        controller_want(node, "the state of a node changed");
+        node->controller->check = true;
+        break;
+    case CIB_STATUS_ATTRIBUTE:
+        if (withheld_is(seen->name) ||
+            strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||
+            strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0)
+            break; /* the scheduler does not use these */
+        controller_want(node, "an attribute of a node changed");
+        break;
+    case CIB_STATUS_TICKET:
+        controller_want(node, "a ticket changed");
+        break;
+    case CIB_STATUS_FENCING: /* informational; the effect of fencing is in the node's state */
+        break;
+    }
+}
+
+void controller_status_applied(struct node *node, const void *update, size_t length)
+{
+    if (node->controller == NULL)
+        return;
+    node->controller->check = false;
+    cib_status_update_each(update, length, status_seen, node);
+    if (node->controller->check)
+        underway_check(node);
+}
+
+void controller_done(struct node *node, const struct node_message *message)
+{
+    struct node_key key;
+
+    if (node->controller == NULL || !node_key_parse(message->key, &key) || !is_mine(node, message->key, &key))
+        return;
+
+    struct transition_event event = {.type = TRANSITION_RESULT,
+                                     .now = node->now,
+                                     .action = key.action,
+                                     .rc = message->rc,
+                                     .status = message->status};
+
+    controller_walk(node, &event);
+}

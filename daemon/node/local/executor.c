@@ -1,0 +1,821 @@
+/* executor.c - carries out actions on this node and keeps its part of the CIB's status true.
+ *
+ * Agents run in the agent runner, which outlives the daemon and remembers what ran last.  So this node's
+ * status can be written anew whenever it is lost: after a restart of the daemon, and when another member's
+ * state was taken over.  Everything that the status must say about an operation and that the runner does not
+ * know by itself travels with the call (userdata.h). */
+#include <stdio.h>
+
+#include "daemon/node/private.h"
+#include "daemon/node/local/userdata.h"
+#include "daemon/sched/digest.h"
+#include "daemon/sched/history.h"
+
+static const xmlNode *own_state(const struct node *node)
+{
+    char id[12];
+
+    return cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
+}
+
+const xmlNode *executor_history_of(const struct node *node, const char *resource)
+{
+    char id[12];
+
+    return cib_document_history(cib_replica_document(node->replica), node_id_text(node->self, id), resource);
+}
+
+/* --- digests --- */
+
+static void set_digest(const char **member, const struct operation *of, const char *list, bool keep)
+{
+    char digest[SCHED_DIGEST_SIZE];
+
+    sched_digest_operation(of, list, keep, digest);
+    operation_set(member, digest);
+}
+
+/* A change of role leaves a resource with the parameters of its last <lrm_rsc_op>. */
+static void keep_digests(struct operation *op, const xmlNode *last)
+{
+    operation_set(&op->digests.all, hf_xml_get(last, "op-digest"));
+    operation_set(&op->digests.restart_list, hf_xml_get(last, "op-force-restart"));
+    operation_set(&op->digests.restart, hf_xml_get(last, "op-restart-digest"));
+    operation_set(&op->digests.secure_list, hf_xml_get(last, "op-secure-params"));
+    operation_set(&op->digests.secure, hf_xml_get(last, "op-secure-digest"));
+    op->digests.of_start = true;
+}
+
+/* What is learned of an agent comes beside its first operation, and may come after that was called: so this
+ * is done to calls, and again to results. */
+static void add_restart_digest(struct node *node, struct operation *op, const struct operation *of)
+{
+    const char *list = agents_get(&node->executor.agents, op)->restart_list;
+
+    if (op->interval_ms > 0 || list == NULL || of == NULL || op->digests.all == NULL ||
+        op->digests.restart_list != NULL)
+        return;
+    operation_set(&op->digests.restart_list, list);
+    set_digest(&op->digests.restart, of, list, true);
+}
+
+/* Gives op the digests of the parameters that `of' has, as the scheduler will want to compare them. */
+static void add_digests(struct node *node, struct operation *op, const struct operation *of)
+{
+    bool changes_role = strcmp(op->task, "promote") == 0 || strcmp(op->task, "demote") == 0;
+    const xmlNode *last = changes_role ? history_last(executor_history_of(node, op->resource)) : NULL;
+
+    if (hf_xml_get(last, "op-digest") != NULL) {
+        keep_digests(op, last);
+        return;
+    }
+    set_digest(&op->digests.all, of, NULL, false);
+    add_restart_digest(node, op, of);
+    operation_set(&op->digests.secure_list, agents_get(&node->executor.agents, of)->secure_list);
+    if (op->digests.secure_list != NULL)
+        set_digest(&op->digests.secure, of, op->digests.secure_list, false);
+}
+
+/* --- results into the status --- */
+
+/* A scratch <cib> with an empty <status>, where the scheduler's history code works. */
+static xmlDoc *scratch_new(void)
+{
+    xmlDoc *scratch = xmlNewDoc((const xmlChar *)"1.0");
+
+    xmlDocSetRootElement(scratch, xmlNewNode(NULL, (const xmlChar *)"cib"));
+    hf_xml_add(xmlDocGetRootElement(scratch), "status");
+    return scratch;
+}
+
+/* The scheduler orders the entries of one recurring operation by the second in which their result changed.
+ * A failure in the same second as the success before it must still come after it. */
+static int64_t failed_at(const struct node *node, const struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+    const xmlNode *entry = executor_history_of(node, op->resource);
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s_%s_%" PRIu32, op->resource, op->task, op->interval_ms);
+    int64_t before = 0;
+
+    hf_parse_int64(hf_xml_get(hf_xml_child_by_id(entry, "lrm_rsc_op", id), "last-rc-change"), &before);
+    return result->rc_change_time > before ? result->rc_change_time : before + 1;
+}
+
+static void record(struct node *node, xmlDoc *scratch, const struct operation_result *result)
+{
+    char id[12];
+    const struct operation *op = &result->op;
+    struct operation_result entry = *result;
+    struct history_place place = {
+        .node_name = node_name(node, node->self),
+        .node_id = node_id_text(node->self, id),
+        .feature_set = NODE_FEATURE_SET,
+    };
+
+    if (op->interval_ms == 0)
+        vip_recorded(node, op->resource, op->call_id);
+    else if (result->status > RUNNER_DONE || (result->status == RUNNER_DONE && result->rc != op->target_rc))
+        entry.rc_change_time = failed_at(node, result);
+    if (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK)
+        entry.term = vip_term(node, op->resource, op->task);
+    history_record(xmlDocGetRootElement(scratch), &place, &entry);
+}
+
+/* An agent whose meta-data promises more than it does. */
+static bool is_refused_reload(const struct operation_result *result)
+{
+    return strncmp(result->op.task, "reload", strlen("reload")) == 0 && result->status == RUNNER_DONE &&
+           result->rc == RUNNER_OCF_UNIMPLEMENTED;
+}
+
+/* What died with its runner is no failure of the resource, and nobody knows what became of it: this node's state
+ * is published anew without it, so that the coordinator looks and decides again. */
+bool executor_records(const struct operation_result *result)
+{
+    if (is_refused_reload(result) || result->status == RUNNER_NOT_CONNECTED)
+        return false;
+    return result->op.transition_key != NULL && !result->op.no_record &&
+           strcmp(result->op.task, "notify") != 0 && strcmp(result->op.task, "meta-data") != 0 &&
+           result->status != RUNNER_CANCELLED;
+}
+
+static void put_entry(const struct node *node, const xmlNode *lrm_resource, const xmlNode *op,
+                      struct hf_buf *update)
+{
+    char id[12];
+    struct cib_history_resource resource = {
+        .id = hf_xml_get(lrm_resource, "id"),
+        .class = hf_xml_get(lrm_resource, "class"),
+        .provider = hf_xml_get(lrm_resource, "provider"),
+        .type = hf_xml_get(lrm_resource, "type"),
+    };
+
+    cib_status_put_history(update, node_id_text(node->self, id), &resource, op);
+}
+
+/* Brings a result to the group; the runner is told when it has arrived. */
+static void publish_result(struct node *node, const struct operation_result *result)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *scratch = scratch_new();
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement(scratch), "status"), *entries;
+    struct hf_buf update = {0};
+
+    record(node, scratch, result);
+    entries = history_resource(hf_xml_child(status, "node_state"), result->op.resource);
+    HF_XML_EACH (op, entries, "lrm_rsc_op")
+        put_entry(node, entries, op, &update);
+    node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
+}
+
+void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term)
+{
+    struct hf_buf update = {0};
+    xmlNode *op = xmlCopyNode((xmlNode *)last, 1);
+
+    hf_xml_setf(op, HISTORY_TERM, "%" PRIu64, term);
+    put_entry(node, lrm_resource, op, &update);
+    xmlFreeNode(op);
+    node_status_update(node, &update, 0);
+}
+
+/* The success of an operation that no transition ordered and no agent did; the caller clears it. */
+static struct operation_result own_result(struct node *node, const struct operation *op)
+{
+    struct operation_result result = {.start_time = node->wall, .rc_change_time = node->wall};
+
+    operation_copy(&result.op, op);
+    result.op.call_id = ++node->executor.calls;
+    result.op.transition_key = node_key_make(0, -1, RUNNER_OCF_OK, node->config.uuid);
+    return result;
+}
+
+void executor_record_move(struct node *node, const xmlNode *lrm_resource, const xmlNode *last,
+                          const char *task, xmlDoc *scratch)
+{
+    struct operation move = {
+        .resource = hf_xml_get(lrm_resource, "id"),
+        .task = task,
+        .class = hf_xml_get(lrm_resource, "class"),
+        .provider = hf_xml_get(lrm_resource, "provider"),
+        .type = hf_xml_get(lrm_resource, "type"),
+    };
+    HF_CLEANUP(operation_result_clear) struct operation_result result = own_result(node, &move);
+
+    keep_digests(&result.op, last);
+    result.moved = true;
+    if (scratch != NULL)
+        record(node, scratch, &result);
+    else
+        publish_result(node, &result);
+}
+
+void executor_record_start(struct node *node, const struct operation *op)
+{
+    const struct operation *started = started_with(node, op->resource);
+    struct operation start = {.resource = op->resource,
+                              .task = "start",
+                              .class = op->class,
+                              .provider = op->provider,
+                              .type = op->type};
+    HF_CLEANUP(operation_result_clear) struct operation_result result = own_result(node, &start);
+
+    if (started != NULL)
+        set_digest(&result.op.digests.all, started, NULL, false);
+    publish_result(node, &result);
+}
+
+static void remember_call_id(struct node *node, uint64_t call_id)
+{
+    if (call_id > node->executor.calls)
+        node->executor.calls = call_id;
+}
+
+void executor_done(struct node *node, const char *key, int rc, int status, const char *reason)
+{
+    cib_member dc = cib_replica_dc(node->replica);
+    struct node_message message = {
+        .kind = NODE_MESSAGE_DONE,
+        .to = cib_member_node(dc),
+        .key = (char *)key,
+        .rc = rc,
+        .status = status,
+        .text = (char *)(reason == NULL ? "" : reason),
+    };
+
+    if (dc != 0)
+        node_send(node, &message);
+}
+
+/* A recurring operation ended because it was asked to: its entry goes, and whoever asked is told. */
+static void cancelled(struct node *node, const struct operation_result *result)
+{
+    struct executor *executor = &node->executor;
+    struct hf_buf update = {0};
+    char id[12];
+    HF_CLEANUP(hf_freep)
+    char *entry = hf_asprintf("%s_%s_%" PRIu32, result->op.resource, result->op.task, result->op.interval_ms);
+
+    cib_status_remove_history(&update, node_id_text(node->self, id), result->op.resource, entry);
+    node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
+    for (size_t i = 0; i < executor->n_cancelling; i++) {
+        struct operation *wanted = &executor->cancelling[i];
+
+        if (!operation_same(wanted, &result->op))
+            continue;
+        executor_done(node, wanted->transition_key, 0, RUNNER_DONE, NULL);
+        operation_clear(wanted);
+        *wanted = executor->cancelling[--executor->n_cancelling];
+        return;
+    }
+}
+
+static void log_result(struct node *node, const struct operation_result *result)
+{
+    int level = result->status == RUNNER_DONE && (result->rc == 0 || result->rc == 7 || result->rc == 8)
+                    ? LOG_INFO
+                    : LOG_WARNING;
+
+    node_log(node, level, "%s of %s: %s, exit code %d (%s)%s%s, %" PRIu32 " ms", result->op.task,
+             result->op.resource, runner_status_text(result->status), result->rc, runner_ocf_text(result->rc),
+             result->reason[0] != '\0' ? ": " : "", result->reason, result->exec_ms);
+}
+
+/* What was carried out, and leaves no result in the CIB. */
+static void end_unrecorded(struct node *node, const struct operation_result *result, int rc,
+                           enum runner_status status)
+{
+    leases_result(node, result);
+    if (is_refused_reload(result))
+        metadata_restart(node, &result->op);
+    if (result->op.transition_key != NULL)
+        executor_done(node, result->op.transition_key, rc, status, result->reason);
+    if (result->sequence != 0)
+        node_effect_add(node, NODE_ACK)->ticket = result->sequence;
+}
+
+/* It would take the place of a start that is pending behind it, and say that nothing runs here. */
+static bool is_overtaken(const struct node *node, const struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+
+    return op->interval_ms == 0 && result->status == RUNNER_DONE && result->rc == op->target_rc &&
+           !vip_is(op->class, op->provider, op->type) && leases_gains_after(node, op);
+}
+
+static void end_result(struct node *node, const struct operation_result *result)
+{
+    log_result(node, result);
+    if (!executor_records(result) || is_overtaken(node, result)) {
+        end_unrecorded(node, result, result->rc, result->status);
+        return;
+    }
+    leases_result(node, result);
+    publish_result(node, result);
+}
+
+/* A monitor that was started for a role which the VIP has no more. */
+static void outdated(struct node *node, const struct operation_result *result)
+{
+    if (!vip_monitors_anew(node, result))
+        executor_cancel(node, &result->op);
+    node_log(node, LOG_INFO, "%s of %s every %" PRIu32 " ms was meant for its former role: it ends",
+             result->op.task, result->op.resource, result->op.interval_ms);
+    end_unrecorded(node, result, result->op.target_rc, RUNNER_DONE);
+}
+
+/* The coordinator learns that the promotion did not happen; it is no failure of the resource. */
+static void lost_race(struct node *node, const struct operation_result *result)
+{
+    node_log(node, LOG_NOTICE, "%s of %s: another node has taken it meanwhile", result->op.task,
+             result->op.resource);
+    vip_not_promoted(node, result->op.resource);
+    end_unrecorded(node, result, result->rc, result->status);
+}
+
+void executor_judged(struct node *node, const struct operation_result *result)
+{
+    if (vip_judge(node, result, true) == VIP_OUTDATED)
+        outdated(node, result);
+    else
+        end_result(node, result);
+}
+
+/* A probe's result waits for the agent's meta-data, so that the start after it knows which parameters are
+ * secret and which can be reloaded.  Later results of the resource must not overtake it. */
+static bool waits_for_metadata(struct node *node, const struct operation *op)
+{
+    if (metadata_is(op->resource) || !metadata_awaited(node, op))
+        return false;
+    if (op->interval_ms == 0 && strcmp(op->task, "monitor") == 0)
+        return true;
+    for (size_t i = 0; i < node->executor.n_late; i++)
+        if (strcmp(node->executor.late[i].op.resource, op->resource) == 0)
+            return true;
+    return false;
+}
+
+static void take_late(struct node *node);
+
+/* The result owns its texts, and its userdata is unpacked. */
+static void take_result(struct node *node, struct operation_result *result)
+{
+    struct executor *executor = &node->executor;
+
+    if (executor->listing || waits_for_metadata(node, &result->op) ||
+        (vip_guard_awaited(node) && vip_is(result->op.class, result->op.provider, result->op.type))) {
+        hf_grow(&executor->late, &executor->late_capacity, executor->n_late + 1, sizeof(*executor->late));
+        operation_result_copy(&executor->late[executor->n_late++], result);
+        return;
+    }
+    remember_call_id(node, result->op.call_id);
+    if (metadata_is(result->op.resource)) {
+        metadata_result(node, result);
+        take_late(node);
+        return;
+    }
+    if (result->op.interval_ms > 0 && result->status == RUNNER_CANCELLED) {
+        cancelled(node, result);
+        return;
+    }
+    if (started_result(node, result)) {
+        if (result->sequence != 0)
+            node_effect_add(node, NODE_ACK)->ticket = result->sequence;
+        return;
+    }
+    add_restart_digest(node, &result->op, started_with(node, result->op.resource));
+    switch (vip_judge(node, result, false)) {
+    case VIP_RECORD:
+        end_result(node, result);
+        break;
+    case VIP_OUTDATED:
+        outdated(node, result);
+        break;
+    case VIP_LOST_RACE:
+        lost_race(node, result);
+        break;
+    case VIP_WAIT:
+        break;
+    }
+}
+
+void executor_result(struct node *node, const struct operation_result *result)
+{
+    HF_CLEANUP(operation_result_clear) struct operation_result own;
+
+    operation_result_copy(&own, result);
+    userdata_unpack(&own.op);
+    take_result(node, &own);
+}
+
+/* --- the whole status --- */
+
+void executor_ask_history(struct node *node)
+{
+    struct executor *executor = &node->executor;
+
+    if (executor->listing || !executor->attached)
+        return;
+    executor->listing = true;
+    node_effect_add(node, NODE_LIST);
+}
+
+void executor_attached(struct node *node)
+{
+    node_log(node, LOG_INFO, "the agent runner is there");
+    node->executor.attached = true;
+    node->executor.published = false;
+    node->executor.listing = false;
+    metadata_forget_questions(node);
+    executor_ask_history(node);
+}
+
+void executor_detached(struct node *node)
+{
+    node_log(node, LOG_WARNING,
+             "the connection to the agent runner was lost: nothing can be done here until it is back");
+    node->executor.attached = false;
+}
+
+void executor_publish(struct node *node)
+{
+    struct executor *executor = &node->executor;
+
+    if (executor->published || node->farewell || vip_guard_awaited(node) || node->n_names == 0 ||
+        !cib_replica_in_sync(node->replica))
+        return;
+    executor_ask_history(node);
+}
+
+static void describe_self(struct node *node, xmlNode *state)
+{
+    hf_xml_set(state, "uname", node_name(node, node->self));
+    hf_xml_set(state, "in_ccm", "true");
+    hf_xml_set(state, "crmd", "online");
+    hf_xml_set(state, "join", "member");
+    hf_xml_set(state, "expected", "member");
+    if (node->lock.watchdog_ms > 0) {
+        char text[12];
+
+        snprintf(text, sizeof(text), "%" PRIu32, node->lock.watchdog_ms);
+        hf_xml_set(state, NODE_WATCHDOG, text);
+    }
+}
+
+static int by_call(const void *one, const void *other)
+{
+    const struct operation_result *a = one, *b = other;
+
+    return (a->op.call_id > b->op.call_id) - (a->op.call_id < b->op.call_id);
+}
+
+/* The runner's entries in the order in which their calls were made: a resource's last failure comes behind
+ * what was done since. They are unpacked copies, the caller's. */
+static struct operation_result *in_order(const struct operation_result *entries, size_t count)
+{
+    struct operation_result *order = hf_calloc(count + 1, sizeof(*order));
+
+    for (size_t i = 0; i < count; i++) {
+        operation_result_copy(&order[i], &entries[i]);
+        userdata_unpack(&order[i].op);
+    }
+    qsort(order, count, sizeof(*order), by_call);
+    return order;
+}
+
+static void results_free(struct operation_result *results, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        operation_result_clear(&results[i]);
+    free(results);
+}
+
+/* --- transient attributes --- */
+
+const xmlNode *executor_attribute(const xmlNode *attributes, const char *name)
+{
+    HF_XML_EACH (set, attributes, "instance_attributes") {
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
+                return pair;
+    }
+    return NULL;
+}
+
+/* The daemon may crash while nobody else has them: the shell keeps them for its next incarnation. */
+static void keep(struct node *node, const xmlNode *attributes)
+{
+    struct executor *executor = &node->executor;
+    char *text = attributes == NULL ? hf_strdup("") : hf_xml_text(attributes, false);
+    struct node_effect *effect;
+
+    if (executor->kept != NULL && strcmp(executor->kept, text) == 0) {
+        free(text);
+        return;
+    }
+    free(executor->kept);
+    executor->kept = text;
+    effect = node_effect_add(node, NODE_REMEMBER);
+    effect->bytes = hf_strdup(text);
+    effect->length = strlen(text);
+}
+
+void executor_take_attributes(struct node *node, xmlDoc *attributes)
+{
+    xmlNode *root = attributes == NULL ? NULL : xmlDocGetRootElement(attributes);
+
+    if (root != NULL && hf_xml_is(root, "transient_attributes"))
+        node->executor.kept = hf_xml_text(root, false);
+    xmlFreeDoc(attributes);
+}
+
+void executor_forget_attributes(struct node *node)
+{
+    keep(node, NULL);
+}
+
+/* Who lost this node forgets its transient attributes, such as the promotion scores that its agents gave.
+ * They end with the node, and it has not ended: it remembers them, and says them again when it is back. */
+void executor_status_applied(struct node *node)
+{
+    struct executor *executor = &node->executor;
+    const xmlNode *state = own_state(node), *attributes = hf_xml_child(state, "transient_attributes");
+    struct cib_digest digest = cib_document_element_digest(attributes);
+
+    if (!executor->published || strcmp(hf_xml_get_or(state, "join", ""), "member") != 0)
+        return; /* what stands there is another's opinion */
+    if (executor->kept != NULL && cib_digest_equal(digest, executor->attributes_digest))
+        return;
+    executor->attributes_digest = digest;
+    if (!node->farewell)
+        keep(node, attributes);
+}
+
+/* What the CIB says meanwhile is newer. */
+static void put_remembered(struct node *node, struct hf_buf *update)
+{
+    const struct cib_document *document = cib_replica_document(node->replica);
+    const char *kept = node->executor.kept;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *remembered = NULL;
+    char id[12];
+
+    if (kept == NULL || *kept == '\0')
+        return;
+    hf_error_free(hf_xml_parse(kept, strlen(kept), "attributes", &remembered));
+    node_id_text(node->self, id);
+    HF_XML_EACH (set, xmlDocGetRootElement(remembered), "instance_attributes") {
+        HF_XML_EACH (pair, set, "nvpair") {
+            const char *name = hf_xml_get_or(pair, "name", "");
+
+            if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name))
+                cib_status_set_attribute(update, id, name, hf_xml_get(pair, "value"));
+        }
+    }
+}
+
+/* A node_state with everything that the runner knows; transient attributes stay as the CIB has them, or as
+ * they were before this node was lost. */
+static void put_state(struct node *node, struct operation_result *entries, size_t count,
+                      struct hf_buf *update)
+{
+    char id[12];
+    xmlDoc *scratch = scratch_new();
+    xmlNode *root = xmlDocGetRootElement(scratch);
+    xmlNode *state =
+        history_node_state(root, node_id_text(node->self, id), node_name(node, node->self), false);
+    xmlNode *attributes = hf_xml_child(own_state(node), "transient_attributes");
+
+    describe_self(node, state);
+    for (size_t i = 0; i < count; i++) {
+        add_restart_digest(node, &entries[i].op, started_with(node, entries[i].op.resource));
+        if (executor_records(&entries[i]) && vip_judge_history(node, &entries[i]))
+            record(node, scratch, &entries[i]);
+    }
+    vip_adopt_into(node, scratch);
+    if (attributes != NULL)
+        xmlAddChild(state, xmlDocCopyNode(attributes, scratch, 1));
+    vip_publish_again(node);
+    troubles_publish_again(node);
+    cib_status_replace_node(update, state);
+    put_remembered(node, update);
+    if (!node->leaving)
+        cib_status_set_attribute(update, id, "shutdown", NULL);
+    if (executor_attribute(attributes, NODE_LEFT_ALONE) != NULL) {
+        cib_status_set_attribute(update, id, "maintenance", NULL);
+        cib_status_set_attribute(update, id, NODE_LEFT_ALONE, NULL);
+    }
+    if (executor_attribute(attributes, HISTORY_LOST) != NULL)
+        cib_status_set_attribute(update, id, HISTORY_LOST, NULL);
+    xmlFreeDoc(scratch);
+}
+
+/* What runs here, in the order in which it came to that. */
+static void survey(struct node *node, const struct operation_result *entries, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        remember_call_id(node, entries[i].op.call_id);
+        if (!metadata_is(entries[i].op.resource))
+            leases_history(node, &entries[i]);
+    }
+    leases_surveyed(node);
+}
+
+/* What came while the history was under way. */
+static void take_late(struct node *node)
+{
+    struct executor *executor = &node->executor;
+    struct operation_result *late = executor->late;
+    size_t count = executor->n_late;
+
+    executor->late = NULL;
+    executor->n_late = executor->late_capacity = 0;
+    for (size_t i = 0; i < count; i++)
+        take_result(node, &late[i]);
+    results_free(late, count);
+}
+
+void executor_history(struct node *node, const struct operation_result *listed, size_t count)
+{
+    struct operation_result *entries;
+    struct executor *executor = &node->executor;
+    struct hf_buf update = {0};
+
+    if (!executor->listing)
+        return;
+    executor->listing = false;
+    entries = in_order(listed, count);
+    survey(node, entries, count);
+    if (cib_replica_in_sync(node->replica) && node->n_names > 0 && !node->farewell &&
+        !vip_guard_awaited(node) && (!executor->published || audit_differs(node, entries, count))) {
+        executor->published = true;
+        executor->known = false;
+        put_state(node, entries, count, &update);
+        node_status_update(node, &update, TICKET_OWN | OWN_STATE);
+    }
+    if (executor->published)
+        started_search(node, entries, count);
+    results_free(entries, count);
+    take_late(node);
+    executor_publish(node);
+}
+
+/* --- actions --- */
+
+void executor_cancel(struct node *node, const struct operation *op)
+{
+    node_effect_add(node, NODE_CANCEL)->call = operation_dup(op);
+}
+
+static void cancel(struct node *node, const struct operation *action)
+{
+    struct executor *executor = &node->executor;
+    struct operation recurring = {.resource = action->resource,
+                                  .task = operation_param(action, "CRM_meta_operation"),
+                                  .transition_key = action->transition_key};
+    const char *interval = operation_param(action, "CRM_meta_interval");
+    int64_t interval_ms = 0;
+
+    if (recurring.task == NULL || !hf_parse_int64(interval, &interval_ms)) {
+        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_INVALID,
+                      "a cancel without operation and interval");
+        return;
+    }
+    hf_grow(&executor->cancelling, &executor->cancelling_capacity, executor->n_cancelling + 1,
+            sizeof(*executor->cancelling));
+    recurring.interval_ms = (uint32_t)interval_ms;
+    operation_copy(&executor->cancelling[executor->n_cancelling++], &recurring);
+    executor_cancel(node, &recurring);
+}
+
+void executor_forget(struct node *node, const char *resource)
+{
+    struct hf_buf update = {0};
+    char id[12];
+
+    node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
+    cib_status_remove_history(&update, node_id_text(node->self, id), resource, NULL);
+    node_status_update(node, &update, 0);
+}
+
+/* A copy of op with all that this node has to add; its digests are those of the parameters of `of'. */
+static struct operation *complete(struct node *node, struct operation op, const struct operation *of)
+{
+    struct operation *call;
+
+    memset(&op.digests, 0, sizeof(op.digests));
+    call = operation_dup(&op);
+    call->call_id = ++node->executor.calls;
+    leases_classify(call);
+    add_digests(node, call, of);
+    userdata_pack(call);
+    return call;
+}
+
+static struct operation *make_call(struct node *node, const struct operation *asked)
+{
+    struct operation dressed = started_dress(node, asked);
+    /* A recurring operation is known by what was asked for: it would be asked for again and again. */
+    struct operation *call = complete(node, dressed, asked->interval_ms > 0 ? asked : &dressed);
+    const struct agent_info *agent = agents_get(&node->executor.agents, call);
+    uint64_t token;
+    char text[24];
+
+    free(dressed.params);
+    if (agent->secure_list != NULL || (!agent->known && strcmp(call->class, "ocf") == 0))
+        operation_add_param(call, RUNNER_PRIVATE_PARAM,
+                            agent->known ? agent->secure_list : RUNNER_PRIVATE_UNKNOWN);
+    if (vip_is_backstop(call))
+        operation_add_param(call, RUNNER_BACKSTOP_PARAM, "true");
+    if (leases_token(node, call->resource, &token)) {
+        snprintf(text, sizeof(text), "%" PRIu64, token);
+        operation_add_param(call, LEASE_TOKEN_PARAM, text);
+    }
+    return call;
+}
+
+/* Says in the CIB that the operation is under way, so that a new coordinator knows. */
+static void record_pending(struct node *node, const struct operation *call)
+{
+    struct operation_result pending =
+        operation_result_of(call, RUNNER_OCF_PENDING, RUNNER_PENDING, node->wall);
+
+    if (executor_records(&pending))
+        publish_result(node, &pending);
+}
+
+void executor_announce(struct node *node, const struct operation *action)
+{
+    struct operation *call = make_call(node, action);
+
+    record_pending(node, call);
+    operation_free(call);
+}
+
+void executor_run(struct node *node, const struct operation *action)
+{
+    struct operation *call;
+
+    metadata_ask(node, action);
+    call = make_call(node, action);
+    started_ran(node, action, call->call_id);
+    node_effect_add(node, NODE_RUN)->call = call;
+    leases_ran(node, call);
+    if (!started_probes_in_bulk(node, call->call_id))
+        record_pending(node, call);
+}
+
+void executor_fail(struct node *node, const struct operation *action, const char *reason)
+{
+    struct operation *call = complete(node, *action, action);
+    struct operation_result result = operation_result_of(call, RUNNER_OCF_ERROR, RUNNER_ERROR, node->wall);
+
+    result.reason = reason;
+    executor_result(node, &result);
+    operation_free(call);
+}
+
+void executor_begin(struct node *node, const struct operation *action)
+{
+    if (leases_take(node, action))
+        return;
+    executor_run(node, action);
+    leases_settle(node);
+}
+
+void executor_perform(struct node *node, const struct operation *action)
+{
+    if (strcmp(action->task, "lrm_delete") == 0 || strcmp(action->task, "delete") == 0) {
+        executor_forget(node, action->resource);
+        executor_done(node, action->transition_key, 0, RUNNER_DONE, NULL);
+        return;
+    }
+    if (!node->executor.known) {
+        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
+                      "it was decided before the state of this node was known");
+        return;
+    }
+    if (!node->executor.attached) {
+        executor_fail(node, action, NODE_NO_RUNNER);
+        return;
+    }
+    if (strcmp(action->task, "cancel") == 0) {
+        cancel(node, action);
+        return;
+    }
+    if (strcmp(action->task, "reload-agent") == 0) {
+        metadata_reload(node, action);
+        return;
+    }
+    if (!witness_take(node, action))
+        executor_begin(node, action);
+}
+
+void executor_free(struct node *node)
+{
+    struct executor *executor = &node->executor;
+
+    free(executor->kept);
+    results_free(executor->late, executor->n_late);
+    for (size_t i = 0; i < executor->n_cancelling; i++)
+        operation_clear(&executor->cancelling[i]);
+    free(executor->cancelling);
+}

@@ -1,0 +1,584 @@
+/* leases.c - what runs here, which of it has a lock of its own, and what must not outlive a lock.
+ *
+ * A resource with `requires=lease' has the lock rsc/ID.  It is started (in a promotable clone: promoted) once
+ * this node owns the lock, and its agent gets the lock's token; it is stopped (demoted) at once when the lock
+ * is lost, whatever the coordinator does; and the lock is given up when it has stopped.  The guard keeps the
+ * orders and the agent runner the histories, so that a restarted daemon finds out what it had: nothing is
+ * stopped because this process ended.
+ *
+ * After each event the state is compared with what it should be (leases_settle()); nothing depends on the
+ * order in which the guard, the runner and the coordinator speak. */
+#include "proto/lock/frame.h"
+#include "daemon/node/private.h"
+#include "daemon/node/local/userdata.h"
+
+#define LOCK_PREFIX "rsc/"
+
+enum {
+    STOP_AT_LEAST_MS = 60000,     /* for a stop that no transition has given a timeout */
+    PARAMS_BYTES_MAX = 12 * 1024, /* they travel with each call, within the runner's limit */
+};
+
+/* A resource that was seen here. */
+struct tenant {
+    struct tenant *next;
+    struct tenant *next_leased;
+    bool is_listed, is_counted; /* in leased, in n_bound */
+    bool is_ungated; /* in n_ungated */
+    struct operation last; /* that was done once: how it stands to its lock, and what a stop needs */
+    uint64_t ordered_id; /* the last call that the runner got */
+    uint64_t state_id;   /* the last of those that say or change whether it is active */
+    uint64_t gain_id;    /* the last start or promotion among them */
+    bool active;         /* it runs here, or may */
+    bool using;                  /* what its lock is for runs here, or may */
+    bool ordered;                /* the guard was told to get the lock */
+    bool yielding;               /* it was told to stop because the lock was lost */
+    struct operation *waiting;   /* to be run once the lock is owned */
+    int64_t wait_until;
+};
+
+struct own_lock {
+    char *name, *holder;
+    bool owned, dismissed;
+    uint64_t token;
+};
+
+struct leases {
+    struct tenant *tenants;
+    xmlHashTable *by_name;
+    struct tenant *leased; /* those that have, or had, a lock */
+    size_t n_bound;        /* of those that must_not_stay() */
+    size_t n_ungated;      /* of those that runs_ungated() */
+    struct own_lock *locks; /* as the guard said last */
+    size_t n_locks;
+    bool known;       /* the guard has spoken, or what it owned has run out since */
+    bool surveyed;    /* the runner's history was seen */
+    bool was_quorate; /* since this daemon began */
+};
+
+static struct tenant *find(const struct node *node, const char *resource)
+{
+    return xmlHashLookup(node->leases->by_name, BAD_CAST resource);
+}
+
+static struct tenant *get(struct node *node, const struct operation *op)
+{
+    struct tenant *tenant = find(node, op->resource);
+
+    if (tenant != NULL)
+        return tenant;
+    tenant = hf_calloc(1, sizeof(*tenant));
+    operation_copy(&tenant->last, &(struct operation){.resource = op->resource,
+                                                      .class = op->class,
+                                                      .provider = op->provider,
+                                                      .type = op->type});
+    tenant->next = node->leases->tenants;
+    node->leases->tenants = tenant;
+    xmlHashAddEntry(node->leases->by_name, BAD_CAST op->resource, tenant);
+    return tenant;
+}
+
+static struct own_lock *lock_of(const struct node *node, const char *resource)
+{
+    for (size_t i = 0; i < node->leases->n_locks; i++)
+        if (strcmp(node->leases->locks[i].name + strlen(LOCK_PREFIX), resource) == 0)
+            return &node->leases->locks[i];
+    return NULL;
+}
+
+static bool owns(const struct node *node, const struct tenant *tenant)
+{
+    const struct own_lock *lock = lock_of(node, tenant->last.resource);
+
+    return lock != NULL && lock->owned;
+}
+
+/* --- terms --- */
+
+static const char *param(const struct operation *action, const char *name)
+{
+    const char *value = operation_param(action, name);
+
+    return value == NULL ? "" : value;
+}
+
+static bool is_param_true(const struct operation *action, const char *name)
+{
+    bool value = false;
+
+    hf_parse_bool(param(action, name), &value);
+    return value;
+}
+
+void leases_classify(struct operation *op)
+{
+    op->leased = strcmp(param(op, "CRM_meta_requires"), "lease") == 0;
+    op->promotable = *param(op, "CRM_meta_promoted_max") != '\0';
+    op->everywhere = *param(op, "CRM_meta_clone_max") != '\0' && !op->promotable &&
+                     !is_param_true(op, "CRM_meta_globally_unique");
+}
+
+/* A recurring operation does not say the parameters, so it teaches nothing new. */
+static void learn(struct tenant *tenant, const struct operation *op)
+{
+    if (op->interval_ms > 0 || (tenant->using && tenant->last.leased && !op->leased))
+        return;
+    operation_clear(&tenant->last);
+    operation_copy_with(&tenant->last, op, userdata_keeps);
+}
+
+/* --- what runs here --- */
+
+static bool starts(const char *operation)
+{
+    return strcmp(operation, "start") == 0 || strcmp(operation, "migrate_from") == 0;
+}
+
+/* The operation by which a resource comes to need its lock. */
+static bool gains(const struct operation *op, const char *operation)
+{
+    return op->promotable ? strcmp(operation, "promote") == 0 : starts(operation);
+}
+
+static bool changes_state(const char *operation, uint32_t interval_ms)
+{
+    static const char *const others[] = {"notify", "meta-data", "validate-all", "reload", "reload-agent"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(others); i++)
+        if (strcmp(operation, others[i]) == 0)
+            return false;
+    return interval_ms == 0;
+}
+
+static void note_order(struct tenant *tenant, const char *operation)
+{
+    if (starts(operation) || strcmp(operation, "promote") == 0)
+        tenant->gain_id = tenant->state_id;
+    tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0;
+    tenant->using = tenant->using || gains(&tenant->last, operation);
+}
+
+static void note_inactive(struct tenant *tenant)
+{
+    tenant->active = tenant->using = tenant->yielding = false;
+}
+
+/* What a finished operation says; failures say nothing: the resource may be in any state. */
+static void note_end(struct tenant *tenant, const struct operation_result *result)
+{
+    bool monitor = strcmp(result->op.task, "monitor") == 0;
+
+    if (result->status != RUNNER_DONE)
+        return;
+    if ((strcmp(result->op.task, "stop") == 0 && result->rc == RUNNER_OCF_OK) ||
+        (monitor && result->rc == RUNNER_OCF_NOT_RUNNING)) {
+        note_inactive(tenant);
+    } else if (strcmp(result->op.task, "demote") == 0 && result->rc == RUNNER_OCF_OK) {
+        if (tenant->last.promotable)
+            tenant->using = tenant->yielding = false;
+    } else if (monitor && (result->rc == RUNNER_OCF_OK || result->rc == RUNNER_OCF_DEGRADED)) {
+        tenant->active = true;
+        tenant->using = !tenant->last.promotable;
+    } else if (monitor &&
+               (result->rc == RUNNER_OCF_RUNNING_PROMOTED || result->rc == RUNNER_OCF_FAILED_PROMOTED ||
+                result->rc == RUNNER_OCF_DEGRADED_PROMOTED)) {
+        tenant->active = tenant->using = true;
+    }
+}
+
+static void note(struct tenant *tenant, const struct operation_result *result)
+{
+    if (result->op.call_id < tenant->state_id)
+        return; /* overtaken by a later order */
+    if (changes_state(result->op.task, result->op.interval_ms)) {
+        tenant->state_id = result->op.call_id;
+        note_order(tenant, result->op.task);
+    }
+    note_end(tenant, result);
+}
+
+/* An address that the guard's gate shuts by itself may stay. */
+static bool runs_ungated(const struct tenant *tenant)
+{
+    bool gated = vip_is(tenant->last.class, tenant->last.provider, tenant->last.type);
+
+    return tenant->active && !gated && strcmp(tenant->last.class, "stonith") != 0;
+}
+
+/* So may what runs on all nodes, unless the others are going to take this one for fenced. */
+static bool must_not_stay(const struct tenant *tenant)
+{
+    return runs_ungated(tenant) && !tenant->last.everywhere;
+}
+
+/* After each change of a tenant, so that no step has to look at all of them. */
+static void file(struct leases *leases, struct tenant *tenant)
+{
+    leases->n_bound -= tenant->is_counted;
+    tenant->is_counted = must_not_stay(tenant);
+    leases->n_bound += tenant->is_counted;
+    leases->n_ungated -= tenant->is_ungated;
+    tenant->is_ungated = runs_ungated(tenant);
+    leases->n_ungated += tenant->is_ungated;
+    if (tenant->is_listed || !tenant->last.leased)
+        return;
+    tenant->is_listed = true;
+    tenant->next_leased = leases->leased;
+    leases->leased = tenant;
+}
+
+void leases_result(struct node *node, const struct operation_result *result)
+{
+    struct tenant *tenant = find(node, result->op.resource);
+
+    if (tenant == NULL || result->op.call_id > tenant->ordered_id)
+        return; /* it never ran */
+    learn(tenant, &result->op);
+    note(tenant, result);
+    file(node->leases, tenant);
+    leases_settle(node);
+}
+
+void leases_history(struct node *node, const struct operation_result *entry)
+{
+    struct tenant *tenant = get(node, &entry->op);
+
+    if (entry->op.call_id > tenant->ordered_id)
+        tenant->ordered_id = entry->op.call_id;
+    learn(tenant, &entry->op);
+    note(tenant, entry);
+    file(node->leases, tenant);
+}
+
+void leases_surveyed(struct node *node)
+{
+    node->leases->surveyed = true;
+    leases_settle(node);
+}
+
+bool node_runs_something(const struct node *node)
+{
+    for (const struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
+        if (tenant->active && strcmp(tenant->last.class, "stonith") != 0)
+            return true;
+    return !node->leases->surveyed;
+}
+
+void leases_ran(struct node *node, const struct operation *call)
+{
+    struct tenant *tenant = get(node, call);
+
+    learn(tenant, call);
+    tenant->ordered_id = call->call_id;
+    if (changes_state(call->task, call->interval_ms)) {
+        tenant->state_id = call->call_id;
+        note_order(tenant, call->task);
+    }
+    file(node->leases, tenant);
+}
+
+/* --- waiting for a lock --- */
+
+static struct operation *stop_waiting(struct tenant *tenant)
+{
+    struct operation *action = tenant->waiting;
+
+    tenant->waiting = NULL;
+    return action;
+}
+
+/* Why such a resource cannot have a lock, the caller's; NULL if it can. */
+static char *obstacle(const struct node *node, const struct operation *action)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(LOCK_PREFIX "%s", action->resource);
+    size_t size = 0;
+
+    for (size_t i = 0; i < action->n_params; i++)
+        if (userdata_keeps(action->params[i].name))
+            size += strlen(action->params[i].name) + strlen(action->params[i].value) + 8;
+    if (!node->lock.configured)
+        return hf_asprintf("it has requires=lease, and this node knows no lock servers: expected "
+                           "/etc/holdfast/guard.conf, see holdfast-guard(8)");
+    if (action->everywhere)
+        return hf_asprintf("it has requires=lease, and runs on several nodes: expected a resource that is no "
+                           "clone, or a promotable or globally unique one");
+    if (!frame_name_ok(name))
+        return hf_asprintf(
+            "it has requires=lease, and its id cannot name a lock: expected at most %zu letters, "
+            "digits and . _ - : @ /",
+            FRAME_NAME_MAX - strlen(LOCK_PREFIX));
+    if (size > PARAMS_BYTES_MAX)
+        return hf_asprintf("it has requires=lease, and its parameters are %zu bytes: expected at most %d",
+                           size, PARAMS_BYTES_MAX);
+    return NULL;
+}
+
+static void give_up_waiting(struct node *node, struct tenant *tenant, const char *why)
+{
+    struct operation *action = stop_waiting(tenant);
+    const struct own_lock *lock = lock_of(node, tenant->last.resource);
+    HF_CLEANUP(hf_freep)
+    char *reason = hf_asprintf(
+        "it was not run, because this node does not own the lock " LOCK_PREFIX "%s: %s%s%s",
+        tenant->last.resource, why, lock != NULL && lock->holder[0] != '\0' ? ", and it is held by " : "",
+        lock != NULL ? lock->holder : "");
+
+    executor_fail(node, action, reason);
+    operation_free(action);
+}
+
+/* The agent gets what is left of the time. */
+static void go(struct node *node, struct tenant *tenant)
+{
+    struct operation *action = stop_waiting(tenant);
+
+    if (action->timeout_ms > 0)
+        action->timeout_ms = (uint32_t)(tenant->wait_until - node->now);
+    executor_run(node, action);
+    operation_free(action);
+}
+
+bool leases_take(struct node *node, const struct operation *action)
+{
+    struct tenant *tenant = find(node, action->resource);
+    struct operation op = *action;
+    HF_CLEANUP(hf_freep) char *reason = NULL;
+
+    if (action->interval_ms > 0)
+        return false;
+    if (tenant != NULL && tenant->waiting != NULL && changes_state(action->task, 0))
+        give_up_waiting(node, tenant, "something else was ordered meanwhile");
+    leases_classify(&op);
+    if (!op.leased || !gains(&op, op.task))
+        return false;
+    reason = obstacle(node, &op);
+    if (reason != NULL) {
+        executor_fail(node, action, reason);
+        return true;
+    }
+    tenant = get(node, action);
+    if (owns(node, tenant))
+        return false;
+    learn(tenant, &op);
+    file(node->leases, tenant);
+    tenant->waiting = operation_dup(action);
+    tenant->wait_until = action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms;
+    executor_announce(node, action);
+    leases_settle(node);
+    return true;
+}
+
+bool leases_gains_after(const struct node *node, const struct operation *op)
+{
+    const struct tenant *tenant = find(node, op->resource);
+
+    return tenant != NULL && tenant->gain_id > op->call_id;
+}
+
+bool leases_waits(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->waiting != NULL;
+}
+
+bool leases_token(const struct node *node, const char *resource, uint64_t *token)
+{
+    const struct tenant *tenant = find(node, resource);
+    const struct own_lock *lock = lock_of(node, resource);
+
+    if (tenant == NULL || !tenant->last.leased || lock == NULL || !lock->owned)
+        return false;
+    *token = lock->token;
+    return true;
+}
+
+/* --- losing it --- */
+
+/* Stops what the lock was for, now: not when the coordinator comes to it. */
+static void yield(struct node *node, struct tenant *tenant)
+{
+    HF_CLEANUP(hf_freep) char *key = node_key_make(0, 0, RUNNER_OCF_OK, node->config.uuid);
+    HF_CLEANUP(operation_clear) struct operation action;
+
+    operation_copy(&action, &tenant->last);
+    operation_set(&action.task, action.promotable ? "demote" : "stop");
+    operation_set(&action.transition_key, key);
+    action.target_rc = RUNNER_OCF_OK;
+    action.start_delay_ms = 0;
+    action.no_record = false;
+    if (action.timeout_ms < STOP_AT_LEAST_MS)
+        action.timeout_ms = STOP_AT_LEAST_MS;
+    node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
+             tenant->last.resource, tenant->last.resource, action.promotable ? "demoting it" : "stopping it");
+    tenant->yielding = true;
+    executor_run(node, &action);
+}
+
+/* --- bringing all in line --- */
+
+/* What was given up is not owned, whatever the guard said before it was told so. */
+static void order_lock(struct node *node, const char *resource, bool wanted)
+{
+    struct own_lock *lock = lock_of(node, resource);
+
+    if (lock != NULL && !wanted)
+        lock->owned = false;
+    struct node_effect *effect = node_effect_add(node, wanted ? NODE_WANT_LOCK : NODE_UNWANT_LOCK);
+
+    effect->resource = hf_asprintf(LOCK_PREFIX "%s", resource);
+}
+
+static void settle_tenant(struct node *node, struct tenant *tenant)
+{
+    bool own = owns(node, tenant);
+
+    if (!tenant->last.leased && tenant->waiting == NULL && !tenant->ordered)
+        return;
+    if (tenant->waiting != NULL && own && node->executor.attached)
+        go(node, tenant);
+    else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
+        give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
+
+    bool wanted = tenant->waiting != NULL || tenant->using;
+
+    if (wanted != tenant->ordered)
+        order_lock(node, tenant->last.resource, wanted);
+    tenant->ordered = wanted;
+    if (own)
+        tenant->yielding = false;
+    else if (tenant->using && node->leases->known && node->executor.attached && !tenant->yielding)
+        yield(node, tenant);
+}
+
+static bool is_configured(const struct node *node, const char *resource)
+{
+    const xmlNode *resources =
+        hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "resources");
+    size_t length = strcspn(resource, ":");
+
+    for (const xmlNode *at = resources; at != NULL;) {
+        const char *id = hf_xml_is(at, "primitive") ? hf_xml_get_or(at, "id", "") : "";
+
+        if (strncmp(id, resource, length) == 0 && id[length] == '\0')
+            return true;
+        if (at->children != NULL) {
+            at = at->children;
+            continue;
+        }
+        while (at != resources && at->next == NULL)
+            at = at->parent;
+        at = at == resources ? NULL : at->next;
+    }
+    return false;
+}
+
+/* A lock that an earlier daemon ordered, for what is known not to run here any more, or to be no resource. */
+static void dismiss(struct node *node, struct own_lock *lock)
+{
+    const char *resource = lock->name + strlen(LOCK_PREFIX);
+    const struct tenant *tenant = find(node, resource);
+
+    if (lock->dismissed || !node->leases->surveyed || !cib_replica_in_sync(node->replica) ||
+        (tenant == NULL ? is_configured(node, resource) : tenant->ordered || tenant->using))
+        return;
+    lock->dismissed = true;
+    order_lock(node, resource, false);
+}
+
+void leases_settle(struct node *node)
+{
+    uint32_t term;
+
+    node->leases->was_quorate |= quorum_now(node, &term) == CIB_QUORUM_YES;
+    for (struct tenant *tenant = node->leases->leased; tenant != NULL; tenant = tenant->next_leased)
+        settle_tenant(node, tenant);
+    for (size_t i = 0; i < node->leases->n_locks; i++)
+        dismiss(node, &node->leases->locks[i]);
+}
+
+static void forget_locks(struct leases *leases)
+{
+    for (size_t i = 0; i < leases->n_locks; i++) {
+        free(leases->locks[i].name);
+        free(leases->locks[i].holder);
+    }
+    free(leases->locks);
+    leases->locks = NULL;
+    leases->n_locks = 0;
+}
+
+void leases_locks(struct node *node, const struct node_own_lock *locks, size_t count)
+{
+    struct leases *leases = node->leases;
+
+    forget_locks(leases);
+    leases->known = true;
+    leases->locks = hf_calloc(count, sizeof(*leases->locks));
+    for (size_t i = 0; i < count; i++) {
+        if (strncmp(locks[i].name, LOCK_PREFIX, strlen(LOCK_PREFIX)) != 0)
+            continue;
+        leases->locks[leases->n_locks++] = (struct own_lock){.name = hf_strdup(locks[i].name),
+                                                             .holder = hf_strdup(locks[i].holder),
+                                                             .owned = locks[i].owned,
+                                                             .token = locks[i].token};
+    }
+    leases_settle(node);
+}
+
+int64_t leases_deadline(const struct node *node)
+{
+    int64_t deadline = INT64_MAX;
+
+    for (const struct tenant *tenant = node->leases->leased; tenant != NULL; tenant = tenant->next_leased)
+        if (tenant->waiting != NULL && tenant->wait_until < deadline)
+            deadline = tenant->wait_until;
+    return deadline;
+}
+
+/* --- what must not outlive a lock --- */
+
+struct node_duty node_duty(const struct node *node)
+{
+    const struct leases *leases = node->leases;
+    struct node_duty duty = {.known = leases->surveyed};
+    uint32_t term;
+    bool late = quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
+    bool self_fencing = node->lock.watchdog_ms > 0 && selffence_is_relied_on(node);
+
+    if (node->must_reset)
+        return (struct node_duty){.known = true, .needed = true, .late = true};
+    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !node->lock.configured || node->excused)
+        return duty;
+    for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
+        late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
+    duty.needed = leases->n_bound > 0 && !node_fencing_enabled(node) &&
+                  strcmp(node_property(node, "no-quorum-policy", "stop"), "ignore") != 0;
+    if (self_fencing)
+        duty.needed = leases->n_ungated > 0;
+    duty.late = duty.needed && late;
+    return duty;
+}
+
+/* --- life --- */
+
+struct leases *leases_new(void)
+{
+    struct leases *leases = hf_calloc(1, sizeof(*leases));
+
+    leases->by_name = xmlHashCreate(32);
+    return leases;
+}
+
+void leases_free(struct leases *leases)
+{
+    for (struct tenant *tenant; (tenant = leases->tenants) != NULL;) {
+        leases->tenants = tenant->next;
+        operation_free(tenant->waiting);
+        operation_clear(&tenant->last);
+        free(tenant);
+    }
+    forget_locks(leases);
+    xmlHashFree(leases->by_name, NULL);
+    free(leases);
+}

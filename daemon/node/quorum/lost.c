@@ -1,0 +1,199 @@
+/* lost.c - tracks unreachable machines when there is no fencing.
+ *
+ * Each member times the loss with its own monotonic clock, so a new coordinator need not restart the wait.
+ * The node's state in the CIB also records it, for `status'.  The scheduler decides which resources start
+ * elsewhere, and when (daemon/sched/takeover.c). */
+#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/sched/history.h"
+
+enum { DECIDE_MS = 1000 }; /* time for a partition without quorum to begin stopping resources */
+
+/* In a partial partition, corosync spends several rounds trying to keep all nodes.  The excluded node learns
+ * the outcome long after the others. */
+enum { PARTIAL_ROUNDS = 3 };
+
+static int64_t lost_notice_ms(const struct node *node)
+{
+    return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
+}
+
+int64_t lost_reaction_ms(const struct node *node)
+{
+    return lost_notice_ms(node) + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS;
+}
+
+void lost_note(struct node *node, uint32_t id)
+{
+    lost_forget(node, id);
+    hf_grow(&node->lost, &node->lost_capacity, node->n_lost + 1, sizeof(*node->lost));
+    node->lost[node->n_lost++] = (struct lost_machine){.id = id, .since = node->now};
+}
+
+void lost_forget(struct node *node, uint32_t id)
+{
+    for (size_t i = node->n_lost; i-- > 0;)
+        if (node->lost[i].id == id)
+            node->lost[i] = node->lost[--node->n_lost];
+}
+
+/* A machine that was lost before this daemon started counts as lost from now. */
+static int64_t lost_since(struct node *node, uint32_t id)
+{
+    for (size_t i = 0; i < node->n_lost; i++)
+        if (node->lost[i].id == id)
+            return node->lost[i].since;
+    lost_note(node, id);
+    return node->now;
+}
+
+static bool is_waited_for(const struct node *node)
+{
+    return !node_fencing_enabled(node) && !node->lock.drains;
+}
+
+/* words is the text after the times (history.h). */
+static void put_mark(struct node *node, uint32_t number, const xmlNode *state, const char *words,
+                     struct hf_buf *update)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    int64_t watchdog_ms = 0;
+    char id[12];
+
+    hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
+    text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
+                       node->wall - (node->now - lost_since(node, number)) / 1000, lost_reaction_ms(node),
+                       watchdog_ms, words);
+    cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
+}
+
+void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+{
+    if (is_waited_for(node) && !members_left_well(node, number))
+        put_mark(node, number, state, "", update);
+}
+
+/* The other partition has held the lock in the meantime.  An earlier record that the machine had stopped,
+ * left or been fenced is out of date, so it must be waited for or fenced again. */
+static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+{
+    if (executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
+        return;
+    cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
+    if (is_waited_for(node))
+        put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+}
+
+static bool is_marked(const xmlNode *state, const char *word)
+{
+    const xmlNode *mark = executor_attribute(hf_xml_child(state, "transient_attributes"), HISTORY_LOST);
+
+    return strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0 &&
+           strstr(hf_xml_get_or(mark, "value", ""), word) != NULL;
+}
+
+bool lost_is_unattended(const xmlNode *state)
+{
+    return is_marked(state, HISTORY_LOST_HEARD);
+}
+
+/* A machine without a daemon stops nothing, however long the others wait.  If a member knows what runs there,
+ * only that is left alone (members.c). */
+static void mark_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
+                            struct hf_buf *update)
+{
+    char id[12];
+
+    if (node_is_member(node, peer->id) || node_fencing_enabled(node))
+        return;
+    if (!peers_has(node, peer->id) && !(node->lost_outdated && node->n_names == 2))
+        return; /* with two nodes, only the other one can have held the lock */
+    if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
+        return;
+    node_log(node, LOG_NOTICE, "%s is heard without its daemon: what may run there is started nowhere else",
+             peer->name);
+    cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
+    cib_status_set_node(update, id, "join", "down"); /* a daemon that joins meanwhile contradicts this */
+    put_mark(node, peer->id, state, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
+}
+
+void lost_mark_unknown(struct node *node, struct hf_buf *update)
+{
+    for (size_t i = 0; i < node->n_names; i++) {
+        uint32_t number = node->names[i].id;
+        const xmlNode *state;
+        char id[12];
+
+        state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
+        if (node_is_heard(node, number)) {
+            mark_unattended(node, &node->names[i], state, update);
+            continue;
+        }
+        if (lost_is_unattended(state)) {
+            lost_note(node, number);
+            put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+        }
+        if (state != NULL && node->lost_outdated)
+            mark_anew(node, number, state, update);
+        if (state != NULL || !is_waited_for(node))
+            continue;
+        cib_status_set_node(update, id, "uname", node->names[i].name);
+        cib_status_set_node(update, id, "in_ccm", "false");
+        cib_status_set_node(update, id, "crmd", "offline");
+        cib_status_set_node(update, id, "join", "down");
+        put_mark(node, number, NULL, " " HISTORY_LOST_UNKNOWN, update);
+    }
+    node->lost_outdated = false;
+}
+
+/* Iterates over the lost nodes that may still run resources.  Pass NULL as state to get the first. */
+static const xmlNode *next_lost(const struct node *node, const xmlNode *state, uint32_t *id)
+{
+    const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
+
+    for (state = state == NULL ? status->children : state->next; state != NULL; state = state->next) {
+        const char *text = hf_xml_get(
+            executor_attribute(hf_xml_child(state, "transient_attributes"), HISTORY_LOST), "value");
+        int64_t number;
+
+        if (text == NULL || strcmp(text, HISTORY_LOST_OVER) == 0 ||
+            !hf_parse_int64(hf_xml_get(state, "id"), &number) || node_is_member(node, (uint32_t)number))
+            continue;
+        *id = (uint32_t)number;
+        return state;
+    }
+    return NULL;
+}
+
+void lost_tell(struct node *node, struct sched_input *input)
+{
+    uint32_t id;
+
+    for (const xmlNode *at = NULL; (at = next_lost(node, at, &id)) != NULL;)
+        if (input->n_lost < SCHED_LOST_MAX)
+            input->lost[input->n_lost++] = (struct sched_lost){id, node->now - lost_since(node, id)};
+}
+
+void lost_planned(struct node *node, const struct sched_output *plan)
+{
+    struct hf_buf update = {0};
+    uint32_t id;
+
+    if (!sched_status(plan)->have_quorum)
+        return;
+    for (const xmlNode *at = NULL; (at = next_lost(node, at, &id)) != NULL;)
+        if (sched_holds(plan, hf_xml_get_or(at, "uname", "")) == SCHED_HOLD_NONE)
+            cib_status_set_attribute(&update, hf_xml_get(at, "id"), HISTORY_LOST, HISTORY_LOST_OVER);
+    if (update.length > 0)
+        node_status_update(node, &update, 0);
+}
+
+bool lost_awaited(const struct node *node)
+{
+    const struct sched_output *plan = node->controller->plan;
+    uint32_t id;
+
+    for (const xmlNode *at = NULL; plan != NULL && (at = next_lost(node, at, &id)) != NULL;)
+        if (sched_holds(plan, hf_xml_get_or(at, "uname", "")) == SCHED_HOLD_AWAITED)
+            return true;
+    return false;
+}
