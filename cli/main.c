@@ -2,9 +2,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/complete.h"
-#include "cli/shadow.h"
-#include "cli/shell.h"
+#include "cli/shell/complete.h"
+#include "cli/session/shadow.h"
+#include "cli/shell/shell.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 

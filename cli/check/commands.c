@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "cli/resources.h"
+#include "cli/config/resources.h"
 #include "proto/guard/hooks_options.h"
 #include "lib/buf.h"
 #include "lib/xml.h"

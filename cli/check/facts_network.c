@@ -11,9 +11,9 @@
 #include "cli/check/facts.h"
 #include "cli/check/firewall.h"
 #include "proto/conf/corosync_conf.h"
-#include "cli/hosts.h"
+#include "cli/config/hosts.h"
 #include "lib/process/program.h"
-#include "cli/session.h"
+#include "cli/session/session.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define SETUP "'holdfast setup NAME' makes a cluster of this machine, 'holdfast join TOKEN' a node of one"

@@ -5,12 +5,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cli/agents.h"
+#include "cli/config/agents.h"
 #include "cli/check/facts.h"
 #include "cli/crm/edit.h"
 #include "lib/process/program.h"
-#include "cli/resources.h"
-#include "cli/session.h"
+#include "cli/config/resources.h"
+#include "cli/session/session.h"
 #include "proto/guard/hooks_options.h"
 #include "daemon/guardd/hooks_client.h"
 #include "lib/xml.h"

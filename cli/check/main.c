@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "cli/check/facts.h"
-#include "cli/machine.h"
-#include "cli/node_files.h"
-#include "cli/session.h"
+#include "cli/history/machine.h"
+#include "cli/backup/node_files.h"
+#include "cli/session/session.h"
 #include "lib/xml.h"
 
 /* Flushes each batch, because the requester may time out before the rest is ready. */

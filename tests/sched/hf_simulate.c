@@ -1,5 +1,5 @@
 /* hf_simulate.c - `holdfast simulate` as a program of its own, for the scheduler's tests. */
-#include "cli/simulate.h"
+#include "cli/simulate/simulate.h"
 #include "lib/xml.h"
 
 int main(int argc, char **argv)

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "cli/changes.h"
+#include "cli/session/changes.h"
 #include "cli/crm/edit.h"
 #include "cli/crm/print.h"
 #include "daemon/cib/document.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "cli/logline.h"
+#include "cli/history/logline.h"
 #include "lib/alloc.h"
 
 #define NOW 1795192816 /* 2026-11-20 16:40:16 UTC */

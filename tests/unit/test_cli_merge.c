@@ -10,7 +10,7 @@
 
 #include "cli/crm/edit.h"
 #include "cli/crm/print.h"
-#include "cli/merge.h"
+#include "cli/session/merge.h"
 #include "lib/xml.h"
 
 #define BASE                                                                                                 \

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cli/screen.h"
+#include "cli/shell/screen.h"
 
 #define END "\033[0m\033[K"
 

@@ -12,8 +12,8 @@
 #include <cmocka.h>
 #include <qb/qbloop.h>
 
-#include "cli/command.h"
-#include "cli/statements.h"
+#include "cli/shell/command.h"
+#include "cli/config/statements.h"
 #include "daemon/cib/document.h"
 #include "lib/log.h"
 #include "lib/xml.h"

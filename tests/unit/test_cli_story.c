@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cli/story.h"
+#include "cli/history/story.h"
 #include "lib/xml.h"
 
 /* generation, version, the node's own ms, priority, text */

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/lock/words.h"
-#include "cli/why_locks.h"
+#include "status/why_locks.h"
 
 #define KEY "/etc/holdfast/lock-keys/web.key"
 #define COPY(FROM)                                                                                           \

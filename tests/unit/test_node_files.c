@@ -1,4 +1,4 @@
-/* test_node_files.c - cli/node_files.h: files reach a backup unchanged, and each version's answer is read. */
+/* test_node_files.c - cli/backup/node_files.h: files reach a backup unchanged, and each version's answer is read. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cli/node_files.h"
+#include "cli/backup/node_files.h"
 #include "lib/utf8.h"
 
 static struct hf_error *transfer(const struct hf_buf *bytes, struct node_file *file)

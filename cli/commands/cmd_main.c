@@ -1,0 +1,526 @@
+/* cmd_main.c - the commands that stand alone: status, verify, simulate, explain, help, version. */
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+#include "cli/simulate/explain.h"
+#include "cli/shell/command.h"
+#include "cli/config/constraints.h"
+#include "status/locks.h"
+#include "cli/config/moves.h"
+#include "cli/import/nodes.h"
+#include "cli/config/options.h"
+#include "cli/config/rules.h"
+#include "cli/simulate/simulate.h"
+#include "cli/config/statements.h"
+#include "status/status.h"
+#include "cli/config/until.h"
+#include "cli/commands/watch.h"
+#include "status/why.h"
+#include "daemon/cib/document.h"
+#include "daemon/cib/schema-upgrade.h"
+#include "daemon/sched/sched.h"
+#include "lib/xml.h"
+
+/* --- status --- */
+
+/* What a word of crm_mon adds: NULL for what is printed anyway. */
+static struct hf_error *status_part(const char *word, command_function **part)
+{
+    static const struct {
+        const char *word;
+        command_function *part;
+    } parts[] = {{"-1", NULL},
+                 {"inactive", NULL},
+                 {"protection", NULL},
+                 {"full", run_operations},
+                 {"detail", run_operations},
+                 {"verbose", run_operations},
+                 {"ops", run_operations},
+                 {"timing", run_operations},
+                 {"failcounts", run_all_failcounts},
+                 {"tickets", run_tickets}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
+        if (strcmp(word, parts[i].word) == 0) {
+            *part = parts[i].part;
+            return NULL;
+        }
+    return hf_error_new(
+        HF_USAGE,
+        "found '%s', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, "
+        "protection (--json for programs, 'node show' and 'resource status' for parts)",
+        word);
+}
+
+static struct hf_error *write_brief(struct session *session)
+{
+    struct brief brief;
+    struct hf_error *error = watch_look(session, &brief);
+
+    if (error == NULL)
+        brief_write(session->writer, &brief, watch_has_colour());
+    brief_free(&brief);
+    return error;
+}
+
+/* --brief or --watch[=SECONDS] in place of the words of crm_mon; *done: it was one of them. */
+static struct hf_error *status_option(struct session *session, int argc, char **argv, bool *done)
+{
+    const char *word = argc > 1 ? argv[1] : "";
+    bool brief = strcmp(word, "--brief") == 0, watch = strcmp(word, "--watch") == 0;
+    int64_t interval_ms = 1000;
+
+    if (strncmp(word, "--watch=", 8) == 0) {
+        if (!parse_duration(word + 8, &interval_ms) || interval_ms < 100 || interval_ms > 3600000)
+            return hf_error_new(HF_USAGE, "found '%s', expected --watch=SECONDS, from 0.1 s (100ms) to an hour", word);
+        watch = true;
+    }
+    *done = brief || watch;
+    /* The screen is brief anyway. */
+    for (int i = 2; i < argc && *done; i++)
+        if (strcmp(argv[i], "--brief") != 0 && strcmp(argv[i], "--watch") != 0)
+            return hf_error_new(HF_USAGE, "found '%s' behind %s, expected nothing", argv[i], word);
+        else
+            watch = watch || strcmp(argv[i], "--watch") == 0;
+    if (!*done)
+        return NULL;
+    return watch ? watch_run(session, interval_ms) : write_brief(session);
+}
+
+static struct hf_error *run_status(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    command_function *parts[3] = {NULL};
+    enum protection_names names = session->file == NULL ? PROTECTION_FEW : PROTECTION_NO_TEXT;
+    bool done = false;
+    struct hf_error *error = status_option(session, argc, argv, &done);
+
+    if (done)
+        return error;
+    for (int i = 1; i < argc && error == NULL; i++) {
+        error = status_part(argv[i], &parts[i - 1]);
+        if (strcmp(argv[i], "protection") == 0)
+            names = PROTECTION_ALL;
+    }
+    if (error == NULL)
+        error = session_cib(session, &cib);
+    if (error == NULL && session->file == NULL)
+        error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+    if (error == NULL)
+        error = status_write(session->writer, cib,
+                             reply == NULL ? NULL : hf_xml_child(xmlDocGetRootElement(reply), "node"), names);
+    if (error == NULL)
+        error = why_write(session->writer, cib, session->file == NULL);
+    if (error == NULL) {
+        moves_write(session->writer, cib);
+        until_write(session->writer, cib, time(NULL));
+    }
+    if (error == NULL && session->file == NULL)
+        locks_write(session->writer);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(parts) && error == NULL; i++)
+        if (parts[i] != NULL) {
+            hf_write_line(session->writer, "%s", "");
+            error = parts[i](session, 1, (char *[]){(char *)"status", NULL});
+        }
+    return error;
+}
+
+/* --- verify --- */
+
+static void write_warning(struct hf_writer *writer, const char *text)
+{
+    hf_write_string(writer, NULL, NULL, text);
+    hf_write_line(writer, "warning: %s", text);
+}
+
+static void write_doubt(struct hf_writer *writer, struct hf_error *error)
+{
+    if (error != NULL)
+        write_warning(writer, hf_error_text(error));
+    hf_error_free(error);
+}
+
+/* Only an instance of a promotable clone can be promoted. */
+static struct hf_error *role_check(const xmlNode *resource, bool promotable)
+{
+    const char *role = crm_attribute(resource, "meta_attributes", "target-role"),
+               *says = crm_attribute(resource, "meta_attributes", "promotable");
+    struct hf_error *error = NULL;
+
+    if (hf_xml_is(resource, "master"))
+        promotable = true;
+    else if (hf_xml_is(resource, "clone") && says != NULL)
+        hf_parse_bool(says, &promotable);
+    if (role != NULL && !promotable && (strcasecmp(role, "Promoted") == 0 || strcasecmp(role, "Master") == 0))
+        return hf_error_new(HF_REFUSED,
+                            "%s %s: target-role=%s has no effect: it is not in a promotable clone",
+                            (const char *)resource->name, hf_xml_get_or(resource, "id", ""), role);
+    HF_XML_EACH_ANY (child, resource)
+        if (error == NULL && crm_section_of((const char *)child->name) != NULL)
+            error = role_check(child, promotable);
+    return error;
+}
+
+static void write_absent(void *context, const xmlNode *element, const char *attribute, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *text = constraint_absent_text(element, attribute, name);
+
+    write_warning(context, text);
+}
+
+static void write_remote(void *context, const xmlNode *element, const char *text)
+{
+    write_warning(context, text);
+}
+
+/* What the command line would refuse, were it written here. */
+static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
+{
+    struct crm_edit edit;
+
+    crm_edit_begin(&edit, (xmlNode *)configuration);
+    HF_XML_EACH_ANY (section, configuration) {
+        HF_XML_EACH_ANY (element, section) {
+            const char *name = (const char *)section->name;
+            struct hf_error *error = strcmp(name, "constraints") == 0 ? constraint_check(&edit, element)
+                                                                      : option_check_element(element, name);
+
+            if (error == NULL)
+                error = rule_check(element);
+            if (error == NULL && strcmp(name, "resources") == 0)
+                error = role_check(element, false);
+            write_doubt(writer, error);
+        }
+    }
+    write_doubt(writer, topology_check(&edit, hf_xml_child(configuration, "fencing-topology")));
+    cib_configuration_each_absent(configuration, write_absent, writer);
+    nodes_report_remote(hf_xml_child(configuration, "resources"), write_remote, writer);
+    crm_edit_end(&edit);
+}
+
+struct hf_error *write_warnings(struct hf_writer *writer, const xmlDoc *cib)
+{
+    struct sched_input input = {.now = (int64_t)time(NULL)};
+    struct sched_output *output;
+    struct hf_error *error = sched_run(cib, &input, &output);
+    const char *const *warning;
+    int count;
+
+    if (error != NULL)
+        return error;
+    warning = sched_warnings(output, &count);
+    hf_write_list(writer, "warnings");
+    write_doubts(writer, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    for (int i = 0; i < count; i++)
+        write_warning(writer, warning[i]);
+    hf_write_end(writer);
+    sched_output_free(output);
+    return NULL;
+}
+
+void write_upgraded(struct hf_writer *writer, const char *lines)
+{
+    if (*lines == '\0')
+        return;
+    hf_write_list(writer, "upgraded");
+    for (size_t length; *lines != '\0'; lines += length + (lines[length] == '\n')) {
+        length = strcspn(lines, "\n");
+        HF_CLEANUP(hf_freep) char *line = hf_strndup(lines, length);
+
+        hf_write_string(writer, NULL, NULL, line);
+        hf_write_line(writer, "upgraded: %s", line);
+    }
+    hf_write_end(writer);
+}
+
+/* Not every message begins with the file. */
+static struct hf_error *name_source(struct hf_error *error, const char *source)
+{
+    return error == NULL || strncmp(hf_error_text(error), source, strlen(source)) == 0
+               ? error
+               : hf_error_wrap(error, "%s", source);
+}
+
+static struct hf_error *verify_text(struct session *session, const char *text, size_t length,
+                                    const char *source)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf upgraded = {0};
+    struct cib_document *document = NULL;
+    xmlDoc *cib;
+    struct hf_error *error;
+
+    error = cib_document_read(session_schema(session), text, length, source, true, &upgraded, &document);
+    if (error != NULL)
+        return name_source(error, source);
+    cib = xmlNewDoc((const xmlChar *)"1.0");
+    xmlDocSetRootElement(cib, xmlDocCopyNode((xmlNode *)cib_document_root(document), cib, 1));
+    cib_document_free(document);
+    hf_write_bool(session->writer, "valid", NULL, true);
+    write_upgraded(session->writer, hf_buf_text(&upgraded));
+    error = write_warnings(session->writer, cib);
+    if (error == NULL)
+        hf_write_line(session->writer, "%s is valid.", source);
+    xmlFreeDoc(cib);
+    return error;
+}
+
+static struct hf_error *run_verify(struct session *session, int argc, char **argv)
+{
+    const char *file = argc > 1 ? argv[1] : session->file;
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    size_t length;
+    struct hf_error *error;
+
+    if (file == NULL) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+
+        error = session_cib(session, &cib);
+        if (error != NULL)
+            return error;
+        text = hf_xml_text(xmlDocGetRootElement(cib), true);
+        return verify_text(session, text, strlen(text), "the cluster's configuration");
+    }
+    error = session_read_text(file, SESSION_FILE_LIMIT, &text, &length);
+    return error != NULL
+               ? error
+               : verify_text(session, text, length, strcmp(file, "-") == 0 ? "standard input" : file);
+}
+
+/* --- simulate --- */
+
+static struct hf_error *live_cib(void *context, xmlDoc **cib)
+{
+    return session_cib(context, cib);
+}
+
+/* What verify refuses has no meaning that could be tried. */
+static struct hf_error *check_cib(void *context, xmlDoc *cib, const char *source)
+{
+    xmlNode *root = xmlDocGetRootElement(cib);
+    const xmlNode *configuration = hf_xml_child(root, "configuration");
+
+    if (configuration == NULL)
+        return hf_error_new(HF_REFUSED, "%s: <cib> has no <configuration>, expected one", source);
+    cib_schema_upgrade(root, NULL);
+    return name_source(cib_configuration_check(session_schema(context), configuration, source), source);
+}
+
+/* Lines "delete ID..." are taken out of a text of statements; what they name is the caller's. */
+static char **cut_deletions(char *text, size_t *count)
+{
+    char **ids = NULL, *save = NULL;
+    size_t capacity = 0;
+
+    *count = 0;
+    for (char *line = text; line != NULL && *line != '\0'; line = *line == '\0' ? line : line + 1) {
+        size_t length = strcspn(line, "\n");
+        if (strncmp(line, "delete ", 7) == 0) {
+            HF_CLEANUP(hf_freep) char *words = hf_strndup(line + 7, length - 7);
+            for (char *id = strtok_r(words, " \t\r", &save); id != NULL;
+                 id = strtok_r(NULL, " \t\r", &save)) {
+                hf_grow(&ids, &capacity, *count + 1, sizeof(*ids));
+                ids[(*count)++] = hf_strdup(id);
+            }
+            memset(line, ' ', length);
+        }
+        line += length;
+    }
+    return ids;
+}
+
+/* For simulate --change: the statements as an update of the CIB's configuration, then the deletions. */
+static struct hf_error *change_cib(xmlDoc *cib, const char *path)
+{
+    struct crm_statements statements = {0};
+    struct crm_edit edit;
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    size_t length, n_ids;
+    struct hf_error *error = session_read_text(path, SESSION_TEXT_LIMIT, &text, &length);
+    const char *name = strcmp(path, "-") == 0 ? "standard input" : path;
+
+    if (error != NULL)
+        return error;
+    char **ids = statements_are_xml(text, length) ? (n_ids = 0, NULL) : cut_deletions(text, &n_ids);
+    error = statements_read(text, length, name, &statements);
+    crm_edit_begin(&edit, hf_xml_ensure(xmlDocGetRootElement(cib), "configuration"));
+    edit.force = true;
+    if (error == NULL)
+        error = hf_error_wrap(crm_edit_apply_all(&edit, &statements, CRM_UPDATE), "%s", name);
+    if (error == NULL && n_ids > 0)
+        error = hf_error_wrap(crm_edit_delete(&edit, ids, n_ids), "%s", name);
+    if (error == NULL)
+        error = hf_error_wrap(crm_edit_finish(&edit), "%s", name);
+    crm_edit_end(&edit);
+    crm_statements_free(&statements);
+    for (size_t i = 0; i < n_ids; i++)
+        free(ids[i]);
+    free(ids);
+    return error;
+}
+
+static struct hf_error *run_simulate(struct session *session, int argc, char **argv)
+{
+    struct simulate_host host = {.live = live_cib,
+                                 .context = session,
+                                 .change = change_cib,
+                                 .check = check_cib,
+                                 .json = session->json,
+                                 .once = session->once};
+    int code = cmd_simulate(argc, argv, &host);
+
+    /* It has said what there was to say. */
+    return code == 0 ? NULL : hf_error_new((enum hf_error_kind)code, "simulate failed");
+}
+
+/* --- explain --- */
+
+static struct hf_error *run_explain(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    return error != NULL ? error : explain_write(session->writer, cib, argv[1], session->file == NULL);
+}
+
+/* --- version, help --- */
+
+static struct hf_error *run_version(struct session *session, int argc, char **argv)
+{
+    hf_write_string(session->writer, "version", NULL, HF_VERSION);
+    hf_write_line(session->writer, "holdfast %s", HF_VERSION);
+    return NULL;
+}
+
+static void write_command(struct hf_writer *writer, const struct command_area *area,
+                          const struct command *command, bool in_list)
+{
+    const char *space = area->name[0] != '\0' ? " " : "";
+    HF_CLEANUP(hf_freep) char *example = hf_asprintf("holdfast %s%s%s%s%s", area->name, space, command->name,
+                                                     command->example[0] != '\0' ? " " : "", command->example);
+
+    hf_write_object(writer, NULL);
+    hf_write_string(writer, "area", NULL, area->name);
+    hf_write_string(writer, "name", NULL, command->name);
+    hf_write_string(writer, "arguments", NULL, command->arguments);
+    hf_write_string(writer, "summary", NULL, command->summary);
+    hf_write_string(writer, "example", NULL, example);
+    hf_write_end(writer);
+    if (in_list && (command->flags & COMMAND_ALIAS) != 0)
+        return;
+    hf_write_line(writer, "  %s%s%s %s\n      %s", area->name, space, command->name, command->arguments,
+                  command->summary);
+    if (!in_list)
+        hf_write_line(writer, "      Example: %s", example);
+}
+
+static void write_area(struct hf_writer *writer, const struct command_area *area)
+{
+    hf_write_line(writer, "%s:", area->summary);
+    for (size_t i = 0; i < area->count; i++)
+        write_command(writer, area, &area->command[i], true);
+}
+
+static struct hf_error *run_help(struct session *session, int argc, char **argv)
+{
+    size_t count, found = 0;
+    const struct command_area *const *area = command_areas(&count);
+    const struct command_area *asked = argc > 1 ? command_area_named(argv[1]) : NULL;
+
+    hf_write_list(session->writer, "commands");
+    if (argc == 1) {
+        hf_write_line(session->writer,
+                      "Usage: holdfast [--json] [--force] [--wait[=SECONDS]] [--file CIB] COMMAND\n"
+                      "       holdfast                   (start a shell, or read commands from standard input)\n");
+        write_area(session->writer, area[0]);
+        hf_write_line(session->writer,
+                      "\nCommands may be abbreviated. Add --help to a command to see an example.\n"
+                      "Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,\n"
+                      "5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).");
+        hf_write_line(session->writer, "\nMore commands, listed by 'holdfast help AREA':");
+        for (size_t i = 1; i < count; i++)
+            hf_write_line(session->writer, "  %-11s %s", area[i]->name, area[i]->summary);
+        hf_write_end(session->writer);
+        return NULL;
+    }
+    if (asked != NULL && argc == 2)
+        write_area(session->writer, asked);
+    for (size_t i = 0; i < count && (asked == NULL || argc > 2); i++) {
+        const struct command *command = command_named(asked != NULL ? asked : area[i], argv[argc - 1]);
+
+        if (command == NULL)
+            continue;
+        write_command(session->writer, asked != NULL ? asked : area[i], command, false);
+        found++;
+        if (asked != NULL)
+            break;
+    }
+    hf_write_end(session->writer);
+    if (found == 0 && (asked == NULL || argc > 2))
+        return command_unknown(asked != NULL ? asked : &area_main, argv[argc - 1]);
+    return NULL;
+}
+
+static const struct command commands[] = {
+    {"status", "[--brief|--watch[=SECONDS]|full|inactive|ops|failcounts|tickets|protection ...]",
+     "Print the state of the cluster; --brief prints a summary, and --watch keeps it up to date", "--brief",
+     run_status, 0, 3, 0, COMPLETE_NOTHING},
+    {"check", "",
+     "List the problems of this machine and its cluster, with fixes; exit with status 1 if not ready", "",
+     run_check, 0, 0, 0, COMPLETE_NOTHING},
+    {"verify", "[FILE]", "Check a CIB for grammar errors, broken references and scheduler warnings",
+     "cib.xml", run_verify, 0, 1, 0, COMPLETE_FILES},
+    {"simulate", "[-x FILE|-L] [-S] [-t TIME] ...", "Print what the scheduler would do", "--node-fail node1",
+     run_simulate, 0, -1, COMMAND_RAW, COMPLETE_FILES},
+    {"explain", "RESOURCE[@NODE]", "Explain why a resource is or is not running on a node", "web@node2",
+     run_explain, 1, 1, 0, COMPLETE_RESOURCES},
+    {"backup", "FILE [--passphrase FILE]",
+     "Write the cluster's configuration, keys and settings to a file, encrypted with a passphrase",
+     "shop.backup", run_backup, 1, 3, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
+    {"restore", "FILE [--node NAME] [--passphrase FILE]",
+     "Restore this machine's files from a backup, or the configuration if the cluster is running",
+     "shop.backup --node node1", run_restore, 1, 5, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
+    {"metrics", "[--file FILE|--listen [[ADDRESS:]PORT]]",
+     "Print the cluster's metrics for Prometheus, write them to a file, or serve them on a port",
+     "--file holdfast.prom", run_metrics, 0, -1, COMMAND_RAW, COMPLETE_FILES},
+    {"endpoints",
+     "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec COMMAND]",
+     "Print the healthy servers of a load-balanced service, or keep a file of them up to date",
+     "app --format nginx", run_endpoints, 1, -1, COMMAND_RAW | COMMAND_WHOLE, COMPLETE_NOTHING},
+    {"report", "FILE",
+     "Collect the cluster's status, configuration and logs in a .tar.gz archive for a bug report",
+     "report.tar.gz", run_report, 1, 1, 0, COMPLETE_FILES},
+    {"import", "FILE [--peer FILE] [--explain] [--apply]",
+     "Convert a configuration of keepalived, Pacemaker, heartbeat, ipvsadm, ldirectord or ucarp",
+     "keepalived.conf --explain", run_import_foreign, 1, -1, 0, COMPLETE_FILES},
+    {"export", "[FILE] [--plain]", "Write the configuration as a CIB for Pacemaker", "pacemaker.xml --plain",
+     run_export, 0, 2, COMMAND_WHOLE, COMPLETE_FILES},
+    {"tools", "on|off [DIRECTORY]",
+     "Install or remove Holdfast's versions of crm_mon, cibadmin and other Pacemaker commands", "on",
+     run_tools, 1, 2, COMMAND_WHOLE, COMPLETE_NOTHING},
+    {"realserver", "[ADDRESS... [method=dr|tun|gre|gue] [port=N] | --stop [ADDRESS...] | status]",
+     "Configure this machine as a real server behind a load balancer; no cluster is needed",
+     "192.0.2.10 method=dr", run_realserver, 0, -1, 0, COMPLETE_NOTHING},
+    {"setup", "[CLUSTER] [--arbiter HOST,...] [--nodes N] [--lease TIME] [--address HOST,...] [--port N]",
+     "Make this machine the first node of a cluster, and print the commands to run on the others",
+     "shop --arbiter 192.0.2.3", run_setup, 0, -1, 0, COMPLETE_NOTHING},
+    {"join", "[TOKEN | - | --token-file FILE]",
+     "Add this machine to a cluster as a node or the arbiter, with a token from 'holdfast setup'",
+     "node@192.0.2.1/7kqm3-xw9p2-fd8hn-t4yzc", run_join, 0, 2, 0, COMPLETE_NOTHING},
+    {"replace", "NODE", "Replace a permanently lost node, and print the command to run on the new machine",
+     "node2", run_replace, 1, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"rekey", "", "Replace the keys of the running cluster, and print the command to run on the arbiter", "",
+     run_rekey, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"address", "ADDRESS",
+     "Change this node's cluster address; the machine needs both addresses during the change", "192.0.2.5",
+     run_address, 1, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"leave", "[NODE]",
+     "Remove this machine, or a node that is down, from the cluster permanently; resources move first",
+     "node3", run_leave, 0, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"version", "", "Print the version of this program", "", run_version, 0, 0, 0, COMPLETE_NOTHING},
+    {"help", "[AREA] [COMMAND]", "List the commands, or describe one with an example", "resource move",
+     run_help, 0, 2, 0, COMPLETE_NOTHING},
+};
+
+const struct command_area area_main = {"", "Commands", commands, HF_ARRAY_LENGTH(commands), NULL};

@@ -1,0 +1,520 @@
+/* cmd_move.c - `holdfast resource move`, `ban` and `clear`: temporary placement of a resource. */
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "cli/shell/command.h"
+#include "cli/crm/print.h"
+#include "cli/simulate/explain.h"
+#include "cli/commands/move_check.h"
+#include "cli/config/moves.h"
+#include "cli/config/resources.h"
+#include "status/status.h"
+#include "cli/config/until.h"
+#include "daemon/sched/history.h"
+#include "lib/xml.h"
+
+/* Parses an ISO 8601 duration (P1DT2H, PT30M) into seconds. */
+static bool parse_lifetime(const char *text, int64_t *seconds)
+{
+    static const struct {
+        char unit;
+        bool time;
+        int64_t seconds;
+    } units[] = {
+        {'W', false, 604800}, {'D', false, 86400}, {'H', true, 3600}, {'M', true, 60}, {'S', true, 1}};
+    bool time = false, any = false;
+
+    *seconds = 0;
+    if (*text++ != 'P')
+        return false;
+    while (*text != '\0') {
+        char *end;
+        long number;
+        bool found = false;
+
+        if (*text == 'T' && !time) {
+            time = true;
+            text++;
+            continue;
+        }
+        if (!isdigit((unsigned char)*text))
+            return false;
+        number = strtol(text, &end, 10);
+        for (size_t i = 0; i < HF_ARRAY_LENGTH(units); i++)
+            if (*end == units[i].unit && units[i].time == time && number <= 100000) {
+                *seconds += number * units[i].seconds;
+                found = true;
+            }
+        if (!found)
+            return false;
+        any = true;
+        text = end + 1;
+    }
+    return any;
+}
+
+/* --- the constraint --- */
+
+struct move_edit {
+    struct move move;
+    char until[64];   /* "" if it does not expire */
+    const char *note; /* user and reason, or NULL */
+    char *left;       /* out: a description of the constraint */
+};
+
+static struct hf_error *check_names(const struct crm_edit *edit, const struct move *move)
+{
+    if (resource_find(edit, move->id) == NULL)
+        return resource_missing(edit, move->id);
+    if (!resource_node_exists(edit->configuration, move->node))
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", move->node);
+    return NULL;
+}
+
+/* Writes the constraint in crm syntax. */
+static void write_constraint(const struct move_edit *wanted, const char *id, const xmlNode *clone,
+                             struct hf_buf *text)
+{
+    const char *score = wanted->move.away ? "-inf:" : "inf:";
+
+    hf_buf_printf(text, "location %s ", id);
+    crm_print_word(text, clone != NULL ? hf_xml_get_or(clone, "id", "") : wanted->move.id);
+    if (clone != NULL && wanted->until[0] == '\0')
+        hf_buf_puts(text, " role=Promoted");
+    if (wanted->until[0] == '\0')
+        hf_buf_printf(text, " %s ", score);
+    else
+        hf_buf_printf(text, " rule %s%s #uname eq ", clone != NULL ? "$role=Promoted " : "", score);
+    crm_print_word(text, wanted->move.node);
+    if (wanted->until[0] != '\0')
+        hf_buf_printf(text, " and date lt \"%s\"", wanted->until);
+}
+
+static struct hf_error *move_editor(struct crm_edit *edit, void *context)
+{
+    struct move_edit *wanted = context;
+    const struct move *move = &wanted->move;
+    const xmlNode *clone = resource_promotable(resource_find(edit, move->id));
+    struct crm_statements statements;
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    HF_CLEANUP(hf_freep) char *prefer = hf_asprintf("cli-prefer-%s", move->id);
+    HF_CLEANUP(hf_freep) char *ban = hf_asprintf("cli-ban-%s-on-%s", move->id, move->node);
+    char *id = move->away ? ban : prefer, *opposite = move->away ? prefer : ban;
+    struct hf_error *error = check_names(edit, move);
+    const xmlNode *old;
+
+    if (error != NULL)
+        return error;
+    old = crm_edit_find(edit, opposite);
+    if (old != NULL && (!move->away || strcmp(hf_xml_get_or(old, "node", ""), move->node) == 0) &&
+        (error = crm_edit_delete(edit, &opposite, 1)) != NULL)
+        return error;
+    write_constraint(wanted, id, clone, &text);
+    error = crm_parse(text.data, text.length, &statements);
+    if (error == NULL)
+        error = crm_edit_apply_all(edit, &statements, CRM_UPDATE);
+    crm_statements_free(&statements);
+    free(wanted->left);
+    wanted->left = NULL;
+    until_note(edit, "", opposite, NULL);
+    until_note(edit, move->node, id, wanted->note);
+    if (error == NULL) {
+        HF_CLEANUP(hf_freep) char *words = move_words(crm_edit_find(edit, id));
+
+        wanted->left = hf_asprintf("%s (constraint %s)", words, id);
+    }
+    return error;
+}
+
+/* --- clear --- */
+
+struct clear_edit {
+    const char *id;
+    int cleared;
+};
+
+static struct hf_error *clear_editor(struct crm_edit *edit, void *context)
+{
+    struct clear_edit *wanted = context;
+    const xmlNode *resource = resource_find(edit, wanted->id);
+    xmlNode *next;
+
+    wanted->cleared = 0;
+    if (resource == NULL)
+        return resource_missing(edit, wanted->id);
+    for (xmlNode *each = hf_xml_child(hf_xml_child(edit->configuration, "constraints"), "rsc_location");
+         each != NULL; each = next) {
+        HF_CLEANUP(hf_freep) char *id = hf_strdup(hf_xml_get_or(each, "id", ""));
+        struct hf_error *error;
+
+        next = hf_xml_next(each, "rsc_location");
+        if (!move_is_one(each, NULL) || !resource_related(resource, hf_xml_get_or(each, "rsc", "")))
+            continue;
+        error = crm_edit_delete(edit, &(char *){id}, 1);
+        if (error != NULL)
+            return error;
+        until_note(edit, "", id, NULL);
+        wanted->cleared++;
+    }
+    return NULL;
+}
+
+/* --- VIPs --- */
+
+/* Asks the coordinator to move a VIP without leaving a constraint. A NULL node cancels the placement. *known
+ * reports whether the coordinator's version supports this request. */
+static struct hf_error *place(struct session *session, const char *id, const char *node, bool *known)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
+    struct hf_error *error;
+
+    hf_buf_puts(&request, "<place resource=\"");
+    hf_buf_xml(&request, id);
+    if (node != NULL) {
+        hf_buf_puts(&request, "\" node=\"");
+        hf_buf_xml(&request, node);
+    }
+    hf_buf_puts(&request, "\"/>");
+    error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
+    *known = hf_error_kind(error) != HF_TIMED_OUT && hf_error_kind(error) != HF_USAGE;
+    if (*known)
+        return error;
+    hf_error_free(error);
+    return NULL;
+}
+
+/* Also clears earlier move constraints, which would hold the VIP in place or pull it back. */
+static struct hf_error *place_vip(struct session *session, const struct move *move, bool *known)
+{
+    struct clear_edit old = {.id = move->id};
+    struct session_edit edit = {.editor = clear_editor, .context = &old};
+    struct hf_error *error = place(session, move->id, move->node, known);
+
+    if (error == NULL && *known)
+        error = session_change(session, &edit, NULL);
+    if (error == NULL && *known && session->wait_ms >= 0)
+        error = session_settle(session, session->wait_ms);
+    return error;
+}
+
+/* --- move, ban --- */
+
+/* Finds the node on which the resource runs, or on which a promotable clone is promoted. Returns HF_REFUSED
+ * unless there is exactly one. */
+static struct hf_error *current_node(const xmlDoc *cib, const char *id, char **node)
+{
+    HF_CLEANUP(hf_freep) char **nodes = NULL;
+    int count = 0;
+    struct hf_error *error =
+        status_locate(cib, id, resource_promotable(resource_in(cib, id)) != NULL, &nodes, &count);
+
+    *node = NULL;
+    if (error != NULL)
+        return error;
+    if (count == 1)
+        *node = hf_strdup(nodes[0]);
+    else
+        error = hf_error_new(HF_REFUSED, "'%s' runs on %d nodes, expected the node to be named", id, count);
+    for (int i = 0; i < count; i++)
+        free(nodes[i]);
+    return error;
+}
+
+/* Reports if another infinite score holds the resource, because a move cannot outweigh it. cib includes the
+ * move. */
+static struct hf_error *say_if_held(struct session *session, const xmlDoc *cib, const struct move *move)
+{
+    const xmlNode *resource = resource_in(cib, move->id);
+
+    if (hf_xml_is(resource, "bundle"))
+        return NULL; /* its primitive runs only in its containers */
+    while (resource != NULL && !hf_xml_is(resource, "primitive"))
+        resource = resource_member(resource);
+    return resource == NULL ? NULL
+                            : explain_if_held(session->writer, cib, hf_xml_get_or(resource, "id", ""),
+                                              move->node, move->promoted);
+}
+
+static struct hf_error *read_lifetime(const char *lifetime, char *until, size_t size)
+{
+    int64_t seconds;
+    struct tm parts;
+    time_t end;
+
+    if (!parse_lifetime(lifetime, &seconds))
+        return hf_error_new(HF_USAGE, "found '%s', expected a duration such as PT30M or P1DT12H", lifetime);
+    end = time(NULL) + (time_t)seconds;
+    gmtime_r(&end, &parts);
+    strftime(until, size, "%Y-%m-%d %H:%M:%SZ", &parts);
+    return NULL;
+}
+
+/* A resource in a bundle moves with its container. */
+static const char *moved_with(const xmlDoc *cib, const char *id)
+{
+    const xmlNode *resource = resource_in(cib, id);
+
+    return resource != NULL && hf_xml_is(resource->parent, "bundle")
+               ? hf_xml_get_or(resource->parent, "id", id)
+               : id;
+}
+
+/* Parses RESOURCE [NODE] [LIFETIME]. Without a node, the resource must leave its current one. */
+static struct hf_error *read_arguments(int argc, char **argv, const xmlDoc *cib, struct move_edit *wanted,
+                                       char **here)
+{
+    int64_t seconds;
+    bool alone = argc == 3 && argv[2][0] == 'P' && parse_lifetime(argv[2], &seconds);
+    const char *lifetime = argc == 4 ? argv[3] : alone ? argv[2] : NULL;
+    struct hf_error *error =
+        lifetime == NULL ? NULL : read_lifetime(lifetime, wanted->until, sizeof(wanted->until));
+
+    wanted->move.id = moved_with(cib, argv[1]);
+    wanted->move.promoted = resource_promotable(resource_in(cib, argv[1])) != NULL;
+    wanted->move.node = argc > 2 && !alone ? argv[2] : NULL;
+    if (error != NULL || wanted->move.node != NULL)
+        return error;
+    error = current_node(cib, wanted->move.id, here);
+    wanted->move.node = *here;
+    wanted->move.away = true;
+    return error;
+}
+
+/* Chooses the best other node for a VIP that must leave its node. */
+static struct hf_error *name_goal(const xmlDoc *cib, struct move *move, char **goal)
+{
+    if (!move->away)
+        return NULL;
+    *goal = move_elsewhere(cib, move);
+    if (*goal == NULL)
+        return hf_error_new(HF_REFUSED, "'%s' has no other place than %s; 'holdfast explain %s' says why",
+                            move->id, move->node, move->id);
+    move->node = *goal;
+    move->away = false;
+    return NULL;
+}
+
+static struct hf_error *move_vip(struct session *session, const xmlDoc *cib, const struct move *asked,
+                                 bool *done)
+{
+    HF_CLEANUP(hf_freep) char *goal = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = NULL;
+    struct move move = *asked;
+    struct hf_error *error = name_goal(cib, &move, &goal);
+
+    if (error == NULL && !session->force)
+        error = move_check_company(cib, &move);
+    if (error == NULL)
+        error = place_vip(session, &move, done);
+    if (error != NULL || !*done)
+        return error;
+    if (session->wait_ms >= 0)
+        return move_check_done(session, &move);
+    supposed = move_supposed(cib, &move);
+    return say_if_held(session, supposed, &move);
+}
+
+static struct hf_error *leave_constraint(struct session *session, struct move_edit *wanted)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct session_edit edit = {.editor = move_editor, .context = wanted};
+    struct hf_error *error = session_change(session, &edit, NULL);
+
+    if (error != NULL)
+        return error;
+    if (wanted->left != NULL)
+        hf_write_line(session->writer, "'%s' %s; 'holdfast resource clear %s' ends that.", wanted->move.id,
+                      wanted->left, wanted->move.id);
+    if (session_is_collecting(session))
+        return NULL;
+    if (session->wait_ms >= 0 && session->file == NULL)
+        return move_check_done(session, &wanted->move);
+    error = wanted->move.away ? NULL : session_cib(session, &cib);
+    return error != NULL || cib == NULL ? error : say_if_held(session, cib, &wanted->move);
+}
+
+/* --- failed moves --- */
+
+enum { MOVE_WAIT_MS = 120000 };
+
+/* The state of a move or ban command. */
+struct request {
+    struct move_edit wanted;
+    xmlDoc *before; /* the CIB before the change */
+    bool ban, live;
+    bool placed; /* a VIP was moved without a constraint */
+    bool waits;  /* the command waits although --wait was not given */
+};
+
+/* Reverts this edit, but keeps later changes by others. */
+static struct hf_error *take_back(struct session *session, struct request *request)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *after = xmlCopyDoc(request->before, 1);
+    xmlNode *configuration = hf_xml_child(xmlDocGetRootElement(after), "configuration");
+    struct crm_edit edit;
+    struct hf_error *error;
+
+    crm_edit_begin(&edit, configuration);
+    error = move_editor(&edit, &request->wanted);
+    if (error == NULL)
+        error = crm_edit_finish(&edit);
+    crm_edit_end(&edit);
+    return error != NULL
+               ? error
+               : session_change_step(session, configuration,
+                                     hf_xml_child(xmlDocGetRootElement(request->before), "configuration"),
+                                     NULL);
+}
+
+static struct hf_error *place_back(struct session *session, const struct request *request, const char *from)
+{
+    bool known;
+    struct hf_error *error = place(session, request->wanted.move.id, from, &known);
+
+    return error != NULL ? error : session_settle(session, session->wait_ms);
+}
+
+/* Returns the resource to its previous node after the move failed with the error `why'. */
+static struct hf_error *go_back(struct session *session, struct request *request, struct hf_error *why)
+{
+    HF_CLEANUP(hf_freep) char *from = NULL;
+    const struct move *move = &request->wanted.move;
+    struct hf_error *error = current_node(request->before, move->id, &from), *told;
+
+    if (from == NULL) {
+        hf_error_free(error); /* no single previous node, so only the configuration is reverted */
+        error = NULL;
+    }
+    error = request->placed ? place_back(session, request, from) : take_back(session, request);
+    if (error == NULL && from != NULL)
+        error = move_check_done(session,
+                                &(struct move){.id = move->id, .node = from, .promoted = move->promoted});
+    told = hf_error_new(HF_FAILED, "%s; the move was taken back%s%s%s%s", hf_error_text(why),
+                        from != NULL && error == NULL ? ", and it is on " : "",
+                        from != NULL && error == NULL ? from : "", error != NULL ? ", but: " : "",
+                        error != NULL ? hf_error_text(error) : "");
+    hf_error_free(error);
+    hf_error_free(why);
+    return told;
+}
+
+/* Handles the result of a move, and reverts a failed one. A timeout is an error only with an explicit
+ * --wait. */
+static struct hf_error *conclude(struct session *session, struct request *request, struct hf_error *error)
+{
+    bool there = false;
+
+    if (hf_error_kind(error) == HF_TIMED_OUT && request->waits) {
+        hf_write_line(session->writer, "%s; 'holdfast status --watch' shows how it goes on.",
+                      hf_error_text(error));
+        hf_error_free(error);
+        return NULL;
+    }
+    if (hf_error_kind(error) != HF_FAILED || request->ban || !request->live || session->force)
+        return error;
+    hf_error_free(move_came_up(session, &request->wanted.move, &there));
+    if (!there)
+        return go_back(session, request, error);
+    if (!request->waits)
+        return error;
+    hf_write_raw(session->writer, "It is there, but ");
+    hf_write_lines(session->writer, hf_error_text(error));
+    hf_error_free(error);
+    return NULL;
+}
+
+static struct hf_error *carry_out(struct session *session, int argc, char **argv, struct request *request)
+{
+    HF_CLEANUP(hf_freep) char *here = NULL;
+    struct move_edit *wanted = &request->wanted;
+    struct hf_error *error = read_arguments(argc, argv, request->before, wanted, &here);
+
+    if (error == NULL && !request->ban && request->live && wanted->until[0] == '\0' &&
+        resource_is_vip(resource_in(request->before, argv[1])))
+        error = move_vip(session, request->before, &wanted->move, &request->placed);
+    else if (error == NULL && !wanted->move.away && !session->force)
+        error = move_check_company(request->before, &wanted->move);
+    if (error == NULL && !request->placed)
+        error = leave_constraint(session, wanted);
+    return error == NULL ? NULL : conclude(session, request, error);
+}
+
+static struct hf_error *move_or_ban(struct session *session, int argc, char **argv, bool ban)
+{
+    struct request request = {.wanted.move.away = ban,
+                              .ban = ban,
+                              .live = session->file == NULL && !session_is_collecting(session)};
+    int64_t wait_ms = session->wait_ms;
+    struct until until;
+    struct hf_error *error = until_take(&argc, argv, time(NULL), &until);
+
+    argc = command_force(session, argc, argv);
+    if (error == NULL && argc > 4)
+        error = hf_error_new(
+            HF_USAGE, "'resource %s' has %d arguments, expected: resource %s RESOURCE [NODE] [LIFETIME]",
+            argv[0], argc - 1, argv[0]);
+    if (error == NULL)
+        error = session_cib(session, &request.before);
+    request.wanted.note = until.note;
+    snprintf(request.wanted.until, sizeof(request.wanted.until), "%s", until.end);
+    request.waits = !ban && request.live && wait_ms < 0;
+    if (request.waits)
+        session->wait_ms = MOVE_WAIT_MS;
+    if (error == NULL)
+        error = carry_out(session, argc, argv, &request);
+    session->wait_ms = wait_ms;
+    free(request.wanted.left);
+    xmlFreeDoc(request.before);
+    until_clear(&until);
+    return error;
+}
+
+struct hf_error *run_move(struct session *session, int argc, char **argv)
+{
+    return move_or_ban(session, argc, argv, false);
+}
+
+struct hf_error *run_ban(struct session *session, int argc, char **argv)
+{
+    return move_or_ban(session, argc, argv, true);
+}
+
+/* Whether any node records a manual placement of the VIP. */
+static bool is_placed(const xmlDoc *cib, const xmlNode *resource)
+{
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
+
+    HF_XML_EACH (state, status, "node_state")
+        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
+            HF_XML_EACH (pair, set, "nvpair") {
+                const char *name = hf_xml_get_or(pair, "name", "");
+
+                if (strncmp(name, HISTORY_PLACED, strlen(HISTORY_PLACED)) == 0 &&
+                    resource_covers(resource, name + strlen(HISTORY_PLACED)))
+                    return true;
+            }
+        }
+    return false;
+}
+
+struct hf_error *run_unmove(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct clear_edit wanted = {.id = argv[1]};
+    struct session_edit edit = {.editor = clear_editor, .context = &wanted};
+    struct hf_error *error = session_cib(session, &cib);
+    const xmlNode *resource = cib == NULL ? NULL : resource_in(cib, argv[1]);
+    bool placed = false;
+
+    if (error == NULL && session->file == NULL && resource_is_vip(resource) && is_placed(cib, resource))
+        error = place(session, argv[1], NULL, &placed);
+    if (error == NULL)
+        error = session_change(session, &edit, NULL);
+    if (error == NULL && wanted.cleared == 0 && !placed)
+        hf_write_line(session->writer, "'%s' was neither moved nor banned.", argv[1]);
+    return error;
+}

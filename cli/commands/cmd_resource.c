@@ -1,0 +1,530 @@
+/* cmd_resource.c - `holdfast resource`: what operators do with resources day by day. */
+#include <string.h>
+
+#include "cli/config/agents.h"
+#include "cli/shell/command.h"
+#include "cli/config/hosts.h"
+#include "cli/config/options.h"
+#include "cli/crm/print.h"
+#include "cli/config/resources.h"
+#include "status/status.h"
+#include "lib/xml.h"
+
+/* --- meta attributes of one or more resources --- */
+
+struct meta_edit {
+    char **ids;
+    int count;
+    const char *name, *value;
+};
+
+static struct hf_error *meta_editor(struct crm_edit *edit, void *context)
+{
+    const struct meta_edit *wanted = context;
+
+    for (int i = 0; i < wanted->count; i++) {
+        xmlNode *found = crm_edit_find(edit, wanted->ids[i]);
+        bool any = false;
+
+        if (found != NULL && crm_is_resource(found)) {
+            crm_edit_set_attribute(edit, found, "meta_attributes", wanted->name, wanted->value);
+            continue;
+        }
+        /* A tag stands for the resources that it names. */
+        HF_XML_EACH (reference, hf_xml_is(found, "tag") ? found : NULL, "obj_ref") {
+            xmlNode *tagged = resource_find(edit, hf_xml_get_or(reference, "id", ""));
+
+            if (tagged != NULL)
+                crm_edit_set_attribute(edit, tagged, "meta_attributes", wanted->name, wanted->value);
+            any = any || tagged != NULL;
+        }
+        if (!any)
+            return resource_missing(edit, wanted->ids[i]);
+    }
+    return NULL;
+}
+
+static struct hf_error *set_meta(struct session *session, char **ids, int count, const char *name,
+                                 const char *value)
+{
+    struct meta_edit wanted = {.ids = ids, .count = count, .name = name, .value = value};
+    struct session_edit edit = {.editor = meta_editor, .context = &wanted};
+
+    return session_change(session, &edit, NULL);
+}
+
+static struct hf_error *run_start(struct session *session, int argc, char **argv)
+{
+    return set_meta(session, argv + 1, argc - 1, "target-role", "Started");
+}
+
+static struct hf_error *run_stop(struct session *session, int argc, char **argv)
+{
+    return set_meta(session, argv + 1, argc - 1, "target-role", "Stopped");
+}
+
+static struct hf_error *run_manage(struct session *session, int argc, char **argv)
+{
+    return set_meta(session, argv + 1, argc - 1, "is-managed", "true");
+}
+
+static struct hf_error *run_unmanage(struct session *session, int argc, char **argv)
+{
+    return set_meta(session, argv + 1, argc - 1, "is-managed", "false");
+}
+
+static struct hf_error *run_maintenance(struct session *session, int argc, char **argv)
+{
+    bool on = true;
+
+    if (argc > 2 && !hf_parse_bool(argv[2], &on))
+        return hf_error_new(HF_USAGE, "found '%s', expected on or off", argv[2]);
+    return set_meta(session, argv + 1, 1, "maintenance", on ? "true" : "false");
+}
+
+/* --- promote, demote --- */
+
+static bool is_promotable(const xmlNode *resource)
+{
+    bool promotable = hf_xml_is(resource, "master");
+
+    hf_parse_bool(crm_attribute(resource, "meta_attributes", "promotable"), &promotable);
+    return promotable;
+}
+
+static struct hf_error *role_editor(struct crm_edit *edit, void *context)
+{
+    const struct meta_edit *wanted = context;
+    xmlNode *resource = resource_find(edit, wanted->ids[0]);
+
+    if (resource == NULL)
+        return resource_missing(edit, wanted->ids[0]);
+    for (; resource != NULL && crm_is_resource(resource); resource = resource->parent)
+        if (is_promotable(resource)) {
+            crm_edit_set_attribute(edit, resource, "meta_attributes", "target-role", wanted->value);
+            return NULL;
+        }
+    return hf_error_new(HF_REFUSED, "'%s' is not a promotable clone (meta promotable=true)", wanted->ids[0]);
+}
+
+static struct hf_error *set_role(struct session *session, char **argv, const char *role)
+{
+    struct meta_edit wanted = {.ids = argv + 1, .count = 1, .value = role};
+    struct session_edit edit = {.editor = role_editor, .context = &wanted};
+
+    return session_change(session, &edit, NULL);
+}
+
+static struct hf_error *run_promote(struct session *session, int argc, char **argv)
+{
+    return set_role(session, argv, "Promoted");
+}
+
+static struct hf_error *run_demote(struct session *session, int argc, char **argv)
+{
+    return set_role(session, argv, "Unpromoted");
+}
+
+/* --- restart --- */
+
+static const char *role_of(const xmlNode *resource)
+{
+    const char *role = crm_attribute(resource, "meta_attributes", "target-role");
+
+    return role != NULL ? role : "";
+}
+
+/* Stops, waits, and puts back what was said before. */
+static struct hf_error *restart_one(struct session *session, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_freep) char *before = NULL;
+    struct hf_error *error = session_cib(session, &cib), *back;
+    int64_t wait_ms = session->wait_ms >= 0 ? session->wait_ms : 120000;
+    struct crm_edit look;
+    xmlNode *resource;
+
+    if (error != NULL)
+        return error;
+    crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    resource = resource_find(&look, argv[1]);
+    if (resource == NULL)
+        error = resource_missing(&look, argv[1]);
+    else
+        before = hf_strdup(crm_attribute(resource, "meta_attributes", "target-role"));
+    for (; error == NULL && resource != NULL && crm_is_resource(resource); resource = resource->parent)
+        if (strcasecmp(role_of(resource), "Stopped") == 0)
+            error = hf_error_new(HF_REFUSED,
+                                 "'%s' is stopped (target-role=Stopped), expected 'resource start %s'",
+                                 argv[1], hf_xml_get_or(resource, "id", ""));
+    crm_edit_end(&look);
+    if (error != NULL)
+        return error;
+    session->wait_ms = wait_ms;
+    error = set_meta(session, argv + 1, 1, "target-role", "Stopped");
+    back = set_meta(session, argv + 1, 1, "target-role", before);
+    if (error == NULL)
+        return hf_error_wrap(back, "'%s' was stopped, but did not start again", argv[1]);
+    hf_error_free(back);
+    return hf_error_wrap(error, "'%s' did not stop; it was told to run again", argv[1]);
+}
+
+static struct hf_error *run_restart(struct session *session, int argc, char **argv)
+{
+    struct hf_error *error = NULL;
+
+    for (int i = 1; i < argc && error == NULL; i++)
+        error = restart_one(session, argv + i - 1);
+    return error;
+}
+
+/* --- param, meta, utilization --- */
+
+static struct hf_error *show_attribute(struct session *session, const char *id, const char *set,
+                                       const char *name)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+    struct crm_edit look;
+    const xmlNode *resource;
+    const char *value;
+
+    if (error != NULL)
+        return error;
+    crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    hf_writer_show_secrets(session->writer);
+    resource = resource_find(&look, id);
+    if (resource == NULL) {
+        error = resource_missing(&look, id);
+    } else if (name == NULL) {
+        hf_write_answer(session->writer);
+        HF_XML_EACH (each, resource, set)
+            HF_XML_EACH (pair, each, "nvpair") {
+                hf_write_string(session->writer, hf_xml_get_or(pair, "name", ""), NULL,
+                                hf_xml_get(pair, "value"));
+                hf_write_line(session->writer, "%s=%s", hf_xml_get_or(pair, "name", ""),
+                              hf_xml_get_or(pair, "value", ""));
+            }
+    } else if ((value = crm_attribute(resource, set, name)) == NULL) {
+        error = hf_error_new(HF_REFUSED, "'%s' has no '%s'", id, name);
+    } else {
+        hf_write_string(session->writer, "value", NULL, value);
+        hf_write_raw(session->writer, value);
+        hf_write_raw(session->writer, "\n");
+    }
+    crm_edit_end(&look);
+    return error;
+}
+
+/* Whether one of our own agents takes a value beside the parameters that the resource has: others may mean
+ * this machine when they refuse. */
+static struct hf_error *check_value(const struct agent_name *name, const xmlNode *resource,
+                                    const char *parameter, const char *value)
+{
+    enum { PAIRS_MOST = 100, CONFIGURED_WRONGLY = 6 };
+    static const char mark[] = "ocf-exit-reason:";
+    char *pairs[PAIRS_MOST];
+    size_t count = 0;
+    struct program_result result;
+    struct hf_error *error;
+
+    if (strcmp(name->class, "ocf") != 0 || name->provider == NULL || strcmp(name->provider, "holdfast") != 0)
+        return NULL;
+    pairs[count++] = hf_asprintf("%s=%s", parameter, value);
+    HF_XML_EACH (set, resource, "instance_attributes")
+        HF_XML_EACH (pair, set, "nvpair")
+            if (count < PAIRS_MOST && strcmp(hf_xml_get_or(pair, "name", ""), parameter) != 0)
+                pairs[count++] =
+                    hf_asprintf("%s=%s", hf_xml_get_or(pair, "name", ""), hf_xml_get_or(pair, "value", ""));
+    error = agent_call(name, "validate-all", hf_xml_get_or(resource, "id", ""), pairs, count, &result);
+    hf_error_free(error);
+    error = NULL;
+    if (result.code == CONFIGURED_WRONGLY) {
+        const char *reason = strstr(hf_buf_text(&result.errors), mark);
+
+        reason = reason != NULL ? reason + strlen(mark) : "its agent refuses it";
+        error = hf_error_new(HF_REFUSED, "%.*s", (int)strcspn(reason, "\n"), reason);
+    }
+    program_result_free(&result);
+    while (count > 0)
+        free(pairs[--count]);
+    return error;
+}
+
+/* Whether the agent knows this parameter, and takes the value, as far as it can be asked on this machine. */
+static struct hf_error *check_parameter(struct session *session, const char *id, const char *parameter,
+                                        const char *value)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *metadata = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+    struct crm_edit look;
+    const xmlNode *owner, *resource;
+
+    if (error != NULL)
+        return error;
+    crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    owner = resource = crm_edit_find(&look, id);
+    if (owner != NULL && hf_xml_get(owner, "template") != NULL)
+        owner = crm_edit_find(&look, hf_xml_get(owner, "template"));
+    if (owner != NULL && hf_xml_get(owner, "class") != NULL) {
+        struct agent_name name = {.class = hf_xml_get(owner, "class"),
+                                  .provider = hf_xml_get(owner, "provider"),
+                                  .type = hf_xml_get(owner, "type")};
+
+        hf_error_free(agent_metadata(&name, &metadata));
+        if (metadata != NULL)
+            error = agent_check_known(xmlDocGetRootElement(metadata), &name, parameter);
+        if (error == NULL && metadata != NULL && resource == owner)
+            error = check_value(&name, resource, parameter, value);
+    }
+    crm_edit_end(&look);
+    return error;
+}
+
+/* The value with addresses in place of names, the caller's; NULL if it has none. */
+static struct hf_error *find_address(struct session *session, char **argv, char **address)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+    const xmlNode *resource = error != NULL ? NULL : resource_in(cib, argv[1]);
+
+    if (resource == NULL)
+        return error; /* what is wrong with it is said by who changes it */
+    error = hosts_value(hf_xml_get_or(resource, "provider", ""), hf_xml_get_or(resource, "type", ""), argv[3], argv[4],
+                        address);
+    if (error == NULL || !session->force)
+        return error;
+    hf_error_free(error);
+    return NULL;
+}
+
+/* COMMAND RESOURCE set NAME VALUE */
+static struct hf_error *check_attribute(struct session *session, char **argv)
+{
+    struct hf_error *error;
+
+    if (strcmp(argv[0], "param") == 0)
+        return check_parameter(session, argv[1], argv[3], argv[4]);
+    if (strcmp(argv[0], "meta") != 0)
+        return option_check_utilization(argv[3], argv[4]);
+    error = option_check(OPTION_META, argv[3], argv[4]);
+    if (error == NULL)
+        option_tell_name(OPTION_META, argv[3]);
+    return error;
+}
+
+static struct hf_error *run_attribute(struct session *session, int argc, char **argv)
+{
+    const char *set = strcmp(argv[0], "param") == 0  ? "instance_attributes"
+                      : strcmp(argv[0], "meta") == 0 ? "meta_attributes"
+                                                     : "utilization";
+
+    if (argc == 2 || (argc <= 4 && strcmp(argv[2], "show") == 0))
+        return show_attribute(session, argv[1], set, argc == 4 ? argv[3] : NULL);
+    if (argc == 5 && strcmp(argv[2], "set") == 0) {
+        HF_CLEANUP(hf_freep) char *address = NULL;
+        struct hf_error *error = strcmp(argv[0], "param") == 0 ? find_address(session, argv, &address) : NULL;
+
+        if (address != NULL)
+            argv[4] = address;
+        if (error == NULL && !session->force)
+            error = check_attribute(session, argv);
+        return error != NULL ? hf_error_wrap(error, "refused (--force overrides)")
+                             : change_attribute(session, argv[1], false, set, argv[3], argv[4]);
+    }
+    if (argc == 4 && strcmp(argv[2], "delete") == 0)
+        return remove_attribute(session, argv[1], false, set, argv[3]);
+    return command_wrong_action(argc, argv, "RESOURCE show [NAME] | set NAME VALUE | delete NAME");
+}
+
+/* --- locate, status, list --- */
+
+static void free_nodes(char **nodes, int count)
+{
+    for (int i = 0; i < count; i++)
+        free(nodes[i]);
+    free(nodes);
+}
+
+static void write_nodes(struct session *session, const char *name, char **nodes, int count)
+{
+    hf_write_list(session->writer, name);
+    for (int i = 0; i < count; i++)
+        hf_write_string(session->writer, NULL, NULL, nodes[i]);
+    hf_write_end(session->writer);
+}
+
+/* A VIP runs on every node; where it is promoted, there is the address. */
+static struct hf_error *locate(struct session *session, const xmlDoc *cib, const char *id)
+{
+    const xmlNode *resource = resource_in(cib, id);
+    bool promotable = resource_promotable(resource) != NULL, vip = resource_is_vip(resource);
+    char **nodes = NULL, **promoted = NULL;
+    int count = 0, n_promoted = 0;
+    struct hf_error *error = status_locate(cib, id, false, &nodes, &count);
+
+    if (error == NULL && promotable)
+        error = status_locate(cib, id, true, &promoted, &n_promoted);
+    if (error != NULL) {
+        free_nodes(nodes, count);
+        return error;
+    }
+    hf_write_string(session->writer, "resource", NULL, id);
+    write_nodes(session, "nodes", nodes, count);
+    if (promotable)
+        write_nodes(session, "promoted", promoted, n_promoted);
+    for (int i = 0; i < (vip ? n_promoted : count); i++)
+        hf_write_line(session->writer, "%s", vip ? promoted[i] : nodes[i]);
+    if (vip && n_promoted == 0 && count > 0)
+        hf_write_line(session->writer, "'%s' is promoted nowhere: no node has the address.", id);
+    if (count == 0)
+        hf_write_line(session->writer, "'%s' runs nowhere.", id);
+    free_nodes(nodes, count);
+    free_nodes(promoted, n_promoted);
+    return NULL;
+}
+
+static struct hf_error *run_locate(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    if (error != NULL || argc == 2)
+        return error != NULL ? error : locate(session, cib, argv[1]);
+    hf_write_list(session->writer, "resources");
+    for (int i = 1; i < argc && error == NULL; i++) {
+        hf_write_object(session->writer, NULL);
+        hf_write_line(session->writer, "%s:", argv[i]);
+        error = locate(session, cib, argv[i]);
+        hf_write_end(session->writer);
+    }
+    hf_write_end(session->writer);
+    return error;
+}
+
+static struct hf_error *run_status(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    if (error != NULL || argc <= 2)
+        return error != NULL ? error
+                             : status_write_resources(session->writer, cib, argc > 1 ? argv[1] : NULL);
+    hf_write_list(session->writer, "status");
+    for (int i = 1; i < argc && error == NULL; i++) {
+        hf_write_object(session->writer, NULL);
+        error = status_write_resources(session->writer, cib, argv[i]);
+        hf_write_end(session->writer);
+    }
+    hf_write_end(session->writer);
+    return error;
+}
+
+static void list_resources(struct hf_writer *writer, const xmlNode *parent, int depth)
+{
+    HF_XML_EACH_ANY (resource, parent) {
+        const char *provider = hf_xml_get(resource, "provider");
+
+        if (!crm_is_resource(resource))
+            continue;
+        hf_write_object(writer, NULL);
+        hf_write_string(writer, "id", NULL, hf_xml_get(resource, "id"));
+        hf_write_string(writer, "kind", NULL, (const char *)resource->name);
+        if (hf_xml_is(resource, "primitive") && hf_xml_get(resource, "template") == NULL)
+            hf_write_line(writer, "%*s%s (%s:%s%s%s)", depth * 2, "", hf_xml_get_or(resource, "id", ""),
+                          hf_xml_get_or(resource, "class", ""), provider != NULL ? provider : "",
+                          provider != NULL ? ":" : "", hf_xml_get_or(resource, "type", ""));
+        else
+            hf_write_line(writer, "%*s%s (%s)", depth * 2, "", hf_xml_get_or(resource, "id", ""),
+                          (const char *)resource->name);
+        hf_write_list(writer, "members");
+        list_resources(writer, resource, depth + 1);
+        hf_write_end(writer);
+        hf_write_end(writer);
+    }
+}
+
+static struct hf_error *run_list(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    if (error != NULL)
+        return error;
+    hf_write_list(session->writer, "resources");
+    list_resources(session->writer,
+                   hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "resources"), 0);
+    hf_write_end(session->writer);
+    return NULL;
+}
+
+static const struct command commands[] = {
+    {"start", "RESOURCE...", "Start resources", "web", run_start, 1, -1, 0, COMPLETE_RESOURCES},
+    {"stop", "RESOURCE...", "Stop resources and keep them stopped", "web", run_stop, 1, -1, 0,
+     COMPLETE_RESOURCES},
+    {"restart", "RESOURCE...", "Restart resources, one at a time", "web", run_restart, 1, -1, COMMAND_CLUSTER,
+     COMPLETE_RESOURCES},
+    {"promote", "RESOURCE", "Allow a promotable clone to be promoted", "pgsql-clone", run_promote, 1, 1, 0,
+     COMPLETE_RESOURCES},
+    {"demote", "RESOURCE", "Keep a promotable clone unpromoted", "pgsql-clone", run_demote, 1, 1, 0,
+     COMPLETE_RESOURCES},
+    {"move", "RESOURCE [NODE] [LIFETIME|--for TIME] [--reason TEXT]",
+     "Move a resource to a node, or off its current node; the move is undone if it fails to start",
+     "web node2 --for 1h", run_move, 1, 8, 0, COMPLETE_RESOURCES},
+    {"ban", "RESOURCE [NODE] [LIFETIME|--for TIME] [--reason TEXT]", "Keep a resource away from a node",
+     "web node1 --for 2h --reason 'slow disk'", run_ban, 1, 8, 0, COMPLETE_RESOURCES},
+    {"clear", "RESOURCE", "Undo move and ban", "web", run_unmove, 1, 1, 0, COMPLETE_RESOURCES},
+    {"unban", "RESOURCE", "An older name for clear", "web", run_unmove, 1, 1, COMMAND_ALIAS,
+     COMPLETE_RESOURCES},
+    {"migrate", "RESOURCE [NODE] [LIFETIME]", "An older name for move", "web node2", run_move, 1, 8,
+     COMMAND_ALIAS, COMPLETE_RESOURCES},
+    {"unmove", "RESOURCE", "An older name for clear", "web", run_unmove, 1, 1, COMMAND_ALIAS,
+     COMPLETE_RESOURCES},
+    {"unmigrate", "RESOURCE", "An older name for clear", "web", run_unmove, 1, 1, COMMAND_ALIAS,
+     COMPLETE_RESOURCES},
+    {"cleanup", "[RESOURCE [NODE]]", "Clear the recorded failures, and check the resource's state again",
+     "web", run_cleanup, 0, 3, COMMAND_CLUSTER, COMPLETE_RESOURCES},
+    {"refresh", "[RESOURCE [NODE]]",
+     "Clear the whole operation history, and check the resource's state again", "web node1", run_cleanup, 0,
+     3, COMMAND_CLUSTER, COMPLETE_RESOURCES},
+    {"reload", "RESOURCE", "Make HAProxy or nginx load changed files and certificates now, on every node",
+     "haproxy", run_load_files, 1, 1, COMMAND_CLUSTER, COMPLETE_RESOURCES},
+    {"manage", "RESOURCE...", "Allow the cluster to start and stop resources", "web", run_manage, 1, -1, 0,
+     COMPLETE_RESOURCES},
+    {"unmanage", "RESOURCE...", "Keep monitoring resources, but do not start or stop them", "web",
+     run_unmanage, 1, -1, 0, COMPLETE_RESOURCES},
+    {"maintenance", "RESOURCE [on|off]",
+     "Turn maintenance mode on or off; while on, the resource is not started, stopped or monitored", "web on",
+     run_maintenance, 1, 2, 0, COMPLETE_RESOURCES},
+    {"locate", "RESOURCE...", "Print the nodes on which resources are running", "web", run_locate, 1, -1, 0,
+     COMPLETE_RESOURCES},
+    {"status", "[RESOURCE...]", "Print the state of resources", "web", run_status, 0, -1, 0,
+     COMPLETE_RESOURCES},
+    {"show", "[RESOURCE...]", "An older name for status", "web", run_status, 0, -1, COMMAND_ALIAS,
+     COMPLETE_RESOURCES},
+    {"list", "", "List the configured resources", "", run_list, 0, 0, 0, COMPLETE_NOTHING},
+    {"param", "RESOURCE [show [NAME] | set NAME VALUE | delete NAME]",
+     "Show, set or delete a resource's parameters", "web show", run_attribute, 1, 4, 0, COMPLETE_RESOURCES},
+    {"meta", "RESOURCE [show [NAME] | set NAME VALUE | delete NAME]",
+     "Show, set or delete a resource's meta attributes", "web set migration-threshold 3", run_attribute, 1, 4,
+     0, COMPLETE_RESOURCES},
+    {"utilization", "RESOURCE [show [NAME] | set NAME VALUE | delete NAME]",
+     "Show, set or delete the capacities that a resource needs", "db set memory 4096", run_attribute, 1, 4, 0,
+     COMPLETE_RESOURCES},
+    {"failcount", "RESOURCE [show|delete [NODE] | set NODE COUNT]",
+     "Show, reset or set a resource's failure count", "web show node1", run_failcount, 1, 4, 0,
+     COMPLETE_RESOURCES},
+    {"constraints", "RESOURCE", "Print the constraints on a resource", "web", run_constraints, 1, 1, 0,
+     COMPLETE_RESOURCES},
+    {"operations", "[RESOURCE [NODE]]", "Print the operations that ran on each node, with their results",
+     "web node1", run_operations, 0, 2, 0, COMPLETE_RESOURCES},
+    {"scores", "[RESOURCE]", "Print each resource's score on each node", "web", run_scores, 0, 1, 0,
+     COMPLETE_RESOURCES},
+    {"trace", "RESOURCE [OPERATION [INTERVAL]]", "Make a resource's agent write a trace of its operations",
+     "web start", run_trace, 1, 3, 0, COMPLETE_RESOURCES},
+    {"untrace", "RESOURCE [OPERATION [INTERVAL]]", "Stop tracing a resource's operations", "web start",
+     run_trace, 1, 3, 0, COMPLETE_RESOURCES},
+};
+
+const struct command_area area_resource = {"resource", "Start, stop, move and inspect resources", commands,
+                                           HF_ARRAY_LENGTH(commands), NULL};

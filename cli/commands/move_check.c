@@ -1,0 +1,151 @@
+/* move_check.c - see move_check.h. */
+#include "cli/commands/move_check.h"
+
+#include <string.h>
+#include <time.h>
+
+#include "cli/config/resources.h"
+#include "status/status.h"
+#include "daemon/sched/sched.h"
+#include "lib/xml.h"
+#include "lib/zone.h"
+
+enum { LOOK_MS = 250, NOTICED_MS = 10000 };
+
+static struct hf_error *decide(const xmlDoc *cib, struct sched_output **output)
+{
+    int64_t now = time(NULL);
+    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+
+    *output = NULL;
+    return sched_run(cib, &input, output);
+}
+
+xmlDoc *move_supposed(const xmlDoc *cib, const struct move *move)
+{
+    xmlDoc *copy = xmlCopyDoc((xmlDoc *)cib, 1);
+    xmlNode *configuration = hf_xml_ensure(xmlDocGetRootElement(copy), "configuration");
+    xmlNode *constraint = hf_xml_add(hf_xml_ensure(configuration, "constraints"), "rsc_location");
+    const xmlNode *clone = resource_promotable(resource_in(cib, move->id));
+
+    hf_xml_set(constraint, "id", "cli-supposed");
+    hf_xml_set(constraint, "rsc", clone != NULL ? hf_xml_get(clone, "id") : move->id);
+    hf_xml_set(constraint, "node", move->node);
+    hf_xml_set(constraint, "score", move->away ? "-INFINITY" : "INFINITY");
+    if (move->promoted)
+        hf_xml_set(constraint, "role", "Promoted");
+    return copy;
+}
+
+struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = move_supposed(cib, move);
+    struct sched_output *output;
+    struct sched_reason reason;
+    struct hf_error *error = decide(supposed, &output);
+
+    if (error == NULL && sched_parted(output, move->id, move->node, &reason))
+        error = hf_error_new(
+            HF_REFUSED, "'%s' is with %s, which would not be on %s%s%s%s%s; --force moves it all the same",
+            move->id, reason.resource, move->node, reason.cause != NULL ? ": " : "",
+            reason.cause != NULL ? reason.cause : "", reason.remedy != NULL ? "; change it: " : "",
+            reason.remedy != NULL ? reason.remedy : "");
+    sched_output_free(output);
+    return error;
+}
+
+char *move_elsewhere(const xmlDoc *cib, const struct move *away)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = move_supposed(cib, away);
+    const xmlNode *clone = resource_promotable(resource_in(cib, away->id));
+    struct sched_output *output;
+    struct hf_error *error = decide(supposed, &output);
+    const struct sched_promotion *list = NULL;
+    char *node = NULL;
+    int count = 0;
+
+    if (error == NULL)
+        list = sched_promotions(output, &count);
+    for (int i = 0; i < count && node == NULL && clone != NULL; i++)
+        if (list[i].promoted && resource_covers(clone, list[i].resource))
+            node = hf_strdup(list[i].node);
+    hf_error_free(error);
+    sched_output_free(output);
+    return node;
+}
+
+/* Returns an error with the first reason why the move did not take effect. */
+static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move)
+{
+    HF_CLEANUP(hf_freep) struct sched_reason *reasons = NULL;
+    struct sched_output *output;
+    struct hf_error *error = decide(cib, &output);
+    int count = 0;
+
+    if (error != NULL)
+        return error;
+    reasons = sched_explain(output, move->id, move->away ? NULL : move->node, &count);
+    error = hf_error_new(HF_FAILED, "it was asked for, but '%s' is %s %son %s%s%s%s%s", move->id,
+                         move->away ? "still" : "not", move->promoted ? "promoted " : "", move->node,
+                         count > 0 ? ": " : "", count > 0 ? reasons[0].cause : "",
+                         count > 0 && reasons[0].remedy != NULL ? "; change it: " : "",
+                         count > 0 && reasons[0].remedy != NULL ? reasons[0].remedy : "");
+    free(HF_STEAL(reasons));
+    sched_output_free(output);
+    return error;
+}
+
+static struct hf_error *look(struct session *session, const struct move *move, xmlDoc **cib, bool *done)
+{
+    char **nodes = NULL;
+    int count = 0;
+    bool there = false;
+    struct hf_error *error = session_fresh(session, cib);
+
+    if (error == NULL)
+        error = status_locate(*cib, move->id, move->promoted, &nodes, &count);
+    for (int i = 0; i < count; i++) {
+        there = there || strcmp(nodes[i], move->node) == 0;
+        free(nodes[i]);
+    }
+    free(nodes);
+    *done = there != move->away;
+    return error;
+}
+
+struct hf_error *move_came_up(struct session *session, const struct move *move, bool *up)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    char **nodes = NULL;
+    int count = 0;
+    struct hf_error *error = look(session, move, &cib, up);
+
+    if (error == NULL && *up && move->away) {
+        error = status_locate(cib, move->id, move->promoted, &nodes, &count);
+        *up = count > 0;
+    }
+    for (int i = 0; i < count; i++)
+        free(nodes[i]);
+    free(nodes);
+    return error;
+}
+
+/* Polls for a while, because the cluster may settle before it notices the move, and the status lags behind a
+ * moved address. */
+struct hf_error *move_check_done(struct session *session, const struct move *move)
+{
+    for (int64_t waited = 0;; waited += LOOK_MS) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+        bool done = false;
+        struct hf_error *error = look(session, move, &cib, &done);
+
+        if (error != NULL || done)
+            return error;
+        if (waited >= NOTICED_MS || waited >= session->wait_ms)
+            return explain_place(cib, move);
+        nanosleep(&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        error = session_settle(session, session->wait_ms);
+        if (error != NULL)
+            return error;
+    }
+}

@@ -1,0 +1,250 @@
+/* haproxies.c - see haproxies.h. */
+#include "cli/config/haproxies.h"
+
+#include <string.h>
+
+#include "proto/checkd/endpoint.h"
+#include "cli/config/hosts.h"
+#include "cli/config/resources.h"
+#include "cli/config/sentence.h"
+#include "cli/config/vips.h"
+#include "lib/buf.h"
+#include "lib/xml.h"
+
+enum { PORT = 80 };
+
+/* The parsed arguments. The strings in vip are borrowed, and the array has room for all arguments. The
+ * buffers are owned. */
+struct request {
+    char **vip;
+    int n_vip, n_addresses;
+    struct hf_buf servers, bind;
+    const char *mode;
+    uint16_t port; /* 0: not given */
+    /* The last address's family, to catch a forgotten `to' before a server's address becomes a VIP. */
+    uint16_t family;
+};
+
+static void request_clear(struct request *request)
+{
+    free(request->vip);
+    hf_buf_free(&request->servers);
+    hf_buf_free(&request->bind);
+}
+
+static struct hf_error *take_option(struct request *request, char *word)
+{
+    int64_t port;
+
+    if (strncmp(word, "mode=", 5) == 0) {
+        request->mode = word + 5;
+        if (strcmp(request->mode, "http") != 0 && strcmp(request->mode, "tcp") != 0)
+            return hf_error_new(HF_USAGE, "found '%s', expected mode=http or mode=tcp", word);
+    } else if (strncmp(word, "port=", 5) == 0) {
+        if (!hf_parse_int64(word + 5, &port) || port < 1 || port > UINT16_MAX)
+            return hf_error_new(HF_USAGE, "found '%s', expected a port from 1 to %d", word, UINT16_MAX);
+        request->port = (uint16_t)port;
+    } else {
+        request->vip[request->n_vip++] = word;
+    }
+    return NULL;
+}
+
+/* Adds a default port, because HAProxy needs one for each server. */
+static struct hf_error *take_server(struct request *request, const char *word)
+{
+    HF_CLEANUP(hf_freep) char *address = NULL;
+    char text[ENDPOINT_TEXT];
+    struct endpoint at;
+    struct hf_error *error = hosts_address(word, &address);
+
+    if (error == NULL)
+        error = endpoint_parse(address, &at);
+    if (error != NULL)
+        return error;
+    if (at.port == 0)
+        at.port = request->port == 0 ? PORT : request->port;
+    endpoint_text(&at, text);
+    hf_buf_printf(&request->servers, "%s%s", request->servers.length > 0 ? " " : "", text);
+    return NULL;
+}
+
+static struct hf_error *take_listener(struct request *request, const char *word)
+{
+    HF_CLEANUP(hf_freep) char *found = NULL;
+    char text[ENDPOINT_TEXT];
+    struct endpoint at;
+    struct hf_error *error = hosts_address(word, &found);
+
+    if (error != NULL)
+        return error;
+    found[strcspn(found, "/")] = '\0';
+    error = endpoint_parse(found, &at);
+    if (error == NULL && at.port != 0)
+        error = hf_error_new(HF_USAGE, "found '%s', expected the port as port=%u", word, at.port);
+    if (error == NULL && at.family == request->family)
+        error = hf_error_new(HF_USAGE, "found '%s' behind the address, expected 'to SERVER...' or NAME=VALUE",
+                             word);
+    if (error != NULL)
+        return error;
+    request->family = at.family;
+    at.port = request->port == 0 ? PORT : request->port;
+    endpoint_text(&at, text);
+    hf_buf_printf(&request->bind, "%s%s", request->bind.length > 0 ? " " : "", text);
+    return NULL;
+}
+
+static struct hf_error *read_request(struct request *request, int count, char *const *words)
+{
+    struct hf_error *error = NULL;
+    int to = 0;
+
+    while (to < count && strcmp(words[to], "to") != 0)
+        to++;
+    request->vip = hf_calloc((size_t)count + 1, sizeof(*request->vip));
+    /* Options may appear anywhere after the addresses, and apply to all servers. */
+    for (int i = 0; error == NULL && i < count; i++)
+        if (strchr(words[i], '=') != NULL)
+            error = take_option(request, words[i]);
+        else if (i < to && request->n_vip == request->n_addresses)
+            request->vip[request->n_vip++] = words[request->n_addresses++];
+        else if (i < to)
+            error = hf_error_new(HF_USAGE, "found '%s', expected 'to SERVER...' or NAME=VALUE", words[i]);
+    for (int i = 0; error == NULL && i < request->n_addresses; i++)
+        error = take_listener(request, words[i]);
+    for (int i = to + 1; error == NULL && i < count; i++)
+        if (strchr(words[i], '=') == NULL)
+            error = take_server(request, words[i]);
+    if (error == NULL && to < count && request->servers.length == 0)
+        error = hf_error_new(HF_USAGE, "found nothing behind 'to', expected a server such as 192.0.2.21:80");
+    if (error == NULL && to == count && (request->port != 0 || request->mode != NULL))
+        error = hf_error_new(
+            HF_USAGE, "port= and mode= belong to servers, expected 'to SERVER...'; else the configuration "
+                      "file of HAProxy says both");
+    return error;
+}
+
+/* Returns an HAProxy resource that uses the default configuration file, or NULL. */
+static const xmlNode *find_usual(const xmlNode *element)
+{
+    HF_XML_EACH_ANY (child, element) {
+        const xmlNode *found = find_usual(child);
+
+        if (found != NULL)
+            return found;
+        if (hf_xml_is(child, "primitive") && strcmp(hf_xml_get_or(child, "provider", ""), "holdfast") == 0 &&
+            strcmp(hf_xml_get_or(child, "type", ""), "haproxy") == 0 &&
+            crm_attribute(child, "instance_attributes", "servers") == NULL &&
+            crm_attribute(child, "instance_attributes", "config") == NULL)
+            return child;
+    }
+    return NULL;
+}
+
+static char *free_id(const xmlNode *configuration)
+{
+    struct crm_edit edit;
+    char *id = hf_strdup("haproxy");
+
+    crm_edit_begin(&edit, (xmlNode *)configuration);
+    for (unsigned i = 2;; i++) {
+        HF_CLEANUP(hf_freep) char *clone = hf_asprintf("%s-clone", id);
+
+        if (crm_edit_find(&edit, id) == NULL && crm_edit_find(&edit, clone) == NULL)
+            break;
+        free(id);
+        id = hf_asprintf("haproxy%u", i);
+    }
+    crm_edit_end(&edit);
+    return id;
+}
+
+static struct hf_error *say_proxy(const struct request *request, const char *id, const char *clone,
+                                  struct crm_statements *statements)
+{
+    static const char *const operations[] = {"op", "start",   "interval=0s", "timeout=20s",
+                                             "op", "stop",    "interval=0s", "timeout=30s",
+                                             "op", "monitor", "interval=5s", "timeout=20s"};
+    const char *const primitive[] = {"primitive", id, "ocf:holdfast:haproxy"}, *const around[] = {
+                                                                                   "clone", clone, id, "meta",
+                                                                                   "interleave=true"};
+    struct sentence sentence = {0};
+    struct hf_error *error;
+
+    sentence_say_all(&sentence, primitive, HF_ARRAY_LENGTH(primitive));
+    if (request->servers.length > 0) {
+        HF_CLEANUP(hf_freep)
+        char *servers = hf_asprintf("servers=%s", hf_buf_text(&request->servers)),
+             *bind = hf_asprintf("bind=%s", hf_buf_text(&request->bind)),
+             *mode = hf_asprintf("mode=%s", request->mode == NULL ? "" : request->mode);
+
+        sentence_say(&sentence, "params");
+        sentence_say(&sentence, servers);
+        sentence_say(&sentence, bind);
+        if (request->mode != NULL)
+            sentence_say(&sentence, mode);
+    }
+    sentence_say_all(&sentence, operations, HF_ARRAY_LENGTH(operations));
+    error = sentence_end(&sentence, statements);
+    if (error != NULL)
+        return error;
+    sentence_say_all(&sentence, around, HF_ARRAY_LENGTH(around));
+    return sentence_end(&sentence, statements);
+}
+
+/* HAProxy runs on all nodes, and the VIP prefers a node where it works. The manual explains why. */
+static struct hf_error *say_constraint(const char *vip, const char *proxy, struct crm_statements *statements)
+{
+    HF_CLEANUP(hf_freep)
+    char *id = hf_asprintf("%s-with-%s", vip, proxy), *promoted = hf_asprintf("%s-clone:Promoted", vip);
+    const char *const words[] = {"colocation", id, "1000:", promoted, proxy};
+    struct sentence sentence = {0};
+
+    sentence_say_all(&sentence, words, HF_ARRAY_LENGTH(words));
+    return sentence_end(&sentence, statements);
+}
+
+static struct hf_error *do_without_fencing(struct crm_statements *statements)
+{
+    struct sentence sentence = {0};
+
+    sentence_say(&sentence, "property");
+    sentence_say(&sentence, "stonith-enabled=false");
+    return sentence_end(&sentence, statements);
+}
+
+struct hf_error *haproxies_statements(const xmlNode *configuration, int count, char *const *words,
+                                      struct crm_statements *statements, char **proxy)
+{
+    HF_CLEANUP(request_clear) struct request request = {0};
+    const xmlNode *there = NULL;
+    struct hf_error *error = read_request(&request, count, words);
+
+    *statements = (struct crm_statements){0};
+    *proxy = NULL;
+    if (error == NULL)
+        error = vips_statements(configuration, request.n_vip, request.vip, statements);
+    if (error != NULL)
+        return error;
+    if (request.servers.length == 0)
+        there = find_usual(hf_xml_child(configuration, "resources"));
+    while (there != NULL && !hf_xml_is(there->parent, "resources"))
+        there = there->parent;
+    if (there != NULL) {
+        *proxy = hf_strdup(hf_xml_get_or(there, "id", ""));
+    } else {
+        HF_CLEANUP(hf_freep) char *id = free_id(configuration);
+
+        *proxy = hf_asprintf("%s-clone", id);
+        error = say_proxy(&request, id, *proxy, statements);
+    }
+    if (error == NULL)
+        error = say_constraint(hf_xml_get_or(statements->statement[0].element, "id", ""), *proxy, statements);
+    if (error == NULL && !resource_fencing_is_settled(configuration))
+        error = do_without_fencing(statements);
+    if (error != NULL) {
+        crm_statements_free(statements);
+        free(HF_STEAL(*proxy));
+    }
+    return error;
+}

@@ -1,0 +1,20 @@
+/* haproxies.h - generates the statements for `configure haproxy`. */
+#ifndef HF_CLI_CONFIG_HAPROXIES_H
+#define HF_CLI_CONFIG_HAPROXIES_H
+
+#include <libxml/tree.h>
+
+#include "cli/crm/parse.h"
+
+/* Generates the statements for a VIP with HAProxy from these arguments:
+ *
+ *   ADDRESS[/PREFIX] [ADDRESS[/PREFIX]] [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME]
+ *
+ * Without servers, HAProxy uses its configuration file, and an existing resource for that file is reused.
+ * Fencing is disabled unless it has been configured. The first statement is the VIP's primitive, and *proxy
+ * is the id of HAProxy's clone. The caller frees *proxy and the statements, which are empty on error. See
+ * vips_statements() for the errors. */
+struct hf_error *haproxies_statements(const xmlNode *configuration, int count, char *const *words,
+                                      struct crm_statements *statements, char **proxy) HF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,16 @@
+/* review.h - checks of the resources that a change adds or alters, whichever command makes the change.
+ *
+ * before and after are <configuration> elements.  Resources that stay as they were are not reported again. */
+#ifndef HF_CLI_CONFIG_REVIEW_H
+#define HF_CLI_CONFIG_REVIEW_H
+
+#include <libxml/tree.h>
+
+#include "lib/error.h"
+
+/* HF_REFUSED if an IPVS service grows beyond the size that can be started. */
+struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after) HF_MUST_CHECK;
+/* Prints warnings on standard error. */
+void review_warn(const xmlNode *before, const xmlNode *after);
+
+#endif

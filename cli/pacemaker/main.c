@@ -1,0 +1,250 @@
+/* main.c - which of the commands it is called as, and what they share; see compat.h. */
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/pacemaker/compat.h"
+#include "cli/pacemaker/shadow_path.h"
+#include "lib/print.h"
+#include "lib/program.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
+
+enum { CALL_MS = 30000 };
+
+int compat_fail(const struct compat *compat, int code, const char *format, ...)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = hf_vasprintf(format, arguments);
+    va_end(arguments);
+    hf_print_message("%s: %s\n", compat->name, text);
+    return code;
+}
+
+int compat_fail_error(const struct compat *compat, struct hf_error *error)
+{
+    static const int codes[] = {
+        [HF_OK] = COMPAT_OK,           [HF_FAILED] = COMPAT_ERROR,        [HF_USAGE] = COMPAT_USAGE,
+        [HF_REFUSED] = COMPAT_NO_SUCH, [HF_NO_QUORUM] = COMPAT_NO_QUORUM, [HF_TIMED_OUT] = COMPAT_TIMEOUT,
+        [HF_CONFLICT] = COMPAT_ERROR,
+    };
+    int code = codes[hf_error_kind(error)];
+
+    if (compat->control == NULL)
+        code = COMPAT_DISCONNECTED;
+    hf_print_message("%s: %s\n", compat->name, hf_error_text(error));
+    hf_error_free(error);
+    return code;
+}
+
+struct hf_error *compat_call(struct compat *compat, const char *request, xmlDoc **reply)
+{
+    return compat_call_for(compat, request, 0, reply);
+}
+
+struct hf_error *compat_call_for(struct compat *compat, const char *request, int64_t ms, xmlDoc **reply)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *unwanted = NULL;
+    const char *name = getenv("HOLDFAST_CONTROL"), *file = getenv("CIB_file");
+    struct hf_error *error = NULL;
+
+    if (file != NULL && *file != '\0' && strncmp(request, "<query", 6) != 0)
+        return compat_change_file(compat, file, request);
+    if (compat->control == NULL)
+        error = hf_control_connect_to(name == NULL ? HF_CONTROL_NAME : name, &compat->control);
+    if (error == NULL)
+        error = hf_control_call(compat->control, request, (int)(ms + CALL_MS), reply == NULL ? &unwanted : reply);
+    return error;
+}
+
+/* What CIB_file names is read in place of the cluster's, as agents do that look at a copy.  It may be a pipe. */
+static struct hf_error *read_file(struct compat *compat, const char *path)
+{
+    enum { LIMIT = 256 << 20 };
+    xmlDoc *document;
+    struct hf_error *error = hf_xml_parse_file(path, LIMIT, &document);
+
+    if (error != NULL)
+        return error;
+    compat->cib = xmlNewDoc((const xmlChar *)"1.0");
+    xmlDocSetRootElement(compat->cib, xmlNewDocNode(compat->cib, NULL, (const xmlChar *)"reply", NULL));
+    xmlAddChild(xmlDocGetRootElement(compat->cib), xmlDocCopyNode(xmlDocGetRootElement(document), compat->cib, 1));
+    xmlFreeDoc(document);
+    return NULL;
+}
+
+struct hf_error *compat_cib(struct compat *compat, xmlNode **root)
+{
+    const char *file = getenv("CIB_file");
+    struct hf_error *error = NULL;
+
+    if (compat->cib == NULL && file != NULL && *file != '\0')
+        error = read_file(compat, file);
+    else if (compat->cib == NULL)
+        error = compat_call(compat, "<query what=\"cib\"/>", &compat->cib);
+    if (error != NULL)
+        return error;
+    *root = hf_xml_child(xmlDocGetRootElement(compat->cib), "cib");
+    return *root == NULL ? hf_error_new(HF_FAILED, "there is no <cib> in it") : NULL;
+}
+
+struct hf_error *compat_node(struct compat *compat, xmlDoc **reply, xmlNode **node)
+{
+    struct hf_error *error = compat_call(compat, "<query what=\"node\"/>", reply);
+
+    if (error != NULL)
+        return error;
+    *node = hf_xml_child(xmlDocGetRootElement(*reply), "node");
+    return *node == NULL ? hf_error_new(HF_FAILED, "the daemon's answer has no <node>") : NULL;
+}
+
+struct hf_error *compat_local_name(struct compat *compat, char **name)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    const char *here = getenv("OCF_RESKEY_CRM_meta_on_node");
+    xmlNode *node;
+
+    if (here != NULL && here[0] != '\0') {
+        *name = hf_strdup(here);
+        return NULL;
+    }
+
+    struct hf_error *error = compat_node(compat, &reply, &node);
+
+    if (error == NULL)
+        *name = hf_strdup(hf_xml_get_or(node, "name", ""));
+    return error;
+}
+
+const char *compat_value(const xmlNode *parent, const char *set, const char *name, xmlNode **pair)
+{
+    if (pair != NULL)
+        *pair = NULL;
+    if (parent == NULL)
+        return NULL;
+    HF_XML_EACH (one, parent, set) {
+        HF_XML_EACH (candidate, one, "nvpair") {
+            if (strcmp(hf_xml_get_or(candidate, "name", ""), name) != 0)
+                continue;
+            if (pair != NULL)
+                *pair = candidate;
+            return hf_xml_get_or(candidate, "value", "");
+        }
+    }
+    return NULL;
+}
+
+static xmlNode *find_by_uname(xmlNode *parent, const char *element, const char *name)
+{
+    if (parent == NULL)
+        return NULL;
+    HF_XML_EACH (one, parent, element)
+        if (strcmp(hf_xml_get_or(one, "uname", ""), name) == 0)
+            return one;
+    return NULL;
+}
+
+xmlNode *compat_find_node(xmlNode *root, const char *name)
+{
+    xmlNode *configuration = hf_xml_child(root, "configuration");
+
+    return find_by_uname(configuration == NULL ? NULL : hf_xml_child(configuration, "nodes"), "node", name);
+}
+
+xmlNode *compat_find_state(xmlNode *root, const char *name)
+{
+    return find_by_uname(hf_xml_child(root, "status"), "node_state", name);
+}
+
+/* crm_simulate is `holdfast simulate`, which has its options and its text. */
+static int run_simulate(struct compat *compat, int argc, char **argv)
+{
+    char **arguments = hf_calloc((size_t)argc + 2, sizeof(*arguments));
+
+    arguments[0] = hf_strdup("holdfast");
+    arguments[1] = hf_strdup("simulate");
+    for (int i = 1; i < argc; i++)
+        arguments[i + 1] = argv[i];
+    execv(HF_BINDIR "/holdfast", arguments);
+    return compat_fail(compat, COMPAT_ERROR, "cannot run %s: %s", HF_BINDIR "/holdfast", strerror(errno));
+}
+
+int compat_run_tools(const struct compat *compat, char **argv)
+{
+    char self[PATH_MAX] = "", *slash;
+    ssize_t length = readlink("/proc/self/exe", self, sizeof(self) - 1);
+
+    slash = length > 0 ? strrchr(self, '/') : NULL;
+    if (slash == NULL)
+        return compat_fail(compat, COMPAT_ERROR, "cannot find the program's own folder");
+
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%.*s/holdfast-tools", (int)(slash - self), self);
+
+    execv(path, argv);
+    return compat_fail(compat, COMPAT_ERROR, "cannot run %s: %s", path, strerror(errno));
+}
+
+int compat_print_version(void)
+{
+    printf("Pacemaker 2.1.5 (Holdfast %s)\n", HF_VERSION);
+    return COMPAT_OK;
+}
+
+/* Agents ask it for the version alone, and call a node by its name in corosync only if there is an answer: without one it
+ * is what `uname -n` says. */
+static int run_pacemakerd(struct compat *compat, int argc, char **argv)
+{
+    if (argc == 2 && (strcmp(argv[1], "-$") == 0 || strcmp(argv[1], "--version") == 0))
+        return compat_print_version();
+    return compat_fail(compat, COMPAT_USAGE, "expected --version: the cluster manager is holdfastd");
+}
+
+/* A value that XML cannot represent would be stored with question marks. */
+static int run_with_text(struct compat *compat, int (*run)(struct compat *, int, char **), int argc, char **argv)
+{
+    bool stores = run == compat_run_attribute || run == compat_run_attrd || run == compat_run_resource;
+
+    for (int i = 1; stores && i < argc; i++)
+        if (!hf_utf8_is_valid(argv[i], HF_CHARS_ANY))
+            return compat_fail(compat, COMPAT_USAGE, "argument %d is not valid UTF-8", i);
+    return run(compat, argc, argv);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct {
+        const char *name;
+        int (*run)(struct compat *compat, int argc, char **argv);
+    } commands[] = {
+        {"crm_node", compat_run_node},        {"crm_attribute", compat_run_attribute},
+        {"crm_master", compat_run_attribute}, {"crm_standby", compat_run_attribute},
+        {"attrd_updater", compat_run_attrd},  {"crm_resource", compat_run_resource},
+        {"cibadmin", compat_run_cibadmin},    {"crm_mon", compat_run_mon},
+        {"crm_simulate", run_simulate},       {"stonith_admin", compat_run_stonith},
+        {"pacemakerd", run_pacemakerd},       {"crm_failcount", compat_run_failcount},
+    };
+    HF_CLEANUP(hf_freep) char **words = hf_secret_take_words(argc, argv);
+    const char *slash = strrchr(argv[0], '/');
+    struct compat compat = {.name = slash == NULL ? argv[0] : slash + 1};
+
+    hf_xml_init();
+    shadow_use_named();
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {
+        if (strcmp(commands[i].name, compat.name) != 0)
+            continue;
+
+        int code = run_with_text(&compat, commands[i].run, argc, words);
+
+        compat_forget(&compat);
+        return code;
+    }
+    fprintf(stderr,
+            "%s: expected to be called as one of Pacemaker's commands, such as crm_node or crm_mon\n",
+            compat.name);
+    return COMPAT_USAGE;
+}

@@ -1,0 +1,311 @@
+/* mon.c - crm_mon, which shows the cluster's state once or periodically, for agents such as ClusterMon; see
+ * mon.h. */
+#include "cli/pacemaker/mon.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemon/sched/sched.h"
+#include "lib/print.h"
+
+enum { EVERY_MS = 5000, OPT_OUTPUT_AS = 256, OPT_OUTPUT_TO, OPT_TITLE, OPT_NODE, OPT_RESOURCE, OPT_IGNORED };
+
+struct options {
+    struct mon_view view;
+    const char *output_to, *pid_file;
+    int64_t interval_ms;
+    bool once, daemon;
+};
+
+static const struct {
+    const char *word;
+    unsigned sections;
+} words[] = {
+    {"all", MON_ALL},
+    {"default", MON_USUAL},
+    {"attributes", MON_ATTRIBUTES},
+    {"bans", MON_BANS},
+    {"counts", MON_COUNTS},
+    {"dc", MON_DC},
+    {"failures", MON_FAILURES},
+    {"failcounts", MON_FAILCOUNTS},
+    {"fencing", MON_FENCING},
+    {"fencing-failed", MON_FENCING},
+    {"fencing-pending", MON_FENCING},
+    {"fencing-succeeded", MON_FENCING},
+    {"nodes", MON_NODES},
+    {"none", 0},
+    {"operations", MON_OPERATIONS},
+    {"options", MON_OPTIONS},
+    {"resources", MON_RESOURCES},
+    {"stack", MON_STACK},
+    {"summary", MON_SUMMARY},
+    {"tickets", MON_TICKETS},
+    {"times", MON_TIMES},
+};
+
+/* Applies a list such as "none,nodes" from left to right. */
+static bool choose(struct mon_view *view, const char *list, bool include)
+{
+    for (const char *at = list; *at != '\0'; at += *at == ',') {
+        size_t length = strcspn(at, ","), i;
+
+        for (i = 0; i < HF_ARRAY_LENGTH(words); i++)
+            if (strlen(words[i].word) == length && strncmp(words[i].word, at, length) == 0)
+                break;
+        if (i == HF_ARRAY_LENGTH(words))
+            return false;
+        if (strcmp(words[i].word, "none") == 0)
+            view->sections = include ? 0 : MON_ALL;
+        else if (strcmp(words[i].word, "default") == 0 && include)
+            view->sections = words[i].sections;
+        else if (include)
+            view->sections |= words[i].sections;
+        else
+            view->sections &= ~words[i].sections;
+        at += length;
+    }
+    return true;
+}
+
+static bool parse_format(struct options *options, const char *name)
+{
+    static const struct {
+        const char *name;
+        enum mon_format format;
+    } formats[] = {{"console", MON_TEXT}, {"text", MON_TEXT}, {"xml", MON_XML}, {"html", MON_HTML}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(formats); i++) {
+        if (strcmp(formats[i].name, name) != 0)
+            continue;
+        options->view.format = formats[i].format;
+        /* As in Pacemaker, formats other than console are written once, except with --daemonize. */
+        options->once = options->once || strcmp(name, "console") != 0;
+        return true;
+    }
+    return false;
+}
+
+static const struct option known[] = {
+    {"output-as", required_argument, NULL, OPT_OUTPUT_AS},
+    {"output-to", required_argument, NULL, OPT_OUTPUT_TO},
+    {"html-title", required_argument, NULL, OPT_TITLE},
+    {"text-fancy", no_argument, NULL, OPT_IGNORED},
+    {"include", required_argument, NULL, 'I'},
+    {"exclude", required_argument, NULL, 'U'},
+    {"group-by-node", no_argument, NULL, 'n'},
+    {"inactive", no_argument, NULL, 'r'},
+    {"failcounts", no_argument, NULL, 'f'},
+    {"operations", no_argument, NULL, 'o'},
+    {"timing-details", no_argument, NULL, 't'},
+    {"tickets", no_argument, NULL, 'c'},
+    {"fence-history", optional_argument, NULL, 'm'},
+    {"neg-locations", optional_argument, NULL, 'L'},
+    {"show-node-attributes", no_argument, NULL, 'A'},
+    {"hide-headers", no_argument, NULL, 'D'},
+    {"show-detail", no_argument, NULL, 'R'},
+    {"simple-status", no_argument, NULL, 's'},
+    {"interval", required_argument, NULL, 'i'},
+    {"one-shot", no_argument, NULL, '1'},
+    {"daemonize", no_argument, NULL, 'd'},
+    {"pid-file", required_argument, NULL, 'p'},
+    {"as-html", required_argument, NULL, 'h'},
+    {"as-xml", no_argument, NULL, 'X'},
+    {"disable-ncurses", no_argument, NULL, 'N'},
+    {"quiet", no_argument, NULL, 'Q'},
+    {"verbose", no_argument, NULL, 'V'},
+    {"version", no_argument, NULL, '$'},
+    {"help", no_argument, NULL, '?'},
+    {NULL, 0, NULL, 0},
+};
+
+/* Handles the options that select what is shown.  Returns false for any other option. */
+static bool take_view_option(struct mon_view *view, int option)
+{
+    static const struct {
+        char letter;
+        unsigned sections;
+    } adds[] = {{'f', MON_FAILCOUNTS},
+                {'o', MON_OPERATIONS | MON_FAILCOUNTS},
+                {'t', MON_OPERATIONS | MON_FAILCOUNTS},
+                {'c', MON_TICKETS},
+                {'A', MON_ATTRIBUTES},
+                {'m', MON_FENCING},
+                {'L', MON_BANS}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(adds); i++) {
+        if (adds[i].letter != option)
+            continue;
+        view->sections |= adds[i].sections;
+        if (option == 'L')
+            view->ban_prefix = optarg;
+        return true;
+    }
+    if (option == 'n')
+        view->by_node = true;
+    else if (option == 'r')
+        view->inactive = true;
+    else if (option == 'R')
+        view->detail = true;
+    else if (option == 'D')
+        view->sections &= ~MON_SUMMARY;
+    else if (option == 'Q')
+        view->sections &= ~MON_TIMES;
+    else
+        return false;
+    return true;
+}
+
+/* COMPAT_OK, or the code to end with. */
+static int take_option(struct compat *compat, struct options *options, int option)
+{
+    struct mon_view *view = &options->view;
+
+    switch (option) {
+    case 'I':
+    case 'U':
+        if (!choose(view, optarg, option == 'I'))
+            return compat_fail(compat, COMPAT_USAGE, "'%s': expected sections, as in none,nodes,resources",
+                               optarg);
+        break;
+    case OPT_OUTPUT_AS:
+        if (!parse_format(options, optarg))
+            return compat_fail(compat, COMPAT_ERROR, "Invalid output format: %s", optarg);
+        break;
+    case 'h':
+        view->format = MON_HTML;
+        options->output_to = optarg;
+        break;
+    case OPT_OUTPUT_TO:
+        options->output_to = optarg;
+        break;
+    case OPT_TITLE:
+        view->title = optarg;
+        break;
+    case 'X':
+        view->format = MON_OLD_XML;
+        options->once = true;
+        break;
+    case 's':
+        view->format = MON_LINE;
+        options->once = true;
+        break;
+    case '1':
+        options->once = true;
+        break;
+    case 'i':
+        if (!sched_parse_interval(optarg, &options->interval_ms) || options->interval_ms <= 0)
+            return compat_fail(compat, COMPAT_USAGE, "'%s' is no interval", optarg);
+        break;
+    case 'd':
+        options->daemon = true;
+        break;
+    case 'p':
+        options->pid_file = optarg;
+        break;
+    case 'N':
+    case 'V':
+    case OPT_IGNORED:
+        break;
+    default:
+        return take_view_option(view, option) ? COMPAT_OK : COMPAT_USAGE;
+    }
+    return COMPAT_OK;
+}
+
+/* --- output --- */
+
+static int write_file(const struct compat *compat, const char *path, const struct hf_buf *text)
+{
+    HF_CLEANUP(hf_freep) char *beside = hf_asprintf("%s.new", path);
+    FILE *file = fopen(beside, "we");
+    bool written = file != NULL && fwrite(text->data, 1, text->length, file) == text->length;
+
+    if (file != NULL && fclose(file) != 0)
+        written = false;
+    if (written && rename(beside, path) == 0)
+        return COMPAT_OK;
+    return compat_fail(compat, COMPAT_ERROR, "cannot write %s: %s", path, strerror(errno));
+}
+
+static int show(struct compat *compat, const struct options *options)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    int code = COMPAT_OK;
+    struct hf_error *error = mon_print(compat, &options->view, &text, &code);
+
+    if (error != NULL)
+        return compat_fail_error(compat, error);
+    if (options->output_to != NULL && strcmp(options->output_to, "-") != 0)
+        return write_file(compat, options->output_to, &text);
+    hf_print_data("%s", hf_buf_text(&text));
+    fflush(stdout);
+    return code;
+}
+
+static int write_pid(const struct compat *compat, const char *path)
+{
+    FILE *file = fopen(path, "we");
+
+    if (file == NULL || fprintf(file, "%*d\n", 11, (int)getpid()) < 0 || fclose(file) != 0)
+        return compat_fail(compat, COMPAT_ERROR, "cannot write %s: %s", path, strerror(errno));
+    return COMPAT_OK;
+}
+
+/* Runs until a signal arrives.  Errors do not end the loop, because the daemon may come back. */
+static _Noreturn void show_for_ever(struct compat *compat, const struct options *options)
+{
+    while (true) {
+        show(compat, options);
+        compat_forget(compat);
+        usleep((useconds_t)(options->interval_ms * 1000));
+        if (!options->daemon && options->output_to == NULL && isatty(STDOUT_FILENO))
+            fputs("\033[H\033[J", stdout);
+    }
+}
+
+static char *command_line(int argc, char **argv)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    for (int i = 0; i < argc; i++)
+        hf_buf_printf(&text, "%s%s", i > 0 ? " " : "", i == 0 ? "crm_mon" : argv[i]);
+    return hf_strdup(hf_buf_text(&text));
+}
+
+int compat_run_mon(struct compat *compat, int argc, char **argv)
+{
+    HF_CLEANUP(hf_freep) char *request = command_line(argc, argv);
+    struct options options = {.view = {.sections = MON_USUAL, .request = request}, .interval_ms = EVERY_MS};
+    int option, code = COMPAT_OK;
+    bool chosen = false;
+
+    while (code == COMPAT_OK &&
+           (option = getopt_long(argc, argv, "I:U:nrfotcm::L::ADRsi:1dp:h:XNQV$", known, NULL)) != -1) {
+        if (option == '$')
+            return compat_print_version();
+        chosen = chosen || option == 'I' || option == 'U';
+        code = take_option(compat, &options, option);
+    }
+    if (code != COMPAT_OK)
+        return code;
+    /* XML has everything unless something was chosen. */
+    if (!chosen && (options.view.format == MON_XML || options.view.format == MON_OLD_XML))
+        options.view.sections = MON_ALL;
+    if (options.daemon && options.output_to == NULL)
+        return compat_fail(compat, COMPAT_USAGE, "--daemonize requires --output-to");
+    if (options.once && !options.daemon && options.view.format != MON_HTML)
+        return show(compat, &options);
+    options.view.refresh_s = (int)(options.interval_ms / 1000);
+    if (options.daemon && daemon(0, 0) != 0)
+        return compat_fail(compat, COMPAT_ERROR, "cannot become a daemon: %s", strerror(errno));
+    if (options.pid_file != NULL)
+        code = write_pid(compat, options.pid_file);
+    if (code != COMPAT_OK)
+        return code;
+    show_for_ever(compat, &options);
+}

@@ -1,0 +1,46 @@
+/* tools.h - Pacemaker's commands that change, compare and verify whole CIBs, built on a session.
+ *
+ * One program provides cibadmin (except queries), crm_diff, crm_shadow, crm_verify and the agent queries of
+ * crm_resource. The commands that agents call are in daemon/runner/compat/. Each tool uses Pacemaker's output
+ * format and exit codes, and rejects unsupported options by name. */
+#ifndef HF_CLI_PACEMAKER_TOOLS_TOOLS_H
+#define HF_CLI_PACEMAKER_TOOLS_TOOLS_H
+
+#include "cli/session/session.h"
+
+#define TOOL_VERSION "2.1.5 (Holdfast " HF_VERSION ")"
+
+/* Pacemaker's exit codes (crm_exit_t). */
+enum tool_exit {
+    TOOL_OK = 0,
+    TOOL_ERROR = 1,
+    TOOL_USAGE = 64,
+    TOOL_CONFIG = 78,
+    TOOL_NO_SUCH = 105,
+    TOOL_UNSAFE = 107,
+    TOOL_EXISTS = 108,
+    TOOL_NO_QUORUM = 115,
+    TOOL_TIMEOUT = 124,
+};
+
+struct tool {
+    const char *name, *shadow; /* shadow: what CIB_shadow named, or NULL */
+    struct session session;
+};
+
+/* Prints "name: message" to standard error and returns code. */
+int tool_fail(const struct tool *tool, int code, const char *format, ...) HF_PRINTF(3, 4);
+/* Prints and frees the error, and returns the exit code for its kind. Returns TOOL_OK for NULL. */
+int tool_end(const struct tool *tool, struct hf_error *error);
+
+/* Parses the XML from --xml-text, --xml-file or standard input ("-"). */
+struct hf_error *tool_read_xml(const char *text, const char *file, xmlDoc **document) HF_MUST_CHECK;
+
+int tool_cibadmin(struct tool *tool, int argc, char **argv);
+int tool_diff(struct tool *tool, int argc, char **argv);
+int tool_shadow(struct tool *tool, int argc, char **argv);
+int tool_verify(struct tool *tool, int argc, char **argv);
+int tool_agents(struct tool *tool, int argc, char **argv);
+int tool_daemon(struct tool *tool, int argc, char **argv);
+
+#endif

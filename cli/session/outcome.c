@@ -1,0 +1,186 @@
+/* outcome.c - see outcome.h. */
+#include "cli/session/outcome.h"
+
+#include <string.h>
+#include <time.h>
+
+#include "cli/crm/print.h"
+#include "cli/config/resources.h"
+#include "daemon/sched/sched.h"
+#include "lib/xml.h"
+#include "lib/zone.h"
+
+enum {
+    TOLD = 3, /* how many failed resources are named */
+    LOOK_MS = 250,
+    NOTICED_MS = 3000,
+};
+
+/* A CIB and what is wrong in it. */
+struct view {
+    const xmlDoc *cib;
+    struct crm_edit ids; /* if there is a CIB */
+    struct sched_output *output;
+    struct sched_trouble *troubles;
+    int count;
+};
+
+static struct hf_error *look(const xmlDoc *cib, struct view *view)
+{
+    int64_t now = time(NULL);
+    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+    struct hf_error *error = NULL;
+
+    *view = (struct view){.cib = cib};
+    if (cib == NULL)
+        return NULL;
+    crm_edit_begin(&view->ids, hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration"));
+    error = sched_run(cib, &input, &view->output);
+    if (view->output != NULL)
+        view->troubles = sched_troubles(view->output, &view->count);
+    return error;
+}
+
+static void view_clear(struct view *view)
+{
+    if (view->cib != NULL)
+        crm_edit_end(&view->ids);
+    free(view->troubles);
+    sched_output_free(view->output);
+    *view = (struct view){0};
+}
+
+/* Whether ACLs let the user see any node's state (doc/access.md). Without that, the outcome cannot be
+ * checked. */
+static bool sees_states(const xmlDoc *cib)
+{
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
+
+    HF_XML_EACH (state, status, "node_state")
+        if (hf_xml_get(state, "crmd") != NULL)
+            return true;
+    return false;
+}
+
+/* Whether a resource is still to be started, promoted or moved. */
+static bool has_more_to_do(struct view *view)
+{
+    int count = 0;
+    const struct sched_change *changes = sched_changes(view->output, &count);
+
+    for (int i = 0; i < count; i++)
+        if (changes[i].resource != NULL && !changes[i].blocked)
+            return true;
+    return false;
+}
+
+/* Reads the state once no actions are pending. The cluster may settle before it notices the change or a
+ * guard's report, and failed actions are retried, so an earlier state is not conclusive. */
+static struct hf_error *look_when_done(struct session *session, xmlDoc **cib, struct view *view)
+{
+    for (int64_t waited = 0;; waited += LOOK_MS) {
+        struct hf_error *error = session_fresh(session, cib);
+
+        if (error == NULL && *cib != NULL && sees_states(*cib))
+            error = look(*cib, view);
+        if (error != NULL || view->output == NULL || !has_more_to_do(view) || waited >= NOTICED_MS ||
+            waited >= session->wait_ms)
+            return error;
+        view_clear(view);
+        xmlFreeDoc(*cib);
+        *cib = NULL;
+        nanosleep(&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        error = session_settle(session, session->wait_ms);
+        if (error != NULL)
+            return error;
+    }
+}
+
+static const struct sched_trouble *same_before(const struct view *before, const struct sched_trouble *now)
+{
+    for (int i = 0; i < before->count; i++)
+        if (strcmp(before->troubles[i].resource, now->resource) == 0 &&
+            strcmp(before->troubles[i].what, now->what) == 0)
+            return &before->troubles[i];
+    return NULL;
+}
+
+static const xmlNode *outermost(const struct view *view, const char *id)
+{
+    const xmlNode *resource = view->cib == NULL ? NULL : crm_edit_find(&view->ids, id);
+
+    while (resource != NULL && resource->parent != NULL && crm_is_resource(resource->parent))
+        resource = resource->parent;
+    return resource;
+}
+
+/* Whether the configuration of the resource or its container has changed. */
+static bool is_changed(const struct view *before, const struct view *now, const char *id)
+{
+    const xmlNode *old = outermost(before, id), *new = outermost(now, id);
+    HF_CLEANUP(hf_freep) char *text = NULL, *other = NULL;
+
+    if (before->cib == NULL || new == NULL)
+        return false;
+    if (old == NULL)
+        return true;
+    text = hf_xml_text(old, false);
+    other = hf_xml_text(new, false);
+    return strcmp(text, other) != 0;
+}
+
+/* A resource on the wrong node still counts as running. */
+static bool runs(const struct sched_trouble *trouble)
+{
+    return strncmp(trouble->what, "not ", 4) == 0;
+}
+
+static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,
+                   const char *named)
+{
+    const struct sched_trouble *old = same_before(before, trouble);
+    const xmlNode *resource = named == NULL ? NULL : crm_edit_find(&now->ids, named);
+    bool concerned = (resource != NULL && resource_covers(resource, trouble->resource)) ||
+                     is_changed(before, now, trouble->resource);
+    bool failed = trouble->reason.rank == SCHED_RANK_FAILURE;
+
+    if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED)
+        return false;
+    if (concerned)
+        return old == NULL || trouble->reason.rank != SCHED_RANK_LEFT || named != NULL;
+    /* Every change retries failed resources, so a repeated failure is not blamed on this change. */
+    return failed && before->cib != NULL && (old == NULL || old->reason.rank != SCHED_RANK_FAILURE);
+}
+
+static void tell(const struct sched_trouble *trouble, struct hf_buf *text)
+{
+    const struct sched_reason *reason = &trouble->reason;
+
+    hf_buf_printf(text, "%s'%s' is %s: %s%s%s%s%s", text->length > 0 ? "\n" : "", trouble->resource,
+                  trouble->what, reason->node != NULL ? reason->node : "", reason->node != NULL ? ": " : "",
+                  reason->cause != NULL ? reason->cause : "'holdfast explain' says more",
+                  reason->remedy != NULL ? "; change it: " : "",
+                  reason->remedy != NULL ? reason->remedy : "");
+}
+
+struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    struct view then = {0}, now = {0};
+    int bad = 0;
+    struct hf_error *error = session->file != NULL ? NULL : look_when_done(session, &cib, &now);
+
+    if (error == NULL && now.output != NULL)
+        error = look(before, &then);
+    for (int i = 0; i < now.count; i++)
+        if (counts(&then, &now, &now.troubles[i], named) && ++bad <= TOLD)
+            tell(&now.troubles[i], &text);
+    view_clear(&then);
+    view_clear(&now);
+    if (error != NULL || bad == 0)
+        return error;
+    if (bad > TOLD)
+        hf_buf_printf(&text, "\nand %d more ('holdfast status')", bad - TOLD);
+    return hf_error_new(HF_FAILED, "it was done, but %s", hf_buf_text(&text));
+}

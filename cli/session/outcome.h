@@ -1,0 +1,12 @@
+/* outcome.h - checks whether a change took effect after the cluster has settled. */
+#ifndef HF_CLI_SESSION_OUTCOME_H
+#define HF_CLI_SESSION_OUTCOME_H
+
+#include "cli/session/session.h"
+
+/* Returns HF_FAILED, with the reason, if a relevant resource should run but does not. A resource is relevant
+ * if it has changed or failed since `before', or if it is or belongs to `named'. Both may be NULL. */
+struct hf_error *outcome_check(struct session *session, const xmlDoc *before,
+                               const char *named) HF_MUST_CHECK;
+
+#endif
