@@ -1,7 +1,7 @@
 /* copies.h - the lock server's thread that stores the clusters' configurations.
  *
- * The thread owns the copy connections (copy_frame.h) and the files (copyfile.h), so a slow disk delays no lock
- * request.  Only the connection that opened a cluster's copy last may write it.
+ * The thread owns the copy connections (copy_frame.h) and the files (copyfile.h), so a slow disk delays no
+ * lock request.  Only the connection that opened a cluster's copy last may write it.
  *
  * A connection buffers one message or one answer, and only a cluster's writer may buffer a large one. */
 #ifndef ARBITER_COPIES_H

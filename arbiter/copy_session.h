@@ -1,4 +1,5 @@
-/* copy_session.h - the server side of the copy protocol.  Only the last connection to open a copy may write it.
+/* copy_session.h - the server side of the copy protocol.  Only the last connection to open a copy may write
+ * it.
  *
  * The module turns requests into replies (copy_frame.h).  Its only I/O is the file (copyfile.h). */
 #ifndef HF_ARBITER_COPY_SESSION_H

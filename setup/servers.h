@@ -1,10 +1,11 @@
 /* servers.h - replaces a lost lock server while the cluster keeps serving.
  *
- * All nodes list the same lock servers in GUARD_ARRANGED (daemon/node/quorum/servers.c). A lease needs a majority of
- * them, so split-brain would need two majorities with no server in common. To prevent that, only one server
- * changes at a time, and only after the old one has stopped granting and its leases have expired. Until then
- * a node depends on the unchanged servers, and afterwards every majority includes one of them. The new server
- * starts without records, as after a disk loss, and learns the state of the others (doc/protocol.md). */
+ * All nodes list the same lock servers in GUARD_ARRANGED (daemon/node/quorum/servers.c). A lease needs a
+ * majority of them, so split-brain would need two majorities with no server in common. To prevent that, only
+ * one server changes at a time, and only after the old one has stopped granting and its leases have expired.
+ * Until then a node depends on the unchanged servers, and afterwards every majority includes one of them. The
+ * new server starts without records, as after a disk loss, and learns the state of the others
+ * (doc/protocol.md). */
 #ifndef SETUP_SERVERS_H
 #define SETUP_SERVERS_H
 

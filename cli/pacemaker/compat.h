@@ -5,7 +5,7 @@
  * cibadmin and stonith_admin.  Each takes the options of Pacemaker's command that agents use, prints in its format and ends with
  * its exit codes; what it does not do it refuses by name.  Everything goes over the control socket
  * (lib/control.h, doc/control.md), or to the file that CIB_file or CIB_shadow names.  What people use besides is in
- * cli/tools/, and is run from here. */
+ * cli/pacemaker/tools/, and is run from here. */
 #ifndef HF_RUNNER_COMPAT_H
 #define HF_RUNNER_COMPAT_H
 

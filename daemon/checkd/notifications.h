@@ -1,5 +1,5 @@
-/* notifications.h - reports changes of servers and services to the log, the notify commands, the cluster's alerts and
- * the configured node attribute. */
+/* notifications.h - reports changes of servers and services to the log, the notify commands, the cluster's
+ * alerts and the configured node attribute. */
 #ifndef HF_CHECKD_NOTIFICATIONS_H
 #define HF_CHECKD_NOTIFICATIONS_H
 

@@ -94,7 +94,8 @@ struct operation {
     bool leased;     /* the resource has requires=lease */
     bool promotable; /* it is an instance of a promotable clone: a lock is for the promoted role */
     bool everywhere; /* an instance of an anonymous clone, which may run on several nodes */
-    void *userdata; /* the runner keeps it unread, and returns it with each result (daemon/node/local/userdata.h) */
+    void *userdata;  /* the runner keeps it unread, and returns it with each result
+                        (daemon/node/local/userdata.h) */
     size_t userdata_length;
 };
 

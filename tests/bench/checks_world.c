@@ -3,7 +3,8 @@
  *     checks_world SOCKET COUNT PORT
  *
  * Each server listens on its own address, starting at 127.1.0.1.  SOCKET answers the netlink requests that
- * checks_preload.c redirects, using daemon/checkd/kernel/table.h.  Each command on stdin gets one line in reply:
+ * checks_preload.c redirects, using daemon/checkd/kernel/table.h.  Each command on stdin gets one line in
+ * reply:
  *
  *     watch MS   resets the measurements; each server should be checked once every MS
  *     kill I     closes the listener of server I

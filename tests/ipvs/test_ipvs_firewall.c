@@ -1,4 +1,4 @@
-/* test_ipvs_firewall.c - tests the nftables rules of agents/ipvs in a private network namespace: marks for
+/* test_ipvs_firewall.c - tests the nftables rules of daemon/checkd in a private network namespace: marks for
  * groups, the source address for fullnat, and repair after a flush.  A test rule forwards the packets, so the
  * kernel does not need IPVS. */
 #include <setjmp.h>

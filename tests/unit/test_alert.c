@@ -1,4 +1,5 @@
-/* test_alert.c - unit tests of daemon/node/alert/alert.h and mailbox.h: recipients and the timing of mails. */
+/* test_alert.c - unit tests of daemon/node/alert/alert.h and mailbox.h: recipients and the timing of mails.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

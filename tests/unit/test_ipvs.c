@@ -1,4 +1,4 @@
-/* test_ipvs.c - unit tests of agents/ipvs: statements, pools, the table's difference, and when servers are
+/* test_ipvs.c - unit tests of daemon/checkd: statements, pools, the table's difference, and when servers are
  * asked. */
 #include <setjmp.h>
 #include <stdarg.h>

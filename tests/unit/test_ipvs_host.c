@@ -1,4 +1,4 @@
-/* test_ipvs_host.c - unit tests of agents/ipvs: connection synchronization, how a new director learns
+/* test_ipvs_host.c - unit tests of daemon/checkd: connection synchronization, how a new director learns
  * connections, and the nftables rules. */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
-/* test_ipvs_kernel.c - tests daemon/checkd/kernel/request_queue.h against a simulated kernel, and compares its messages
- * with those of ipvsadm. */
+/* test_ipvs_kernel.c - tests daemon/checkd/kernel/request_queue.h against a simulated kernel, and compares
+ * its messages with those of ipvsadm. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,5 @@
-/* test_node_files.c - cli/backup/node_files.h: files reach a backup unchanged, and each version's answer is read. */
+/* test_node_files.c - cli/backup/node_files.h: files reach a backup unchanged, and each version's answer is
+ * read. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
-/* test_node_rename.c - tests daemon/node/coordinator/rename.h.  A node that is renamed in corosync.conf ends up with one
- * name in the configuration. */
+/* test_node_rename.c - tests daemon/node/coordinator/rename.h.  A node that is renamed in corosync.conf ends
+ * up with one name in the configuration. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

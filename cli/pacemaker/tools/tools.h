@@ -1,7 +1,7 @@
 /* tools.h - Pacemaker's commands that change, compare and verify whole CIBs, built on a session.
  *
  * One program provides cibadmin (except queries), crm_diff, crm_shadow, crm_verify and the agent queries of
- * crm_resource. The commands that agents call are in daemon/runner/compat/. Each tool uses Pacemaker's output
+ * crm_resource. The commands that agents call are in cli/pacemaker/. Each tool uses Pacemaker's output
  * format and exit codes, and rejects unsupported options by name. */
 #ifndef HF_CLI_PACEMAKER_TOOLS_TOOLS_H
 #define HF_CLI_PACEMAKER_TOOLS_TOOLS_H

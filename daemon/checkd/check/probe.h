@@ -1,7 +1,7 @@
 /* probe.h - runs health checks: connections, requests and scripts.
  *
- * This is the shell of schedule.h.  Thousands of probes may run at once.  Each reports one result unless it is
- * cancelled. */
+ * This is the shell of schedule.h.  Thousands of probes may run at once.  Each reports one result unless it
+ * is cancelled. */
 #ifndef HF_CHECKD_CHECK_PROBE_H
 #define HF_CHECKD_CHECK_PROBE_H
 

@@ -1,4 +1,5 @@
-/* proxy_header.h - the header of HAProxy's PROXY protocol, for servers that accept no connection without it.  Pure.
+/* proxy_header.h - the header of HAProxy's PROXY protocol, for servers that accept no connection without it.
+ * Pure.
  */
 #ifndef HF_CHECKD_CHECK_PROXY_HEADER_H
 #define HF_CHECKD_CHECK_PROXY_HEADER_H
