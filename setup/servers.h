@@ -1,6 +1,6 @@
 /* servers.h - replaces a lost lock server while the cluster keeps serving.
  *
- * All nodes list the same lock servers in GUARD_ARRANGED (daemon/node/quorum/servers.c). A lease needs a
+ * All nodes list the same lock servers in GUARD_ARRANGED (daemon/node/quorum/lock_servers.c). A lease needs a
  * majority of them, so split-brain would need two majorities with no server in common. To prevent that, only
  * one server changes at a time, and only after the old one has stopped granting and its leases have expired.
  * Until then a node depends on the unchanged servers, and afterwards every majority includes one of them. The

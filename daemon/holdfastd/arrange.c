@@ -7,7 +7,7 @@
 #include "proto/conf/guard_conf.h"
 #include "proto/guard/protocol.h"
 #include "daemon/holdfastd/lockfiles.h"
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 #include "lib/log.h"
 #include "lib/worker.h"
 

@@ -1,6 +1,6 @@
 /* arrange.h - sets up the nodes as each other's lock servers.
  *
- * A thin shell around daemon/node/quorum/servers.c.  It reports with NODE_SERVERS whether the guard would use
+ * A thin shell around daemon/node/quorum/lock_servers.c.  It reports with NODE_SERVERS whether the guard would use
  * such servers and whether all are reachable, and carries out NODE_TAKE_SERVERS and NODE_SERVE_LOCKS.  A
  * thread does the file and socket work (lockfiles.h). */
 #ifndef HF_ARRANGE_H

@@ -32,7 +32,7 @@ const char *guard_side_arbiter_key(const struct guard_side *side);
 enum guard_side_right {
     GUARD_SIDE_OTHER, /* it is not there, is of an earlier release, or guard.conf says which right it is */
     GUARD_SIDE_TAKES, /* quorum, until there are lock servers */
-    GUARD_SIDE_ARRANGED, /* leases of the lock servers that the nodes are (daemon/node/quorum/servers.c) */
+    GUARD_SIDE_ARRANGED, /* leases of the lock servers that the nodes are (daemon/node/quorum/lock_servers.c) */
 };
 enum guard_side_right guard_side_right(const struct guard_side *side);
 /* Whether guard.conf has lock servers of its own, or wants none. */

@@ -100,7 +100,7 @@ struct node_lock {
     /* Without fencing: how long what a machine ran may run on once it has lost the lock, or the members that
      * have it.  Nothing is decided for so long. */
     uint32_t drain_ms;
-    bool drains;          /* guard.conf says so; else each resource is waited for by itself (lost.c) */
+    bool drains;          /* guard.conf says so; else each resource is waited for by itself (lost_machines.c) */
     uint32_t watchdog_ms; /* after which this machine is reset if it does not stop what it has to; 0: never */
 };
 
@@ -112,7 +112,7 @@ struct node_own_lock {
     const char *holder; /* who else has it, as far as is known; "" */
 };
 
-/* The lock servers that the nodes are for each other, as far as this machine knows (daemon/node/quorum/servers.c).  The texts
+/* The lock servers that the nodes are for each other, as far as this machine knows (daemon/node/quorum/lock_servers.c).  The texts
  * are the shell's: the node only hands them on. */
 struct node_servers {
     const char *kept;   /* what NODE_TAKE_SERVERS said last, in whichever life of the daemon; "" */
@@ -144,7 +144,7 @@ struct node_duty {
 /* A VIP in a node's transient attributes, for status: this and the resource's id are its name; its value is
  * NAME=VALUE words, fault= the last and the rest of it. */
 #define NODE_VIP_ATTRIBUTE "holdfast-vip-"
-/* The same for what is wrong with a node's machine (trouble.c): its value is a sentence. */
+/* The same for what is wrong with a node's machine (problems.c): its value is a sentence. */
 #define NODE_TROUBLE_ATTRIBUTE "holdfast-trouble-"
 /* The name of a trouble that the coordinator has with fencing a node; that node's name follows. */
 #define NODE_FENCE_TROUBLE "fencing-"

@@ -13,8 +13,8 @@
 #include "daemon/cib/acl.h"
 #include "daemon/cib/replica.h"
 #include "daemon/node/local/agents.h"
-#include "daemon/node/measures.h"
-#include "daemon/node/message.h"
+#include "daemon/node/base/measures.h"
+#include "daemon/node/base/message.h"
 #include "daemon/node/node.h"
 #include "daemon/node/coordinator/planner.h"
 #include "daemon/node/coordinator/recovery.h"
@@ -289,7 +289,7 @@ void node_change(struct node *node, uint64_t client, const char *change, size_t 
 /* Of a new view's members, those that were expelled stay so. */
 void node_keep_expelled(struct node *node, const cib_member *members, size_t count);
 
-/* --- servers.c --- */
+/* --- lock_servers.c --- */
 
 struct servers *servers_new(void);
 void servers_free(struct servers *servers);
@@ -307,7 +307,7 @@ bool servers_are_taken(const struct node *node);
 void servers_settle(struct node *node);
 int64_t servers_deadline(const struct node *node);
 
-/* --- givenup.c --- */
+/* --- discarded_config.c --- */
 
 struct givenup *givenup_new(void);
 void givenup_free(struct givenup *givenup);
@@ -320,7 +320,7 @@ void givenup_heard(struct node *node, uint32_t from, const struct node_message *
 void givenup_settle(struct node *node);
 int64_t givenup_deadline(const struct node *node);
 
-/* --- ask.c --- */
+/* --- inquiry.c --- */
 
 /* A client asks about the machines of all members. */
 void ask_all(struct node *node, uint64_t client, const char *what);
@@ -334,7 +334,7 @@ void ask_settle(struct node *node);
 int64_t ask_deadline(const struct node *node);
 void ask_free(struct node *node);
 
-/* --- copies.c --- */
+/* --- config_copy.c --- */
 
 struct copies *copies_new(const char *keys);
 void copies_free(struct copies *copies);
@@ -454,7 +454,7 @@ void metadata_result(struct node *node, const struct operation_result *result);
 void metadata_restart(struct node *node, const struct operation *op);
 void metadata_free(struct node *node);
 
-/* --- started.c --- */
+/* --- start_records.c --- */
 
 /* What an earlier incarnation of the daemon had its shell keep. */
 void started_load(struct node *node, const struct node_kept *kept, size_t count);
@@ -732,7 +732,7 @@ void vip_applied(struct node *node, bool configuration);
 /* This node's status is being written anew. */
 void vip_publish_again(struct node *node);
 
-/* --- trouble.c --- */
+/* --- problems.c --- */
 
 struct troubles *troubles_new(void);
 void troubles_free(struct troubles *troubles);
@@ -772,7 +772,7 @@ bool vip_move_due(struct node *node);
 void vip_move_run(struct node *node);
 int64_t vip_move_deadline(const struct node *node);
 
-/* --- withheld.c --- */
+/* --- hidden_attributes.c --- */
 
 struct withheld_request {
     const char *name, *value; /* value NULL: it goes */

@@ -6,7 +6,7 @@
 #include "daemon/holdfastd/arrange.h"
 #include "daemon/holdfastd/copies.h"
 #include "daemon/node/alert/alert.h"
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 #include "daemon/node/coordinator/planner.h"
 #include "daemon/node/private.h"
 #include "proto/runner/client.h"

@@ -1,4 +1,4 @@
-/* leases.c - three or more nodes become each other's lock servers (daemon/node/quorum/servers.c).
+/* leases.c - three or more nodes become each other's lock servers (daemon/node/quorum/lock_servers.c).
  *
  * They must switch together, so that an address is never owned by quorum on one node and by lease on another.
  * owners.c checks this continuously. */

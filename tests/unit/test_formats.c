@@ -11,7 +11,7 @@
 #include "daemon/cib/message.h"
 #include "daemon/cib/release.h"
 #include "daemon/cib/replica.h"
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 
 #define BYTES(literal) (literal), sizeof(literal) - 1
 

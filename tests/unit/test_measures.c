@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/node/measures.h"
+#include "daemon/node/base/measures.h"
 
 static void test_a_histogram_is_read_as_it_was_written(void **state)
 {

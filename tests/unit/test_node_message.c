@@ -1,4 +1,4 @@
-/* test_node_message.c - unit tests of daemon/node/message.h: every kind survives the wire, nothing that is
+/* test_node_message.c - unit tests of daemon/node/base/message.h: every kind survives the wire, nothing that is
  * cut short or garbled is taken. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 #include "lib/wire.h"
 
 static struct operation_param params[] = {{"ip", "10.0.0.1"}, {"CRM_meta_timeout", "20000"}};

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 #include "daemon/node/local/userdata.h"
 #include "proto/runner/protocol.h"
 

@@ -10,7 +10,7 @@
 
 #include <libxml/tree.h>
 
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 
 #define ALERT_MAIL_PATH "smtp"
 

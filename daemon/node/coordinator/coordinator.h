@@ -120,7 +120,7 @@ void members_watch_joining(struct node *node);
 /* Whether nothing may be decided yet. */
 bool members_awaited(const struct node *node);
 
-/* --- lost.c --- */
+/* --- lost_machines.c --- */
 
 /* The time from losing a machine here until that machine must know that it has no quorum. */
 int64_t lost_reaction_ms(const struct node *node);
@@ -141,7 +141,7 @@ bool lost_awaited(const struct node *node);
 /* Whether the node's machine is reachable, but no member knows what it runs. */
 bool lost_is_unattended(const xmlNode *state);
 
-/* --- configured.c --- */
+/* --- node_list.c --- */
 
 /* Whether <nodes> lacks a required node. */
 bool configured_lacks_nodes(const struct node *node);
@@ -164,7 +164,7 @@ void planning_drop(struct controller *controller);
 /* Clears the failures that block resources and are due for a retry (recovery.h). */
 void planning_forget_failures(struct node *node);
 
-/* --- underway.c --- */
+/* --- pending_ops.c --- */
 
 /* Matches the running operations of earlier transitions with the new one.  Call before its first step. */
 void underway_take_over(struct node *node);
@@ -179,7 +179,7 @@ bool underway_is_known(const struct node *node);
 /* --- settle.c --- */
 
 void settle_answer(struct node *node);
-/* Nothing is running or undecided, although a start may still be waiting for a lost node (lost.c). */
+/* Nothing is running or undecided, although a start may still be waiting for a lost node (lost_machines.c). */
 bool controller_idle(const struct node *node);
 
 #endif

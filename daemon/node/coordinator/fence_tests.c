@@ -2,7 +2,7 @@
  *
  * One test runs at a time, and an operator's test precedes a scheduled one.  Its agents are called as for
  * real fencing, so members of version 0.1.0 can run them too.  Real fencing cancels a test, because many
- * devices accept only one session.  A failure is published as a problem of the coordinator (trouble.c), under
+ * devices accept only one session.  A failure is published as a problem of the coordinator (problems.c), under
  * the name of the affected node. */
 #include "daemon/node/private.h"
 #include "fence/test.h"

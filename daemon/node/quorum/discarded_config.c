@@ -1,4 +1,4 @@
-/* givenup.c - detects that this node had a configuration change which the group lacks.
+/* discarded_config.c - detects that this node had a configuration change which the group lacks.
  *
  * A node that is cut off during a change may be the only one to have stored it; its client was told that the
  * outcome is unknown.  If the other configuration wins when the partitions merge, this node saves its own

@@ -1,4 +1,4 @@
-/* started.c - records how each local resource was started, for as long as any of it may remain on the
+/* start_records.c - records how each local resource was started, for as long as any of it may remain on the
  * machine.
  *
  * A stop undoes a start, so it uses that start's agent and parameters even if the configuration has changed.

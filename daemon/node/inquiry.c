@@ -1,4 +1,4 @@
-/* ask.c - asks all members a question about their machines, and collects the answers for the client.
+/* inquiry.c - asks all members a question about their machines, and collects the answers for the client.
  *
  * The exchange does not use the CIB and blocks nothing.  A member that answers too late, or whose version
  * does not know the question, is listed without an answer. */

@@ -1,5 +1,5 @@
 /* message.c - see message.h. */
-#include "daemon/node/message.h"
+#include "daemon/node/base/message.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* measures.h - durations measured since the daemon started, for `holdfast metrics`. */
-#ifndef HF_NODE_MEASURES_H
-#define HF_NODE_MEASURES_H
+#ifndef HF_NODE_BASE_MEASURES_H
+#define HF_NODE_BASE_MEASURES_H
 
 #include <stddef.h>
 #include <stdint.h>

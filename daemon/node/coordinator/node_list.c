@@ -1,4 +1,4 @@
-/* configured.c - the coordinator keeps <nodes> complete. */
+/* node_list.c - the coordinator keeps <nodes> complete. */
 #include "daemon/node/coordinator/coordinator.h"
 #include "daemon/node/coordinator/rename.h"
 

@@ -1,5 +1,5 @@
 /* measures.c - see measures.h. */
-#include "daemon/node/measures.h"
+#include "daemon/node/base/measures.h"
 
 enum { OTHERS_DO_MS = 60000 }; /* by then, another coordinator has measured the recovery */
 

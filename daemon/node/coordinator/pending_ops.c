@@ -1,4 +1,4 @@
-/* underway.c - lets a transition begin while operations of an earlier one are still running.
+/* pending_ops.c - lets a transition begin while operations of an earlier one are still running.
  *
  * A slow operation must not delay unrelated resources, so an aborted transition does not wait for its agents.
  * The CIB lists their operations as pending.  The scheduler plans such an operation again, so that dependent

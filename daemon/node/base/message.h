@@ -3,8 +3,8 @@
  * Pure.  Every message of the group begins with a version and a kind; the CIB's replica has one kind for
  * itself and reads and writes its own bytes (daemon/cib/replica.h).  All messages are delivered to all
  * members in one agreed order, also to their sender; `to` says whom it concerns. */
-#ifndef HF_NODE_MESSAGE_H
-#define HF_NODE_MESSAGE_H
+#ifndef HF_NODE_BASE_MESSAGE_H
+#define HF_NODE_BASE_MESSAGE_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -34,10 +34,10 @@ enum node_message_kind {
     NODE_MESSAGE_CAUGHT_UP = 16, /* to the coordinator: what the sender had to say before SETTLE is said */
     NODE_MESSAGE_MOVE = 17,      /* to the coordinator: an operator wants a VIP on another node */
     NODE_MESSAGE_HURRY = 18,     /* everybody: the monitors of a resource have a turn now */
-    NODE_MESSAGE_KEY = 19,       /* coordinator to everybody: what seals the copy at the lock servers (copies.c) */
-    NODE_MESSAGE_SERVERS = 20,   /* everybody: the lock servers that the nodes are for each other (servers.c) */
-    NODE_MESSAGE_PAST = 21,      /* everybody: did this change lead to the configuration; its answer (givenup.c) */
-    NODE_MESSAGE_ASK = 22,       /* everybody: something about the members' machines (ask.c) */
+    NODE_MESSAGE_KEY = 19,       /* coordinator to everybody: what seals the copy at the lock servers (config_copy.c) */
+    NODE_MESSAGE_SERVERS = 20,   /* everybody: the lock servers that the nodes are for each other (lock_servers.c) */
+    NODE_MESSAGE_PAST = 21,      /* everybody: did this change lead to the configuration; its answer (discarded_config.c) */
+    NODE_MESSAGE_ASK = 22,       /* everybody: something about the members' machines (inquiry.c) */
     NODE_MESSAGE_TOLD = 23,      /* the answer, to who asked */
     NODE_MESSAGE_WITNESS = 24,   /* everybody: confirm what the sender has recorded so far (witness.c) */
     NODE_MESSAGE_WITNESSED = 25, /* everybody: the sender has all that came before this question */

@@ -1,4 +1,4 @@
-/* withheld.c - transient node attributes that are withheld from the scheduler.
+/* hidden_attributes.c - transient node attributes that are withheld from the scheduler.
  *
  * These are private attributes, which only agents read, and dampened attributes (attrd_updater -d) that are
  * still changing.  Both are stored in the CIB's status under prefixed names, so that every member and the

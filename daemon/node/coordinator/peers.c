@@ -3,11 +3,11 @@
  *
  * The CIB's status is lost when the last daemon exits, so this list is kept on disk.  It lets a new daemon
  * distinguish a machine whose daemon died from one that left or never joined.  These look the same to
- * corosync (lost.c). */
+ * corosync (lost_machines.c). */
 #include "daemon/node/coordinator/coordinator.h"
 
 #define PEERS_RECORD "#peers" /* not a valid resource name */
-enum { PEERS_VERSION = 128 }; /* differs from the record versions of started.c */
+enum { PEERS_VERSION = 128 }; /* differs from the record versions of start_records.c */
 
 void peers_load(struct node *node, const struct node_kept *kept, size_t count)
 {

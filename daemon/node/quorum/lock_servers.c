@@ -1,4 +1,4 @@
-/* servers.c - makes the nodes each other's lock servers, so that VIP ownership depends on a lease.
+/* lock_servers.c - makes the nodes each other's lock servers, so that VIP ownership depends on a lease.
  *
  * Until then, ownership follows quorum as in version 0.1.0, and nodes of that version may be present.  All
  * nodes switch together, in two steps:

@@ -1,6 +1,6 @@
 /* witness.c - without fencing, ensures that other nodes know about a start before it begins.
  *
- * After losing a node, the others wait for the resources that the status shows on it (lost.c).  But a node
+ * After losing a node, the others wait for the resources that the status shows on it (lost_machines.c).  But a node
  * takes seconds to notice that it is cut off, and a daemon can die at any time.  A start or promotion is
  * therefore first recorded as pending.  Its agent runs once enough members have confirmed the record that
  * every majority includes one of them.

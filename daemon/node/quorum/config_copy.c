@@ -1,4 +1,4 @@
-/* copies.c - the copy of the configuration on the lock servers.
+/* config_copy.c - the copy of the configuration on the lock servers.
  *
  * While all configured nodes are members, every change is on all of their disks, and any node can continue
  * alone.  A partition that continues without some nodes holds the lock `cluster', so it reaches a majority of

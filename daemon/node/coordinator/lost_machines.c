@@ -1,4 +1,4 @@
-/* lost.c - tracks unreachable machines when there is no fencing.
+/* lost_machines.c - tracks unreachable machines when there is no fencing.
  *
  * Each member times the loss with its own monotonic clock, so a new coordinator need not restart the wait.
  * The node's state in the CIB also records it, for `status'.  The scheduler decides which resources start

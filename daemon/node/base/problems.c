@@ -1,4 +1,4 @@
-/* trouble.c - publishes this machine's problems that no resource causes, for status and health.
+/* problems.c - publishes this machine's problems that no resource causes, for status and health.
  *
  * The shell reports them with NODE_TROUBLE.  Each is a transient node attribute, so every member knows it,
  * even when this node is gone.  Members of older versions replicate it unchanged. */
