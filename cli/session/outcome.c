@@ -99,8 +99,7 @@ static struct hf_error *look_when_done(struct session *session, xmlDoc **cib, st
 static const struct sched_trouble *same_before(const struct view *before, const struct sched_trouble *now)
 {
     for (int i = 0; i < before->count; i++)
-        if (strcmp(before->troubles[i].resource, now->resource) == 0 &&
-            strcmp(before->troubles[i].what, now->what) == 0)
+        if (strcmp(before->troubles[i].resource, now->resource) == 0 && before->troubles[i].kind == now->kind)
             return &before->troubles[i];
     return NULL;
 }
@@ -132,7 +131,7 @@ static bool is_changed(const struct view *before, const struct view *now, const 
 /* A resource on the wrong node still counts as running. */
 static bool runs(const struct sched_trouble *trouble)
 {
-    return strncmp(trouble->what, "not ", 4) == 0;
+    return trouble->kind == SCHED_TROUBLE_NOT_PREFERRED || trouble->kind == SCHED_TROUBLE_NO_INSTANCE;
 }
 
 static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,

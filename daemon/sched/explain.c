@@ -16,7 +16,17 @@ void sc_add_reason(struct reasons *list, struct sched_reason reason)
         list->capacity = list->capacity == 0 ? 16 : 2 * list->capacity;
         list->at = hf_realloc(list->at, (size_t)list->capacity, sizeof(*list->at));
     }
+    if (reason.root_node == NULL && reason.rank != SCHED_RANK_FOLLOWS)
+        reason.root_node = reason.node;
     list->at[list->n++] = reason;
+}
+
+void sc_inherit_root(struct sched_reason *reason, const struct sched_reason *from)
+{
+    reason->kind = from->kind;
+    reason->root_resource = from->root_resource;
+    reason->root_node = from->root_node;
+    reason->remedy = from->remedy;
 }
 
 bool sc_is_asked(const char *node, const struct node *there)
@@ -86,7 +96,7 @@ static void follow_order(struct run *run, const struct action *action, struct re
                                     action->name, first->id, behind.cause != NULL ? ": " : "",
                                     behind.node != NULL ? behind.node : "", behind.node != NULL ? ": " : "",
                                     behind.cause != NULL ? behind.cause : "");
-    reason->remedy = behind.remedy;
+    sc_inherit_root(reason, &behind);
 }
 
 static void explain_actions(struct run *run, const struct resource *rsc, const char *node,
@@ -150,7 +160,7 @@ static void fold_nodes(const struct run *run, struct reasons *list)
             n += list->at[j].node != NULL && same_cause(&list->at[j], &list->at[i]);
         if (n < 2 || n < run->by_name.n)
             continue;
-        list->at[i].node = NULL;
+        list->at[i].node = list->at[i].root_node = NULL;
         int kept = i + 1;
         for (int j = i + 1; j < list->n; j++)
             if (!same_cause(&list->at[j], &list->at[i]))

@@ -13,6 +13,8 @@ struct reasons {
 };
 
 void sc_add_reason(struct reasons *list, struct sched_reason reason);
+/* Copies the root cause and its remedy. */
+void sc_inherit_root(struct sched_reason *reason, const struct sched_reason *from);
 /* node: the one that is asked about, or NULL for all. */
 bool sc_is_asked(const char *node, const struct node *there);
 /* Describes the resource's last failure on the node, as in "start failed: ...".  NULL if there is none. */

@@ -197,6 +197,8 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
                                   .score = banned || count <= 0 ? -SC_INFINITY : 0,
                                   .rank =
                                       banned || !runs || count <= 0 ? SCHED_RANK_FAILURE : SCHED_RANK_SCORE,
+                                  .kind = SCHED_CAUSE_FAILED,
+                                  .root_resource = rsc->xml_id,
                                   .remedy = sc_failure_remedy(run, rsc, there)};
     reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "it failed there",
                                    count > 0 ? count_words(run, rsc, count, last, banned) : "");

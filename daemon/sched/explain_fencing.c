@@ -100,6 +100,7 @@ void sc_fencing_words(struct run *run, const struct node *node, struct sched_rea
     const char *said =
         event == NULL ? "" : hf_xml_get_or(event, "reason", hf_xml_get_or(event, "last-reason", ""));
 
+    reason->kind = SCHED_CAUSE_FENCING;
     reason->cause = "the node's state is not known: it must be fenced first";
     if (*said != '\0')
         reason->cause =

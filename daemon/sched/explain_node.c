@@ -30,6 +30,7 @@ static void health_words(struct run *run, const struct node *node, struct sched_
 {
     const char *name = ill_attribute(node);
 
+    reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
     reason->score = run->score_red;
     reason->cause = hf_arena_printf(run->arena, "the node's health is red (%s, node-health-strategy=%s)",
                                     name == NULL ? "" : name, sc_option(run, "node-health-strategy"));
@@ -45,6 +46,7 @@ bool sc_left_words(struct run *run, const struct node *node, struct sched_reason
 {
     if (!sc_true(sc_attr(&node->attrs, HISTORY_LEFT_ALONE)))
         return false;
+    reason->kind = SCHED_CAUSE_NODE_ABSENT;
     if (sc_eq(hf_xml_get(node->state, "expected"), "down")) {
         reason->cause =
             "the node left while something ran there, which no other node starts until it is back; if it is "
@@ -89,20 +91,26 @@ static struct sched_reason node_reason(struct run *run, const struct node *node)
         reason.rank = SCHED_RANK_AWAY;
     } else if (node->pending) { /* it counts as in standby, too */
         reason.rank = SCHED_RANK_AWAY;
+        reason.kind = SCHED_CAUSE_NODE_JOINING;
         reason.cause = "the node is joining";
     } else if (!node->online) {
         reason.rank = SCHED_RANK_AWAY;
+        reason.kind = SCHED_CAUSE_NODE_OFFLINE;
         reason.cause = "the node is offline";
     } else if (node->standby_onfail) {
+        reason.kind = SCHED_CAUSE_NODE_STANDBY;
         standby_words(run, node, &reason);
     } else if (node->standby) {
+        reason.kind = SCHED_CAUSE_NODE_STANDBY;
         reason.cause = "the node is in standby";
         reason.remedy = hf_arena_printf(run->arena, "holdfast node online %s", node->name);
     } else if (node->maintenance) {
+        reason.kind = SCHED_CAUSE_NODE_MAINTENANCE;
         reason.cause = "the node is in maintenance: nothing is done there";
         reason.remedy = hf_arena_printf(run->arena, "holdfast node ready %s", node->name);
     } else if (node->shutdown) {
         reason.rank = SCHED_RANK_AWAY;
+        reason.kind = SCHED_CAUSE_NODE_SHUTDOWN;
         reason.cause = "the node is shutting down";
     } else if (sc_node_health(run, node) < 0) {
         health_words(run, node, &reason);
@@ -158,6 +166,8 @@ static void explain_vip(struct run *run, const struct resource *rsc, struct node
                                   .node = node->name,
                                   .score = -SC_INFINITY,
                                   .rank = SCHED_RANK_FAILURE,
+                                  .kind = SCHED_CAUSE_VIP_FAULT,
+                                  .root_resource = rsc->xml_id,
                                   .cause = fault,
                                   .remedy = fault == NULL ? NULL : vip_remedy(run, rsc, node, fault)};
 

@@ -114,7 +114,10 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
     const char *rule = constraint != NULL ? rule_words(run, constraint, node) : "";
 
     reason->rank = reason->score <= -SC_INFINITY ? SCHED_RANK_RULE : SCHED_RANK_SCORE;
+    reason->root_resource = rsc->xml_id;
+    reason->kind = SCHED_CAUSE_CONSTRAINT;
     if (sc_prefix(id, "cli-ban-") || sc_prefix(id, "cli-prefer-") || sc_prefix(id, "cli-standby-")) {
+        reason->kind = SCHED_CAUSE_MOVED;
         if (reason->score <= -SC_INFINITY)
             reason->rank = SCHED_RANK_MOVED;
         reason->cause =
@@ -124,6 +127,8 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
         return true;
     }
     if (is_health(reason->id)) {
+        reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
+        reason->root_resource = NULL;
         reason->cause =
             hf_arena_printf(run->arena, "the node's health (node-health-strategy=%s)", reason->id);
         return node == NULL || sc_node_health(run, node) >= 0;
@@ -153,7 +158,7 @@ static void follow(struct run *run, struct sched_reason *reason)
         hf_arena_printf(run->arena, "it must be where %s is%s, and that is nowhere: %s%s%s", other->id,
                         reason->on_promoted ? " promoted" : "", first.node != NULL ? first.node : "",
                         first.node != NULL ? ": " : "", first.cause);
-    reason->remedy = first.remedy;
+    sc_inherit_root(reason, &first);
 }
 
 static bool note_words(struct run *run, struct sched_reason *reason, const struct resource *asked,
@@ -165,6 +170,7 @@ static bool note_words(struct run *run, struct sched_reason *reason, const struc
     if (sc_prefix(reason->cause, "its guard cannot serve it"))
         return false; /* explain_node.c covers this for all nodes */
     if (sc_prefix(reason->cause, "it was moved here by hand")) {
+        reason->kind = SCHED_CAUSE_MOVED;
         reason->rank = SCHED_RANK_SCORE;
         reason->remedy = hf_arena_printf(run->arena, "holdfast resource clear %s", sc_top(asked)->xml_id);
         return true;
@@ -175,6 +181,9 @@ static bool note_words(struct run *run, struct sched_reason *reason, const struc
     if (known != NULL) {
         reason->cause = known->words;
         reason->rank = known->rank;
+        reason->kind = known->failure                     ? SCHED_CAUSE_FAILED
+                       : known->rank == SCHED_RANK_WANTED ? SCHED_CAUSE_DISABLED
+                                                          : SCHED_CAUSE_OTHER;
         if (known->failure)
             reason->remedy =
                 hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(asked)->xml_id);

@@ -28,6 +28,8 @@ static bool on_maintenance_node(const struct resource *rsc, const struct node **
 /* Describes the failure that blocks the resource. */
 static void blocked_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)
 {
+    reason->root_resource = rsc->xml_id;
+    reason->kind = SCHED_CAUSE_BLOCKED;
     reason->cause = "a failure blocks it: it is left as it is until that is cleaned up";
     reason->remedy = hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(rsc)->xml_id);
     if (rsc->children.n == 0 && rsc->active.n > 1 && rsc->multiply == MULTI_BLOCK)
@@ -45,7 +47,8 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
 /* Why the resource is unmanaged.  The causes are tried from the most general to the most specific. */
 static struct sched_reason unmanaged(struct run *run, const struct resource *rsc)
 {
-    struct sched_reason reason = {.resource = rsc->id, .rank = SCHED_RANK_LEFT};
+    struct sched_reason reason = {
+        .resource = rsc->id, .rank = SCHED_RANK_LEFT, .kind = SCHED_CAUSE_UNMANAGED};
     const char *managed = sc_attr(&rsc->meta, "is-managed"), *alone = sc_attr(&rsc->meta, "maintenance");
     const struct node *node = NULL;
     bool value;
@@ -66,6 +69,7 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
     } else if (rsc->flags & RSC_BLOCKED) {
         blocked_words(run, rsc, &reason);
     } else if (sc_lacks_device(run, rsc)) {
+        reason.kind = SCHED_CAUSE_NO_DEVICE;
         reason.cause =
             "fencing is enabled (stonith-enabled) but there is no fence device: nothing is started "
             "or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without";
@@ -75,6 +79,8 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
     } else if (on_maintenance_node(rsc, &node)) {
         reason.cause = hf_arena_printf(
             run->arena, "it is on %s, a node in maintenance: nothing is done to it", node->name);
+        reason.root_node = node->name;
+        reason.kind = SCHED_CAUSE_NODE_MAINTENANCE;
         reason.remedy = hf_arena_printf(run->arena, "holdfast node ready %s", node->name);
     } else if (rsc->children.n == 0) {
         reason.cause = "it is not managed: nothing is done to it";
@@ -106,6 +112,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
     what = rsc == held ? "it" : sc_printable_id(held);
     where = held->held_by->name;
     reason->rank = SCHED_RANK_FENCING;
+    reason->kind = SCHED_CAUSE_NODE_ABSENT;
     reason->node = where;
     if (held->held_by->lost.heard || !held->held_by->lost.is) {
         reason->cause =
@@ -123,6 +130,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
                             "starts it until that is back, or somebody says that it is off",
                             what, where);
     } else {
+        reason->kind = SCHED_CAUSE_TAKEOVER;
         reason->cause = hf_arena_printf(run->arena,
                                         "%s may run on %s for another %lld s, which is not heard and not "
                                         "fenced: %s would make that shorter",
@@ -153,7 +161,8 @@ static const char *missing_nodes(struct run *run)
 
 static void explain_quorum(struct run *run, const struct resource *rsc, struct reasons *list)
 {
-    struct sched_reason reason = {.resource = rsc->id, .score = -SC_INFINITY, .rank = SCHED_RANK_QUORUM};
+    struct sched_reason reason = {
+        .resource = rsc->id, .score = -SC_INFINITY, .rank = SCHED_RANK_QUORUM, .kind = SCHED_CAUSE_NO_QUORUM};
     const char *policy = "stop", *effect = "";
 
     switch (run->no_quorum_policy) {
@@ -188,8 +197,11 @@ static void explain_tickets(struct run *run, const struct resource *rsc, struct 
         const struct ticket *ticket = constraint->ticket;
         if (ticket->granted && !ticket->standby)
             continue;
-        struct sched_reason reason = {
-            .resource = rsc->id, .score = -SC_INFINITY, .id = constraint->id, .rank = SCHED_RANK_TICKET};
+        struct sched_reason reason = {.resource = rsc->id,
+                                      .score = -SC_INFINITY,
+                                      .id = constraint->id,
+                                      .rank = SCHED_RANK_TICKET,
+                                      .kind = SCHED_CAUSE_TICKET};
         reason.cause = hf_arena_printf(run->arena, "ticket %s is %s here (constraint %s)", ticket->id,
                                        ticket->granted ? "in standby" : "not granted", constraint->id);
         reason.remedy = hf_arena_printf(run->arena, "holdfast site ticket %s %s",
@@ -204,7 +216,11 @@ static void explain_role(struct run *run, const struct resource *rsc, struct rea
 {
     enum role role = sc_role_parse(sc_attr(&rsc->meta, "target-role"));
     const struct resource *owner = sc_meta_owner(rsc, "target-role");
-    struct sched_reason reason = {.resource = rsc->id, .score = -SC_INFINITY, .rank = SCHED_RANK_WANTED};
+    struct sched_reason reason = {.resource = rsc->id,
+                                  .score = -SC_INFINITY,
+                                  .rank = SCHED_RANK_WANTED,
+                                  .kind = SCHED_CAUSE_DISABLED,
+                                  .root_resource = owner->xml_id};
 
     if (rsc->active.n > 0 && (rsc->flags & RSC_BLOCKED))
         reason.rank = SCHED_RANK_SCORE; /* the failure that blocks it matters more */
@@ -228,6 +244,7 @@ void sc_explain_state(struct run *run, const struct resource *rsc, struct reason
         sc_add_reason(
             list, (struct sched_reason){.resource = rsc->id,
                                         .score = -SC_INFINITY,
+                                        .kind = SCHED_CAUSE_DISABLED,
                                         .cause = "all resources are to be stopped (stop-all-resources)",
                                         .remedy = "holdfast configure property stop-all-resources=false"});
     }

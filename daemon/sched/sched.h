@@ -83,6 +83,30 @@ enum sched_rank {
     SCHED_RANK_SCORE,   /* what only weighs */
 };
 
+/* The kind of a reason's root cause.  Programs decide by this code, never by the reason's text. */
+enum sched_cause {
+    SCHED_CAUSE_OTHER,     /* scores, capacity, limits, or no known reason */
+    SCHED_CAUSE_DISABLED,  /* target-role or stop-all-resources, or the resource was deleted */
+    SCHED_CAUSE_UNMANAGED, /* is-managed=false, or the resource or the cluster is in maintenance */
+    SCHED_CAUSE_NO_DEVICE, /* fencing is enabled without a fence device */
+    SCHED_CAUSE_FAILED,    /* an operation failed */
+    SCHED_CAUSE_BLOCKED,   /* a failure that needs a cleanup before anything else happens */
+    SCHED_CAUSE_VIP_FAULT, /* the node's guard cannot serve the VIP */
+    SCHED_CAUSE_NO_QUORUM,
+    SCHED_CAUSE_TICKET,
+    SCHED_CAUSE_MOVED,       /* resource move or ban */
+    SCHED_CAUSE_CONSTRAINT,  /* any other constraint */
+    SCHED_CAUSE_FENCING,     /* the node must be fenced first */
+    SCHED_CAUSE_TAKEOVER,    /* the resource may still run on an unreachable node; the wait ends by itself */
+    SCHED_CAUSE_NODE_ABSENT, /* the node or its holdfastd is gone, and its resources are not taken over */
+    SCHED_CAUSE_NODE_OFFLINE,
+    SCHED_CAUSE_NODE_JOINING,
+    SCHED_CAUSE_NODE_SHUTDOWN,
+    SCHED_CAUSE_NODE_STANDBY,
+    SCHED_CAUSE_NODE_MAINTENANCE,
+    SCHED_CAUSE_NODE_UNHEALTHY,
+};
+
 /* One cause behind a decision. */
 struct sched_reason {
     const char *resource;
@@ -94,12 +118,29 @@ struct sched_reason {
     enum sched_rank rank;
     const char *on;   /* the resource that it has to be with, or NULL */
     bool on_promoted; /* and where that is promoted */
+    /* The root cause.  With SCHED_RANK_FOLLOWS, these describe the end of the chain of dependencies. */
+    enum sched_cause kind;
+    const char *root_resource; /* its id as configured; NULL if the cause is a node or the whole cluster */
+    const char *root_node;     /* NULL if the cause applies to all nodes */
+};
+
+enum sched_trouble_kind {
+    SCHED_TROUBLE_STOPPED,
+    SCHED_TROUBLE_NOT_PROMOTED,  /* instances run, but none is promoted */
+    SCHED_TROUBLE_NOT_PREFERRED, /* it runs or is promoted, but not on its preferred node */
+    SCHED_TROUBLE_NO_INSTANCE,   /* a clone runs, but not on every online node */
+    SCHED_TROUBLE_BLOCKED,       /* it may be running, and a failure blocks all actions */
+    SCHED_TROUBLE_AWAITS_FENCING,
+    SCHED_TROUBLE_AWAITS_TAKEOVER, /* it may still run on a lost node */
+    SCHED_TROUBLE_UNMONITORED,     /* it stays on a node that left or whose holdfastd is gone */
 };
 
 /* A resource that does not run, or not where it is wanted. */
 struct sched_trouble {
     const char *resource;
-    const char *what; /* "stopped", "not on n1", "promoted nowhere" */
+    enum sched_trouble_kind kind;
+    const char *what; /* for display: "stopped", "not on n1", "promoted nowhere" */
+    const char *node; /* the (first) node that it is missing from or held on, or NULL */
     struct sched_reason reason;
 };
 

@@ -11,13 +11,14 @@ struct troubles {
     int n, capacity;
 };
 
-static void add(struct troubles *list, const char *resource, const char *what, struct sched_reason reason)
+static void add(struct troubles *list, const char *resource, enum sched_trouble_kind kind, const char *what,
+                const char *node, struct sched_reason reason)
 {
     if (list->n == list->capacity) {
         list->capacity = list->capacity == 0 ? 16 : 2 * list->capacity;
         list->at = hf_realloc(list->at, (size_t)list->capacity, sizeof(*list->at));
     }
-    list->at[list->n++] = (struct sched_trouble){resource, what, reason};
+    list->at[list->n++] = (struct sched_trouble){resource, kind, what, node, reason};
 }
 
 static bool is_on(const struct resource *rsc, const struct node *node, bool promoted)
@@ -113,8 +114,9 @@ static void check_place(struct run *run, struct resource *rsc, bool promoted, st
         reason.remedy =
             hf_arena_printf(run->arena, "holdfast resource move %s %s", rsc->xml_id, wanted->name);
     }
-    add(list, rsc->id,
-        hf_arena_printf(run->arena, "not %s%s", promoted ? "promoted on " : "on ", wanted->name), reason);
+    add(list, rsc->id, SCHED_TROUBLE_NOT_PREFERRED,
+        hf_arena_printf(run->arena, "not %s%s", promoted ? "promoted on " : "on ", wanted->name),
+        wanted->name, reason);
 }
 
 /* --- kinds of resources --- */
@@ -124,9 +126,11 @@ static void check(struct run *run, struct resource *rsc, struct troubles *list);
 static void check_primitive(struct run *run, struct resource *rsc, struct troubles *list)
 {
     if (rsc->active.n > 0 && (rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL)
-        add(list, sc_printable_id(rsc), "left as it is", sc_main_reason(run, rsc, NULL));
+        add(list, sc_printable_id(rsc), SCHED_TROUBLE_BLOCKED, "left as it is", rsc->active.at[0]->name,
+            sc_main_reason(run, rsc, NULL));
     if (rsc->active.n == 0 && (!is_coming(rsc) || sc_is_failing(run, rsc)))
-        add(list, sc_printable_id(rsc), "stopped", sc_main_reason(run, rsc, NULL));
+        add(list, sc_printable_id(rsc), SCHED_TROUBLE_STOPPED, "stopped", NULL,
+            sc_main_reason(run, rsc, NULL));
 }
 
 /* One line for all nodes that have the same cause. */
@@ -135,11 +139,12 @@ static void add_instance(struct run *run, const struct resource *rsc, const stru
 {
     struct sched_trouble *last = list->n == 0 ? NULL : &list->at[list->n - 1];
 
-    if (last != NULL && last->resource == rsc->id && strcmp(last->reason.cause, reason.cause) == 0 &&
-        sc_eq(last->reason.remedy, reason.remedy))
+    if (last != NULL && last->resource == rsc->id && last->kind == SCHED_TROUBLE_NO_INSTANCE &&
+        strcmp(last->reason.cause, reason.cause) == 0 && sc_eq(last->reason.remedy, reason.remedy))
         last->what = hf_arena_printf(run->arena, "%s and %s", last->what, node->name);
     else
-        add(list, rsc->id, hf_arena_printf(run->arena, "not on %s", node->name), reason);
+        add(list, rsc->id, SCHED_TROUBLE_NO_INSTANCE, hf_arena_printf(run->arena, "not on %s", node->name),
+            node->name, reason);
 }
 
 /* Reports the online nodes that have no instance. */
@@ -163,7 +168,7 @@ static void check_clone(struct run *run, struct resource *rsc, struct troubles *
         coming = coming || is_coming(rsc->children.at[i]);
     if (!is_somewhere(run, rsc, false)) {
         if (!coming || sc_is_failing(run, rsc))
-            add(list, rsc->id, "stopped", sc_main_reason(run, rsc, NULL));
+            add(list, rsc->id, SCHED_TROUBLE_STOPPED, "stopped", NULL, sc_main_reason(run, rsc, NULL));
         return;
     }
     check_instances(run, rsc, list);
@@ -171,7 +176,7 @@ static void check_clone(struct run *run, struct resource *rsc, struct troubles *
         struct sched_reason reason = sc_main_reason(run, rsc, NULL);
         if (reason.cause == NULL)
             reason.cause = "its agent asks for a promotion nowhere (no promotion score)";
-        add(list, rsc->id, "promoted nowhere", reason);
+        add(list, rsc->id, SCHED_TROUBLE_NOT_PROMOTED, "promoted nowhere", NULL, reason);
     } else if (promotable) {
         check_place(run, rsc, true, list);
     }
@@ -182,7 +187,8 @@ static void check_bundle(struct run *run, struct resource *rsc, struct troubles 
     for (int i = 0; i < rsc->bundle->replicas.n; i++) {
         struct resource *container = rsc->bundle->replicas.at[i]->container;
         if (container->active.n == 0 && !is_coming(container))
-            add(list, container->id, "stopped", sc_main_reason(run, container, NULL));
+            add(list, container->id, SCHED_TROUBLE_STOPPED, "stopped", NULL,
+                sc_main_reason(run, container, NULL));
     }
 }
 
@@ -191,17 +197,18 @@ static void check_lost(struct run *run, const struct resource *rsc, struct troub
 {
     for (int i = 0; i < run->by_name.n; i++) {
         const struct node *node = run->by_name.at[i];
-        struct sched_reason reason = {.resource = rsc->id, .node = node->name, .rank = SCHED_RANK_LEFT};
+        struct sched_reason reason = {
+            .resource = rsc->id, .node = node->name, .rank = SCHED_RANK_LEFT, .root_node = node->name};
         if (!is_on(rsc, node, false))
             continue;
         if (node->unclean && !node->online) {
             reason.rank = SCHED_RANK_FENCING;
             sc_fencing_words(run, node, &reason);
-            add(list, rsc->id, "waiting for fencing", reason);
+            add(list, rsc->id, SCHED_TROUBLE_AWAITS_FENCING, "waiting for fencing", node->name, reason);
         } else if (node->lost.is && sc_held_words(run, rsc, &reason)) {
-            add(list, rsc->id, "waiting", reason);
+            add(list, rsc->id, SCHED_TROUBLE_AWAITS_TAKEOVER, "waiting", node->name, reason);
         } else if (sc_left_words(run, node, &reason)) {
-            add(list, rsc->id, "left as it is", reason);
+            add(list, rsc->id, SCHED_TROUBLE_UNMONITORED, "left as it is", node->name, reason);
         }
     }
 }
