@@ -12,7 +12,7 @@
 #include "cli/history/events.h"
 #include "cli/history/logline.h"
 #include "cli/history/machine.h"
-#include "cli/history/story.h"
+#include "cli/history/timeline.h"
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"

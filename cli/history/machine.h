@@ -5,7 +5,7 @@
 #include "cli/session/session.h"
 #include "lib/buf.h"
 
-/* Appends the end of this node's event log (daemon/holdfastd/chronicle.h). */
+/* Appends the end of this node's event log (daemon/holdfastd/event_log.h). */
 void machine_chronicle(struct hf_buf *out);
 /* Version, files and log of this machine, each under a line "==> NAME <=="; secrets are removed. */
 void machine_report(struct session *session, struct hf_buf *out);

@@ -17,7 +17,7 @@
 #include "daemon/holdfastd/arrange.h"
 #include "daemon/holdfastd/asked.h"
 #include "daemon/holdfastd/attributes.h"
-#include "daemon/holdfastd/chronicle.h"
+#include "daemon/holdfastd/event_log.h"
 #include "daemon/holdfastd/consent.h"
 #include "daemon/holdfastd/copies.h"
 #include "daemon/holdfastd/copykeys.h"

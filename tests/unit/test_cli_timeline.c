@@ -1,4 +1,4 @@
-/* test_cli_story.c - merges the event logs of two nodes whose clocks are an hour apart. */
+/* test_cli_timeline.c - merges the event logs of two nodes whose clocks are an hour apart. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cli/history/story.h"
+#include "cli/history/timeline.h"
 #include "lib/xml.h"
 
 /* generation, version, the node's own ms, priority, text */

@@ -1,5 +1,5 @@
-/* story.c - see story.h. */
-#include "cli/history/story.h"
+/* timeline.c - see timeline.h. */
+#include "cli/history/timeline.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* chronicle.h - this node's event log, for `holdfast history story`.
+/* event_log.h - this node's event log, for `holdfast history story`.
  *
  * Each line begins with the version of the replicated CIB.  All members agree on that version, so the logs of
  * several nodes can be merged without relying on their clocks:
@@ -7,8 +7,8 @@
  *
  * A thread writes the log, and rotates between two files at CHRONICLE_SIZE bytes.  A power cut may lose the
  * last lines. */
-#ifndef HF_HOLDFASTD_CHRONICLE_H
-#define HF_HOLDFASTD_CHRONICLE_H
+#ifndef HF_HOLDFASTD_EVENT_LOG_H
+#define HF_HOLDFASTD_EVENT_LOG_H
 
 #include <qb/qbloop.h>
 

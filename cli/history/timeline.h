@@ -1,10 +1,10 @@
-/* story.h - builds the cluster's timeline from the event logs of all nodes (daemon/holdfastd/chronicle.h).
+/* timeline.h - builds the cluster's timeline from the event logs of all nodes (daemon/holdfastd/event_log.h).
  *
  * This module is pure. Lines are merged in cluster order, so clock differences and clock steps cannot reorder
  * them. Each time comes from the clock of the node shown with it, and each duration from a single clock. An
  * event after a quiet minute starts a new chapter. */
-#ifndef HF_CLI_HISTORY_STORY_H
-#define HF_CLI_HISTORY_STORY_H
+#ifndef HF_CLI_HISTORY_TIMELINE_H
+#define HF_CLI_HISTORY_TIMELINE_H
 
 #include <libxml/tree.h>
 #include <stdint.h>

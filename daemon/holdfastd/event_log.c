@@ -1,5 +1,5 @@
-/* chronicle.c - see chronicle.h. */
-#include "daemon/holdfastd/chronicle.h"
+/* event_log.c - see event_log.h. */
+#include "daemon/holdfastd/event_log.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
