@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "proto/lock/config.h"
-#include "status/locks.h"
+#include "status/render/locks.h"
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/buf.h"

@@ -9,7 +9,7 @@
 #include "cli/crm/edit.h"
 #include "cli/crm/print.h"
 #include "cli/config/resources.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "lib/distribution.h"
 #include "lib/buf.h"
 #include "lib/xml.h"

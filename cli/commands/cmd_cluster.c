@@ -7,7 +7,7 @@
 
 #include "cli/shell/command.h"
 #include "lib/process/program.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 #include "lib/zone.h"

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "cli/shell/command.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "lib/xml.h"
 
 enum { FENCE_WAIT_MS = 120000 };

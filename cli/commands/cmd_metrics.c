@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "cli/shell/command.h"
-#include "status/metrics.h"
+#include "status/render/metrics.h"
 #include "cli/metrics/server.h"
 #include "daemon/cib/acl.h"
 #include "proto/guard/report.h"

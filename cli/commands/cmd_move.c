@@ -11,7 +11,7 @@
 #include "cli/commands/move_check.h"
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "cli/config/until.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"

@@ -5,7 +5,7 @@
 
 #include "cli/shell/command.h"
 #include "cli/config/options.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "cli/config/until.h"
 #include "lib/xml.h"
 

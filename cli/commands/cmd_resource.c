@@ -7,7 +7,7 @@
 #include "cli/config/options.h"
 #include "cli/crm/print.h"
 #include "cli/config/resources.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "lib/xml.h"
 
 /* --- meta attributes of one or more resources --- */

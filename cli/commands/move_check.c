@@ -5,7 +5,7 @@
 #include <time.h>
 
 #include "cli/config/resources.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 #include "lib/zone.h"

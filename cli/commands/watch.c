@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "status/locks.h"
+#include "status/render/locks.h"
 #include "cli/shell/screen.h"
 #include "lib/xml.h"
 

@@ -2,7 +2,7 @@
 #ifndef HF_CLI_COMMANDS_WATCH_H
 #define HF_CLI_COMMANDS_WATCH_H
 
-#include "status/brief.h"
+#include "status/render/brief.h"
 #include "cli/session/session.h"
 
 /* Reads the current state, including that of the local guard. */

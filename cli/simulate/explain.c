@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "status/why.h"
+#include "status/render/why.h"
 #include "daemon/sched/sched.h"
 #include "lib/zone.h"
 

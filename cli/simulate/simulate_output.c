@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "cli/simulate/simulate_run.h"
-#include "status/status.h"
+#include "status/render/status.h"
 #include "lib/writer.h"
 #include "lib/xml.h"
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "status/locks.h"
+#include "status/render/locks.h"
 #include "lib/alloc.h"
 
 #define MS INT64_C(1000000)

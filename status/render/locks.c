@@ -1,5 +1,5 @@
 /* locks.c - see locks.h. */
-#include "status/locks.h"
+#include "status/render/locks.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 
 #include <libxml/tree.h>
 
-#include "status/protection.h"
+#include "status/render/protection.h"
 #include "daemon/sched/status.h"
 #include "lib/error.h"
 #include "lib/writer.h"

@@ -1,5 +1,5 @@
 /* metrics.c - see metrics.h. */
-#include "status/metrics.h"
+#include "status/render/metrics.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -1,12 +1,12 @@
 /* status.c - see status.h. */
-#include "status/status.h"
+#include "status/render/status.h"
 
 #include <inttypes.h>
 #include <string.h>
 #include <time.h>
 
-#include "status/versions.h"
-#include "status/vip_status.h"
+#include "status/render/versions.h"
+#include "status/render/vips.h"
 #include "daemon/node/node.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"

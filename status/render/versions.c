@@ -1,5 +1,5 @@
 /* versions.c - see versions.h. */
-#include "status/versions.h"
+#include "status/render/versions.h"
 
 #include <string.h>
 

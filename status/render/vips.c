@@ -1,5 +1,5 @@
 /* vip_status.c - see vip_status.h. */
-#include "status/vip_status.h"
+#include "status/render/vips.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,11 +1,11 @@
 /* brief.c - see brief.h. */
-#include "status/brief.h"
+#include "status/render/brief.h"
 
 #include <string.h>
 
-#include "status/status.h"
+#include "status/render/status.h"
 #include "cli/config/until.h"
-#include "status/vip_status.h"
+#include "status/render/vips.h"
 #include "daemon/sched/sched.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"

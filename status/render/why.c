@@ -1,5 +1,5 @@
 /* why.c - see why.h. */
-#include "status/why.h"
+#include "status/render/why.h"
 
 #include <string.h>
 #include <time.h>

@@ -1,11 +1,11 @@
 /* protection.c - see protection.h. */
-#include "status/protection.h"
+#include "status/render/protection.h"
 
 #include <string.h>
 #include <strings.h>
 
-#include "status/status.h"
-#include "status/vip_status.h"
+#include "status/render/status.h"
+#include "status/render/vips.h"
 #include "daemon/node/node.h"
 #include "fence/test.h"
 #include "lib/xml.h"
