@@ -54,6 +54,7 @@ include daemon/vrrp/module.am
 include agents/module.am
 include daemon/checkd/module.am
 include fence/module.am
+include status/module.am
 include cli/module.am
 if WEB
 include web/module.am

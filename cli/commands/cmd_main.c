@@ -6,6 +6,8 @@
 #include "cli/simulate/explain.h"
 #include "cli/shell/command.h"
 #include "cli/config/constraints.h"
+#include "cli/session/snapshot.h"
+#include "status/render/findings.h"
 #include "status/render/locks.h"
 #include "cli/config/moves.h"
 #include "cli/import/nodes.h"
@@ -90,8 +92,8 @@ static struct hf_error *status_option(struct session *session, int argc, char **
 
 static struct hf_error *run_status(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+    const xmlDoc *cib;
     command_function *parts[3] = {NULL};
     enum protection_names names = session->file == NULL ? PROTECTION_FEW : PROTECTION_NO_TEXT;
     bool done = false;
@@ -105,12 +107,12 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
             names = PROTECTION_ALL;
     }
     if (error == NULL)
-        error = session_cib(session, &cib);
-    if (error == NULL && session->file == NULL)
-        error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
-    if (error == NULL)
-        error = status_write(session->writer, cib,
-                             reply == NULL ? NULL : hf_xml_child(xmlDocGetRootElement(reply), "node"), names);
+        error = snapshot_take(session, &snapshot);
+    if (error != NULL)
+        return error;
+    cib = snapshot.cib;
+    findings_write_json(session->writer, &snapshot.report->findings);
+    error = status_write(session->writer, cib, snapshot.report->input.node, names);
     if (error == NULL)
         error = why_write(session->writer, cib, session->file == NULL);
     if (error == NULL) {

@@ -21,6 +21,7 @@
 #include "proto/guard/vip.h"
 #include "proto/runner/protocol.h"
 #include "lib/error.h"
+#include "proto/attributes.h"
 
 struct alert_call;
 struct node;
@@ -140,16 +141,6 @@ struct node_duty {
     bool needed; /* something runs here that must not outlive a lock, and no fence device would see to it */
     bool late;   /* the lock is lost, or the quorum, and not all of that has stopped */
 };
-
-/* A VIP in a node's transient attributes, for status: this and the resource's id are its name; its value is
- * NAME=VALUE words, fault= the last and the rest of it. */
-#define NODE_VIP_ATTRIBUTE "holdfast-vip-"
-/* The same for what is wrong with a node's machine (problems.c): its value is a sentence. */
-#define NODE_TROUBLE_ATTRIBUTE "holdfast-trouble-"
-/* The name of a trouble that the coordinator has with fencing a node; that node's name follows. */
-#define NODE_FENCE_TROUBLE "fencing-"
-/* An attribute of a node's state: after how many ms without quorum its watchdog has reset the machine. */
-#define NODE_WATCHDOG "watchdog-ms"
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */
 struct node_fence_result {

@@ -6,7 +6,7 @@
 
 #include "status/render/status.h"
 #include "status/render/vips.h"
-#include "daemon/node/node.h"
+#include "proto/attributes.h"
 #include "fence/test.h"
 #include "lib/xml.h"
 

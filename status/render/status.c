@@ -7,7 +7,7 @@
 
 #include "status/render/versions.h"
 #include "status/render/vips.h"
-#include "daemon/node/node.h"
+#include "proto/attributes.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 

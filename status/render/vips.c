@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/node/node.h"
+#include "proto/attributes.h"
 #include "daemon/sched/history.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"

@@ -1,0 +1,21 @@
+/* snapshot.h - gathers what a status report needs from the session and the local guard, and builds it. */
+#ifndef HF_CLI_SESSION_SNAPSHOT_H
+#define HF_CLI_SESSION_SNAPSHOT_H
+
+#include "cli/session/session.h"
+#include "proto/guard/client.h"
+#include "status/report.h"
+
+/* A report and the data that it borrows. Initialise it with zeros, and do not copy it. */
+struct snapshot {
+    struct status_report *report;
+    xmlDoc *cib, *node_reply;
+    struct guard_status guard;
+    struct hf_error *guard_error;
+};
+
+/* The caller clears the snapshot, even after an error. */
+struct hf_error *snapshot_take(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
+void snapshot_clear(struct snapshot *snapshot);
+
+#endif

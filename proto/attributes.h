@@ -1,0 +1,15 @@
+/* attributes.h - the names under which holdfastd publishes a node's state in the CIB's status section. */
+#ifndef HF_PROTO_ATTRIBUTES_H
+#define HF_PROTO_ATTRIBUTES_H
+
+/* The prefix of a transient attribute with a VIP's state; the resource id follows. The value consists of
+ * NAME=VALUE words. The last one is fault=, which extends to the end. */
+#define NODE_VIP_ATTRIBUTE "holdfast-vip-"
+/* The prefix of a transient attribute that describes a problem of the machine in a sentence. */
+#define NODE_TROUBLE_ATTRIBUTE "holdfast-trouble-"
+/* The name of the coordinator's problem with fencing a node; that node's name follows. */
+#define NODE_FENCE_TROUBLE "fencing-"
+/* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum. */
+#define NODE_WATCHDOG "watchdog-ms"
+
+#endif

@@ -1,0 +1,12 @@
+/* finders.h - the functions that judge a report. Each adds the findings about one subject.
+ *
+ * Finders are pure, and only report.c calls them. doc/changing.md explains how to add a finding. */
+#ifndef HF_STATUS_FIND_FINDERS_H
+#define HF_STATUS_FIND_FINDERS_H
+
+#include "status/report.h"
+
+void find_node_problems(const struct status_report *report, struct findings *findings);
+void find_resource_problems(const struct status_report *report, struct findings *findings);
+
+#endif

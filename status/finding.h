@@ -1,0 +1,86 @@
+/* finding.h - a statement about the cluster's health, and the verdict that follows from a list of them.
+ *
+ * A finding is identified by its code, subject and node. Its message and remedy are for people and may change
+ * at any time, so no program decides by them. */
+#ifndef HF_STATUS_FINDING_H
+#define HF_STATUS_FINDING_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "lib/buf.h"
+
+/* The names are a released interface, and doc/health.md describes each. Findings of one severity are listed
+ * in this order, so a cause comes before its consequences. */
+#define FINDING_CODES(X)                                                                                     \
+    /* The cluster and its nodes */                                                                          \
+    X(NO_QUORUM, "no-quorum")                                                                                \
+    X(NODE_UNCLEAN, "node-unclean")                                                                          \
+    X(NODE_OFFLINE, "node-offline")                                                                          \
+    X(NODE_JOINING, "node-joining")                                                                          \
+    X(NODE_STANDBY, "node-standby")                                                                          \
+    X(NODE_MAINTENANCE, "node-maintenance")                                                                  \
+    X(CLUSTER_MAINTENANCE, "cluster-maintenance")                                                            \
+    /* Daemons, lock servers, networks and files */                                                          \
+    X(DAEMON_NOT_RUNNING, "daemon-not-running")                                                              \
+    X(LOCK_SERVER_UNREACHABLE, "lock-server-unreachable")                                                    \
+    /* Problems that holdfastd reports about itself */                                                       \
+    X(NODE_PROBLEM, "node-problem")                                                                          \
+    /* Resources */                                                                                          \
+    X(RESOURCE_STOPPED, "resource-stopped")                                                                  \
+    X(RESOURCE_DISABLED, "resource-disabled")                                                                \
+    X(VIP_NOT_SERVED, "vip-not-served")                                                                      \
+    X(MIXED_VERSIONS, "mixed-versions")
+
+enum finding_code {
+    FINDING_NONE,
+#define X(symbol, name) FINDING_##symbol,
+    FINDING_CODES(X)
+#undef X
+        FINDING_CODE_END
+};
+
+enum finding_severity {
+    SEVERITY_INFO,     /* does not affect the verdict */
+    SEVERITY_DEGRADED, /* one more failure would stop the service, or something needs attention */
+    SEVERITY_DOWN,     /* something that is meant to serve does not */
+};
+
+/* The values are the exit codes of a Nagios plugin. */
+enum verdict { VERDICT_HEALTHY, VERDICT_DEGRADED, VERDICT_DOWN };
+
+struct finding {
+    enum finding_code code;
+    enum finding_severity severity;
+    char *subject;           /* a resource, node, daemon, lock server or file; "" for the cluster */
+    char *node;              /* where the problem is, or NULL */
+    char *message;           /* one line that can stand alone, without a full stop */
+    char *remedy;            /* a command or a short instruction, or NULL */
+    enum finding_code cause; /* another finding in the list that explains this one, or FINDING_NONE */
+};
+
+struct findings {
+    struct finding *item;
+    size_t count, capacity;
+};
+
+const char *finding_code_name(enum finding_code code);
+const char *finding_severity_name(enum finding_severity severity);
+const char *verdict_name(enum verdict verdict);
+
+/* Appends a finding, with secrets masked in its message. The result is valid until the list changes. */
+struct finding *findings_add(struct findings *list, enum finding_code code, enum finding_severity severity,
+                             const char *subject, const char *node, const char *format, ...) HF_PRINTF(6, 7);
+void finding_set_remedy(struct finding *finding, const char *format, ...) HF_PRINTF(2, 3);
+/* Returns the first finding with this code, or NULL. A NULL subject or node matches any. */
+struct finding *findings_find(const struct findings *list, enum finding_code code, const char *subject,
+                              const char *node);
+/* Whether two findings have the same identity. */
+bool finding_is_same(const struct finding *a, const struct finding *b);
+/* Sorts the list by severity, with causes first. Of several findings with one identity, it keeps the most
+ * severe, or else the one that was added first. */
+void findings_sort(struct findings *list);
+enum verdict findings_verdict(const struct findings *list);
+void findings_clear(struct findings *list);
+
+#endif

@@ -1,0 +1,25 @@
+/* findings.c - see findings.h. */
+#include "status/render/findings.h"
+
+void finding_write_members(struct hf_writer *writer, const struct finding *finding)
+{
+    hf_write_string(writer, "code", NULL, finding_code_name(finding->code));
+    hf_write_string(writer, "severity", NULL, finding_severity_name(finding->severity));
+    hf_write_string(writer, "subject", NULL, finding->subject);
+    hf_write_string(writer, "node", NULL, finding->node);
+    hf_write_string(writer, "message", NULL, finding->message);
+    hf_write_string(writer, "remedy", NULL, finding->remedy);
+    hf_write_string(writer, "caused-by", NULL, finding_code_name(finding->cause));
+}
+
+void findings_write_json(struct hf_writer *writer, const struct findings *findings)
+{
+    hf_write_string(writer, "verdict", NULL, verdict_name(findings_verdict(findings)));
+    hf_write_list(writer, "findings");
+    for (size_t i = 0; i < findings->count; i++) {
+        hf_write_object(writer, NULL);
+        finding_write_members(writer, &findings->item[i]);
+        hf_write_end(writer);
+    }
+    hf_write_end(writer);
+}

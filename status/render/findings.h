@@ -1,0 +1,13 @@
+/* findings.h - writes the verdict and the findings, in the same form for every command. */
+#ifndef HF_STATUS_RENDER_FINDINGS_H
+#define HF_STATUS_RENDER_FINDINGS_H
+
+#include "lib/writer.h"
+#include "status/finding.h"
+
+/* JSON only: adds a finding's members to the open object. */
+void finding_write_members(struct hf_writer *writer, const struct finding *finding);
+/* JSON only: adds "verdict" and "findings" to the open object. */
+void findings_write_json(struct hf_writer *writer, const struct findings *findings);
+
+#endif
