@@ -8,18 +8,6 @@
 
 enum { LEAVE_LIMIT_MS = 20 * 60 * 1000 /* Pacemaker's shutdown-escalation */ };
 
-/* --- effects --- */
-
-struct node_effect *node_effect_add(struct node *node, enum node_effect_type type)
-{
-    hf_grow(&node->effects, &node->effects_capacity, node->n_effects + 1, sizeof(*node->effects));
-
-    struct node_effect *effect = &node->effects[node->n_effects++];
-
-    *effect = (struct node_effect){.type = type};
-    return effect;
-}
-
 static void effects_clear(struct node *node)
 {
     for (size_t i = 0; i < node->n_effects; i++) {
@@ -32,159 +20,6 @@ static void effects_clear(struct node *node)
         alert_call_free(effect->alert);
     }
     node->n_effects = 0;
-}
-
-void node_effect_take(struct node_effect *effect, struct hf_buf *buf)
-{
-    effect->length = buf->length;
-    effect->bytes = hf_buf_take(buf);
-}
-
-void node_log(struct node *node, int level, const char *format, ...)
-{
-    struct node_effect *effect = node_effect_add(node, NODE_LOG);
-    va_list arguments;
-
-    va_start(arguments, format);
-    effect->bytes = hf_vasprintf(format, arguments);
-    va_end(arguments);
-    effect->length = strlen(effect->bytes);
-    effect->level = level;
-}
-
-static void send_bundle(struct node *node)
-{
-    if (node->bundle.length == 0)
-        return;
-    node_effect_take(node_effect_add(node, NODE_SEND), &node->bundle);
-    node->bundle_at = node->now + cib_replica_pause(node->replica);
-}
-
-void node_send_bytes(struct node *node, struct hf_buf *bytes)
-{
-    send_bundle(node);
-    node_effect_take(node_effect_add(node, NODE_SEND), bytes);
-}
-
-/* Each message wakes all members, and a coordinator has thousands of orders that concern one: these go together. */
-void node_send(struct node *node, const struct node_message *message)
-{
-    struct hf_buf bytes = {0};
-
-    node_message_encode(message, &bytes);
-    if ((message->kind != NODE_MESSAGE_ACTION && message->kind != NODE_MESSAGE_PRIORITY) ||
-        cib_replica_first_release(node->replica)) {
-        node_send_bytes(node, &bytes);
-        return;
-    }
-    if (node->bundle.length + bytes.length > CIB_MESSAGE_LIMIT)
-        send_bundle(node);
-    if (node->bundle.length == 0)
-        node_message_encode(&(struct node_message){.kind = NODE_MESSAGE_BUNDLE, .bytes = ""}, &node->bundle);
-    hf_put_u32(&node->bundle, message->to);
-    hf_put_bytes(&node->bundle, bytes.data, bytes.length);
-    hf_buf_free(&bytes);
-}
-
-void node_reply(struct node *node, uint64_t client, struct hf_error *error, const char *attributes,
-                const char *payload)
-{
-    struct hf_buf reply = {0};
-
-    bool done = error == NULL;
-
-    hf_buf_printf(&reply, "<reply status=\"%s\"", hf_error_kind_name(hf_error_kind(error)));
-    if (error != NULL) {
-        hf_buf_puts(&reply, " message=\"");
-        hf_buf_xml(&reply, hf_error_text(error));
-        hf_buf_puts(&reply, "\"");
-    }
-    if (attributes != NULL)
-        hf_buf_printf(&reply, " %s", attributes);
-    if (payload != NULL)
-        hf_buf_printf(&reply, ">%s</reply>", payload);
-    else
-        hf_buf_puts(&reply, "/>");
-    hf_error_free(error);
-
-    struct node_effect *effect = node_effect_add(node, NODE_REPLY);
-
-    effect->client = client;
-    node_effect_take(effect, &reply);
-    measures_end(&node->measures, client, done, node->now);
-}
-
-/* --- names --- */
-
-const char *node_id_text(uint32_t id, char text[12])
-{
-    size_t length = 1;
-
-    /* Every step looks members up by this, and printf() would cost more than the search. */
-    for (uint32_t rest = id / 10; rest > 0; rest /= 10)
-        length++;
-    for (text[length] = '\0'; length > 0; id /= 10)
-        text[--length] = (char)('0' + id % 10);
-    return text;
-}
-
-const char *node_name(struct node *node, uint32_t id)
-{
-    for (size_t i = 0; i < node->n_names; i++)
-        if (node->names[i].id == id)
-            return node->names[i].name;
-    return "(unknown node)";
-}
-
-uint32_t node_id_by_name(const struct node *node, const char *name)
-{
-    for (size_t i = 0; i < node->n_names; i++)
-        if (strcmp(node->names[i].name, name) == 0)
-            return node->names[i].id;
-    return 0;
-}
-
-bool node_is_heard(const struct node *node, uint32_t id)
-{
-    for (int i = 0; i < node->machines; i++)
-        if (node->heard[i] == id)
-            return true;
-    return node_is_member(node, id);
-}
-
-bool node_is_member(const struct node *node, uint32_t id)
-{
-    for (size_t i = 0; i < node->n_members; i++)
-        if (node->members[i].id == id)
-            return true;
-    return false;
-}
-
-const xmlNode *node_cib(const struct node *node)
-{
-    return cib_document_root(cib_replica_document(node->replica));
-}
-
-const char *node_property(const struct node *node, const char *name, const char *missing)
-{
-    const xmlNode *options =
-        hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "crm_config");
-
-    HF_XML_EACH (set, options, "cluster_property_set") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                return hf_xml_get_or(pair, "value", missing);
-    }
-    return missing;
-}
-
-bool node_fencing_enabled(const struct node *node)
-{
-    bool enabled = true;
-
-    hf_parse_bool(node_property(node, "stonith-enabled", NULL), &enabled);
-    hf_parse_bool(node_property(node, "fencing-enabled", NULL), &enabled);
-    return enabled;
 }
 
 static void take_names(struct node *node, const struct node_event *event)
@@ -203,8 +38,6 @@ static void take_names(struct node *node, const struct node_event *event)
     controller_names(node);
     executor_publish(node);
 }
-
-/* --- events --- */
 
 /* Two views of one ring differ in their members' processes, so the ring's number alone does not name a
  * view. All members see the same members at the same place in the order, hence compute the same name. */
@@ -238,15 +71,6 @@ static void count_departures(struct node *node, const struct node_event *event)
             node->names[k].departures += node->names[k].id == event->view.left[i].id;
 }
 
-/* However few the members are, the lock servers' copy shows them what others acknowledged. */
-static void describe_quorum(const struct node *node, struct cib_event *event)
-{
-    event->quorum = quorum_now(node, &event->term);
-    event->spare = quorum_spare(node);
-    copies_quorum(node, event);
-    event->blind = quorum_is_blind(node) && !event->keeper;
-}
-
 static void take_view(struct node *node, const struct node_event *event)
 {
     HF_CLEANUP(hf_freep) cib_member *members = hf_calloc((size_t)event->view.n_members, sizeof(*members));
@@ -264,28 +88,19 @@ static void take_view(struct node *node, const struct node_event *event)
     node->n_members = (size_t)event->view.n_members;
     node_keep_expelled(node, members, view.n_members);
     count_departures(node, event);
-    node->accepts_loss = false;
+    quorum_end_accepted_loss(node);
     take_machines(node, event);
-    node->fencing_configured = false;
+    fencing_reconfigure(node);
     vip_quorum(node);
     controller_view(node, event);
     quorum_begin_view(node);
     quorum_note(node);
-    describe_quorum(node, &view);
+    quorum_describe(node, &view);
     node_replica_step(node, &view);
     quorum_view(node);
     servers_view(node);
     witness_view(node, event->view.n_left > 0);
     request_ask_again(node);
-}
-
-void node_quorum_changed(struct node *node)
-{
-    struct cib_event event = {.type = CIB_EVENT_QUORUM};
-
-    quorum_note(node);
-    describe_quorum(node, &event);
-    node_replica_step(node, &event);
 }
 
 /* What a coordinator sent while it was cut off is delivered in the next view, however much later, before that
@@ -297,6 +112,33 @@ static void take_action(struct node *node, cib_member sender, const struct opera
     else
         node_log(node, LOG_NOTICE, "%s of %s is not begun: %s ordered it before the members changed",
                  action->task, action->resource, node_name(node, cib_member_node(sender)));
+}
+
+/* Announces that this node leaves.  Its managed resources have stopped. */
+static void node_farewell(struct node *node)
+{
+    struct hf_buf update = {0};
+    char id[12];
+
+    if (node->farewell)
+        return;
+    node->farewell = true;
+    node_id_text(node->self, id);
+    if (started_any(node)) {
+        node_log(node, LOG_WARNING,
+                 "leaving, and what is not managed here goes on running: no other node starts it until this one "
+                 "is back, or somebody says that it is down (holdfast fence confirm %s)",
+                 node_name(node, node->self));
+        cib_status_set_attribute(&update, id, "maintenance", "true");
+        cib_status_set_attribute(&update, id, NODE_LEFT_ALONE, "true");
+    } else {
+        node_log(node, LOG_NOTICE, "everything here is stopped: leaving");
+        cib_status_set_node(&update, id, "crmd", "offline");
+        cib_status_set_node(&update, id, "join", "down");
+    }
+    cib_status_set_node(&update, id, "expected", "down");
+    cib_status_set_attribute(&update, id, "shutdown", NULL);
+    node_status_update(node, &update, TICKET_OWN | OWN_FAREWELL);
 }
 
 static void take_message(struct node *node, const struct node_event *event)
@@ -425,32 +267,6 @@ static void take_messages(struct node *node, const struct node_event *event)
     }
 }
 
-void node_farewell(struct node *node)
-{
-    struct hf_buf update = {0};
-    char id[12];
-
-    if (node->farewell)
-        return;
-    node->farewell = true;
-    node_id_text(node->self, id);
-    if (started_any(node)) {
-        node_log(node, LOG_WARNING,
-                 "leaving, and what is not managed here goes on running: no other node starts it until this one "
-                 "is back, or somebody says that it is down (holdfast fence confirm %s)",
-                 node_name(node, node->self));
-        cib_status_set_attribute(&update, id, "maintenance", "true");
-        cib_status_set_attribute(&update, id, NODE_LEFT_ALONE, "true");
-    } else {
-        node_log(node, LOG_NOTICE, "everything here is stopped: leaving");
-        cib_status_set_node(&update, id, "crmd", "offline");
-        cib_status_set_node(&update, id, "join", "down");
-    }
-    cib_status_set_node(&update, id, "expected", "down");
-    cib_status_set_attribute(&update, id, "shutdown", NULL);
-    node_status_update(node, &update, TICKET_OWN | OWN_FAREWELL);
-}
-
 static void begin_to_leave(struct node *node)
 {
     struct hf_buf update = {0};
@@ -465,7 +281,7 @@ static void begin_to_leave(struct node *node)
     }
     node->leaving = true;
     node->leave_by = node->now + LEAVE_LIMIT_MS;
-    if (!cib_replica_in_sync(node->replica) || !node->executor.attached) {
+    if (!cib_replica_in_sync(node->replica) || !executor_is_attached(node)) {
         node_effect_add(node, NODE_EXIT);
         return;
     }
@@ -531,9 +347,9 @@ static void dispatch(struct node *node, const struct node_event *event)
         vip_quorum(node);
         controller_machines(node);
         quorum_view(node);
-        if (node->lock.configured)
+        if (quorum_own_lock(node)->configured)
             quorum_say(node);
-        node_quorum_changed(node);
+        quorum_changed(node);
         break;
     case NODE_NAMES:
         take_names(node, event);
@@ -568,7 +384,7 @@ static void dispatch(struct node *node, const struct node_event *event)
         leases_locks(node, event->own_locks.list, event->own_locks.count);
         break;
     case NODE_VIPS:
-        node->guard_missing = event->vips.missing;
+        quorum_guard_missing(node, event->vips.missing);
         vip_guard_news(node, event);
         break;
     case NODE_FENCED:
@@ -611,16 +427,18 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     ask_settle(node);
     witness_settle(node);
     quorum_look(node);
+    vip_quorum_settle(node);
     vip_run(node);
     fencing_settle(node);
     fence_tests_settle(node);
-    troubles_publish(node);
+    if (executor_is_published(node))
+        troubles_publish(node);
     request_catch_up(node);
     controller_run(node);
     if (node->measures.lost_at != 0)
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);
     if (node->now >= node->bundle_at)
-        send_bundle(node);
+        node_send_bundle(node);
     *count = node->n_effects;
     return node->effects;
 }
@@ -630,7 +448,7 @@ int64_t node_deadline(const struct node *node)
     int64_t deadline = cib_replica_deadline(node->replica);
     int64_t others[] = {controller_deadline(node),
                         request_deadline(node),
-                        fencing_deadline(node->fencing),
+                        fencing_next_tick(node),
                         fence_tests_deadline(node),
                         leases_deadline(node),
                         vip_deadline(node),
@@ -659,27 +477,19 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
 
     node->config = *config;
     node->config.name = hf_strdup(config->name);
-    executor_take_attributes(node, config->attributes);
     node->config.attributes = NULL;
     node->waiting_end = &node->waiting;
     node->troubles = troubles_new();
-    node->copies = copies_new(config->copy_keys);
-    node->servers = servers_new();
-    node->givenup = givenup_new();
     node->config.copy_keys = NULL;
     node->replica = cib_replica_new(&options, saved);
+    node->on_update = replication_update;
     node->self = config->self;
-    started_load(node, config->kept, config->n_kept);
-    peers_load(node, config->kept, config->n_kept);
+    quorum_init(node, config);
+    local_init(node, config);
+    coordinator_init(node, config);
+    request_init(node);
     node->config.kept = NULL;
-    node->leases = leases_new();
     node->alerts = alerts_new();
-    node->withheld = withheld_new();
-    node->witness = witness_new();
-    vip_init(node);
-    vip_move_init(node);
-    node->fence_tests = fence_tests_new();
-    node->fencing = fencing_new(config->name, (uint64_t)config->self << 32 | config->pid);
     return node;
 }
 
@@ -704,24 +514,13 @@ void node_free(struct node *node)
         return;
     effects_clear(node);
     free(node->effects);
-    controller_free(node->controller);
-    free(node->absences.away);
-    hf_buf_free(&node->journal);
-    hf_buf_free(&node->peers);
+    coordinator_free(node);
+    local_free(node);
+    quorum_free(node);
     hf_buf_free(&node->bundle);
-    executor_free(node);
-    metadata_free(node);
-    started_free(node);
-    vip_free(node);
     troubles_free(node->troubles);
-    servers_free(node->servers);
-    copies_free(node->copies);
-    givenup_free(node->givenup);
     measures_free(&node->measures);
     alerts_free(node->alerts);
-    withheld_free(node->withheld);
-    witness_free(node->witness);
-    vip_move_free(node);
     cib_replica_free(node->replica);
     for (size_t i = 0; i < node->n_names; i++)
         free(node->names[i].name);
@@ -729,13 +528,9 @@ void node_free(struct node *node)
     free(node->cluster);
     free(node->members);
     free(node->expelled);
-    free(node->lost);
     free(node->heard);
-    free(node->holders);
     request_free(node);
     ask_free(node);
-    fencing_end(node);
-    leases_free(node->leases);
     free((char *)node->config.name);
     free(node);
 }

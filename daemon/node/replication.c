@@ -1,4 +1,4 @@
-/* replication.c - the node's side of the CIB's replica: steps it, and turns its updates into effects. */
+/* replication.c - passes each update from the CIB's replica to the parts of the node that it concerns. */
 #include "daemon/node/alert/alert.h"
 #include "daemon/node/private.h"
 
@@ -6,9 +6,7 @@
 static void leave(struct node *node, bool acknowledged)
 {
     node->excused = acknowledged && cib_replica_quorate(node->replica) && node->n_members == node->n_names;
-    if (node->lock_wanted)
-        node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
-    node->lock_wanted = false;
+    quorum_leave(node);
     executor_forget_attributes(node);
     node_effect_add(node, NODE_EXIT);
 }
@@ -26,7 +24,7 @@ static void answer(struct node *node, struct cib_update *update)
         else if (update->client == (TICKET_OWN | OWN_MARK))
             controller_marked(node);
         else if (update->client == (TICKET_OWN | OWN_STATE) && update->error == NULL)
-            node->executor.known = true;
+            executor_state_delivered(node);
         else if (update->client == (TICKET_OWN | OWN_STATE))
             audit_doubt(node);
         return;
@@ -67,7 +65,7 @@ static void contradict(struct node *node, const struct hf_buf *bytes)
     struct mention mention = {.id = node_id_text(node->self, id)};
     const xmlNode *state;
 
-    if (!node->executor.published || node->farewell)
+    if (!executor_is_published(node) || node->farewell)
         return;
     state = cib_document_node_state(cib_replica_document(node->replica), id);
     if (state == NULL || strcmp(hf_xml_get_or(state, "join", ""), "member") == 0)
@@ -76,8 +74,7 @@ static void contradict(struct node *node, const struct hf_buf *bytes)
     if (!mention.found)
         return;
     node_log(node, LOG_NOTICE, "the status calls this node lost, which it is not: publishing it again");
-    node->executor.published = false;
-    executor_publish(node);
+    executor_publish_again(node);
 }
 
 static void applied(struct node *node, const struct cib_update *update)
@@ -91,7 +88,7 @@ static void applied(struct node *node, const struct cib_update *update)
     }
     alerts_applied(node, update);
     if (update->configuration) {
-        node->fencing_configured = false;
+        fencing_reconfigure(node);
         fence_tests_configured(node);
         started_configured(node);
         controller_want(node, "the configuration changed");
@@ -124,11 +121,11 @@ static void in_sync(struct node *node, struct cib_update *update)
     show_coordinator(node);
     if (update->replaced) {
         controller_replaced(node);
-        node->n_lost = 0; /* the source of this state may have reached the lost nodes until now */
+        lost_forget_all(node); /* the source of this state may have reached the lost nodes until now */
     }
     givenup_replaced(node, update);
     alerts_in_sync(node);
-    node->executor.published = node->executor.known = false;
+    executor_state_lost(node);
     executor_publish(node);
     controller_want(node, "the members are in sync");
 }
@@ -178,39 +175,6 @@ static void unresponsive(struct node *node, const struct cib_update *update)
     node_replica_step(node, &expel);
 }
 
-static bool is_expelled(const struct node *node, cib_member member)
-{
-    for (size_t i = 0; i < node->n_expelled; i++)
-        if (node->expelled[i] == member)
-            return true;
-    return false;
-}
-
-static void drop_expelled(struct node *node)
-{
-    size_t kept = 0;
-
-    for (size_t i = 0; i < node->n_members; i++)
-        if (!is_expelled(node, cib_member_make(node->members[i].id, node->members[i].pid)))
-            node->members[kept++] = node->members[i];
-    node->n_members = kept;
-}
-
-/* A member that was cut off before learning of its expulsion returns as an ordinary member. */
-void node_keep_expelled(struct node *node, const cib_member *members, size_t count)
-{
-    size_t kept = 0;
-
-    for (size_t i = 0; i < node->n_expelled; i++)
-        for (size_t k = 0; k < count; k++)
-            if (members[k] == node->expelled[i]) {
-                node->expelled[kept++] = members[k];
-                break;
-            }
-    node->n_expelled = kept;
-    drop_expelled(node);
-}
-
 static void expelled(struct node *node, cib_member member)
 {
     uint32_t id = cib_member_node(member);
@@ -221,14 +185,12 @@ static void expelled(struct node *node, cib_member member)
         return;
     }
     node_log(node, LOG_ERR, "%s was expelled from the group", node_name(node, id));
-    hf_grow(&node->expelled, &node->expelled_capacity, node->n_expelled + 1, sizeof(*node->expelled));
-    node->expelled[node->n_expelled++] = member;
-    drop_expelled(node);
+    node_expel(node, member);
     controller_expelled(node, id);
-    node_quorum_changed(node);
+    quorum_changed(node);
 }
 
-static void perform_update(struct node *node, struct cib_update *update)
+void replication_update(struct node *node, struct cib_update *update)
 {
     struct hf_buf head = {0};
     const char *who = node_name(node, cib_member_node(update->member));
@@ -258,7 +220,7 @@ static void perform_update(struct node *node, struct cib_update *update)
         in_sync(node, update);
         break;
     case CIB_UPDATE_OUT_OF_SYNC:
-        node->executor.published = node->executor.known = false;
+        executor_state_lost(node);
         node->is_dc = false;
         controller_activate(node);
         break;
@@ -287,80 +249,4 @@ static void perform_update(struct node *node, struct cib_update *update)
         node_log(node, LOG_WARNING, "%s sent what cannot be understood: %s", who, update->text);
         break;
     }
-}
-
-static void replica_step_now(struct node *node, struct cib_event *event)
-{
-    struct cib_updates updates = {0};
-
-    event->now = node->now;
-    cib_replica_step(node->replica, event, &updates);
-    for (size_t i = 0; i < updates.count; i++)
-        perform_update(node, &updates.list[i]);
-    cib_updates_free(&updates);
-}
-
-static void replica_step_later(struct node *node, const struct cib_event *event)
-{
-    struct pending_event *pending = hf_calloc(1, sizeof(*pending) + event->length);
-
-    pending->event = *event;
-    if (event->length > 0)
-        memcpy(pending->bytes, event->bytes, event->length);
-    pending->event.bytes = pending->bytes;
-    *node->waiting_end = pending;
-    node->waiting_end = &pending->next;
-}
-
-/* Steps the replica.  Events that its updates cause are queued, so that they do not overtake later
- * updates. */
-void node_replica_step(struct node *node, struct cib_event *event)
-{
-    struct pending_event *pending;
-
-    if (node->stepping) {
-        replica_step_later(node, event);
-        return;
-    }
-    node->stepping = true;
-    replica_step_now(node, event);
-    while ((pending = node->waiting) != NULL) {
-        node->waiting = pending->next;
-        if (node->waiting == NULL)
-            node->waiting_end = &node->waiting;
-        replica_step_now(node, &pending->event);
-        free(pending);
-    }
-    node->stepping = false;
-}
-
-void node_status_update(struct node *node, struct hf_buf *update, uint64_t client)
-{
-    struct cib_event event = {
-        .type = CIB_EVENT_STATUS,
-        .bytes = update->data,
-        .length = update->length,
-        .client = client,
-        .lasting = (client & (TICKET_OWN | TICKET_RESULT)) != 0,
-    };
-
-    if (update->length > 0)
-        node_replica_step(node, &event);
-    hf_buf_free(update);
-}
-
-void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin)
-{
-    struct cib_event event = {
-        .type = CIB_EVENT_CHANGE,
-        .bytes = change,
-        .length = length,
-        .client = client,
-        .origin = origin,
-        .user = node->asker == NULL ? "root" : node->asker,
-        .time = node->wall,
-    };
-
-    measures_begin(&node->measures, client, node->now);
-    node_replica_step(node, &event);
 }

@@ -5,6 +5,24 @@
 #include "daemon/node/private.h"
 #include "lib/secret.h"
 
+/* What a client asked and the coordinator must answer. */
+struct question {
+    enum node_message_kind kind; /* NODE_MESSAGE_SETTLE, CONFIRM, SHOOT or MOVE */
+    uint64_t client;
+    int64_t deadline;
+    char *target; /* CONFIRM: the node that is said to be down; SHOOT: the one to fence; MOVE: the VIP */
+    char *place;  /* MOVE: the node that is to have it, "" for any */
+    int32_t action;
+    cib_member asked; /* the coordinator */
+};
+
+struct requests {
+    struct question *questions;
+    size_t n_questions, questions_capacity;
+    struct waiter *settles; /* the coordinator was asked for these: it is to hear that this node is done */
+    size_t n_settles, settles_capacity;
+};
+
 enum { SETTLE_DEFAULT_MS = 60000, CONFIRM_MS = 10000, FENCE_MS = 120000, PLACE_MS = 3000 };
 
 struct request {
@@ -84,10 +102,10 @@ static void query_node(struct node *node, uint64_t client)
     hf_buf_printf(&text, "\" quorate=\"%s\" joined=\"%s\" runner=\"%s\" leaving=\"%s\"",
                   cib_replica_quorate(node->replica) ? "true" : "false",
                   cib_replica_in_sync(node->replica) ? "true" : "false",
-                  node->executor.attached ? "true" : "false", node->leaving ? "true" : "false");
+                  executor_is_attached(node) ? "true" : "false", node->leaving ? "true" : "false");
     if (node->is_dc)
         hf_buf_printf(&text, " settled=\"%s\" transition=\"%d\"", node_settled(node) ? "true" : "false",
-                      node->transition);
+                      coordinator_last_transition(node));
     if (cib_replica_member_release(node->replica, dc, version))
         hf_buf_printf(&text, " dc-version=\"%s\"", version);
     hf_buf_puts(&text, " cluster=\"");
@@ -383,9 +401,10 @@ static void ask(struct node *node, struct question *question)
 /* What question points to is taken over. */
 static void add_question(struct node *node, const struct question *question, int64_t timeout)
 {
-    hf_grow(&node->questions, &node->questions_capacity, node->n_questions + 1, sizeof(*node->questions));
+    hf_grow(&node->requests->questions, &node->requests->questions_capacity, node->requests->n_questions + 1,
+            sizeof(*node->requests->questions));
 
-    struct question *added = &node->questions[node->n_questions++];
+    struct question *added = &node->requests->questions[node->requests->n_questions++];
 
     *added = *question;
     added->deadline = node->now + timeout;
@@ -394,9 +413,9 @@ static void add_question(struct node *node, const struct question *question, int
 
 static void drop_question(struct node *node, size_t i)
 {
-    free(node->questions[i].target);
-    free(node->questions[i].place);
-    node->questions[i] = node->questions[--node->n_questions];
+    free(node->requests->questions[i].target);
+    free(node->requests->questions[i].place);
+    node->requests->questions[i] = node->requests->questions[--node->requests->n_questions];
 }
 
 static struct hf_error *read_timeout(const xmlNode *request, int64_t otherwise, int64_t *timeout)
@@ -423,26 +442,27 @@ static void handle_settle(struct node *node, uint64_t client, const xmlNode *req
 
 void request_note_settle(struct node *node, uint32_t from, uint64_t ticket)
 {
-    hf_grow(&node->settles, &node->settles_capacity, node->n_settles + 1, sizeof(*node->settles));
-    node->settles[node->n_settles++] = (struct waiter){from, ticket};
+    hf_grow(&node->requests->settles, &node->requests->settles_capacity, node->requests->n_settles + 1,
+            sizeof(*node->requests->settles));
+    node->requests->settles[node->requests->n_settles++] = (struct waiter){from, ticket};
 }
 
 void request_catch_up(struct node *node)
 {
     cib_member dc = cib_replica_dc(node->replica);
 
-    if (node->n_settles == 0 || dc == 0 ||
+    if (node->requests->n_settles == 0 || dc == 0 ||
         (!node->is_dc && (!cib_replica_idle(node->replica) || started_searching(node))))
         return;
-    for (size_t i = 0; i < node->n_settles && !node->is_dc; i++) {
+    for (size_t i = 0; i < node->requests->n_settles && !node->is_dc; i++) {
         struct node_message message = {.kind = NODE_MESSAGE_CAUGHT_UP,
                                        .to = cib_member_node(dc),
-                                       .rc = (int32_t)node->settles[i].from,
-                                       .ticket = node->settles[i].ticket};
+                                       .rc = (int32_t)node->requests->settles[i].from,
+                                       .ticket = node->requests->settles[i].ticket};
 
         node_send(node, &message);
     }
-    node->n_settles = 0;
+    node->requests->n_settles = 0;
 }
 
 static void handle_confirm(struct node *node, uint64_t client, const xmlNode *request, const char *text,
@@ -470,13 +490,22 @@ static void handle_confirm(struct node *node, uint64_t client, const xmlNode *re
                      CONFIRM_MS);
 }
 
+static struct hf_error *accept_loss(struct node *node)
+{
+    if (!quorum_is_blind(node))
+        return copies_accept_loss(node);
+    quorum_accept_loss(node);
+    controller_want(node, "an operator accepts a loss");
+    return NULL;
+}
+
 static void handle_accept_loss(struct node *node, uint64_t client, const xmlNode *request, const char *text,
                                size_t length)
 {
     struct hf_error *error = access_node(node, "accept a loss on", node_name(node, node->self));
 
     if (error == NULL)
-        error = quorum_accept_loss(node);
+        error = accept_loss(node);
     node_reply(node, client, error, NULL, NULL);
 }
 
@@ -660,7 +689,7 @@ static void handle_ticket(struct node *node, uint64_t client, const xmlNode *req
 /* Fencing twice is a second reboot: a new coordinator is not asked to. */
 static void answer_unknown(struct node *node, size_t i)
 {
-    uint64_t client = node->questions[i].client;
+    uint64_t client = node->requests->questions[i].client;
 
     drop_question(node, i);
     node_reply(node, client,
@@ -673,8 +702,8 @@ void request_ask_again(struct node *node)
 {
     cib_member dc = cib_replica_dc(node->replica);
 
-    for (size_t i = node->n_questions; i-- > 0;) {
-        struct question *question = &node->questions[i];
+    for (size_t i = node->requests->n_questions; i-- > 0;) {
+        struct question *question = &node->requests->questions[i];
 
         if (question->kind != NODE_MESSAGE_SHOOT || is_fence_test(question) || question->asked == 0)
             ask(node, question);
@@ -685,11 +714,11 @@ void request_ask_again(struct node *node)
 
 void request_answered(struct node *node, const struct node_message *message)
 {
-    for (size_t i = 0; i < node->n_questions; i++) {
-        if (node->questions[i].client != message->ticket)
+    for (size_t i = 0; i < node->requests->n_questions; i++) {
+        if (node->requests->questions[i].client != message->ticket)
             continue;
 
-        bool tested = is_fence_test(&node->questions[i]);
+        bool tested = is_fence_test(&node->requests->questions[i]);
         const char *text = message->text;
 
         drop_question(node, i);
@@ -705,12 +734,12 @@ void request_answered(struct node *node, const struct node_message *message)
 
 void request_tick(struct node *node)
 {
-    for (size_t i = 0; i < node->n_questions;) {
-        uint64_t client = node->questions[i].client;
-        enum node_message_kind kind = node->questions[i].kind;
-        bool tested = is_fence_test(&node->questions[i]);
+    for (size_t i = 0; i < node->requests->n_questions;) {
+        uint64_t client = node->requests->questions[i].client;
+        enum node_message_kind kind = node->requests->questions[i].kind;
+        bool tested = is_fence_test(&node->requests->questions[i]);
 
-        if (node->questions[i].deadline > node->now) {
+        if (node->requests->questions[i].deadline > node->now) {
             i++;
             continue;
         }
@@ -732,18 +761,24 @@ int64_t request_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
 
-    for (size_t i = 0; i < node->n_questions; i++)
-        if (node->questions[i].deadline < deadline)
-            deadline = node->questions[i].deadline;
+    for (size_t i = 0; i < node->requests->n_questions; i++)
+        if (node->requests->questions[i].deadline < deadline)
+            deadline = node->requests->questions[i].deadline;
     return deadline;
+}
+
+void request_init(struct node *node)
+{
+    node->requests = hf_calloc(1, sizeof(*node->requests));
 }
 
 void request_free(struct node *node)
 {
-    while (node->n_questions > 0)
+    while (node->requests->n_questions > 0)
         drop_question(node, 0);
-    free(node->questions);
-    free(node->settles);
+    free(node->requests->questions);
+    free(node->requests->settles);
+    free(node->requests);
 }
 
 /* --- the table --- */

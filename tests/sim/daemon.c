@@ -8,7 +8,7 @@
 #include "daemon/node/alert/alert.h"
 #include "daemon/node/base/message.h"
 #include "daemon/node/coordinator/planner.h"
-#include "daemon/node/private.h"
+#include "daemon/node/quorum/quorum.h"
 #include "proto/runner/client.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "daemon/node/private.h"
+#include "daemon/node/base/base.h"
 #include "daemon/node/coordinator/rename.h"
 
 static void change(struct cib_document *document, const char *text)

@@ -7,7 +7,9 @@
  * An update may repeat old information, because a joining daemon publishes its whole status.  A hash table
  * remembers the reported events.  At worst, a collision causes a duplicate alert. */
 #include "daemon/node/alert/alert.h"
-#include "daemon/node/private.h"
+#include "daemon/node/alert/alert_watch.h"
+#include "daemon/node/local/local.h"
+#include "daemon/sched/sched.h"
 #include "daemon/sched/history.h"
 #include "lib/balancer.h"
 

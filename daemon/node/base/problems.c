@@ -4,7 +4,7 @@
  * even when this node is gone.  Members of older versions replicate it unchanged. */
 #include <string.h>
 
-#include "daemon/node/private.h"
+#include "daemon/node/base/base.h"
 
 struct trouble {
     struct trouble *next;
@@ -93,7 +93,7 @@ void troubles_publish(struct node *node)
     struct hf_buf update = {0};
     char id[12];
 
-    if (!node->troubles->compare || !node->executor.published || !cib_replica_in_sync(node->replica))
+    if (!node->troubles->compare || !cib_replica_in_sync(node->replica))
         return;
 
     const xmlNode *state =
@@ -101,7 +101,7 @@ void troubles_publish(struct node *node)
 
     for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next) {
         HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s", trouble->name);
-        const xmlNode *pair = executor_attribute(hf_xml_child(state, "transient_attributes"), name);
+        const xmlNode *pair = node_nvpair(hf_xml_child(state, "transient_attributes"), name);
         const char *had = hf_xml_get(pair, "value");
 
         if (trouble->text == NULL ? had != NULL : had == NULL || strcmp(had, trouble->text) != 0)

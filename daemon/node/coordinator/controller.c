@@ -5,7 +5,7 @@
  * carried out (dispatch.c), results come in through the status (results.c); whatever was not foreseen by the
  * graph in hand ends its walk and asks for the next run.  Nothing of this is kept elsewhere: a new
  * coordinator starts from the CIB. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 enum {
     GAP_MS = 30,            /* between two runs, so that a burst of changes costs one */
@@ -13,32 +13,6 @@ enum {
     EACH_MS = 20,           /* longer for each further operation: its result would outdate the next plan */
     UNKNOWN_MS = 10 * 1000, /* and so long if the CIB does not say so */
 };
-
-void controller_want(struct node *node, const char *why)
-{
-    struct controller *controller = node->controller;
-
-    if (controller == NULL)
-        return;
-    controller->outdated = true;
-    controller->not_before = 0; /* what happened need not wait for a fencing that failed */
-    if (!controller->wanted) {
-        controller->wanted = true;
-        free(controller->why);
-        controller->why = hf_strdup(why);
-    }
-    if (controller->walk != NULL) {
-        struct transition_event event = {
-            .type = TRANSITION_ABORT,
-            .now = node->now,
-            .priority = TRANSITION_INFINITY,
-            .then = TRANSITION_RESTART,
-            .reason = why,
-        };
-
-        controller_walk(node, &event);
-    }
-}
 
 void controller_activate(struct node *node)
 {
@@ -50,61 +24,6 @@ void controller_activate(struct node *node)
         members_note_joiners(node);
         fencing_take_over(node);
         controller_want(node, "a new coordinator");
-    }
-}
-
-/* The same plan for the same CIB would only fail in the same way, many times a second.  Of what was taken
- * over it is not known whether it was begun with what is configured. */
-static bool must_run_again(const struct controller *controller, enum transition_then then)
-{
-    return controller->n_adopted > 0 ||
-           (then == TRANSITION_RESTART && controller->acted && !controller->gave_up);
-}
-
-static void ended(struct node *node, const struct transition_update *update)
-{
-    struct controller *controller = node->controller;
-    struct transition_counts counts = transition_counts(controller->walk);
-
-    node_log(node, LOG_NOTICE, "transition %d: %d of %d actions done, %d failed%s%s", node->transition,
-             counts.confirmed, counts.total, counts.failed,
-             update->reason != NULL ? ", given up because " : "",
-             update->reason != NULL ? update->reason : "");
-    if (must_run_again(controller, update->then))
-        controller->wanted = true;
-    else if (recovery_tried(controller->recovery))
-        controller_want(node, "what had failed was tried again");
-    transition_free(controller->walk);
-    controller->walk = NULL;
-}
-
-/* Steps the walk and does what it says.  Doing may end an action at once, which comes back here: the walk is
- * therefore only ended when the outermost step is through. */
-void controller_walk(struct node *node, const struct transition_event *event)
-{
-    struct controller *controller = node->controller;
-    struct transition_update update = transition_step(controller->walk, event);
-    int count = update.n_dispatch;
-    HF_CLEANUP(hf_freep)
-    const struct graph_action **dispatch =
-        hf_memdup(update.dispatch, (size_t)count * sizeof(*update.dispatch));
-
-    for (int i = 0; i < update.n_failed; i++)
-        node_log(node, LOG_WARNING, "%s on %s failed", update.failed[i]->op.key,
-                 update.failed[i]->node_name == NULL ? "no node" : update.failed[i]->node_name);
-    controller->depth++;
-    for (int i = 0; i < count; i++)
-        dispatch_action(node, dispatch[i]);
-    controller->depth--;
-    if (update.ended)
-        controller->over = true;
-    if (controller->depth == 0 && controller->over) {
-        struct transition_event last = {.type = TRANSITION_TICK, .now = node->now};
-
-        update = transition_step(controller->walk, &last);
-        controller->over = false;
-        if (update.ended)
-            ended(node, &update);
     }
 }
 
@@ -136,7 +55,8 @@ static void leave_behind(struct node *node)
     struct transition_counts counts;
 
     if (controller->walk == NULL || transition_then(controller->walk) != TRANSITION_RESTART ||
-        (!controller->wanted && (controller->gave_up || !must_run_again(controller, TRANSITION_RESTART))))
+        (!controller->wanted &&
+         (controller->gave_up || !controller_must_run_again(controller, TRANSITION_RESTART))))
         return;
     if (controller->stale_since == 0)
         controller->stale_since = node->now;
@@ -146,7 +66,7 @@ static void leave_behind(struct node *node)
     counts = transition_counts(controller->walk);
     node_log(node, LOG_NOTICE,
              "transition %d: %d of %d actions done, %d are under way: the others need not wait",
-             node->transition, counts.confirmed, counts.total, counts.executing);
+             node->coordinator->transition, counts.confirmed, counts.total, counts.executing);
     transition_free(controller->walk);
     controller->walk = NULL;
     controller->wanted = true;
@@ -231,7 +151,7 @@ void controller_run(struct node *node)
 }
 
 /* The earlier of deadline and at, if that is still to come. */
-int64_t controller_earliest(int64_t deadline, int64_t at, int64_t now)
+static int64_t controller_earliest(int64_t deadline, int64_t at, int64_t now)
 {
     return at > now && at < deadline ? at : deadline;
 }
@@ -251,14 +171,14 @@ int64_t controller_deadline(const struct node *node)
                 controller->stale_since + UNKNOWN_MS, node->now);
     } else if (controller->wanted && !controller->planning && !members_awaited(node))
         deadline = next_run(controller);
-    for (size_t i = 0; i < node->absences.n_away; i++)
-        deadline =
-            controller_earliest(controller_earliest(deadline, node->absences.away[i].awaited, node->now),
-                                node->absences.away[i].deadline, node->now);
+    for (size_t i = 0; i < node->coordinator->absences.n_away; i++)
+        deadline = controller_earliest(
+            controller_earliest(deadline, node->coordinator->absences.away[i].awaited, node->now),
+            node->coordinator->absences.away[i].deadline, node->now);
     deadline = controller_earliest(deadline, controller->join_by, node->now);
     deadline = controller_earliest(deadline, controller->joiners_by, node->now);
-    deadline = controller_earliest(deadline, node->absences.takeover_at, node->now);
-    deadline = controller_earliest(deadline, vip_moving_until(node), node->now);
+    deadline = controller_earliest(deadline, drain_until(node), node->now);
+    deadline = controller_earliest(deadline, vip_failover_until(node), node->now);
     if (quorum_grace(node) < deadline)
         deadline = quorum_grace(node);
     if (recovery_deadline(controller->recovery) < deadline && controller_idle(node))

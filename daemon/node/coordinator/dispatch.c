@@ -1,5 +1,5 @@
 /* dispatch.c - sends each action of a transition to the node or module that performs it. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 enum {
     FENCE_RETRY_MS = 2000,
@@ -112,7 +112,7 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         hf_parse_int64(id, &to);
     if (action->kind == GRAPH_FENCE) {
         controller->acted = true;
-        fencing_request(node, action, (uint64_t)node->transition << 32 | (uint32_t)action->id);
+        fencing_request(node, action, (uint64_t)node->coordinator->transition << 32 | (uint32_t)action->id);
         return;
     }
     if (!node_is_member(node, (uint32_t)to)) {
@@ -156,7 +156,7 @@ void controller_fenced(struct node *node, uint64_t request, bool done, int failu
         return;
     if (!done)
         controller->not_before = node->now + FENCE_RETRY_MS;
-    if (controller->walk == NULL || (request >> 32) != (uint32_t)node->transition ||
+    if (controller->walk == NULL || (request >> 32) != (uint32_t)node->coordinator->transition ||
         transition_state(controller->walk, event.action) != TRANSITION_EXECUTING)
         return;
     if (!done && too_many(node, failures)) {
@@ -185,7 +185,7 @@ void controller_confirm(struct node *node, uint32_t from, const struct node_mess
         node_send(node, &refusal);
         return;
     }
-    node->confirming = (struct waiter){from, message->ticket};
+    node->coordinator->confirming = (struct waiter){from, message->ticket};
     fencing_confirm(node, message->text);
 }
 

@@ -2,9 +2,9 @@
  *
  * One test runs at a time, and an operator's test precedes a scheduled one.  Its agents are called as for
  * real fencing, so members of version 0.1.0 can run them too.  Real fencing cancels a test, because many
- * devices accept only one session.  A failure is published as a problem of the coordinator (problems.c), under
- * the name of the affected node. */
-#include "daemon/node/private.h"
+ * devices accept only one session.  A failure is published as a problem of the coordinator (problems.c),
+ * under the name of the affected node. */
+#include "daemon/node/coordinator/private.h"
 #include "fence/test.h"
 
 enum {
@@ -73,7 +73,7 @@ static void no_later(int64_t *when, int64_t at)
 /* Answers all requests for this subject, or all requests if it is NULL. */
 static void answer(struct node *node, const char *subject, enum hf_error_kind kind, const char *text)
 {
-    for (struct wish **at = &node->fence_tests->wishes; *at != NULL;) {
+    for (struct wish **at = &node->coordinator->fence_tests->wishes; *at != NULL;) {
         if (subject != NULL && strcmp((*at)->subject, subject) != 0) {
             at = &(*at)->next;
             continue;
@@ -90,7 +90,7 @@ static void answer(struct node *node, const char *subject, enum hf_error_kind ki
 /* The cancelled test stays requested or due. */
 static void cancel(struct node *node)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
     struct fence_update order;
 
     while (tests->test != NULL && fence_test_cancel(tests->test, &order))
@@ -103,7 +103,7 @@ static void cancel(struct node *node)
 /* Schedules a test if the fencing configuration has changed. */
 static void look(struct node *node)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
     HF_CLEANUP(hf_freep) char *before = hf_buf_take(&tests->described);
     struct fence_config *config;
 
@@ -133,7 +133,7 @@ static struct fence_test_node describe_node(struct node *node, uint32_t id)
 
 static void begin(struct node *node, const char *subject)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
     size_t count;
     const cib_member *senior = cib_replica_members(node->replica, &count);
     HF_CLEANUP(hf_freep) struct fence_test_node *nodes = hf_calloc(1 + count + node->n_names, sizeof(*nodes));
@@ -164,7 +164,7 @@ static void begin(struct node *node, const char *subject)
 
 static void add_notes(const struct node *node, xmlNode *report)
 {
-    HF_CLEANUP(hf_freep) char *problems = hf_strdup(hf_buf_text(&node->fence_tests->problems));
+    HF_CLEANUP(hf_freep) char *problems = hf_strdup(hf_buf_text(&node->coordinator->fence_tests->problems));
 
     for (char *rest = problems; rest != NULL && *rest != '\0';)
         hf_xml_set(hf_xml_add(report, "note"), "text", strsep(&rest, "\n"));
@@ -178,7 +178,7 @@ static void add_notes(const struct node *node, xmlNode *report)
 
 static void publish(struct node *node, const xmlNode *report)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
     bool passed = strcmp(hf_xml_get_or(report, "passed", ""), "true") == 0;
 
     if (hf_xml_get(hf_xml_child(report, "node"), "fenceable") == NULL) {
@@ -206,14 +206,15 @@ static void publish(struct node *node, const xmlNode *report)
 
 static void finish(struct node *node)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
     HF_CLEANUP(hf_xml_node_freep) xmlNode *report = fence_test_report(tests->test);
     HF_CLEANUP(hf_freep) char *text = NULL;
 
     fence_test_free(HF_STEAL(tests->test));
     if (tests->watched)
         publish(node, report);
-    troubles_publish(node); /* before the answer, so that the operator's next `status' agrees with it */
+    if (executor_is_published(node))
+        troubles_publish(node); /* before the answer, so that the operator's next `status' agrees with it */
     add_notes(node, report);
     hf_xml_setf(report, "ms", "%" PRId64, node->now - tests->began);
     text = hf_xml_text(report, false);
@@ -224,7 +225,7 @@ static void finish(struct node *node)
 
 void fence_tests_asked(struct node *node, uint32_t from, const struct node_message *message)
 {
-    struct wish **at = &node->fence_tests->wishes;
+    struct wish **at = &node->coordinator->fence_tests->wishes;
 
     if (*at == NULL)
         cancel(node); /* the running test may predate the operator's repair */
@@ -233,24 +234,24 @@ void fence_tests_asked(struct node *node, uint32_t from, const struct node_messa
             return;
     *at = hf_calloc(1, sizeof(**at));
     **at = (struct wish){.waiter = {from, message->ticket}, .subject = hf_strdup(message->text)};
-    node->fence_tests->look_at = node->now;
+    node->coordinator->fence_tests->look_at = node->now;
 }
 
 void fence_tests_configured(struct node *node)
 {
-    no_later(&node->fence_tests->look_at, node->now + AFTER_CHANGE_MS);
+    no_later(&node->coordinator->fence_tests->look_at, node->now + AFTER_CHANGE_MS);
 }
 
 void fence_tests_take_over(struct node *node)
 {
     cancel(node);
     fence_tests_configured(node);
-    no_later(&node->fence_tests->due, node->now + AFTER_MEMBERS_MS);
+    no_later(&node->coordinator->fence_tests->due, node->now + AFTER_MEMBERS_MS);
 }
 
 void fence_tests_yield(struct node *node)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
 
     cancel(node);
     answer(node, NULL, HF_REFUSED, "a node is being fenced, which goes first: see 'holdfast fence history'");
@@ -260,15 +261,15 @@ void fence_tests_yield(struct node *node)
 
 bool fence_tests_result(struct node *node, const struct fence_event *result)
 {
-    if (node->fence_tests->test != NULL)
-        fence_test_result(node->fence_tests->test, result);
+    if (node->coordinator->fence_tests->test != NULL)
+        fence_test_result(node->coordinator->fence_tests->test, result);
     return (result->run & TEST_RUN) != 0;
 }
 
 /* Requests are repeated once there is a coordinator again.  Another coordinator runs its own tests. */
 static void stand_down(struct node *node)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
 
     cancel(node);
     while (tests->wishes != NULL)
@@ -283,7 +284,7 @@ static void stand_down(struct node *node)
 /* When the next test begins.  A partition without quorum leaves the devices to the one that may fence. */
 static int64_t next_test(const struct node *node)
 {
-    const struct fence_tests *tests = node->fence_tests;
+    const struct fence_tests *tests = node->coordinator->fence_tests;
 
     if (tests->wishes != NULL)
         return node->now;
@@ -292,7 +293,7 @@ static int64_t next_test(const struct node *node)
 
 void fence_tests_settle(struct node *node)
 {
-    struct fence_tests *tests = node->fence_tests;
+    struct fence_tests *tests = node->coordinator->fence_tests;
     struct fence_update order;
 
     if (node->controller == NULL) {
@@ -301,7 +302,7 @@ void fence_tests_settle(struct node *node)
     }
     if (tests->look_at <= node->now)
         look(node);
-    if (fencing_is_busy(node->fencing) || node->n_foreign > 0)
+    if (fencing_is_busy(node->coordinator->fencing) || node->coordinator->n_foreign > 0)
         fence_tests_yield(node);
     if (tests->test == NULL && next_test(node) <= node->now)
         begin(node, tests->wishes != NULL ? tests->wishes->subject : "");
@@ -315,7 +316,7 @@ void fence_tests_settle(struct node *node)
 
 int64_t fence_tests_deadline(const struct node *node)
 {
-    const struct fence_tests *tests = node->fence_tests;
+    const struct fence_tests *tests = node->coordinator->fence_tests;
     int64_t deadline = tests->look_at;
 
     if (node->controller == NULL)

@@ -4,7 +4,7 @@
  * The machine lives on the coordinator.  An agent runs where the machine says, which may be another member:
  * its order and result then travel as messages.  A node that was fenced is dead until it joins again: its
  * history and transient attributes go, and it is expected to be down. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 static void perform(struct node *node, const struct fence_updates *updates);
 static void put_record(struct node *node, const struct fence_record *record);
@@ -22,9 +22,9 @@ static void step(struct node *node, struct fence_event *event)
     if (event->type == FENCE_REQUEST)
         event->reset_ms = selffence_reset_ms(node, node_id_by_name(node, or_empty(event->target)));
 
-    struct fence_updates updates = fencing_step(node->fencing, event);
+    struct fence_updates updates = fencing_step(node->coordinator->fencing, event);
 
-    if (fencing_is_busy(node->fencing))
+    if (fencing_is_busy(node->coordinator->fencing))
         fence_tests_yield(node);
     perform(node, &updates);
     fence_updates_free(&updates);
@@ -58,7 +58,7 @@ static bool set_applies(void *context, const xmlNode *set)
     struct node *node = rules->node;
     struct sched_input input = {.now = node->wall, .utc_offset = node->utc_offset, .status_only = true};
 
-    node->fencing_ruled = true;
+    node->coordinator->fencing_ruled = true;
     if (rules->run == NULL)
         hf_error_free(sched_run(node_cib(node)->doc, &input, &rules->run));
     return rules->run != NULL && sched_set_applies(rules->run, set, node_name(node, node->self));
@@ -83,14 +83,14 @@ static void tell_right(struct node *node)
 
 void fencing_settle(struct node *node)
 {
-    for (size_t i = 0; i < node->n_foreign; i++) {
-        struct foreign_run *run = &node->foreign[i];
+    for (size_t i = 0; i < node->coordinator->n_foreign; i++) {
+        struct foreign_run *run = &node->coordinator->foreign[i];
         bool member = node_is_member(node, node_id_by_name(node, run->target));
 
         run->rejoined = run->rejoined || (run->left && member);
         run->left = run->left || !member;
     }
-    if (!fencing_is_busy(node->fencing))
+    if (!fencing_is_busy(node->coordinator->fencing))
         return;
     tell_right(node);
     tell_members(node);
@@ -101,12 +101,12 @@ void fencing_refresh(struct node *node)
     struct fence_event configure = {.type = FENCE_CONFIGURE};
     struct hf_buf problems = {0};
 
-    if (node->fencing_configured && !node->fencing_ruled) {
+    if (node->coordinator->fencing_configured && !node->coordinator->fencing_ruled) {
         tell_right(node);
         return;
     }
-    node->fencing_configured = true;
-    node->fencing_ruled = false;
+    node->coordinator->fencing_configured = true;
+    node->coordinator->fencing_ruled = false;
     configure.config = fencing_read_config(node, &problems);
     if (problems.length > 0)
         node_log(node, LOG_WARNING, "fencing: %s", hf_buf_text(&problems));
@@ -147,8 +147,9 @@ static void begin_request(struct node *node, const struct held_request *request)
 /* Whether an agent runs here that will decide about the target, for a coordinator that is gone. */
 static bool is_under_way(const struct node *node, const char *target)
 {
-    for (size_t i = 0; i < node->n_foreign; i++)
-        if (strcmp(node->foreign[i].target, target) == 0 && !node_is_member(node, node->foreign[i].requester))
+    for (size_t i = 0; i < node->coordinator->n_foreign; i++)
+        if (strcmp(node->coordinator->foreign[i].target, target) == 0 &&
+            !node_is_member(node, node->coordinator->foreign[i].requester))
             return true;
     return false;
 }
@@ -180,20 +181,23 @@ void fencing_shoot(struct node *node, uint32_t from, const struct node_message *
 {
     HF_CLEANUP(hf_freep) char *origin = hf_asprintf("operator on %s", node_name(node, from));
     struct fence_event event = {.type = FENCE_REQUEST,
-                                .request = OPERATOR | ++node->shots,
+                                .request = OPERATOR | ++node->coordinator->shots,
                                 .target = message->text,
                                 .action = (enum fence_action)message->rc,
                                 .origin = origin};
 
-    hf_grow(&node->shooters, &node->shooters_capacity, node->n_shooters + 1, sizeof(*node->shooters));
-    node->shooters[node->n_shooters++] = (struct shooter){event.request, {from, message->ticket}};
+    hf_grow(&node->coordinator->shooters, &node->coordinator->shooters_capacity,
+            node->coordinator->n_shooters + 1, sizeof(*node->coordinator->shooters));
+    node->coordinator->shooters[node->coordinator->n_shooters++] =
+        (struct shooter){event.request, {from, message->ticket}};
     fencing_refresh(node);
     step(node, &event);
 }
 
 void fencing_confirm(struct node *node, const char *target)
 {
-    HF_CLEANUP(hf_freep) char *origin = hf_asprintf("operator on %s", node_name(node, node->confirming.from));
+    HF_CLEANUP(hf_freep)
+    char *origin = hf_asprintf("operator on %s", node_name(node, node->coordinator->confirming.from));
     struct fence_event event = {.type = FENCE_CONFIRM, .target = target, .origin = origin};
 
     fencing_refresh(node);
@@ -206,8 +210,9 @@ static void add_foreign(struct node *node, uint32_t requester, const struct node
 {
     if (requester == node->self || !order->fencing.decides)
         return;
-    hf_grow(&node->foreign, &node->foreign_capacity, node->n_foreign + 1, sizeof(*node->foreign));
-    node->foreign[node->n_foreign++] = (struct foreign_run){
+    hf_grow(&node->coordinator->foreign, &node->coordinator->foreign_capacity,
+            node->coordinator->n_foreign + 1, sizeof(*node->coordinator->foreign));
+    node->coordinator->foreign[node->coordinator->n_foreign++] = (struct foreign_run){
         .requester = requester,
         .ticket = order->ticket,
         .target = hf_strdup(order->fencing.target),
@@ -219,11 +224,12 @@ static void add_foreign(struct node *node, uint32_t requester, const struct node
 /* Takes one out of the list; false if there is none. */
 static bool take_foreign(struct node *node, uint32_t requester, uint64_t ticket, struct foreign_run *run)
 {
-    for (size_t i = 0; i < node->n_foreign; i++) {
-        if (node->foreign[i].requester != requester || node->foreign[i].ticket != ticket)
+    for (size_t i = 0; i < node->coordinator->n_foreign; i++) {
+        if (node->coordinator->foreign[i].requester != requester ||
+            node->coordinator->foreign[i].ticket != ticket)
             continue;
-        *run = node->foreign[i];
-        node->foreign[i] = node->foreign[--node->n_foreign];
+        *run = node->coordinator->foreign[i];
+        node->coordinator->foreign[i] = node->coordinator->foreign[--node->coordinator->n_foreign];
         return true;
     }
     return false;
@@ -270,7 +276,7 @@ static void settle_foreign(struct node *node, const struct node_fence_result *re
     if (strcmp(run.target, requester) == 0 || !node_is_member(node, result->requester)) {
         HF_CLEANUP(hf_freep) char *origin = hf_asprintf("%s, which was lost", requester);
         struct fence_record record = {
-            .id = FOREIGN + ++node->shots,
+            .id = FOREIGN + ++node->coordinator->shots,
             .target = run.target,
             .action = run.action,
             .origin = origin,
@@ -445,7 +451,7 @@ static void mark_fenced(struct node *node, const char *target, enum fence_action
         cib_status_set_attribute(&update, id, "#node-unfenced", when);
     } else {
         node_send(node, &hint);
-        controller_drop_transient(node, id, &update);
+        lost_drop_attributes(node, id, &update);
         cib_status_set_node(&update, id, "in_ccm", "false");
         cib_status_set_node(&update, id, "crmd", "offline");
         cib_status_set_node(&update, id, "join", "down");
@@ -463,12 +469,12 @@ static void answer_shooter(struct node *node, const struct fence_update *update)
         .text = (char *)or_empty(update->reason),
     };
 
-    for (size_t i = 0; i < node->n_shooters; i++) {
-        if (node->shooters[i].request != update->request)
+    for (size_t i = 0; i < node->coordinator->n_shooters; i++) {
+        if (node->coordinator->shooters[i].request != update->request)
             continue;
-        message.to = node->shooters[i].waiter.from;
-        message.ticket = node->shooters[i].waiter.ticket;
-        node->shooters[i] = node->shooters[--node->n_shooters];
+        message.to = node->coordinator->shooters[i].waiter.from;
+        message.ticket = node->coordinator->shooters[i].waiter.ticket;
+        node->coordinator->shooters[i] = node->coordinator->shooters[--node->coordinator->n_shooters];
         node_send(node, &message);
         return;
     }
@@ -483,15 +489,16 @@ static void verdict(struct node *node, const struct fence_update *update)
     if ((update->request & OPERATOR) != 0)
         answer_shooter(node, update);
     else
-        controller_fenced(node, update->request, counts, fencing_failures(node->fencing, update->target));
+        controller_fenced(node, update->request, counts,
+                          fencing_failures(node->coordinator->fencing, update->target));
 }
 
 static void answer(struct node *node, const struct fence_update *update)
 {
     struct node_message message = {
         .kind = NODE_MESSAGE_SETTLED,
-        .to = node->confirming.from,
-        .ticket = node->confirming.ticket,
+        .to = node->coordinator->confirming.from,
+        .ticket = node->coordinator->confirming.ticket,
         .rc = update->done ? HF_OK : HF_REFUSED,
         .text = (char *)or_empty(update->reason),
     };
@@ -551,8 +558,9 @@ static struct fencing_record *begin_record(struct node *node, const struct fence
     const xmlNode *before = failed_before(node, record);
     struct fencing_record *known;
 
-    hf_grow(&node->records, &node->records_capacity, node->n_records + 1, sizeof(*node->records));
-    known = &node->records[node->n_records++];
+    hf_grow(&node->coordinator->records, &node->coordinator->records_capacity,
+            node->coordinator->n_records + 1, sizeof(*node->coordinator->records));
+    known = &node->coordinator->records[node->coordinator->n_records++];
     *known = (struct fencing_record){.number = record->id, .boot = quorum_boot_of(node, record->target)};
     if (before != NULL) {
         known->id = hf_strdup(hf_xml_get_or(before, "id", ""));
@@ -566,9 +574,9 @@ static struct fencing_record *begin_record(struct node *node, const struct fence
 
 static struct fencing_record *find_record(struct node *node, uint64_t number)
 {
-    for (size_t i = 0; i < node->n_records; i++)
-        if (node->records[i].number == number)
-            return &node->records[i];
+    for (size_t i = 0; i < node->coordinator->n_records; i++)
+        if (node->coordinator->records[i].number == number)
+            return &node->coordinator->records[i];
     return NULL;
 }
 
@@ -612,10 +620,10 @@ static void put_record(struct node *node, const struct fence_record *record)
     /* A device that unfences cuts storage off, and a watchdog spares a node that has stopped its resources. */
     if (record->outcome == FENCE_SUCCESS && record->action != FENCE_ON &&
         strcmp(or_empty(record->device), FENCE_WATCHDOG) != 0 &&
-        !fencing_unfences(node->fencing, record->target))
+        !fencing_unfences(node->coordinator->fencing, record->target))
         quorum_revoke(node, record->target, &known->boot);
     free(known->id);
-    *known = node->records[--node->n_records];
+    *known = node->coordinator->records[--node->coordinator->n_records];
 }
 
 void fencing_take_over(struct node *node)
@@ -660,23 +668,33 @@ static void perform(struct node *node, const struct fence_updates *updates)
     }
 }
 
+void fencing_reconfigure(struct node *node)
+{
+    node->coordinator->fencing_configured = false;
+}
+
+int64_t fencing_next_tick(const struct node *node)
+{
+    return fencing_deadline(node->coordinator->fencing);
+}
+
 void fencing_tick(struct node *node)
 {
     struct fence_event event = {.type = FENCE_TICK};
 
-    if (fencing_deadline(node->fencing) <= node->now)
+    if (fencing_deadline(node->coordinator->fencing) <= node->now)
         step(node, &event);
 }
 
 void fencing_end(struct node *node)
 {
-    fence_tests_free(node->fence_tests);
-    fencing_free(node->fencing);
-    for (size_t i = 0; i < node->n_records; i++)
-        free(node->records[i].id);
-    free(node->records);
-    free(node->shooters);
-    for (size_t i = 0; i < node->n_foreign; i++)
-        foreign_clear(&node->foreign[i]);
-    free(node->foreign);
+    fence_tests_free(node->coordinator->fence_tests);
+    fencing_free(node->coordinator->fencing);
+    for (size_t i = 0; i < node->coordinator->n_records; i++)
+        free(node->coordinator->records[i].id);
+    free(node->coordinator->records);
+    free(node->coordinator->shooters);
+    for (size_t i = 0; i < node->coordinator->n_foreign; i++)
+        foreign_clear(&node->coordinator->foreign[i]);
+    free(node->coordinator->foreign);
 }

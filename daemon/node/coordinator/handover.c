@@ -4,7 +4,7 @@
  * running a thousand agents takes a minute.  If many demotions are queued on a node, the first agent
  * therefore performs the others too, and the cluster catches up as after a fast move (vip.c).  This is
  * disabled while a member runs version 0.1.0, whose guard may wait for the promotion. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 /* An agent with notify=true would get SUCCESSOR_PARAM anyway. */
 #define SUCCESSOR_PARAM "CRM_meta_notify_promote_uname"

@@ -3,52 +3,53 @@
  * Each member times the loss with its own monotonic clock, so a new coordinator need not restart the wait.
  * The node's state in the CIB also records it, for `status'.  The scheduler decides which resources start
  * elsewhere, and when (daemon/sched/takeover.c). */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 #include "daemon/sched/history.h"
-
-enum { DECIDE_MS = 1000 }; /* time for a partition without quorum to begin stopping resources */
-
-/* In a partial partition, corosync spends several rounds trying to keep all nodes.  The excluded node learns
- * the outcome long after the others. */
-enum { PARTIAL_ROUNDS = 3 };
-
-static int64_t lost_notice_ms(const struct node *node)
-{
-    return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
-}
-
-int64_t lost_reaction_ms(const struct node *node)
-{
-    return lost_notice_ms(node) + 2 * (int64_t)node->lock.lease_ms + DECIDE_MS;
-}
 
 void lost_note(struct node *node, uint32_t id)
 {
     lost_forget(node, id);
-    hf_grow(&node->lost, &node->lost_capacity, node->n_lost + 1, sizeof(*node->lost));
-    node->lost[node->n_lost++] = (struct lost_machine){.id = id, .since = node->now};
+    hf_grow(&node->coordinator->lost, &node->coordinator->lost_capacity, node->coordinator->n_lost + 1,
+            sizeof(*node->coordinator->lost));
+    node->coordinator->lost[node->coordinator->n_lost++] =
+        (struct lost_machine){.id = id, .since = node->now};
 }
 
 void lost_forget(struct node *node, uint32_t id)
 {
-    for (size_t i = node->n_lost; i-- > 0;)
-        if (node->lost[i].id == id)
-            node->lost[i] = node->lost[--node->n_lost];
+    for (size_t i = node->coordinator->n_lost; i-- > 0;)
+        if (node->coordinator->lost[i].id == id)
+            node->coordinator->lost[i] = node->coordinator->lost[--node->coordinator->n_lost];
+}
+
+void lost_forget_all(struct node *node)
+{
+    node->coordinator->n_lost = 0;
 }
 
 /* A machine that was lost before this daemon started counts as lost from now. */
 static int64_t lost_since(struct node *node, uint32_t id)
 {
-    for (size_t i = 0; i < node->n_lost; i++)
-        if (node->lost[i].id == id)
-            return node->lost[i].since;
+    for (size_t i = 0; i < node->coordinator->n_lost; i++)
+        if (node->coordinator->lost[i].id == id)
+            return node->coordinator->lost[i].since;
     lost_note(node, id);
     return node->now;
 }
 
+void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *update)
+{
+    const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
+
+    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
+        HF_XML_EACH (pair, set, "nvpair")
+            cib_status_set_attribute(update, id, hf_xml_get_or(pair, "name", ""), NULL);
+    }
+}
+
 static bool is_waited_for(const struct node *node)
 {
-    return !node_fencing_enabled(node) && !node->lock.drains;
+    return !node_fencing_enabled(node) && !quorum_own_lock(node)->drains;
 }
 
 /* words is the text after the times (history.h). */
@@ -61,14 +62,14 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, c
 
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
     text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
-                       node->wall - (node->now - lost_since(node, number)) / 1000, lost_reaction_ms(node),
+                       node->wall - (node->now - lost_since(node, number)) / 1000, drain_reaction_ms(node),
                        watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
 }
 
 void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
-    if (is_waited_for(node) && !members_left_well(node, number))
+    if (is_waited_for(node) && !node_left_cleanly(node, number))
         put_mark(node, number, state, "", update);
 }
 
@@ -76,7 +77,7 @@ void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct 
  * left or been fenced is out of date, so it must be waited for or fenced again. */
 static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
-    if (executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
+    if (node_nvpair(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
         return;
     cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
     if (is_waited_for(node))
@@ -85,7 +86,7 @@ static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, 
 
 static bool is_marked(const xmlNode *state, const char *word)
 {
-    const xmlNode *mark = executor_attribute(hf_xml_child(state, "transient_attributes"), HISTORY_LOST);
+    const xmlNode *mark = node_nvpair(hf_xml_child(state, "transient_attributes"), HISTORY_LOST);
 
     return strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0 &&
            strstr(hf_xml_get_or(mark, "value", ""), word) != NULL;
@@ -105,7 +106,7 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
 
     if (node_is_member(node, peer->id) || node_fencing_enabled(node))
         return;
-    if (!peers_has(node, peer->id) && !(node->lost_outdated && node->n_names == 2))
+    if (!peers_has(node, peer->id) && !(copies_others_decided(node) && node->n_names == 2))
         return; /* with two nodes, only the other one can have held the lock */
     if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
         return;
@@ -132,7 +133,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
             lost_note(node, number);
             put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
         }
-        if (state != NULL && node->lost_outdated)
+        if (state != NULL && copies_others_decided(node))
             mark_anew(node, number, state, update);
         if (state != NULL || !is_waited_for(node))
             continue;
@@ -142,7 +143,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         cib_status_set_node(update, id, "join", "down");
         put_mark(node, number, NULL, " " HISTORY_LOST_UNKNOWN, update);
     }
-    node->lost_outdated = false;
+    copies_clear_others_decided(node);
 }
 
 /* Iterates over the lost nodes that may still run resources.  Pass NULL as state to get the first. */
@@ -151,8 +152,8 @@ static const xmlNode *next_lost(const struct node *node, const xmlNode *state, u
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
 
     for (state = state == NULL ? status->children : state->next; state != NULL; state = state->next) {
-        const char *text = hf_xml_get(
-            executor_attribute(hf_xml_child(state, "transient_attributes"), HISTORY_LOST), "value");
+        const char *text =
+            hf_xml_get(node_nvpair(hf_xml_child(state, "transient_attributes"), HISTORY_LOST), "value");
         int64_t number;
 
         if (text == NULL || strcmp(text, HISTORY_LOST_OVER) == 0 ||

@@ -2,7 +2,7 @@
  *
  * An unreachable machine is lost immediately.  If only the daemon is gone, it usually returns soon, and its
  * resources keep running in the meantime. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 enum {
     AWAY_HOLD_MS = 3000,   /* how long decisions wait for a missing daemon on a reachable machine */
@@ -12,7 +12,7 @@ enum {
 
 static void remember_away(struct node *node, uint32_t id)
 {
-    struct absences *absences = &node->absences;
+    struct absences *absences = &node->coordinator->absences;
 
     for (size_t i = 0; i < absences->n_away; i++)
         if (absences->away[i].id == id)
@@ -24,44 +24,11 @@ static void remember_away(struct node *node, uint32_t id)
 
 static void forget_away(struct node *node, uint32_t id)
 {
-    struct absences *absences = &node->absences;
+    struct absences *absences = &node->coordinator->absences;
 
     for (size_t i = 0; i < absences->n_away; i++)
         if (absences->away[i].id == id)
             absences->away[i--] = absences->away[--absences->n_away];
-}
-
-bool members_left_well(const struct node *node, uint32_t id)
-{
-    char text[12];
-    const xmlNode *state =
-        cib_document_node_state(cib_replica_document(node->replica), node_id_text(id, text));
-
-    return strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0;
-}
-
-/* Without fencing, only waiting ensures that an unreachable machine has stopped.  By then it has noticed the
- * loss of the lock or quorum, and has either stopped its resources or been reset by its watchdog. */
-static void wait_for_takeover(struct node *node, int64_t ms)
-{
-    if (node->absences.takeover_at < node->now + ms)
-        node->absences.takeover_at = node->now + ms;
-}
-
-/* Whether a configured node is missing and did not leave cleanly. */
-static bool is_missing_any(const struct node *node)
-{
-    for (size_t i = 0; i < node->n_names; i++)
-        if (!node_is_member(node, node->names[i].id) && !members_left_well(node, node->names[i].id))
-            return true;
-    return false;
-}
-
-/* The previous owner may have only just lost the lock, and may still be stopping its resources. */
-void controller_lock_gained(struct node *node)
-{
-    if (is_missing_any(node))
-        wait_for_takeover(node, node->lock.drain_ms);
 }
 
 /* Every member records departures.  The new coordinator acts on them in members_mark_lost(). */
@@ -72,17 +39,16 @@ void controller_view(struct node *node, const struct node_event *event)
 
         if (node_is_member(node, left->id))
             continue; /* its restarted daemon has already joined */
-        if (!members_left_well(node, left->id))
+        if (!node_left_cleanly(node, left->id))
             measures_lost(&node->measures, node->now);
         node_log(node, LOG_NOTICE, "%s left: %s", node_name(node, left->id),
                  left->machine_lost ? "its machine is not heard any more" : "its daemon ended");
         if (left->machine_lost) {
             vip_hint(node, node_name(node, left->id), false);
             lost_note(node, left->id);
+            drain_machine_lost(node, left->id);
         }
-        if (left->machine_lost && node->lock.configured && !members_left_well(node, left->id))
-            wait_for_takeover(node, (int64_t)node->lock.lease_ms + node->lock.drain_ms);
-        if (left->machine_lost || members_left_well(node, left->id))
+        if (left->machine_lost || node_left_cleanly(node, left->id))
             forget_away(node, left->id);
         else
             remember_away(node, left->id);
@@ -92,16 +58,16 @@ void controller_view(struct node *node, const struct node_event *event)
         lost_forget(node, event->view.members[i].id);
     }
     /* If a machine was up before this daemon started, only its own daemon knows what it runs. */
-    for (int i = 0; !node->absences.seen_view && i < event->view.machines; i++)
+    for (int i = 0; !node->coordinator->absences.seen_view && i < event->view.machines; i++)
         if (!node_is_member(node, event->view.heard[i]))
             remember_away(node, event->view.heard[i]);
-    node->absences.seen_view = true;
+    node->coordinator->absences.seen_view = true;
 }
 
 /* Stops waiting for a missing daemon if its machine becomes unreachable too. */
 void controller_machines(struct node *node)
 {
-    struct absences *absences = &node->absences;
+    struct absences *absences = &node->coordinator->absences;
 
     for (size_t i = 0; i < absences->n_away; i++) {
         uint32_t id = absences->away[i].id;
@@ -111,8 +77,7 @@ void controller_machines(struct node *node)
         node_log(node, LOG_NOTICE, "%s: its machine is not heard any more", node_name(node, id));
         vip_hint(node, node_name(node, id), false);
         lost_note(node, id);
-        if (node->lock.configured && !members_left_well(node, id))
-            wait_for_takeover(node, (int64_t)node->lock.lease_ms + node->lock.drain_ms);
+        drain_machine_lost(node, id);
         absences->away[i--] = absences->away[--absences->n_away];
         controller_want(node, "a machine is not heard any more");
     }
@@ -126,20 +91,10 @@ void controller_expelled(struct node *node, uint32_t id)
 
 static const struct away *find_away(const struct node *node, uint32_t id)
 {
-    for (size_t i = 0; i < node->absences.n_away; i++)
-        if (node->absences.away[i].id == id)
-            return &node->absences.away[i];
+    for (size_t i = 0; i < node->coordinator->absences.n_away; i++)
+        if (node->coordinator->absences.away[i].id == id)
+            return &node->coordinator->absences.away[i];
     return NULL;
-}
-
-void controller_drop_transient(struct node *node, const char *id, struct hf_buf *update)
-{
-    const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
-
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair")
-            cib_status_set_attribute(update, id, hf_xml_get_or(pair, "name", ""), NULL);
-    }
 }
 
 static void mark_machine_lost(struct node *node, const xmlNode *state, uint32_t number, struct hf_buf *update)
@@ -149,7 +104,7 @@ static void mark_machine_lost(struct node *node, const xmlNode *state, uint32_t 
     cib_status_set_node(update, id, "in_ccm", "false");
     cib_status_set_node(update, id, "crmd", "offline");
     cib_status_set_node(update, id, "join", "down");
-    controller_drop_transient(node, id, update);
+    lost_drop_attributes(node, id, update);
     lost_mark(node, number, state, update);
     node_log(node, LOG_NOTICE, "%s is marked as lost", hf_xml_get_or(state, "uname", id));
 }
@@ -209,7 +164,7 @@ static bool left_something(struct node *node, const xmlNode *state, const char *
 
     if (strcmp(hf_xml_get_or(state, "expected", ""), "down") != 0)
         return false;
-    if (executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
+    if (node_nvpair(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
         return true;
     if (!runs_anything(state))
         return false;
@@ -312,8 +267,7 @@ static bool awaiting_takeover(const struct node *node)
 {
     uint32_t term;
 
-    return node->absences.takeover_at > node->now && !node_fencing_enabled(node) &&
-           quorum_now(node, &term) == CIB_QUORUM_YES && is_missing_any(node);
+    return drain_is_awaited(node) && quorum_now(node, &term) == CIB_QUORUM_YES;
 }
 
 /* A daemon may have started a resource and died before reporting it.  With fencing, the wait is short: the
@@ -325,7 +279,7 @@ static bool awaiting_last_word(const struct node *node, const struct away *away)
         cib_document_node_state(cib_replica_document(node->replica), node_id_text(away->id, id));
 
     return away->deadline > node->now && node_fencing_enabled(node) && cib_replica_quorate(node->replica) &&
-           strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0 && !members_left_well(node, away->id);
+           strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0 && !node_left_cleanly(node, away->id);
 }
 
 /* Whether nothing may be decided yet: the group has not agreed on quorum, a member's state is not known, a
@@ -341,10 +295,11 @@ bool members_awaited(const struct node *node)
     if (controller->n_joiners > 0 && controller->joiners_by > node->now)
         return true;
     if (!cib_replica_agreed(node->replica) || controller->marking || controller->join_by > node->now ||
-        awaiting_takeover(node) || vip_moving_until(node) > node->now || quorum_grace(node) != INT64_MAX)
+        awaiting_takeover(node) || vip_failover_until(node) > node->now || quorum_grace(node) != INT64_MAX)
         return true;
-    for (size_t i = 0; i < node->absences.n_away; i++)
-        if (node->absences.away[i].awaited > node->now || awaiting_last_word(node, &node->absences.away[i]))
+    for (size_t i = 0; i < node->coordinator->absences.n_away; i++)
+        if (node->coordinator->absences.away[i].awaited > node->now ||
+            awaiting_last_word(node, &node->coordinator->absences.away[i]))
             return true;
     return false;
 }

@@ -1,5 +1,5 @@
 /* node_list.c - the coordinator keeps <nodes> complete. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 #include "daemon/node/coordinator/rename.h"
 
 enum { NODES_RETRY_MS = 2000 };
@@ -13,7 +13,7 @@ static bool must_be_configured(const struct node *node, uint32_t id)
         cib_document_node_state(cib_replica_document(node->replica), node_id_text(id, text));
 
     return node_is_member(node, id) || strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") == 0 ||
-           (state != NULL && node_fencing_enabled(node) && !members_left_well(node, id));
+           (state != NULL && node_fencing_enabled(node) && !node_left_cleanly(node, id));
 }
 
 bool configured_lacks_nodes(const struct node *node)

@@ -4,7 +4,7 @@
  * The CIB's status is lost when the last daemon exits, so this list is kept on disk.  It lets a new daemon
  * distinguish a machine whose daemon died from one that left or never joined.  These look the same to
  * corosync (lost_machines.c). */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 #define PEERS_RECORD "#peers" /* not a valid resource name */
 enum { PEERS_VERSION = 128 }; /* differs from the record versions of start_records.c */
@@ -13,12 +13,12 @@ void peers_load(struct node *node, const struct node_kept *kept, size_t count)
 {
     for (size_t i = 0; i < count; i++)
         if (strcmp(kept[i].resource, PEERS_RECORD) == 0)
-            hf_buf_add(&node->peers, kept[i].bytes, kept[i].length);
+            hf_buf_add(&node->coordinator->peers, kept[i].bytes, kept[i].length);
 }
 
 bool peers_has(const struct node *node, uint32_t id)
 {
-    struct hf_reader in = hf_reader(node->peers.data, node->peers.length);
+    struct hf_reader in = hf_reader(node->coordinator->peers.data, node->coordinator->peers.length);
 
     if (hf_get_u8(&in) != PEERS_VERSION)
         return false;
@@ -34,7 +34,7 @@ static bool peers_in_maintenance(const struct cib_document *cib, const char *id)
         hf_xml_child_by_id(hf_xml_child(cib_document_configuration(cib), "nodes"), "node", id);
     bool on = false;
 
-    return hf_parse_bool(hf_xml_get_or(executor_attribute(entry, "maintenance"), "value", ""), &on) && on;
+    return hf_parse_bool(hf_xml_get_or(node_nvpair(entry, "maintenance"), "value", ""), &on) && on;
 }
 
 static bool peers_may_run(const struct node *node, uint32_t id)
@@ -43,11 +43,11 @@ static bool peers_may_run(const struct node *node, uint32_t id)
     char text[12];
     const xmlNode *state = cib_document_node_state(cib, node_id_text(id, text));
 
-    if (members_left_well(node, id))
-        return executor_attribute(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL;
+    if (node_left_cleanly(node, id))
+        return node_nvpair(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL;
     /* The whole cluster is stopped: this node will not see the last of the others leave. */
     if (node->farewell && node_is_member(node, id) &&
-        executor_attribute(hf_xml_child(state, "transient_attributes"), "shutdown") != NULL)
+        node_nvpair(hf_xml_child(state, "transient_attributes"), "shutdown") != NULL)
         return peers_in_maintenance(cib, text);
     return strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 || lost_is_unattended(state) ||
            peers_has(node, id);
@@ -64,10 +64,11 @@ void peers_status_applied(struct node *node)
     for (size_t i = 0; i < node->n_names; i++)
         if (node->names[i].id != node->self && peers_may_run(node, node->names[i].id))
             hf_put_u32(&record, node->names[i].id);
-    if (record.length == node->peers.length && memcmp(record.data, node->peers.data, record.length) == 0)
+    if (record.length == node->coordinator->peers.length &&
+        memcmp(record.data, node->coordinator->peers.data, record.length) == 0)
         return;
-    hf_buf_free(&node->peers);
-    hf_buf_add(&node->peers, record.data, record.length);
+    hf_buf_free(&node->coordinator->peers);
+    hf_buf_add(&node->coordinator->peers, record.data, record.length);
     effect = node_effect_add(node, NODE_KEEP);
     effect->resource = hf_strdup(PEERS_RECORD);
     effect->length = record.length;

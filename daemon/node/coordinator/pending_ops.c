@@ -5,7 +5,7 @@
  * actions wait for it.  This file looks for it in the new graph.  If it is also the next step there, the
  * transition adopts it and waits for its result.  Otherwise all actions of that resource on that node are
  * held until the operation ends, which triggers a new plan. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 enum { STEP_START = 1, STEP_STOP = 2, STEP_PROMOTE = 4, STEP_DEMOTE = 8 };
 

@@ -1,5 +1,5 @@
 /* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 #include "daemon/node/coordinator/rename.h"
 
 enum {
@@ -90,7 +90,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     log_warnings(node);
     controller->recheck_at = next_recheck(node);
     controller->recheck_by = node->now + (controller->recheck_at - node->wall) * 1000;
-    node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->transition,
+    node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->coordinator->transition,
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "of an abort" : controller->why);
     note_failures(node);
@@ -111,19 +111,19 @@ static void order_plan(struct node *node, const struct sched_input *input)
     struct planner_job *job = hf_calloc(1, sizeof(*job));
     const struct cib_document *document = cib_replica_document(node->replica);
 
-    if (node->mirrored)
-        planner_journal_root(&node->journal, node_cib(node));
+    if (node->coordinator->mirrored)
+        planner_journal_root(&node->coordinator->journal, node_cib(node));
     else
-        planner_journal_whole(&node->journal, node_cib(node));
-    node->mirrored = true;
+        planner_journal_whole(&node->coordinator->journal, node_cib(node));
+    node->coordinator->mirrored = true;
     controller->planning = true;
     controller->outdated = false;
-    job->number = (uint64_t)node->transition;
+    job->number = (uint64_t)node->coordinator->transition;
     job->input = *input;
     job->configuration = cib_document_configuration_digest(document);
     job->status = cib_document_status_digest(document);
-    job->journal = node->journal;
-    node->journal = (struct hf_buf){0};
+    job->journal = node->coordinator->journal;
+    node->coordinator->journal = (struct hf_buf){0};
     node_effect_add(node, NODE_PLAN)->job = job;
 }
 
@@ -135,7 +135,7 @@ void planning_run(struct node *node)
     struct sched_input input = {
         .now = node->wall,
         .utc_offset = node->utc_offset,
-        .transition_id = ++node->transition,
+        .transition_id = ++node->coordinator->transition,
         .under_way = true,
         .probes_first = true,
         .frozen = quorum_is_blind(node),
@@ -159,14 +159,15 @@ void controller_planned(struct node *node, struct planner_result *result)
 {
     struct controller *controller = node->controller;
 
-    if (controller == NULL || !controller->planning || result->number != (uint64_t)node->transition) {
+    if (controller == NULL || !controller->planning ||
+        result->number != (uint64_t)node->coordinator->transition) {
         planner_result_clear(result); /* this node stopped coordinating in between */
         return;
     }
     controller->planning = false;
     if (result->lost) {
         node_log(node, LOG_ERR, "the scheduler's copy of the CIB was wrong: it gets a new one");
-        node->mirrored = false;
+        node->coordinator->mirrored = false;
         controller_want(node, "the scheduler had no copy of the CIB");
     } else if (controller->outdated || members_awaited(node)) {
         planner_result_clear(result);
@@ -179,13 +180,13 @@ void controller_planned(struct node *node, struct planner_result *result)
 
 static void planning_journal(struct node *node, const struct cib_update *update)
 {
-    if (!node->mirrored)
+    if (!node->coordinator->mirrored)
         return;
     if (update->configuration)
-        planner_journal_change(&node->journal, update->bytes.data, update->bytes.length);
+        planner_journal_change(&node->coordinator->journal, update->bytes.data, update->bytes.length);
     else
-        planner_journal_status(&node->journal, update->bytes.data, update->bytes.length);
-    if (node->journal.length > JOURNAL_MAX)
+        planner_journal_status(&node->coordinator->journal, update->bytes.data, update->bytes.length);
+    if (node->coordinator->journal.length > JOURNAL_MAX)
         controller_replaced(node);
 }
 
@@ -207,6 +208,6 @@ void controller_applied(struct node *node, const struct cib_update *update)
 
 void controller_replaced(struct node *node)
 {
-    node->mirrored = false;
-    hf_buf_free(&node->journal);
+    node->coordinator->mirrored = false;
+    hf_buf_free(&node->coordinator->journal);
 }

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/node/private.h"
+#include "daemon/node/coordinator/private.h"
 
 /* Where a configuration names nodes; for expressions see is_name_expression(). */
 static const struct {

@@ -2,13 +2,13 @@
  * update failcounts, and trigger the scheduler. */
 #include <stdio.h>
 
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 enum { INFINITY_SCORE = 1000000 };
 
 static int64_t failcount_now(const xmlNode *state, const char *name)
 {
-    const xmlNode *pair = executor_attribute(hf_xml_child(state, "transient_attributes"), name);
+    const xmlNode *pair = node_nvpair(hf_xml_child(state, "transient_attributes"), name);
     int64_t value = 0;
 
     if (strcmp(hf_xml_get_or(pair, "value", ""), "INFINITY") == 0)
@@ -90,7 +90,7 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
         !hf_parse_int64(hf_xml_get(op, "rc-code"), &rc) ||
         !hf_parse_int64(hf_xml_get(op, "op-status"), &status) || status == RUNNER_PENDING)
         return;
-    vip_move_seen(node, resource, op);
+    vip_failover_seen(node, resource, op);
     if ((status > 0 || rc != key.target_rc) && !is_untried(op))
         count_failure(node, node_id, resource, op);
     if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {

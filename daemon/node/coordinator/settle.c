@@ -1,5 +1,5 @@
 /* settle.c - answers clients that wait for the cluster to settle. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/private.h"
 
 static bool same_waiter(const struct waiter *one, const struct waiter *other)
 {
@@ -52,7 +52,7 @@ bool controller_idle(const struct node *node)
     const struct controller *controller = node->controller;
 
     if (controller == NULL || controller->wanted || controller->planning || controller->walk != NULL ||
-        controller->held || members_awaited(node) || !node->executor.published ||
+        controller->held || members_awaited(node) || !executor_is_published(node) ||
         !cib_replica_idle(node->replica) || started_searching(node))
         return false;
     return members_published(node);

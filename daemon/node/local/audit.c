@@ -4,7 +4,7 @@
  * resource runs.  Each node therefore checks periodically, and sooner if an operation stays pending or an
  * update was refused.  If the same call differs twice in a row, the node republishes its whole history.  A
  * single difference may only be an update in transit. */
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 
 enum {
     LOOK_MS = 5000,    /* between checks for pending operations */
@@ -135,7 +135,7 @@ static uint64_t difference(const struct node *node, const struct operation_resul
 
 bool audit_differs(struct node *node, const struct operation_result *entries, size_t count)
 {
-    struct audit *audit = &node->audit;
+    struct audit *audit = &node->local->audit;
     uint64_t before = audit->differed ? audit->call : NO_CALL;
 
     if (!audit->asked)
@@ -162,21 +162,21 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
 
 void audit_doubt(struct node *node)
 {
-    node->audit.differed = true;
-    node->audit.call = NO_CALL;
-    node->audit.at = node->now + AGAIN_MS;
+    node->local->audit.differed = true;
+    node->local->audit.call = NO_CALL;
+    node->local->audit.at = node->now + AGAIN_MS;
 }
 
 void audit_tick(struct node *node)
 {
-    struct audit *audit = &node->audit;
-    bool busy = node->executor.calls - audit->calls > BUSY_CALLS;
+    struct audit *audit = &node->local->audit;
+    bool busy = node->local->executor.calls - audit->calls > BUSY_CALLS;
 
     if (audit->at > node->now)
         return;
-    audit->calls = node->executor.calls;
+    audit->calls = node->local->executor.calls;
     audit->at = node->now + LOOK_MS;
-    if (!node->executor.published || !cib_replica_in_sync(node->replica) || node->farewell)
+    if (!node->local->executor.published || !cib_replica_in_sync(node->replica) || node->farewell)
         return;
     if (!audit->differed && node->now - audit->last < ALWAYS_MS &&
         (busy || (!has_pending(own_history(node)) && !started_has_orphans(node))))
@@ -187,5 +187,5 @@ void audit_tick(struct node *node)
 
 int64_t audit_deadline(const struct node *node)
 {
-    return node->audit.at;
+    return node->local->audit.at;
 }

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "daemon/cib/document.h"
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 #include "lib/alloc.h"
 
 /* The target of the request: a primitive, or a resource that contains others. */
@@ -103,7 +103,7 @@ void node_hurry(struct node *node, const char *resource)
     HF_XML_EACH (entry, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource") {
         const char *name = hf_xml_get_or(entry, "id", "");
 
-        if (node->executor.attached && cleanup_covers(&wanted, name, strlen(name)))
+        if (node->local->executor.attached && cleanup_covers(&wanted, name, strlen(name)))
             node_effect_add(node, NODE_HURRY)->resource = hf_strdup(name);
     }
 }

@@ -6,7 +6,7 @@
  * know by itself travels with the call (userdata.h). */
 #include <stdio.h>
 
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 #include "daemon/node/local/userdata.h"
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
@@ -50,7 +50,7 @@ static void keep_digests(struct operation *op, const xmlNode *last)
  * is done to calls, and again to results. */
 static void add_restart_digest(struct node *node, struct operation *op, const struct operation *of)
 {
-    const char *list = agents_get(&node->executor.agents, op)->restart_list;
+    const char *list = agents_get(&node->local->executor.agents, op)->restart_list;
 
     if (op->interval_ms > 0 || list == NULL || of == NULL || op->digests.all == NULL ||
         op->digests.restart_list != NULL)
@@ -71,7 +71,7 @@ static void add_digests(struct node *node, struct operation *op, const struct op
     }
     set_digest(&op->digests.all, of, NULL, false);
     add_restart_digest(node, op, of);
-    operation_set(&op->digests.secure_list, agents_get(&node->executor.agents, of)->secure_list);
+    operation_set(&op->digests.secure_list, agents_get(&node->local->executor.agents, of)->secure_list);
     if (op->digests.secure_list != NULL)
         set_digest(&op->digests.secure, of, op->digests.secure_list, false);
 }
@@ -184,7 +184,7 @@ static struct operation_result own_result(struct node *node, const struct operat
     struct operation_result result = {.start_time = node->wall, .rc_change_time = node->wall};
 
     operation_copy(&result.op, op);
-    result.op.call_id = ++node->executor.calls;
+    result.op.call_id = ++node->local->executor.calls;
     result.op.transition_key = node_key_make(0, -1, RUNNER_OCF_OK, node->config.uuid);
     return result;
 }
@@ -226,8 +226,8 @@ void executor_record_start(struct node *node, const struct operation *op)
 
 static void remember_call_id(struct node *node, uint64_t call_id)
 {
-    if (call_id > node->executor.calls)
-        node->executor.calls = call_id;
+    if (call_id > node->local->executor.calls)
+        node->local->executor.calls = call_id;
 }
 
 void executor_done(struct node *node, const char *key, int rc, int status, const char *reason)
@@ -249,7 +249,7 @@ void executor_done(struct node *node, const char *key, int rc, int status, const
 /* A recurring operation ended because it was asked to: its entry goes, and whoever asked is told. */
 static void cancelled(struct node *node, const struct operation_result *result)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
     struct hf_buf update = {0};
     char id[12];
     HF_CLEANUP(hf_freep)
@@ -348,8 +348,8 @@ static bool waits_for_metadata(struct node *node, const struct operation *op)
         return false;
     if (op->interval_ms == 0 && strcmp(op->task, "monitor") == 0)
         return true;
-    for (size_t i = 0; i < node->executor.n_late; i++)
-        if (strcmp(node->executor.late[i].op.resource, op->resource) == 0)
+    for (size_t i = 0; i < node->local->executor.n_late; i++)
+        if (strcmp(node->local->executor.late[i].op.resource, op->resource) == 0)
             return true;
     return false;
 }
@@ -359,7 +359,7 @@ static void take_late(struct node *node);
 /* The result owns its texts, and its userdata is unpacked. */
 static void take_result(struct node *node, struct operation_result *result)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
 
     if (executor->listing || waits_for_metadata(node, &result->op) ||
         (vip_guard_awaited(node) && vip_is(result->op.class, result->op.provider, result->op.type))) {
@@ -411,7 +411,7 @@ void executor_result(struct node *node, const struct operation_result *result)
 
 void executor_ask_history(struct node *node)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
 
     if (executor->listing || !executor->attached)
         return;
@@ -422,9 +422,9 @@ void executor_ask_history(struct node *node)
 void executor_attached(struct node *node)
 {
     node_log(node, LOG_INFO, "the agent runner is there");
-    node->executor.attached = true;
-    node->executor.published = false;
-    node->executor.listing = false;
+    node->local->executor.attached = true;
+    node->local->executor.published = false;
+    node->local->executor.listing = false;
     metadata_forget_questions(node);
     executor_ask_history(node);
 }
@@ -433,17 +433,43 @@ void executor_detached(struct node *node)
 {
     node_log(node, LOG_WARNING,
              "the connection to the agent runner was lost: nothing can be done here until it is back");
-    node->executor.attached = false;
+    node->local->executor.attached = false;
 }
 
 void executor_publish(struct node *node)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
 
     if (executor->published || node->farewell || vip_guard_awaited(node) || node->n_names == 0 ||
         !cib_replica_in_sync(node->replica))
         return;
     executor_ask_history(node);
+}
+
+void executor_publish_again(struct node *node)
+{
+    node->local->executor.published = false;
+    executor_publish(node);
+}
+
+void executor_state_delivered(struct node *node)
+{
+    node->local->executor.known = true;
+}
+
+void executor_state_lost(struct node *node)
+{
+    node->local->executor.published = node->local->executor.known = false;
+}
+
+bool executor_is_published(const struct node *node)
+{
+    return node->local->executor.published;
+}
+
+bool executor_is_attached(const struct node *node)
+{
+    return node->local->executor.attached;
 }
 
 static void describe_self(struct node *node, xmlNode *state)
@@ -453,10 +479,10 @@ static void describe_self(struct node *node, xmlNode *state)
     hf_xml_set(state, "crmd", "online");
     hf_xml_set(state, "join", "member");
     hf_xml_set(state, "expected", "member");
-    if (node->lock.watchdog_ms > 0) {
+    if (quorum_own_lock(node)->watchdog_ms > 0) {
         char text[12];
 
-        snprintf(text, sizeof(text), "%" PRIu32, node->lock.watchdog_ms);
+        snprintf(text, sizeof(text), "%" PRIu32, quorum_own_lock(node)->watchdog_ms);
         hf_xml_set(state, NODE_WATCHDOG, text);
     }
 }
@@ -491,20 +517,10 @@ static void results_free(struct operation_result *results, size_t count)
 
 /* --- transient attributes --- */
 
-const xmlNode *executor_attribute(const xmlNode *attributes, const char *name)
-{
-    HF_XML_EACH (set, attributes, "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                return pair;
-    }
-    return NULL;
-}
-
 /* The daemon may crash while nobody else has them: the shell keeps them for its next incarnation. */
 static void keep(struct node *node, const xmlNode *attributes)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
     char *text = attributes == NULL ? hf_strdup("") : hf_xml_text(attributes, false);
     struct node_effect *effect;
 
@@ -524,7 +540,7 @@ void executor_take_attributes(struct node *node, xmlDoc *attributes)
     xmlNode *root = attributes == NULL ? NULL : xmlDocGetRootElement(attributes);
 
     if (root != NULL && hf_xml_is(root, "transient_attributes"))
-        node->executor.kept = hf_xml_text(root, false);
+        node->local->executor.kept = hf_xml_text(root, false);
     xmlFreeDoc(attributes);
 }
 
@@ -537,7 +553,7 @@ void executor_forget_attributes(struct node *node)
  * They end with the node, and it has not ended: it remembers them, and says them again when it is back. */
 void executor_status_applied(struct node *node)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
     const xmlNode *state = own_state(node), *attributes = hf_xml_child(state, "transient_attributes");
     struct cib_digest digest = cib_document_element_digest(attributes);
 
@@ -554,7 +570,7 @@ void executor_status_applied(struct node *node)
 static void put_remembered(struct node *node, struct hf_buf *update)
 {
     const struct cib_document *document = cib_replica_document(node->replica);
-    const char *kept = node->executor.kept;
+    const char *kept = node->local->executor.kept;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *remembered = NULL;
     char id[12];
 
@@ -599,11 +615,11 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     put_remembered(node, update);
     if (!node->leaving)
         cib_status_set_attribute(update, id, "shutdown", NULL);
-    if (executor_attribute(attributes, NODE_LEFT_ALONE) != NULL) {
+    if (node_nvpair(attributes, NODE_LEFT_ALONE) != NULL) {
         cib_status_set_attribute(update, id, "maintenance", NULL);
         cib_status_set_attribute(update, id, NODE_LEFT_ALONE, NULL);
     }
-    if (executor_attribute(attributes, HISTORY_LOST) != NULL)
+    if (node_nvpair(attributes, HISTORY_LOST) != NULL)
         cib_status_set_attribute(update, id, HISTORY_LOST, NULL);
     xmlFreeDoc(scratch);
 }
@@ -622,7 +638,7 @@ static void survey(struct node *node, const struct operation_result *entries, si
 /* What came while the history was under way. */
 static void take_late(struct node *node)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
     struct operation_result *late = executor->late;
     size_t count = executor->n_late;
 
@@ -636,7 +652,7 @@ static void take_late(struct node *node)
 void executor_history(struct node *node, const struct operation_result *listed, size_t count)
 {
     struct operation_result *entries;
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
     struct hf_buf update = {0};
 
     if (!executor->listing)
@@ -667,7 +683,7 @@ void executor_cancel(struct node *node, const struct operation *op)
 
 static void cancel(struct node *node, const struct operation *action)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
     struct operation recurring = {.resource = action->resource,
                                   .task = operation_param(action, "CRM_meta_operation"),
                                   .transition_key = action->transition_key};
@@ -703,7 +719,7 @@ static struct operation *complete(struct node *node, struct operation op, const 
 
     memset(&op.digests, 0, sizeof(op.digests));
     call = operation_dup(&op);
-    call->call_id = ++node->executor.calls;
+    call->call_id = ++node->local->executor.calls;
     leases_classify(call);
     add_digests(node, call, of);
     userdata_pack(call);
@@ -715,7 +731,7 @@ static struct operation *make_call(struct node *node, const struct operation *as
     struct operation dressed = started_dress(node, asked);
     /* A recurring operation is known by what was asked for: it would be asked for again and again. */
     struct operation *call = complete(node, dressed, asked->interval_ms > 0 ? asked : &dressed);
-    const struct agent_info *agent = agents_get(&node->executor.agents, call);
+    const struct agent_info *agent = agents_get(&node->local->executor.agents, call);
     uint64_t token;
     char text[24];
 
@@ -788,12 +804,12 @@ void executor_perform(struct node *node, const struct operation *action)
         executor_done(node, action->transition_key, 0, RUNNER_DONE, NULL);
         return;
     }
-    if (!node->executor.known) {
+    if (!node->local->executor.known) {
         executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
                       "it was decided before the state of this node was known");
         return;
     }
-    if (!node->executor.attached) {
+    if (!node->local->executor.attached) {
         executor_fail(node, action, NODE_NO_RUNNER);
         return;
     }
@@ -811,7 +827,7 @@ void executor_perform(struct node *node, const struct operation *action)
 
 void executor_free(struct node *node)
 {
-    struct executor *executor = &node->executor;
+    struct executor *executor = &node->local->executor;
 
     free(executor->kept);
     results_free(executor->late, executor->n_late);

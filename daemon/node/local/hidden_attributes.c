@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
 enum { GRACE_MS = 2000 };
@@ -135,7 +135,7 @@ static char *values_everywhere(const struct node *node, const char *name, int64_
 
 static void look_at(struct node *node, const char *name)
 {
-    struct dampened *dampened = withheld_find(node->withheld, name);
+    struct dampened *dampened = withheld_find(node->local->withheld, name);
     int64_t ms;
     char *values;
 
@@ -144,14 +144,14 @@ static void look_at(struct node *node, const char *name)
     dampened->seen = true;
     values = values_everywhere(node, name, &ms);
     if (strcmp(values, dampened->values) != 0)
-        dampened->due = node->now + ms + (node->controller != NULL ? 0 : GRACE_MS);
+        dampened->due = node->now + ms + (node->is_dc ? 0 : GRACE_MS);
     free(dampened->values);
     dampened->values = values;
 }
 
 void withheld_applied(struct node *node, const void *update, size_t length)
 {
-    struct withheld *withheld = node->withheld;
+    struct withheld *withheld = node->local->withheld;
 
     if (withheld->count == 0 && length > 0 &&
         memmem(update, length, HISTORY_DAMPENED, strlen(HISTORY_DAMPENED)) == NULL)
@@ -186,7 +186,7 @@ static void let_go(struct node *node, const char *name)
         const char *value = value_of(node, id, HISTORY_DAMPENED, name);
         const char *blank = value == NULL ? NULL : strchr(value, ' ');
 
-        if (value == NULL || (node->controller == NULL && strcmp(id, self) != 0))
+        if (value == NULL || (!node->is_dc && strcmp(id, self) != 0))
             continue;
         cib_status_set_attribute(&update, id, name, blank == NULL ? NULL : blank + 1);
         put(&update, id, HISTORY_DAMPENED, name, NULL);
@@ -197,8 +197,8 @@ static void let_go(struct node *node, const char *name)
 
 void withheld_tick(struct node *node)
 {
-    for (size_t i = 0; i < node->withheld->count; i++) {
-        struct dampened *dampened = &node->withheld->at[i];
+    for (size_t i = 0; i < node->local->withheld->count; i++) {
+        struct dampened *dampened = &node->local->withheld->at[i];
 
         if (dampened->due > node->now)
             continue;
@@ -212,9 +212,9 @@ int64_t withheld_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
 
-    for (size_t i = 0; i < node->withheld->count; i++)
-        if (node->withheld->at[i].due < deadline)
-            deadline = node->withheld->at[i].due;
+    for (size_t i = 0; i < node->local->withheld->count; i++)
+        if (node->local->withheld->at[i].due < deadline)
+            deadline = node->local->withheld->at[i].due;
     return deadline;
 }
 

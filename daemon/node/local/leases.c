@@ -9,7 +9,7 @@
  * After each event the state is compared with what it should be (leases_settle()); nothing depends on the
  * order in which the guard, the runner and the coordinator speak. */
 #include "proto/lock/frame.h"
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 #include "daemon/node/local/userdata.h"
 
 #define LOCK_PREFIX "rsc/"
@@ -58,7 +58,7 @@ struct leases {
 
 static struct tenant *find(const struct node *node, const char *resource)
 {
-    return xmlHashLookup(node->leases->by_name, BAD_CAST resource);
+    return xmlHashLookup(node->local->leases->by_name, BAD_CAST resource);
 }
 
 static struct tenant *get(struct node *node, const struct operation *op)
@@ -72,17 +72,17 @@ static struct tenant *get(struct node *node, const struct operation *op)
                                                       .class = op->class,
                                                       .provider = op->provider,
                                                       .type = op->type});
-    tenant->next = node->leases->tenants;
-    node->leases->tenants = tenant;
-    xmlHashAddEntry(node->leases->by_name, BAD_CAST op->resource, tenant);
+    tenant->next = node->local->leases->tenants;
+    node->local->leases->tenants = tenant;
+    xmlHashAddEntry(node->local->leases->by_name, BAD_CAST op->resource, tenant);
     return tenant;
 }
 
 static struct own_lock *lock_of(const struct node *node, const char *resource)
 {
-    for (size_t i = 0; i < node->leases->n_locks; i++)
-        if (strcmp(node->leases->locks[i].name + strlen(LOCK_PREFIX), resource) == 0)
-            return &node->leases->locks[i];
+    for (size_t i = 0; i < node->local->leases->n_locks; i++)
+        if (strcmp(node->local->leases->locks[i].name + strlen(LOCK_PREFIX), resource) == 0)
+            return &node->local->leases->locks[i];
     return NULL;
 }
 
@@ -235,7 +235,7 @@ void leases_result(struct node *node, const struct operation_result *result)
         return; /* it never ran */
     learn(tenant, &result->op);
     note(tenant, result);
-    file(node->leases, tenant);
+    file(node->local->leases, tenant);
     leases_settle(node);
 }
 
@@ -247,21 +247,21 @@ void leases_history(struct node *node, const struct operation_result *entry)
         tenant->ordered_id = entry->op.call_id;
     learn(tenant, &entry->op);
     note(tenant, entry);
-    file(node->leases, tenant);
+    file(node->local->leases, tenant);
 }
 
 void leases_surveyed(struct node *node)
 {
-    node->leases->surveyed = true;
+    node->local->leases->surveyed = true;
     leases_settle(node);
 }
 
 bool node_runs_something(const struct node *node)
 {
-    for (const struct tenant *tenant = node->leases->tenants; tenant != NULL; tenant = tenant->next)
+    for (const struct tenant *tenant = node->local->leases->tenants; tenant != NULL; tenant = tenant->next)
         if (tenant->active && strcmp(tenant->last.class, "stonith") != 0)
             return true;
-    return !node->leases->surveyed;
+    return !node->local->leases->surveyed;
 }
 
 void leases_ran(struct node *node, const struct operation *call)
@@ -274,7 +274,7 @@ void leases_ran(struct node *node, const struct operation *call)
         tenant->state_id = call->call_id;
         note_order(tenant, call->task);
     }
-    file(node->leases, tenant);
+    file(node->local->leases, tenant);
 }
 
 /* --- waiting for a lock --- */
@@ -296,7 +296,7 @@ static char *obstacle(const struct node *node, const struct operation *action)
     for (size_t i = 0; i < action->n_params; i++)
         if (userdata_keeps(action->params[i].name))
             size += strlen(action->params[i].name) + strlen(action->params[i].value) + 8;
-    if (!node->lock.configured)
+    if (!quorum_own_lock(node)->configured)
         return hf_asprintf("it has requires=lease, and this node knows no lock servers: expected "
                            "/etc/holdfast/guard.conf, see holdfast-guard(8)");
     if (action->everywhere)
@@ -360,7 +360,7 @@ bool leases_take(struct node *node, const struct operation *action)
     if (owns(node, tenant))
         return false;
     learn(tenant, &op);
-    file(node->leases, tenant);
+    file(node->local->leases, tenant);
     tenant->waiting = operation_dup(action);
     tenant->wait_until = action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms;
     executor_announce(node, action);
@@ -435,7 +435,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
 
     if (!tenant->last.leased && tenant->waiting == NULL && !tenant->ordered)
         return;
-    if (tenant->waiting != NULL && own && node->executor.attached)
+    if (tenant->waiting != NULL && own && node->local->executor.attached)
         go(node, tenant);
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
         give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
@@ -447,7 +447,8 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     tenant->ordered = wanted;
     if (own)
         tenant->yielding = false;
-    else if (tenant->using && node->leases->known && node->executor.attached && !tenant->yielding)
+    else if (tenant->using && node->local->leases->known && node->local->executor.attached &&
+             !tenant->yielding)
         yield(node, tenant);
 }
 
@@ -479,7 +480,7 @@ static void dismiss(struct node *node, struct own_lock *lock)
     const char *resource = lock->name + strlen(LOCK_PREFIX);
     const struct tenant *tenant = find(node, resource);
 
-    if (lock->dismissed || !node->leases->surveyed || !cib_replica_in_sync(node->replica) ||
+    if (lock->dismissed || !node->local->leases->surveyed || !cib_replica_in_sync(node->replica) ||
         (tenant == NULL ? is_configured(node, resource) : tenant->ordered || tenant->using))
         return;
     lock->dismissed = true;
@@ -490,11 +491,11 @@ void leases_settle(struct node *node)
 {
     uint32_t term;
 
-    node->leases->was_quorate |= quorum_now(node, &term) == CIB_QUORUM_YES;
-    for (struct tenant *tenant = node->leases->leased; tenant != NULL; tenant = tenant->next_leased)
+    node->local->leases->was_quorate |= quorum_now(node, &term) == CIB_QUORUM_YES;
+    for (struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased)
         settle_tenant(node, tenant);
-    for (size_t i = 0; i < node->leases->n_locks; i++)
-        dismiss(node, &node->leases->locks[i]);
+    for (size_t i = 0; i < node->local->leases->n_locks; i++)
+        dismiss(node, &node->local->leases->locks[i]);
 }
 
 static void forget_locks(struct leases *leases)
@@ -510,7 +511,7 @@ static void forget_locks(struct leases *leases)
 
 void leases_locks(struct node *node, const struct node_own_lock *locks, size_t count)
 {
-    struct leases *leases = node->leases;
+    struct leases *leases = node->local->leases;
 
     forget_locks(leases);
     leases->known = true;
@@ -530,7 +531,8 @@ int64_t leases_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
 
-    for (const struct tenant *tenant = node->leases->leased; tenant != NULL; tenant = tenant->next_leased)
+    for (const struct tenant *tenant = node->local->leases->leased; tenant != NULL;
+         tenant = tenant->next_leased)
         if (tenant->waiting != NULL && tenant->wait_until < deadline)
             deadline = tenant->wait_until;
     return deadline;
@@ -540,15 +542,16 @@ int64_t leases_deadline(const struct node *node)
 
 struct node_duty node_duty(const struct node *node)
 {
-    const struct leases *leases = node->leases;
+    const struct leases *leases = node->local->leases;
     struct node_duty duty = {.known = leases->surveyed};
     uint32_t term;
     bool late = quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
-    bool self_fencing = node->lock.watchdog_ms > 0 && selffence_is_relied_on(node);
+    bool self_fencing = quorum_own_lock(node)->watchdog_ms > 0 && selffence_is_relied_on(node);
 
-    if (node->must_reset)
+    if (selffence_is_ordered(node))
         return (struct node_duty){.known = true, .needed = true, .late = true};
-    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !node->lock.configured || node->excused)
+    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !quorum_own_lock(node)->configured ||
+        node->excused)
         return duty;
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
         late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));

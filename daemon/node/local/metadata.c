@@ -4,7 +4,7 @@
  * meta-data is not needed until the start.  Packages can be upgraded, so the agent is queried again at later
  * starts.  It is always queried before a reload, to learn whether it now supports `reload', `reload-agent' or
  * neither. */
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 
 /* The agent runner queues calls by resource, so meta-data calls get a pseudo-resource. */
 #define METADATA_RESOURCE "meta-data of "
@@ -28,7 +28,7 @@ static void ask(struct node *node, struct agent_info *agent)
 
     agent->asked = true;
     agent->asked_at = node->now;
-    call->call_id = ++node->executor.calls;
+    call->call_id = ++node->local->executor.calls;
     call->resource = hf_asprintf(METADATA_RESOURCE "%s:%s:%s", agent->class_, agent->provider, agent->type);
     call->task = hf_strdup("meta-data");
     call->timeout_ms = METADATA_TIMEOUT_MS;
@@ -40,7 +40,7 @@ static void ask(struct node *node, struct agent_info *agent)
 
 void metadata_ask(struct node *node, const struct operation *action)
 {
-    struct agent_info *agent = agents_get(&node->executor.agents, action);
+    struct agent_info *agent = agents_get(&node->local->executor.agents, action);
     bool old = strcmp(action->task, "start") == 0 && node->now - agent->asked_at >= METADATA_GOOD_MS;
 
     if (strcmp(action->class, "ocf") == 0 && (!agent->asked || old))
@@ -49,14 +49,14 @@ void metadata_ask(struct node *node, const struct operation *action)
 
 bool metadata_awaited(struct node *node, const struct operation *op)
 {
-    const struct agent_info *agent = agents_get(&node->executor.agents, op);
+    const struct agent_info *agent = agents_get(&node->local->executor.agents, op);
 
     return agent->asked && !agent->known;
 }
 
 void metadata_forget_questions(struct node *node)
 {
-    struct agents *agents = &node->executor.agents;
+    struct agents *agents = &node->local->executor.agents;
 
     for (size_t i = 0; i < agents->count; i++)
         agents->list[i].asked = agents->list[i].known;
@@ -69,9 +69,9 @@ void metadata_reload(struct node *node, const struct operation *action)
     struct reload *reload = hf_calloc(1, sizeof(*reload));
 
     reload->action = operation_dup(action);
-    reload->next = node->reloads;
-    node->reloads = reload;
-    ask(node, agents_get(&node->executor.agents, action));
+    reload->next = node->local->reloads;
+    node->local->reloads = reload;
+    ask(node, agents_get(&node->local->executor.agents, action));
 }
 
 void metadata_restart(struct node *node, const struct operation *op)
@@ -94,17 +94,17 @@ static void run_reload(struct node *node, struct operation *action, const struct
 
 static void run_reloads(struct node *node, const struct agent_info *agent)
 {
-    struct reload *waiting = node->reloads;
+    struct reload *waiting = node->local->reloads;
 
-    node->reloads = NULL;
+    node->local->reloads = NULL;
     for (struct reload *reload; (reload = waiting) != NULL;) {
         struct operation *action = reload->action;
 
         waiting = reload->next;
         if (strcmp(action->type, agent->type) != 0 || strcmp(action->provider, agent->provider) != 0 ||
             strcmp(action->class, agent->class_) != 0) {
-            reload->next = node->reloads;
-            node->reloads = reload;
+            reload->next = node->local->reloads;
+            node->local->reloads = reload;
             continue;
         }
         run_reload(node, action, agent);
@@ -115,7 +115,7 @@ static void run_reloads(struct node *node, const struct agent_info *agent)
 
 void metadata_result(struct node *node, const struct operation_result *result)
 {
-    struct agent_info *agent = agents_get(&node->executor.agents, &result->op);
+    struct agent_info *agent = agents_get(&node->local->executor.agents, &result->op);
 
     if (!agent_info_read(agent, result->output, strlen(result->output)) && !agent->known)
         node_log(node, LOG_WARNING,
@@ -130,10 +130,10 @@ void metadata_result(struct node *node, const struct operation_result *result)
 
 void metadata_free(struct node *node)
 {
-    for (struct reload *reload; (reload = node->reloads) != NULL;) {
-        node->reloads = reload->next;
+    for (struct reload *reload; (reload = node->local->reloads) != NULL;) {
+        node->local->reloads = reload->next;
         operation_free(reload->action);
         free(reload);
     }
-    agents_free(&node->executor.agents);
+    agents_free(&node->local->executor.agents);
 }

@@ -14,7 +14,7 @@
  * a boot, after a cleanup, and periodically while the agent is not installed.  A configured resource whose
  * stop failed for lack of its agent is also searched for, so that its state is known once the agent is
  * back. */
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
 enum { RECORD_VERSION = 1, SEARCH_TIMEOUT_MS = 60000, SEARCH_AGAIN_MS = 30000 };
@@ -36,17 +36,17 @@ struct looking {
 
 static struct started *find(const struct node *node, const char *resource)
 {
-    return xmlHashLookup(node->started_by_name, BAD_CAST resource);
+    return xmlHashLookup(node->local->started_by_name, BAD_CAST resource);
 }
 
 static void attach(struct node *node, struct started *started)
 {
-    started->next = node->started;
-    started->link = &node->started;
+    started->next = node->local->started;
+    started->link = &node->local->started;
     if (started->next != NULL)
         started->next->link = &started->next;
-    node->started = started;
-    xmlHashAddEntry(node->started_by_name, BAD_CAST started->start.resource, started);
+    node->local->started = started;
+    xmlHashAddEntry(node->local->started_by_name, BAD_CAST started->start.resource, started);
 }
 
 /* --- storing records --- */
@@ -111,7 +111,7 @@ static struct started *detach(struct node *node, const char *resource)
     *started->link = started->next;
     if (started->next != NULL)
         started->next->link = started->link;
-    xmlHashRemoveEntry(node->started_by_name, BAD_CAST resource, NULL);
+    xmlHashRemoveEntry(node->local->started_by_name, BAD_CAST resource, NULL);
     return started;
 }
 
@@ -128,7 +128,7 @@ static void drop(struct node *node, const char *resource)
 
 void started_load(struct node *node, const struct node_kept *kept, size_t count)
 {
-    node->started_by_name = xmlHashCreate(32);
+    node->local->started_by_name = xmlHashCreate(32);
     for (size_t i = 0; i < count; i++) {
         struct started *started = get_record(&kept[i]);
 
@@ -136,8 +136,8 @@ void started_load(struct node *node, const struct node_kept *kept, size_t count)
             continue;
         attach(node, started);
         /* Continue the call numbering, so that calls before and after a start can be distinguished. */
-        if (started->start.call_id > node->executor.calls)
-            node->executor.calls = started->start.call_id;
+        if (started->start.call_id > node->local->executor.calls)
+            node->local->executor.calls = started->start.call_id;
     }
 }
 
@@ -302,8 +302,8 @@ static void note_probe(struct node *node, const struct operation *action, uint64
     looking->call_id = call_id;
     looking->action = operation_dup(action);
     looking->recorded = started != NULL && !is_as_started(node, action, started);
-    looking->next = node->looking;
-    node->looking = looking;
+    looking->next = node->local->looking;
+    node->local->looking = looking;
 }
 
 void started_ran(struct node *node, const struct operation *action, uint64_t call_id)
@@ -326,7 +326,7 @@ static void free_looking(struct looking *looking)
 
 static struct looking *take_looking(struct node *node, uint64_t call_id)
 {
-    for (struct looking **link = &node->looking; *link != NULL; link = &(*link)->next) {
+    for (struct looking **link = &node->local->looking; *link != NULL; link = &(*link)->next) {
         struct looking *looking = *link;
 
         if (looking->call_id != call_id)
@@ -375,8 +375,8 @@ static bool is_configured(const struct node *node, const char *resource)
 
 static void search_again(struct node *node)
 {
-    if (node->search_at == 0)
-        node->search_at = node->now + SEARCH_AGAIN_MS;
+    if (node->local->search_at == 0)
+        node->local->search_at = node->now + SEARCH_AGAIN_MS;
 }
 
 /* The first search is silent, so that a failed stop stays in the history until there is a better result. */
@@ -460,7 +460,7 @@ bool started_result(struct node *node, const struct operation_result *result)
 
 static bool is_searched(const struct node *node, const char *resource)
 {
-    for (const struct looking *looking = node->looking; looking != NULL; looking = looking->next)
+    for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
         if (looking->search && strcmp(looking->action->resource, resource) == 0)
             return true;
     return false;
@@ -482,8 +482,8 @@ static void search(struct node *node, const struct started *started, bool silent
     };
 
     executor_run(node, &action);
-    node->looking->search = true;
-    node->looking->silent = silent;
+    node->local->looking->search = true;
+    node->local->looking->silent = silent;
 }
 
 /* A silent search of an earlier daemon does not count: nobody acts on what it found. */
@@ -499,7 +499,7 @@ static bool is_among(const struct operation_result *entries, size_t count, const
 bool started_probes_in_bulk(const struct node *node, uint64_t call_id)
 {
     enum { FEW = 12 };
-    const struct looking *looking = node->looking;
+    const struct looking *looking = node->local->looking;
 
     if (looking == NULL || looking->call_id != call_id || find(node, looking->action->resource) != NULL)
         return false;
@@ -510,7 +510,7 @@ bool started_probes_in_bulk(const struct node *node, uint64_t call_id)
 
 bool started_searching(const struct node *node)
 {
-    for (const struct looking *looking = node->looking; looking != NULL; looking = looking->next)
+    for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
         if (looking->search)
             return true;
     return false;
@@ -519,7 +519,7 @@ bool started_searching(const struct node *node)
 /* VIPs do not count because the guards move them, nor fence devices because they run nothing. */
 bool started_any(const struct node *node)
 {
-    for (const struct started *started = node->started; started != NULL; started = started->next)
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
         if (strcmp(started->start.class, "stonith") != 0 &&
             !vip_is(started->start.class, started->start.provider, started->start.type))
             return true;
@@ -528,7 +528,7 @@ bool started_any(const struct node *node)
 
 bool started_has_orphans(const struct node *node)
 {
-    for (const struct started *started = node->started; started != NULL; started = started->next)
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
         if (!is_configured(node, started->start.resource))
             return true;
     return false;
@@ -536,7 +536,7 @@ bool started_has_orphans(const struct node *node)
 
 void started_search(struct node *node, const struct operation_result *entries, size_t count)
 {
-    for (const struct started *started = node->started; started != NULL; started = started->next)
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
         if (!is_configured(node, started->start.resource) &&
             !is_among(entries, count, started->start.resource) && !is_searched(node, started->start.resource))
             search(node, started, true);
@@ -565,39 +565,39 @@ static bool is_given_up(const struct node *node, const char *resource)
 
 void started_configured(struct node *node)
 {
-    for (const struct started *started = node->started; started != NULL; started = started->next)
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
         if (!is_configured(node, started->start.resource) && is_given_up(node, started->start.resource))
-            node->search_at = node->now;
+            node->local->search_at = node->now;
 }
 
 void started_tick(struct node *node)
 {
-    if (node->search_at == 0 || node->search_at > node->now)
+    if (node->local->search_at == 0 || node->local->search_at > node->now)
         return;
-    node->search_at = 0;
-    if (!node->executor.attached || !node->executor.published) {
+    node->local->search_at = 0;
+    if (!node->local->executor.attached || !node->local->executor.published) {
         search_again(node);
         return;
     }
-    for (const struct started *started = node->started; started != NULL; started = started->next)
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
         if (!is_searched(node, started->start.resource) && is_given_up(node, started->start.resource))
             search(node, started, true);
 }
 
 int64_t started_deadline(const struct node *node)
 {
-    return node->search_at == 0 ? INT64_MAX : node->search_at;
+    return node->local->search_at == 0 ? INT64_MAX : node->local->search_at;
 }
 
 void started_free(struct node *node)
 {
-    xmlHashFree(node->started_by_name, NULL);
-    for (struct started *started; (started = node->started) != NULL;) {
-        node->started = started->next;
+    xmlHashFree(node->local->started_by_name, NULL);
+    for (struct started *started; (started = node->local->started) != NULL;) {
+        node->local->started = started->next;
         free_record(started);
     }
-    for (struct looking *looking; (looking = node->looking) != NULL;) {
-        node->looking = looking->next;
+    for (struct looking *looking; (looking = node->local->looking) != NULL;) {
+        node->local->looking = looking->next;
         free_looking(looking);
     }
 }

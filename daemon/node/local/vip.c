@@ -28,19 +28,15 @@
 #include <stdio.h>
 
 #include "proto/guard/vip_options.h"
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
 enum {
     SETTLE_MS = 200,       /* the guard's news and an agent's result differ by no more */
     GUARD_LIMIT_MS = 2000, /* this node's state is not published before the guard spoke, for so long */
-    MOVE_LIMIT_MS = 1000,  /* a VIP that one node lost may be taken by another meanwhile */
     CONTESTED_MS = 10000,  /* a VIP is called contested for so long after the last sign of it */
     RESCORE_MS = 1000,     /* the least time between two monitors that are run for the sake of the score */
-    PRIORITY_BEST = 250,   /* of the node where the scheduler wants the VIP most */
-    PRIORITY_STEP = 10,
     LOOKED_AT_PER_MS = 10, /* VIPs: a look at a thousand is followed by 100 ms without one */
-    RANKS = 24, /* further ones share the last priority */
 };
 
 /* What the history says of an instance. */
@@ -92,7 +88,6 @@ struct vips {
     size_t n_doubts, doubts_capacity;
     char *attributes; /* of this node, as they were last; NULL: not known yet */
     struct cib_digest state; /* of its node_state: what changes in those of others needs no look */
-    bool quorum_given; /* the guard was told that this node is quorate */
 };
 
 /* What an earlier daemon said may be there. */
@@ -128,7 +123,7 @@ static size_t place_of(const struct vips *vips, const char *resource)
 
 static struct vip *find(const struct node *node, const char *resource)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     size_t at = place_of(vips, resource);
 
     return at < vips->n && strcmp(vips->list[at].resource, resource) == 0 ? &vips->list[at] : NULL;
@@ -143,7 +138,7 @@ bool vip_is_promoted(const struct node *node, const char *resource)
 
 static struct vip *ensure(struct node *node, const char *resource)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     struct vip *vip = find(node, resource);
 
     if (vip != NULL)
@@ -187,6 +182,11 @@ static enum recorded recorded(const xmlNode *op)
     if (strcmp(task, "promote") == 0)
         return RECORDED_PROMOTED;
     return strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 ? RECORDED_UNPROMOTED : RECORDED_UNSURE;
+}
+
+bool vip_op_is_promoted(const xmlNode *op)
+{
+    return recorded(op) == RECORDED_PROMOTED;
 }
 
 /* The operation that brings the history in line with the guard, or NULL. */
@@ -289,7 +289,7 @@ static bool may_be_news(const struct node *node, const struct vip *vip, const xm
 
 void vip_adopt_into(struct node *node, xmlDoc *scratch)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement(scratch), "status");
     const xmlNode *state = hf_xml_child(status, "node_state");
 
@@ -316,10 +316,10 @@ void vip_not_promoted(struct node *node, const char *resource)
 
 static void compare(struct node *node)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
 
     vips->look = false;
-    if (!vips->attached || !node->executor.published || !cib_replica_in_sync(node->replica))
+    if (!vips->attached || !node->local->executor.published || !cib_replica_in_sync(node->replica))
         return;
     for (size_t i = 0; i < vips->n; i++) {
         const xmlNode *entry;
@@ -385,7 +385,7 @@ static void order_priority(struct node *node, const struct vip *vip)
 /* The runner may have put its monitor off. */
 static void hurry_backstop(struct node *node, const struct vip *vip)
 {
-    if (node->vips->n > RUNNER_BACKSTOPS_FEW && node->executor.attached)
+    if (node->local->vips->n > RUNNER_BACKSTOPS_FEW && node->local->executor.attached)
         node_effect_add(node, NODE_HURRY)->resource = hf_strdup(vip->resource);
 }
 
@@ -399,7 +399,7 @@ static void rescore(struct node *node, struct vip *vip)
         return;
     vip->rescore = false;
     vip->rescore_after = node->now + RESCORE_MS;
-    if (vip->there && node->executor.attached)
+    if (vip->there && node->local->executor.attached)
         node_effect_add(node, NODE_HURRY)->resource = hf_strdup(vip->resource);
 }
 
@@ -416,8 +416,8 @@ static void restart_delay(struct node *node, struct vip *vip)
     const char *group = parameter_of(node, vip, "sync_group");
 
     vip->fit_since = node->now;
-    for (size_t i = 0; i < node->vips->n && group != NULL && *group != '\0'; i++) {
-        struct vip *other = &node->vips->list[i];
+    for (size_t i = 0; i < node->local->vips->n && group != NULL && *group != '\0'; i++) {
+        struct vip *other = &node->local->vips->list[i];
         const char *its;
 
         if (other->delay_ms == 0 || other->fit_since == node->now)
@@ -462,7 +462,7 @@ static void take_state(struct node *node, const struct vip_state *state, const s
 
 void vip_guard_news(struct node *node, const struct node_event *event)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     const struct vip_state *list = event->vips.list;
     size_t count = event->vips.count;
     bool again = event->vips.attached && !vips->attached;
@@ -500,36 +500,11 @@ void vip_guard_news(struct node *node, const struct node_event *event)
 
 bool vip_guard_awaited(const struct node *node)
 {
-    return node->vips->expected && !node->vips->attached && node->vips->wait_until > node->now;
+    return node->local->vips->expected && !node->local->vips->attached &&
+           node->local->vips->wait_until > node->now;
 }
 
 /* --- operations of agents --- */
-
-/* Two rights to one address are none: where others have leases, quorum is no right any more. */
-static bool is_quorum_right(const struct node *node)
-{
-    bool leases = servers_are_taken(node) || (quorum_needs_lock(node) && !node->lock.configured);
-
-    return node->corosync_quorate && !leases;
-}
-
-/* Members say with each view what they have, and before they agree on it (quorum_begin_view()). */
-static bool have_all_spoken(const struct node *node)
-{
-    return cib_replica_in_sync(node->replica) && cib_replica_agreed(node->replica);
-}
-
-void vip_quorum(struct node *node)
-{
-    bool may = is_quorum_right(node);
-
-    if (node->machines == 0 && !servers_are_taken(node))
-        return; /* corosync is about to speak: until then the guard goes by what the last daemon said */
-    if (may && !node->vips->quorum_given && !have_all_spoken(node))
-        return; /* a guard that has it keeps it meanwhile */
-    node->vips->quorum_given = may;
-    node_effect_add(node, NODE_QUORATE)->level = may;
-}
 
 void vip_hint(struct node *node, const char *name, bool fenced)
 {
@@ -582,7 +557,7 @@ static bool finds_other_role(const struct operation_result *result)
 
 static void keep_in_doubt(struct node *node, const struct operation_result *result)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
 
     hf_grow(&vips->doubts, &vips->doubts_capacity, vips->n_doubts + 1, sizeof(*vips->doubts));
     vips->doubts[vips->n_doubts].until = node->now + SETTLE_MS;
@@ -592,7 +567,7 @@ static void keep_in_doubt(struct node *node, const struct operation_result *resu
 /* What a monitor says now is worth more than what it said before and was not believed. */
 static void drop_doubts(struct node *node, const struct operation_result *newer)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     size_t kept = 0;
 
     for (size_t i = 0; i < vips->n_doubts; i++) {
@@ -614,7 +589,7 @@ enum vip_verdict vip_judge(struct node *node, const struct operation_result *res
         drop_doubts(node, result);
     if (vip != NULL && finds_other_role(result) && result->op.call_id < vip->last_call)
         return VIP_OUTDATED;
-    if (vip == NULL || !vip->there || !node->vips->attached)
+    if (vip == NULL || !vip->there || !node->local->vips->attached)
         return VIP_RECORD;
     if (strcmp(result->op.task, "promote") == 0 && (vip->taken || vip->unfit != NULL) && !vip->promoted &&
         (result->status == RUNNER_TIMEOUT || (result->status == RUNNER_DONE && result->rc != RUNNER_OCF_OK)))
@@ -656,7 +631,7 @@ bool vip_judge_history(struct node *node, const struct operation_result *result)
 
 static void resolve_doubts(struct node *node)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
 
     for (size_t i = 0; i < vips->n_doubts;) {
         struct doubt doubt = vips->doubts[i];
@@ -719,10 +694,10 @@ static void time_delay(const struct node *node, struct vip *vip)
 
 static void publish_lines(struct node *node)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     struct hf_buf update = {0};
 
-    if (!node->executor.published || !cib_replica_in_sync(node->replica))
+    if (!node->local->executor.published || !cib_replica_in_sync(node->replica))
         return;
     for (size_t i = 0; i < vips->n; i++) {
         struct vip *vip = &vips->list[i];
@@ -740,8 +715,8 @@ static void publish_lines(struct node *node)
 
 void vip_publish_again(struct node *node)
 {
-    for (size_t i = 0; i < node->vips->n; i++) {
-        struct vip *vip = &node->vips->list[i];
+    for (size_t i = 0; i < node->local->vips->n; i++) {
+        struct vip *vip = &node->local->vips->list[i];
 
         free(vip->line_said);
         free(vip->unfit_said);
@@ -751,7 +726,7 @@ void vip_publish_again(struct node *node)
         vip->line_said = hf_strdup(unsaid);
         vip->unfit_said = hf_strdup(unsaid);
     }
-    node->vips->look = true;
+    node->local->vips->look = true;
 }
 
 /* --- priorities --- */
@@ -765,118 +740,6 @@ void vip_priority(struct node *node, const struct node_message *message)
     vip->priority = message->rc;
     vip->rank = message->status;
     order_priority(node, vip);
-}
-
-static bool is_vip(const struct sched_promotion *promotion)
-{
-    return vip_is(promotion->class_, promotion->provider, promotion->type);
-}
-
-/* What a node was told of a VIP; the list is sorted. */
-static struct told *told_to(struct controller *controller, uint32_t to, const char *resource)
-{
-    size_t low = 0, high = controller->n_told;
-    struct told *told;
-
-    while (low < high) {
-        size_t middle = (low + high) / 2;
-        int order = strcmp(controller->told[middle].resource, resource);
-
-        if (order == 0 && controller->told[middle].node == to)
-            return &controller->told[middle];
-        if (order < 0 || (order == 0 && controller->told[middle].node < to))
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    hf_grow(&controller->told, &controller->told_capacity, controller->n_told + 1, sizeof(*told));
-    told = &controller->told[low];
-    memmove(told + 1, told, (controller->n_told++ - low) * sizeof(*told));
-    *told = (struct told){.node = to, .resource = hf_strdup(resource), .priority = -1};
-    return told;
-}
-
-static void tell(struct node *node, const struct sched_promotion *promotion, int priority, int rank)
-{
-    uint32_t to = node_id_by_name(node, promotion->node);
-    struct told *told = told_to(node->controller, to, promotion->resource);
-    struct node_message message = {.kind = NODE_MESSAGE_PRIORITY,
-                                   .to = to,
-                                   .text = (char *)promotion->resource,
-                                   .rc = priority,
-                                   .status = rank};
-
-    if (told->priority == priority && told->rank == rank)
-        return;
-    told->priority = priority;
-    told->rank = rank;
-    node_send(node, &message);
-}
-
-void vip_distribute(struct node *node, const struct sched_output *plan)
-{
-    int count, rank = 0;
-    const struct sched_promotion *list = sched_promotions(plan, &count);
-
-    for (int i = 0; i < count; i++) {
-        int place;
-
-        if (!is_vip(&list[i]))
-            continue;
-        rank = i > 0 && strcmp(list[i - 1].resource, list[i].resource) == 0 ? rank + 1 : 0;
-        place = rank < RANKS ? rank : RANKS - 1;
-        /* Before it is started it may have no score yet, and 0 would be an order to stay away. */
-        if (!list[i].active && list[i].score < 0)
-            continue;
-        tell(node, &list[i], list[i].score < 0 ? 0 : PRIORITY_BEST - place * PRIORITY_STEP, place);
-    }
-}
-
-/* --- the coordinator, while a VIP moves --- */
-
-static bool is_promoted_somewhere(const struct node *node, const char *resource)
-{
-    const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
-
-    HF_XML_EACH (state, status, "node_state") {
-        const xmlNode *entry =
-            cib_document_history(cib_replica_document(node->replica), hf_xml_get_or(state, "id", ""), resource);
-
-        if (recorded(history_last(entry)) == RECORDED_PROMOTED &&
-            strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0)
-            return true;
-    }
-    return false;
-}
-
-void vip_move_seen(struct node *node, const char *resource, const xmlNode *op)
-{
-    struct controller *controller = node->controller;
-    bool promoted = recorded(op) == RECORDED_PROMOTED;
-
-    for (size_t i = 0; i < controller->n_moving; i++) {
-        if (strcmp(controller->moving[i].resource, resource) != 0)
-            continue;
-        free(controller->moving[i].resource);
-        controller->moving[i] = controller->moving[--controller->n_moving];
-        break;
-    }
-    if (promoted || hf_xml_get(op, HISTORY_MOVED) == NULL || is_promoted_somewhere(node, resource))
-        return;
-    hf_grow(&controller->moving, &controller->moving_capacity, controller->n_moving + 1,
-            sizeof(*controller->moving));
-    controller->moving[controller->n_moving++] =
-        (struct moving){.until = node->now + MOVE_LIMIT_MS, .resource = hf_strdup(resource)};
-}
-
-int64_t vip_moving_until(const struct node *node)
-{
-    int64_t until = 0;
-
-    for (size_t i = 0; i < node->controller->n_moving; i++)
-        if (node->controller->moving[i].until > until)
-            until = node->controller->moving[i].until;
-    return until;
 }
 
 /* --- what VIPs track --- */
@@ -924,17 +787,17 @@ static bool may_track_attributes(const struct node *node, const struct vip *vip)
 {
     const struct operation *start = started_with(node, vip->resource);
 
-    return node->vips->n <= RUNNER_BACKSTOPS_FEW || start == NULL ||
+    return node->local->vips->n <= RUNNER_BACKSTOPS_FEW || start == NULL ||
            operation_param(start, "track_attribute") != NULL || operation_param(start, "track_script") != NULL;
 }
 
 /* The agents look at once, and not at their next monitor's time. */
 static void attributes_changed(struct node *node)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
     char *now, *before = vips->attributes;
 
-    if (!node->executor.attached || !cib_replica_in_sync(node->replica))
+    if (!node->local->executor.attached || !cib_replica_in_sync(node->replica))
         return;
     vips->attributes = now = own_attributes(node);
     if (before != NULL && strcmp(before, now) != 0)
@@ -952,17 +815,15 @@ void vip_applied(struct node *node, bool configuration)
     struct cib_digest state = cib_document_element_digest(
         cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id)));
 
-    if (configuration || !cib_digest_equal(state, node->vips->state))
-        node->vips->look = true;
-    node->vips->state = state;
+    if (configuration || !cib_digest_equal(state, node->local->vips->state))
+        node->local->vips->look = true;
+    node->local->vips->state = state;
 }
 
 void vip_run(struct node *node)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
 
-    if (!vips->quorum_given && is_quorum_right(node))
-        vip_quorum(node);
     for (size_t i = 0; i < vips->n && !vips->look; i++) {
         struct vip *vip = &vips->list[i];
 
@@ -977,7 +838,7 @@ void vip_run(struct node *node)
         executor_publish(node);
     }
     resolve_doubts(node);
-    vips->look = vip_move_due(node) || vips->look;
+    vips->look = vip_placement_due(node) || vips->look;
     if (!vips->look || node->now < vips->look_at)
         return;
     vips->look_at = vips->n < LOOKED_AT_PER_MS ? 0 : node->now + (int64_t)vips->n / LOOKED_AT_PER_MS;
@@ -991,8 +852,8 @@ void vip_run(struct node *node)
     }
     publish_lines(node); /* before the coordinator learns that the guard let a VIP go */
     compare(node);
-    if (vips->attached && node->executor.published && cib_replica_in_sync(node->replica))
-        vip_move_run(node);
+    if (vips->attached && node->local->executor.published && cib_replica_in_sync(node->replica))
+        vip_placement_run(node);
     attributes_changed(node);
 }
 
@@ -1004,8 +865,8 @@ static void sooner(int64_t *deadline, int64_t at)
 
 int64_t vip_deadline(const struct node *node)
 {
-    const struct vips *vips = node->vips;
-    int64_t deadline = vip_move_deadline(node);
+    const struct vips *vips = node->local->vips;
+    int64_t deadline = vip_placement_deadline(node);
     bool waits = vips->look && vips->look_at != 0;
 
     sooner(&deadline, vips->wait_until);
@@ -1025,12 +886,12 @@ int64_t vip_deadline(const struct node *node)
 
 void vip_init(struct node *node)
 {
-    node->vips = hf_calloc(1, sizeof(*node->vips));
+    node->local->vips = hf_calloc(1, sizeof(*node->local->vips));
 }
 
 void vip_free(struct node *node)
 {
-    struct vips *vips = node->vips;
+    struct vips *vips = node->local->vips;
 
     for (size_t i = 0; i < vips->n; i++) {
         free(vips->list[i].resource);

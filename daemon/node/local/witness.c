@@ -1,13 +1,13 @@
 /* witness.c - without fencing, ensures that other nodes know about a start before it begins.
  *
- * After losing a node, the others wait for the resources that the status shows on it (lost_machines.c).  But a node
- * takes seconds to notice that it is cut off, and a daemon can die at any time.  A start or promotion is
- * therefore first recorded as pending.  Its agent runs once enough members have confirmed the record that
+ * After losing a node, the others wait for the resources that the status shows on it (lost_machines.c).  But
+ * a node takes seconds to notice that it is cut off, and a daemon can die at any time.  A start or promotion
+ * is therefore first recorded as pending.  Its agent runs once enough members have confirmed the record that
  * every majority includes one of them.
  *
  * Messages are totally ordered, so an answer confirms all earlier questions from any member.  Each member has
  * at most one question and one answer in flight, however many resources start. */
-#include "daemon/node/private.h"
+#include "daemon/node/local/private.h"
 
 struct question_id {
     uint32_t asker;
@@ -52,7 +52,7 @@ static void witness_refuse(struct node *node, const struct operation *action)
 /* Republishes this node's state without the pending records, which makes the coordinator plan again. */
 static void witness_drop(struct node *node)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
 
     if (witness->n_held == 0)
         return;
@@ -62,8 +62,7 @@ static void witness_drop(struct node *node)
     }
     witness->n_held = witness->n_recorded = 0;
     witness_close_question(witness);
-    node->executor.published = false;
-    executor_publish(node);
+    executor_publish_again(node);
 }
 
 static bool witness_is_needed(const struct node *node, struct operation action)
@@ -78,15 +77,15 @@ static bool witness_is_needed(const struct node *node, struct operation action)
 
 bool witness_holds(const struct node *node, const char *resource)
 {
-    for (size_t i = 0; i < node->witness->n_held; i++)
-        if (strcmp(node->witness->held[i].resource, resource) == 0)
+    for (size_t i = 0; i < node->local->witness->n_held; i++)
+        if (strcmp(node->local->witness->held[i].resource, resource) == 0)
             return true;
     return false;
 }
 
 bool witness_take(struct node *node, const struct operation *action)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
 
     if (action->interval_ms > 0 || strcmp(action->task, "notify") == 0)
         return false;
@@ -102,7 +101,7 @@ bool witness_take(struct node *node, const struct operation *action)
 
 void witness_view(struct node *node, bool shrunk)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
 
     witness_close_question(witness);
     witness->answering = false;
@@ -114,13 +113,13 @@ void witness_view(struct node *node, bool shrunk)
 
 static uint64_t witness_ticket(const struct node *node)
 {
-    return (uint64_t)node->config.pid << 32 | node->witness->questions;
+    return (uint64_t)node->config.pid << 32 | node->local->witness->questions;
 }
 
 static void witness_ask(struct node *node)
 {
-    node->witness->questions++;
-    node->witness->n_since = 0;
+    node->local->witness->questions++;
+    node->local->witness->n_since = 0;
     node_send(node, &(struct node_message){.kind = NODE_MESSAGE_WITNESS, .ticket = witness_ticket(node)});
 }
 
@@ -134,7 +133,7 @@ static bool witness_is_recorded(const struct node *node, const struct operation 
 
 void witness_asked(struct node *node, uint32_t from, const struct node_message *message)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
     struct question_id question = {from, message->ticket};
     bool is_open = witness->n_asked > 0 && from == node->self && message->ticket == witness_ticket(node);
 
@@ -160,7 +159,7 @@ static void witness_confirm(struct witness *witness, uint32_t member)
 
 void witness_answered(struct node *node, uint32_t from, const struct node_message *message)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
 
     if (from == node->self) {
         witness->answering = false;
@@ -175,7 +174,7 @@ void witness_answered(struct node *node, uint32_t from, const struct node_messag
  * failure detection time, the record has reached that daemon's machine. */
 static bool witness_is_confirmed(const struct node *node)
 {
-    const struct witness *witness = node->witness;
+    const struct witness *witness = node->local->witness;
 
     return witness->n_since > 0 &&
            (witness->overdue || 1 + witness->n_confirmed + quorum_spare(node) >= node->n_members);
@@ -183,7 +182,7 @@ static bool witness_is_confirmed(const struct node *node)
 
 static void witness_release(struct node *node)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
     size_t count = witness->n_asked;
 
     for (size_t i = 0; i < count; i++) {
@@ -198,8 +197,8 @@ static void witness_release(struct node *node)
 
 static void witness_advance(struct node *node)
 {
-    struct witness *witness = node->witness;
-    const struct executor *executor = &node->executor;
+    struct witness *witness = node->local->witness;
+    const struct executor *executor = &node->local->executor;
 
     while (witness->n_recorded < witness->n_held &&
            witness_is_recorded(node, &witness->held[witness->n_recorded]))
@@ -221,7 +220,7 @@ static void witness_advance(struct node *node)
 
 void witness_settle(struct node *node)
 {
-    struct witness *witness = node->witness;
+    struct witness *witness = node->local->witness;
 
     if (witness->n_held > 0)
         witness_advance(node);
@@ -236,7 +235,7 @@ void witness_settle(struct node *node)
 
 int64_t witness_deadline(const struct node *node)
 {
-    return node->witness->overdue_at == 0 ? INT64_MAX : node->witness->overdue_at;
+    return node->local->witness->overdue_at == 0 ? INT64_MAX : node->local->witness->overdue_at;
 }
 
 struct witness *witness_new(void)

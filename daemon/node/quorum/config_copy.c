@@ -10,7 +10,7 @@
  * While no node is missing, changes do not wait for the servers.  They are copied a little later, to survive
  * the loss of one more disk.  Lock servers of version 0.1.0 store no copy; with them, the cluster works as
  * that version did. */
-#include "daemon/node/private.h"
+#include "daemon/node/quorum/private.h"
 
 enum {
     AGAIN_MS = 500,
@@ -65,7 +65,7 @@ void copies_free(struct copies *copies)
 /* A node that continues alone must be able to decrypt what another node wrote. */
 static void share_key(struct node *node)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     HF_CLEANUP(hf_freep) char *newest = hf_asprintf("%.*s", (int)strcspn(copies->keys, "\n"), copies->keys);
     struct node_message message = {.kind = NODE_MESSAGE_KEY, .text = newest};
 
@@ -77,7 +77,7 @@ static void share_key(struct node *node)
 
 void copies_key(struct node *node, const char *key)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     HF_CLEANUP(hf_freep) char *old = copies->keys;
     struct hf_buf keys = {0};
     unsigned count = 1;
@@ -105,7 +105,7 @@ void copies_key(struct node *node, const char *key)
 
 static bool is_there(const struct node *node)
 {
-    return node->lock.configured && !node->copies->without;
+    return node->quorum->lock.configured && !node->quorum->copies->without;
 }
 
 /* Whether the servers store a copy and a configured node is missing. */
@@ -116,14 +116,15 @@ static bool is_needed(const struct node *node)
 
 static bool is_ready(const struct node *node, uint32_t term)
 {
-    return node->copies->state == COPY_OPEN && node->copies->based && node->copies->term == term;
+    return node->quorum->copies->state == COPY_OPEN && node->quorum->copies->based &&
+           node->quorum->copies->term == term;
 }
 
 void copies_quorum(const struct node *node, struct cib_event *event)
 {
     event->keeper = is_needed(node);
     if (event->quorum == CIB_QUORUM_YES && is_there(node) &&
-        !(event->keeper ? is_ready(node, event->term) : node->copies->learned))
+        !(event->keeper ? is_ready(node, event->term) : node->quorum->copies->learned))
         event->quorum = CIB_QUORUM_UNKNOWN;
 }
 
@@ -141,7 +142,7 @@ static bool holds_back(const struct node *node)
 
 static void tell_stored(struct node *node)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     struct cib_event event = {.type = CIB_EVENT_PERSISTED, .ticket = copies->stored, .low = copies->low};
 
     if (holds_back(node) && copies->kept < event.ticket)
@@ -155,8 +156,8 @@ static void tell_stored(struct node *node)
 
 void copies_stored(struct node *node, uint64_t ticket, bool low)
 {
-    node->copies->stored = ticket;
-    node->copies->low = low;
+    node->quorum->copies->stored = ticket;
+    node->quorum->copies->low = low;
     tell_stored(node);
 }
 
@@ -165,14 +166,14 @@ void copies_persist(struct node *node, const struct node_effect *store)
     struct node_effect copy = {
         .type = NODE_COPY_PUT, .ticket = store->ticket, .snapshot = store->snapshot, .length = store->length};
 
-    if (node->copies->state != COPY_OPEN)
+    if (node->quorum->copies->state != COPY_OPEN)
         return;
     if (store->snapshot) {
-        node->copies->whole = store->ticket;
-        node->copies->size = store->length;
-        node->copies->grown = 0;
+        node->quorum->copies->whole = store->ticket;
+        node->quorum->copies->size = store->length;
+        node->quorum->copies->grown = 0;
     }
-    node->copies->grown += store->snapshot ? 0 : store->length;
+    node->quorum->copies->grown += store->snapshot ? 0 : store->length;
     copy.bytes = hf_memdup(store->bytes, store->length);
     *node_effect_add(node, NODE_COPY_PUT) = copy;
 }
@@ -191,17 +192,17 @@ static struct cib_lineage lineage_here(const struct node *node)
 
 static void shut(struct node *node)
 {
-    if (node->copies->state != COPY_CLOSED)
+    if (node->quorum->copies->state != COPY_CLOSED)
         node_effect_add(node, NODE_COPY_CLOSE);
-    node->copies->state = COPY_CLOSED;
+    node->quorum->copies->state = COPY_CLOSED;
 }
 
 void copies_close(struct node *node)
 {
     shut(node);
-    node->copies->without = false; /* the servers may have been upgraded */
-    node->copies->shared = node->copies->learned = false;
-    node->copies->again_at = 0;
+    node->quorum->copies->without = false; /* the servers may have been upgraded */
+    node->quorum->copies->shared = node->quorum->copies->learned = false;
+    node->quorum->copies->again_at = 0;
 }
 
 /* The answer to an earlier opening, at the same term too, may still be on its way. */
@@ -212,7 +213,7 @@ static uint64_t opening_ticket(const struct copies *copies)
 
 static void open_copy(struct node *node, uint32_t term)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     struct node_effect *effect = node_effect_add(node, NODE_COPY_OPEN);
 
     copies->state = COPY_ASKED;
@@ -230,7 +231,7 @@ static void open_copy(struct node *node, uint32_t term)
 
 void copies_servers(struct node *node, int64_t at)
 {
-    node->copies->servers_at = at;
+    node->quorum->copies->servers_at = at;
 }
 
 /* A server that lost its disk is of no use to a node that has to go on alone, until it has a copy again. */
@@ -244,7 +245,7 @@ static int64_t anew_at(const struct copies *copies)
 /* While no node is missing: whether the servers' copy is due for an update. */
 static bool is_behind(const struct node *node)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     struct cib_lineage here = lineage_here(node);
 
     if (!copies->learned)
@@ -261,13 +262,13 @@ static void put_whole(struct node *node)
     struct cib_saved nothing = {0};
     struct cib_event learn = {.type = CIB_EVENT_LEARN, .saved = &nothing};
 
-    node->copies->grown = 0;
+    node->quorum->copies->grown = 0;
     node_replica_step(node, &learn);
 }
 
 static void keep_open(struct node *node, uint32_t term)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     bool needed = is_needed(node);
 
     if (copies->again_at <= node->now)
@@ -286,7 +287,7 @@ static void keep_open(struct node *node, uint32_t term)
 
 void copies_settle(struct node *node)
 {
-    bool coordinates = node->lock.configured && cib_replica_in_sync(node->replica) &&
+    bool coordinates = node->quorum->lock.configured && cib_replica_in_sync(node->replica) &&
                        cib_member_node(cib_replica_dc(node->replica)) == node->self;
     uint32_t term;
 
@@ -295,26 +296,27 @@ void copies_settle(struct node *node)
     if (coordinates && is_there(node) && quorum_now(node, &term) == CIB_QUORUM_YES)
         keep_open(node, term);
     else
-        node->copies->again_at = node->copies->behind_at = 0;
+        node->quorum->copies->again_at = node->quorum->copies->behind_at = 0;
     tell_stored(node);
 }
 
 struct hf_error *copies_accept_loss(struct node *node)
 {
-    if (!node->copies->said)
+    if (!node->quorum->copies->said)
         return hf_error_new(HF_REFUSED, "nothing is waited for here: there is no loss to accept");
     node_log(node, LOG_WARNING, "%s accepts the loss of what other nodes changed while this one was away",
              node->asker == NULL ? "root" : node->asker);
-    node->copies->accepts_loss = true;
-    node->copies->again_at = 0;
+    node->quorum->copies->accepts_loss = true;
+    node->quorum->copies->again_at = 0;
     return NULL;
 }
 
 int64_t copies_deadline(const struct node *node)
 {
-    int64_t at = node->copies->again_at != 0 ? node->copies->again_at : node->copies->behind_at;
+    int64_t at = node->quorum->copies->again_at != 0 ? node->quorum->copies->again_at
+                                                     : node->quorum->copies->behind_at;
 
-    return at == 0 || node->copies->state != COPY_CLOSED ? INT64_MAX : at;
+    return at == 0 || node->quorum->copies->state != COPY_CLOSED ? INT64_MAX : at;
 }
 
 /* --- what the servers say --- */
@@ -324,17 +326,17 @@ static void opened(struct node *node, struct cib_saved *saved)
     struct cib_event learn = {.type = CIB_EVENT_LEARN, .saved = saved};
     uint64_t epoch = cib_document_version(cib_replica_document(node->replica)).epoch;
 
-    node->copies->state = COPY_OPEN;
-    node->copies->accepts_loss = false;
+    node->quorum->copies->state = COPY_OPEN;
+    node->quorum->copies->accepts_loss = false;
     if (saved->document != NULL && saved->generation > cib_replica_generation(node->replica)) {
-        node->lost_outdated = true;
+        node->quorum->others_decided = true;
         node_log(node, LOG_NOTICE,
                  "the lock servers keep a newer configuration, revision %" PRIu64 " (here: %" PRIu64
                  "): taking it over",
                  cib_document_version(saved->document).epoch, epoch);
     }
     node_replica_step(node, &learn);
-    node_quorum_changed(node);
+    quorum_changed(node);
 }
 
 /* Quorum, and thus the next generation, waits until the servers have stored the snapshot.  A successor in the
@@ -342,26 +344,26 @@ static void opened(struct node *node, struct cib_saved *saved)
  * disk would override its acknowledged changes. */
 static void kept(struct node *node, uint64_t ticket)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
 
     copies->kept = ticket;
     if (copies->based || copies->whole == 0 || ticket < copies->whole)
         return;
     copies->based = copies->learned = true;
-    node_quorum_changed(node);
+    quorum_changed(node);
 }
 
 static void say(struct node *node, const char *trouble)
 {
-    if (trouble == NULL && !node->copies->said)
+    if (trouble == NULL && !node->quorum->copies->said)
         return;
-    node->copies->said = trouble != NULL;
+    node->quorum->copies->said = trouble != NULL;
     troubles_take(node, "copy", trouble);
 }
 
 void copies_heard(struct node *node, const struct node_copy *copy)
 {
-    struct copies *copies = node->copies;
+    struct copies *copies = node->quorum->copies;
     HF_CLEANUP(hf_freep) char *text = NULL;
 
     if (copies->state == COPY_CLOSED || (copy->what == NODE_COPY_OPENED && copies->state != COPY_ASKED))
@@ -380,7 +382,7 @@ void copies_heard(struct node *node, const struct node_copy *copy)
         node_log(node, LOG_WARNING, "the lock servers keep no copy of the configuration: %s", copy->why);
         copies->state = COPY_CLOSED;
         copies->without = true;
-        node_quorum_changed(node);
+        quorum_changed(node);
         return;
     case NODE_COPY_LOST:
         copies->state = COPY_CLOSED;
@@ -390,8 +392,18 @@ void copies_heard(struct node *node, const struct node_copy *copy)
             say(node, text);
         } else if (!copies->learned) { /* these members have every acknowledged change */
             copies->learned = true;
-            node_quorum_changed(node);
+            quorum_changed(node);
         }
         return;
     }
+}
+
+bool copies_others_decided(const struct node *node)
+{
+    return node->quorum->others_decided;
+}
+
+void copies_clear_others_decided(struct node *node)
+{
+    node->quorum->others_decided = false;
 }

@@ -5,7 +5,7 @@
  * (NODE_GIVE_UP), unless the winner contains its last change.  Usually the node was merely behind.  So it
  * waits for pending changes to complete and then asks the members.  If no member knows, nothing is
  * reported. */
-#include "daemon/node/private.h"
+#include "daemon/node/quorum/private.h"
 
 enum { SETTLE_MS = 5000, CANDIDATES = 4 };
 
@@ -47,13 +47,13 @@ void givenup_free(struct givenup *givenup)
 
 void givenup_member(struct node *node)
 {
-    node->givenup->at = node->now + SETTLE_MS;
-    node->givenup->asked = false;
+    node->quorum->givenup->at = node->now + SETTLE_MS;
+    node->quorum->givenup->asked = false;
 }
 
 void givenup_replaced(struct node *node, struct cib_update *update)
 {
-    struct givenup *givenup = node->givenup;
+    struct givenup *givenup = node->quorum->givenup;
     struct candidate candidate = {
         .number = update->ticket, .change = update->change, .length = update->bytes.length};
 
@@ -68,7 +68,7 @@ void givenup_replaced(struct node *node, struct cib_update *update)
 
 static void decide(struct node *node, size_t i, enum cib_past_verdict verdict)
 {
-    struct candidate *candidate = &node->givenup->list[i];
+    struct candidate *candidate = &node->quorum->givenup->list[i];
 
     if (verdict == CIB_PAST_LACKS) {
         struct node_effect *effect;
@@ -81,7 +81,7 @@ static void decide(struct node *node, size_t i, enum cib_past_verdict verdict)
         effect->length = candidate->length;
         effect->bytes = HF_STEAL(candidate->bytes);
     }
-    drop(node->givenup, i);
+    drop(node->quorum->givenup, i);
 }
 
 static void send(struct node *node, uint32_t to, uint64_t number, const char *change,
@@ -98,7 +98,7 @@ static void send(struct node *node, uint32_t to, uint64_t number, const char *ch
 
 static void ask(struct node *node)
 {
-    struct givenup *givenup = node->givenup;
+    struct givenup *givenup = node->quorum->givenup;
     char text[CIB_DIGEST_TEXT];
 
     for (size_t i = givenup->count; i-- > 0;) {
@@ -114,7 +114,7 @@ static void ask(struct node *node)
 
 void givenup_heard(struct node *node, uint32_t from, const struct node_message *message)
 {
-    struct givenup *givenup = node->givenup;
+    struct givenup *givenup = node->quorum->givenup;
     struct cib_digest change;
     enum cib_past_verdict verdict = (enum cib_past_verdict)message->rc;
 
@@ -135,7 +135,7 @@ void givenup_heard(struct node *node, uint32_t from, const struct node_message *
 
 void givenup_settle(struct node *node)
 {
-    struct givenup *givenup = node->givenup;
+    struct givenup *givenup = node->quorum->givenup;
 
     if (givenup->count == 0 || givenup->at > node->now || !cib_replica_open(node->replica))
         return;
@@ -152,7 +152,7 @@ void givenup_settle(struct node *node)
 
 int64_t givenup_deadline(const struct node *node)
 {
-    const struct givenup *givenup = node->givenup;
+    const struct givenup *givenup = node->quorum->givenup;
 
     return givenup->count > 0 && cib_replica_open(node->replica) ? givenup->at : INT64_MAX;
 }

@@ -13,7 +13,7 @@
  * its disk, gets the announcement before it can own a VIP.
  *
  * This file treats the servers and the key as opaque text from the shell (daemon/holdfastd/arrange.c). */
-#include "daemon/node/private.h"
+#include "daemon/node/quorum/private.h"
 
 enum {
     AGAIN_MS = 1000, /* doubling */
@@ -57,17 +57,17 @@ void servers_free(struct servers *servers)
 
 uint8_t servers_flags(const struct node *node)
 {
-    return node->servers->flags;
+    return node->quorum->servers->flags;
 }
 
 bool servers_are_taken(const struct node *node)
 {
-    return node->servers->taking || *node->servers->kept != '\0';
+    return node->quorum->servers->taking || *node->quorum->servers->kept != '\0';
 }
 
 void servers_look(struct node *node, const struct node_servers *known)
 {
-    struct servers *servers = node->servers;
+    struct servers *servers = node->quorum->servers;
     bool news = known->flags != servers->flags;
 
     free(servers->kept);
@@ -85,8 +85,8 @@ void servers_look(struct node *node, const struct node_servers *known)
 
 void servers_view(struct node *node)
 {
-    node->servers->view_at = node->now;
-    node->servers->said = NOTHING;
+    node->quorum->servers->view_at = node->now;
+    node->quorum->servers->said = NOTHING;
 }
 
 /* --- receiving announcements --- */
@@ -95,11 +95,11 @@ static void take(struct node *node, const char *text)
 {
     struct node_effect *effect;
 
-    if (!node->servers->taking)
+    if (!node->quorum->servers->taking)
         node_log(node, LOG_NOTICE,
                  "the nodes become lock servers for each other: the right to an address is a lease "
                  "from now on");
-    node->servers->taking = true;
+    node->quorum->servers->taking = true;
     vip_quorum(node);
     effect = node_effect_add(node, NODE_TAKE_SERVERS);
     effect->bytes = hf_strdup(text);
@@ -108,7 +108,7 @@ static void take(struct node *node, const char *text)
 
 void servers_heard(struct node *node, const struct node_message *message)
 {
-    struct servers *servers = node->servers;
+    struct servers *servers = node->quorum->servers;
     struct node_effect *effect;
 
     if (*servers->kept != '\0' && strcmp(servers->kept, message->text) != 0) {
@@ -165,7 +165,7 @@ static bool all_are_here(const struct node *node)
 static enum word begin(const struct node *node)
 {
     bool may = node->is_dc && node->n_names >= LEAST_NODES && all_are_here(node) &&
-               all_have(node, NODE_SERVERS_REACHES) && *node->servers->offer != '\0' &&
+               all_have(node, NODE_SERVERS_REACHES) && *node->quorum->servers->offer != '\0' &&
                !quorum_needs_lock(node);
 
     return may ? USE : NOTHING;
@@ -186,7 +186,7 @@ static bool speaks(const struct node *node)
  * has received no announcement. */
 static bool missing_have_noticed(struct node *node)
 {
-    struct servers *servers = node->servers;
+    struct servers *servers = node->quorum->servers;
 
     if (all_are_here(node))
         return true;
@@ -223,7 +223,7 @@ static enum word go_on(struct node *node)
 
 static void say(struct node *node, enum word word)
 {
-    struct servers *servers = node->servers;
+    struct servers *servers = node->quorum->servers;
     const struct node_message message = {.kind = NODE_MESSAGE_SERVERS,
                                          .text = *servers->kept != '\0' ? servers->kept : servers->offer,
                                          .rc = word != USE,
@@ -240,7 +240,7 @@ static void say(struct node *node, enum word word)
 
 void servers_settle(struct node *node)
 {
-    struct servers *servers = node->servers;
+    struct servers *servers = node->quorum->servers;
     enum word word = NOTHING;
 
     servers->waiting = false;
@@ -256,7 +256,7 @@ void servers_settle(struct node *node)
 
 int64_t servers_deadline(const struct node *node)
 {
-    const struct servers *servers = node->servers;
+    const struct servers *servers = node->quorum->servers;
 
     if (servers->said != NOTHING && servers->again_at > node->now)
         return servers->again_at;

@@ -4,12 +4,12 @@
  * quorate if corosync says so and the holder of the lock is in it.  Each member says what it holds; whoever
  * coordinates puts the group's quorum together (daemon/cib/replica.h announces it in agreed order).  The
  * lock's term orders the CIB's generations: what the side without the lock did never wins. */
-#include "daemon/node/private.h"
+#include "daemon/node/quorum/private.h"
 
 /* Lock servers that have just come, too. */
 static bool has_servers(const struct node *node)
 {
-    return node->lock.configured || node->lock_new;
+    return node->quorum->lock.configured || node->quorum->lock_new;
 }
 
 /* A guard keeps the lock for ten seconds without its daemon. */
@@ -17,9 +17,9 @@ enum { HOLDER_AWAY_MS = 12 * 1000 };
 
 static struct lock_holder *find_holder(struct node *node, uint32_t id)
 {
-    for (size_t i = 0; i < node->n_holders; i++)
-        if (node->holders[i].id == id)
-            return &node->holders[i];
+    for (size_t i = 0; i < node->quorum->n_holders; i++)
+        if (node->quorum->holders[i].id == id)
+            return &node->quorum->holders[i];
     return NULL;
 }
 
@@ -33,20 +33,21 @@ static uint32_t held_term(const struct node *node)
 {
     uint64_t term = 0;
 
-    for (size_t i = 0; i < node->n_holders; i++)
-        if (node_is_member(node, node->holders[i].id) && node->holders[i].owned &&
-            node->holders[i].token > term)
-            term = node->holders[i].token;
+    for (size_t i = 0; i < node->quorum->n_holders; i++)
+        if (node_is_member(node, node->quorum->holders[i].id) && node->quorum->holders[i].owned &&
+            node->quorum->holders[i].token > term)
+            term = node->quorum->holders[i].token;
     return (uint32_t)term;
 }
 
 bool node_lock_among(const struct node *node, const uint32_t *ids, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (ids[i] == node->self && node->lock.owned)
+        if (ids[i] == node->self && node->quorum->lock.owned)
             return true;
-        for (size_t h = 0; h < node->n_holders; h++)
-            if (node->holders[h].id == ids[i] && ids[i] != node->self && node->holders[h].owned)
+        for (size_t h = 0; h < node->quorum->n_holders; h++)
+            if (node->quorum->holders[h].id == ids[i] && ids[i] != node->self &&
+                node->quorum->holders[h].owned)
                 return true;
     }
     return false;
@@ -55,10 +56,10 @@ bool node_lock_among(const struct node *node, const uint32_t *ids, size_t count)
 /* One member that has lock servers is enough: the others only do not know them yet. */
 bool quorum_needs_lock(const struct node *node)
 {
-    for (size_t i = 0; i < node->n_holders; i++)
-        if (node_is_member(node, node->holders[i].id) && node->holders[i].configured)
+    for (size_t i = 0; i < node->quorum->n_holders; i++)
+        if (node_is_member(node, node->quorum->holders[i].id) && node->quorum->holders[i].configured)
             return true;
-    return node->lock.configured;
+    return node->quorum->lock.configured;
 }
 
 enum cib_quorum quorum_now(const struct node *node, uint32_t *term)
@@ -73,15 +74,16 @@ enum cib_quorum quorum_now(const struct node *node, uint32_t *term)
  * nobody else decides, and nothing has to stop. */
 static bool is_holder_away(const struct node *node)
 {
-    return node->decider != 0 && !node_is_member(node, node->decider) && node_is_heard(node, node->decider);
+    return node->quorum->decider != 0 && !node_is_member(node, node->quorum->decider) &&
+           node_is_heard(node, node->quorum->decider);
 }
 
 void quorum_locks(struct node *node, const struct node_own_lock *locks, size_t count)
 {
-    node->decider = 0;
+    node->quorum->decider = 0;
     for (size_t i = 0; i < count; i++)
         if (strcmp(locks[i].name, NODE_CLUSTER_LOCK) == 0)
-            node->decider = node_id_by_name(node, locks[i].holder);
+            node->quorum->decider = node_id_by_name(node, locks[i].holder);
     quorum_note(node);
 }
 
@@ -91,24 +93,44 @@ void quorum_note(struct node *node)
     bool quorate = quorum_now(node, &term) == CIB_QUORUM_YES, agreed = cib_replica_quorate(node->replica);
     bool away = is_holder_away(node);
 
-    if (node->holder_away && !away && node->quorum_left != 0)
-        node->quorum_left = node->now; /* somebody else may have it now, and says so soon */
-    node->holder_away = away;
+    if (node->quorum->holder_away && !away && node->quorum->quorum_left != 0)
+        node->quorum->quorum_left = node->now; /* somebody else may have it now, and says so soon */
+    node->quorum->holder_away = away;
 
-    if (quorate && !node->was_quorate && quorum_needs_lock(node))
-        controller_lock_gained(node);
+    if (quorate && !node->quorum->was_quorate && quorum_needs_lock(node))
+        drain_lock_gained(node);
     if (quorate && agreed)
-        node->quorum_left = 0;
-    else if (quorate ? node->quorum_left == 0 : node->was_quorate)
-        node->quorum_left = node->now; /* quorate: the CIB does not say so yet, which is on its way */
-    node->was_quorate = quorate;
+        node->quorum->quorum_left = 0;
+    else if (quorate ? node->quorum->quorum_left == 0 : node->quorum->was_quorate)
+        node->quorum->quorum_left = node->now; /* quorate: the CIB does not say so yet, which is on its way */
+    node->quorum->was_quorate = quorate;
+}
+
+/* However few the members are, the lock servers' copy shows them what others acknowledged. */
+void quorum_describe(const struct node *node, struct cib_event *event)
+{
+    event->quorum = quorum_now(node, &event->term);
+    event->spare = quorum_spare(node);
+    copies_quorum(node, event);
+    event->blind = quorum_is_blind(node) && !event->keeper;
+}
+
+void quorum_changed(struct node *node)
+{
+    struct cib_event event = {.type = CIB_EVENT_QUORUM};
+
+    quorum_note(node);
+    quorum_describe(node, &event);
+    node_replica_step(node, &event);
 }
 
 int64_t quorum_grace(const struct node *node)
 {
-    int64_t until = node->quorum_left + (node->holder_away ? HOLDER_AWAY_MS : 2 * (int64_t)node->lock.lease_ms);
+    int64_t until = node->quorum->quorum_left +
+                    (node->quorum->holder_away ? HOLDER_AWAY_MS : 2 * (int64_t)node->quorum->lock.lease_ms);
 
-    if (node->quorum_left == 0 || (!node->corosync_quorate && !node->lock_votes) || until <= node->now)
+    if (node->quorum->quorum_left == 0 || (!node->corosync_quorate && !node->lock_votes) ||
+        until <= node->now)
         return INT64_MAX;
     return until;
 }
@@ -129,7 +151,7 @@ bool quorum_is_blind(const struct node *node)
 {
     size_t machines = (size_t)node->machines, all = node->n_names > machines ? node->n_names : machines;
 
-    return all > 2 && node->n_members < machines && node->n_members * 2 <= all && !node->accepts_loss;
+    return all > 2 && node->n_members < machines && node->n_members * 2 <= all && !node->quorum->accepts_loss;
 }
 
 struct hf_error *quorum_may_change(const struct node *node)
@@ -157,21 +179,26 @@ static char *silent_daemons(struct node *node)
 /* Whether anybody has used locks: a member now, another one since this daemon began, or this cluster ever. */
 static bool had_locks(const struct node *node)
 {
-    for (size_t i = 0; i < node->n_holders; i++)
-        if (node->holders[i].configured)
+    for (size_t i = 0; i < node->quorum->n_holders; i++)
+        if (node->quorum->holders[i].configured)
             return true;
     return cib_replica_generation(node->replica) >> 32 != 0;
+}
+
+void quorum_guard_missing(struct node *node, bool missing)
+{
+    node->quorum->guard_missing = missing;
 }
 
 /* A node without a guard is quorate by corosync alone: of two that are cut off from each other it would start what the
  * other runs. */
 static void look_for_guard(struct node *node)
 {
-    int say = node->guard_missing && !node->lock.configured && had_locks(node) ? -1 : 1;
+    int say = node->quorum->guard_missing && !node->quorum->lock.configured && had_locks(node) ? -1 : 1;
 
-    if (say == node->guard_said)
+    if (say == node->quorum->guard_said)
         return;
-    node->guard_said = say;
+    node->quorum->guard_said = say;
     troubles_take(node, "guard",
                   say > 0 ? NULL
                           : "there is no " HF_SYSCONFDIR "/holdfast/guard.conf here, and this cluster goes by locks: this node "
@@ -186,10 +213,11 @@ static void say_boot(struct node *node)
     struct lock_holder *own = find_holder(node, node->self);
     struct node_message message = {.kind = NODE_MESSAGE_BOOT};
 
-    if (own == NULL || own->boot.known || !node->lock.boot.known || !cib_replica_in_sync(node->replica) ||
-        !cib_replica_agreed(node->replica) || cib_replica_first_release(node->replica) || !node_fencing_enabled(node))
+    if (own == NULL || own->boot.known || !node->quorum->lock.boot.known ||
+        !cib_replica_in_sync(node->replica) || !cib_replica_agreed(node->replica) ||
+        cib_replica_first_release(node->replica) || !node_fencing_enabled(node))
         return;
-    own->boot = node->lock.boot;
+    own->boot = node->quorum->lock.boot;
     memcpy(message.boot, own->boot.id, sizeof(message.boot));
     node_send(node, &message);
 }
@@ -202,10 +230,10 @@ void quorum_look(struct node *node)
 
     look_for_guard(node);
     say_boot(node);
-    if (blind == node->was_blind)
+    if (blind == node->quorum->was_blind)
         return;
-    node->was_blind = blind;
-    node_quorum_changed(node);
+    node->quorum->was_blind = blind;
+    quorum_changed(node);
     if (blind) {
         names = silent_daemons(node);
         text = hf_asprintf("only %zu of %zu nodes run holdfastd, and others may know of changes that these do not: "
@@ -216,15 +244,16 @@ void quorum_look(struct node *node)
     troubles_take(node, "daemons", text);
 }
 
-struct hf_error *quorum_accept_loss(struct node *node)
+void quorum_accept_loss(struct node *node)
 {
-    if (!quorum_is_blind(node))
-        return copies_accept_loss(node);
     node_log(node, LOG_WARNING, "%s accepts the loss of what other nodes changed while this one was away",
              node->asker == NULL ? "root" : node->asker);
-    node->accepts_loss = true;
-    controller_want(node, "an operator accepts a loss");
-    return NULL;
+    node->quorum->accepts_loss = true;
+}
+
+void quorum_end_accepted_loss(struct node *node)
+{
+    node->quorum->accepts_loss = false;
 }
 
 /* The lock cannot make a part quorate that has too few machines for corosync, or none. */
@@ -240,13 +269,13 @@ bool quorum_wastes_lock(const struct node *node)
 
 void quorum_drained(struct node *node)
 {
-    if (!quorum_wastes_lock(node) || !node->lock_wanted)
+    if (!quorum_wastes_lock(node) || !node->quorum->lock_wanted)
         return;
     node_log(node, LOG_NOTICE,
              "giving up the lock 'cluster': corosync has no quorum here, others may have it");
-    node->lock_wanted = false;
-    node->lock.owned = false; /* what is given up is not reported as lost */
-    node->lock.token = 0;
+    node->quorum->lock_wanted = false;
+    node->quorum->lock.owned = false; /* what is given up is not reported as lost */
+    node->quorum->lock.token = 0;
     quorum_say(node);
     node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
 }
@@ -258,14 +287,14 @@ static void want(struct node *node)
     size_t count, rank = 0;
     const cib_member *members = cib_replica_members(node->replica, &count);
 
-    if (!has_servers(node) || (is_lock_useless(node) && !node->lock_wanted))
+    if (!has_servers(node) || (is_lock_useless(node) && !node->quorum->lock_wanted))
         return;
     while (rank < count && cib_member_node(members[rank]) != node->self)
         rank++;
-    if (node->lock_wanted && node->lock_rank == rank)
+    if (node->quorum->lock_wanted && node->quorum->lock_rank == rank)
         return;
-    node->lock_wanted = true;
-    node->lock_rank = rank;
+    node->quorum->lock_wanted = true;
+    node->quorum->lock_rank = rank;
 
     struct node_effect *effect = node_effect_add(node, NODE_WANT_LOCK);
 
@@ -277,9 +306,9 @@ void quorum_say(struct node *node)
 {
     struct node_message message = {
         .kind = NODE_MESSAGE_LOCK,
-        .ticket = node->lock.token,
-        .rc = node->lock.owned,
-        .status = node->lock.configured || node->lock.owned,
+        .ticket = node->quorum->lock.token,
+        .rc = node->quorum->lock.owned,
+        .status = node->quorum->lock.configured || node->quorum->lock.owned,
         .servers = servers_flags(node),
     };
 
@@ -289,27 +318,39 @@ void quorum_say(struct node *node)
 
 void quorum_lock(struct node *node, const struct node_lock *lock)
 {
-    if (node->lock.owned != lock->owned && lock->configured)
+    if (node->quorum->lock.owned != lock->owned && lock->configured)
         node_log(node, LOG_NOTICE,
                  lock->owned ? "the lock 'cluster' is held here, term %" PRIu64
                              : "the lock 'cluster' is not held here any more, term %" PRIu64,
                  lock->token);
-    node->lock = *lock;
-    node->lock_new = lock->configured && lock->is_arranged && !node->lock_used &&
+    node->quorum->lock = *lock;
+    node->quorum->lock_new = lock->configured && lock->is_arranged && !node->quorum->lock_used &&
                      (lock->is_new || cib_replica_generation(node->replica) >> 32 == 0);
-    if (node->lock_new)
-        node->lock.configured = false;
+    if (node->quorum->lock_new)
+        node->quorum->lock.configured = false;
     want(node);
     quorum_say(node);
+}
+
+const struct node_lock *quorum_own_lock(const struct node *node)
+{
+    return &node->quorum->lock;
+}
+
+void quorum_leave(struct node *node)
+{
+    if (node->quorum->lock_wanted)
+        node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
+    node->quorum->lock_wanted = false;
 }
 
 void quorum_begin_view(struct node *node)
 {
     struct lock_holder *own = find_holder(node, node->self);
 
-    for (size_t i = 0; i < node->n_holders; i++)
-        node->holders[i].servers = 0; /* each says it again, unless its release is another by now */
-    if (node->lock.configured || servers_flags(node) != 0)
+    for (size_t i = 0; i < node->quorum->n_holders; i++)
+        node->quorum->holders[i].servers = 0; /* each says it again, unless its release is another by now */
+    if (node->quorum->lock.configured || servers_flags(node) != 0)
         quorum_say(node);
     if (own != NULL)
         own->boot.known = false;
@@ -323,11 +364,11 @@ void quorum_view(struct node *node)
 /* Somebody has the lock of new servers for the first time: from now on none is quorate without it. */
 static void begin_to_need(struct node *node)
 {
-    node->lock_used = true;
-    if (!node->lock_new)
+    node->quorum->lock_used = true;
+    if (!node->quorum->lock_new)
         return;
-    node->lock_new = false;
-    node->lock.configured = true;
+    node->quorum->lock_new = false;
+    node->quorum->lock.configured = true;
     quorum_say(node);
 }
 
@@ -338,8 +379,9 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
     enum cib_quorum was = quorum_now(node, &before), is;
 
     if (holder == NULL) {
-        hf_grow(&node->holders, &node->holders_capacity, node->n_holders + 1, sizeof(*node->holders));
-        holder = &node->holders[node->n_holders++];
+        hf_grow(&node->quorum->holders, &node->quorum->holders_capacity, node->quorum->n_holders + 1,
+                sizeof(*node->quorum->holders));
+        holder = &node->quorum->holders[node->quorum->n_holders++];
         holder->boot = (struct node_boot){0};
     }
     *holder = (struct lock_holder){.id = from,
@@ -354,7 +396,7 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
     is = quorum_now(node, &after);
     quorum_note(node);
     if (is != was || after != before)
-        node_quorum_changed(node);
+        quorum_changed(node);
 }
 
 /* --- the locks of fenced nodes (doc/protocol.md) --- */
@@ -385,4 +427,23 @@ void quorum_revoke(struct node *node, const char *name, const struct node_boot *
     effect = node_effect_add(node, NODE_REVOKE);
     effect->resource = hf_strdup(name);
     effect->boot = *boot;
+}
+
+/* --- the state of this directory --- */
+
+void quorum_init(struct node *node, const struct node_config *config)
+{
+    node->quorum = hf_calloc(1, sizeof(*node->quorum));
+    node->quorum->copies = copies_new(config->copy_keys);
+    node->quorum->servers = servers_new();
+    node->quorum->givenup = givenup_new();
+}
+
+void quorum_free(struct node *node)
+{
+    servers_free(node->quorum->servers);
+    copies_free(node->quorum->copies);
+    givenup_free(node->quorum->givenup);
+    free(node->quorum->holders);
+    free(node->quorum);
 }

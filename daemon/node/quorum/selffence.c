@@ -3,7 +3,7 @@
  * The other nodes consider a node fenced once it has been missing for long enough.  This is safe only if its
  * watchdog is armed whenever it runs resources, and is not fed without quorum (node_duty()).  A node that is
  * still a member has quorum, so it must be ordered to reset itself. */
-#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/quorum/private.h"
 
 bool selffence_is_relied_on(const struct node *node)
 {
@@ -21,14 +21,19 @@ int64_t selffence_reset_ms(const struct node *node, uint32_t target)
     char id[12];
     const xmlNode *state =
         cib_document_node_state(cib_replica_document(node->replica), node_id_text(target, id));
-    int64_t watchdog_ms = hf_xml_child(state, "lrm") == NULL ? node->lock.watchdog_ms : 0;
+    int64_t watchdog_ms = hf_xml_child(state, "lrm") == NULL ? node->quorum->lock.watchdog_ms : 0;
 
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
-    return watchdog_ms > 0 ? lost_reaction_ms(node) + watchdog_ms : -1;
+    return watchdog_ms > 0 ? drain_reaction_ms(node) + watchdog_ms : -1;
 }
 
 void selffence_ordered(struct node *node, uint32_t by)
 {
     node_log(node, LOG_CRIT, "%s fences this node: the watchdog is not fed any more", node_name(node, by));
-    node->must_reset = true;
+    node->quorum->must_reset = true;
+}
+
+bool selffence_is_ordered(const struct node *node)
+{
+    return node->quorum->must_reset;
 }

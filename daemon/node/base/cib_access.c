@@ -1,0 +1,122 @@
+/* cib_access.c - reads this node's replica of the CIB, and submits events to it. */
+#include "daemon/node/base/base.h"
+
+/* An event for the replica that came up while its updates were carried out. */
+struct pending_event {
+    struct pending_event *next;
+    struct cib_event event;
+    char bytes[];
+};
+
+const xmlNode *node_cib(const struct node *node)
+{
+    return cib_document_root(cib_replica_document(node->replica));
+}
+
+const char *node_property(const struct node *node, const char *name, const char *missing)
+{
+    const xmlNode *options =
+        hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "crm_config");
+
+    HF_XML_EACH (set, options, "cluster_property_set") {
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
+                return hf_xml_get_or(pair, "value", missing);
+    }
+    return missing;
+}
+
+bool node_fencing_enabled(const struct node *node)
+{
+    bool enabled = true;
+
+    hf_parse_bool(node_property(node, "stonith-enabled", NULL), &enabled);
+    hf_parse_bool(node_property(node, "fencing-enabled", NULL), &enabled);
+    return enabled;
+}
+
+const xmlNode *node_nvpair(const xmlNode *attributes, const char *name)
+{
+    HF_XML_EACH (set, attributes, "instance_attributes") {
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
+                return pair;
+    }
+    return NULL;
+}
+
+static void replica_step_now(struct node *node, struct cib_event *event)
+{
+    struct cib_updates updates = {0};
+
+    event->now = node->now;
+    cib_replica_step(node->replica, event, &updates);
+    for (size_t i = 0; i < updates.count; i++)
+        node->on_update(node, &updates.list[i]);
+    cib_updates_free(&updates);
+}
+
+static void replica_step_later(struct node *node, const struct cib_event *event)
+{
+    struct pending_event *pending = hf_calloc(1, sizeof(*pending) + event->length);
+
+    pending->event = *event;
+    if (event->length > 0)
+        memcpy(pending->bytes, event->bytes, event->length);
+    pending->event.bytes = pending->bytes;
+    *node->waiting_end = pending;
+    node->waiting_end = &pending->next;
+}
+
+/* Steps the replica.  Events that its updates cause are queued, so that they do not overtake later
+ * updates. */
+void node_replica_step(struct node *node, struct cib_event *event)
+{
+    struct pending_event *pending;
+
+    if (node->stepping) {
+        replica_step_later(node, event);
+        return;
+    }
+    node->stepping = true;
+    replica_step_now(node, event);
+    while ((pending = node->waiting) != NULL) {
+        node->waiting = pending->next;
+        if (node->waiting == NULL)
+            node->waiting_end = &node->waiting;
+        replica_step_now(node, &pending->event);
+        free(pending);
+    }
+    node->stepping = false;
+}
+
+void node_status_update(struct node *node, struct hf_buf *update, uint64_t client)
+{
+    struct cib_event event = {
+        .type = CIB_EVENT_STATUS,
+        .bytes = update->data,
+        .length = update->length,
+        .client = client,
+        .lasting = (client & (TICKET_OWN | TICKET_RESULT)) != 0,
+    };
+
+    if (update->length > 0)
+        node_replica_step(node, &event);
+    hf_buf_free(update);
+}
+
+void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin)
+{
+    struct cib_event event = {
+        .type = CIB_EVENT_CHANGE,
+        .bytes = change,
+        .length = length,
+        .client = client,
+        .origin = origin,
+        .user = node->asker == NULL ? "root" : node->asker,
+        .time = node->wall,
+    };
+
+    measures_begin(&node->measures, client, node->now);
+    node_replica_step(node, &event);
+}

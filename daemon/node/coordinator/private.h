@@ -1,0 +1,314 @@
+/* private.h - the state and functions that only the files in coordinator/ use. */
+#ifndef HF_NODE_COORDINATOR_PRIVATE_H
+#define HF_NODE_COORDINATOR_PRIVATE_H
+
+#include "daemon/node/coordinator/coordinator.h"
+#include "daemon/node/coordinator/recovery.h"
+#include "daemon/node/local/local.h"
+#include "daemon/node/quorum/quorum.h"
+#include "daemon/sched/sched.h"
+#include "daemon/transition/transition.h"
+
+/* A running fencing operation of this coordinator, and its record in the CIB. */
+struct fencing_record {
+    uint64_t number; /* in the fencing machine */
+    char *id;
+    int64_t attempts;      /* including the earlier ones that failed in the same way */
+    struct node_boot boot; /* of the target, as known before any device was used */
+};
+
+/* A fence agent that runs here on behalf of another coordinator. */
+struct foreign_run {
+    uint32_t requester;
+    uint64_t ticket;
+    char *target, *device;
+    bool left, rejoined; /* what the target did since the agent started */
+    enum fence_action action;
+};
+
+/* An operator who waits for the result of a fencing request. */
+struct shooter {
+    uint64_t request; /* in the fencing machine */
+    struct waiter waiter;
+};
+
+/* A former member whose machine is still reachable. */
+struct away {
+    uint32_t id;
+    int64_t awaited;  /* ms: decisions wait until then, because most daemons return soon */
+    int64_t deadline; /* ms: the node counts as failed from then on */
+    bool given_up;
+};
+
+struct absences {
+    bool seen_view; /* since this daemon started */
+    struct away *away;
+    size_t n_away, away_capacity;
+};
+
+/* An unreachable machine. */
+struct lost_machine {
+    uint32_t id;
+    int64_t since; /* ms */
+};
+
+/* The state that every member keeps, whether or not it coordinates. */
+struct coordinator {
+    int transition;        /* the last number; a daemon never uses one twice */
+    bool mirrored;         /* the planner's copy is the CIB as it was when the journal began */
+    struct hf_buf journal; /* the changes to the CIB since the last run (planner.h) */
+
+    /* Missing nodes, so that a new coordinator need not restart the wait */
+    struct absences absences;
+    struct lost_machine *lost;
+    size_t n_lost, lost_capacity;
+    struct hf_buf peers; /* the record of peers.c, as it is on disk */
+
+    /* Fencing */
+    struct fencing *fencing;
+    struct fence_tests *fence_tests;
+    bool fencing_configured;  /* the fencing machine has the present configuration */
+    bool fencing_ruled;       /* that configuration has rules, so it depends on time and attributes */
+    struct waiter confirming; /* the client whose confirmation is being handled */
+    struct shooter *shooters;
+    size_t n_shooters, shooters_capacity;
+    uint64_t shots; /* the number of operators' requests so far */
+    struct foreign_run *foreign;
+    size_t n_foreign, foreign_capacity;
+    struct fencing_record *records;
+    size_t n_records, records_capacity;
+};
+
+/* A member that must catch up before the coordinator answers a waiter. */
+struct awaited {
+    uint32_t member;
+    struct waiter waiter;
+};
+
+/* An operation of an earlier transition that is an action of the present one, too. */
+struct adopted {
+    char *key; /* of the earlier one */
+    int action;
+};
+
+/* A request for the fencing machine that waits for the end of a struct foreign_run. */
+struct held_request {
+    uint64_t request;
+    char *target;
+    enum fence_action action;
+    int64_t delay_ms;
+};
+
+/* A VIP that a node lost by itself, and that another may be about to take. */
+struct moving {
+    int64_t until;
+    char *resource;
+};
+
+/* What the coordinator has told a node of a VIP. */
+struct told {
+    uint32_t node;
+    char *resource;
+    int priority, rank;
+};
+
+/* The coordinator's state.  It is created when a node starts coordinating, and freed when the node stops.
+ * Every membership change ends the coordination. */
+struct controller {
+    /* When the scheduler runs */
+    bool wanted;               /* a run is needed */
+    char *why;                 /* what the pending or current run is for */
+    int64_t not_before;        /* ms: retry time after failed fencing, unless something else happens */
+    int64_t last_run;          /* ms */
+    int64_t recheck_at;        /* epoch seconds, 0: none */
+    int64_t recheck_by;        /* ms: the same deadline, in case the wall clock is set back */
+    struct recovery *recovery; /* what failed, and when it is tried again */
+
+    /* The current scheduler run */
+    bool planning; /* it runs, for node->coordinator->transition */
+    bool outdated; /* its input has changed since it began */
+    int discarded; /* plans in a row that were outdated */
+    char *warned;  /* its warnings that were logged last */
+
+    /* The current plan; planning_drop() resets these */
+    struct sched_output *plan;
+    struct transition *walk; /* NULL once it has ended or was abandoned */
+    int64_t stale_since;     /* ms: aborted, and waiting for running actions since then; 0: not aborted */
+    bool acted;              /* it dispatched an action, so its failures may be retried */
+    bool gave_up;            /* fencing failed too often to trigger another run */
+    bool held;               /* actions wait for an operation that is not one of this transition */
+    bool drained;            /* end_lock() is finished with this plan */
+    bool *handed;            /* per action: delegated to another VIP's agent; may be NULL */
+    struct adopted *adopted;
+    size_t n_adopted, adopted_capacity;
+
+    /* Within one event */
+    int depth;  /* nesting depth of the walk's steps */
+    bool over;  /* a step said that the walk has ended */
+    bool check; /* an adopted operation may have ended without a result */
+
+    /* Members */
+    int64_t join_by;   /* ms: deadline for members to publish their state; 0: all have */
+    uint32_t *joiners; /* members whose status may stem from their previous daemon */
+    size_t n_joiners;
+    int64_t joiners_by;  /* ms: they are waited for until then */
+    bool marking;        /* an update that marks lost nodes is not applied yet */
+    bool nodes_written;  /* <nodes> has them all, or is about to */
+    int64_t nodes_retry; /* ms: retry time after a refused write of <nodes> */
+    struct held_request *fencings;
+    size_t n_fencings, fencings_capacity;
+
+    /* Clients that wait until the cluster has settled */
+    struct waiter *waiters;
+    size_t n_waiters, waiters_capacity;
+    struct awaited *awaited;
+    size_t n_awaited, awaited_capacity;
+
+    /* VIPs */
+    struct moving *moving;
+    size_t n_moving, moving_capacity;
+    struct told *told;
+    size_t n_told, told_capacity;
+};
+
+/* --- controller.c --- */
+
+/* NULL is fine. */
+void controller_free(struct controller *controller);
+
+/* --- dispatch.c --- */
+
+void dispatch_action(struct node *node, const struct graph_action *action);
+/* Handles the result of a fencing request.  failures counts consecutive failures, including this one. */
+void controller_fenced(struct node *node, uint64_t request, bool done, int failures);
+
+/* --- fence_tests.c --- */
+
+struct fence_tests *fence_tests_new(void);
+void fence_tests_free(struct fence_tests *tests);
+/* Handles a request for a test from an operator on node from. */
+void fence_tests_asked(struct node *node, uint32_t from, const struct node_message *message);
+/* This node coordinates a new set of members. */
+void fence_tests_take_over(struct node *node);
+/* A fencing needs the devices. */
+void fence_tests_yield(struct node *node);
+/* False if the agent did not run for a test. */
+bool fence_tests_result(struct node *node, const struct fence_event *result);
+
+/* --- fencing.c --- */
+
+/* Reads the fencing configuration from the local CIB.  problems may be NULL. */
+struct fence_config *fencing_read_config(struct node *node, struct hf_buf *problems);
+/* Gives the fencing machine the current configuration, members and permission to fence. */
+void fencing_refresh(struct node *node);
+void fencing_request(struct node *node, const struct graph_action *action, uint64_t request);
+/* An operator wants target fenced; from waits for the verdict under ticket. */
+void fencing_shoot(struct node *node, uint32_t from, const struct node_message *message);
+/* An operator confirms that target is down.  The answer goes to the client in `confirming'. */
+void fencing_confirm(struct node *node, const char *target);
+/* Carries out FENCE_RUN or FENCE_FORGET, here or by a message. */
+void fencing_order(struct node *node, const struct fence_update *update);
+/* Closes the previous coordinator's unfinished operations. */
+void fencing_take_over(struct node *node);
+/* Frees the fencing state. */
+void fencing_end(struct node *node);
+
+/* --- handover.c --- */
+
+/* If the action demotes a VIP, adds the handover parameters to its call. */
+void handover_complete(struct node *node, const struct graph_action *action, struct operation *call);
+
+/* --- lost_machines.c --- */
+
+/* Records that the node's machine has just become unreachable. */
+void lost_note(struct node *node, uint32_t id);
+void lost_forget(struct node *node, uint32_t id);
+/* Appends to update the removal of a node's transient attributes. */
+void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *update);
+/* Records in the CIB that the node may still run resources, unless fencing or guard.conf's `drain' covers
+ * that. */
+void lost_mark(struct node *node, uint32_t id, const xmlNode *state, struct hf_buf *update);
+/* Whether the node's machine is reachable, but no member knows what it runs. */
+bool lost_is_unattended(const xmlNode *state);
+/* Does the same for configured nodes that no member knows about, because all daemons have restarted. */
+void lost_mark_unknown(struct node *node, struct hf_buf *update);
+/* Tells the scheduler how long each node has been lost. */
+void lost_tell(struct node *node, struct sched_input *input);
+/* Records in the CIB which lost nodes can no longer be running anything. */
+void lost_planned(struct node *node, const struct sched_output *plan);
+/* Whether a start is waiting because the resource may still run on a lost node. */
+bool lost_awaited(const struct node *node);
+
+/* --- members.c --- */
+
+/* Brings the status of nodes that are not members in line with what the group sees. */
+void members_mark_lost(struct node *node);
+/* Whether all members have put their state into the CIB. */
+bool members_published(const struct node *node);
+/* Notes the members that are not yet in sync.  Each republishes its state, which triggers
+ * members_renewed(). */
+void members_note_joiners(struct node *node);
+void members_renewed(struct node *node, const char *id);
+/* Limits the wait for members to publish their state. */
+void members_watch_joining(struct node *node);
+/* Whether nothing may be decided yet. */
+bool members_awaited(const struct node *node);
+
+/* --- node_list.c --- */
+
+/* Whether <nodes> lacks a required node. */
+bool configured_lacks_nodes(const struct node *node);
+void configured_write_nodes(struct node *node);
+
+/* --- peers.c --- */
+
+void peers_load(struct node *node, const struct node_kept *kept, size_t count);
+/* Whether the node may be running resources, according to this daemon and earlier ones. */
+bool peers_has(const struct node *node, uint32_t id);
+
+/* --- pending_ops.c --- */
+
+/* Matches the running operations of earlier transitions with the new one.  Call before its first step. */
+void underway_take_over(struct node *node);
+void underway_forget(struct controller *controller);
+/* Whether the operation with this key is an action of the present transition that is under way. */
+bool underway_action(const struct node *node, const char *key, int *action);
+/* Whether the CIB lists all running actions as pending, so that the next plan need not wait for them. */
+bool underway_is_known(const struct node *node);
+/* After a node republished its history, fails the adopted operations that are no longer pending there. */
+void underway_check(struct node *node);
+
+/* --- planning.c --- */
+
+/* Forgets the plan and its transition. */
+void planning_drop(struct controller *controller);
+/* Clears the failures that block resources and are due for a retry (recovery.h). */
+void planning_forget_failures(struct node *node);
+void planning_run(struct node *node);
+
+/* --- settle.c --- */
+
+void settle_answer(struct node *node);
+/* Nothing is running or undecided, although a start may still be waiting for a lost node (lost_machines.c).
+ */
+bool controller_idle(const struct node *node);
+
+/* --- vip_failover.c --- */
+
+/* The coordinator saw an operation of a resource. */
+void vip_failover_seen(struct node *node, const char *resource, const xmlNode *op);
+/* The time in ms until which the guards may be moving a VIP. */
+int64_t vip_failover_until(const struct node *node);
+
+/* --- vip_priority.c --- */
+
+/* Sends the priorities that the plan has changed. */
+void vip_distribute(struct node *node, const struct sched_output *plan);
+
+/* --- walk.c --- */
+
+bool controller_must_run_again(const struct controller *controller, enum transition_then then);
+/* Steps the transition and does what it says. */
+void controller_walk(struct node *node, const struct transition_event *event);
+
+#endif

@@ -1,0 +1,27 @@
+/* local.c - creates and frees the state of this directory. */
+#include "daemon/node/local/private.h"
+
+void local_init(struct node *node, const struct node_config *config)
+{
+    node->local = hf_calloc(1, sizeof(*node->local));
+    executor_take_attributes(node, config->attributes);
+    started_load(node, config->kept, config->n_kept);
+    node->local->leases = leases_new();
+    node->local->withheld = withheld_new();
+    node->local->witness = witness_new();
+    vip_init(node);
+    vip_placement_init(node);
+}
+
+void local_free(struct node *node)
+{
+    executor_free(node);
+    metadata_free(node);
+    started_free(node);
+    vip_free(node);
+    withheld_free(node->local->withheld);
+    witness_free(node->local->witness);
+    vip_placement_free(node);
+    leases_free(node->local->leases);
+    free(node->local);
+}

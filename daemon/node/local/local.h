@@ -1,0 +1,116 @@
+/* local.h - this node's resources: runs their operations, and publishes their state in the CIB. */
+#ifndef HF_NODE_LOCAL_LOCAL_H
+#define HF_NODE_LOCAL_LOCAL_H
+
+#include "daemon/node/base/base.h"
+
+/* The exit reason of an operation for which no agent could be called. */
+#define NODE_NO_RUNNER "the agent runner is not there"
+
+/* A client's change of a transient attribute. */
+struct withheld_request {
+    const char *name, *value; /* a NULL value removes the attribute */
+    int64_t dampening_ms;
+    bool is_private;
+};
+
+/* --- local.c --- */
+
+void local_init(struct node *node, const struct node_config *config);
+void local_free(struct node *node);
+
+/* --- audit.c --- */
+
+/* Schedules an early comparison, because an update may have been lost. */
+void audit_doubt(struct node *node);
+void audit_tick(struct node *node);
+int64_t audit_deadline(const struct node *node);
+
+/* --- cleanup.c --- */
+
+/* Clears the local failures of a resource and its members, or of all resources for "".  With refresh, clears
+ * the whole history. */
+void node_cleanup(struct node *node, const char *resource, bool refresh);
+/* Runs the local monitors of a resource and its members now. */
+void node_hurry(struct node *node, const char *resource);
+
+/* --- executor.c --- */
+
+void executor_result(struct node *node, const struct operation_result *result);
+void executor_attached(struct node *node);
+void executor_detached(struct node *node);
+/* Publishes this node's whole status as soon as possible, unless it is published already. */
+void executor_publish(struct node *node);
+void executor_publish_again(struct node *node);
+/* The group has applied this node's whole status. */
+void executor_state_delivered(struct node *node);
+/* The CIB may no longer contain this node's status. */
+void executor_state_lost(struct node *node);
+bool executor_is_published(const struct node *node);
+/* Whether the agent runner is connected. */
+bool executor_is_attached(const struct node *node);
+/* Discards the saved attributes when the node leaves. */
+void executor_forget_attributes(struct node *node);
+/* The status has changed. */
+void executor_status_applied(struct node *node);
+/* Handles NODE_RUNNER_HISTORY. */
+void executor_history(struct node *node, const struct operation_result *entries, size_t count);
+void executor_perform(struct node *node, const struct operation *action);
+
+/* --- hidden_attributes.c --- */
+
+/* Whether the scheduler ignores an attribute of this name. */
+bool withheld_is(const char *name);
+/* Appends the status changes for the request, if any. */
+void withheld_put(const struct node *node, const char *id, const struct withheld_request *request,
+                  struct hf_buf *update);
+/* The status changed.  A length of 0 means that it was replaced. */
+void withheld_applied(struct node *node, const void *update, size_t length);
+void withheld_tick(struct node *node);
+int64_t withheld_deadline(const struct node *node);
+
+/* --- leases.c --- */
+
+/* Acquires and releases locks, and starts or stops the resources that depend on them. */
+void leases_settle(struct node *node);
+void leases_locks(struct node *node, const struct node_own_lock *locks, size_t count);
+int64_t leases_deadline(const struct node *node);
+
+/* --- start_records.c --- */
+
+/* Whether a probe for such a resource is outstanding. */
+bool started_searching(const struct node *node);
+/* Whether a resource still runs here that other nodes would start. */
+bool started_any(const struct node *node);
+/* Schedules a search for the resources that a configuration change removed. */
+void started_configured(struct node *node);
+void started_tick(struct node *node);
+int64_t started_deadline(const struct node *node);
+
+/* --- vip.c --- */
+
+/* Whether this is the agent of VIPs; provider may be NULL. */
+bool vip_is(const char *class, const char *provider, const char *type);
+/* Whether this <lrm_rsc_op> shows the VIP as promoted. */
+bool vip_op_is_promoted(const xmlNode *op);
+/* Handles NODE_VIPS. */
+void vip_guard_news(struct node *node, const struct node_event *event);
+void vip_hint(struct node *node, const char *name, bool fenced);
+/* Handles the priority that the coordinator assigned to a VIP. */
+void vip_priority(struct node *node, const struct node_message *message);
+/* The configuration or this node's status was changed. */
+void vip_applied(struct node *node, bool configuration);
+/* Does what is due; called at the end of every step. */
+void vip_run(struct node *node);
+int64_t vip_deadline(const struct node *node);
+
+/* --- witness.c --- */
+
+void witness_view(struct node *node, bool shrunk);
+void witness_asked(struct node *node, uint32_t from, const struct node_message *message);
+void witness_answered(struct node *node, uint32_t from, const struct node_message *message);
+/* At the end of each step. */
+void witness_settle(struct node *node);
+int64_t witness_deadline(const struct node *node);
+
+#endif

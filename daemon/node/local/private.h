@@ -1,0 +1,217 @@
+/* private.h - the state and functions that only the files in local/ use. */
+#ifndef HF_NODE_LOCAL_PRIVATE_H
+#define HF_NODE_LOCAL_PRIVATE_H
+
+#include <libxml/hash.h>
+
+#include "daemon/node/local/agents.h"
+#include "daemon/node/local/local.h"
+#include "daemon/node/quorum/quorum.h"
+
+/* Agents receive this parameter as OCF_RESKEY_CRM_meta_lease_token. */
+#define LEASE_TOKEN_PARAM "CRM_meta_lease_token"
+
+struct executor {
+    bool attached;        /* to the agent runner */
+    bool listing;         /* the runner's history was requested; results wait in late until it arrives */
+    bool published;       /* this node's status was sent in the present view */
+    bool known;           /* that status was delivered; earlier actions were decided without it */
+    struct agents agents; /* their meta-data */
+    uint64_t calls;       /* the last call id */
+    struct operation_result *late;
+    size_t n_late, late_capacity;
+    struct operation *cancelling; /* recurring operations, with the key of the cancelling action */
+    size_t n_cancelling, cancelling_capacity;
+    struct cib_digest attributes_digest;
+    char *kept; /* this node's last <transient_attributes> as a member, or NULL */
+};
+
+/* The schedule for comparing the runner's history with this node's part of the CIB. */
+struct audit {
+    int64_t at;     /* ms; 0: the daemon has just started */
+    int64_t last;   /* ms: the last comparison */
+    uint64_t calls; /* the last call id at that time */
+    bool asked;     /* the audit requested the next history */
+    bool differed;  /* the last comparison found a difference, which counts if the next finds it too */
+    uint64_t call;  /* the call that differed */
+};
+
+struct local {
+    struct executor executor;
+    struct audit audit;
+    struct started *started; /* how each resource was started */
+    xmlHashTable *started_by_name;
+    struct looking *looking; /* running probes */
+    int64_t search_at;       /* ms: the next search for resources that are no longer configured; 0: none */
+    struct reload *reloads;  /* waiting for their agents' meta-data */
+    struct leases *leases;
+    struct vips *vips;
+    struct placements *placements;
+    struct withheld *withheld;
+    struct witness *witness;
+};
+
+/* How to treat the result of a VIP's operation. */
+enum vip_verdict {
+    VIP_RECORD,    /* an ordinary result */
+    VIP_OUTDATED,  /* it monitored a role that has since changed */
+    VIP_WAIT,      /* held until the guard reports, or until a timeout */
+    VIP_LOST_RACE, /* a promotion failed because another node has the VIP, or this one cannot serve it */
+};
+
+/* --- audit.c --- */
+
+/* Whether the runner's history shows that this node's status must be published again. */
+bool audit_differs(struct node *node, const struct operation_result *entries, size_t count);
+
+/* --- executor.c --- */
+
+/* The resource's history on this node, or NULL. */
+const xmlNode *executor_history_of(const struct node *node, const char *resource);
+/* Whether an entry of the runner's history belongs in the CIB. */
+bool executor_records(const struct operation_result *result);
+/* Adds the lock's term to the promotion that was recorded last. */
+void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term);
+/* Records a role change that the guard made by itself, in scratch or (if NULL) in the CIB.  last is the
+ * latest operation in lrm_resource. */
+void executor_record_move(struct node *node, const xmlNode *lrm_resource, const xmlNode *last,
+                          const char *task, xmlDoc *scratch);
+/* Records the resource's start again, as if its agent could not reload. */
+void executor_record_start(struct node *node, const struct operation *op);
+/* Tells the coordinator the result of an action that is not recorded in the CIB. */
+void executor_done(struct node *node, const char *key, int rc, int status, const char *reason);
+/* A result that vip_judge() kept until it could be judged. */
+void executor_judged(struct node *node, const struct operation_result *result);
+/* Asks the runner for its history, unless that is on its way. */
+void executor_ask_history(struct node *node);
+/* Takes ownership of the attributes that the previous daemon saved.  Accepts NULL. */
+void executor_take_attributes(struct node *node, xmlDoc *attributes);
+/* Has the runner end a recurring operation. */
+void executor_cancel(struct node *node, const struct operation *op);
+/* Deletes the resource's history on this node. */
+void executor_forget(struct node *node, const char *resource);
+/* Records an action as pending in the CIB. */
+void executor_announce(struct node *node, const struct operation *action);
+/* Hands an action to the runner. */
+void executor_run(struct node *node, const struct operation *action);
+/* Ends an action that was not run as failed, for this reason. */
+void executor_fail(struct node *node, const struct operation *action, const char *reason);
+/* Runs an action, or has it wait for its lock. */
+void executor_begin(struct node *node, const struct operation *action);
+void executor_free(struct node *node);
+
+/* --- hidden_attributes.c --- */
+
+struct withheld *withheld_new(void);
+void withheld_free(struct withheld *withheld);
+
+/* --- leases.c --- */
+
+/* Sets the operation's lock requirements from its parameters. */
+void leases_classify(struct operation *op);
+void leases_result(struct node *node, const struct operation_result *result);
+/* The runner's history, in the order of the calls, and its end. */
+void leases_history(struct node *node, const struct operation_result *entry);
+void leases_surveyed(struct node *node);
+/* The runner got this call. */
+void leases_ran(struct node *node, const struct operation *call);
+/* Returns true if the action now waits for its lock, or has failed for lack of one. */
+bool leases_take(struct node *node, const struct operation *action);
+/* Whether the runner got a start or promotion of the resource after op. */
+bool leases_gains_after(const struct node *node, const struct operation *op);
+/* Whether an operation of this resource is announced, and waits for the lock. */
+bool leases_waits(const struct node *node, const char *resource);
+/* The token of a resource's lock, if it has one and this node owns it. */
+bool leases_token(const struct node *node, const char *resource, uint64_t *token);
+struct leases *leases_new(void);
+void leases_free(struct leases *leases);
+
+/* --- metadata.c --- */
+
+/* Whether this resource name in the runner stands for a meta-data request. */
+bool metadata_is(const char *resource);
+/* Requests the meta-data of the action's agent, if that is due. */
+void metadata_ask(struct node *node, const struct operation *action);
+/* Whether the operation's agent has yet to answer for the first time. */
+bool metadata_awaited(struct node *node, const struct operation *op);
+/* A new agent runner does not answer what its predecessor was asked. */
+void metadata_forget_questions(struct node *node);
+/* Reloads with the action that the agent supports. */
+void metadata_reload(struct node *node, const struct operation *action);
+/* Causes a restart when a reload was ordered but the agent does not support it. */
+void metadata_restart(struct node *node, const struct operation *op);
+void metadata_result(struct node *node, const struct operation_result *result);
+void metadata_free(struct node *node);
+
+/* --- start_records.c --- */
+
+/* Loads the records of the previous daemon. */
+void started_load(struct node *node, const struct node_kept *kept, size_t count);
+/* What the resource was started with; NULL: nothing is known. */
+const struct operation *started_with(const struct node *node, const char *resource);
+/* Returns the action with the parameters of its resource's start.  The strings are borrowed, and the caller
+ * frees only the params array. */
+struct operation started_dress(const struct node *node, const struct operation *action);
+/* Notes an action that is about to run. */
+void started_ran(struct node *node, const struct operation *action, uint64_t call_id);
+/* Returns true if the result must not be published. */
+bool started_result(struct node *node, const struct operation_result *result);
+/* Whether the call is one of many running probes of resources that were not started here.  Recording these as
+ * pending would double the traffic, so audit.c records only the slow ones. */
+bool started_probes_in_bulk(const struct node *node, uint64_t call_id);
+/* Whether a resource that is no longer configured may still run here. */
+bool started_has_orphans(const struct node *node);
+/* Probes the started resources that are neither configured nor in the runner's history. */
+void started_search(struct node *node, const struct operation_result *entries, size_t count);
+/* The history of a resource was cleaned up. */
+void started_forgotten(struct node *node, const char *resource);
+void started_free(struct node *node);
+
+/* --- vip.c --- */
+
+/* Whether the call is a VIP's monitor that can only confirm what the guard reports. */
+bool vip_is_backstop(const struct operation *call);
+/* Whether the guard here has it and says that it is MASTER. */
+bool vip_is_promoted(const struct node *node, const char *resource);
+/* Adds the guard's own moves to a status that is being rebuilt. */
+void vip_adopt_into(struct node *node, xmlDoc *scratch);
+/* Records that a promotion did not happen, without counting a failure. */
+void vip_not_promoted(struct node *node, const char *resource);
+/* Whether publishing this node's status should wait for the guard. */
+bool vip_guard_awaited(const struct node *node);
+/* An operation was recorded. */
+void vip_recorded(struct node *node, const char *resource, uint64_t call_id);
+/* The term that a promotion of the resource here had: its lock's, or without one this node's; 0 for none. */
+uint64_t vip_term(const struct node *node, const char *resource, const char *task);
+/* again is true for a result that was held after VIP_WAIT. */
+enum vip_verdict vip_judge(struct node *node, const struct operation_result *result, bool again);
+/* Whether a monitor of the same name and interval was started since the one that gave this result. */
+bool vip_monitors_anew(const struct node *node, const struct operation_result *result);
+/* Whether an entry of the runner's history may be published. */
+bool vip_judge_history(struct node *node, const struct operation_result *result);
+/* This node's status is being rebuilt. */
+void vip_publish_again(struct node *node);
+/* Whether the daemon maintains this attribute itself, so that a saved value must not be restored. */
+bool vip_is_own_attribute(const char *name);
+void vip_init(struct node *node);
+void vip_free(struct node *node);
+
+/* --- vip_placement.c --- */
+
+/* Whether a placement has timed out. */
+bool vip_placement_due(struct node *node);
+/* Removes the placements of VIPs that have left this node. */
+void vip_placement_run(struct node *node);
+int64_t vip_placement_deadline(const struct node *node);
+void vip_placement_init(struct node *node);
+void vip_placement_free(struct node *node);
+
+/* --- witness.c --- */
+
+bool witness_holds(const struct node *node, const char *resource);
+/* True if the action must not begin yet: executor_begin() gets it later, or the coordinator a refusal. */
+bool witness_take(struct node *node, const struct operation *action);
+struct witness *witness_new(void);
+void witness_free(struct witness *witness);
+
+#endif

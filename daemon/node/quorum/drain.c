@@ -1,0 +1,58 @@
+/* drain.c - how long a lost machine may take to stop its resources. */
+#include "daemon/node/quorum/private.h"
+
+enum { DECIDE_MS = 1000 }; /* time for a partition without quorum to begin stopping resources */
+
+/* In a partial partition, corosync spends several rounds trying to keep all nodes.  The excluded node learns
+ * the outcome long after the others. */
+enum { PARTIAL_ROUNDS = 3 };
+
+static int64_t drain_notice_ms(const struct node *node)
+{
+    return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
+}
+
+int64_t drain_reaction_ms(const struct node *node)
+{
+    return drain_notice_ms(node) + 2 * (int64_t)node->quorum->lock.lease_ms + DECIDE_MS;
+}
+
+/* Without fencing, only waiting ensures that an unreachable machine has stopped.  By then it has noticed the
+ * loss of the lock or quorum, and has either stopped its resources or been reset by its watchdog. */
+static void wait_for_takeover(struct node *node, int64_t ms)
+{
+    if (node->quorum->takeover_at < node->now + ms)
+        node->quorum->takeover_at = node->now + ms;
+}
+
+/* Whether a configured node is missing and did not leave cleanly. */
+static bool is_missing_any(const struct node *node)
+{
+    for (size_t i = 0; i < node->n_names; i++)
+        if (!node_is_member(node, node->names[i].id) && !node_left_cleanly(node, node->names[i].id))
+            return true;
+    return false;
+}
+
+/* The previous owner may have only just lost the lock, and may still be stopping its resources. */
+void drain_lock_gained(struct node *node)
+{
+    if (is_missing_any(node))
+        wait_for_takeover(node, node->quorum->lock.drain_ms);
+}
+
+void drain_machine_lost(struct node *node, uint32_t id)
+{
+    if (node->quorum->lock.configured && !node_left_cleanly(node, id))
+        wait_for_takeover(node, (int64_t)node->quorum->lock.lease_ms + node->quorum->lock.drain_ms);
+}
+
+bool drain_is_awaited(const struct node *node)
+{
+    return node->quorum->takeover_at > node->now && !node_fencing_enabled(node) && is_missing_any(node);
+}
+
+int64_t drain_until(const struct node *node)
+{
+    return node->quorum->takeover_at;
+}

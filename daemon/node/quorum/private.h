@@ -1,0 +1,80 @@
+/* private.h - the state and functions that only the files in quorum/ use. */
+#ifndef HF_NODE_QUORUM_PRIVATE_H
+#define HF_NODE_QUORUM_PRIVATE_H
+
+#include "daemon/node/quorum/quorum.h"
+#include "fence/request.h"
+
+/* A member's latest report about the lock `cluster'. */
+struct lock_holder {
+    uint32_t id;
+    bool configured, owned;
+    struct node_boot boot;
+    uint8_t servers; /* enum node_servers_flag */
+    uint64_t token;
+};
+
+struct quorum {
+    /* The lock `cluster' */
+    struct node_lock lock; /* as the local guard sees it */
+    struct lock_holder *holders;
+    size_t n_holders, holders_capacity;
+    bool lock_new;  /* the lock servers are new, and no node has held the lock yet */
+    bool lock_used; /* a node has held the lock since this daemon started */
+    bool lock_wanted;
+    size_t lock_rank;
+    uint32_t decider; /* the other node that holds the lock, according to the guard; 0: none */
+    bool holder_away; /* that node's machine is reachable, but its daemon is not a member */
+
+    bool was_quorate;    /* at the last quorum_note() */
+    bool was_blind;      /* at the last quorum_look() */
+    bool accepts_loss;   /* an operator ran accept-loss for the present members */
+    int64_t quorum_left; /* ms: since when quorum is lost or not yet agreed; 0: present, or never gained */
+    int64_t takeover_at; /* ms: a lost machine may still run its resources until then */
+    bool others_decided; /* see copies_others_decided() */
+
+    /* The local guard */
+    bool guard_missing; /* it has no configuration */
+    int guard_said;     /* what was published about that: 1 no problem, -1 a problem, 0 nothing yet */
+    bool quorum_given;  /* it was told that this node has quorum */
+    bool must_reset;    /* this node was ordered to fence itself */
+
+    struct copies *copies;
+    struct givenup *givenup;
+    struct servers *servers;
+};
+
+/* --- quorum.c --- */
+
+/* A member's latest report, or NULL. */
+const struct lock_holder *quorum_holder(const struct node *node, uint32_t id);
+/* Whether some member has lock servers, and the lock is needed to decide. */
+bool quorum_needs_lock(const struct node *node);
+
+/* --- config_copy.c --- */
+
+struct copies *copies_new(const char *keys);
+void copies_free(struct copies *copies);
+/* Withholds quorum from the event until the lock servers' copy has been read. */
+void copies_quorum(const struct node *node, struct cib_event *event);
+
+/* --- discarded_config.c --- */
+
+struct givenup *givenup_new(void);
+void givenup_free(struct givenup *givenup);
+
+/* --- drain.c --- */
+
+/* Starts the wait for the lock's previous holder. */
+void drain_lock_gained(struct node *node);
+
+/* --- lock_servers.c --- */
+
+struct servers *servers_new(void);
+void servers_free(struct servers *servers);
+/* enum node_servers_flag. */
+uint8_t servers_flags(const struct node *node);
+/* Whether VIP ownership on this node has switched from quorum to leases. */
+bool servers_are_taken(const struct node *node);
+
+#endif
