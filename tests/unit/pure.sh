@@ -73,6 +73,31 @@ story "the guard's files"
 check "they call each other in no circle" layers libguard.a
 check "and the check sees their calls" grep -qx gates.o <(layers libguard.a)
 
+# LAYER...: the calls and includes in daemon/node that lead to a later layer, or into another one's private.h.
+node_violations() (
+    cd "$(dirname "$0")/../../daemon/node" || exit
+    {
+        find . -name '*.c' -printf 'file %P %f\n'
+        symbols --defined-only libnode.a | sed 's/^/defines /'
+        symbols -u libnode.a | sed 's/^/calls /'
+        grep -r '^#include "daemon/node/' --include='*.[ch]' | sed -E 's|(.*):#include "daemon/node/(.*)".*|includes \1 \2|'
+    } | awk -v order="$*" '
+        function layer(path) { return rank[sub(/\/.*/, "", path) ? path : "."] }
+        BEGIN { for (i = split(order, names, " "); i > 0; i--) rank[names[i]] = i }
+        $1 == "file" { sub(/c$/, "o", $3); source[$3] = $2; if (!layer($2)) print $2 " is in no layer" }
+        $1 == "defines" { home[$3] = source[$2] }
+        $1 == "calls" && $3 in home && layer(home[$3]) > layer(source[$2]) { print source[$2], $1, $3 }
+        $1 == "includes" && $3 != "node.h" && layer($3) != layer($2) && (layer($3) > layer($2) || $3 ~ /private/) {
+            print $2, $1, $3
+        }'
+)
+
+story "the node's directories"
+equal "each uses only those below it" "" "$(node_violations base quorum local coordinator alert .)"
+for found in 'local/leases.c calls quorum_now' 'local/private.h includes quorum/quorum.h'; do
+    check "in another order, the check sees that $found" grep -qxF "$found" <(node_violations base local quorum coordinator alert .)
+done
+
 story "the check sees what is not pure"
 for symbol in 'send (outbound.o)' 'qb_loop_timer_add (client.o)'; do
     check "$symbol" grep -qxF "$symbol" <(needs_of librunner.a)
