@@ -34,6 +34,7 @@ dist_sysusers_DATA =
 AM_TESTS_ENVIRONMENT = export HOLDFAST_WITH_WEB=$(WITH_WEB) HOLDFAST_WITH_IPVS=$(WITH_IPVS);
 
 include lib/module.am
+include proto/module.am
 include daemon/lease/module.am
 include arbiter/module.am
 include setup/module.am

@@ -12,7 +12,7 @@
 #include "cli/config/resources.h"
 #include "cli/session/session.h"
 #include "proto/guard/hooks_options.h"
-#include "daemon/guardd/hooks_client.h"
+#include "proto/guard/hooks_users.h"
 #include "lib/xml.h"
 
 #define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"

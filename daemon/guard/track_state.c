@@ -1,7 +1,8 @@
-/* track_state.c - how the results of a tracked command, file or process become its state; see track.h. */
+/* track_state.c - how the results of a tracked command, file or process become its state; see track_state.h.
+ */
 #include <string.h>
 
-#include "proto/guard/track.h"
+#include "daemon/guard/track_state.h"
 
 int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
                           int64_t now_ms)

@@ -18,9 +18,4 @@ struct hf_error *hooks_client_monitored(const struct hooks_client *client) HF_MU
 /* After the guard has stopped the VIP.  Waits for its hooks; those that take longer run on. */
 struct hf_error *hooks_client_stopped(const struct hooks_client *client) HF_MUST_CHECK;
 
-/* HF_REFUSED if a hook is malformed, or names an account that this machine does not have. */
-struct hf_error *hooks_check_user(const char *parameter, const char *value) HF_MUST_CHECK;
-/* The same for all hooks among a VIP's parameters. */
-struct hf_error *hooks_check_users(char *const *words, int count) HF_MUST_CHECK;
-
 #endif

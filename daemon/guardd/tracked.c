@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/guard/track_state.h"
 #include "lib/user.h"
 
 enum { KERNEL_NAME_MAX = 15, COMMAND_LINE_MAX = 8192 /* more than track_script can hold */ };

@@ -11,6 +11,7 @@
 
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/hooks_client.h"
+#include "proto/guard/hooks_users.h"
 #include "proto/guard/report.h"
 #include "daemon/guardd/tracked.h"
 #include "daemon/guardd/watch.h"

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/guard/track_state.h"
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/tracked.h"
 #include "lib/log.h"

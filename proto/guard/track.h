@@ -1,4 +1,4 @@
-/* track.h - the entries of a VIP's track_script: their syntax, and how results become a state.  Pure.
+/* track.h - the syntax of the entries in a VIP's track_script.  Pure.
  *
  * An entry with only the options of version 0.1.0 (weight, fall, rise, timeout) is run by the agent's monitor
  * action.  Any other entry is run by the VIP's watcher (daemon/guardd/watch.h).  doc/vip.md has the syntax.
@@ -36,26 +36,5 @@ struct track_entry {
 bool track_has_next(char **rest);
 /* Parses the entry at *rest and moves *rest past it.  The text is modified, and the entry points into it. */
 struct hf_error *track_parse_next(char **rest, struct track_entry *entry) HF_MUST_CHECK;
-
-/* All zero before the first result. */
-struct track_state {
-    bool known, good;
-    int32_t streak;   /* consecutive results that contradict `good' */
-    int64_t since_ms; /* when the first of them came */
-    int64_t number;   /* the last number in a file */
-};
-
-/* What the guard is told. */
-struct track_verdict {
-    bool up;
-    int32_t amount; /* added to the priority */
-};
-
-/* Takes one result into account.  Returns the time at which a delay ends, or 0 if none is running. */
-int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
-                          int64_t now_ms);
-struct track_verdict track_verdict(const struct track_entry *entry, const struct track_state *state);
-/* Whether a command line (length bytes, each word ended by NUL) is that of the tracked process. */
-bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length);
 
 #endif

@@ -7,10 +7,10 @@
 build=${HOLDFAST_BUILD:-$PWD}
 
 # The archives of the core; an archive that mixes is given with the members that count.
-core=(libvrrp.a liblease.a liblock.a libsched.a libtransition.a libfence.a libnode.a libguard.a
+core=(libvrrp.a liblease.a liblock.a liblocktable.a libguardproto.a libsched.a libtransition.a libfence.a libnode.a libguard.a
     'libcib.a !store.o'
-    'librunner.a queue.o protocol.o capture.o agent.o')
-[ "${HOLDFAST_WITH_WEB:-1}" = 0 ] || core+=(libweb.a)
+    'librunner.a queue.o capture.o agent.o' 'librunnerproto.a protocol.o')
+[ "${HOLDFAST_WITH_WEB:-1}" = 0 ] || core+=(libweb.a 'libconf.a web_conf.o web_settings.o')
 # What lib/ has that touches the outside.
 impure_lib='(child|log|control_client|control_name|control_server|print|random)\.o'
 
@@ -100,6 +100,6 @@ done
 
 story "the check sees what is not pure"
 for symbol in 'send (outbound.o)' 'qb_loop_timer_add (client.o)'; do
-    check "$symbol" grep -qxF "$symbol" <(needs_of librunner.a)
+    check "$symbol" grep -qxF "$symbol" <(needs_of librunnerproto.a)
 done
 finish

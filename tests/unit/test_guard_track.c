@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "proto/guard/track.h"
+#include "daemon/guard/track_state.h"
 
 static char text[512], *rest;
 

@@ -1,0 +1,28 @@
+/* track_state.h - turns the results of a track_script entry into its state.  Pure. */
+#ifndef GUARD_TRACK_STATE_H
+#define GUARD_TRACK_STATE_H
+
+#include "proto/guard/track.h"
+
+/* All zero before the first result. */
+struct track_state {
+    bool known, good;
+    int32_t streak;   /* consecutive results that contradict `good' */
+    int64_t since_ms; /* when the first of them came */
+    int64_t number;   /* the last number in a file */
+};
+
+/* What the guard is told. */
+struct track_verdict {
+    bool up;
+    int32_t amount; /* added to the priority */
+};
+
+/* Takes one result into account.  Returns the time at which a delay ends, or 0 if none is running. */
+int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
+                          int64_t now_ms);
+struct track_verdict track_verdict(const struct track_entry *entry, const struct track_state *state);
+/* Whether a command line (length bytes, each word ended by NUL) is that of the tracked process. */
+bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length);
+
+#endif
