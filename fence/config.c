@@ -6,22 +6,16 @@
 #include <string.h>
 #include <strings.h>
 
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
-enum { DEFAULT_TIMEOUT_MS = 60000, INFINITE = 1000000, DEPTH_MAX = 16 };
+enum { DEFAULT_TIMEOUT_MS = 60000, DEPTH_MAX = 16 };
 
 struct reader {
     const xmlNode *configuration;
-    fence_set_applies *applies;
-    void *context;
+    struct cib_rules rules;
     struct hf_buf *problems;
     struct fence_config *config;
-};
-
-/* Names and values found so far, borrowed from the tree; the first of a name counts. */
-struct values {
-    struct fence_pair *item;
-    size_t count;
 };
 
 static void problem(const struct reader *reader, struct hf_error *error)
@@ -31,151 +25,49 @@ static void problem(const struct reader *reader, struct hf_error *error)
     hf_error_free(error);
 }
 
-static const char *value_of(const struct values *values, const char *name)
-{
-    for (size_t i = 0; i < values->count; i++)
-        if (strcmp(values->item[i].name, name) == 0)
-            return values->item[i].value;
-    return NULL;
-}
-
-static void add_value(struct values *values, const char *name, const char *value)
-{
-    values->item = hf_realloc(values->item, values->count + 1, sizeof *values->item);
-    values->item[values->count++] = (struct fence_pair){.name = (char *)name, .value = (char *)value};
-}
-
-static const xmlNode *find_id(const xmlNode *element, const char *id, int depth)
-{
-    if (depth > DEPTH_MAX)
-        return NULL;
-    HF_XML_EACH_ANY (child, element) {
-        const xmlNode *found;
-
-        if (strcmp(hf_xml_get_or(child, "id", ""), id) == 0)
-            return child;
-        found = find_id(child, id, depth + 1);
-        if (found != NULL)
-            return found;
-    }
-    return NULL;
-}
-
-/* The element itself, or the one of the same name that its id-ref means; NULL if there is none. */
-static const xmlNode *follow(const struct reader *reader, const xmlNode *element)
-{
-    const char *reference = hf_xml_get(element, "id-ref");
-    const xmlNode *found;
-
-    if (reference == NULL)
-        return element;
-    found = find_id(reader->configuration, reference, 0);
-    return found != NULL && hf_xml_is(found, (const char *)element->name) &&
-                   hf_xml_get(found, "id-ref") == NULL
-               ? found
-               : NULL;
-}
-
-static void add_set(const struct reader *reader, const xmlNode *set, struct values *values)
-{
-    HF_XML_EACH (element, set, "nvpair") {
-        const xmlNode *pair = follow(reader, element);
-        const char *name = pair == NULL ? NULL : hf_xml_get_or(element, "name", hf_xml_get(pair, "name"));
-
-        if (name != NULL && value_of(values, name) == NULL)
-            add_value(values, name, hf_xml_get(pair, "value"));
-    }
-}
-
-static int64_t score_of(const xmlNode *set)
-{
-    const char *score = hf_xml_get_or(set, "score", "0");
-    int64_t value = 0;
-
-    if (strstr(score, "INFINITY") != NULL)
-        return *score == '-' ? -INFINITE : INFINITE;
-    hf_parse_int64(score, &value);
-    return value;
-}
-
-/* Adds the values of the sets called name in element: higher scores first, else in their order; the set
- * with the id in first before all. */
-static void add_sets(const struct reader *reader, const xmlNode *element, const char *name, const char *first,
-                     struct values *values)
-{
-    const xmlNode **sets = NULL;
-    size_t count = 0, capacity = 0;
-
-    HF_XML_EACH (child, element, name) {
-        const xmlNode *set = follow(reader, child);
-        bool leads = set != NULL && first != NULL && strcmp(hf_xml_get_or(set, "id", ""), first) == 0;
-        size_t at;
-
-        if (set == NULL || (hf_xml_child(set, "rule") != NULL &&
-                            (reader->applies == NULL || !reader->applies(reader->context, set))))
-            continue;
-        hf_grow(&sets, &capacity, count + 1, sizeof *sets);
-        for (at = count; at > 0 && (leads || score_of(sets[at - 1]) < score_of(set)); at--)
-            sets[at] = sets[at - 1];
-        sets[at] = set;
-        count++;
-    }
-    for (size_t i = 0; i < count; i++)
-        add_set(reader, sets[i], values);
-    free(sets);
-}
-
 /* --- devices --- */
 
-static const xmlNode *template_of(const struct reader *reader, const xmlNode *primitive)
-{
-    const char *id = hf_xml_get(primitive, "template");
-    const xmlNode *resources = hf_xml_child(reader->configuration, "resources");
-
-    return id != NULL && resources != NULL ? hf_xml_child_by_id(resources, "template", id) : NULL;
-}
-
-static bool is_stopped(const struct reader *reader, const xmlNode *primitive, const xmlNode *template,
-                       struct values *meta)
+static bool is_stopped(const struct reader *reader, const xmlNode *primitive, struct cib_values *meta)
 {
     const xmlNode *defaults = hf_xml_child(reader->configuration, "rsc_defaults");
     const char *role;
 
-    add_sets(reader, primitive, "meta_attributes", NULL, meta);
-    if (template != NULL)
-        add_sets(reader, template, "meta_attributes", NULL, meta);
-    if (defaults != NULL)
-        add_sets(reader, defaults, "meta_attributes", NULL, meta);
-    role = value_of(meta, "target-role");
+    cib_values_add(meta, primitive, CIB_META, &reader->rules);
+    cib_values_add(meta, defaults, CIB_META, &reader->rules);
+    role = cib_values_get(meta, "target-role");
     return role != NULL && strcasecmp(role, "Stopped") == 0;
 }
 
 static void add_device(struct reader *reader, const xmlNode *primitive)
 {
-    const xmlNode *template = template_of(reader, primitive);
+    const xmlNode *template = cib_template(primitive);
     const xmlNode *kind = template != NULL ? template : primitive;
-    struct values meta = {NULL, 0}, parameters = {NULL, 0};
+    struct cib_values meta = {0}, parameters = {0};
     struct fence_config *config = reader->config;
     struct fence_device *device = NULL;
     const char *provides;
 
     if (strcmp(hf_xml_get_or(kind, "class", ""), "stonith") != 0)
         return;
-    if (!is_stopped(reader, primitive, template, &meta)) {
-        add_sets(reader, primitive, "instance_attributes", NULL, &parameters);
-        if (template != NULL)
-            add_sets(reader, template, "instance_attributes", NULL, &parameters);
+    if (!is_stopped(reader, primitive, &meta)) {
+        HF_CLEANUP(hf_freep) struct fence_pair *pairs = NULL;
+
+        cib_values_add(&parameters, primitive, CIB_PARAMETERS, &reader->rules);
+        pairs = hf_calloc(parameters.count + 1, sizeof *pairs);
+        for (size_t i = 0; i < parameters.count; i++)
+            pairs[i] = (struct fence_pair){.name = (char *)parameters.at[i].name,
+                                           .value = (char *)parameters.at[i].value};
         problem(reader, fence_device_new(hf_xml_get_or(primitive, "id", ""), hf_xml_get_or(kind, "type", ""),
-                                         parameters.item, parameters.count, &device));
+                                         pairs, parameters.count, &device));
     }
     if (device != NULL) {
-        provides = value_of(&meta, "provides");
+        provides = cib_values_get(&meta, "provides");
         device->unfencing = provides != NULL && strcasecmp(provides, "unfencing") == 0;
         config->devices = hf_realloc(config->devices, config->n_devices + 1, sizeof(struct fence_device *));
         config->devices[config->n_devices++] = device;
     }
-    free(meta.item);
-    free(parameters.item);
+    cib_values_free(&meta);
+    cib_values_free(&parameters);
 }
 
 static void add_devices(struct reader *reader, const xmlNode *parent, int depth)
@@ -237,27 +129,28 @@ static void add_level(struct reader *reader, const xmlNode *element)
 static void add_node(struct reader *reader, const xmlNode *element)
 {
     struct fence_config *config = reader->config;
-    struct values values = {NULL, 0};
+    struct cib_values values = {0};
     struct fence_node *node;
 
     config->nodes = hf_realloc(config->nodes, config->n_nodes + 1, sizeof *config->nodes);
     node = &config->nodes[config->n_nodes++];
-    add_sets(reader, element, "instance_attributes", NULL, &values);
+    cib_values_add(&values, element, CIB_ATTRIBUTES, &reader->rules);
     *node = (struct fence_node){.name = hf_strdup(hf_xml_get_or(element, "uname", "")),
                                 .attributes = hf_calloc(values.count + 1, sizeof *node->attributes),
                                 .n_attributes = values.count};
     for (size_t i = 0; i < values.count; i++) {
-        node->attributes[i].name = hf_strdup(values.item[i].name);
-        node->attributes[i].value = hf_strdup(values.item[i].value);
+        node->attributes[i].name = hf_strdup(values.at[i].name);
+        node->attributes[i].value = hf_strdup(values.at[i].value);
     }
-    free(values.item);
+    cib_values_free(&values);
 }
 
-static const char *option(const struct values *values, const char *name, const char *other)
+/* As in the scheduler, the current name of an option takes precedence. */
+static const char *option(const struct cib_values *values, const char *old_name, const char *name)
 {
-    const char *value = value_of(values, name);
+    const char *value = cib_values_get(values, name);
 
-    return value != NULL ? value : value_of(values, other);
+    return value != NULL ? value : cib_values_get(values, old_name);
 }
 
 static void read_time(const struct reader *reader, const char *name, const char *value, int64_t *ms)
@@ -271,20 +164,19 @@ static void read_options(struct reader *reader)
 {
     const xmlNode *crm_config = hf_xml_child(reader->configuration, "crm_config");
     struct fence_config *config = reader->config;
-    struct values values = {NULL, 0};
+    struct cib_values values = {0};
 
     config->enabled = config->concurrent = true;
     config->timeout_ms = DEFAULT_TIMEOUT_MS;
-    if (crm_config != NULL)
-        add_sets(reader, crm_config, "cluster_property_set", "cib-bootstrap-options", &values);
+    cib_values_add(&values, crm_config, CIB_PROPERTIES, &reader->rules);
     hf_parse_bool(option(&values, "stonith-enabled", "fencing-enabled"), &config->enabled);
-    hf_parse_bool(value_of(&values, "concurrent-fencing"), &config->concurrent);
+    hf_parse_bool(cib_values_get(&values, "concurrent-fencing"), &config->concurrent);
     read_time(reader, "stonith-timeout", option(&values, "stonith-timeout", "fencing-timeout"),
               &config->timeout_ms);
     read_time(reader, "stonith-watchdog-timeout",
               option(&values, "stonith-watchdog-timeout", "fencing-watchdog-timeout"),
               &config->watchdog_timeout_ms);
-    free(values.item);
+    cib_values_free(&values);
 }
 
 /* --- the whole --- */
@@ -293,7 +185,7 @@ struct fence_config *fence_config_read(const xmlNode *configuration, fence_set_a
                                        void *context, struct hf_buf *problems)
 {
     struct fence_config *config = hf_calloc(1, sizeof *config);
-    struct reader reader = {configuration, applies, context, problems, config};
+    struct reader reader = {configuration, {applies, context}, problems, config};
     const xmlNode *section;
 
     read_options(&reader);

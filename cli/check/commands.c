@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "proto/guard/hooks_options.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
@@ -51,11 +52,10 @@ static bool read_pair(const xmlDoc *cib, const xmlNode *colocation, struct pair 
 
 static bool has_hooks(const xmlNode *vip, enum hook_scope scope)
 {
-    HF_XML_EACH (set, vip, "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair")
-            for (enum hook_state state = 0; state < HOOK_STATES; state++)
-                if (strcmp(hf_xml_get_or(pair, "name", ""), hook_parameter(scope, state)) == 0)
-                    return true;
+    CIB_EACH_PAIR (pair, vip, CIB_PARAMETERS)
+        for (enum hook_state state = 0; state < HOOK_STATES; state++)
+            if (strcmp(pair.name, hook_parameter(scope, state)) == 0)
+                return true;
     return false;
 }
 
@@ -70,7 +70,7 @@ static enum hook_scope scope_of(const struct pair *pair)
 static void put_setting(struct hf_buf *remedy, const struct pair *pair, const char *from,
                         enum hook_state state)
 {
-    const char *command = crm_attribute(pair->command, "instance_attributes", from);
+    const char *command = cib_parameter(pair->command, from);
 
     if (command == NULL || *command == '\0')
         return;

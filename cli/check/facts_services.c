@@ -8,6 +8,7 @@
 #include "cli/config/agents.h"
 #include "cli/check/facts.h"
 #include "cli/crm/edit.h"
+#include "daemon/cib/query.h"
 #include "lib/process/program.h"
 #include "cli/config/resources.h"
 #include "cli/session/session.h"
@@ -58,8 +59,7 @@ static bool is_enabled(const char *unit)
 
 static bool has_address(const xmlNode *element, const char *text)
 {
-    const char *address =
-        hf_xml_is(element, "primitive") ? crm_attribute(element, "instance_attributes", "ip") : NULL;
+    const char *address = hf_xml_is(element, "primitive") ? cib_parameter(element, "ip") : NULL;
     size_t length = address == NULL ? 0 : strcspn(address, "/, ");
 
     for (const char *at = text; length > 0 && (at = strchr(at, *address)) != NULL; at++)
@@ -137,15 +137,13 @@ static void ask_agent(struct hf_buf *facts, const xmlNode *primitive, const char
 
 static void look_at(struct hf_buf *facts, const xmlNode *primitive, const struct service *service)
 {
-    const char *named = crm_attribute(primitive, "instance_attributes", service->parameter),
-               *id = hf_xml_get(primitive, "id");
+    const char *named = cib_parameter(primitive, service->parameter), *id = hf_xml_get(primitive, "id");
     const char *path;
 
-    if (strcmp(service->agent, "haproxy") == 0 &&
-        crm_attribute(primitive, "instance_attributes", "servers") != NULL)
+    if (strcmp(service->agent, "haproxy") == 0 && cib_parameter(primitive, "servers") != NULL)
         return; /* it reads no file */
     if (named == NULL)
-        named = crm_attribute(primitive, "instance_attributes", service->other);
+        named = cib_parameter(primitive, service->other);
     path = named != NULL ? named : service->file;
     if (strcmp(path, service->file) == 0 && is_enabled(service->unit))
         CHECK_FACT(facts, "unit", service->unit, id,
@@ -165,8 +163,7 @@ static void look_at_hook_users(struct hf_buf *facts, const xmlNode *vip)
 {
     for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
         for (enum hook_state state = 0; state < HOOK_STATES; state++) {
-            const char *name = hook_parameter(scope, state),
-                       *value = crm_attribute(vip, "instance_attributes", name);
+            const char *name = hook_parameter(scope, state), *value = cib_parameter(vip, name);
             HF_CLEANUP(hf_error_freep)
             struct hf_error *error = value == NULL ? NULL : hooks_check_user(name, value);
 

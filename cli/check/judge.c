@@ -9,6 +9,7 @@
 #include "cli/crm/edit.h"
 #include "cli/crm/print.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "status/render/status.h"
 #include "lib/distribution.h"
 #include "lib/buf.h"
@@ -77,13 +78,10 @@ static const xmlNode *section_of(const xmlDoc *cib, const char *name)
 
 static const char *option(const xmlDoc *cib, const char *name, const char *other_name)
 {
-    HF_XML_EACH (set, section_of(cib, "crm_config"), "cluster_property_set") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0 ||
-                strcmp(hf_xml_get_or(pair, "name", ""), other_name) == 0)
-                return hf_xml_get_or(pair, "value", "");
-    }
-    return NULL;
+    const xmlNode *properties = cib_section(xmlDocGetRootElement(cib), "crm_config");
+    const char *value = cib_any_value(properties, CIB_PROPERTIES, other_name);
+
+    return value != NULL ? value : cib_any_value(properties, CIB_PROPERTIES, name);
 }
 
 /* Whether location constraints permanently exclude the resource from the node. Its files and units on that
@@ -154,17 +152,9 @@ bool check_is_ready(const struct check_findings *findings)
 
 /* --- split-brain --- */
 
-static bool is_promotable(const xmlNode *clone)
-{
-    bool promotable = hf_xml_is(clone, "master");
-
-    hf_parse_bool(crm_attribute(clone, "meta_attributes", "promotable"), &promotable);
-    return promotable;
-}
-
 /* Lists the resources that must not run on two nodes and have no protection of their own. This excludes VIPs
  * and plain clones. */
-static void list_exclusive(const xmlNode *element, const char *usual, struct hf_buf *ids, bool *has_device)
+static void list_exclusive(const xmlNode *element, struct hf_buf *ids, bool *has_device)
 {
     HF_XML_EACH_ANY (child, element) {
         const char *class_ = hf_xml_get_or(resource_agent(child), "class", ""), *needs = NULL;
@@ -175,15 +165,13 @@ static void list_exclusive(const xmlNode *element, const char *usual, struct hf_
             *has_device = true;
             continue;
         }
-        if (resource_is_vip(child) || (hf_xml_is(child, "clone") && !is_promotable(child)))
+        if (resource_is_vip(child) || (hf_xml_is(child, "clone") && !cib_is_promotable(child)))
             continue;
         if (!hf_xml_is(child, "primitive")) {
-            list_exclusive(child, usual, ids, has_device);
+            list_exclusive(child, ids, has_device);
             continue;
         }
-        needs = crm_attribute(child, "meta_attributes", "requires");
-        if (needs == NULL)
-            needs = usual;
+        needs = cib_meta(child, "requires");
         if (needs == NULL || (strcmp(needs, "quorum") != 0 && strcmp(needs, "nothing") != 0))
             hf_buf_printf(ids, "%s%s", ids->length > 0 ? ", " : "", hf_xml_get_or(child, "id", "?"));
     }
@@ -213,7 +201,6 @@ static void judge_fencing(const struct check_input *input, struct check_findings
     if (input->cib != NULL) {
         hf_parse_bool(option(input->cib, "stonith-enabled", "fencing-enabled"), &enabled);
         list_exclusive(section_of(input->cib, "resources"),
-                       crm_attribute(section_of(input->cib, "rsc_defaults"), "meta_attributes", "requires"),
                        &ids, &has_device);
         if (hf_xml_child(section_of(input->cib, "resources"), NULL) != NULL && enabled && !has_device &&
             !watchdog_fences(input->cib)) {

@@ -7,6 +7,7 @@
 #include "cli/crm/print.h"
 #include "cli/session/outcome.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
 
@@ -184,18 +185,17 @@ static int64_t fail_count(const xmlDoc *cib, const xmlNode *state, const char *i
     const xmlNode *resource = resource_in(cib, id);
     int64_t sum = 0, number;
 
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair") {
-            HF_CLEANUP(hf_freep) char *name = counted(hf_xml_get_or(pair, "name", ""));
-            const char *value = hf_xml_get_or(pair, "value", "");
+    CIB_EACH_TRANSIENT (pair, state, "fail-count-") {
+        HF_CLEANUP(hf_freep) char *name = counted(pair.name);
+        const char *value = pair.value;
 
-            if (name == NULL || !is_meant(resource, id, name))
-                continue;
-            if (strcmp(value, "INFINITY") == 0 || sum < 0)
-                sum = -1;
-            else if (hf_parse_int64(value, &number))
-                sum += number;
-        }
+        if (name == NULL || !is_meant(resource, id, name))
+            continue;
+        if (strcmp(value, "INFINITY") == 0 || sum < 0)
+            sum = -1;
+        else if (hf_parse_int64(value, &number))
+            sum += number;
+    }
     return sum;
 }
 
@@ -236,20 +236,17 @@ struct hf_error *run_all_failcounts(struct session *session, int argc, char **ar
         return error;
     hf_write_list(session->writer, "failcounts");
     HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state")
-        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes")
-            HF_XML_EACH (pair, set, "nvpair") {
-                const char *name = hf_xml_get_or(pair, "name", ""), *value = hf_xml_get_or(pair, "value", "");
-
-                if (strncmp(name, "fail-count-", 11) != 0 || strcmp(value, "0") == 0)
-                    continue;
-                hf_write_object(session->writer, NULL);
-                hf_write_string(session->writer, "node", NULL, hf_xml_get_or(state, "uname", ""));
-                hf_write_string(session->writer, "operation", NULL, name + 11);
-                hf_write_string(session->writer, "failcount", NULL, value);
-                hf_write_end(session->writer);
-                hf_write_line(session->writer, "%s failed on %s: %s", name + 11,
-                              hf_xml_get_or(state, "uname", "?"), value);
-            }
+        CIB_EACH_TRANSIENT (pair, state, "fail-count-") {
+            if (strcmp(pair.value, "0") == 0)
+                continue;
+            hf_write_object(session->writer, NULL);
+            hf_write_string(session->writer, "node", NULL, hf_xml_get_or(state, "uname", ""));
+            hf_write_string(session->writer, "operation", NULL, pair.suffix);
+            hf_write_string(session->writer, "failcount", NULL, pair.value);
+            hf_write_end(session->writer);
+            hf_write_line(session->writer, "%s failed on %s: %s", pair.suffix,
+                          hf_xml_get_or(state, "uname", "?"), pair.value);
+        }
     hf_write_end(session->writer);
     return NULL;
 }

@@ -18,6 +18,7 @@
 #include "cli/config/statements.h"
 #include "cli/config/vips.h"
 #include "daemon/cib/document.h"
+#include "daemon/cib/query.h"
 #include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
@@ -244,16 +245,6 @@ static bool names_one(const char *word)
            !has_prefix(word, "obscure:") && strstr(word, "_defaults") == NULL && strpbrk(word, "*?[") == NULL;
 }
 
-/* What `ms` makes. */
-static bool is_promotable(const xmlNode *object)
-{
-    const char *value = crm_attribute(object, "meta_attributes", "promotable");
-    bool promotable = false;
-
-    return hf_xml_is(object, "master") ||
-           (hf_xml_is(object, "clone") && value != NULL && hf_parse_bool(value, &promotable) && promotable);
-}
-
 static bool is_of_kind(const xmlNode *object, const char *word, bool type)
 {
     static const struct {
@@ -272,7 +263,7 @@ static bool is_of_kind(const xmlNode *object, const char *word, bool type)
     if (type && hf_xml_is(object, word))
         return true;
     if (type && (strcmp(word, "ms") == 0 || strcmp(word, "master") == 0))
-        return is_promotable(object);
+        return cib_is_promotable(object);
     if (section != NULL && hf_xml_is(section->parent, "configuration") && hf_xml_is(section, word) &&
         (type || strstr(word, "_defaults") != NULL))
         return true;
@@ -374,7 +365,7 @@ static bool selects(char *const *asked, size_t count)
 /* Puts stars in the place of values whose names match. */
 static void obscure(xmlNode *element, const char *pattern)
 {
-    if (hf_xml_is(element, "nvpair") && hf_xml_get(element, "value") != NULL &&
+    if (cib_is_pair(element) && hf_xml_get(element, "value") != NULL &&
         fnmatch(pattern, hf_xml_get_or(element, "name", ""), 0) == 0)
         hf_xml_set(element, "value", "******");
     HF_XML_EACH_ANY (child, element)
@@ -861,18 +852,6 @@ static struct hf_error *unset_editor(struct crm_edit *edit, void *context)
                         wanted->names[0]);
 }
 
-static const char *property_value(const xmlNode *configuration, const char *name)
-{
-    HF_XML_EACH (set, hf_xml_child(configuration, "crm_config"), "cluster_property_set") {
-        if (hf_xml_child(set, "rule") != NULL)
-            continue;
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                return hf_xml_get(pair, "value");
-    }
-    return NULL;
-}
-
 static struct hf_error *run_get_property(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -883,7 +862,7 @@ static struct hf_error *run_get_property(struct session *session, int argc, char
     if (error == NULL && argc == (truth ? 2 : 1))
         return list_options(session);
     for (int i = truth ? 2 : 1; error == NULL && i < argc; i++) {
-        const char *value = property_value(configuration_of(cib), argv[i]);
+        const char *value = cib_property(configuration_of(cib), argv[i]);
         const struct option_help *help = option_help(argv[i]);
         bool is_true = false;
 

@@ -9,6 +9,7 @@
 #include "cli/shell/command.h"
 #include "cli/crm/edit.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 enum { PROXIES_MOST = 100, COLUMNS = 6 };
@@ -188,7 +189,7 @@ static struct hf_error *order_give(struct session *session, const xmlNode *proxy
 {
     bool weight = strcmp(argv[0], "weight") == 0;
     const char *name = weight ? "weights" : "drained";
-    const char *before = crm_attribute(proxy, "instance_attributes", name);
+    const char *before = cib_parameter(proxy, name);
     HF_CLEANUP(hf_freep) char *pair = weight ? hf_asprintf("%s=%s", argv[1], argv[2]) : NULL;
     const char *item = strcmp(argv[0], "drain") == 0            ? argv[1]
                        : weight && strcmp(argv[2], "100%") != 0 ? pair

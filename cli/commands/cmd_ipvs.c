@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/cib/query.h"
 #include "proto/checkd/client.h"
 #include "cli/config/balancers.h"
 #include "cli/shell/command.h"
@@ -42,11 +43,9 @@ static char *servers_of(const xmlNode *service)
 {
     struct hf_buf list = {0};
 
-    HF_XML_EACH (set, service, "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (hf_xml_get(pair, "name") != NULL && hf_xml_get(pair, "value") != NULL &&
-                strcmp(hf_xml_get(pair, "name"), "real_servers") == 0)
-                hf_buf_printf(&list, "%s%s", list.length > 0 ? "," : "", hf_xml_get(pair, "value"));
+    CIB_EACH_PAIR (pair, service, CIB_PARAMETERS)
+        if (strcmp(pair.name, "real_servers") == 0)
+            hf_buf_printf(&list, "%s%s", list.length > 0 ? "," : "", pair.value);
     return hf_buf_take(&list);
 }
 
@@ -196,11 +195,6 @@ static struct hf_error *take_for(int *argc, char **argv, int64_t *ms)
 
 /* --- waiting for a server to drain --- */
 
-static const char *said_by(const xmlNode *state, const char *name)
-{
-    return crm_attribute(hf_xml_child(state, "transient_attributes"), "instance_attributes", name);
-}
-
 /* Whether at least one node reports on the service (*told), and all such nodes see the server idle. */
 static bool is_idle(const xmlDoc *cib, const char *service, const struct endpoint *server, bool *told)
 {
@@ -208,7 +202,7 @@ static bool is_idle(const xmlDoc *cib, const char *service, const struct endpoin
     bool idle = true;
 
     HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state") {
-        const char *list = said_by(state, name);
+        const char *list = cib_transient(state, name);
         HF_CLEANUP(hf_freep) char *copy = hf_strdup(list);
         char *rest = copy, *item;
         bool found = false;

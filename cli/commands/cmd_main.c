@@ -7,6 +7,7 @@
 #include "cli/shell/command.h"
 #include "cli/config/constraints.h"
 #include "cli/session/snapshot.h"
+#include "daemon/cib/query.h"
 #include "status/render/findings.h"
 #include "status/render/locks.h"
 #include "cli/config/moves.h"
@@ -147,8 +148,8 @@ static void write_doubt(struct hf_writer *writer, struct hf_error *error)
 /* Only an instance of a promotable clone can be promoted. */
 static struct hf_error *role_check(const xmlNode *resource, bool promotable)
 {
-    const char *role = crm_attribute(resource, "meta_attributes", "target-role"),
-               *says = crm_attribute(resource, "meta_attributes", "promotable");
+    const char *role = cib_own_value(resource, CIB_META, "target-role"),
+               *says = cib_own_value(resource, CIB_META, "promotable");
     struct hf_error *error = NULL;
 
     if (hf_xml_is(resource, "master"))

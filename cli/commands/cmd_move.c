@@ -11,6 +11,7 @@
 #include "cli/commands/move_check.h"
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "status/render/status.h"
 #include "cli/config/until.h"
 #include "daemon/sched/history.h"
@@ -489,15 +490,9 @@ static bool is_placed(const xmlDoc *cib, const xmlNode *resource)
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
 
     HF_XML_EACH (state, status, "node_state")
-        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-            HF_XML_EACH (pair, set, "nvpair") {
-                const char *name = hf_xml_get_or(pair, "name", "");
-
-                if (strncmp(name, HISTORY_PLACED, strlen(HISTORY_PLACED)) == 0 &&
-                    resource_covers(resource, name + strlen(HISTORY_PLACED)))
-                    return true;
-            }
-        }
+        CIB_EACH_TRANSIENT (pair, state, HISTORY_PLACED)
+            if (resource_covers(resource, pair.suffix))
+                return true;
     return false;
 }
 

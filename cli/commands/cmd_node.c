@@ -5,6 +5,7 @@
 
 #include "cli/shell/command.h"
 #include "cli/config/options.h"
+#include "daemon/cib/query.h"
 #include "status/render/status.h"
 #include "cli/config/until.h"
 #include "lib/xml.h"
@@ -106,23 +107,10 @@ static struct hf_error *run_maintenance(struct session *session, int argc, char 
     return set_mode(session, argc, argv, "maintenance");
 }
 
-/* The node's part of the status; NULL: none. */
-static const xmlNode *find_state(const xmlDoc *cib, const char *name)
-{
-    const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
-
-    HF_XML_EACH (state, status, "node_state")
-        if (strcmp(hf_xml_get_or(state, "uname", ""), name) == 0)
-            return state;
-    return NULL;
-}
-
 /* Whether the status section has this transient attribute for the node. */
 static bool has_transient(const xmlDoc *cib, const char *node, const char *name)
 {
-    const xmlNode *attributes = hf_xml_child(find_state(cib, node), "transient_attributes");
-
-    return crm_attribute(attributes, "instance_attributes", name) != NULL;
+    return cib_transient(cib_node_state(xmlDocGetRootElement(cib), node), name) != NULL;
 }
 
 /* Ends a mode, whether it was to last for ever or until the restart. */
@@ -151,16 +139,6 @@ static struct hf_error *run_ready(struct session *session, int argc, char **argv
 
 /* --- attributes --- */
 
-static const xmlNode *find_node(const xmlDoc *cib, const char *name)
-{
-    const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
-
-    HF_XML_EACH (node, hf_xml_child(configuration, "nodes"), "node")
-        if (strcmp(hf_xml_get_or(node, "uname", ""), name) == 0)
-            return node;
-    return NULL;
-}
-
 static struct hf_error *show_attribute(struct session *session, const char *name, const char *set,
                                        const char *attribute)
 {
@@ -171,21 +149,18 @@ static struct hf_error *show_attribute(struct session *session, const char *name
 
     if (error != NULL)
         return error;
-    node = find_node(cib, name);
+    node = cib_node(xmlDocGetRootElement(cib), name);
     if (node == NULL)
         return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", name);
     hf_writer_show_secrets(session->writer);
     hf_write_answer(session->writer);
-    HF_XML_EACH (each, node, set)
-        HF_XML_EACH (pair, each, "nvpair") {
-            if (attribute != NULL && strcmp(attribute, hf_xml_get_or(pair, "name", "")) != 0)
-                continue;
-            found = true;
-            hf_write_string(session->writer, hf_xml_get_or(pair, "name", ""), NULL,
-                            hf_xml_get(pair, "value"));
-            hf_write_line(session->writer, "%s=%s", hf_xml_get_or(pair, "name", ""),
-                          hf_xml_get_or(pair, "value", ""));
-        }
+    CIB_EACH_PAIR (pair, node, set) {
+        if (attribute != NULL && strcmp(attribute, pair.name) != 0)
+            continue;
+        found = true;
+        hf_write_string(session->writer, pair.name, NULL, pair.value);
+        hf_write_line(session->writer, "%s=%s", pair.name, pair.value);
+    }
     if (attribute != NULL && !found)
         return hf_error_new(HF_REFUSED, "node '%s' has no '%s'", name, attribute);
     return NULL;
@@ -200,20 +175,19 @@ static struct hf_error *show_transient(struct session *session, const char *node
 
     if (error != NULL)
         return error;
-    if (find_node(cib, node) == NULL)
+    if (cib_node(xmlDocGetRootElement(cib), node) == NULL)
         return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", node);
     hf_writer_show_secrets(session->writer);
     hf_write_answer(session->writer);
-    HF_XML_EACH (set, hf_xml_child(find_state(cib, node), "transient_attributes"), "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *own = hf_xml_get_or(pair, "name", "");
+    CIB_EACH_TRANSIENT (pair, cib_node_state(xmlDocGetRootElement(cib), node), "") {
+        const char *own = pair.name;
 
-            if (name != NULL && strcmp(name, own) != 0)
-                continue;
-            found = true;
-            hf_write_string(session->writer, own, NULL, hf_xml_get(pair, "value"));
-            hf_write_line(session->writer, "%s=%s", own, hf_xml_get_or(pair, "value", ""));
-        }
+        if (name != NULL && strcmp(name, own) != 0)
+            continue;
+        found = true;
+        hf_write_string(session->writer, own, NULL, pair.value);
+        hf_write_line(session->writer, "%s=%s", own, pair.value);
+    }
     return name == NULL || found ? NULL : hf_error_new(HF_REFUSED, "node '%s' has no '%s'", node, name);
 }
 
@@ -292,7 +266,7 @@ static const char *server_of(const xmlNode *configuration, const char *name)
     crm_edit_begin(&look, (xmlNode *)configuration);
     resource = crm_edit_find(&look, name);
     if (resource != NULL && hf_xml_is(resource, "primitive"))
-        server = crm_attribute(resource, "instance_attributes", "server");
+        server = cib_parameter(resource, "server");
     crm_edit_end(&look);
     return server != NULL ? server : name;
 }
@@ -304,7 +278,7 @@ static struct hf_error *run_server(struct session *session, int argc, char **arg
     const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement(cib), "configuration");
 
     for (int i = 1; i < argc && error == NULL; i++)
-        if (find_node(cib, argv[i]) == NULL)
+        if (cib_node(xmlDocGetRootElement(cib), argv[i]) == NULL)
             error =
                 hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", argv[i]);
     if (error != NULL)
@@ -374,7 +348,7 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
     struct hf_error *error = session->file == NULL ? session_cib(session, &cib) : NULL;
 
     if (error == NULL && cib != NULL &&
-        strcmp(hf_xml_get_or(find_state(cib, argv[1]), "in_ccm", ""), "true") == 0)
+        strcmp(hf_xml_get_or(cib_node_state(xmlDocGetRootElement(cib), argv[1]), "in_ccm", ""), "true") == 0)
         error = hf_error_new(
             HF_REFUSED, "node '%s' is in the cluster, expected one that is gone: stop holdfastd there first",
             argv[1]);

@@ -7,6 +7,8 @@
 #include "cli/config/constraints.h"
 #include "cli/crm/print.h"
 #include "cli/config/options.h"
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "lib/process/program.h"
 #include "cli/simulate/simulate.h"
 #include "cli/config/statements.h"
@@ -30,18 +32,19 @@ static bool set_existing(xmlNode *element, const char *name, const char *value)
 {
     static const char *const sets[] = {"instance_attributes", "meta_attributes", "utilization"};
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(sets); i++)
-        HF_XML_EACH (set, element, sets[i])
-            HF_XML_EACH (pair, set, "nvpair")
-                if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0 && hf_xml_get(pair, "value") != NULL) {
-                    hf_xml_set(pair, "value", value);
-                    return true;
-                }
-    HF_XML_EACH (pair, element, "nvpair")
-        if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0) {
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(sets); i++) {
+        xmlNode *pair =
+            cib_pair_find(&(struct cib_pair_place){.owner = element, .kind = sets[i], .name = name});
+
+        if (hf_xml_get(pair, "value") != NULL) {
             hf_xml_set(pair, "value", value);
             return true;
         }
+    }
+    if (cib_pair_in(element, name) != NULL) {
+        cib_pair_set(element, name, value);
+        return true;
+    }
     if (hf_xml_get(element, name) == NULL || strcmp(name, "id") == 0 || strcmp(name, "name") == 0)
         return false;
     hf_xml_set(element, name, value);
@@ -203,18 +206,14 @@ struct hf_error *run_filter(struct session *session, int argc, char **argv)
 /* --- validate-all --- */
 
 /* The parameters of a primitive and of its template: NAME=VALUE, as many as fit. */
-static size_t parameters_of(const struct crm_edit *look, const xmlNode *resource, char **pairs, size_t room)
+static size_t parameters_of(const xmlNode *resource, char **pairs, size_t room)
 {
-    const char *template = hf_xml_get(resource, "template");
+    HF_CLEANUP(cib_values_free) struct cib_values values = {0};
     size_t count = 0;
 
-    HF_XML_EACH (set, resource, "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (hf_xml_child(set, "rule") == NULL && hf_xml_get(pair, "value") != NULL && count < room)
-                pairs[count++] =
-                    hf_asprintf("%s=%s", hf_xml_get_or(pair, "name", ""), hf_xml_get(pair, "value"));
-    if (template != NULL && crm_edit_find(look, template) != NULL)
-        count += parameters_of(look, crm_edit_find(look, template), pairs + count, room - count);
+    cib_values_add(&values, resource, CIB_PARAMETERS, NULL);
+    for (; count < values.count && count < room; count++)
+        pairs[count] = hf_asprintf("%s=%s", values.at[count].name, values.at[count].value);
     return count;
 }
 
@@ -240,7 +239,7 @@ struct hf_error *run_validate_all(struct session *session, int argc, char **argv
         struct agent_name name = {hf_xml_get(owner, "class"), hf_xml_get(owner, "provider"),
                                   hf_xml_get(owner, "type")};
 
-        count = parameters_of(&look, resource, pairs, HF_ARRAY_LENGTH(pairs));
+        count = parameters_of(resource, pairs, HF_ARRAY_LENGTH(pairs));
         error = agent_validate(&name, argv[1], pairs, count);
     }
     crm_edit_end(&look);

@@ -7,6 +7,7 @@
 #include "cli/config/options.h"
 #include "cli/crm/print.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "status/render/status.h"
 #include "lib/xml.h"
 
@@ -84,14 +85,6 @@ static struct hf_error *run_maintenance(struct session *session, int argc, char 
 
 /* --- promote, demote --- */
 
-static bool is_promotable(const xmlNode *resource)
-{
-    bool promotable = hf_xml_is(resource, "master");
-
-    hf_parse_bool(crm_attribute(resource, "meta_attributes", "promotable"), &promotable);
-    return promotable;
-}
-
 static struct hf_error *role_editor(struct crm_edit *edit, void *context)
 {
     const struct meta_edit *wanted = context;
@@ -100,7 +93,7 @@ static struct hf_error *role_editor(struct crm_edit *edit, void *context)
     if (resource == NULL)
         return resource_missing(edit, wanted->ids[0]);
     for (; resource != NULL && crm_is_resource(resource); resource = resource->parent)
-        if (is_promotable(resource)) {
+        if (cib_is_promotable(resource)) {
             crm_edit_set_attribute(edit, resource, "meta_attributes", "target-role", wanted->value);
             return NULL;
         }
@@ -129,7 +122,7 @@ static struct hf_error *run_demote(struct session *session, int argc, char **arg
 
 static const char *role_of(const xmlNode *resource)
 {
-    const char *role = crm_attribute(resource, "meta_attributes", "target-role");
+    const char *role = cib_own_value(resource, CIB_META, "target-role");
 
     return role != NULL ? role : "";
 }
@@ -151,7 +144,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     if (resource == NULL)
         error = resource_missing(&look, argv[1]);
     else
-        before = hf_strdup(crm_attribute(resource, "meta_attributes", "target-role"));
+        before = hf_strdup(cib_own_value(resource, CIB_META, "target-role"));
     for (; error == NULL && resource != NULL && crm_is_resource(resource); resource = resource->parent)
         if (strcasecmp(role_of(resource), "Stopped") == 0)
             error = hf_error_new(HF_REFUSED,
@@ -198,14 +191,11 @@ static struct hf_error *show_attribute(struct session *session, const char *id, 
         error = resource_missing(&look, id);
     } else if (name == NULL) {
         hf_write_answer(session->writer);
-        HF_XML_EACH (each, resource, set)
-            HF_XML_EACH (pair, each, "nvpair") {
-                hf_write_string(session->writer, hf_xml_get_or(pair, "name", ""), NULL,
-                                hf_xml_get(pair, "value"));
-                hf_write_line(session->writer, "%s=%s", hf_xml_get_or(pair, "name", ""),
-                              hf_xml_get_or(pair, "value", ""));
-            }
-    } else if ((value = crm_attribute(resource, set, name)) == NULL) {
+        CIB_EACH_PAIR (pair, resource, set) {
+            hf_write_string(session->writer, pair.name, NULL, pair.value);
+            hf_write_line(session->writer, "%s=%s", pair.name, pair.value);
+        }
+    } else if ((value = cib_own_value(resource, set, name)) == NULL) {
         error = hf_error_new(HF_REFUSED, "'%s' has no '%s'", id, name);
     } else {
         hf_write_string(session->writer, "value", NULL, value);
@@ -231,11 +221,9 @@ static struct hf_error *check_value(const struct agent_name *name, const xmlNode
     if (strcmp(name->class, "ocf") != 0 || name->provider == NULL || strcmp(name->provider, "holdfast") != 0)
         return NULL;
     pairs[count++] = hf_asprintf("%s=%s", parameter, value);
-    HF_XML_EACH (set, resource, "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (count < PAIRS_MOST && strcmp(hf_xml_get_or(pair, "name", ""), parameter) != 0)
-                pairs[count++] =
-                    hf_asprintf("%s=%s", hf_xml_get_or(pair, "name", ""), hf_xml_get_or(pair, "value", ""));
+    CIB_EACH_PAIR (pair, resource, CIB_PARAMETERS)
+        if (count < PAIRS_MOST && strcmp(pair.name, parameter) != 0)
+            pairs[count++] = hf_asprintf("%s=%s", pair.name, pair.value);
     error = agent_call(name, "validate-all", hf_xml_get_or(resource, "id", ""), pairs, count, &result);
     hf_error_free(error);
     error = NULL;

@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "cli/shell/command.h"
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "lib/ini.h"
 #include "lib/random.h"
 #include "lib/xml.h"
@@ -118,9 +120,9 @@ static struct hf_error *setting_editor(struct crm_edit *edit, void *context)
         return hf_error_new(
             HF_USAGE, "'%s' cannot be a name: expected a letter, then letters, digits, '.', '-' and '_'",
             setting->name);
-    HF_XML_EACH (each, set, "nvpair")
-        if (strcmp(web_setting_name(each), setting->name) == 0)
-            pair = each;
+    CIB_EACH_IN_SET (each, set)
+        if (strcmp(web_setting_name(each.element), setting->name) == 0)
+            pair = each.element;
     if (setting->value == NULL) {
         if (pair == NULL)
             return hf_error_new(HF_REFUSED, "there is no '%s' in %s", setting->name, setting->set);
@@ -132,9 +134,10 @@ static struct hf_error *setting_editor(struct crm_edit *edit, void *context)
         hf_xml_set(set, "id", setting->set);
     }
     if (pair == NULL) {
-        pair = hf_xml_add(set, "nvpair");
+        HF_CLEANUP(hf_freep) char *name = hf_asprintf(WEB_SETTING "%s", setting->name);
+
+        pair = cib_pair_add(set, name, setting->value);
         hf_xml_set(pair, "id", id);
-        hf_xml_setf(pair, "name", WEB_SETTING "%s", setting->name);
     }
     hf_xml_set(pair, "value", setting->value);
     return NULL;
@@ -204,22 +207,22 @@ static struct hf_error *run_tokens(struct session *session, int argc, char **arg
     if (error != NULL)
         return error;
     hf_write_list(session->writer, "tokens");
-    HF_XML_EACH (pair, web_settings(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), WEB_TOKENS),
-                 "nvpair") {
+    CIB_EACH_IN_SET (pair,
+                     web_settings(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), WEB_TOKENS)) {
         struct web_token token;
         char end[32] = "?";
         struct tm parts;
 
-        if (!web_token_parse(hf_xml_get_or(pair, "value", ""), &token))
+        if (!web_token_parse(pair.value, &token))
             continue;
         if (gmtime_r(&(time_t){token.end}, &parts) != NULL)
             strftime(end, sizeof(end), "%F %TZ", &parts);
         hf_write_object(session->writer, NULL);
-        hf_write_string(session->writer, "name", NULL, web_setting_name(pair));
+        hf_write_string(session->writer, "name", NULL, web_setting_name(pair.element));
         hf_write_string(session->writer, "role", NULL, token.operates ? "operate" : "read");
         hf_write_int(session->writer, "end", NULL, token.end);
         hf_write_end(session->writer);
-        hf_write_line(session->writer, "%-20s %-8s %s %s", web_setting_name(pair),
+        hf_write_line(session->writer, "%-20s %-8s %s %s", web_setting_name(pair.element),
                       token.operates ? "operate" : "read", token.end > time(NULL) ? "until" : "ended", end);
     }
     hf_write_end(session->writer);

@@ -7,6 +7,7 @@
 
 #include "cli/config/balancers.h"
 #include "cli/shell/command.h"
+#include "daemon/cib/query.h"
 #include "lib/process/program.h"
 #include "lib/print.h"
 #include "lib/xml.h"
@@ -27,7 +28,7 @@ static void put_service(xmlNode *services, const xmlNode *primitive)
 static void put_services(xmlNode *services, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (element, parent) {
-        const char *role = crm_attribute(element, "meta_attributes", "target-role");
+        const char *role = cib_value(element, CIB_META, "target-role", NULL);
 
         if (role != NULL && strcasecmp(role, "Stopped") == 0)
             continue;

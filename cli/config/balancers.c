@@ -6,6 +6,7 @@
 
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
+#include "daemon/cib/query.h"
 #include "lib/process/program.h"
 #include "cli/config/sentence.h"
 #include "cli/config/vips.h"
@@ -30,7 +31,7 @@ bool balancer_is(const xmlNode *element)
 
 const char *balancer_parameter(const xmlNode *primitive, const char *name)
 {
-    const char *value = crm_attribute(primitive, PARAMS, name);
+    const char *value = cib_parameter(primitive, name);
 
     return value == NULL ? "" : value;
 }

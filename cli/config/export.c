@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "cli/crm/edit.h"
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -52,9 +54,8 @@ static void rename_option(xmlNode *pair)
 
 static void export_options(const struct export *export)
 {
-    HF_XML_EACH (set, hf_xml_child(export->configuration, "crm_config"), "cluster_property_set")
-        HF_XML_EACH (pair, set, "nvpair")
-            rename_option(pair);
+    CIB_EACH_PAIR (pair, hf_xml_child(export->configuration, "crm_config"), CIB_PROPERTIES)
+        rename_option(pair.element);
 }
 
 /* Removes requires=lease from resources and resource defaults. */
@@ -64,13 +65,12 @@ static void forget_lease(const struct export *export, const xmlNode *parent)
         forget_lease(export, child);
     if (!hf_xml_is(parent, "meta_attributes"))
         return;
-    for (xmlNode *pair = hf_xml_child(parent, "nvpair"), *after; pair != NULL; pair = after) {
-        after = hf_xml_next(pair, "nvpair");
-        if (!is(hf_xml_get(pair, "name"), "requires") || !is(hf_xml_get(pair, "value"), "lease"))
+    CIB_EACH_IN_SET (pair, parent) {
+        if (!is(pair.name, "requires") || !is(pair.value, "lease"))
             continue;
         tell(export, parent->parent,
              "requires=lease is left out: Pacemaker has no locks, and needs fencing for it");
-        hf_xml_remove(pair);
+        hf_xml_remove(pair.element);
     }
 }
 
@@ -78,14 +78,8 @@ static void forget_lease(const struct export *export, const xmlNode *parent)
 
 static void add_parameter(xmlNode *set, const char *name, const char *value)
 {
-    xmlNode *pair;
-
-    if (value == NULL || *value == '\0')
-        return;
-    pair = hf_xml_add(set, "nvpair");
-    hf_xml_setf(pair, "id", "%s-%s", hf_xml_get(set, "id"), name);
-    hf_xml_set(pair, "name", name);
-    hf_xml_set(pair, "value", value);
+    if (value != NULL && *value != '\0')
+        cib_pair_add(set, name, value);
 }
 
 static void add_address(xmlNode *group, const char *id, const char *address, const xmlNode *vip)
@@ -101,9 +95,8 @@ static void add_address(xmlNode *group, const char *id, const char *address, con
     set = hf_xml_add(primitive, "instance_attributes");
     hf_xml_setf(set, "id", "%s-instance_attributes", id);
     add_parameter(set, "ip", ip);
-    add_parameter(set, "cidr_netmask",
-                  slash != NULL ? slash + 1 : crm_attribute(vip, "instance_attributes", "cidr_netmask"));
-    add_parameter(set, "nic", crm_attribute(vip, "instance_attributes", "nic"));
+    add_parameter(set, "cidr_netmask", slash != NULL ? slash + 1 : cib_parameter(vip, "cidr_netmask"));
+    add_parameter(set, "nic", cib_parameter(vip, "nic"));
     monitor = hf_xml_add(hf_xml_add(primitive, "operations"), "op");
     hf_xml_setf(monitor, "id", "%s-monitor-10s", id);
     hf_xml_set(monitor, "name", "monitor");
@@ -116,13 +109,12 @@ static void tell_address(const struct export *export, const xmlNode *vip)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf lost = {0};
 
-    HF_XML_EACH (set, vip, "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *name = hf_xml_get_or(pair, "name", "");
+    CIB_EACH_PAIR (pair, vip, CIB_PARAMETERS) {
+        const char *name = pair.name;
 
-            if (!is(name, "ip") && !is(name, "cidr_netmask") && !is(name, "nic"))
-                hf_buf_printf(&lost, "%s%s", lost.length == 0 ? ", without " : " ", name);
-        }
+        if (!is(name, "ip") && !is(name, "cidr_netmask") && !is(name, "nic"))
+            hf_buf_printf(&lost, "%s%s", lost.length == 0 ? ", without " : " ", name);
+    }
 
     HF_CLEANUP(hf_freep)
     char *text = hf_asprintf("is an IPaddr2 there%s: only fencing keeps it on one node", hf_buf_text(&lost));
@@ -139,14 +131,9 @@ static void forget_clone_options(xmlNode *group)
 
     for (xmlNode *set = hf_xml_child(group, "meta_attributes"), *next; set != NULL; set = next) {
         next = hf_xml_next(set, "meta_attributes");
-        for (xmlNode *pair = hf_xml_child(set, "nvpair"), *after; pair != NULL; pair = after) {
-            after = hf_xml_next(pair, "nvpair");
-            for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
-                if (is(hf_xml_get(pair, "name"), names[i])) {
-                    hf_xml_remove(pair);
-                    break;
-                }
-        }
+        for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
+            while (cib_pair_in(set, names[i]) != NULL)
+                cib_pair_set(set, names[i], NULL);
         if (hf_xml_child(set, NULL) == NULL)
             hf_xml_remove(set);
     }
@@ -156,7 +143,7 @@ static void forget_clone_options(xmlNode *group)
 static void replace_vip(xmlNode *clone)
 {
     xmlNode *vip = hf_xml_child(clone, "primitive");
-    const char *id = hf_xml_get_or(vip, "id", "vip"), *ip = crm_attribute(vip, "instance_attributes", "ip");
+    const char *id = hf_xml_get_or(vip, "id", "vip"), *ip = cib_parameter(vip, "ip");
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(ip == NULL ? "" : ip);
     char *rest = copy, *address;
     unsigned number = 0;
@@ -272,8 +259,7 @@ static void export_agents(const struct export *export, xmlNode *parent)
         xmlNode *member = hf_xml_child(element, "primitive");
         bool clone = hf_xml_is(element, "clone") || hf_xml_is(element, "master");
 
-        if (export->plain && clone && is_ours(member, "VIP") &&
-            crm_attribute(member, "instance_attributes", "ip")) {
+        if (export->plain && clone && is_ours(member, "VIP") && cib_parameter(member, "ip")) {
             tell_address(export, member);
             replace_vip(element);
             export_roles(export, hf_xml_get_or(element, "id", ""));

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "proto/checkd/endpoint.h"
 #include "cli/config/hosts.h"
 #include "cli/config/resources.h"
@@ -134,8 +135,7 @@ static const xmlNode *find_usual(const xmlNode *element)
             return found;
         if (hf_xml_is(child, "primitive") && strcmp(hf_xml_get_or(child, "provider", ""), "holdfast") == 0 &&
             strcmp(hf_xml_get_or(child, "type", ""), "haproxy") == 0 &&
-            crm_attribute(child, "instance_attributes", "servers") == NULL &&
-            crm_attribute(child, "instance_attributes", "config") == NULL)
+            cib_parameter(child, "servers") == NULL && cib_parameter(child, "config") == NULL)
             return child;
     }
     return NULL;

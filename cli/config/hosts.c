@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "daemon/cib/query.h"
 #include "proto/guard/vip_parameters.h"
 #include "lib/buf.h"
 #include "lib/print.h"
@@ -165,8 +166,8 @@ struct hf_error *hosts_resource(xmlNode *resource, bool lenient)
     HF_XML_EACH_ANY (child, resource) {
         if (error == NULL && !hf_xml_is(child, "instance_attributes"))
             error = hosts_resource(child, lenient);
-        HF_XML_EACH (pair, hf_xml_is(child, "instance_attributes") ? child : NULL, "nvpair")
-            if (error == NULL && hf_xml_get(resource, "provider") != NULL)
+        HF_XML_EACH_ANY (pair, hf_xml_is(child, CIB_PARAMETERS) ? child : NULL)
+            if (error == NULL && cib_is_pair(pair) && hf_xml_get(resource, "provider") != NULL)
                 error = replace_pair(resource, pair, lenient);
     }
     return error;

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "cli/crm/parse.h"
+#include "daemon/cib/query.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "lib/buf.h"
 #include "lib/print.h"
@@ -348,18 +349,16 @@ static struct hf_error *check_utilization(const xmlNode *object)
 {
     struct hf_error *error = NULL;
 
-    HF_XML_EACH (set, object, "utilization")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (error == NULL)
-                error = option_check_utilization(hf_xml_get_or(pair, "name", ""), hf_xml_get(pair, "value"));
+    CIB_EACH_PAIR (pair, object, CIB_UTILIZATION)
+        if (error == NULL)
+            error = option_check_utilization(pair.name, hf_xml_get(pair.element, "value"));
     return error;
 }
 
 static struct hf_error *check_set(const xmlNode *set, enum option_kind kind)
 {
-    HF_XML_EACH (pair, set, "nvpair") {
-        const char *name = hf_xml_get(pair, "name");
-        struct hf_error *error = name != NULL ? option_check(kind, name, hf_xml_get(pair, "value")) : NULL;
+    CIB_EACH_IN_SET (pair, set) {
+        struct hf_error *error = option_check(kind, pair.name, hf_xml_get(pair.element, "value"));
 
         if (error != NULL)
             return error;
@@ -475,9 +474,8 @@ void option_tell_name(enum option_kind kind, const char *name)
 
 static void tell_unknown(const xmlNode *set, enum option_kind kind)
 {
-    HF_XML_EACH (pair, set, "nvpair")
-        if (hf_xml_get(pair, "name") != NULL)
-            option_tell_name(kind, hf_xml_get(pair, "name"));
+    CIB_EACH_IN_SET (pair, set)
+        option_tell_name(kind, pair.name);
 }
 
 void option_tell_unknown(const xmlNode *element, const char *section)

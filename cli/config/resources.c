@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/crm/print.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 xmlNode *resource_find(const struct crm_edit *edit, const char *id)
@@ -41,20 +42,9 @@ bool resource_node_exists(const xmlNode *configuration, const char *name)
 
 const xmlNode *resource_promotable(const xmlNode *resource)
 {
-    for (; resource != NULL && crm_is_resource(resource); resource = resource->parent) {
-        if (hf_xml_is(resource, "master"))
+    for (; resource != NULL && crm_is_resource(resource); resource = resource->parent)
+        if (cib_is_promotable(resource))
             return resource;
-        HF_XML_EACH (set, resource, "meta_attributes") {
-            HF_XML_EACH (pair, set, "nvpair") {
-                bool promotable = false;
-
-                if (hf_xml_is(resource, "clone") &&
-                    strcmp(hf_xml_get_or(pair, "name", ""), "promotable") == 0 &&
-                    hf_parse_bool(hf_xml_get(pair, "value"), &promotable) && promotable)
-                    return resource;
-            }
-        }
-    }
     return NULL;
 }
 
@@ -146,9 +136,7 @@ static bool has_fence_device(const xmlNode *element)
 
 bool resource_fencing_is_settled(const xmlNode *configuration)
 {
-    HF_XML_EACH (set, hf_xml_child(configuration, "crm_config"), "cluster_property_set")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), "stonith-enabled") == 0)
-                return true;
-    return has_fence_device(hf_xml_child(configuration, "resources"));
+    return cib_any_value(hf_xml_child(configuration, "crm_config"), CIB_PROPERTIES, "stonith-enabled") !=
+               NULL ||
+           has_fence_device(hf_xml_child(configuration, "resources"));
 }

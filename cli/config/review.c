@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "proto/checkd/words.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
@@ -25,7 +26,7 @@ static bool is_ipvs(const xmlNode *primitive)
 
 static const char *parameter(const xmlNode *primitive, const char *name)
 {
-    const char *value = crm_attribute(primitive, "instance_attributes", name);
+    const char *value = cib_parameter(primitive, name);
 
     return value == NULL ? "" : value;
 }
@@ -68,8 +69,8 @@ static size_t size_of(const xmlNode *primitive)
     HF_XML_EACH (set, primitive, "instance_attributes") {
         size_t size = 0;
 
-        HF_XML_EACH (pair, set, "nvpair")
-            size += strlen(hf_xml_get_or(pair, "value", ""));
+        CIB_EACH_IN_SET (pair, set)
+            size += strlen(pair.value);
         largest = size > largest ? size : largest;
     }
     return largest;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/config/agents.h"
+#include "daemon/cib/query.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -53,8 +54,8 @@ static const char *private_of(struct secrets *secrets, const xmlNode *resource)
 
 /* --- finding --- */
 
-/* Returns the resource that the nvpair is a parameter of, or its template if it has one. Returns NULL for
- * other nvpairs. */
+/* Returns the resource that the pair is a parameter of, or its template if it has one. Returns NULL for
+ * other pairs. */
 static const xmlNode *owner_of(const xmlNode *pair)
 {
     const xmlNode *set = pair->parent, *owner = set == NULL ? NULL : set->parent;
@@ -80,7 +81,7 @@ static bool is_secret(struct secrets *secrets, const xmlNode *pair)
 
 void secrets_find(struct secrets *secrets, const xmlNode *element, const char *text)
 {
-    const char *value = hf_xml_is(element, "nvpair") ? hf_xml_get(element, "value") : NULL;
+    const char *value = cib_is_pair(element) ? hf_xml_get(element, "value") : NULL;
 
     if (value != NULL && *value != '\0' && (text == NULL || strstr(text, value) != NULL) &&
         is_secret(secrets, element)) {

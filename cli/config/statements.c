@@ -12,6 +12,7 @@
 #include "cli/config/options.h"
 #include "cli/config/rules.h"
 #include "daemon/cib/document.h"
+#include "daemon/cib/query.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/cib/schema.h"
 #include "daemon/sched/sched.h"
@@ -55,7 +56,7 @@ struct parameters {
     const xmlNode *resource;
 };
 
-/* Sees every nvpair among an element's parameters; stops at the first for which visit says so. */
+/* Sees every pair among an element's parameters; stops at the first for which visit says so. */
 typedef bool pair_visitor(const char *name, void *context);
 
 static bool visit_pairs(const struct crm_edit *edit, const xmlNode *resource, pair_visitor *visit,
@@ -245,7 +246,7 @@ static bool are_the_same(const xmlNode *one, const xmlNode *other)
     const char *name = hf_xml_get(one, "name");
     bool op = hf_xml_is(one, "op");
 
-    return name != NULL && (op || hf_xml_is(one, "nvpair")) && xmlStrEqual(one->name, other->name) &&
+    return name != NULL && (op || cib_is_pair(one)) && xmlStrEqual(one->name, other->name) &&
            strcmp(name, hf_xml_get_or(other, "name", "")) == 0 && (!op || same_interval(one, other));
 }
 
@@ -457,8 +458,8 @@ static struct hf_error *statements_editor(struct crm_edit *edit, void *context)
 /* The first releases wrote options with an underscore (is_managed). */
 static void dash_names(xmlNode *set, enum option_kind kind, struct hf_buf *said)
 {
-    HF_XML_EACH (pair, set, "nvpair") {
-        const char *name = hf_xml_get_or(pair, "name", "");
+    CIB_EACH_IN_SET (pair, set) {
+        const char *name = pair.name;
         HF_CLEANUP(hf_freep) char *dashed = hf_strdup(name);
 
         for (char *at = dashed; (at = strchr(at, '_')) != NULL;)
@@ -467,7 +468,7 @@ static void dash_names(xmlNode *set, enum option_kind kind, struct hf_buf *said)
             option_values(kind, dashed) == NULL)
             continue;
         hf_buf_printf(said, "option '%s' is now '%s'\n", name, dashed);
-        hf_xml_set(pair, "name", dashed);
+        hf_xml_set(pair.element, "name", dashed);
     }
 }
 

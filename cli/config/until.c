@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "cli/shell/command.h"
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
@@ -110,14 +112,6 @@ static const xmlNode *nodes_of(const xmlNode *configuration)
     return hf_xml_child(configuration, "nodes");
 }
 
-static xmlNode *find_node(const xmlNode *configuration, const char *name)
-{
-    HF_XML_EACH (node, nodes_of(configuration), "node")
-        if (strcmp(hf_xml_get_or(node, "uname", ""), name) == 0)
-            return node;
-    return NULL;
-}
-
 void until_note(struct crm_edit *edit, const char *node, const char *subject, const char *note)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_NOTE "%s", subject);
@@ -137,7 +131,7 @@ static char *set_id(const char *node, const char *mode)
 /* Adds an attribute set that applies until the end time. */
 static void add_set(xmlNode *node, const char *id, const char *mode, const char *end)
 {
-    xmlNode *set = hf_xml_add(node, "instance_attributes"), *rule, *date, *pair;
+    xmlNode *set = hf_xml_add(node, "instance_attributes"), *rule, *date;
 
     hf_xml_set(set, "id", id);
     rule = hf_xml_add(set, "rule");
@@ -147,17 +141,14 @@ static void add_set(xmlNode *node, const char *id, const char *mode, const char 
     hf_xml_setf(date, "id", "%s-end", id);
     hf_xml_set(date, "operation", "lt");
     hf_xml_set(date, "end", end);
-    pair = hf_xml_add(set, "nvpair");
-    hf_xml_setf(pair, "id", "%s-%s", id, mode);
-    hf_xml_set(pair, "name", mode);
-    hf_xml_set(pair, "value", "on");
+    cib_pair_add(set, mode, "on");
 }
 
 struct hf_error *until_set_mode(struct crm_edit *edit, const char *node, const char *mode,
                                 const struct until *until)
 {
     HF_CLEANUP(hf_freep) char *id = set_id(node, mode), *subject = hf_asprintf("%s-%s", mode, node);
-    xmlNode *element = find_node(edit->configuration, node), *old;
+    xmlNode *element = cib_node(edit->configuration, node), *old;
 
     if (element == NULL)
         return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", node);
@@ -180,7 +171,7 @@ const char *until_noted(const xmlDoc *cib, const char *subject)
     const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
 
     HF_XML_EACH (node, nodes_of(configuration), "node") {
-        const char *note = crm_attribute(node, "instance_attributes", name);
+        const char *note = cib_node_attribute(node, name);
 
         if (note != NULL)
             return note;
@@ -202,7 +193,7 @@ static const char *mode_end(const xmlNode *node, const char *mode, int64_t now)
     HF_CLEANUP(hf_freep) char *id = set_id(hf_xml_get_or(node, "uname", ""), mode);
     const xmlNode *set = hf_xml_child_by_id(node, "instance_attributes", id);
     const char *end = hf_xml_get(hf_xml_child(hf_xml_child(set, "rule"), "date_expression"), "end"),
-               *plain = crm_attribute(node, "instance_attributes", mode);
+               *plain = cib_node_attribute(node, mode);
     bool on = false;
 
     if (plain != NULL && hf_parse_bool(plain, &on) && on)

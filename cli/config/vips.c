@@ -8,6 +8,7 @@
 #include "cli/crm/edit.h"
 #include "cli/config/hosts.h"
 #include "cli/config/sentence.h"
+#include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -65,11 +66,9 @@ static bool has_address(const char *list, const char *word)
 
 static bool is_at(const xmlNode *primitive, const char *word)
 {
-    HF_XML_EACH (set, primitive, "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), "ip") == 0 &&
-                has_address(hf_xml_get_or(pair, "value", ""), word))
-                return true;
+    CIB_EACH_PAIR (pair, primitive, CIB_PARAMETERS)
+        if (strcmp(pair.name, "ip") == 0 && has_address(pair.value, word))
+            return true;
     return false;
 }
 

@@ -7,6 +7,8 @@
 
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -321,14 +323,6 @@ static const char *default_set_id(const char *section)
                                                   : "op-options";
 }
 
-static xmlNode *pair_named(const xmlNode *set, const char *name)
-{
-    HF_XML_EACH (pair, set, "nvpair")
-        if (name != NULL && strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-            return pair;
-    return NULL;
-}
-
 /* The set a statement means: the named one, or the first without a rule if the statement has no rule. */
 static xmlNode *target_set(struct crm_edit *edit, xmlNode *section, const xmlNode *set)
 {
@@ -345,7 +339,7 @@ static xmlNode *target_set(struct crm_edit *edit, xmlNode *section, const xmlNod
     return NULL;
 }
 
-/* The names of a set's nvpairs become those of the statement; others of the old set stay. */
+/* The names of a set's pairs become those of the statement; others of the old set stay. */
 static void merge_sets(xmlNode *set, const xmlNode *old)
 {
     size_t at = 0;
@@ -354,7 +348,7 @@ static void merge_sets(xmlNode *set, const xmlNode *old)
         hf_xml_set(set, "score", hf_xml_get(old, "score"));
     HF_XML_EACH_ANY (child, old) {
         const char *name = hf_xml_get(child, "name");
-        xmlNode *mine = hf_xml_is(child, "nvpair") ? pair_named(set, name) : NULL, *copy;
+        xmlNode *mine = cib_is_pair(child) && name != NULL ? cib_pair_in(set, name) : NULL, *copy;
 
         if (hf_xml_is(child, "rule") && hf_xml_child(set, "rule") != NULL)
             continue;
@@ -996,17 +990,6 @@ struct hf_error *crm_edit_rename(struct crm_edit *edit, const char *from, const 
 
 /* --- single attributes --- */
 
-const char *crm_attribute(const xmlNode *object, const char *set_name, const char *name)
-{
-    HF_XML_EACH (set, object, set_name) {
-        const xmlNode *pair = hf_xml_child(set, "rule") == NULL ? pair_named(set, name) : NULL;
-
-        if (pair != NULL)
-            return hf_xml_get(pair, "value");
-    }
-    return NULL;
-}
-
 static bool remove_attribute(struct crm_edit *edit, xmlNode *object, const char *set_name, const char *name)
 {
     bool changed = false;
@@ -1016,7 +999,7 @@ static bool remove_attribute(struct crm_edit *edit, xmlNode *object, const char 
         xmlNode *pair;
 
         next = hf_xml_next(set, set_name);
-        while (hf_xml_child(set, "rule") == NULL && (pair = pair_named(set, name)) != NULL) {
+        while (hf_xml_child(set, "rule") == NULL && (pair = cib_pair_in(set, name)) != NULL) {
             index_remove(edit->index, pair);
             hf_xml_remove(pair);
             changed = true;
@@ -1047,7 +1030,7 @@ xmlNode *crm_edit_operation(struct crm_edit *edit, xmlNode *primitive, const cha
 bool crm_edit_set_attribute(struct crm_edit *edit, xmlNode *object, const char *set_name, const char *name,
                             const char *value)
 {
-    xmlNode *target = NULL, *pair = NULL;
+    xmlNode *target = NULL, *pair = cib_own_pair(object, set_name, name);
 
     if (value == NULL)
         return remove_attribute(edit, object, set_name, name);
@@ -1055,7 +1038,6 @@ bool crm_edit_set_attribute(struct crm_edit *edit, xmlNode *object, const char *
         if (hf_xml_child(set, "rule") != NULL || hf_xml_get(set, "id-ref") != NULL)
             continue;
         target = target != NULL ? target : set;
-        pair = pair != NULL ? pair : pair_named(set, name);
     }
     if (pair != NULL) {
         bool changed = strcmp(hf_xml_get_or(pair, "value", ""), value) != 0;
@@ -1065,9 +1047,8 @@ bool crm_edit_set_attribute(struct crm_edit *edit, xmlNode *object, const char *
     }
     if (target == NULL)
         target = hf_xml_add(object, set_name);
-    pair = hf_xml_add(target, "nvpair");
-    hf_xml_set(pair, "name", name);
-    hf_xml_set(pair, "value", value);
+    /* name_and_index() chooses an id that is valid and unused. */
+    hf_xml_set(cib_pair_add(target, name, value), "id", NULL);
     name_and_index(edit, target,
                    hf_xml_is(object, "node") ? hf_xml_get(object, "uname") : hf_xml_get(object, "id"));
     return true;

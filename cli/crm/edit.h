@@ -63,7 +63,5 @@ bool crm_edit_set_attribute(struct crm_edit *edit, xmlNode *object, const char *
  * with interval 0. */
 xmlNode *crm_edit_operation(struct crm_edit *edit, xmlNode *primitive, const char *name,
                             const char *interval);
-/* The value in the object's own sets without rules, or NULL. */
-const char *crm_attribute(const xmlNode *object, const char *set, const char *name);
 
 #endif

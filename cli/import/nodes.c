@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "cli/crm/edit.h"
+#include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -120,7 +121,7 @@ void nodes_visit(xmlNode *root, node_visitor *visit, void *context)
         visit_attribute(root, "target", visit, context);
     else if (hf_xml_is(root, "expression") && strcmp(hf_xml_get_or(root, "attribute", ""), "#uname") == 0)
         visit_attribute(root, "value", visit, context);
-    else if (hf_xml_is(root, "nvpair") && lists_nodes(hf_xml_get_or(root, "name", "")))
+    else if (cib_is_pair(root) && lists_nodes(hf_xml_get_or(root, "name", "")))
         visit_list(root, visit, context);
     HF_XML_EACH_ANY (child, root)
         nodes_visit(child, visit, context);
@@ -229,7 +230,7 @@ static const char *remote_role(const xmlNode *element)
     if (strcmp(hf_xml_get_or(element, "type", ""), "remote") == 0 &&
         strcmp(hf_xml_get_or(element, "provider", ""), "pacemaker") == 0)
         return "a remote node";
-    return crm_attribute(element, "meta_attributes", "remote-node") != NULL ? "a guest node" : NULL;
+    return cib_own_value(element, CIB_META, "remote-node") != NULL ? "a guest node" : NULL;
 }
 
 void nodes_report_remote(const xmlNode *root, import_remark *remark, void *context)

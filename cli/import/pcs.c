@@ -3,18 +3,21 @@
 #include <string.h>
 
 #include "cli/import/replay.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 static void unset_option(struct replay *replay, const char *statement, const char *name)
 {
     const char *section = strcmp(statement, "property") == 0 ? "crm_config" : statement;
 
-    HF_XML_EACH_ANY (set, hf_xml_child(replay->edit.configuration, section))
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0) {
-                crm_edit_remove(&replay->edit, xmlChildElementCount(set) == 1 ? set : pair);
-                return;
-            }
+    HF_XML_EACH_ANY (set, hf_xml_child(replay->edit.configuration, section)) {
+        xmlNode *pair = cib_pair_in(set, name);
+
+        if (pair != NULL) {
+            crm_edit_remove(&replay->edit, xmlChildElementCount(set) == 1 ? set : pair);
+            return;
+        }
+    }
 }
 
 static struct hf_error *unset_options(struct replay *replay, const char *statement)

@@ -3,6 +3,8 @@
 
 #include "cli/crm/print.h"
 #include "cli/import/replay.h"
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 #define KEYWORDS "op|meta|clone|promotable|master|group"
@@ -31,10 +33,7 @@ static xmlNode *new_operation(xmlNode *primitive, const char *name)
 
 static void add_parameter(xmlNode *op, const char *name, const char *value)
 {
-    xmlNode *pair = hf_xml_add(hf_xml_ensure(op, "instance_attributes"), "nvpair");
-
-    hf_xml_set(pair, "name", name);
-    hf_xml_set(pair, "value", value);
+    cib_pair_add(hf_xml_ensure(op, CIB_PARAMETERS), name, value);
 }
 
 /* Reads any number of NAME [NAME=VALUE]... If replaces is set, each replaces an operation with the same name
@@ -131,7 +130,7 @@ static struct hf_error *add_operation(struct replay *replay, const char *detail)
 static bool has_properties(struct replay command, const xmlNode *op)
 {
     for (const char *name, *value; replay_pair(&command, &name, &value);) {
-        const char *own = hf_xml_get_or(op, name, crm_attribute(op, "instance_attributes", name));
+        const char *own = hf_xml_get_or(op, name, cib_own_value(op, CIB_PARAMETERS, name));
 
         if (own == NULL || strcmp(own, value) != 0)
             return false;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "cli/pacemaker/compat.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
 #include "lib/print.h"
@@ -24,7 +25,7 @@ static const char *stored(const xmlNode *state, const char *prefix, const char *
 {
     HF_CLEANUP(hf_freep) char *full = hf_asprintf("%s%s", prefix, name);
 
-    return compat_value(hf_xml_child(state, "transient_attributes"), "instance_attributes", full, NULL);
+    return cib_transient(state, full);
 }
 
 /* The value on a node, borrowed, or NULL. */

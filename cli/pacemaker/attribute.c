@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/pacemaker/compat.h"
+#include "daemon/cib/pairs.h"
 #include "lib/print.h"
 
 enum place { PLACE_STATUS, PLACE_NODES, PLACE_CRM_CONFIG };
@@ -52,14 +53,14 @@ static xmlNode *parent_of(xmlNode *root, const struct request *request, const ch
 static struct hf_error *look_up(struct compat *compat, const struct request *request, const char **value)
 {
     xmlNode *root;
-    struct compat_pair pair = {.set = request->set, .name = request->name};
+    struct cib_pair_place pair = {.set = request->set, .name = request->name};
     struct hf_error *error = compat_cib(compat, &root);
 
     if (error != NULL)
         return error;
-    pair.parent = parent_of(root, request, &pair.element);
+    pair.owner = parent_of(root, request, &pair.kind);
 
-    const xmlNode *found = compat_find_pair(&pair);
+    const xmlNode *found = cib_pair_find(&pair);
 
     *value = found == NULL ? NULL : hf_xml_get_or(found, "value", "");
     return NULL;
@@ -112,19 +113,20 @@ static struct hf_error *change_configuration(struct compat *compat, const struct
 {
     bool node = request->place == PLACE_NODES;
     xmlNode *root;
-    struct compat_pair pair = {.set = request->set, .name = request->name};
+    struct cib_pair_place pair = {.set = request->set, .name = request->name};
     struct hf_error *error = compat_cib(compat, &root);
 
     if (error != NULL)
         return error;
-    pair.parent = parent_of(root, request, &pair.element);
-    if (pair.parent == NULL && node)
+    pair.owner = parent_of(root, request, &pair.kind);
+    if (pair.owner == NULL && node)
         return hf_error_new(HF_REFUSED, "there is no node '%s'", request->node);
-    pair.owner = node ? hf_xml_get_or(pair.parent, "id", "") : "crm_config";
+    pair.owner_id = node ? hf_xml_get_or(pair.owner, "id", "") : "crm_config";
 
     HF_CLEANUP(hf_freep)
-    char *new_set = node ? hf_asprintf("nodes-%s%s", pair.owner, request->utilization ? "-utilization" : "")
-                         : hf_strdup("cib-bootstrap-options");
+    char *new_set = node
+                        ? hf_asprintf("nodes-%s%s", pair.owner_id, request->utilization ? "-utilization" : "")
+                        : hf_strdup("cib-bootstrap-options");
 
     pair.new_set = new_set;
     return compat_change_pair(compat, &pair, request->what == UPDATE ? request->value : NULL);
@@ -147,7 +149,7 @@ static struct hf_error *expand(struct compat *compat, struct request *request)
 /* "Deleted nodes attribute: id=... name=...", the caller's; NULL if nothing of the configuration is deleted. */
 static char *describe_deletion(struct compat *compat, const struct request *request)
 {
-    struct compat_pair pair = {.set = request->set, .name = request->name};
+    struct cib_pair_place pair = {.set = request->set, .name = request->name};
     const xmlNode *found = NULL;
     xmlNode *root;
 
@@ -156,8 +158,8 @@ static char *describe_deletion(struct compat *compat, const struct request *requ
     struct hf_error *error = compat_cib(compat, &root);
 
     if (error == NULL) {
-        pair.parent = parent_of(root, request, &pair.element);
-        found = compat_find_pair(&pair);
+        pair.owner = parent_of(root, request, &pair.kind);
+        found = cib_pair_find(&pair);
     }
     hf_error_free(error); /* the deletion says so */
     return found == NULL ? NULL

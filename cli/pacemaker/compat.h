@@ -11,6 +11,7 @@
 
 #include <stdbool.h>
 
+#include "daemon/cib/pairs.h"
 #include "lib/buf.h"
 #include "lib/control.h"
 #include "lib/xml.h"
@@ -64,23 +65,8 @@ struct hf_error *compat_node(struct compat *compat, xmlDoc **reply, xmlNode **no
  * machine. The caller frees. */
 struct hf_error *compat_local_name(struct compat *compat, char **name) HF_MUST_CHECK;
 
-/* The value of an nvpair of this name in the first set of this element name within parent, borrowed, or NULL;
- * *pair is set to it if pair is not NULL. */
-const char *compat_value(const xmlNode *parent, const char *set, const char *name, xmlNode **pair);
-/* Where an nvpair of the configuration is, or would be made. */
-struct compat_pair {
-    const xmlNode *parent; /* has the sets; NULL if it is not there yet */
-    const char *owner;     /* its id */
-    const char *element;   /* the sets' name: "utilization" */
-    const char *set;       /* the id of the only set that counts, or NULL */
-    const char *new_set;   /* the id of a set that has to be made */
-    const char *name;
-};
-const xmlNode *compat_find_pair(const struct compat_pair *pair);
-/* The <change> that sets it, or with value NULL removes it; the caller's, NULL if there is nothing to do. */
-char *compat_pair_change(const struct compat *compat, const struct compat_pair *pair, const char *value);
-/* The same, done. */
-struct hf_error *compat_change_pair(struct compat *compat, const struct compat_pair *pair,
+/* Sets a pair of the configuration, or removes it if value is NULL. */
+struct hf_error *compat_change_pair(struct compat *compat, const struct cib_pair_place *pair,
                                     const char *value) HF_MUST_CHECK;
 /* "value++" and "value+=N" count on from what there is now (NULL: 0); everything else is itself.  The caller frees. */
 char *compat_expand(const char *value, const char *now);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/pacemaker/compat.h"
+#include "daemon/cib/query.h"
 
 enum { INFINITE = 1000000 };
 
@@ -15,17 +16,12 @@ static int64_t count_failures(const xmlNode *state, const char *resource, const 
                                operation == NULL ? "" : "_");
     int64_t sum = 0, one;
 
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes")
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *value = hf_xml_get_or(pair, "value", "");
-
-            if (strncmp(hf_xml_get_or(pair, "name", ""), prefix, strlen(prefix)) != 0)
-                continue;
-            if (strcmp(value, "INFINITY") == 0)
-                sum = INFINITE;
-            else if (hf_parse_int64(value, &one) && one > 0)
-                sum = sum + one < INFINITE ? sum + one : INFINITE;
-        }
+    CIB_EACH_TRANSIENT (pair, state, prefix) {
+        if (strcmp(pair.value, "INFINITY") == 0)
+            sum = INFINITE;
+        else if (hf_parse_int64(pair.value, &one) && one > 0)
+            sum = sum + one < INFINITE ? sum + one : INFINITE;
+    }
     return sum;
 }
 

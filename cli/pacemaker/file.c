@@ -8,6 +8,7 @@
 
 #include "daemon/cib/document.h"
 #include "cli/pacemaker/compat.h"
+#include "daemon/cib/pairs.h"
 
 enum { FILE_LIMIT = 256 << 20 };
 
@@ -47,9 +48,9 @@ static struct hf_error *set_attribute(struct compat *compat, struct cib_document
 
     const char *id = hf_xml_get_or(node, "id", "");
     HF_CLEANUP(hf_freep) char *set = hf_asprintf("nodes-%s", id);
-    const struct compat_pair pair = {
-        .parent = node, .owner = id, .element = "instance_attributes", .new_set = set, .name = name};
-    HF_CLEANUP(hf_freep) char *change = compat_pair_change(compat, &pair, value);
+    const struct cib_pair_place pair = {
+        .owner = node, .owner_id = id, .kind = "instance_attributes", .new_set = set, .name = name};
+    HF_CLEANUP(hf_freep) char *change = cib_pair_change(&pair, value, compat->name);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *parsed = NULL;
     struct hf_error *error = change == NULL ? NULL : hf_xml_parse(change, strlen(change), "change", &parsed);
 

@@ -121,24 +121,6 @@ struct hf_error *compat_local_name(struct compat *compat, char **name)
     return error;
 }
 
-const char *compat_value(const xmlNode *parent, const char *set, const char *name, xmlNode **pair)
-{
-    if (pair != NULL)
-        *pair = NULL;
-    if (parent == NULL)
-        return NULL;
-    HF_XML_EACH (one, parent, set) {
-        HF_XML_EACH (candidate, one, "nvpair") {
-            if (strcmp(hf_xml_get_or(candidate, "name", ""), name) != 0)
-                continue;
-            if (pair != NULL)
-                *pair = candidate;
-            return hf_xml_get_or(candidate, "value", "");
-        }
-    }
-    return NULL;
-}
-
 static xmlNode *find_by_uname(xmlNode *parent, const char *element, const char *name)
 {
     if (parent == NULL)

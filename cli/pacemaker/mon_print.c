@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "cli/pacemaker/mon.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "lib/program.h"
 #include "lib/secret.h"
@@ -277,7 +278,7 @@ static void xml_options(const struct state *state, xmlNode *summary)
 {
     const struct status_model *model = state->model;
     const xmlNode *options = hf_xml_child(hf_xml_child(state->root, "configuration"), "crm_config");
-    const char *symmetric = compat_value(options, "cluster_property_set", "symmetric-cluster", NULL);
+    const char *symmetric = cib_any_value(options, CIB_PROPERTIES, "symmetric-cluster");
     xmlNode *xml = hf_xml_add(summary, "cluster_options");
     bool everywhere = true;
 

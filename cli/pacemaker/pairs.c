@@ -1,88 +1,14 @@
-/* pairs.c - finds, creates, changes and removes nvpairs in the configuration; see compat.h. */
+/* pairs.c - changes pairs in the configuration, and expands increments; see compat.h. */
 #include <stdio.h>
 #include <string.h>
 
 #include "cli/pacemaker/compat.h"
+#include "daemon/cib/pairs.h"
 
-static void put(struct hf_buf *buf, const char *name, const char *value)
+struct hf_error *compat_change_pair(struct compat *compat, const struct cib_pair_place *pair,
+                                    const char *value)
 {
-    hf_buf_printf(buf, " %s=\"", name);
-    hf_buf_xml(buf, value);
-    hf_buf_putc(buf, '"');
-}
-
-const xmlNode *compat_find_pair(const struct compat_pair *pair)
-{
-    if (pair->parent == NULL)
-        return NULL;
-    HF_XML_EACH (set, pair->parent, pair->element) {
-        if (pair->set != NULL && strcmp(hf_xml_get_or(set, "id", ""), pair->set) != 0)
-            continue;
-        HF_XML_EACH (candidate, set, "nvpair")
-            if (strcmp(hf_xml_get_or(candidate, "name", ""), pair->name) == 0)
-                return candidate;
-    }
-    return NULL;
-}
-
-/* Creates a pair, and its set if necessary. */
-static void put_create(struct hf_buf *buf, const struct compat_pair *pair, const char *value)
-{
-    const xmlNode *set = pair->set != NULL ? hf_xml_child_by_id(pair->parent, pair->element, pair->set)
-                                           : hf_xml_child(pair->parent, pair->element);
-    const char *set_id = set != NULL         ? hf_xml_get_or(set, "id", "")
-                         : pair->set != NULL ? pair->set
-                                             : pair->new_set;
-    HF_CLEANUP(hf_freep) char *pair_id = hf_asprintf("%s-%s", set_id, pair->name);
-
-    hf_buf_puts(buf, "<create");
-    put(buf, "into", set != NULL ? set_id : pair->owner);
-    hf_buf_puts(buf, ">");
-    if (set == NULL) {
-        hf_buf_printf(buf, "<%s", pair->element);
-        put(buf, "id", set_id);
-        hf_buf_puts(buf, ">");
-    }
-    hf_buf_puts(buf, "<nvpair");
-    put(buf, "id", pair_id);
-    put(buf, "name", pair->name);
-    put(buf, "value", value);
-    hf_buf_puts(buf, "/>");
-    if (set == NULL)
-        hf_buf_printf(buf, "</%s>", pair->element);
-    hf_buf_puts(buf, "</create>");
-}
-
-char *compat_pair_change(const struct compat *compat, const struct compat_pair *pair, const char *value)
-{
-    struct hf_buf buf = {0};
-    const xmlNode *found = compat_find_pair(pair);
-
-    if (found == NULL && value == NULL)
-        return NULL;
-    hf_buf_puts(&buf, "<change");
-    put(&buf, "origin", compat->name);
-    hf_buf_puts(&buf, ">");
-    if (found == NULL) {
-        put_create(&buf, pair, value);
-    } else if (value == NULL) {
-        hf_buf_puts(&buf, "<delete");
-        put(&buf, "id", hf_xml_get_or(found, "id", ""));
-        hf_buf_puts(&buf, "/>");
-    } else {
-        hf_buf_puts(&buf, "<set");
-        put(&buf, "id", hf_xml_get_or(found, "id", ""));
-        hf_buf_puts(&buf, "><attr name=\"value\"");
-        put(&buf, "value", value);
-        hf_buf_puts(&buf, "/></set>");
-    }
-    hf_buf_puts(&buf, "</change>");
-    return hf_buf_take(&buf);
-}
-
-struct hf_error *compat_change_pair(struct compat *compat, const struct compat_pair *pair, const char *value)
-{
-    HF_CLEANUP(hf_freep) char *change = compat_pair_change(compat, pair, value);
+    HF_CLEANUP(hf_freep) char *change = cib_pair_change(pair, value, compat->name);
 
     return change == NULL ? NULL : compat_call(compat, change, NULL);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/pacemaker/resource.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "lib/print.h"
 
@@ -154,17 +155,11 @@ static const char *find_parameter(xmlNode *root, const struct resource_options *
     bool meta = strcmp(options->element, "meta_attributes") == 0;
     const char *value = NULL;
 
-    for (xmlNode *at = resource; at != NULL && value == NULL && is_resource(at); at = meta ? at->parent : NULL) {
-        const char *template = hf_xml_get(at, "template");
-
-        value = compat_value(at, options->element, options->name, NULL);
-        if (value == NULL && template != NULL)
-            value = compat_value(hf_xml_child_by_id(resources_of(root), "template", template), options->element,
-                                 options->name, NULL);
-    }
+    for (xmlNode *at = resource; at != NULL && value == NULL && is_resource(at);
+         at = meta ? at->parent : NULL)
+        value = cib_any_value(at, options->element, options->name);
     if (value == NULL && meta)
-        value = compat_value(hf_xml_child(hf_xml_child(root, "configuration"), "rsc_defaults"), "meta_attributes",
-                             options->name, NULL);
+        value = cib_any_value(cib_section(root, "rsc_defaults"), CIB_META, options->name);
     return value;
 }
 

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "cli/pacemaker/resource.h"
+#include "daemon/cib/pairs.h"
 #include "daemon/sched/sched.h"
 #include "lib/print.h"
 #include "lib/secret.h"
@@ -19,14 +20,14 @@ static void put(struct hf_buf *buf, const char *name, const char *value)
 /* --- parameters --- */
 
 /* set: the one that a new pair went into, or NULL. */
-static void say_changed(const struct resource_options *options, const struct compat_pair *pair,
+static void say_changed(const struct resource_options *options, const struct cib_pair_place *pair,
                         const char *id, const char *set)
 {
     bool deleted = options->command == 'd';
 
     if (options->quiet)
         return;
-    printf("%s '%s' option: id=%s", deleted ? "Deleted" : "Set", pair->owner, id);
+    printf("%s '%s' option: id=%s", deleted ? "Deleted" : "Set", pair->owner_id, id);
     if (set != NULL || options->set != NULL)
         printf(" set=%s", set != NULL ? set : options->set);
     printf(" name=%s", pair->name);
@@ -40,19 +41,14 @@ int resource_change_parameter(struct compat *compat, const struct resource_optio
 {
     const char *owner = hf_xml_get_or(resource, "id", "");
     HF_CLEANUP(hf_freep) char *new_set = hf_asprintf("%s-%s", owner, options->element);
-    struct compat_pair pair = {.parent = resource,
-                               .owner = owner,
-                               .element = options->element,
-                               .set = options->set,
-                               .new_set = new_set,
-                               .name = options->name};
-    const xmlNode *found = compat_find_pair(&pair);
-    const char *first = hf_xml_get(hf_xml_child(resource, options->element), "id");
-    HF_CLEANUP(hf_freep)
-    char *set = found != NULL ? NULL
-                              : hf_strdup(options->set != NULL ? options->set
-                                          : first != NULL      ? first
-                                                               : new_set);
+    struct cib_pair_place pair = {.owner = resource,
+                                  .owner_id = owner,
+                                  .kind = options->element,
+                                  .set = options->set,
+                                  .new_set = new_set,
+                                  .name = options->name};
+    const xmlNode *found = cib_pair_find(&pair);
+    HF_CLEANUP(hf_freep) char *set = found != NULL ? NULL : hf_strdup(cib_pair_target_set(&pair));
     HF_CLEANUP(hf_freep)
     char *id =
         found != NULL ? hf_strdup(hf_xml_get_or(found, "id", "")) : hf_asprintf("%s-%s", set, pair.name);

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "cli/crm/edit.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 static bool same_text(const char *a, const char *b)
@@ -25,7 +26,7 @@ static const char *key_of(const xmlNode *element)
 {
     const char *id = hf_xml_get_or(element, "id", "");
 
-    return hf_xml_is(element, "nvpair") ? hf_xml_get_or(element, "name", id) : id;
+    return cib_is_pair(element) ? hf_xml_get_or(element, "name", id) : id;
 }
 
 static bool is_counterpart(const xmlNode *a, const xmlNode *b)

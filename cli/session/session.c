@@ -16,6 +16,7 @@
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
 #include "daemon/cib/document.h"
+#include "daemon/cib/query.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/cib/schema.h"
 #include "lib/print.h"
@@ -397,7 +398,7 @@ static bool restore_sets(const xmlNode *before, xmlNode *after)
             strcmp(hf_xml_get_or(old, "id", ""), hf_xml_get_or(next, "id", "")) == 0) {
             restored |= restore_sets(old, next);
             next = hf_xml_next(next, NULL);
-        } else if (hf_xml_get(before, "id") != NULL && hf_xml_child(old, "nvpair") != NULL) {
+        } else if (hf_xml_get(before, "id") != NULL && cib_pair_in(old, NULL) != NULL) {
             xmlNode *set = xmlDocCopyNode(old, after->doc, 2);
 
             restored |= (next != NULL ? xmlAddPrevSibling(next, set) : xmlAddChild(after, set)) != NULL;

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
 
@@ -198,24 +200,11 @@ static xmlNode *add_set(xmlNode *parent, const char *name, const char *id)
     return set;
 }
 
-static void set_pair(xmlNode *set, const char *name, const char *value)
-{
-    HF_XML_EACH (pair, set, "nvpair")
-        if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0) {
-            hf_xml_set(pair, "value", value);
-            return;
-        }
-    xmlNode *pair = hf_xml_add(set, "nvpair");
-    hf_xml_setf(pair, "id", "%s-%s", hf_xml_get_or(set, "id", "set"), name);
-    hf_xml_set(pair, "name", name);
-    hf_xml_set(pair, "value", value);
-}
-
 static void standby(xmlNode *cib, const char *name)
 {
     HF_XML_EACH (node, hf_xml_child(hf_xml_child(cib, "configuration"), "nodes"), "node")
         if (strcmp(hf_xml_get_or(node, "uname", ""), name) == 0)
-            set_pair(add_set(node, "instance_attributes", name), "standby", "on");
+            cib_pair_set(add_set(node, "instance_attributes", name), "standby", "on");
 }
 
 /* Whether a resource makes a remote or guest node of this name. */
@@ -224,7 +213,7 @@ static bool makes_node(const xmlNode *parent, const char *name)
     HF_XML_EACH_ANY (child, parent) {
         if ((hf_xml_is(child, "primitive") && strcmp(hf_xml_get_or(child, "type", ""), "remote") == 0 &&
              strcmp(hf_xml_get_or(child, "id", ""), name) == 0) ||
-            (hf_xml_is(child, "nvpair") && strcmp(hf_xml_get_or(child, "name", ""), "remote-node") == 0 &&
+            (cib_is_pair(child) && strcmp(hf_xml_get_or(child, "name", ""), "remote-node") == 0 &&
              strcmp(hf_xml_get_or(child, "value", ""), name) == 0) ||
             makes_node(child, name))
             return true;
@@ -306,16 +295,7 @@ static void inject_attribute(xmlNode *cib, const char *node, const char *name, c
 
 static const char *transient(const xmlNode *cib, const char *node, const char *name)
 {
-    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state") {
-        if (strcmp(hf_xml_get_or(state, "uname", ""), node) != 0)
-            continue;
-        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-            HF_XML_EACH (pair, set, "nvpair")
-                if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                    return hf_xml_get(pair, "value");
-        }
-    }
-    return NULL;
+    return cib_transient(cib_node_state(cib, node), name);
 }
 
 void simulate_failcount(xmlNode *cib, const char *node, const struct simulate_op *op, bool infinity,
@@ -362,12 +342,8 @@ static bool start_failure_is_fatal(const xmlNode *cib)
 {
     bool fatal = true;
 
-    HF_XML_EACH (set, hf_xml_child(hf_xml_child(cib, "configuration"), "crm_config"),
-                 "cluster_property_set") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), "start-failure-is-fatal") == 0)
-                hf_parse_bool(hf_xml_get(pair, "value"), &fatal);
-    }
+    hf_parse_bool(cib_any_value(cib_section(cib, "crm_config"), CIB_PROPERTIES, "start-failure-is-fatal"),
+                  &fatal);
     return fatal;
 }
 
@@ -468,8 +444,8 @@ struct hf_error *simulate_change(xmlDoc *doc, const struct simulate_changes *cha
     if (changes->watchdog != NULL) {
         xmlNode *config = hf_xml_ensure(hf_xml_ensure(cib, "configuration"), "crm_config");
         note(notes, NOTE_WATCHDOG, NULL, NULL, NULL, changes->watchdog);
-        set_pair(add_set(config, "cluster_property_set", "cib-bootstrap-options"), "have-watchdog",
-                 changes->watchdog);
+        cib_pair_set(add_set(config, "cluster_property_set", "cib-bootstrap-options"), "have-watchdog",
+                     changes->watchdog);
     }
     error = known_nodes(cib, changes);
     if (error != NULL)

@@ -49,9 +49,9 @@ void cib_pair_print(struct hf_buf *text, const char *set_id, const char *name, c
     hf_buf_puts(text, "/>");
 }
 
-const xmlNode *cib_pair_find(const struct cib_pair_place *place)
+xmlNode *cib_pair_find(const struct cib_pair_place *place)
 {
-    const xmlNode *pair;
+    xmlNode *pair;
 
     if (place->set != NULL)
         return cib_pair_in(hf_xml_child_by_id(place->owner, place->kind, place->set), place->name);
@@ -62,24 +62,22 @@ const xmlNode *cib_pair_find(const struct cib_pair_place *place)
     return pair;
 }
 
-/* A new pair must not depend on a rule or change a shared set. The set with the default id is used in any
- * case, because a second set cannot have that id. */
-static const xmlNode *plain_set(const struct cib_pair_place *place)
+/* A new pair should not depend on a rule or change a set of another owner. */
+const char *cib_pair_target_set(const struct cib_pair_place *place)
 {
+    if (place->set != NULL)
+        return place->set;
     HF_XML_EACH (set, place->owner, place->kind)
-        if (hf_xml_child(set, "rule") == NULL && hf_xml_get(set, "id-ref") == NULL)
-            return set;
-    return hf_xml_child_by_id(place->owner, place->kind, place->new_set);
+        if (hf_xml_child(set, "rule") == NULL && hf_xml_get(set, "id") != NULL)
+            return hf_xml_get(set, "id");
+    return place->new_set;
 }
 
 /* Creates a pair, and its set if necessary. */
 static void put_create(struct hf_buf *buf, const struct cib_pair_place *place, const char *value)
 {
-    const xmlNode *set =
-        place->set != NULL ? hf_xml_child_by_id(place->owner, place->kind, place->set) : plain_set(place);
-    const char *set_id = set != NULL          ? hf_xml_get_or(set, "id", "")
-                         : place->set != NULL ? place->set
-                                              : place->new_set;
+    const char *set_id = cib_pair_target_set(place);
+    const xmlNode *set = hf_xml_child_by_id(place->owner, place->kind, set_id);
 
     hf_buf_puts(buf, "<create");
     put(buf, "into", set != NULL ? set_id : place->owner_id);

@@ -4,6 +4,7 @@
 #ifndef HF_CIB_PAIRS_H
 #define HF_CIB_PAIRS_H
 
+#include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -25,7 +26,9 @@ struct cib_pair_place {
 };
 
 /* Prefers cib_own_pair(), and falls back to a pair that depends on a rule. */
-const xmlNode *cib_pair_find(const struct cib_pair_place *place);
+xmlNode *cib_pair_find(const struct cib_pair_place *place);
+/* The id of the set that would receive a new pair. */
+const char *cib_pair_target_set(const struct cib_pair_place *place);
 /* Returns the <change> that sets the pair, or removes it if value is NULL. Returns NULL if there is nothing
  * to remove. The caller frees the text. */
 char *cib_pair_change(const struct cib_pair_place *place, const char *value, const char *origin);

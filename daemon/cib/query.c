@@ -203,12 +203,16 @@ const char *cib_own_value(const xmlNode *owner, const char *kind, const char *na
     return lookup.value;
 }
 
+static bool always(void *context, const xmlNode *set)
+{
+    return true;
+}
+
 const char *cib_any_value(const xmlNode *owner, const char *kind, const char *name)
 {
-    for (struct cib_pair pair = cib_pairs(owner, kind, name); cib_pair_next(&pair);)
-        if (*pair.suffix == '\0')
-            return pair.value;
-    return NULL;
+    const char *value = cib_value(owner, kind, name, NULL);
+
+    return value != NULL ? value : cib_value(owner, kind, name, &(struct cib_rules){.applies = always});
 }
 
 const char *cib_property(const xmlNode *cib, const char *name)
@@ -246,7 +250,10 @@ const char *cib_node_attribute(const xmlNode *node, const char *name)
 /* The status section has no scores, rules or references, so the search ends at the first match. */
 const char *cib_transient(const xmlNode *state, const char *name)
 {
-    return cib_any_value(hf_xml_child(state, "transient_attributes"), CIB_ATTRIBUTES, name);
+    CIB_EACH_TRANSIENT (pair, state, name)
+        if (*pair.suffix == '\0')
+            return pair.value;
+    return NULL;
 }
 
 bool cib_is_promotable(const xmlNode *resource)

@@ -55,7 +55,7 @@ const char *cib_value(const xmlNode *owner, const char *kind, const char *name,
                       const struct cib_rules *rules);
 /* For commands that edit the owner: ignores the template, and returns "#default" literally. */
 const char *cib_own_value(const xmlNode *owner, const char *kind, const char *name);
-/* The value of the first pair with this name, even if it is overridden or depends on a rule. */
+/* For callers that cannot evaluate rules: cib_value(), or else a value that depends on a rule. */
 const char *cib_any_value(const xmlNode *owner, const char *kind, const char *name);
 
 /* --- all values in effect --- */

@@ -1,4 +1,5 @@
 /* explain_node.c - explains decisions caused by a node's state: offline, unclean, standby or unhealthy. */
+#include "daemon/cib/query.h"
 #include "daemon/sched/explain.h"
 #include "daemon/sched/history.h"
 
@@ -18,12 +19,7 @@ static const char *ill_attribute(const struct node *node)
 
 static bool is_transient(const struct node *node, const char *name)
 {
-    HF_XML_EACH (set, hf_xml_child(node->state, "transient_attributes"), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (sc_eq(hf_xml_get(pair, "name"), name))
-                return true;
-    }
-    return false;
+    return cib_transient(node->state, name) != NULL;
 }
 
 static void health_words(struct run *run, const struct node *node, struct sched_reason *reason)

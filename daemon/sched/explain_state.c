@@ -2,14 +2,14 @@
  * maintenance, quorum, tickets and clone limits. */
 #include "daemon/sched/explain.h"
 
+#include "daemon/cib/query.h"
+
 const struct resource *sc_meta_owner(const struct resource *rsc, const char *name)
 {
     for (const struct resource *at = rsc; at != NULL; at = at->parent)
-        HF_XML_EACH (set, at->xml, "meta_attributes") {
-            HF_XML_EACH (pair, set, "nvpair")
-                if (sc_eq(hf_xml_get(pair, "name"), name))
-                    return at;
-        }
+        CIB_EACH_PAIR (pair, at->xml, CIB_META)
+            if (sc_eq(pair.name, name))
+                return at;
     return rsc;
 }
 

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "daemon/cib/pairs.h"
 #include "lib/xml.h"
 
 static bool same(const char *a, const char *b)
@@ -200,18 +201,5 @@ void history_attribute(xmlNode *cib, const char *node_id, const char *node_name,
         hf_xml_set(transient, "id", id);
     if (hf_xml_get(set, "id") == NULL)
         hf_xml_setf(set, "id", "status-%s", id);
-    xmlNode *pair = NULL;
-    HF_XML_EACH (candidate, set, "nvpair")
-        if (same(hf_xml_get(candidate, "name"), name))
-            pair = candidate;
-    if (value == NULL) {
-        hf_xml_remove(pair);
-        return;
-    }
-    if (pair == NULL) {
-        pair = hf_xml_add(set, "nvpair");
-        hf_xml_setf(pair, "id", "status-%s-%s", id, name);
-        hf_xml_set(pair, "name", name);
-    }
-    hf_xml_set(pair, "value", value);
+    cib_pair_set(set, name, value);
 }

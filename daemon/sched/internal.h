@@ -418,7 +418,6 @@ struct resource *sc_unpack_resource(struct run *run, xmlNode *xml, struct resour
                                     const char *clone);
 xmlNode *sc_remote_xml(struct run *run, const char *name, const char *container, const char *migrate,
                        const char *managed, const char *start_timeout, const char *address, const char *port);
-void sc_add_nvpair(xmlNode *set, const char *name, const char *value);
 void sc_add_op(xmlNode *ops, const char *prefix, const char *name, const char *interval, const char *timeout);
 void sc_link_remote(struct run *run, struct resource *rsc);
 int sc_compare_priority(const void *a, const void *b, void *context);

@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "daemon/cib/pairs.h"
+
 #define BUNDLE_KEY "/etc/pacemaker/authkey"
 #define BUNDLE_LOGS "/var/log/pacemaker/bundles"
 #define REMOTED "/usr/sbin/pacemaker-remoted"
@@ -112,10 +114,10 @@ static bool create_ip(struct run *run, struct resource *bundle, struct replica *
     xmlNode *xml = new_primitive(run, id, "IPaddr2");
     xmlNode *set = hf_xml_add(xml, "instance_attributes");
     hf_xml_setf(set, "id", "%s-attributes-%d", bundle->id, replica->offset);
-    sc_add_nvpair(set, "ip", replica->ip_address);
+    cib_pair_add(set, "ip", replica->ip_address);
     if (data->interface != NULL)
-        sc_add_nvpair(set, "nic", data->interface);
-    sc_add_nvpair(set, "cidr_netmask", data->netmask != NULL ? data->netmask : "32");
+        cib_pair_add(set, "nic", data->interface);
+    cib_pair_add(set, "cidr_netmask", data->netmask != NULL ? data->netmask : "32");
     sc_add_op(hf_xml_add(xml, "operations"), id, "monitor", "60s", NULL);
     replica->ip = sc_unpack_resource(run, xml, bundle, NULL);
     if (replica->ip != NULL)
@@ -173,18 +175,18 @@ static bool create_container(struct run *run, struct resource *bundle, struct re
     xmlNode *set = hf_xml_add(xml, "instance_attributes");
 
     hf_xml_setf(set, "id", "%s-attributes-%d", bundle->id, replica->offset);
-    sc_add_nvpair(set, "image", data->image);
-    sc_add_nvpair(set, "allow_pull", "true");
-    sc_add_nvpair(set, "force_kill", "false");
-    sc_add_nvpair(set, "reuse", "false");
+    cib_pair_add(set, "image", data->image);
+    cib_pair_add(set, "allow_pull", "true");
+    cib_pair_add(set, "force_kill", "false");
+    cib_pair_add(set, "reuse", "false");
     container_options(bundle, replica, &options, &directories);
-    sc_add_nvpair(set, "run_opts", hf_buf_text(&options));
-    sc_add_nvpair(set, "mount_points", hf_buf_text(&directories));
+    cib_pair_add(set, "run_opts", hf_buf_text(&options));
+    cib_pair_add(set, "mount_points", hf_buf_text(&directories));
     if (data->run_command != NULL)
-        sc_add_nvpair(set, "run_cmd", data->run_command);
+        cib_pair_add(set, "run_cmd", data->run_command);
     else if (replica->child != NULL)
-        sc_add_nvpair(set, "run_cmd", REMOTED);
-    sc_add_nvpair(set, "monitor_cmd", "/bin/true");
+        cib_pair_add(set, "run_cmd", REMOTED);
+    cib_pair_add(set, "monitor_cmd", "/bin/true");
     sc_add_op(hf_xml_add(xml, "operations"), id, "monitor", "60s", NULL);
     replica->container = sc_unpack_resource(run, xml, bundle, NULL);
     if (replica->container == NULL)
@@ -333,13 +335,13 @@ static xmlNode *child_clone_xml(struct run *run, const struct resource *bundle, 
     hf_xml_setf(clone, "id", "%s-%s", bundle->id, data->promoted_max > 0 ? "master" : "clone");
     xmlNode *set = hf_xml_add(clone, "meta_attributes");
     hf_xml_setf(set, "id", "%s-clone-meta", bundle->id);
-    sc_add_nvpair(set, "ordered", "true");
-    sc_add_nvpair(set, "clone-max", sc_decimal(run, data->n_replicas));
-    sc_add_nvpair(set, "clone-node-max", sc_decimal(run, data->per_host));
-    sc_add_nvpair(set, "globally-unique", data->per_host > 1 ? "true" : "false");
+    cib_pair_add(set, "ordered", "true");
+    cib_pair_add(set, "clone-max", sc_decimal(run, data->n_replicas));
+    cib_pair_add(set, "clone-node-max", sc_decimal(run, data->per_host));
+    cib_pair_add(set, "globally-unique", data->per_host > 1 ? "true" : "false");
     if (data->promoted_max > 0) {
-        sc_add_nvpair(set, "promotable", "true");
-        sc_add_nvpair(set, "promoted-max", sc_decimal(run, data->promoted_max));
+        cib_pair_add(set, "promotable", "true");
+        cib_pair_add(set, "promoted-max", sc_decimal(run, data->promoted_max));
     }
     xmlAddChild(clone, xmlDocCopyNode(primitive, run->scratch, 1));
     return clone;

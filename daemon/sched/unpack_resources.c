@@ -6,6 +6,8 @@
 
 #include <stdio.h>
 
+#include "daemon/cib/pairs.h"
+
 /* --- names --- */
 
 struct resource *sc_rsc_find(const struct run *run, const char *id)
@@ -502,15 +504,6 @@ struct resource *sc_unpack_resource(struct run *run, xmlNode *xml, struct resour
 
 /* --- guest nodes --- */
 
-static xmlNode *add_nvpair(xmlNode *set, const char *name, const char *value)
-{
-    xmlNode *pair = hf_xml_add(set, "nvpair");
-    hf_xml_setf(pair, "id", "%s-%s", hf_xml_get_or(set, "id", "nvpair"), name);
-    hf_xml_set(pair, "name", name);
-    hf_xml_set(pair, "value", value);
-    return pair;
-}
-
 static void add_op(xmlNode *ops, const char *prefix, const char *name, const char *interval,
                    const char *timeout)
 {
@@ -532,31 +525,26 @@ xmlNode *sc_remote_xml(struct run *run, const char *name, const char *container,
     hf_xml_set(remote, "type", "remote");
     xmlNode *set = hf_xml_add(remote, "meta_attributes");
     hf_xml_setf(set, "id", "%s-meta_attributes", name);
-    add_nvpair(set, "internal_rsc", "true");
+    cib_pair_add(set, "internal_rsc", "true");
     if (container != NULL)
-        add_nvpair(set, "container", container);
+        cib_pair_add(set, "container", container);
     if (migrate != NULL)
-        add_nvpair(set, "allow-migrate", migrate);
+        cib_pair_add(set, "allow-migrate", migrate);
     if (managed != NULL)
-        add_nvpair(set, "is-managed", managed);
+        cib_pair_add(set, "is-managed", managed);
     if (address != NULL || port != NULL) {
         set = hf_xml_add(remote, "instance_attributes");
         hf_xml_setf(set, "id", "%s-instance_attributes", name);
         if (address != NULL)
-            add_nvpair(set, "addr", address);
+            cib_pair_add(set, "addr", address);
         if (port != NULL)
-            add_nvpair(set, "port", port);
+            cib_pair_add(set, "port", port);
     }
     xmlNode *ops = hf_xml_add(remote, "operations");
     add_op(ops, name, "monitor", "30s", "30s");
     if (start_timeout != NULL)
         add_op(ops, name, "start", "0", start_timeout);
     return remote;
-}
-
-void sc_add_nvpair(xmlNode *set, const char *name, const char *value)
-{
-    add_nvpair(set, name, value);
 }
 
 void sc_add_op(xmlNode *ops, const char *prefix, const char *name, const char *interval, const char *timeout)

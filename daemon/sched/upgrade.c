@@ -4,6 +4,7 @@
  * business of daemon/cib/schema-upgrade.h, and mostly done before the configuration gets here.  Here are the
  * changes of shape before 4.0: <master>; ping nodes; agents of upstart and nagios, and rkt's containers,
  * which nothing runs any more. */
+#include "daemon/cib/pairs.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/sched/model.h"
 
@@ -52,7 +53,7 @@ static void make_promotable(xmlNode *resource)
     xmlNodeSetName(resource, (const xmlChar *)"clone");
     hf_xml_setf(set, "id", "%s-promotable", hf_xml_get_or(resource, "id", ""));
     hf_xml_set(set, "score", "INFINITY"); /* whatever else is said */
-    sc_add_nvpair(set, "promotable", "true");
+    cib_pair_add(set, "promotable", "true");
 }
 
 /* The first element outside of going that means that one by its id; NULL: there is none. */

@@ -3,6 +3,8 @@
 
 #include <limits.h>
 
+#include "daemon/cib/query.h"
+
 static int number(const char *text)
 {
     return sc_int(text, 0, INT_MIN);
@@ -141,16 +143,9 @@ static void add_needs(struct run *run, const struct resource *rsc, const struct 
 /* What node has of it before anything runs there. */
 static int64_t configured(const struct run *run, const struct node *node, const char *name)
 {
-    HF_XML_EACH (element, hf_xml_child(run->config, "nodes"), "node") {
-        if (!sc_eq(hf_xml_get(element, "uname"), node->name))
-            continue;
-        HF_XML_EACH (set, element, "utilization") {
-            HF_XML_EACH (pair, set, "nvpair")
-                if (sc_eq(hf_xml_get(pair, "name"), name))
-                    return number(hf_xml_get(pair, "value"));
-        }
-    }
-    return 0;
+    const char *value = cib_any_value(cib_node(run->config, node->name), CIB_UTILIZATION, name);
+
+    return value == NULL ? 0 : number(value);
 }
 
 /* For people: the command that makes room enough on node, of what is short there. */

@@ -65,7 +65,10 @@ static void precedence(void **cib)
     assert_string_equal(cib_property(node, "b"), "high");
     assert_string_equal(cib_node_attribute(node, "site"), "late");
     assert_string_equal(cib_value(node, CIB_ATTRIBUTES, "site", &(struct cib_rules){always, NULL}), "t");
-    assert_string_equal(cib_any_value(node, CIB_ATTRIBUTES, "site"), "t");
+    assert_string_equal(cib_any_value(node, CIB_ATTRIBUTES, "site"), "late");
+    cib_pair_add(hf_xml_child(node, CIB_ATTRIBUTES), "standby", "on");
+    assert_null(cib_node_attribute(node, "standby"));
+    assert_string_equal(cib_any_value(node, CIB_ATTRIBUTES, "standby"), "on");
     assert_null(cib_node_attribute(node, "sit"));
     assert_null(cib_node_attribute(cib_node(*cib, "n2"), "site"));
     assert_null(cib_property(NULL, "a"));

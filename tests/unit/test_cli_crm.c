@@ -9,6 +9,7 @@
 
 #include "cli/crm/edit.h"
 #include "cli/crm/print.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 /* --- text to XML, before ids are given --- */
@@ -561,7 +562,7 @@ static void attributes(void **state)
     a = crm_edit_find(&fixture.edit, "a");
     assert_true(crm_edit_set_attribute(&fixture.edit, a, "meta_attributes", "target-role", "Stopped"));
     assert_false(crm_edit_set_attribute(&fixture.edit, a, "meta_attributes", "target-role", "Stopped"));
-    assert_string_equal(crm_attribute(a, "meta_attributes", "target-role"), "Stopped");
+    assert_string_equal(cib_own_value(a, CIB_META, "target-role"), "Stopped");
     expect_text(&fixture, "primitive a ocf:heartbeat:Dummy \\\n\tmeta target-role=Stopped\n");
     assert_true(crm_edit_set_attribute(&fixture.edit, a, "meta_attributes", "target-role", NULL));
     assert_false(crm_edit_set_attribute(&fixture.edit, a, "meta_attributes", "target-role", NULL));

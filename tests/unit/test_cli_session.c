@@ -15,6 +15,7 @@
 #include "cli/shell/command.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/document.h"
+#include "daemon/cib/query.h"
 #include "lib/log.h"
 #include "lib/xml.h"
 #include "tests/unit/served.h"
@@ -221,7 +222,7 @@ static char *attribute_of(struct fixture *fixture, const char *id, const char *n
         hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "resources"), NULL, id);
     return resource == NULL                   ? NULL
            : strcmp(name, "description") == 0 ? hf_strdup(hf_xml_get(resource, name))
-                                              : hf_strdup(crm_attribute(resource, "meta_attributes", name));
+                                              : hf_strdup(cib_own_value(resource, CIB_META, name));
 }
 
 static void expect_attribute(struct fixture *fixture, const char *id, const char *name, const char *value)

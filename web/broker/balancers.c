@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/cib/query.h"
 #include "proto/checkd/client.h"
 #include "lib/buf.h"
 #include "lib/control.h"
@@ -185,9 +186,9 @@ static json_t *balancers_look_configuration(struct looker *looker)
         return NULL;
     news = json_pack("{s{} s{}}", "resources", "zones");
     balancers_find(hf_xml_child(configuration, "resources"), json_object_get(news, "resources"));
-    HF_XML_EACH (pair, web_settings(configuration, WEB_ZONES), "nvpair")
-        json_object_set_new(json_object_get(news, "zones"), web_setting_name(pair),
-                            js_string(hf_xml_get_or(pair, "value", "")));
+    CIB_EACH_IN_SET (pair, web_settings(configuration, WEB_ZONES))
+        json_object_set_new(json_object_get(news, "zones"), web_setting_name(pair.element),
+                            js_string(pair.value));
     return news;
 }
 

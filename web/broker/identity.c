@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "daemon/cib/acl.h"
+#include "daemon/cib/query.h"
 #include "lib/durable.h"
 #include "lib/ini.h"
 #include "lib/log.h"
@@ -149,15 +150,15 @@ static struct hf_error *identity_by_token(const char *secret, const xmlNode *cib
     char digest[WEB_DIGEST_TEXT];
 
     web_digest(secret, digest);
-    HF_XML_EACH (pair, web_settings(hf_xml_child(cib, "configuration"), WEB_TOKENS), "nvpair") {
+    CIB_EACH_IN_SET (pair, web_settings(hf_xml_child(cib, "configuration"), WEB_TOKENS)) {
         struct web_token token;
 
-        if (!web_token_parse(hf_xml_get_or(pair, "value", ""), &token) || strcmp(token.digest, digest) != 0)
+        if (!web_token_parse(pair.value, &token) || strcmp(token.digest, digest) != 0)
             continue;
         if (token.end <= time(NULL))
             return hf_error_new(HF_REFUSED, "the token %s has ended; 'holdfast web token' makes another",
-                                web_setting_name(pair));
-        *identity = (struct identity){hf_asprintf("token %s", web_setting_name(pair)),
+                                web_setting_name(pair.element));
+        *identity = (struct identity){hf_asprintf("token %s", web_setting_name(pair.element)),
                                       hf_strdup(CLUSTER_ACCOUNT), .operates = token.operates};
         return NULL;
     }
