@@ -163,6 +163,11 @@ static bool overrides(const xmlNode *set, const xmlNode *earlier, const struct c
            (rules != NULL && rules->applies != NULL && rules->applies(rules->context, set));
 }
 
+static bool has_value(const struct cib_pair *pair, bool literal)
+{
+    return hf_xml_get(pair->source, "value") != NULL && (literal || strcasecmp(pair->value, "#default") != 0);
+}
+
 struct lookup {
     const char *kind, *name;
     const struct cib_rules *rules;
@@ -174,8 +179,7 @@ struct lookup {
 static void look_in(struct lookup *lookup, const xmlNode *owner)
 {
     for (struct cib_pair pair = cib_pairs(owner, lookup->kind, lookup->name); cib_pair_next(&pair);) {
-        if (*pair.suffix != '\0' || hf_xml_get(pair.source, "value") == NULL ||
-            (!lookup->literal && strcasecmp(pair.value, "#default") == 0))
+        if (*pair.suffix != '\0' || !has_value(&pair, lookup->literal))
             continue;
         if (overrides(pair.element->parent, lookup->set, lookup->rules)) {
             lookup->value = pair.value;
@@ -267,20 +271,37 @@ bool cib_is_promotable(const xmlNode *resource)
 
 /* --- all values in effect --- */
 
+static void add_set(struct cib_values *values, const xmlNode *set)
+{
+    CIB_EACH_IN_SET (pair, set) {
+        if (!has_value(&pair, false) || cib_values_get(values, pair.name) != NULL)
+            continue;
+        hf_grow(&values->at, &values->capacity, values->count + 1, sizeof(*values->at));
+        values->at[values->count++] = (struct cib_named_value){pair.name, pair.value};
+    }
+}
+
 void cib_values_add(struct cib_values *values, const xmlNode *owner, const char *kind,
                     const struct cib_rules *rules)
 {
-    const xmlNode *sources[] = {owner, cib_template(owner)};
+    const xmlNode *sources[] = {cib_template(owner), owner};
+    HF_CLEANUP(hf_freep) const xmlNode **sets = NULL;
+    size_t count = 0, capacity = 0;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(sources); i++)
-        CIB_EACH_PAIR (pair, sources[i], kind) {
-            const char *value = cib_value(owner, kind, pair.name, rules);
+        HF_XML_EACH (element, sources[i], kind) {
+            const xmlNode *set = resolve(element);
+            size_t at;
 
-            if (value == NULL || cib_values_get(values, pair.name) != NULL)
+            if (set == NULL || !overrides(set, NULL, rules))
                 continue;
-            hf_grow(&values->at, &values->capacity, values->count + 1, sizeof(*values->at));
-            values->at[values->count++] = (struct cib_named_value){pair.name, value};
+            hf_grow(&sets, &capacity, count + 1, sizeof(xmlNode *));
+            for (at = count++; at > 0 && rank_of(sets[at - 1]) <= rank_of(set); at--)
+                sets[at] = sets[at - 1];
+            sets[at] = set;
         }
+    for (size_t i = 0; i < count; i++)
+        add_set(values, sets[i]);
 }
 
 const char *cib_values_get(const struct cib_values *values, const char *name)

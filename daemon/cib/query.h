@@ -67,7 +67,7 @@ struct cib_values {
     size_t count, capacity;
 };
 
-/* Adds the cib_value() of each name that the list does not have yet. */
+/* Adds the cib_value() of each name that the list does not have yet, in order of precedence. */
 void cib_values_add(struct cib_values *values, const xmlNode *owner, const char *kind,
                     const struct cib_rules *rules);
 const char *cib_values_get(const struct cib_values *values, const char *name);

@@ -336,6 +336,28 @@ static void levels_match_by_name_pattern_and_attribute(void **state)
     fence_config_free(config);
 }
 
+static void precedence_is_that_of_the_scheduler(void **state)
+{
+    static const char text[] =
+        "<configuration><crm_config><cluster_property_set id='cib-bootstrap-options'>"
+        "<nvpair name='stonith-enabled' value='false'/><nvpair name='fencing-enabled' value='true'/>"
+        "<nvpair name='stonith-timeout' value='10s'/></cluster_property_set>"
+        "<cluster_property_set score='5'><nvpair name='stonith-timeout' value='20s'/></cluster_property_set>"
+        "</crm_config><resources><primitive id='apc' class='stonith' type='fence_apc'>"
+        "<instance_attributes><nvpair name='user' value='early'/></instance_attributes>"
+        "<instance_attributes><nvpair name='user' value='late'/></instance_attributes>"
+        "</primitive></resources></configuration>";
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
+    struct fence_config *config;
+
+    assert_null(hf_xml_parse(text, strlen(text), "test", &document));
+    config = fence_config_read(xmlDocGetRootElement(document), NULL, NULL, NULL);
+    assert_true(config->enabled);
+    assert_int_equal(config->timeout_ms, 10000);
+    assert_input(fence_config_device(config, "apc"), FENCE_MONITOR, NULL, "action=monitor\nuser=late\n");
+    fence_config_free(config);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -349,6 +371,7 @@ int main(void)
         cmocka_unit_test(hosts_are_found_in_list_and_map),
         cmocka_unit_test(delay_is_base_plus_random_below_max),
         cmocka_unit_test(configuration_is_read),
+        cmocka_unit_test(precedence_is_that_of_the_scheduler),
         cmocka_unit_test(levels_match_by_name_pattern_and_attribute),
     };
 
