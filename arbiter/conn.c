@@ -9,6 +9,8 @@
 #include <unistd.h>
 
 #include "arbiter/server-private.h"
+#include "lib/clock.h"
+#include "lib/fnv.h"
 #include "lib/log.h"
 
 enum { ACCEPTS_PER_TURN = 8, SENDS_AT_ONCE = 4, READ_BYTES = 4 * FRAME_MAX, OUTPUT_MAX = 16 * FRAME_MAX };
@@ -43,7 +45,7 @@ static void list_append(struct server *server, struct conn *conn, enum limit lim
     struct conn_list *list = &server->lists[limit];
 
     conn->limit = (uint8_t)limit;
-    conn->deadline = server_now() + limits[limit] * NS_PER_MS;
+    conn->deadline = hf_boottime_ns() + limits[limit] * NS_PER_MS;
     conn->before = list->last;
     conn->after = NULL;
     *(list->last != NULL ? &list->last->after : &list->first) = conn;
@@ -103,11 +105,9 @@ static void address_text(const uint8_t bytes[16], char text[64])
 
 static struct address **address_slot(struct server *server, const uint8_t bytes[16])
 {
-    uint32_t value = 2166136261;
+    uint32_t value = hf_fnv32(HF_FNV32_START, bytes, 16);
     struct address **at;
 
-    for (int i = 0; i < 16; i++)
-        value = (value ^ bytes[i]) * 16777619;
     at = &server->addresses[(value ^ value >> 16) % ADDRESS_BUCKETS];
     while (*at != NULL && memcmp((*at)->bytes, bytes, 16) != 0)
         at = &(*at)->next;
@@ -130,7 +130,7 @@ static void address_leave(struct server *server, struct address *address)
 static void refuse(struct server *server, enum refusal cause, const uint8_t address[16],
                    const struct tls_peer *peer)
 {
-    int64_t now = server_now();
+    int64_t now = hf_boottime_ns();
 
     server->refused[cause]++;
     address_text(address, server->refused_from[cause]);
@@ -170,7 +170,7 @@ static void end(struct server *server, struct conn *conn)
     conn->closing = true;
     list_remove(server, conn);
     server_step(server,
-                &(struct table_event){.type = TABLE_CLOSED, .now = server_now(), .conn = conn->number});
+                &(struct table_event){.type = TABLE_CLOSED, .now = hf_boottime_ns(), .conn = conn->number});
 }
 
 static uint32_t *cluster_count(struct cluster_usage *usage, enum conn_kind kind)
@@ -354,7 +354,7 @@ void conn_accept(struct server *server, int listener)
 
         if (fd < 0) {
             if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS)
-                server->accept_at = server_now() + ACCEPT_AGAIN;
+                server->accept_at = hf_boottime_ns() + ACCEPT_AGAIN;
             return;
         }
         address_bytes(&peer, address);
@@ -402,7 +402,7 @@ static void establish(struct server *server, struct conn *conn)
     }
     if (conn->kind == CONN_COPIES) {
         /* Who lost its disk takes no part before all is over that began while it had one. */
-        if (table_grants(server->table, conn->peer.cluster, server_now()))
+        if (table_grants(server->table, conn->peer.cluster, hf_boottime_ns()))
             hand_over(server, conn);
         else
             conn_close(server, conn->number, REFUSED_NOTHING);
@@ -453,7 +453,7 @@ static bool give(struct server *server, struct conn *conn, const uint8_t *bytes,
         conn->greeted = true;
     server->frames++;
     server_step(server, &(struct table_event){.type = TABLE_FRAME,
-                                              .now = server_now(),
+                                              .now = hf_boottime_ns(),
                                               .conn = number,
                                               .cluster = conn->peer.cluster,
                                               .node = conn->peer.node,

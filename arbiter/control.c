@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "arbiter/server-private.h"
+#include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/log.h"
 #include "lib/socket.h"
@@ -58,7 +59,7 @@ void control_accept(struct server *server)
         if (server->admins[i].fd >= 0)
             continue;
         server->admins[i].fd = fd;
-        server->admins[i].deadline = server_now() + ADMIN_MS * NS_PER_MS;
+        server->admins[i].deadline = hf_boottime_ns() + ADMIN_MS * NS_PER_MS;
         server_watch(server->epoll_fd, fd, EPOLLIN, WATCH_ADMIN, i);
         return;
     }
@@ -144,13 +145,13 @@ static void print_head_text(const struct server *server, struct hf_buf *out)
 {
     hf_buf_printf(
         out, "lock server: up %.0f s, keys for %zu clusters%s, %zu connections (%zu before their HELLO)\n",
-        (double)(server_now() - server->started) / 1e9, keyring_count(server->keys),
+        (double)(hf_boottime_ns() - server->started) / 1e9, keyring_count(server->keys),
         server->config->ca != NULL ? " and certificates" : "", server->conn_count,
         server->lists[LIMIT_HANDSHAKE].count);
     if (server->disk_failed)
         hf_buf_printf(out,
                       "DISK: no lock is granted, because the record cannot be written (for %.0f s): %s\n",
-                      (double)(server_now() - server->disk_failed_at) / 1e9, server->disk_error);
+                      (double)(hf_boottime_ns() - server->disk_failed_at) / 1e9, server->disk_error);
     else
         hf_buf_printf(out, "disk: good, %" PRIu64 " records in %" PRIu64 " syncs\n", server->grants_synced,
                       server->syncs);
@@ -169,7 +170,7 @@ static void print_head_json(const struct server *server, struct hf_buf *out)
                   "{\"up_ms\":%" PRId64
                   ",\"keys\":%zu,\"certificates\":%s,\"connections\":%zu,\"half_open\":%zu,"
                   "\"frames\":%" PRIu64 ",\"records\":%" PRIu64 ",\"syncs\":%" PRIu64 ",\"disk\":",
-                  (server_now() - server->started) / NS_PER_MS, keyring_count(server->keys),
+                  (hf_boottime_ns() - server->started) / NS_PER_MS, keyring_count(server->keys),
                   server->config->ca != NULL ? "true" : "false", server->conn_count,
                   server->lists[LIMIT_HANDSHAKE].count, server->frames, server->grants_synced, server->syncs);
     hf_buf_json(out, server->disk_failed ? server->disk_error : "good");
@@ -192,7 +193,7 @@ static void print_status(const struct server *server, struct hf_buf *out, bool j
         print_head_json(server, out);
     else
         print_head_text(server, out);
-    table_walk(server->table, server_now(), print_cluster, print_lock, &printer);
+    table_walk(server->table, hf_boottime_ns(), print_cluster, print_lock, &printer);
     close_cluster(&printer);
     if (json)
         hf_buf_puts(out, "]}\n");
@@ -203,7 +204,7 @@ static void print_status(const struct server *server, struct hf_buf *out, bool j
 static void do_teach(struct server *server, const char *cluster, const char *term, struct hf_buf *out)
 {
     struct table_event event = {
-        .type = TABLE_TEACH, .now = server_now(), .cluster = cluster, .fresh = term == NULL};
+        .type = TABLE_TEACH, .now = hf_boottime_ns(), .cluster = cluster, .fresh = term == NULL};
     char *end_of_term;
 
     if (!frame_name_ok(cluster)) {
@@ -257,7 +258,7 @@ static void send_reply(struct admin *admin)
         if (wrote <= 0)
             break;
         admin->sent += (size_t)wrote;
-        admin->deadline = server_now() + ADMIN_MS * NS_PER_MS;
+        admin->deadline = hf_boottime_ns() + ADMIN_MS * NS_PER_MS;
     }
     end(admin);
 }

@@ -12,10 +12,10 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "arbiter/copy_session.h"
+#include "lib/clock.h"
 #include "proto/lock/copy_frame.h"
 #include "lib/log.h"
 
@@ -61,14 +61,6 @@ struct copies {
     uint32_t *closed;
     size_t closed_count, closed_capacity;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
 
 static void node_free(struct copies *copies, struct node *node)
 {
@@ -139,7 +131,7 @@ static void write_answer(struct node *node)
         wrote = SSL_write(node->ssl, node->out.data + node->sent, (int)(left < RECORD ? left : RECORD));
         if (wrote > 0) {
             node->sent += (size_t)wrote;
-            node->deadline = now_ms() + (node->sent < node->out.length ? MESSAGE_MS : SILENCE_MS);
+            node->deadline = hf_monotonic_ms() + (node->sent < node->out.length ? MESSAGE_MS : SILENCE_MS);
         } else {
             int why = SSL_get_error(node->ssl, wrote);
 
@@ -192,7 +184,7 @@ static void end_message(struct copies *copies, struct node *node)
     say_trouble(node);
     hf_freep(&node->message);
     node->size = node->received = 0;
-    node->deadline = now_ms() + MESSAGE_MS;
+    node->deadline = hf_monotonic_ms() + MESSAGE_MS;
     if (node->out.length > RECORD)
         limit_buffers(copies);
 }
@@ -219,7 +211,7 @@ static bool read_piece(struct copies *copies, struct node *node)
         return false;
     }
     if (node->received == 0)
-        node->deadline = now_ms() + MESSAGE_MS;
+        node->deadline = hf_monotonic_ms() + MESSAGE_MS;
     node->received += (size_t)got;
     if (node->received == COPY_HEAD)
         begin_message(copies, node);
@@ -321,7 +313,7 @@ static void *run(void *context)
         }
         if (called)
             goes_on = hear_the_server(copies);
-        sweep(copies, now_ms(), false);
+        sweep(copies, hf_monotonic_ms(), false);
     }
     sweep(copies, 0, true);
     return NULL;
@@ -404,7 +396,7 @@ void copies_take(struct copies *copies, uint32_t number, int fd, SSL *ssl, const
     node->ssl = ssl;
     node->peer = *peer;
     node->talk.cluster = node->peer.cluster;
-    node->deadline = now_ms() + MESSAGE_MS;
+    node->deadline = hf_monotonic_ms() + MESSAGE_MS;
     SSL_set_max_send_fragment(ssl, RECORD);
     pthread_mutex_lock(&copies->mutex);
     node->next = copies->arrived;

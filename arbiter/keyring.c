@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/directory.h"
+#include "lib/fnv.h"
 
 struct entry {
     struct entry *next;
@@ -28,10 +29,8 @@ struct keyring {
 
 static size_t hash(const char *name)
 {
-    uint64_t value = UINT64_C(14695981039346656037);
+    uint64_t value = hf_fnv64_text(HF_FNV64_START, name);
 
-    for (; *name != '\0'; name++)
-        value = (value ^ (uint8_t)*name) * UINT64_C(1099511628211);
     return (size_t)(value ^ value >> 32);
 }
 

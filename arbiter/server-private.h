@@ -125,8 +125,6 @@ struct server {
     uint32_t room;     /* connections that there may be files for */
 };
 
-/* CLOCK_BOOTTIME, ns. */
-int64_t server_now(void);
 /* Gives the table an event and does what it says. */
 void server_step(struct server *server, const struct table_event *event);
 /* Watches fd in an epoll set. */

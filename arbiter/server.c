@@ -9,10 +9,10 @@
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "arbiter/server-private.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/random.h"
 
@@ -23,14 +23,6 @@ enum {
     OTHER_FILES = 64, /* besides connections */
     LAZY_MS = 20,     /* a release is written no later; the successor's bid comes before that */
 };
-
-int64_t server_now(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
-}
 
 void server_watch(int epoll_fd, int fd, uint32_t events, enum watch kind, uint32_t number)
 {
@@ -46,7 +38,7 @@ static void queue_record(struct server *server, const struct table_update *updat
 {
     hf_grow(&server->queue, &server->queue_capacity, server->queued + 1, sizeof(*server->queue));
     hf_grow(&server->tickets, &server->ticket_capacity, server->queued + 1, sizeof(*server->tickets));
-    int64_t at = server_now() + (update->lazy ? LAZY_MS * NS_PER_MS : 0);
+    int64_t at = hf_boottime_ns() + (update->lazy ? LAZY_MS * NS_PER_MS : 0);
 
     if (server->queued == 0 || at < server->submit_at)
         server->submit_at = at;
@@ -61,7 +53,7 @@ static void submit(struct server *server)
     bool replaces = store_wants_snapshot(server->store);
     size_t count = 0;
 
-    if (store_busy(server->store) || server->queued == 0 || server_now() < server->submit_at)
+    if (store_busy(server->store) || server->queued == 0 || hf_boottime_ns() < server->submit_at)
         return;
     if (replaces)
         table_snapshot(server->table, &snapshot, &count);
@@ -79,7 +71,7 @@ static void say_disk(struct server *server, bool durable, char *why)
     if (durable && server->disk_failed)
         hf_notice("the record can be written again");
     if (!durable && !server->disk_failed)
-        server->disk_failed_at = server_now();
+        server->disk_failed_at = hf_boottime_ns();
     server->disk_failed = !durable;
     free(server->disk_error);
     server->disk_error = why;
@@ -97,7 +89,7 @@ static void disk_done(struct server *server)
     say_disk(server, durable, why);
     server->syncs++;
     server->grants_synced += count;
-    event.now = server_now();
+    event.now = hf_boottime_ns();
     server->writing_count = 0;
     if (durable) {
         event.ticket = server->writing[count - 1];
@@ -245,7 +237,7 @@ static void make_table(struct server *server)
 
     hf_random(&table.incarnation, sizeof(table.incarnation));
     table.incarnation = frame_extended_incarnation(table.incarnation);
-    server->started = table.now = server_now();
+    server->started = table.now = hf_boottime_ns();
     server->table = table_new(&table);
 }
 
@@ -287,7 +279,7 @@ static struct hf_error *start_copies(struct server *server)
         copies_start(folder, (size_t)server->config->copy_kib * 1024, &first, &server->copies);
 
     if (error == NULL && first) /* the first release was here */
-        table_walk(server->table, server_now(), begin_copy, NULL, server);
+        table_walk(server->table, hf_boottime_ns(), begin_copy, NULL, server);
     return error;
 }
 
@@ -497,7 +489,7 @@ void server_run(struct server *server)
     struct epoll_event events[EVENTS_PER_TURN];
 
     while (!server->stopping) {
-        int count = epoll_wait(server->epoll_fd, events, EVENTS_PER_TURN, wait_ms(server, server_now()));
+        int count = epoll_wait(server->epoll_fd, events, EVENTS_PER_TURN, wait_ms(server, hf_boottime_ns()));
         int64_t now;
 
         if (count < 0 && errno != EINTR)
@@ -505,7 +497,7 @@ void server_run(struct server *server)
         server->turn++;
         conn_reap_copies(server);
         serve(server, events, count);
-        now = server_now();
+        now = hf_boottime_ns();
         conn_expire(server, now);
         conn_admit(server, now);
         control_expire(server, now);

@@ -12,6 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/file.h"
+
 /* A batch has room for its records, and a file for those of 10,000 clusters with all their locks. */
 enum { FILE_MAX = 1024 * 1024 * 1024, COMPACT_ABOVE = 1024 * 1024, RECORDS_PER_BATCH = 65536 };
 
@@ -115,19 +117,11 @@ static void *writer(void *context)
 
 static struct hf_error *read_file(int fd, const char *path, struct hf_buf *text)
 {
-    char block[65536];
-    ssize_t got;
+    int number = hf_read_all(fd, FILE_MAX, text);
 
-    while ((got = read(fd, block, sizeof(block))) != 0) {
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0)
-            return hf_error_errno(errno, "cannot read %s", path);
-        hf_buf_add(text, block, (size_t)got);
-        if (text->length > FILE_MAX)
-            return hf_error_new(HF_REFUSED, "%s is longer than %d bytes", path, FILE_MAX);
-    }
-    return NULL;
+    if (number == EFBIG)
+        return hf_error_new(HF_REFUSED, "%s is longer than %d bytes", path, FILE_MAX);
+    return number == 0 ? NULL : hf_error_errno(number, "cannot read %s", path);
 }
 
 static struct hf_error *set_aside(struct store *store, const struct hf_error *damage, char **notice)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "daemon/lease/mutant.h"
+#include "lib/heap.h"
 
 enum { NODES_MAX = 64, NOBODY = -1, NO_CONN = -1 };
 
@@ -48,8 +49,7 @@ struct lock {
     uint64_t waiting; /* a bit for each node */
     int reserved;     /* the successor that a RELEASE named, or NOBODY */
     int64_t reserved_until;
-    int64_t due; /* in the heap */
-    size_t heap; /* position + 1, or 0 */
+    struct hf_heap_entry due;
 };
 
 struct cluster {
@@ -81,8 +81,7 @@ struct table {
     size_t bucket_count, cluster_count;
     struct conn *conns;
     size_t conn_capacity;
-    struct lock **heap;
-    size_t heap_count, heap_capacity;
+    struct hf_heap heap; /* of locks, by the time at which a waiter is to be told */
     uint64_t tickets;
     struct lock *pending_first, *pending_last;
     struct frame_item items[FRAME_ITEMS_MAX]; /* of the frame being read */
@@ -137,71 +136,6 @@ static void drop(struct table_updates *updates, uint32_t conn, uint64_t session,
     update = add_update(updates, TABLE_DROP);
     update->conn = conn;
     update->reason = reason;
-}
-
-/* --- the heap of locks by the time at which somebody is to be told --- */
-
-static void heap_place(struct table *table, size_t at, struct lock *lock)
-{
-    table->heap[at] = lock;
-    lock->heap = at + 1;
-}
-
-static void heap_up(struct table *table, size_t at)
-{
-    struct lock *lock = table->heap[at];
-
-    while (at > 0 && table->heap[(at - 1) / 2]->due > lock->due) {
-        heap_place(table, at, table->heap[(at - 1) / 2]);
-        at = (at - 1) / 2;
-    }
-    heap_place(table, at, lock);
-}
-
-static void heap_down(struct table *table, size_t at)
-{
-    struct lock *lock = table->heap[at];
-
-    for (;;) {
-        size_t child = 2 * at + 1;
-
-        if (child >= table->heap_count)
-            break;
-        if (child + 1 < table->heap_count && table->heap[child + 1]->due < table->heap[child]->due)
-            child++;
-        if (table->heap[child]->due >= lock->due)
-            break;
-        heap_place(table, at, table->heap[child]);
-        at = child;
-    }
-    heap_place(table, at, lock);
-}
-
-static void heap_remove(struct table *table, struct lock *lock)
-{
-    size_t at = lock->heap;
-    struct lock *last;
-
-    if (at == 0)
-        return;
-    lock->heap = 0;
-    last = table->heap[--table->heap_count];
-    if (last == lock)
-        return;
-    heap_place(table, at - 1, last);
-    heap_up(table, at - 1);
-    heap_down(table, last->heap - 1);
-}
-
-static void heap_set(struct table *table, struct lock *lock, int64_t due)
-{
-    lock->due = due;
-    if (lock->heap == 0) {
-        hf_grow(&table->heap, &table->heap_capacity, table->heap_count + 1, sizeof(*table->heap));
-        heap_place(table, table->heap_count++, lock);
-    }
-    heap_up(table, lock->heap - 1);
-    heap_down(table, lock->heap - 1);
 }
 
 /* --- finding things --- */
@@ -400,7 +334,7 @@ static bool evict_lock(struct table *table, struct cluster *cluster, int64_t now
         struct lock *lock = *at;
         size_t place;
 
-        if (held(lock, now) || lock->waiting != 0 || lock->heap != 0)
+        if (held(lock, now) || lock->waiting != 0 || lock->due.position != 0)
             continue;
         *at = lock->next;
         place = lock_place(cluster, lock->name);
@@ -525,20 +459,20 @@ static void wake_waiters(struct table *table, struct lock *lock, int64_t now, st
     if (lock->reserved != NOBODY && now >= lock->reserved_until)
         lock->reserved = NOBODY;
     if (lock->waiting == 0) {
-        heap_remove(table, lock);
+        hf_heap_remove(&table->heap, &lock->due);
         return;
     }
     if (lock->pending.active) { /* PERSISTED will bring us back */
-        heap_remove(table, lock);
+        hf_heap_remove(&table->heap, &lock->due);
         return;
     }
     if (held(lock, now) || now < lock->cluster->ready_at || !lock->cluster->known) {
         int64_t due = lock->holder == NOBODY || lock->expiry <= now ? lock->cluster->ready_at : lock->expiry;
 
         if (due > now)
-            heap_set(table, lock, due);
+            hf_heap_set(&table->heap, &lock->due, due);
         else
-            heap_remove(table, lock);
+            hf_heap_remove(&table->heap, &lock->due);
         return;
     }
     for (int node = 0; node < lock->cluster->node_count; node++) {
@@ -548,9 +482,9 @@ static void wake_waiters(struct table *table, struct lock *lock, int64_t now, st
         tell(updates, lock, node, 0, FRAME_FREE, 0, -1);
     }
     if (lock->waiting != 0)
-        heap_set(table, lock, lock->reserved_until);
+        hf_heap_set(&table->heap, &lock->due, lock->reserved_until);
     else
-        heap_remove(table, lock);
+        hf_heap_remove(&table->heap, &lock->due);
 }
 
 /* Of one holder no grant ends before an earlier one: what it opened by that may be open until then, also if
@@ -1135,14 +1069,14 @@ void table_free(struct table *table)
     }
     free(table->buckets);
     free(table->conns);
-    free(table->heap);
+    hf_heap_free(&table->heap);
     free(table);
 }
 
 static void tick(struct table *table, int64_t now, struct table_updates *updates)
 {
-    while (table->heap_count > 0 && table->heap[0]->due <= now)
-        wake_waiters(table, table->heap[0], now, updates);
+    while (table->heap.count > 0 && hf_heap_first_key(&table->heap) <= now)
+        wake_waiters(table, HF_HEAP_FIRST(&table->heap, struct lock, due), now, updates);
 }
 
 void table_step(struct table *table, const struct table_event *event, struct table_updates *updates)
@@ -1179,7 +1113,7 @@ void table_step(struct table *table, const struct table_event *event, struct tab
 
 int64_t table_deadline(const struct table *table)
 {
-    return table->heap_count > 0 ? table->heap[0]->due : INT64_MAX;
+    return hf_heap_first_key(&table->heap);
 }
 
 void table_snapshot(const struct table *table, struct record **records, size_t *count)

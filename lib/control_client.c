@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "lib/clock.h"
 #include "lib/control_frame.h"
 #include "lib/control_name.h"
 #include "lib/socket.h"
@@ -82,14 +83,6 @@ void hf_control_closep(struct hf_control **control)
     *control = NULL;
 }
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 static struct hf_error *unknown_outcome(int timeout_ms)
 {
     return hf_error_new(
@@ -121,7 +114,7 @@ static struct hf_error *send_request(struct hf_control *control, const char *req
         }
         if (sent != -EAGAIN)
             return hf_error_errno((int)-sent, "cannot send to holdfastd");
-        if (now_ms() >= deadline)
+        if (hf_monotonic_ms() >= deadline)
             return offset == 0 ? hf_error_new(HF_TIMED_OUT, "holdfastd takes no requests")
                                : unknown_outcome(timeout_ms);
         nanosleep(&(struct timespec){.tv_nsec = 200000}, NULL);
@@ -144,7 +137,7 @@ static struct hf_error *receive_reply(struct hf_control *control, int64_t deadli
 
     *text = NULL;
     do {
-        int64_t left = deadline - now_ms();
+        int64_t left = deadline - hf_monotonic_ms();
         ssize_t got = qb_ipcc_recv(control->connection, reply, HF_CONTROL_FRAME, slice_ms(left));
 
         if ((got == -EAGAIN || got == -ETIMEDOUT) && left <= 0)
@@ -175,7 +168,7 @@ static struct hf_error *receive_reply(struct hf_control *control, int64_t deadli
 struct hf_error *hf_control_call(struct hf_control *control, const char *request, int timeout_ms,
                                  xmlDoc **reply)
 {
-    int64_t deadline = now_ms() + timeout_ms;
+    int64_t deadline = hf_monotonic_ms() + timeout_ms;
     HF_CLEANUP(hf_freep) char *text = NULL;
     size_t total = 0;
     struct hf_error *error = send_request(control, request, deadline, timeout_ms);

@@ -9,21 +9,7 @@
 #include <unistd.h>
 
 #include "lib/alloc.h"
-
-static int write_all(int fd, const char *bytes, size_t length)
-{
-    while (length > 0) {
-        ssize_t written = write(fd, bytes, length);
-
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written <= 0)
-            return written < 0 ? errno : ENOSPC;
-        bytes += written;
-        length -= (size_t)written;
-    }
-    return 0;
-}
+#include "lib/file.h"
 
 int hf_sync_folder_of(const char *path)
 {
@@ -45,7 +31,7 @@ int hf_replace_file(const char *path, const void *bytes, size_t length, mode_t m
 
     if (fd < 0)
         return error != 0 ? error : errno;
-    error = write_all(fd, bytes, length);
+    error = hf_write_all(fd, bytes, length);
     if (error == 0 && (fchown(fd, (uid_t)-1, group) != 0 || fchmod(fd, mode) != 0 || fsync(fd) != 0))
         error = errno;
     if (close(fd) != 0 && error == 0)

@@ -5,17 +5,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
-
-static void hash_write_text(const uint8_t *digest, size_t length, char *text)
-{
-    static const char digits[] = "0123456789abcdef";
-
-    for (size_t i = 0; i < length; i++) {
-        *text++ = digits[digest[i] >> 4];
-        *text++ = digits[digest[i] & 0xf];
-    }
-    *text = '\0';
-}
+#include "lib/hex.h"
 
 #ifdef HF_HASH_BY_OPENSSL
 
@@ -56,7 +46,7 @@ void hf_md5_text(const void *bytes, size_t length, char text[HF_MD5_TEXT])
     /* "-fips" asks for MD5 even if the system is in FIPS mode. */
     if (EVP_Q_digest(NULL, "MD5", "-fips", bytes, length, digest, NULL) != 1)
         abort();
-    hash_write_text(digest, sizeof(digest), text);
+    hex_put(text, digest, sizeof(digest));
 }
 
 #else
@@ -100,7 +90,7 @@ void hf_sha256_end_text(struct hf_sha256 *hash, char text[HF_SHA256_TEXT])
     uint8_t digest[HF_SHA256_BYTES];
 
     hf_sha256_end(hash, digest);
-    hash_write_text(digest, sizeof(digest), text);
+    hex_put(text, digest, sizeof(digest));
 }
 
 void hf_sha256_text(const void *bytes, size_t length, char text[HF_SHA256_TEXT])

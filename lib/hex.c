@@ -5,40 +5,66 @@
 
 #include "lib/alloc.h"
 
-char *hex_write(const void *bytes, size_t length)
+char *hex_put(char *text, const void *bytes, size_t length)
 {
     static const char digits[] = "0123456789abcdef";
-    char *text = hf_calloc(1, 2 * length + 1);
 
-    for (size_t i = 0; i < length; i++) {
-        text[2 * i] = digits[((const unsigned char *)bytes)[i] >> 4];
-        text[2 * i + 1] = digits[((const unsigned char *)bytes)[i] & 15];
+    for (const uint8_t *byte = bytes; length > 0; byte++, length--) {
+        *text++ = digits[*byte >> 4];
+        *text++ = digits[*byte & 15];
     }
+    *text = '\0';
     return text;
 }
 
-static int digit(char letter)
+void hex_append(struct hf_buf *text, const void *bytes, size_t length)
 {
-    return letter >= '0' && letter <= '9'   ? letter - '0'
-           : letter >= 'a' && letter <= 'f' ? letter - 'a' + 10
-                                            : -1;
+    for (size_t i = 0; i < length; i++) {
+        char pair[3];
+
+        hex_put(pair, (const uint8_t *)bytes + i, 1);
+        hf_buf_puts(text, pair);
+    }
+}
+
+char *hex_write(const void *bytes, size_t length)
+{
+    char *text = hf_calloc(1, 2 * length + 1);
+
+    hex_put(text, bytes, length);
+    return text;
+}
+
+int hex_digit(char letter)
+{
+    if (letter >= '0' && letter <= '9')
+        return letter - '0';
+    if (letter >= 'A' && letter <= 'F')
+        return letter - 'A' + 10;
+    return letter >= 'a' && letter <= 'f' ? letter - 'a' + 10 : -1;
+}
+
+bool hex_get(const char *text, void *bytes, size_t length)
+{
+    for (size_t i = 0; i < length; i++) {
+        int high = hex_digit(text[2 * i]), low = high < 0 ? -1 : hex_digit(text[2 * i + 1]);
+
+        if (low < 0)
+            return false;
+        ((uint8_t *)bytes)[i] = (uint8_t)(high << 4 | low);
+    }
+    return true;
 }
 
 char *hex_read(const char *text, size_t *length)
 {
-    size_t count = strlen(text) / 2;
-    char *bytes = hf_calloc(1, count + 1);
+    char *bytes;
 
+    *length = strlen(text) / 2;
+    bytes = hf_calloc(1, *length + 1);
+    if (hex_get(text, bytes, *length))
+        return bytes;
+    free(bytes);
     *length = 0;
-    for (size_t i = 0; i < count; i++) {
-        int high = digit(text[2 * i]), low = digit(text[2 * i + 1]);
-
-        if (high < 0 || low < 0) {
-            free(bytes);
-            return NULL;
-        }
-        bytes[i] = (char)(high << 4 | low);
-    }
-    *length = count;
-    return bytes;
+    return NULL;
 }

@@ -10,6 +10,7 @@
 #include <syslog.h>
 #include <time.h>
 
+#include "lib/clock.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
 
@@ -88,17 +89,16 @@ static bool is_too_much(void)
 {
     enum { SAY_EVERY_S = 3600 };
     static _Atomic time_t paid_until, say_at;
-    struct timespec now;
+    time_t now = hf_monotonic_ms() / 1000;
 
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    if (paid_until < now.tv_sec)
-        paid_until = now.tv_sec;
-    if (paid_until - now.tv_sec < HF_LOG_BURST * HF_LOG_PACE_S) {
+    if (paid_until < now)
+        paid_until = now;
+    if (paid_until - now < HF_LOG_BURST * HF_LOG_PACE_S) {
         paid_until += HF_LOG_PACE_S;
         return false;
     }
-    if (say_at <= now.tv_sec) {
-        say_at = now.tv_sec + SAY_EVERY_S;
+    if (say_at <= now) {
+        say_at = now + SAY_EVERY_S;
         write_line(LOG_NOTICE, "so much is logged that most lines of the level info are left out");
     }
     return true;

@@ -11,9 +11,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/privilege.h"
 
-enum { CONNECT_MS = 5000, ATTEMPTS = 4, PAUSE_US = 500000, DIAL_S = 300 };
+enum { CONNECT_MS = 5000, ATTEMPTS = 4, PAUSE_MS = 500, DIAL_S = 300 };
 
 static struct hf_error *try_address(const struct addrinfo *at, int *fd)
 {
@@ -92,7 +93,7 @@ static struct hf_error *dial_connect(const struct setup_token *token, const char
 
     for (int i = 1; i < ATTEMPTS && hf_error_kind(error) == HF_FAILED; i++) {
         hf_error_free(error);
-        usleep(PAUSE_US);
+        hf_sleep_ms(PAUSE_MS);
         error = connect_any(token, name, channel);
     }
     return error;

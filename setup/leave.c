@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/child.h"
 #include "lib/log.h"
@@ -18,7 +19,7 @@
 
 #define PROGRAM HF_LIBEXECDIR "/holdfast-join"
 
-enum { LOOKS = 2000, LOOK_US = 1000000, TRIES = 60 };
+enum { LOOKS = 2000, LOOK_MS = 1000, TRIES = 60 };
 
 /* Checks that the cluster can continue without the node. */
 static struct hf_error *check(const char *conf, const char *node, const char *arbiter, bool force)
@@ -165,7 +166,7 @@ static struct hf_error *persist(struct hf_error *(*step)(const char *node), cons
     for (int i = 0; i < TRIES && error != NULL; i++) {
         hf_warn("%s is not forgotten yet: %s", node, hf_error_text(error));
         hf_error_free(error);
-        usleep(LOOK_US);
+        hf_sleep_ms(LOOK_MS);
         error = step(node);
     }
     return error;
@@ -183,7 +184,7 @@ struct hf_error *leave_await(const char *node)
     for (int i = 0; members_hear(node); i++) {
         if (i == LOOKS)
             return hf_error_new(HF_TIMED_OUT, "%s wanted to leave, and is still there", node);
-        usleep(LOOK_US);
+        hf_sleep_ms(LOOK_MS);
     }
     return NULL;
 }

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "proto/lock/command.h"
 #include "proto/lock/config.h"
 #include "lib/child.h"
@@ -39,7 +40,7 @@ static struct hf_error *lock_server_reload(const struct arbiter_config *config, 
 
     for (int waited = 0; error != NULL && waited < wait_ms; waited += POLL_MS) {
         hf_error_free(error);
-        usleep(POLL_MS * 1000);
+        hf_sleep_ms(POLL_MS);
         error = arbiter_reload(config->status_socket);
     }
     return error;

@@ -7,9 +7,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/process/program.h"
 #include "setup/files.h"
 #include "lib/distribution.h"
@@ -157,14 +157,6 @@ char *machine_find(const char *conf, const struct plan_addresses *addresses, con
 
 /* --- programs and units --- */
 
-static int64_t now_s(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec;
-}
-
 struct hf_error *machine_run(const char *program, ...)
 {
     char *argv[WORDS_MAX + 1] = {(char *)program};
@@ -310,7 +302,7 @@ struct hf_error *machine_wait(int members)
     char *argv[] = {(char *)"holdfast", (char *)"cluster", (char *)"status", NULL};
     int found = 0;
 
-    for (int64_t end = now_s() + WAIT_S; now_s() < end;) {
+    for (int64_t end = hf_monotonic_ms() + WAIT_S * INT64_C(1000); hf_monotonic_ms() < end;) {
         HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};
         struct hf_error *error = program_call(argv, NULL, RUN_MS, &output);
 
@@ -320,7 +312,7 @@ struct hf_error *machine_wait(int members)
         hf_error_free(error);
         if (found >= members)
             return NULL;
-        usleep(200000);
+        hf_sleep_ms(200);
     }
     return hf_error_new(HF_TIMED_OUT, "%s after %d s",
                         found == 0

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/file.h"
 #include "proto/conf/corosync_conf.h"
 #include "lib/process/program.h"
 #include "lib/buf.h"
@@ -106,11 +107,8 @@ struct hf_error *members_write(const char *conf, const char *before, const char 
 char *members_question(void)
 {
     struct hf_buf text = {0};
-    char bytes[4096];
-    ssize_t got;
 
-    while ((got = read(STDIN_FILENO, bytes, sizeof(bytes))) > 0 && text.length < TEXT_MAX)
-        hf_buf_add(&text, bytes, (size_t)got);
+    hf_read_all(STDIN_FILENO, TEXT_MAX, &text);
     return hf_buf_take(&text);
 }
 

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "proto/lock/config.h"
 #include "status/render/locks.h"
 #include "lib/process/program.h"
@@ -20,7 +21,7 @@
 
 #define NOBODY "127.0.0.1:1" /* placeholder for a retired server until it is replaced */
 
-enum { RUN_MS = 10000, SPARE_MS = 1000, LOOKS = 20, LOOK_US = 100000 };
+enum { RUN_MS = 10000, SPARE_MS = 1000, LOOKS = 20, LOOK_MS = 100 };
 
 /* --- the requesting node --- */
 
@@ -31,7 +32,7 @@ static struct hf_error *wait_for_leases(void)
     struct hf_error *error = machine_guard(&guard);
 
     if (error == NULL)
-        usleep((2 * (guard.lease_ms + guard.drain_ms) + SPARE_MS) * 1000);
+        hf_sleep_ms(2 * (guard.lease_ms + guard.drain_ms) + SPARE_MS);
     guard_config_free(&guard);
     return error;
 }
@@ -199,7 +200,7 @@ struct hf_error *servers_restart_guard(void)
 
         if (trouble == NULL)
             break;
-        usleep(LOOK_US);
+        hf_sleep_ms(LOOK_MS);
     }
     return error;
 }

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "lib/buf.h"
+#include "lib/clock.h"
 #include "setup/files.h"
 
 /* Each token is a line with its secret, role, expiry time, user and the machine that it replaces. */
@@ -15,10 +15,7 @@
 
 int64_t tokens_now(void)
 {
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return now.tv_sec;
+    return hf_boottime_ms() / 1000;
 }
 
 bool token_is_open(const struct given_token *token, int64_t now)

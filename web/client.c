@@ -12,10 +12,10 @@
 #include <unistd.h>
 
 #include "lib/buf.h"
+#include "lib/clock.h"
 #include "lib/durable.h"
 #include "lib/ini.h"
 #include "lib/program.h"
-#include "web/clock.h"
 #include "proto/conf/web_conf.h"
 #include "web/core/json.h"
 
@@ -259,7 +259,7 @@ static void client_take_answer(struct client *client, struct node *node, CURLcod
                                    : "this is no holdfast-webd");
     node->complained = true;
     if (client->watch)
-        node->ask_at = web_now_ms() + AGAIN_MS;
+        node->ask_at = hf_monotonic_ms() + AGAIN_MS;
 }
 
 /* Starts the requests that are due and handles the responses. Returns the number of pending requests. */
@@ -269,7 +269,7 @@ static int client_turn(struct client *client)
     CURLMsg *message;
 
     for (struct node *node = client->nodes; node < client->nodes + client->count; node++) {
-        if (node->ask_at > web_now_ms())
+        if (node->ask_at > hf_monotonic_ms())
             continue;
         node->ask_at = INT64_MAX;
         curl_easy_setopt(node->curl, CURLOPT_HTTPHEADER, node->headers);
@@ -295,9 +295,9 @@ static struct hf_error *client_run(struct client *client)
         const json_t *listing = client_choose(client);
 
         if (client->watch) {
-            if (listing != NULL && client->deliver_at <= web_now_ms() &&
+            if (listing != NULL && client->deliver_at <= hf_monotonic_ms() &&
                 hf_program_fail(NAME, client_deliver(client, listing)) != HF_OK)
-                client->deliver_at = web_now_ms() + AGAIN_MS;
+                client->deliver_at = hf_monotonic_ms() + AGAIN_MS;
         } else if (listing != NULL && (running == 0 || !js_flag(listing, "old"))) {
             return client_deliver(client, listing);
         } else if (running == 0) {

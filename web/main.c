@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/ini.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -23,7 +24,6 @@
 #include "web/broker/broker.h"
 #include "web/broker/identity.h"
 #include "web/certificate.h"
-#include "web/clock.h"
 #include "web/server/nameserver.h"
 #include "web/server/routes.h"
 #include "web/switch.h"
@@ -53,7 +53,7 @@ struct server {
 static void server_tick(void *context)
 {
     struct server *server = context;
-    int64_t now = web_now_ms();
+    int64_t now = hf_monotonic_ms();
 
     endpoints_tick(server->site.endpoints, now);
     views_tick(server->site.views, now);

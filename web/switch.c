@@ -4,7 +4,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <pwd.h>
 #include <signal.h>
 #include <string.h>
@@ -12,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/process/program.h"
 #include "lib/durable.h"
 #include "lib/ini.h"
@@ -109,7 +109,7 @@ static pid_t switch_find(void)
 static void switch_await(bool running)
 {
     for (int waited = 0; (switch_find() > 0) != running && waited < PATIENCE_MS; waited += LOOK_MS)
-        poll(NULL, 0, LOOK_MS);
+        hf_sleep_ms(LOOK_MS);
 }
 
 static bool switch_has_systemd(void)
@@ -166,7 +166,7 @@ static struct hf_error *switch_try(const struct web_config *config)
         if (error == NULL || waited >= PATIENCE_MS / 5)
             return error;
         hf_error_free(error);
-        poll(NULL, 0, LOOK_MS);
+        hf_sleep_ms(LOOK_MS);
     }
 }
 

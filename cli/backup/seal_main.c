@@ -13,6 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/file.h"
 #include "proto/copy/seal.h"
 
 #define HEAD "holdfast-backup 1\n"
@@ -26,20 +27,13 @@ enum {
     SCRYPT_MEMORY = 64 * 1024 * 1024,
 };
 
-static struct hf_error *read_file(const char *path, struct hf_buf *bytes)
+static struct hf_error *read_input(const char *path, struct hf_buf *bytes)
 {
-    char chunk[65536];
-    size_t got;
-    FILE *file = fopen(path, "re");
+    int number = hf_read_file(path, FILE_MAX, bytes);
 
-    if (file == NULL)
-        return hf_error_errno(errno, "cannot open %s", path);
-    while ((got = fread(chunk, 1, sizeof(chunk), file)) > 0 && bytes->length <= FILE_MAX)
-        hf_buf_add(bytes, chunk, got);
-    fclose(file);
-    return bytes->length <= FILE_MAX
-               ? NULL
-               : hf_error_new(HF_REFUSED, "%s has more than %d MB", path, FILE_MAX / (1024 * 1024));
+    if (number == EFBIG)
+        return hf_error_new(HF_REFUSED, "%s has more than %d MB", path, FILE_MAX / (1024 * 1024));
+    return number == 0 ? NULL : hf_error_errno(number, "cannot open %s", path);
 }
 
 /* Creates the file with mode 0600, and syncs it before reporting success. */
@@ -47,18 +41,13 @@ static struct hf_error *write_file(const char *path, const struct hf_buf *bytes)
 {
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     struct hf_error *error = NULL;
-    size_t done = 0;
+    int number;
 
     if (fd < 0)
         return hf_error_errno(errno, "cannot open %s", path);
-    while (done < bytes->length && error == NULL) {
-        ssize_t written = write(fd, bytes->data + done, bytes->length - done);
-
-        if (written >= 0)
-            done += (size_t)written;
-        else if (errno != EINTR)
-            error = hf_error_errno(errno, "cannot write %s", path);
-    }
+    number = hf_write_all(fd, bytes->data, bytes->length);
+    if (number != 0)
+        error = hf_error_errno(number, "cannot write %s", path);
     if (error == NULL && fsync(fd) != 0 && errno != EINVAL)
         error = hf_error_errno(errno, "cannot write %s to disk", path);
     close(fd);
@@ -126,7 +115,7 @@ int main(int argc, char **argv)
         fputs("Usage: holdfast-seal close|open FROM TO\n", stderr);
         return HF_USAGE;
     }
-    error = read_file(argv[2], &from);
+    error = read_input(argv[2], &from);
     if (error == NULL)
         error = strcmp(argv[1], "close") == 0 ? close_file(&from, &to) : open_file(argv[2], &from, &to);
     if (error == NULL)

@@ -1,7 +1,6 @@
 /* cmd_cleanup.c - `holdfast resource cleanup`, `refresh` and `failcount`: show and clear failures. */
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
 
 #include "cli/shell/command.h"
 #include "cli/crm/print.h"
@@ -9,6 +8,7 @@
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
+#include "lib/clock.h"
 #include "lib/xml.h"
 
 enum { POLL_MS = 250 };
@@ -90,7 +90,7 @@ static void await_retry(struct session *session, const char *id)
 
         if (error != NULL || !is_starting(cib, id == NULL ? NULL : resource_in(cib, id)))
             return;
-        nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
+        hf_sleep_ms(POLL_MS);
     }
 }
 

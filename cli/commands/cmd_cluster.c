@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/shell/command.h"
+#include "lib/clock.h"
 #include "lib/process/program.h"
 #include "status/render/status.h"
 #include "daemon/sched/sched.h"
@@ -218,11 +219,6 @@ static struct hf_error *systemctl(const char *verb)
     return program_call(argv, NULL, SERVICE_MS, NULL);
 }
 
-static void pause_ms(long ms)
-{
-    nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, NULL);
-}
-
 /* Asks until the daemon answers that it is in sync with the others; HF_TIMED_OUT with the last answer. */
 static struct hf_error *wait_joined(struct session *session, int64_t limit_ms)
 {
@@ -235,7 +231,7 @@ static struct hf_error *wait_joined(struct session *session, int64_t limit_ms)
             return NULL;
         if (waited < limit_ms) {
             hf_error_free(error);
-            pause_ms(200);
+            hf_sleep_ms(200);
             continue;
         }
         late =

@@ -6,6 +6,7 @@
 
 #include "cli/shell/command.h"
 #include "daemon/sched/sched.h"
+#include "lib/clock.h"
 #include "lib/xml.h"
 
 enum {
@@ -225,14 +226,6 @@ static struct hf_error *drain(struct session *session, const char *name, const s
 
 /* --- the drill: fencing --- */
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 static struct hf_error *query_members(struct session *session, xmlDoc **reply)
 {
     return session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, reply);
@@ -250,7 +243,8 @@ static int64_t departures_of(const xmlDoc *members, const char *name)
 /* The device's report is not trusted. The target must leave the cluster, and no other node may leave. */
 static struct hf_error *await_departure(struct session *session, const char *name, const xmlDoc *before)
 {
-    for (int64_t end = now_ms() + wait_of(session, LEAVE_MS); now_ms() < end; usleep(POLL_MS * 1000)) {
+    for (int64_t end = hf_monotonic_ms() + wait_of(session, LEAVE_MS); hf_monotonic_ms() < end;
+         hf_sleep_ms(POLL_MS)) {
         HF_CLEANUP(hf_xml_doc_freep) xmlDoc *now = NULL;
         struct hf_error *error = query_members(session, &now);
 
@@ -292,7 +286,8 @@ static const xmlNode *last_fencing(const xmlDoc *cib, const char *name)
  * agent writes the record. The caller frees *cib. */
 static struct hf_error *await_history(struct session *session, const char *name, xmlDoc **cib)
 {
-    for (int64_t end = now_ms() + wait_of(session, LEAVE_MS); now_ms() < end; usleep(POLL_MS * 1000)) {
+    for (int64_t end = hf_monotonic_ms() + wait_of(session, LEAVE_MS); hf_monotonic_ms() < end;
+         hf_sleep_ms(POLL_MS)) {
         struct hf_error *error;
 
         xmlFreeDoc(*cib);
@@ -374,15 +369,15 @@ static struct hf_error *drain_and_fence(struct session *session, const char *nam
                                         const struct status_model *before)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    int64_t began = now_ms();
+    int64_t began = hf_monotonic_ms();
     struct hf_error *error = drain(session, name, before);
-    int64_t drained = now_ms(), fenced;
+    int64_t drained = hf_monotonic_ms(), fenced;
 
     if (error == NULL)
         error = fence(session, name, &cib);
     if (error != NULL)
         return error;
-    fenced = now_ms();
+    fenced = hf_monotonic_ms();
     hf_write_string(session->writer, "fenced", NULL, name);
     hf_write_int(session->writer, "drain-ms", NULL, drained - began);
     hf_write_int(session->writer, "fence-ms", NULL, fenced - drained);

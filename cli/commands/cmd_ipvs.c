@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "daemon/cib/query.h"
+#include "lib/clock.h"
 #include "proto/checkd/client.h"
 #include "cli/config/balancers.h"
 #include "cli/shell/command.h"
@@ -243,7 +244,7 @@ static struct hf_error *wait_idle(struct session *session, const struct order_ed
                        "it has connections yet",
                 order->name);
         if (agreed < AGREED)
-            nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
+            hf_sleep_ms(POLL_MS);
     }
     hf_write_line(session->writer, "%s has no connections.", order->name);
     return NULL;
@@ -306,7 +307,7 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
             error = command_flush(session);
         session->writer = hf_writer_new(session->json ? HF_WRITER_JSON : HF_WRITER_TEXT);
         fflush(stdout);
-        nanosleep(&(struct timespec){.tv_sec = WATCH_MS / 1000}, NULL);
+        hf_sleep_ms(WATCH_MS);
     } while (error == NULL);
     return error;
 }

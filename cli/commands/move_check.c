@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "cli/config/resources.h"
+#include "lib/clock.h"
 #include "status/render/status.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
@@ -143,7 +144,7 @@ struct hf_error *move_check_done(struct session *session, const struct move *mov
             return error;
         if (waited >= NOTICED_MS || waited >= session->wait_ms)
             return explain_place(cib, move);
-        nanosleep(&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        hf_sleep_ms(LOOK_MS);
         error = session_settle(session, session->wait_ms);
         if (error != NULL)
             return error;

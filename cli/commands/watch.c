@@ -10,6 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "status/render/locks.h"
 #include "cli/shell/screen.h"
 #include "lib/xml.h"
@@ -48,14 +49,6 @@ static char *text_of(const struct session *session, const struct brief *brief, b
     return text;
 }
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 static void clock_text(char *text, size_t size)
 {
     time_t now = time(NULL);
@@ -88,7 +81,7 @@ static struct hf_error *watch_lines(struct session *session, int64_t interval_ms
     HF_CLEANUP(hf_freep) char *last = NULL;
 
     for (;;) {
-        int64_t begun = now_ms(), pause;
+        int64_t begun = hf_monotonic_ms(), pause;
         HF_CLEANUP(hf_freep) char *text = look_as_text(session);
         struct hf_error *error = NULL;
         char when[16];
@@ -104,8 +97,8 @@ static struct hf_error *watch_lines(struct session *session, int64_t interval_ms
         }
         if (error != NULL)
             return error;
-        pause = (now_ms() - begun) * SHARE;
-        poll(NULL, 0, (int)(pause > interval_ms ? pause : interval_ms));
+        pause = (hf_monotonic_ms() - begun) * SHARE;
+        hf_sleep_ms((int)(pause > interval_ms ? pause : interval_ms));
     }
 }
 
@@ -228,7 +221,7 @@ static void watch_screen(struct session *session, int64_t interval_ms)
     int64_t pause;
 
     do {
-        int64_t begun = now_ms();
+        int64_t begun = hf_monotonic_ms();
         struct brief brief;
         struct hf_error *error = watch_look(session, &brief);
         HF_CLEANUP(hf_freep) char *text = NULL;
@@ -246,7 +239,7 @@ static void watch_screen(struct session *session, int64_t interval_ms)
             text = text_of(session, &last, watch_has_colour());
         draw(text, &news, error != NULL ? hf_error_text(error) : NULL);
         hf_error_free(error);
-        pause = (now_ms() - begun) * SHARE;
+        pause = (hf_monotonic_ms() - begun) * SHARE;
     } while (!is_ended(pause > interval_ms ? pause : interval_ms));
     brief_free(&last);
     for (size_t i = 0; i < news.count; i++)

@@ -11,6 +11,7 @@
 #include "cli/config/sentence.h"
 #include "cli/config/vips.h"
 #include "lib/buf.h"
+#include "lib/quote.h"
 #include "lib/xml.h"
 
 #define PARAMS "instance_attributes"
@@ -71,15 +72,10 @@ static void put_word(struct hf_buf *statement, const char *word)
         hf_buf_printf(statement, "%.*s=", (int)named, word);
         word += named + 1;
     }
-    if (!plain)
-        hf_buf_putc(statement, '"');
-    for (; *word != '\0'; word++) {
-        if (*word == '"' || *word == '\\')
-            hf_buf_putc(statement, '\\');
-        hf_buf_putc(statement, *word);
-    }
-    if (!plain)
-        hf_buf_putc(statement, '"');
+    if (plain)
+        hf_buf_puts(statement, word);
+    else
+        hf_buf_quoted(statement, word);
 }
 
 /* Returns the value of a parameter, or NULL. */

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "cli/crm/parse.h"
+#include "lib/quote.h"
 #include "lib/utf8.h"
 #include "lib/xml.h"
 
@@ -47,17 +48,6 @@ static bool is_reserved(const char *word)
     return false;
 }
 
-static void put_quoted(struct hf_buf *text, const char *word)
-{
-    hf_buf_putc(text, '"');
-    for (; *word != '\0'; word++) {
-        if (*word == '"' || *word == '\\')
-            hf_buf_putc(text, '\\');
-        hf_buf_putc(text, *word);
-    }
-    hf_buf_putc(text, '"');
-}
-
 /* Whether text can stand unquoted with these characters besides letters, digits and non-ASCII. */
 static bool is_plain(const char *text, const char *allowed)
 {
@@ -80,7 +70,7 @@ void crm_print_word(struct hf_buf *text, const char *word)
         word[length - 1] != ':')
         hf_buf_puts(text, word);
     else
-        put_quoted(text, word);
+        hf_buf_quoted(text, word);
 }
 
 void crm_print_pair(struct hf_buf *text, const char *name, const char *value)
@@ -88,12 +78,12 @@ void crm_print_pair(struct hf_buf *text, const char *name, const char *value)
     if (is_plain(name, "_.:/#%+,-") && name[0] != '$')
         hf_buf_puts(text, name);
     else
-        put_quoted(text, name);
+        hf_buf_quoted(text, name);
     hf_buf_putc(text, '=');
     if (is_plain(value, "_.:/#%+,-*^~!?<>|&;$@=()[]{}`"))
         hf_buf_puts(text, value);
     else
-        put_quoted(text, value);
+        hf_buf_quoted(text, value);
 }
 
 static void put_attribute(struct hf_buf *text, const xmlNode *element, const char *attribute)
@@ -499,7 +489,7 @@ static void put_location(struct hf_buf *text, const xmlNode *location)
         if (is_plain(pattern, "_.:/#%+,-*^~!?|$@()[]{}"))
             hf_buf_puts(text, hf_buf_text(&word));
         else
-            put_quoted(text, hf_buf_text(&word));
+            hf_buf_quoted(text, hf_buf_text(&word));
         hf_buf_free(&word);
     } else if (resource != NULL) {
         put_reference(text, resource, NULL);
@@ -685,7 +675,7 @@ static void put_alert(struct hf_buf *text, const xmlNode *alert)
     if (is_plain(hf_xml_get_or(alert, "path", ""), "_.:/+,-"))
         hf_buf_puts(text, hf_xml_get(alert, "path"));
     else
-        put_quoted(text, hf_xml_get_or(alert, "path", ""));
+        hf_buf_quoted(text, hf_xml_get_or(alert, "path", ""));
     put_description(text, alert);
     HF_XML_EACH_ANY (child, alert) {
         new_line(text);

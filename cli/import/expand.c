@@ -4,6 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/fnv.h"
+
 enum { BUCKETS = 4096, RANGE_LIMIT = 1024, DEFAULTS_LIMIT = 8 /* ${A:-${B:-...}} */ };
 
 struct expand_variable {
@@ -58,11 +60,7 @@ size_t expand_name_length(const char *text)
 
 static size_t bucket_of(const char *name)
 {
-    size_t hash = 0;
-
-    for (; *name != '\0'; name++)
-        hash = (hash * 31 + (unsigned char)*name) % BUCKETS;
-    return hash;
+    return hf_fnv32_text(HF_FNV32_START, name) % BUCKETS;
 }
 
 static struct expand_variable *find_variable(const struct expand_scope *scope, const char *name)

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "lib/quote.h"
+
 struct import_setting {
     const struct import_item *block;
     const char *name;
@@ -112,15 +114,10 @@ void import_put_word(struct hf_buf *text, const char *word)
     bool plain = *word != '\0' && strpbrk(word, " \t,\"\\") == NULL;
 
     hf_buf_puts(text, text->length > 0 ? " " : "");
-    if (!plain)
-        hf_buf_putc(text, '"');
-    for (; *word != '\0'; word++) {
-        if (*word == '"' || *word == '\\')
-            hf_buf_putc(text, '\\');
-        hf_buf_putc(text, *word);
-    }
-    if (!plain)
-        hf_buf_putc(text, '"');
+    if (plain)
+        hf_buf_puts(text, word);
+    else
+        hf_buf_quoted(text, word);
 }
 
 void import_put_pair(struct hf_buf *text, const char *name, const char *value)

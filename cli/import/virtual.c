@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "lib/quote.h"
+
 /* --- addresses --- */
 
 static bool is_host_name(const char *text)
@@ -83,12 +85,8 @@ const char *virtual_quote(struct import *import, const char *word)
 
     if (*word != '\0' && strpbrk(word, " \t\"\\,") == NULL)
         return word;
-    for (; *word != '\0'; word++) {
-        if (*word == '"' || *word == '\\')
-            hf_buf_putc(&text, '\\');
-        hf_buf_putc(&text, *word);
-    }
-    return hf_arena_printf(import->arena, "\"%s\"", hf_buf_text(&text));
+    hf_buf_quoted(&text, word);
+    return hf_arena_strdup(import->arena, hf_buf_text(&text));
 }
 
 void virtual_add_option(struct import *import, struct virtual_service *service, const char *format, ...)

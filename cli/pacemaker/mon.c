@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "daemon/sched/sched.h"
+#include "lib/clock.h"
 #include "lib/print.h"
 
 enum { EVERY_MS = 5000, OPT_OUTPUT_AS = 256, OPT_OUTPUT_TO, OPT_TITLE, OPT_NODE, OPT_RESOURCE, OPT_IGNORED };
@@ -262,7 +263,7 @@ static _Noreturn void show_for_ever(struct compat *compat, const struct options 
     while (true) {
         show(compat, options);
         compat_forget(compat);
-        usleep((useconds_t)(options->interval_ms * 1000));
+        hf_sleep_ms(options->interval_ms);
         if (!options->daemon && options->output_to == NULL && isatty(STDOUT_FILENO))
             fputs("\033[H\033[J", stdout);
     }

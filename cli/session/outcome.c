@@ -7,6 +7,7 @@
 #include "cli/crm/print.h"
 #include "cli/config/resources.h"
 #include "daemon/sched/sched.h"
+#include "lib/clock.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 
@@ -89,7 +90,7 @@ static struct hf_error *look_when_done(struct session *session, xmlDoc **cib, st
         view_clear(view);
         xmlFreeDoc(*cib);
         *cib = NULL;
-        nanosleep(&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        hf_sleep_ms(LOOK_MS);
         error = session_settle(session, session->wait_ms);
         if (error != NULL)
             return error;

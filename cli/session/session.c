@@ -7,7 +7,6 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "cli/session/changes.h"
@@ -19,6 +18,8 @@
 #include "daemon/cib/query.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/cib/schema.h"
+#include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/print.h"
 #include "lib/text.h"
 #include "lib/xml.h"
@@ -72,19 +73,9 @@ struct hf_error *session_read_text(const char *path, size_t limit, char **text, 
 
 static struct hf_error *write_all(int fd, const char *text, const char *path)
 {
-    size_t length = strlen(text);
+    int number = hf_write_all(fd, text, strlen(text));
 
-    while (length > 0) {
-        ssize_t written = write(fd, text, length);
-
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written < 0)
-            return hf_error_errno(errno, "cannot write %s", path);
-        text += written;
-        length -= (size_t)written;
-    }
-    return NULL;
+    return number == 0 ? NULL : hf_error_errno(number, "cannot write %s", path);
 }
 
 struct hf_error *session_write_text(const char *path, const char *text)
@@ -507,11 +498,6 @@ static struct hf_error *collect(struct session *session, const struct session_ed
     return NULL;
 }
 
-static void pause_ms(long ms)
-{
-    nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, NULL);
-}
-
 /* Makes the edit on the newest configuration, and again while somebody else is faster. */
 static struct hf_error *change_newest(struct session *session, const struct session_edit *edit, bool *changed)
 {
@@ -520,7 +506,7 @@ static struct hf_error *change_newest(struct session *session, const struct sess
 
     for (int attempt = 0; again && attempt < SESSION_RETRIES; attempt++) {
         if (attempt > 0)
-            pause_ms(5L << (attempt < 7 ? attempt - 1 : 6));
+            hf_sleep_ms(5L << (attempt < 7 ? attempt - 1 : 6));
         hf_error_free(error);
         error = change_once(session, edit, changed, &again);
     }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "lib/clock.h"
 #include "lib/user.h"
 
 enum { NOBODY = 65534, REMEMBERED = 16, KEPT_SECONDS = 60, NAME_TEXT = 128 };
@@ -19,14 +20,13 @@ struct hf_error *account_find(const char *name, struct hf_child_user *user)
 {
     struct account *oldest = &accounts[0];
     struct hf_error *unknown, *error;
-    struct timespec now;
+    time_t now = hf_monotonic_ms() / 1000;
 
     *user = (struct hf_child_user){NOBODY, NOBODY, NULL, 0};
     if (name == NULL)
         return NULL;
-    clock_gettime(CLOCK_MONOTONIC, &now);
     for (size_t i = 0; i < REMEMBERED; i++) {
-        if (accounts[i].expires > now.tv_sec && strcmp(accounts[i].name, name) == 0) {
+        if (accounts[i].expires > now && strcmp(accounts[i].name, name) == 0) {
             *user = accounts[i].user;
             return NULL;
         }
@@ -35,7 +35,7 @@ struct hf_error *account_find(const char *name, struct hf_child_user *user)
     }
     unknown = hf_user_find(name, user);
     if (unknown == NULL && strlen(name) < NAME_TEXT) {
-        *oldest = (struct account){.user = *user, .expires = now.tv_sec + KEPT_SECONDS};
+        *oldest = (struct account){.user = *user, .expires = now + KEPT_SECONDS};
         snprintf(oldest->name, NAME_TEXT, "%s", name);
     }
     /* Other nodes may have the user, so the statement itself is not at fault. */

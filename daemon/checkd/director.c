@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "daemon/checkd/kernel/host.h"
@@ -20,6 +19,7 @@
 #include "daemon/checkd/kernel/repairs.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
+#include "lib/clock.h"
 #include "lib/ini.h"
 #include "lib/log.h"
 
@@ -68,22 +68,6 @@ struct director {
     struct repairs repairs;
     int64_t plans;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
-
-static int64_t epoch_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_REALTIME, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
 
 static void arm(struct director *director);
 
@@ -135,12 +119,12 @@ static void plan(struct director *director, struct served *served)
 {
     const struct table_service *is = table_find(&director->table, &served->key);
     struct table_service wanted;
-    int64_t now = now_ms();
+    int64_t now = hf_monotonic_ms();
 
     if (!director->known)
         return;
     director->plans++;
-    served->pool->epoch = epoch_ms() - now;
+    served->pool->epoch = hf_realtime_ms() - now;
     pool_plan(served->pool, is, now, &wanted);
     make(director, &wanted);
     make_detours(director, served->pool->service);
@@ -198,7 +182,7 @@ static void on_changed(void *context, enum table_change change, const struct tab
 
         if (is != NULL && error != ESRCH && error != ENOENT && error != EEXIST)
             is->doubted = true;
-        director->compare_at = now_ms() + 1000;
+        director->compare_at = hf_monotonic_ms() + 1000;
     }
     settle(director);
     arm(director);
@@ -216,7 +200,7 @@ static void find_repairs(struct director *director, const struct table *found)
 
         if (left != NULL && !left->doubted)
             repairs_find(&director->repairs, served->at, left, table_find(found, &served->key),
-                         epoch_ms() / 1000);
+                         hf_realtime_ms() / 1000);
     }
     for (size_t i = before; i < director->repairs.count; i++)
         if ((repair = repairs_get(&director->repairs, i)) != NULL)
@@ -232,7 +216,7 @@ static void on_read(void *context, struct table *table)
     table_clear(&director->table);
     director->table = *table;
     for (size_t i = 0; i < table->count; i++)
-        director->table.services[i].read = now_ms();
+        director->table.services[i].read = hf_monotonic_ms();
     director->known = true;
     for (size_t i = 0; i < director->count; i++)
         plan(director, &director->served[i]);
@@ -248,7 +232,7 @@ static void on_lost(void *context, const char *why)
 
     hf_warn("answers of the kernel are lost (%s): its table is read again", why);
     director->known = false;
-    director->compare_at = now_ms();
+    director->compare_at = hf_monotonic_ms();
     arm(director);
 }
 
@@ -260,7 +244,7 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
                       int weight)
 {
     struct director *director = context;
-    int64_t now = now_ms();
+    int64_t now = hf_monotonic_ms();
     size_t count;
     void *const *users;
 
@@ -332,11 +316,11 @@ static int64_t next_look(const struct director *director)
 static int32_t on_turn(int32_t fd, int32_t events, void *context)
 {
     struct director *director = context;
-    int64_t now = now_ms(), end = now + (kernel_idle(director->kernel) ? TURN_MS : 0), due = now;
+    int64_t now = hf_monotonic_ms(), end = now + (kernel_idle(director->kernel) ? TURN_MS : 0), due = now;
 
     do {
         prober_turn(director->prober, due > now ? (int)(due - now) : 0);
-        now = now_ms();
+        now = hf_monotonic_ms();
         begin_checks(director, now);
         due = checks_deadline(director->checks);
     } while (now < end && due - now <= CLOSE_MS);
@@ -487,7 +471,7 @@ static void serve(struct director *director, struct statements *statements)
 {
     struct served *old = director->served;
     size_t old_count = director->count;
-    int64_t now = now_ms();
+    int64_t now = hf_monotonic_ms();
 
     director->served = hf_calloc(statements->count, sizeof(*director->served));
     director->count = statements->count;
@@ -633,7 +617,7 @@ char *director_status(struct director *director, const char *resource)
 {
     static const char *const forwards[] = {"nat", "?", "tun", "dr"};
     struct hf_buf out = {0};
-    int64_t now = now_ms();
+    int64_t now = hf_monotonic_ms();
 
     for (size_t i = 0; i < director->count; i++) {
         const struct served *served = &director->served[i];

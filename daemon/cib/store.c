@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "lib/directory.h"
+#include "lib/file.h"
 #include "lib/xml.h"
 
 enum {
@@ -63,16 +64,14 @@ static struct hf_error *read_file(const struct cib_store *store, const char *nam
 {
     int fd = openat(store->directory_fd, name, O_RDONLY | O_CLOEXEC);
     struct hf_error *error = NULL;
-    char chunk[65536];
-    ssize_t got = 0;
+    int number;
 
     if (fd < 0)
         return failed(store, errno, "open", name);
-    while (text->length <= FILE_LIMIT && (got = read(fd, chunk, sizeof(chunk))) > 0)
-        hf_buf_add(text, chunk, (size_t)got);
-    if (got < 0)
-        error = failed(store, errno, "read", name);
-    else if (text->length > FILE_LIMIT)
+    number = hf_read_all(fd, FILE_LIMIT, text);
+    if (number != 0 && number != EFBIG)
+        error = failed(store, number, "read", name);
+    else if (number == EFBIG)
         error = hf_error_new(HF_REFUSED, "%s/%s: damaged: larger than any file of this kind",
                              store->directory, name);
     close(fd);

@@ -9,9 +9,9 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "proto/lock/copy_frame.h"
 #include "daemon/copy/keeper.h"
 #include "daemon/copy/opener.h"
@@ -42,14 +42,6 @@ struct copy {
     struct keeper_updates updates; /* to be done */
     struct hf_buf in, out;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
 
 /* --- guard.conf --- */
 
@@ -216,7 +208,7 @@ static void take_order(struct copy *copy, const char *bytes, size_t length)
 {
     if (length > 0 && bytes[0] == COPY_ORDER_OPEN)
         refresh_config(copy);
-    keeper_order(copy->keeper, now_ms(), bytes, length, &copy->updates);
+    keeper_order(copy->keeper, hf_monotonic_ms(), bytes, length, &copy->updates);
     perform(copy);
 }
 
@@ -284,7 +276,7 @@ static void serve(struct copy *copy)
         if ((polls[copy->count].revents & ~POLLOUT) != 0)
             there = take_orders(copy);
         hear_servers(copy);
-        keeper_step(copy->keeper, now_ms(), &copy->updates);
+        keeper_step(copy->keeper, hf_monotonic_ms(), &copy->updates);
         perform(copy);
         if (there && copy->out.length > 0)
             there = send_news(copy);

@@ -7,9 +7,9 @@
 #include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "proto/lock/config.h"
 #include "proto/lock/copy_frame.h"
 #include "daemon/lease/paths.h"
@@ -150,14 +150,6 @@ const char *remote_name(const struct remote *remote)
 
 /* --- connecting --- */
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
-
 static void fail_attempt(struct remote *remote, struct path *path, int number)
 {
     if (path->fd >= 0)
@@ -179,7 +171,7 @@ static void begin_attempt(struct remote *remote, struct path *path)
 static void widen_search(struct remote *remote)
 {
     if (remote->others_at != INT64_MAX &&
-        (remote->paths[remote->last_path].fd < 0 || now_ms() >= remote->others_at)) {
+        (remote->paths[remote->last_path].fd < 0 || hf_monotonic_ms() >= remote->others_at)) {
         remote->others_at = INT64_MAX;
         for (unsigned i = 0; i < remote->path_count; i++)
             if (i != remote->last_path)
@@ -193,7 +185,7 @@ void remote_connect(struct remote *remote)
 {
     remote_close(remote, "no answer");
     remote->state = REMOTE_CONNECTING;
-    remote->others_at = now_ms() + HEAD_START_MS;
+    remote->others_at = hf_monotonic_ms() + HEAD_START_MS;
     begin_attempt(remote, &remote->paths[remote->last_path]);
     widen_search(remote);
 }

@@ -38,33 +38,14 @@ struct group *agenda_take(struct guard *guard, enum agenda_list list)
     return group;
 }
 
-static void agenda_put(struct guard *guard, struct group *group, size_t place)
-{
-    guard->timers[place] = group;
-    group->timer = place;
-}
-
 void agenda_schedule(struct guard *guard, struct group *group, int64_t due)
 {
-    struct group **heap = guard->timers;
-    size_t place = group->timer;
-
-    for (; place > 0 && heap[(place - 1) / 2]->due > due; place = (place - 1) / 2)
-        agenda_put(guard, heap[(place - 1) / 2], place);
-    for (size_t child; (child = 2 * place + 1) < guard->timer_count; place = child) {
-        if (child + 1 < guard->timer_count && heap[child + 1]->due < heap[child]->due)
-            child++;
-        if (heap[child]->due >= due)
-            break;
-        agenda_put(guard, heap[child], place);
-    }
-    group->due = due;
-    agenda_put(guard, group, place);
+    hf_heap_set(&guard->timers, &group->timer, due);
 }
 
 int64_t agenda_deadline(const struct guard *guard)
 {
-    return guard->timer_count == 0 ? NEVER : guard->timers[0]->due;
+    return hf_heap_first_key(&guard->timers);
 }
 
 struct group *agenda_take_due(struct guard *guard)
@@ -73,15 +54,14 @@ struct group *agenda_take_due(struct guard *guard)
 
     if (guard->now < agenda_deadline(guard))
         return NULL;
-    group = guard->timers[0];
+    group = HF_HEAP_FIRST(&guard->timers, struct group, timer);
     agenda_schedule(guard, group, NEVER);
     return group;
 }
 
 void agenda_enter(struct guard *guard, struct group *group)
 {
-    group->due = NEVER;
-    agenda_put(guard, group, guard->timer_count++);
+    agenda_schedule(guard, group, NEVER);
 }
 
 static void agenda_unlist(struct guard *guard, struct group *group)
@@ -102,16 +82,11 @@ void agenda_postpone(struct guard *guard, struct group *group, int64_t until)
 {
     agenda_unlist(guard, group);
     group->soonest = NULL;
-    agenda_schedule(guard, group, earlier(group->due, until));
+    agenda_schedule(guard, group, earlier(group->timer.key, until));
 }
 
 void agenda_leave(struct guard *guard, struct group *group)
 {
-    struct group *last = guard->timers[--guard->timer_count];
-
-    if (last != group) {
-        agenda_put(guard, last, group->timer);
-        agenda_schedule(guard, last, last->due);
-    }
+    hf_heap_remove(&guard->timers, &group->timer);
     agenda_unlist(guard, group);
 }

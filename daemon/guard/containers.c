@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "lib/fnv.h"
 
 static int sorted_compare(const struct sorted *set, const void *item, const void *key)
 {
@@ -28,14 +29,11 @@ static size_t sorted_place(const struct sorted *set, const void *key)
     return low;
 }
 
-/* FNV-1a */
 static size_t sorted_hash(const struct sorted *set, const void *key)
 {
-    const uint8_t *bytes = key;
-    uint32_t hash = UINT32_C(2166136261);
+    uint32_t hash = set->key_size == 0 ? hf_fnv32_text(HF_FNV32_START, key)
+                                       : hf_fnv32(HF_FNV32_START, key, set->key_size);
 
-    for (size_t i = 0; set->key_size == 0 ? bytes[i] != '\0' : i < set->key_size; i++)
-        hash = (hash ^ bytes[i]) * UINT32_C(16777619);
     return hash ^ hash >> 16;
 }
 

@@ -57,7 +57,7 @@ static void memory_reserve_for(struct guard *guard, const struct vip_config *vip
     sorted_reserve(&guard->addresses, addresses);
     spares_reserve(&guard->spare_locks, locks);
     sorted_reserve(&guard->locks, locks);
-    hf_grow(&guard->timers, &guard->timer_capacity, guard->groups.count + vip_count, sizeof(*guard->timers));
+    hf_heap_reserve(&guard->timers, guard->groups.count + vip_count);
     hf_grow(&guard->members, &guard->member_capacity, families, sizeof(*guard->members));
     hf_grow(&guard->member_updates, &guard->member_update_capacity, families, sizeof(*guard->member_updates));
 }
@@ -139,7 +139,7 @@ void guard_free(struct guard *guard)
     lease_updates_free(&guard->lease_updates);
     free(guard->draft);
     free(guard->servers);
-    free(guard->timers);
+    hf_heap_free(&guard->timers);
     free(guard->requests);
     free(guard->members);
     free(guard->member_updates);

@@ -15,6 +15,7 @@
 
 #include "daemon/guard/containers.h"
 #include "daemon/guard/guard.h"
+#include "lib/heap.h"
 
 #define US INT64_C(1000) /* the time unit of daemon/vrrp/ */
 #define MS INT64_C(1000000)
@@ -124,8 +125,7 @@ struct group {
     struct group *next[AGENDA_LISTS];
     bool all_touched; /* each of its VIPs may have news */
     bool listed[AGENDA_LISTS];
-    int64_t due;
-    size_t timer;
+    struct hf_heap_entry timer;
 };
 
 struct lock {
@@ -176,8 +176,7 @@ struct guard {
     struct sorted vips, addresses, groups;
     struct vip *by_vrid[UINT8_MAX + 1];
     struct group *agenda[AGENDA_LISTS];
-    struct group **timers; /* a heap of all groups, by when they are due */
-    size_t timer_count;
+    struct hf_heap timers; /* all groups, by when they are due */
     uint64_t last_ticket;
     int64_t checked_at, check_at;
     char gate_fault[TEXT_SIZE]; /* what the last check could not repair */
@@ -213,7 +212,7 @@ struct guard {
     struct spares spare_vips, spare_annexes, spare_addresses, spare_groups, spare_locks;
     struct vrrp_router **members; /* scratch arrays for vrrp_group_step() */
     struct vrrp_update *member_updates;
-    size_t timer_capacity, request_capacity, member_capacity, member_update_capacity;
+    size_t request_capacity, member_capacity, member_update_capacity;
     size_t room; /* bytes of the updates that one event can lead to */
 };
 

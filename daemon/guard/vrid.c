@@ -1,17 +1,18 @@
 /* vrid.c - indexes VIPs by virtual router id, and chooses an id if none is configured. */
 #include "daemon/guard/private.h"
 
+#include "lib/fnv.h"
+
 enum { VRIDS = 255, VRID_STRIDE = 101 /* coprime, so a sequence visits every VRID */ };
 
 /* A VIP's sequence of VRIDs is the same on all nodes and in all releases: FNV-1a of CLUSTER/ID. */
 static uint8_t vrid_of_sequence(const char *cluster, const char *id, unsigned attempt)
 {
     const char *texts[] = {cluster, "/", id};
-    uint32_t hash = 2166136261U;
+    uint32_t hash = HF_FNV32_START;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(texts); i++)
-        for (const char *c = texts[i]; *c != '\0'; c++)
-            hash = (hash ^ (unsigned char)*c) * 16777619U;
+        hash = hf_fnv32_text(hash, texts[i]);
     return (uint8_t)(1 + (hash + attempt * VRID_STRIDE) % VRIDS);
 }
 

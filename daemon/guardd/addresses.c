@@ -7,6 +7,7 @@
 
 #include "daemon/guard/containers.h"
 #include "daemon/guardd/loop.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 
 #define MS INT64_C(1000000)
@@ -336,7 +337,7 @@ static bool slice_takes(struct addresses *addresses, struct entry *entry)
     if (!slices_are_needed(addresses) || !entry_is_gated(entry))
         return false;
     if (!addresses->backlog)
-        addresses->backlog_since = loop_now();
+        addresses->backlog_since = hf_boottime_ns();
     entry->behind = addresses->backlog = true;
     slice_soon(addresses);
     return true;
@@ -368,7 +369,7 @@ static bool slice_catch_up(struct addresses *addresses, bool coming, int64_t now
         if (!entry->behind || coming != (now < entry->state.until))
             continue;
         slice_serve(addresses, entry, now);
-        if (loop_now() >= now + SLICE_MS * MS)
+        if (hf_boottime_ns() >= now + SLICE_MS * MS)
             return false;
     }
     return true;
@@ -385,7 +386,7 @@ static int64_t slice_run(struct addresses *addresses, int64_t now)
 {
     if (addresses->backlog && (!slice_catch_up(addresses, true, now) || slice_lingers(addresses, now) ||
                                !slice_catch_up(addresses, false, now)))
-        return loop_now() + PAUSE_MS * MS;
+        return hf_boottime_ns() + PAUSE_MS * MS;
     addresses->backlog = false;
     for (size_t idle = 0; idle < addresses->entries.count; idle++) {
         struct entry *entry = addresses->entries.items[addresses->cursor++ % addresses->entries.count];
@@ -393,7 +394,7 @@ static int64_t slice_run(struct addresses *addresses, int64_t now)
         if (!entry->doubted && entry->owed == 0)
             continue;
         slice_serve(addresses, entry, now);
-        if (loop_now() >= now + SLICE_MS * MS)
+        if (hf_boottime_ns() >= now + SLICE_MS * MS)
             break;
     }
     for (size_t i = 0; i < addresses->entries.count; i++) {
@@ -401,7 +402,7 @@ static int64_t slice_run(struct addresses *addresses, int64_t now)
 
         addresses->backlog = addresses->backlog || entry->behind;
         if (entry->behind || entry->doubted || entry->owed > 0)
-            return loop_now() + LEISURE_MS * MS;
+            return hf_boottime_ns() + LEISURE_MS * MS;
     }
     return NEVER;
 }
@@ -556,7 +557,7 @@ struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_a
     bool gone = !later && entry_unassign(addresses, entry);
 
     if (later)
-        addresses->shut_at = loop_now();
+        addresses->shut_at = hf_boottime_ns();
     entry->renewed = false;
     entry->state.until = 0; /* even on failure, or addresses_check() would restore the address */
     entry_report(addresses, entry);
@@ -627,7 +628,7 @@ int64_t addresses_deadline(const struct addresses *addresses)
 void addresses_tick(struct addresses *addresses, int64_t now)
 {
     if (now >= addresses->slice_at)
-        addresses->slice_at = slice_run(addresses, loop_now());
+        addresses->slice_at = slice_run(addresses, hf_boottime_ns());
     addresses->announce_at = NEVER;
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/socket.h"
 
@@ -247,7 +248,7 @@ static void on_listener(void *context, uint32_t events)
 
 static uint64_t new_instance(void)
 {
-    return (uint64_t)loop_now() << 16 ^ (uint64_t)getpid();
+    return (uint64_t)hf_boottime_ns() << 16 ^ (uint64_t)getpid();
 }
 
 /* One guard a machine: also one that is stopped still has the claim. */

@@ -8,9 +8,9 @@
 #include <sys/epoll.h>
 #include <sys/random.h>
 #include <sys/signalfd.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/log.h"
 
 #define SECOND INT64_C(1000000000)
@@ -173,7 +173,7 @@ void guardd_block_signals(void)
 
 static uint64_t random_number(void)
 {
-    uint64_t number = (uint64_t)loop_now() ^ (uint64_t)getpid() << 32;
+    uint64_t number = (uint64_t)hf_boottime_ns() ^ (uint64_t)getpid() << 32;
 
     if (getrandom(&number, sizeof(number), 0) != (ssize_t)sizeof(number))
         number ^= (uint64_t)(uintptr_t)&number;
@@ -241,7 +241,7 @@ static void start_guard(struct guardd *guardd)
         routing_inherit(guardd->routing, &orders.vips[i],
                         orders.vips[i].address_count > 0
                             ? deadlines[count - 1]
-                            : loop_now() + guardd->config.lease_ms * (SECOND / 1000));
+                            : hf_boottime_ns() + guardd->config.lease_ms * (SECOND / 1000));
     }
     if (watchdog_left_running(guardd->watchdog))
         hf_error_free(watchdog_feed(guardd->watchdog));
@@ -321,14 +321,10 @@ static int64_t earlier(int64_t a, int64_t b)
 /* The guard ticks once a second and more often, so this needs no deadline of its own. */
 static void look_at_clock(struct guardd *guardd, int64_t now)
 {
-    struct timespec wall;
-
     if (now < guardd->clock_at)
         return;
     guardd->clock_at = now + SECOND;
-    clock_gettime(CLOCK_REALTIME, &wall);
-    guardd_step(guardd,
-                (struct guard_event){.type = GUARD_ON_CLOCK, .wall = wall.tv_sec * SECOND + wall.tv_nsec});
+    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_CLOCK, .wall = hf_realtime_ns()});
 }
 
 void guardd_run(struct guardd *guardd)
@@ -337,7 +333,7 @@ void guardd_run(struct guardd *guardd)
         int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
 
         loop_once(guardd->loop, earlier(due, guard_deadline(guardd->guard)));
-        now = loop_now();
+        now = hf_boottime_ns();
         if (now >= guard_deadline(guardd->guard))
             guardd_step(guardd, (struct guard_event){.type = GUARD_ON_TICK});
         if (now >= addresses_deadline(guardd->addresses))

@@ -7,16 +7,11 @@
 #include <unistd.h>
 
 #include "daemon/guardd/hooks_files.h"
-#include "daemon/guardd/loop.h"
 #include "lib/child.h"
+#include "lib/clock.h"
 #include "lib/socket.h"
 
 enum { RETRY_MS = 10, START_EVERY = 100 /* tries */ };
-
-static int64_t now_ms(void)
-{
-    return loop_now() / 1000000;
-}
 
 static int start_daemon(const char *guard_socket)
 {
@@ -29,7 +24,7 @@ static int start_daemon(const char *guard_socket)
 static bool is_answered(int fd, const char *request, int64_t until)
 {
     struct pollfd wait = {.fd = fd, .events = POLLIN};
-    int64_t left = until - now_ms();
+    int64_t left = until - hf_boottime_ms();
     char answer;
 
     return send(fd, request, strlen(request), MSG_NOSIGNAL) > 0 &&
@@ -40,9 +35,9 @@ static bool is_answered(int fd, const char *request, int64_t until)
 static struct hf_error *ask(const struct hooks_client *client, enum hooks_request kind)
 {
     HF_CLEANUP(hf_freep) char *request = hf_asprintf("%c%s", kind, client->id);
-    int64_t until = now_ms() + client->timeout_ms;
+    int64_t until = hf_boottime_ms() + client->timeout_ms;
 
-    for (unsigned tries = 0; now_ms() < until; tries++) {
+    for (unsigned tries = 0; hf_boottime_ms() < until; tries++) {
         int fd, number = 0;
         bool answered = false;
 
@@ -57,7 +52,7 @@ static struct hf_error *ask(const struct hooks_client *client, enum hooks_reques
             return NULL;
         if (number != 0)
             return hf_error_errno(number, "cannot start holdfast-hookd");
-        poll(NULL, 0, RETRY_MS);
+        hf_sleep_ms(RETRY_MS);
     }
     if (kind == HOOKS_STOPPED)
         return hf_error_new(HF_FAILED, "the hooks of VIP %s have not ended yet", client->id);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lib/durable.h"
+#include "lib/file.h"
 
 #define STATES_FILE HOOKS_DIRECTORY "/states"
 
@@ -28,18 +29,6 @@ static struct hf_error *write_file(const char *path, const struct hf_buf *bytes)
     mkdir(HOOKS_DIRECTORY, 0700);
     number = hf_replace_file(path, hf_buf_text(bytes), bytes->length, 0600, (gid_t)-1);
     return number == 0 ? NULL : hf_error_errno(number, "cannot write %s", path);
-}
-
-static void read_file(const char *path, struct hf_buf *bytes)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    char part[4096];
-
-    if (fd < 0)
-        return;
-    for (ssize_t length; (length = read(fd, part, sizeof(part))) > 0;)
-        hf_buf_add(bytes, part, (size_t)length);
-    close(fd);
 }
 
 struct hf_error *hooks_file_write(const char *id, char *const *words, int count)
@@ -69,7 +58,7 @@ void hooks_file_read(const char *id, struct hook_set *set)
     HF_CLEANUP(hf_freep) char *path = path_of(id);
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
 
-    read_file(path, &bytes);
+    hf_read_file(path, SIZE_MAX, &bytes);
     for (size_t at = 0; at < bytes.length; at += strlen(bytes.data + at) + 1)
         hook_set_take(set, bytes.data + at);
 }
@@ -81,5 +70,5 @@ struct hf_error *hooks_states_write(const struct hf_buf *text)
 
 void hooks_states_read(struct hf_buf *text)
 {
-    read_file(STATES_FILE, text);
+    hf_read_file(STATES_FILE, SIZE_MAX, text);
 }

@@ -15,6 +15,7 @@
 #include "daemon/guard/hooks.h"
 #include "daemon/guardd/hooks_files.h"
 #include "daemon/guardd/hooks_process.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/socket.h"
@@ -51,7 +52,7 @@ static void disconnect_guard(struct hookd *hookd)
     loop_unwatch(hookd->loop, hookd->guard);
     close(hookd->guard);
     hookd->guard = -1;
-    hooks_lose_guard(hookd->hooks, loop_now());
+    hooks_lose_guard(hookd->hooks, hf_boottime_ns());
 }
 
 static void read_guard(void *context, uint32_t events)
@@ -69,7 +70,7 @@ static void read_guard(void *context, uint32_t events)
         if (length > 0)
             error = guard_decode(bytes, (size_t)length, &frame);
         if (length > 0 && error == NULL)
-            hooks_hear(hookd->hooks, &frame, loop_now());
+            hooks_hear(hookd->hooks, &frame, hf_boottime_ns());
         else
             disconnect_guard(hookd);
     }
@@ -84,7 +85,7 @@ static void connect_guard(struct hookd *hookd)
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_encode(&hello, &bytes);
 
-    hookd->connect_at = loop_now() + RECONNECT_NS;
+    hookd->connect_at = hf_boottime_ns() + RECONNECT_NS;
     if (error == NULL)
         error = hf_socket_connect(hookd->guard_socket, SOCK_SEQPACKET | SOCK_NONBLOCK, 0, &hookd->guard);
     if (error != NULL)
@@ -133,7 +134,7 @@ static bool carry_out(struct hooks *hooks, const char *request)
     hooks_file_read(id, &set); /* for a monitor too: it restores what a damaged file of states has lost */
     hooks_configure(hooks, id, &set);
     if (request[0] == HOOKS_MONITORED)
-        hooks_monitored(hooks, id, loop_now());
+        hooks_monitored(hooks, id, hf_boottime_ns());
     return true;
 }
 
@@ -185,7 +186,7 @@ static void on_signal(void *context, uint32_t events)
 static void run_hooks(struct hookd *hookd)
 {
     for (;;) {
-        int64_t now = loop_now();
+        int64_t now = hf_boottime_ns();
         struct hook_job *job;
 
         read_guard(hookd, 0);
@@ -201,13 +202,13 @@ static void run(struct hookd *hookd)
 {
     hooks_states_read(&hookd->saved);
     hooks_restore(hookd->hooks, hf_buf_text(&hookd->saved), hooks_file_read);
-    hooks_lose_guard(hookd->hooks, loop_now());
+    hooks_lose_guard(hookd->hooks, hf_boottime_ns());
     while (!hookd->ending || hooks_are_busy(hookd->hooks, NULL)) {
         int64_t deadline = hooks_deadline(hookd->hooks);
 
         loop_once(hookd->loop,
                   hookd->guard < 0 && hookd->connect_at < deadline ? hookd->connect_at : deadline);
-        if (hookd->guard < 0 && loop_now() >= hookd->connect_at)
+        if (hookd->guard < 0 && hf_boottime_ns() >= hookd->connect_at)
             connect_guard(hookd);
         run_hooks(hookd);
         serve_callers(hookd);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lib/clock.h"
 #include "proto/lock/link.h"
 #include "proto/conf/server_paths.h"
 #include "lib/log.h"
@@ -89,7 +90,7 @@ static void links_watch(struct path *path)
 static void links_choose(struct server *server, enum paths_input input, int index)
 {
     bool was_connected = server->choice.active != PATHS_NONE;
-    struct paths_actions actions = paths_step(&server->choice, input, index, loop_now());
+    struct paths_actions actions = paths_step(&server->choice, input, index, hf_boottime_ns());
 
     for (int i = 0; i < PATHS_MAX; i++) {
         if (actions.connect_at[i] == 0 || server->paths[i].link == NULL)
@@ -162,7 +163,7 @@ static void links_step(void *context, uint32_t ready)
 {
     struct path *path = context;
 
-    link_step(path->link, loop_now(), ready);
+    link_step(path->link, hf_boottime_ns(), ready);
     links_watch(path);
     links_explain(path);
 }
@@ -171,7 +172,7 @@ static void links_step(void *context, uint32_t ready)
 
 static void links_flush(struct path *path)
 {
-    link_flush(path->link, loop_now());
+    link_flush(path->link, hf_boottime_ns());
     links_watch(path);
 }
 
@@ -183,7 +184,7 @@ void links_send(struct links *links, unsigned server, const uint8_t *bytes, size
     if (path == NULL)
         return;
     links_choose(to, PATHS_SENT, path->index);
-    link_queue(path->link, loop_now(), bytes, length);
+    link_queue(path->link, hf_boottime_ns(), bytes, length);
     if (++to->sends <= SENDS_AT_ONCE || !link_is_up(path->link))
         links_flush(path);
 }
@@ -200,7 +201,7 @@ static void links_reset(struct server *server)
     server->reconnect = false;
     if (path == NULL)
         return;
-    link_reconnect(path->link, loop_now());
+    link_reconnect(path->link, hf_boottime_ns());
     links_watch(path);
     links_choose(server, PATHS_RESET, path->index);
     links_explain(path);

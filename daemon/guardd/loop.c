@@ -24,14 +24,6 @@ struct loop {
     struct watch timer_watch;
 };
 
-int64_t loop_now(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
-
 static void on_timer(void *context, uint32_t events)
 {
     struct loop *loop = context;

@@ -27,7 +27,4 @@ void loop_unwatch(struct loop *loop, int fd);
  * the handlers of what is ready. */
 void loop_once(struct loop *loop, int64_t deadline);
 
-/* CLOCK_BOOTTIME, ns */
-int64_t loop_now(void);
-
 #endif

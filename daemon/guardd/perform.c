@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lib/clock.h"
 #include "lib/log.h"
 
 static void perform_listen(struct guardd *guardd, struct survey *survey, const char *interface,
@@ -54,10 +55,10 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
 
 static struct hf_error *perform_check(struct guardd *guardd, struct survey *survey)
 {
-    struct hf_error *error = addresses_check(guardd->addresses, loop_now());
+    struct hf_error *error = addresses_check(guardd->addresses, hf_boottime_ns());
     const struct vip_config *vip;
 
-    routing_check(guardd->routing, loop_now());
+    routing_check(guardd->routing, hf_boottime_ns());
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++)
         survey_vip(survey, vip);
     perform_listen_anew(guardd, survey);
@@ -115,11 +116,11 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
         guardd->sockets_stale = true;
         break;
     case GUARD_DO_OPEN:
-        return addresses_open(guardd->addresses, &update->gate.address, update->gate.until, loop_now());
+        return addresses_open(guardd->addresses, &update->gate.address, update->gate.until, hf_boottime_ns());
     case GUARD_DO_SHUT:
         return addresses_shut(guardd->addresses, &update->gate.address);
     case GUARD_DO_ANNOUNCE:
-        addresses_announce(guardd->addresses, &update->gate.address, update->gate.times, loop_now());
+        addresses_announce(guardd->addresses, &update->gate.address, update->gate.times, hf_boottime_ns());
         break;
     case GUARD_DO_PROBE:
         perform_probe(guardd, &update->gate.address);
@@ -131,10 +132,10 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
                             &update->advert.destination, update->advert.bytes, update->advert.length);
     case GUARD_DO_ROUTE:
         if (update->routing.add)
-            addresses_hurry_for(guardd->addresses, &update->routing.route, loop_now());
+            addresses_hurry_for(guardd->addresses, &update->routing.route, hf_boottime_ns());
         /* fall through */
     case GUARD_DO_RULE:
-        routing_change(guardd->routing, update, loop_now());
+        routing_change(guardd->routing, update, hf_boottime_ns());
         break;
     case GUARD_DO_MACVLAN:
         guardd->sockets_stale = true;
@@ -166,7 +167,7 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
 
 static void perform_step(struct guardd *guardd, struct guard_event event)
 {
-    event.now = loop_now();
+    event.now = hf_boottime_ns();
     guard_reserve(guardd->guard, &event, &guardd->updates);
     guard_step(guardd->guard, &event, &guardd->updates);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon/guardd/loop.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 
 #define MS INT64_C(1000000)
@@ -217,7 +218,7 @@ static void routing_restore_overlapping(struct routing *routing, const struct ro
         struct routing_claim *other = &routing->claims[i];
 
         if (other->until == NEVER && other->placed && claims_overlap(deleted, other))
-            claim_add(routing, other, loop_now());
+            claim_add(routing, other, hf_boottime_ns());
     }
 }
 
@@ -359,10 +360,10 @@ static void claim_check(struct routing *routing, struct routing_claim *claim, in
 
 void routing_check(struct routing *routing, int64_t now)
 {
-    int64_t end = loop_now() + CHECK_MS * MS;
+    int64_t end = hf_boottime_ns() + CHECK_MS * MS;
 
     routing_expire(routing, now);
-    for (size_t i = 0; i < routing->count && (i == 0 || loop_now() < end); i++)
+    for (size_t i = 0; i < routing->count && (i == 0 || hf_boottime_ns() < end); i++)
         claim_check(routing, &routing->claims[routing->cursor++ % routing->count], now);
 }
 

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "daemon/guard/track_state.h"
+#include "lib/clock.h"
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/tracked.h"
 #include "lib/log.h"
@@ -45,14 +45,6 @@ struct watcher {
     int64_t now, tell_ms;
     bool tells_unknown; /* entries without a result are reported, too */
 };
-
-static int64_t clock_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 static int64_t earlier(int64_t a, int64_t b)
 {
@@ -231,11 +223,11 @@ static bool turn(struct watcher *watcher, int64_t until)
             fds[1 + FDS_EACH * i + n] = (struct pollfd){.fd = own[n], .events = POLLIN};
         until = earlier(until, item->child.pid > 0 ? item->signal_ms : item->next_ms);
     }
-    left = until - clock_ms();
+    left = until - hf_monotonic_ms();
     poll(fds, 1 + FDS_EACH * watcher->count, left > 0 ? (int)left : 0);
     if (fds[0].revents != 0)
         return false;
-    watcher->now = clock_ms();
+    watcher->now = hf_monotonic_ms();
     for (size_t i = 0; i < watcher->count; i++)
         step(watcher, &watcher->items[i], fds[1 + FDS_EACH * i].revents != 0);
     return true;
@@ -272,7 +264,7 @@ static bool knows_all(const struct watcher *watcher)
 void watch_run(const struct watch_order *order, int ready)
 {
     HF_CLEANUP(hf_freep) char *script = hf_strdup(order->script);
-    struct watcher watcher = {.order = order, .now = clock_ms()};
+    struct watcher watcher = {.order = order, .now = hf_monotonic_ms()};
     int64_t ready_ms = watcher.now + order->wait_ms;
     sigset_t blocked;
 

@@ -16,6 +16,7 @@
 
 #include "daemon/node/alert/mailbox.h"
 #include "lib/child.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/secret.h"
 
@@ -58,14 +59,6 @@ struct alerter {
     struct mailbox *mailbox;
     qb_loop_timer_handle mail_timer;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 /* --- the time --- */
 
@@ -174,7 +167,7 @@ static void mail_ended(struct job *job, int status)
                                  : status == HF_REFUSED || status == HF_USAGE ? MAILBOX_REFUSED
                                                                               : MAILBOX_AGAIN;
     HF_CLEANUP(hf_freep) char *words = last_words(job);
-    bool kept = mailbox_result(job->alerter->mailbox, job->mail, result, now_ms());
+    bool kept = mailbox_result(job->alerter->mailbox, job->mail, result, hf_boottime_ms());
 
     if (result != MAILBOX_SENT)
         hf_warn("alert %s: the mail is not sent%s: %s", job->alert, kept ? " yet" : ", and given up", words);
@@ -352,7 +345,7 @@ static void run_next(struct alerter *alerter)
             continue;
         }
         if (job->mail != 0)
-            mailbox_result(alerter->mailbox, job->mail, MAILBOX_AGAIN, now_ms());
+            mailbox_result(alerter->mailbox, job->mail, MAILBOX_AGAIN, hf_boottime_ms());
         free_job(job);
     }
     if (alerter->waiting == NULL && alerter->dropped > 0) {
@@ -434,7 +427,7 @@ static void on_mail(void *data)
     char *text;
 
     alerter->mail_timer = 0;
-    while ((text = mailbox_due(alerter->mailbox, now_ms(), alerter->coordinates(alerter->context),
+    while ((text = mailbox_due(alerter->mailbox, hf_boottime_ms(), alerter->coordinates(alerter->context),
                                &number)) != NULL) {
         struct job *job = hf_calloc(1, sizeof(*job));
 
@@ -450,7 +443,7 @@ static void on_mail(void *data)
 
 static void arm_mail(struct alerter *alerter)
 {
-    int64_t deadline = mailbox_deadline(alerter->mailbox), left = deadline - now_ms();
+    int64_t deadline = mailbox_deadline(alerter->mailbox), left = deadline - hf_boottime_ms();
 
     if (alerter->mail_timer != 0)
         qb_loop_timer_del(alerter->loop, alerter->mail_timer);
@@ -469,7 +462,8 @@ static void add_to_mail(struct alerter *alerter, const struct alert_call *call)
     HF_CLEANUP(hf_freep)
     char *when = alerter_time("%F %T.%3N", now.tv_sec, (unsigned)(now.tv_nsec / 1000));
 
-    mailbox_add(alerter->mailbox, call, when, alerter->cluster == NULL ? "" : alerter->cluster, now_ms());
+    mailbox_add(alerter->mailbox, call, when, alerter->cluster == NULL ? "" : alerter->cluster,
+                hf_boottime_ms());
     arm_mail(alerter);
 }
 

@@ -8,6 +8,7 @@
 
 #include "lib/buf.h"
 #include "lib/durable.h"
+#include "lib/hex.h"
 #include "lib/log.h"
 #include "lib/random.h"
 
@@ -19,8 +20,7 @@ static char *make_key(void)
     struct hf_buf text = {0};
 
     hf_random(bytes, sizeof(bytes));
-    for (size_t i = 0; i < sizeof(bytes); i++)
-        hf_buf_printf(&text, "%02x", bytes[i]);
+    hex_append(&text, bytes, sizeof(bytes));
     hf_buf_putc(&text, '\n');
     return hf_buf_take(&text);
 }

@@ -12,6 +12,7 @@
 
 #include "daemon/cib/log.h"
 #include "lib/durable.h"
+#include "lib/file.h"
 #include "lib/xml.h"
 
 enum { KEPT = 8 };
@@ -94,17 +95,10 @@ static struct hf_error *load(const char *directory, const struct file *file, str
 {
     HF_CLEANUP(hf_freep) char *path = path_of(directory, file->number, file->seen);
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    char chunk[65536];
-    ssize_t got = 0;
+    int number = hf_read_file(path, 2 * (size_t)CIB_CONFIGURATION_LIMIT, &text);
 
-    if (fd < 0)
-        return hf_error_errno(errno, "cannot open %s", path);
-    while (text.length <= 2 * (size_t)CIB_CONFIGURATION_LIMIT && (got = read(fd, chunk, sizeof(chunk))) > 0)
-        hf_buf_add(&text, chunk, (size_t)got);
-    close(fd);
-    if (got < 0)
-        return hf_error_errno(errno, "cannot read %s", path);
+    if (number != 0)
+        return hf_error_errno(number, "cannot read %s", path);
     return cib_log_get_snapshot(NULL, hf_buf_text(&text), text.length, path, saved);
 }
 

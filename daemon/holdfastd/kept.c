@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "lib/durable.h"
+#include "lib/file.h"
 #include "lib/log.h"
 #include "lib/wire.h"
 #include "lib/worker.h"
@@ -228,31 +229,14 @@ void kept_run(struct kept *kept, const struct operation *call)
 
 /* --- reading --- */
 
-static char *read_file(const char *path, size_t *length)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    struct stat about;
-    char *bytes = NULL;
-
-    *length = 0;
-    if (fd >= 0 && fstat(fd, &about) == 0 && about.st_size > 0 && about.st_size <= KEPT_LIMIT) {
-        bytes = hf_calloc((size_t)about.st_size, 1);
-        if (read(fd, bytes, (size_t)about.st_size) == about.st_size)
-            *length = (size_t)about.st_size;
-    }
-    if (fd >= 0)
-        close(fd);
-    return bytes;
-}
-
 static void load(struct kept *kept)
 {
-    size_t length;
-    HF_CLEANUP(hf_freep) char *bytes = read_file(kept->path, &length);
-    struct hf_reader in = hf_reader(bytes, length);
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    int error = hf_read_file(kept->path, KEPT_LIMIT, &bytes);
+    struct hf_reader in = hf_reader(bytes.data, error == 0 ? bytes.length : 0);
     bool known;
 
-    if (bytes == NULL)
+    if (bytes.length == 0)
         return;
     known = hf_get_u8(&in) == KEPT_VERSION;
     while (known && in.left > 0 && !in.failed) {

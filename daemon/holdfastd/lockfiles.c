@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/hex.h"
 #include "proto/lock/command.h"
 #include "proto/lock/config.h"
 #include "proto/lock/keydir.h"
@@ -50,8 +51,7 @@ char *lockfiles_make(const char *cluster, const char *key_file, char *const *add
     if (!take_secret(key_file, secret))
         return NULL;
     hf_buf_printf(&text, "# Made by holdfastd, the same on all nodes.\ncluster %s\nkey ", cluster);
-    for (size_t i = 0; i < sizeof(secret); i++)
-        hf_buf_printf(&text, "%02x", secret[i]);
+    hex_append(&text, secret, sizeof(secret));
     explicit_bzero(secret, sizeof(secret));
     hf_buf_printf(&text,
                   "\n[guard]\n# Made by holdfastd: these are the cluster's lock servers.\ncluster = "

@@ -31,6 +31,7 @@
 #include "daemon/holdfastd/readers.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
+#include "lib/clock.h"
 #include "proto/runner/client.h"
 #include "fence/runner.h"
 #include "lib/buf.h"
@@ -83,14 +84,6 @@ struct daemon {
     int exit_status;
 };
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 /* --- events and effects --- */
 
 static void step(struct daemon *daemon, struct node_event *event);
@@ -108,7 +101,7 @@ static void on_timer(void *data)
 static void arm_timer(struct daemon *daemon)
 {
     int64_t deadline = node_deadline(daemon->node);
-    int64_t left = deadline - now_ms();
+    int64_t left = deadline - hf_boottime_ms();
 
     if (deadline == daemon->timer_at && (daemon->timer != 0 || deadline == INT64_MAX))
         return;
@@ -259,7 +252,7 @@ static void step(struct daemon *daemon, struct node_event *event)
 
     if (daemon->node == NULL)
         return;
-    event->now = now_ms();
+    event->now = hf_boottime_ms();
     event->wall = time(NULL);
     event->utc_offset = hf_utc_offset(event->wall);
 

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "daemon/runner/process.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 
 /* An agent that could not be started: its end is an event of its own, after the one that asked for it. */
@@ -29,14 +30,6 @@ struct runner_engine {
     void (*changed)(void *context);
     void *context;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 struct runner_engine *runner_engine_new(qb_loop_t *loop, const struct runner_places *places,
                                         void (*changed)(void *context), void *context)
@@ -115,7 +108,7 @@ static void signal_run(struct runner_engine *engine, uint64_t run, int number)
 
 static void step(struct runner_engine *engine, struct runner_event *event)
 {
-    event->now = now_ms();
+    event->now = hf_monotonic_ms();
     event->wall = time(NULL);
 
     struct runner_update update = runner_queue_step(engine->queue, event);
@@ -148,7 +141,7 @@ static void timer_fired(void *data)
 static void set_timer(struct runner_engine *engine)
 {
     int64_t deadline = runner_queue_deadline(engine->queue);
-    int64_t left = deadline - now_ms();
+    int64_t left = deadline - hf_monotonic_ms();
 
     if (deadline == engine->timer_at)
         return;

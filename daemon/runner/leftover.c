@@ -2,7 +2,6 @@
 #include "daemon/runner/leftover.h"
 
 #include <glob.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include "daemon/runner/agentlog.h"
 #include "daemon/runner/queue.h"
 #include "lib/alloc.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 
 enum { LOOK_MS = 20, LINE = 1024 };
@@ -89,7 +89,7 @@ static void end(int group)
     hf_notice("an agent of the runner before is still there: ending process group %d", group);
     kill(-group, SIGTERM);
     for (; left > 0 && kill(-group, 0) == 0; left -= LOOK_MS)
-        poll(NULL, 0, LOOK_MS);
+        hf_sleep_ms(LOOK_MS);
     if (left <= 0)
         kill(-group, SIGKILL);
 }

@@ -16,6 +16,7 @@
 #include "daemon/runner/reason.h"
 #include "daemon/runner/relay.h"
 #include "lib/child.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 
 struct runner_process {
@@ -197,16 +198,11 @@ static void refuse(struct operation_result *end, int error, const char *reason)
     end->output = "";
 }
 
-static uint64_t now_ms(void)
-{
-    return qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
-}
-
 /* An agent that takes long may wait for a service that it started; see held.h. */
 static void look(void *data)
 {
     struct runner_process *process = data;
-    uint64_t age = now_ms() - process->began;
+    uint64_t age = (uint64_t)hf_monotonic_ms() - process->began;
     uint64_t orphans_at = process->call.timeout_ms == 0 ? PATIENCE : process->call.timeout_ms / 2;
     uint64_t next = runner_held_next_look(age, orphans_at);
     int pipe = runner_held_release(process->child.pid, age > orphans_at);
@@ -286,7 +282,7 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
     process->loop = loop;
     process->run = run;
     process->class = class;
-    process->began = now_ms();
+    process->began = (uint64_t)hf_monotonic_ms();
     process->child = child;
     if (log != NULL)
         runner_leftover_note(log, child.pid);

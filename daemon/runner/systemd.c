@@ -11,9 +11,9 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <systemd/sd-bus.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "proto/runner/protocol.h"
 #include "lib/alloc.h"
 
@@ -162,7 +162,7 @@ static int settled_state(sd_bus *bus, const char *unit, char **state)
         if (code != 0 || (strcmp(*state, "activating") != 0 && strcmp(*state, "deactivating") != 0))
             return code;
         free(*state);
-        nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
+        hf_sleep_ms(100);
     }
 }
 

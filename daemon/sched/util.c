@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "lib/fnv.h"
+
 void *sc_grow(struct run *run, void *old, int *capacity, size_t size)
 {
     int bigger = *capacity == 0 ? 4 : *capacity * 2;
@@ -274,10 +276,7 @@ const char *sc_role_text(enum role role)
 
 static uint64_t hash_text(const char *text)
 {
-    uint64_t hash = 1469598103934665603u;
-    for (; *text != '\0'; text++)
-        hash = (hash ^ (unsigned char)*text) * 1099511628211u;
-    return hash;
+    return hf_fnv64_text(1469598103934665603u, text);
 }
 
 static struct name_slot *names_slot(const struct names *names, const char *name)

@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#include "lib/heap.h"
+
 struct item {
     enum transition_action_state state;
     int waiting; /* inputs that are not confirmed */
@@ -13,6 +15,7 @@ struct item {
     const int *dependents; /* indices of those that have this one as an input */
     int n_dependents;
     int lane; /* of an operation that is under way, from 1 on; else 0 */
+    struct hf_heap_entry turn; /* its key is the index */
 };
 
 struct indices {
@@ -24,14 +27,14 @@ struct indices {
 struct lane {
     const char *node;
     int executing;
-    struct indices ready; /* a heap of those that wait for their turn */
+    struct hf_heap ready; /* a heap of those that wait for their turn */
 };
 
 struct transition {
     const struct sched_graph *graph;
     struct item *items;
     int *dependents;      /* storage of all items[].dependents */
-    struct indices ready; /* a heap, the smallest index first */
+    struct hf_heap ready; /* a heap, the smallest index first */
     struct indices held;  /* ready, but the migration limit keeps them */
     struct lane *lanes;
     int n_lanes, node_limit;
@@ -59,33 +62,17 @@ static void push(struct indices *list, int value)
     list->at[list->n++] = value;
 }
 
-static void heap_push(struct indices *heap, int value)
+static void enqueue(struct transition *t, struct hf_heap *heap, int index)
 {
-    push(heap, value);
-    for (int i = heap->n - 1; i > 0 && heap->at[(i - 1) / 2] > heap->at[i]; i = (i - 1) / 2) {
-        int other = heap->at[i];
-        heap->at[i] = heap->at[(i - 1) / 2];
-        heap->at[(i - 1) / 2] = other;
-    }
+    hf_heap_set(heap, &t->items[index].turn, index);
 }
 
-static int heap_pop(struct indices *heap)
+static int dequeue(struct transition *t, struct hf_heap *heap)
 {
-    int top = heap->at[0], i = 0;
+    int index = (int)hf_heap_first_key(heap);
 
-    heap->at[0] = heap->at[--heap->n];
-    for (;;) {
-        int least = i;
-        for (int child = 2 * i + 1; child <= 2 * i + 2 && child < heap->n; child++)
-            if (heap->at[child] < heap->at[least])
-                least = child;
-        if (least == i)
-            return top;
-        int other = heap->at[i];
-        heap->at[i] = heap->at[least];
-        heap->at[least] = other;
-        i = least;
-    }
+    hf_heap_remove(heap, &t->items[index].turn);
+    return index;
 }
 
 static void remove_value(struct indices *list, int value)
@@ -154,10 +141,10 @@ void transition_free(struct transition *t)
         return;
     free(t->items);
     free(t->dependents);
-    free(t->ready.at);
+    hf_heap_free(&t->ready);
     free(t->held.at);
     for (int i = 0; i < t->n_lanes; i++)
-        free(t->lanes[i].ready.at);
+        hf_heap_free(&t->lanes[i].ready);
     free(t->lanes);
     free(t->executing.at);
     free(t->by_id);
@@ -210,7 +197,7 @@ static bool enter_lane(struct transition *t, int index)
         return true;
     struct lane *lane = lane_of(t, action->node_name);
     if (lane->executing >= t->node_limit && t->items[index].state == TRANSITION_WAITING) {
-        heap_push(&lane->ready, index);
+        enqueue(t, &lane->ready, index);
         return false;
     }
     lane->executing++;
@@ -226,8 +213,8 @@ static void end_execution(struct transition *t, int index)
         return;
     struct lane *lane = &t->lanes[t->items[index].lane - 1];
     lane->executing--;
-    if (lane->ready.n > 0)
-        heap_push(&t->ready, heap_pop(&lane->ready));
+    if (lane->ready.count > 0)
+        enqueue(t, &t->ready, dequeue(t, &lane->ready));
 }
 
 /* --- what happens to actions --- */
@@ -246,7 +233,7 @@ static void abort_at(struct transition *t, int priority, enum transition_then th
 static void input_confirmed(struct transition *t, int index)
 {
     if (--t->items[index].waiting == 0 && t->items[index].state == TRANSITION_WAITING)
-        heap_push(&t->ready, index);
+        enqueue(t, &t->ready, index);
 }
 
 static void confirm(struct transition *t, int index)
@@ -352,11 +339,11 @@ void transition_adopt(struct transition *t, int action, int64_t now)
 
 static void dispatch_ready(struct transition *t, int64_t now)
 {
-    while (t->ready.n > 0) {
+    while (t->ready.count > 0) {
         bool full = t->graph->batch_limit > 0 && t->executing.n >= t->graph->batch_limit;
         if (full)
             return;
-        int index = heap_pop(&t->ready);
+        int index = dequeue(t, &t->ready);
         const struct graph_action *action = &t->graph->actions[index];
         bool pseudo = action->kind == GRAPH_PSEUDO;
         if (!pseudo && action->priority < t->abort_priority)
@@ -387,14 +374,14 @@ static void start(struct transition *t)
     t->started = true;
     for (int i = 0; i < t->graph->n_actions; i++)
         if (t->items[i].waiting == 0 && t->items[i].state == TRANSITION_WAITING)
-            heap_push(&t->ready, i);
+            enqueue(t, &t->ready, i);
 }
 
 struct transition_update transition_step(struct transition *t, const struct transition_event *event)
 {
     t->n_dispatch = t->n_failed = 0;
     for (int i = 0; i < t->held.n; i++)
-        heap_push(&t->ready, t->held.at[i]);
+        enqueue(t, &t->ready, t->held.at[i]);
     t->held.n = 0;
     switch (event->type) {
     case TRANSITION_START:

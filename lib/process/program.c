@@ -6,16 +6,10 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
+#include "lib/clock.h"
+#include "lib/file.h"
 
 /* Takes what can be read now; false at the end of the stream. */
 static bool drain(int fd, struct hf_buf *into, size_t limit)
@@ -35,10 +29,10 @@ static struct hf_error *collect(const struct hf_child *child, int64_t limit_ms, 
     struct pollfd fds[] = {{.fd = child->output, .events = POLLIN},
                            {.fd = child->errors, .events = POLLIN},
                            {.fd = child->pidfd, .events = POLLIN}};
-    int64_t deadline = now_ms() + limit_ms;
+    int64_t deadline = hf_monotonic_ms() + limit_ms;
 
     while (result->output.length <= limit) {
-        int64_t left = deadline - now_ms();
+        int64_t left = deadline - hf_monotonic_ms();
 
         if (left <= 0)
             return hf_error_new(HF_REFUSED, "did not end within %d s", (int)(limit_ms / 1000));
@@ -49,12 +43,10 @@ static struct hf_error *collect(const struct hf_child *child, int64_t limit_ms, 
         if (fds[1].revents != 0 && !drain(child->errors, &result->errors, limit))
             fds[1].fd = -1;
         if (fds[2].revents != 0 && hf_child_reap(child, status)) {
-            while (drain(child->output, &result->output, limit) && errno != EAGAIN &&
-                   result->output.length <= limit)
-                continue;
+            hf_read_all(child->output, limit, &result->output);
+            hf_read_all(child->errors, limit, &result->errors);
             return NULL;
         }
-        errno = 0;
     }
     return hf_error_new(HF_REFUSED, "printed more than %zu bytes", limit);
 }

@@ -7,6 +7,7 @@
 
 #include "lib/alloc.h"
 #include "lib/buf.h"
+#include "lib/fnv.h"
 #include "lib/ini.h"
 
 enum { REACHES_MOST = 1000 };
@@ -140,12 +141,9 @@ uint32_t reaches_mark(const struct reaches *reaches)
 {
     size_t length = reaches->count * sizeof(*reaches->at);
     HF_CLEANUP(hf_freep) unsigned char *bytes = hf_memdup(reaches->at, length);
-    uint32_t hash = 2166136261U;
 
     qsort(bytes, reaches->count, sizeof(*reaches->at), by_bytes);
-    for (size_t i = 0; i < length; i++)
-        hash = (hash ^ bytes[i]) * 16777619U;
-    return MARK_BASE | (hash & MARK_BITS);
+    return MARK_BASE | (hf_fnv32(HF_FNV32_START, bytes, length) & MARK_BITS);
 }
 
 char *reaches_text(const struct reaches *reaches)

@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/socket.h"
 
 enum {
@@ -26,14 +27,6 @@ struct guard_agent {
     struct guard_address *addresses;
     size_t address_count;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 /* Forgets what was said, too. */
 static void disconnect(struct guard_agent *agent)
@@ -61,7 +54,7 @@ static struct hf_error *receive(struct guard_agent *agent, int64_t until, struct
 {
     uint8_t bytes[GUARD_FRAME_MAX + 1];
     struct pollfd wait = {.fd = agent->fd, .events = POLLIN};
-    int64_t left = until - now_ms();
+    int64_t left = until - hf_monotonic_ms();
     ssize_t length;
     int ready;
 
@@ -142,7 +135,7 @@ struct hf_error *guard_agent_open(const char *socket, const char *id, int timeou
     const char *path = socket == NULL ? GUARD_SOCKET : socket;
     const struct timespec pause = {.tv_nsec = RETRY_MS * 1000000L};
     struct guard_agent *agent = hf_calloc(1, sizeof(*agent));
-    int64_t until = now_ms() + timeout_ms;
+    int64_t until = hf_monotonic_ms() + timeout_ms;
     struct hf_error *error = NULL;
 
     agent->fd = -1;
@@ -155,7 +148,7 @@ struct hf_error *guard_agent_open(const char *socket, const char *id, int timeou
             break;
         hf_error_free(error);
         error = agent->fd >= 0 ? greet(agent, id, until) : no_guard(path);
-        if (error == NULL || now_ms() >= until)
+        if (error == NULL || hf_monotonic_ms() >= until)
             break;
         disconnect(agent);
         nanosleep(&pause, NULL);
@@ -172,7 +165,7 @@ struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard
                                    char **refusal)
 {
     struct guard_frame sent = *order, frame = {0};
-    int64_t until = now_ms() + timeout_ms;
+    int64_t until = hf_monotonic_ms() + timeout_ms;
     struct hf_error *error;
 
     *refusal = NULL;

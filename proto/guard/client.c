@@ -7,9 +7,9 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/socket.h"
 
@@ -62,14 +62,6 @@ struct guard_client {
     struct ownership *owned;
     size_t owned_count;
 };
-
-static int64_t boottime(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
 
 /* --- what the guard said --- */
 
@@ -203,7 +195,7 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data);
 /* One timer for the lease that ends first; it looks again if that was extended meanwhile. */
 static void arm_lapse(struct guard_client *client)
 {
-    int64_t now = boottime(), first = INT64_MAX;
+    int64_t now = hf_boottime_ns(), first = INT64_MAX;
 
     for (size_t i = 0; i < client->owned_count; i++)
         if (client->owned[i].until < first)
@@ -226,7 +218,7 @@ static struct ownership *find_owned(struct ownership *list, size_t count, const 
 /* What is owned now, into owned (as long as both lists). restarted: another guard than before speaks. */
 static size_t collect_owned(const struct guard_client *client, bool restarted, struct ownership *owned)
 {
-    int64_t now = boottime();
+    int64_t now = hf_boottime_ns();
     size_t count = 0;
 
     for (size_t i = 0; i < client->status.lock_count; i++) {
@@ -304,7 +296,7 @@ static void extend_owned(struct guard_client *client, const struct guard_frame *
             continue;
         }
         if (client->hooks->extended != NULL)
-            client->hooks->extended(client->context, owned->lock, owned->until - boottime());
+            client->hooks->extended(client->context, owned->lock, owned->until - hf_boottime_ns());
         owned->until = frame->times.items[i].until;
     }
     if (missing)
@@ -315,7 +307,7 @@ static void extend_owned(struct guard_client *client, const struct guard_frame *
  * the renewals may be behind them.  Not if the guard has said that a lock is lost. */
 static bool is_behind(const struct guard_client *client)
 {
-    int64_t now = boottime();
+    int64_t now = hf_boottime_ns();
     bool behind = false;
 
     for (size_t i = 0; i < client->owned_count; i++)
@@ -717,7 +709,7 @@ struct guard_client *guard_client_new(qb_loop_t *loop, const struct guard_client
     client->socket_path = hf_strdup(settings->socket == NULL ? GUARD_SOCKET : settings->socket);
     client->observer = settings->observer;
     client->fd = -1;
-    client->serial = (uint32_t)(boottime() / 1000000); /* more than an earlier life of this daemon got to */
+    client->serial = (uint32_t)(hf_boottime_ns() / 1000000); /* more than an earlier life of this daemon got to */
     client->retry_ms = RETRY_MIN_MS;
     client->retry_set = qb_loop_timer_add(loop, QB_LOOP_MED, 0, client, try_now, &client->retry) == 0;
     return client;
@@ -851,7 +843,7 @@ bool guard_client_owns(const struct guard_client *client, const char *lock, uint
 {
     const struct ownership *owned = find_owned(client->owned, client->owned_count, lock);
 
-    if (owned == NULL || boottime() >= owned->until)
+    if (owned == NULL || hf_boottime_ns() >= owned->until)
         return false;
     if (token != NULL)
         *token = owned->token;

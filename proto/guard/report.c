@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/writer.h"
 
 #define MS INT64_C(1000000)
@@ -358,11 +359,9 @@ static void write_status(struct hf_writer *writer, const struct guard_status *st
 char *guard_report(const struct guard_status *status, bool json)
 {
     struct hf_writer *writer = hf_writer_new(json ? HF_WRITER_JSON : HF_WRITER_TEXT);
-    struct timespec time;
     char *text;
 
-    clock_gettime(CLOCK_BOOTTIME, &time);
-    write_status(writer, status, (int64_t)time.tv_sec * 1000000000 + time.tv_nsec);
+    write_status(writer, status, hf_boottime_ns());
     text = hf_writer_finish(writer);
     hf_writer_free(writer);
     return text;

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/fnv.h"
+
 static_assert(sizeof(struct vip_address) == 17, "a frame has `more' as memory has it");
 
 /* --- what is acceptable --- */
@@ -30,10 +32,8 @@ bool guard_interface_ok(const char *name)
 
 uint32_t vip_id_hash(const char *id)
 {
-    uint32_t hash = 2166136261U;
+    uint32_t hash = hf_fnv32_text(HF_FNV32_START, id);
 
-    for (; *id != '\0'; id++)
-        hash = (hash ^ (unsigned char)*id) * 16777619U;
     return hash == 0 ? 1 : hash;
 }
 

@@ -10,6 +10,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
+#include "lib/file.h"
 #include "proto/lock/key.h"
 #include "lib/buf.h"
 #include "lib/socket.h"
@@ -80,16 +82,15 @@ static void await_start(const char *socket_path)
         close(fd);
         if (!absent)
             return;
-        usleep(POLL_MS * 1000);
+        hf_sleep_ms(POLL_MS);
     }
 }
 
 /* Asks the lock server; *answer is what follows the line `ok'. */
 static struct hf_error *ask(const char *path, const char *request, struct hf_buf *answer)
 {
-    char block[65536], *end;
-    ssize_t got;
-    int fd;
+    char *end;
+    int fd, number;
     struct hf_error *error = open_socket(path != NULL ? path : usual_socket, &fd);
 
     if (error != NULL)
@@ -98,10 +99,9 @@ static struct hf_error *ask(const char *path, const char *request, struct hf_buf
         close(fd);
         return hf_error_errno(errno, "cannot ask the lock server");
     }
-    while ((got = read(fd, block, sizeof(block))) > 0)
-        hf_buf_add(answer, block, (size_t)got);
+    number = hf_read_all(fd, SIZE_MAX, answer);
     close(fd);
-    if (got < 0)
+    if (number != 0)
         return hf_error_new(HF_TIMED_OUT, "the lock server did not answer within %d s", ANSWER_SECONDS);
     if (strncmp(hf_buf_text(answer), "error ", 6) == 0) {
         end = strchr(answer->data, '\n');

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/fnv.h"
 #include "lib/wire.h"
 
 enum { COUNT_AT = FRAME_HEADER }; /* where REQUEST and REPLY keep the number of items */
@@ -73,11 +74,7 @@ bool frame_name_ok(const char *name)
 
 uint64_t frame_hash(const char *name)
 {
-    uint64_t value = UINT64_C(14695981039346656037);
-
-    for (; *name != '\0'; name++)
-        value = (value ^ (uint8_t)*name) * UINT64_C(1099511628211);
-    return value;
+    return hf_fnv64_text(HF_FNV64_START, name);
 }
 
 /* SplitMix64. */

@@ -11,31 +11,10 @@
 
 #include "lib/buf.h"
 #include "lib/hash.h"
+#include "lib/hex.h"
 #include "lib/text.h"
 
 enum { FILE_MAX = 4096 };
-
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    c = (char)tolower((unsigned char)c);
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
-static bool hex_read(const char *text, uint8_t secret[LOCK_KEY_BYTES])
-{
-    if (strlen(text) != 2 * LOCK_KEY_BYTES)
-        return false;
-    for (size_t i = 0; i < LOCK_KEY_BYTES; i++) {
-        int high = hex_digit(text[2 * i]), low = hex_digit(text[2 * i + 1]);
-
-        if (high < 0 || low < 0)
-            return false;
-        secret[i] = (uint8_t)(high << 4 | low);
-    }
-    return true;
-}
 
 /* The id: the beginning of a hash that is used for nothing else. */
 static void name_key(struct lock_key *key)
@@ -83,7 +62,7 @@ static struct hf_error *read_line(struct lock_keys *keys, char *line, const char
         return hf_error_new(HF_REFUSED, "%s:%d: expected `cluster' or `key', found `%s'", path, number, word);
     if (keys->count == LOCK_KEYS_MAX)
         return hf_error_new(HF_REFUSED, "%s:%d: more than %d keys", path, number, LOCK_KEYS_MAX);
-    if (!hex_read(value, keys->keys[keys->count].secret))
+    if (strlen(value) != 2 * LOCK_KEY_BYTES || !hex_get(value, keys->keys[keys->count].secret, LOCK_KEY_BYTES))
         return hf_error_new(HF_REFUSED, "%s:%d: expected a key of %d hexadecimal digits", path, number,
                             2 * LOCK_KEY_BYTES);
     name_key(&keys->keys[keys->count++]);
@@ -149,8 +128,7 @@ void lock_keys_format(const struct lock_keys *keys, struct hf_buf *text)
         hf_buf_printf(text, "identity %s\n", keys->identity);
     for (unsigned i = 0; i < keys->count; i++) {
         hf_buf_puts(text, "key ");
-        for (size_t k = 0; k < LOCK_KEY_BYTES; k++)
-            hf_buf_printf(text, "%02x", keys->keys[i].secret[k]);
+        hex_append(text, keys->keys[i].secret, LOCK_KEY_BYTES);
         hf_buf_putc(text, '\n');
     }
 }

@@ -12,7 +12,7 @@ core=(libvrrp.a liblease.a liblock.a liblocktable.a libguardproto.a libsched.a l
     'librunner.a queue.o capture.o agent.o' 'librunnerproto.a protocol.o')
 [ "${HOLDFAST_WITH_WEB:-1}" = 0 ] || core+=(libweb.a 'libconf.a web_conf.o web_settings.o')
 # What lib/ has that touches the outside.
-impure_lib='(child|log|control_client|control_name|control_server|print|random)\.o'
+impure_lib='(child|clock|file|log|control_client|control_name|control_server|print|random)\.o'
 
 # Functions of the C library that compute and nothing else.
 allowed='^(str[a-z_]+|mem[a-z]+|__(str|mem|v?sn?printf|v?asprintf)[a-z]*_chk|v?snprintf|v?asprintf|sscanf|__isoc(99|23)_(sscanf|strto[a-z]+)|free|qsort|bsearch'

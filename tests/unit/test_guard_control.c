@@ -13,6 +13,7 @@
 #include <cmocka.h>
 
 #include "daemon/guardd/control.h"
+#include "lib/clock.h"
 
 struct world {
     char dir[32], path[64];
@@ -69,7 +70,7 @@ static void close_world(struct world *w)
 
 static void turn(struct world *w)
 {
-    loop_once(w->loop, loop_now() + 1000000000);
+    loop_once(w->loop, hf_boottime_ns() + 1000000000);
 }
 
 static int connect_hearing(struct world *w, enum guard_client_kind kind, uint64_t hears)

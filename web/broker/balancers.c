@@ -5,16 +5,17 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemon/cib/query.h"
+#include "lib/clock.h"
 #include "proto/checkd/client.h"
 #include "lib/buf.h"
 #include "lib/control.h"
 #include "lib/socket.h"
 #include "lib/xml.h"
 #include "web/broker/run.h"
-#include "web/clock.h"
 #include "web/core/services.h"
 #include "proto/conf/web_settings.h"
 
@@ -217,16 +218,16 @@ void balancers_follow(enum source source, bool (*tell)(const json_t *news))
             json_decref(last);
             last = json_incref(news);
         }
-        if (changed || web_now_ms() - told_at >= SLOW_MS) {
+        if (changed || hf_monotonic_ms() - told_at >= SLOW_MS) {
             if (!tell(changed ? news : as_before))
                 return;
-            told_at = web_now_ms();
+            told_at = hf_monotonic_ms();
         }
         pause = pause < sources[source].pause_ms     ? sources[source].pause_ms
                 : pause > sources[source].longest_ms ? sources[source].longest_ms
                                                      : pause;
         if (json_array_size(json_object_get(last, "services")) == 0 && pause < SLOW_MS / 2)
             pause = SLOW_MS / 2; /* there is no such checker here */
-        poll(NULL, 0, pause);
+        hf_sleep_ms(pause);
     }
 }

@@ -5,6 +5,7 @@
 #include <ldns/ldns.h>
 #include <string.h>
 
+#include "lib/hex.h"
 #include "proto/conf/web_conf.h"
 
 enum {
@@ -58,8 +59,9 @@ static void dns_add_endpoint(struct answer *answer, const json_t *endpoint, bool
         dns_add_address(answer, LDNS_SECTION_ANSWER, answer->name, &address);
     if (answer->type != LDNS_RR_TYPE_SRV)
         return;
-    for (size_t i = IN6_IS_ADDR_V4MAPPED(&address) ? 12 : 0; i < sizeof(address); i++)
-        hf_buf_printf(&target, "%02x", address.s6_addr[i]);
+    size_t skipped = IN6_IS_ADDR_V4MAPPED(&address) ? 12 : 0;
+
+    hex_append(&target, address.s6_addr + skipped, sizeof(address) - skipped);
     hf_buf_printf(&target, ".addr.%s.", answer->zone->domain);
     dns_add(answer, LDNS_SECTION_ANSWER, "%s IN SRV 0 %lld %lld %s", answer->name,
             js_number(endpoint, "weight"), js_number(endpoint, "port"), hf_buf_text(&target));

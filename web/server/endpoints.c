@@ -4,8 +4,8 @@
 #include <qb/qbmap.h>
 #include <string.h>
 
+#include "lib/clock.h"
 #include "lib/ini.h"
-#include "web/clock.h"
 #include "proto/conf/web_settings.h"
 #include "web/server/job.h"
 
@@ -155,7 +155,7 @@ void endpoints_serve(struct endpoints *endpoints, struct request *request, const
         request_share(request, MHD_HTTP_NOT_MODIFIED, topic->response);
     } else {
         hf_grow(&topic->waiters, &topic->capacity, topic->count + 1, sizeof(*topic->waiters));
-        topic->waiters[topic->count++] = (struct waiter){request, web_now_ms() + seconds * 1000LL};
+        topic->waiters[topic->count++] = (struct waiter){request, hf_monotonic_ms() + seconds * 1000LL};
     }
 }
 
@@ -167,7 +167,7 @@ static void feed_hear(void *context, json_t *line, bool last)
 
     if (last)
         feed->job = NULL;
-    else if (directory_hear(feed->endpoints->directory, feed->source, line, web_now_ms()))
+    else if (directory_hear(feed->endpoints->directory, feed->source, line, hf_monotonic_ms()))
         endpoints_publish(feed->endpoints);
 }
 

@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 
-#include "web/clock.h"
+#include "lib/clock.h"
 
 #ifndef MHD_HTTP_CONTENT_TOO_LARGE
 #define MHD_HTTP_CONTENT_TOO_LARGE MHD_HTTP_PAYLOAD_TOO_LARGE /* before libmicrohttpd 0.9.74 */
@@ -73,7 +73,7 @@ static void connection_unlink(struct connection *connection)
 static void connection_expect(struct connection *connection)
 {
     connection_unlink(connection);
-    connection->since = web_now_ms();
+    connection->since = hf_monotonic_ms();
     qb_list_add_tail(&connection->link, &connection->http->expected);
 }
 

@@ -5,8 +5,8 @@
 #include <arpa/inet.h>
 #include <string.h>
 
+#include "lib/clock.h"
 #include "lib/ini.h"
-#include "web/clock.h"
 #include "web/core/dialogs.h"
 #include "proto/conf/web_settings.h"
 #include "web/server/job.h"
@@ -366,7 +366,7 @@ static void route_login(struct site *site, struct request *request, const char *
     inet_ntop(four ? AF_INET : AF_INET6, &request->from.s6_addr[four ? 12 : 0], from, sizeof(from));
     if (!is_post(request))
         show_login(site, request, MHD_HTTP_OK, "");
-    else if (!admission_may_log_in(&site->logins, &request->from, web_now_ms()))
+    else if (!admission_may_log_in(&site->logins, &request->from, hf_monotonic_ms()))
         show_login(site, request, MHD_HTTP_TOO_MANY_REQUESTS,
                    "Too many attempts from your address; try again in a minute.");
     else

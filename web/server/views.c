@@ -4,7 +4,7 @@
 #include <qb/qblist.h>
 #include <string.h>
 
-#include "web/clock.h"
+#include "lib/clock.h"
 #include "web/core/page.h"
 #include "web/server/job.h"
 
@@ -156,7 +156,7 @@ static void part_hear(void *context, json_t *line, bool last)
 {
     struct part *part = context;
     struct view *view = part->view;
-    int64_t now = web_now_ms();
+    int64_t now = hf_monotonic_ms();
     struct page page;
     bool changed;
 
@@ -227,7 +227,7 @@ bool views_join(struct views *views, struct request *request, const char *sessio
         request_stream(request, viewer_free, viewer);
     if (view->parts[STATUS].job == NULL)
         view->parts[STATUS].outdated = true; /* the user may just have changed something */
-    view_fetch(view, web_now_ms());
+    view_fetch(view, hf_monotonic_ms());
     return true;
 }
 

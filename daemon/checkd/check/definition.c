@@ -14,6 +14,7 @@
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/ini.h"
+#include "lib/quote.h"
 #include "lib/xml.h"
 
 enum { INTERVAL_MS = 2000, TIMEOUT_MS = 1000, RETRY_MS = 500 };
@@ -587,13 +588,8 @@ char *check_statuses(const struct check *check)
 /* Appends a word, quoted and escaped. */
 static void put_word(struct hf_buf *text, const char *word)
 {
-    hf_buf_puts(text, " \"");
-    for (; *word != '\0'; word++) {
-        if (*word == '"' || *word == '\\')
-            hf_buf_putc(text, '\\');
-        hf_buf_putc(text, *word);
-    }
-    hf_buf_putc(text, '"');
+    hf_buf_putc(text, ' ');
+    hf_buf_quoted(text, word);
 }
 
 static void put_endpoint(struct hf_buf *text, const char *word, const struct endpoint *endpoint)

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "daemon/checkd/check/protocol.h"
+#include "lib/hex.h"
 
 enum { HEAD_MOST = 64 * 1024, STATUS_LINE_MOST = 512, CHUNK_MOST_BITS = 50 };
 
@@ -220,8 +221,7 @@ static void end_body(struct dialogue *dialogue)
 
     if (check->digest != NULL) {
         EVP_DigestFinal_ex(dialogue->http.digest, digest, &length);
-        for (unsigned i = 0; i < length; i++)
-            snprintf(text + 2 * i, 3, "%02x", digest[i]);
+        hex_put(text, digest, length);
         if (strcasecmp(text, check->digest) != 0) {
             dialogue_bad(dialogue, "the digest of the answer is %s, expected %s", text, check->digest);
             return;
@@ -244,11 +244,6 @@ static void add_body(struct dialogue *dialogue, const char *bytes, size_t length
         dialogue_judge(dialogue, dialogue->http.body, false);
 }
 
-static int hexadecimal(char c)
-{
-    return isdigit((unsigned char)c) ? c - '0' : isxdigit((unsigned char)c) ? (c | 0x20) - 'a' + 10 : -1;
-}
-
 static void begin_chunk(struct dialogue *dialogue)
 {
     dialogue->step = STEP_CHUNK;
@@ -259,7 +254,7 @@ static void begin_chunk(struct dialogue *dialogue)
 /* Processes one byte of chunk framing. */
 static void frame_byte(struct dialogue *dialogue, char c)
 {
-    int digit = hexadecimal(c);
+    int digit = hex_digit(c);
     bool wrong = false;
 
     if (dialogue->step == STEP_CHUNK_END) {

@@ -8,6 +8,7 @@
 
 #include "daemon/checkd/check/database.h"
 #include "daemon/checkd/check/scram.h"
+#include "lib/hex.h"
 
 enum step { STEP_TLS, STEP_LOGIN, STEP_CHALLENGE, STEP_SIGNATURE, STEP_VERDICT, STEP_SESSION, STEP_QUERY };
 
@@ -81,8 +82,7 @@ static void md5_text(const char *text, const void *more, size_t length, char res
     hf_buf_puts(&all, text);
     hf_buf_add(&all, more, length);
     EVP_Digest(all.data, all.length, digest, NULL, EVP_md5(), NULL);
-    for (size_t i = 0; i < MD5_BYTES; i++)
-        snprintf(result + 2 * i, 3, "%02x", digest[i]);
+    hex_put(result, digest, MD5_BYTES);
 }
 
 static void send_md5(struct dialogue *dialogue, const struct hf_reader *salt)

@@ -21,6 +21,7 @@
 #include "daemon/checkd/check/script.h"
 #include "daemon/checkd/check/socket.h"
 #include "lib/alloc.h"
+#include "lib/clock.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
 
@@ -143,7 +144,7 @@ static void on_sandbox(void *context, void *owner, enum probe_outcome outcome, c
 static void hand_over(struct prober *prober, struct probe *probe)
 {
     const struct check *check = probe->job->check;
-    int64_t left = probe->began + check->timeout_ms - probe_now_ms();
+    int64_t left = probe->began + check->timeout_ms - hf_monotonic_ms();
     struct conversation_request request = {.timeout_ms = check->timeout_ms,
                                            .left_ms = left > 0 ? (uint32_t)left : 0,
                                            .is_raw = probe->wire.is_raw,
@@ -199,7 +200,7 @@ static void begin_connection(struct prober *prober, struct probe *probe)
 
     if (error == NULL && needs_sandbox(probe->job)) {
         error = sandbox_start(prober->sandbox); /* before connections can use up the descriptors */
-        probe->began = probe_now_ms();
+        probe->began = hf_monotonic_ms();
     }
     if (error != NULL) {
         tell_impossible(prober, probe, error);

@@ -22,14 +22,6 @@ enum probe_outcome {
 typedef void probe_result(void *context, struct check_job *job, enum probe_outcome outcome,
                           const char *reason, int weight);
 
-static inline int64_t probe_now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
-
 struct prober *prober_new(probe_result *result, void *context);
 /* Cancels all probes.  Accepts NULL. */
 void prober_free(struct prober *prober);

@@ -5,6 +5,7 @@
 
 #include "daemon/checkd/check/probe.h"
 #include "lib/alloc.h"
+#include "lib/clock.h"
 
 enum { WAIT_MS = 1000 };
 
@@ -42,7 +43,7 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
     size_t count;
     void *const *users = check_users(job, &count);
 
-    checks_result(trials->checks, job, reason, weight, probe_now_ms());
+    checks_result(trials->checks, job, reason, weight, hf_monotonic_ms());
     for (size_t i = 0; i < count; i++) {
         struct trial *trial = users[i];
 
@@ -67,7 +68,7 @@ static void on_drop(void *context, struct check_job *job)
 
 static void begin(struct trials *trials, const struct service *service)
 {
-    int64_t now = probe_now_ms();
+    int64_t now = hf_monotonic_ms();
 
     trials->count = trials->waiting = service->count;
     trials->at = hf_calloc(service->count, sizeof(*trials->at));
@@ -90,10 +91,10 @@ static void ask(struct trials *trials, struct prober *prober)
     struct check_job *job;
 
     while (trials->waiting > 0) {
-        int64_t now = probe_now_ms(), wait = checks_deadline(trials->checks) - now;
+        int64_t now = hf_monotonic_ms(), wait = checks_deadline(trials->checks) - now;
 
         prober_turn(prober, wait < 0 ? 0 : wait < WAIT_MS ? (int)wait : WAIT_MS);
-        for (now = probe_now_ms(); (job = checks_next(trials->checks, now)) != NULL;) {
+        for (now = hf_monotonic_ms(); (job = checks_next(trials->checks, now)) != NULL;) {
             if (job->probe != NULL)
                 probe_expire(prober, job);
             else

@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/socket.h"
 #include "lib/wire.h"
 
@@ -173,7 +174,7 @@ struct hf_error *sandbox_ask(struct sandbox *sandbox, void *owner, struct conver
     hf_grow(&sandbox->slots, &sandbox->capacity, (size_t)id + 1, sizeof(*sandbox->slots));
     sandbox->first_free = id < sandbox->count ? sandbox->slots[id].next_free : ++sandbox->count;
     sandbox->slots[id] =
-        (struct slot){.owner = owner, .hung_at = probe_now_ms() + request->left_ms + HUNG_MS};
+        (struct slot){.owner = owner, .hung_at = hf_monotonic_ms() + request->left_ms + HUNG_MS};
     return NULL;
 }
 
@@ -227,7 +228,7 @@ static bool sandbox_read(struct sandbox *sandbox)
 
 static bool sandbox_is_hung(struct sandbox *sandbox)
 {
-    int64_t now = probe_now_ms();
+    int64_t now = hf_monotonic_ms();
     uint64_t ticks;
 
     if (read(sandbox->timer, &ticks, sizeof(ticks)) <= 0)

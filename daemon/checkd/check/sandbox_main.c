@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "daemon/checkd/check/sandbox.h"
+#include "lib/clock.h"
+#include "lib/fnv.h"
 #include "lib/privilege.h"
 #include "lib/wire.h"
 
@@ -50,11 +52,8 @@ static struct hf_error *server_find(struct server *server, const char *text, str
 {
     struct hf_error *error = NULL;
     struct cached_check *entry;
-    size_t hash = 0;
 
-    for (const char *c = text; *c != '\0'; c++)
-        hash = hash * 31 + (unsigned char)*c;
-    entry = &server->cache[hash % CACHED];
+    entry = &server->cache[hf_fnv32_text(HF_FNV32_START, text) % CACHED];
     if (entry->text == NULL || strcmp(entry->text, text) != 0) {
         check_release(HF_STEAL(entry->check));
         free(entry->text);
@@ -112,7 +111,7 @@ static bool server_read(struct server *server)
 static bool server_turn(struct server *server)
 {
     struct epoll_event events[AT_ONCE];
-    int64_t now = probe_now_ms();
+    int64_t now = hf_monotonic_ms();
     int count = AT_ONCE, wait_ms = conversations_wait_ms(server->conversations, now);
 
     for (int round = 0; round < ROUNDS_MAX && count == AT_ONCE; round++) {

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "lib/fnv.h"
+#include "lib/hex.h"
 
 enum { KEY_TEXT = 2 * (sizeof(uint32_t) + sizeof(uint32_t) + sizeof(struct endpoint)) + 1 };
 
@@ -25,8 +27,7 @@ struct checks {
     unsigned way_number;
     struct check *last; /* caches the last lookup, since the servers of a service share a check */
     struct check_way *last_way;
-    struct check_job **heap; /* ordered by due time, earliest first */
-    size_t count, capacity;
+    struct hf_heap heap; /* of jobs, by due time */
 };
 
 struct checks *checks_new(void (*drop)(void *context, struct check_job *job), void *context)
@@ -45,90 +46,19 @@ void checks_free(struct checks *checks)
     check_release(checks->last);
     qb_map_destroy(checks->by_key);
     qb_map_destroy(checks->ways);
-    free(checks->heap);
+    hf_heap_free(&checks->heap);
     free(checks);
-}
-
-/* --- the heap --- */
-
-static void put_at(struct checks *checks, size_t place, struct check_job *job)
-{
-    checks->heap[place] = job;
-    job->its_place = place;
-}
-
-static void heap_settle(struct checks *checks, struct check_job *job)
-{
-    size_t at = job->its_place;
-
-    while (at > 0 && checks->heap[(at - 1) / 2]->its_due > job->its_due) {
-        put_at(checks, at, checks->heap[(at - 1) / 2]);
-        at = (at - 1) / 2;
-    }
-    for (;;) {
-        size_t child = 2 * at + 1;
-
-        if (child + 1 < checks->count && checks->heap[child + 1]->its_due < checks->heap[child]->its_due)
-            child++;
-        if (child >= checks->count || checks->heap[child]->its_due >= job->its_due)
-            break;
-        put_at(checks, at, checks->heap[child]);
-        at = child;
-    }
-    put_at(checks, at, job);
-}
-
-static void heap_add(struct checks *checks, struct check_job *job)
-{
-    hf_grow(&checks->heap, &checks->capacity, checks->count + 1, sizeof(struct check_job *));
-    put_at(checks, checks->count++, job);
-    heap_settle(checks, job);
-}
-
-static void heap_remove(struct checks *checks, struct check_job *job)
-{
-    struct check_job *last = checks->heap[--checks->count];
-
-    if (last == job)
-        return;
-    put_at(checks, job->its_place, last);
-    heap_settle(checks, last);
-}
-
-static void set_due(struct checks *checks, struct check_job *job, int64_t due)
-{
-    job->its_due = due;
-    heap_settle(checks, job);
 }
 
 /* --- jobs and their users --- */
 
-static uint32_t hash_of(const void *bytes, size_t length)
-{
-    uint32_t hash = 2166136261U;
-
-    for (const uint8_t *byte = bytes; length > 0; byte++, length--)
-        hash = (hash ^ *byte) * 16777619U;
-    return hash;
-}
-
-static char *put_hex(char *to, const void *bytes, size_t length)
-{
-    for (const uint8_t *byte = bytes; length > 0; byte++, length--) {
-        *to++ = "0123456789abcdef"[*byte >> 4];
-        *to++ = "0123456789abcdef"[*byte & 15];
-    }
-    *to = '\0';
-    return to;
-}
-
 /* Builds the key that identifies a job.  Avoids printf, because a reload builds a key for every server. */
 static void key_of(const struct check_way *way, const struct endpoint *at, uint32_t mark, char key[KEY_TEXT])
 {
-    key = put_hex(key, &way->number, sizeof(way->number));
-    key = put_hex(key, &mark, sizeof(mark));
-    key = put_hex(key, &at->port, sizeof(at->port));
-    put_hex(key, at->address, at->family == AF_INET ? 4 : sizeof(at->address));
+    key = hex_put(key, &way->number, sizeof(way->number));
+    key = hex_put(key, &mark, sizeof(mark));
+    key = hex_put(key, &at->port, sizeof(at->port));
+    hex_put(key, at->address, at->family == AF_INET ? 4 : sizeof(at->address));
 }
 
 static struct check_way *find_way(struct checks *checks, struct check *check)
@@ -144,7 +74,7 @@ static struct check_way *find_way(struct checks *checks, struct check *check)
         way = hf_calloc(1, sizeof(*way));
         *way = (struct check_way){.check = check_hold(check),
                                   .text = text,
-                                  .hash = hash_of(text, strlen(text)),
+                                  .hash = hf_fnv32(HF_FNV32_START, text, strlen(text)),
                                   .number = ++checks->way_number};
         qb_map_put(checks->ways, way->text, way);
     } else {
@@ -175,7 +105,7 @@ static struct check_job *new_job(struct checks *checks, struct check_way *way, c
 {
     struct check_job *job = hf_calloc(1, sizeof(*job));
     const struct check *check = way->check;
-    uint32_t hash = way->hash ^ hash_of(at, sizeof(*at));
+    uint32_t hash = way->hash ^ hf_fnv32(HF_FNV32_START, at, sizeof(*at));
 
     *job = (struct check_job){.check = way->check,
                               .at = *at,
@@ -190,10 +120,9 @@ static struct check_job *new_job(struct checks *checks, struct check_way *way, c
     job->verdict = check->kind == CHECK_NONE ? VERDICT_GOOD : VERDICT_NONE;
     /* The first check runs at once, because clients are waiting.  Later checks run at a fixed offset in the
      * interval, which is the same after every restart. */
-    job->its_due = check->kind == CHECK_NONE ? INT64_MAX : now;
     job->its_planned = now + hash % check->interval_ms - check->interval_ms;
     qb_map_put(checks->by_key, job->its_key, job);
-    heap_add(checks, job);
+    hf_heap_set(&checks->heap, &job->its_due, check->kind == CHECK_NONE ? INT64_MAX : now);
     return job;
 }
 
@@ -242,7 +171,7 @@ void checks_release(struct checks *checks, struct check_job *job, void *user)
         return;
     if (job->probe != NULL)
         checks->drop(checks->context, job);
-    heap_remove(checks, job);
+    hf_heap_remove(&checks->heap, &job->its_due);
     qb_map_rm(checks->by_key, job->its_key);
     leave_way(checks, job->its_way);
     free(job->reason);
@@ -261,19 +190,20 @@ void *const *check_users(const struct check_job *job, size_t *count)
 
 struct check_job *checks_next(struct checks *checks, int64_t now)
 {
-    struct check_job *job = checks->count == 0 ? NULL : checks->heap[0];
+    struct check_job *job =
+        checks->heap.count == 0 ? NULL : HF_HEAP_FIRST(&checks->heap, struct check_job, its_due);
 
-    if (job == NULL || job->its_due > now)
+    if (job == NULL || job->its_due.key > now)
         return NULL;
     if (job->probe == NULL)
         job->its_begin = now;
-    set_due(checks, job, job->probe != NULL ? INT64_MAX : now + job->check->timeout_ms);
+    hf_heap_set(&checks->heap, &job->its_due, job->probe != NULL ? INT64_MAX : now + job->check->timeout_ms);
     return job;
 }
 
 int64_t checks_deadline(const struct checks *checks)
 {
-    return checks->count == 0 ? INT64_MAX : checks->heap[0]->its_due;
+    return hf_heap_first_key(&checks->heap);
 }
 
 /* Returns the next scheduled time, skipping times that have already passed. */
@@ -293,7 +223,7 @@ void checks_postpone(struct checks *checks, struct check_job *job, const char *r
         free(job->reason);
         job->reason = hf_asprintf("it cannot be checked from here: %s", reason);
     }
-    set_due(checks, job, next_regular(job, now));
+    hf_heap_set(&checks->heap, &job->its_due, next_regular(job, now));
 }
 
 static bool judge(struct check_job *job, enum verdict verdict, int64_t now)
@@ -310,7 +240,7 @@ static bool hear(struct checks *checks, struct check_job *job, const char *text,
 {
     struct agent_state before = job->said;
 
-    set_due(checks, job, next_regular(job, now));
+    hf_heap_set(&checks->heap, &job->its_due, next_regular(job, now));
     free(job->reason);
     job->reason = hf_strdup(text);
     judge(job, spoke && agent_hear(&job->said, text) ? VERDICT_GOOD : VERDICT_BAD, now);
@@ -325,7 +255,7 @@ static bool succeed(struct checks *checks, struct check_job *job, int weight, in
     job->weight = weight;
     job->its_failures = job->its_falls = 0;
     job->its_successes++;
-    set_due(checks, job, next_regular(job, now));
+    hf_heap_set(&checks->heap, &job->its_due, next_regular(job, now));
     if (job->verdict == VERDICT_BAD && job->its_successes < job->check->rise)
         return false;
     free(HF_STEAL(job->reason));
@@ -344,10 +274,10 @@ bool checks_result(struct checks *checks, struct check_job *job, const char *rea
     job->reason = hf_strdup(reason);
     job->its_successes = 0;
     if (job->verdict != VERDICT_BAD && ++job->its_failures <= job->check->retries) {
-        set_due(checks, job, now + job->check->retry_ms);
+        hf_heap_set(&checks->heap, &job->its_due, now + job->check->retry_ms);
         return false;
     }
     job->its_failures = 0;
-    set_due(checks, job, next_regular(job, now));
+    hf_heap_set(&checks->heap, &job->its_due, next_regular(job, now));
     return ++job->its_falls >= job->check->fall && judge(job, VERDICT_BAD, now);
 }

@@ -12,6 +12,7 @@
 #include "daemon/checkd/check/agent.h"
 #include "daemon/checkd/check/definition.h"
 #include "daemon/checkd/check/via_service.h"
+#include "lib/heap.h"
 
 enum verdict { VERDICT_NONE, VERDICT_GOOD, VERDICT_BAD };
 
@@ -33,9 +34,9 @@ struct check_job {
 
     struct check_way *its_way;
     char *its_key;
-    int64_t its_due, its_planned, its_begin;
+    int64_t its_planned, its_begin;
     uint32_t its_failures, its_successes, its_falls;
-    size_t its_place; /* in the heap */
+    struct hf_heap_entry its_due;
     void **its_users;
     size_t its_user_count, its_user_capacity;
 };

@@ -13,6 +13,7 @@
 
 #include "daemon/checkd/check/protocol.h"
 #include "daemon/checkd/check/socket.h"
+#include "lib/clock.h"
 #include "lib/random.h"
 
 enum { READ_AT_ONCE = 16 * 1024, UNREAD_MAX = 64 * 1024, EXPIRE_PAUSE_MS = 5 };
@@ -233,7 +234,7 @@ void conversation_begin(struct conversations *all, const struct conversation_req
     if (check->tls)
         error = secure_connect(all->secure, check, fds, &request->at, talk->wire.fd, &talk->ssl);
     /* The time that the request has waited for this process does not count against the server. */
-    talk->deadline = probe_now_ms() + request->left_ms;
+    talk->deadline = hf_monotonic_ms() + request->left_ms;
     if (talk->deadline < all->expire_at)
         all->expire_at = talk->deadline;
     if (error != NULL)

@@ -3,13 +3,11 @@
 
 #include <string.h>
 
+#include "lib/fnv.h"
+
 static uint32_t hash(uint32_t before, const struct endpoint *at)
 {
-    const uint8_t *bytes = (const uint8_t *)at;
-
-    for (size_t i = 0; i < sizeof(*at); i++)
-        before = (before ^ bytes[i]) * 16777619U;
-    return before;
+    return hf_fnv32(before, at, sizeof(*at));
 }
 
 struct detour detour_of(const struct service *service, const struct real_server *server)
@@ -21,7 +19,7 @@ struct detour detour_of(const struct service *service, const struct real_server 
     detour.to = service->reaches.at[0].first;
     detour.server = server->at;
     detour.mark =
-        DETOUR_MARK_FIRST | (hash(hash(2166136261U ^ service->key.protocol, &detour.to), &server->at) &
+        DETOUR_MARK_FIRST | (hash(hash(HF_FNV32_START ^ service->key.protocol, &detour.to), &server->at) &
                              (DETOUR_MARK_LAST - DETOUR_MARK_FIRST));
     return detour;
 }

@@ -5,21 +5,19 @@
 #include <fcntl.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "daemon/checkd/kernel/nft_rules.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
-#include "lib/child.h"
+#include "lib/clock.h"
 #include "lib/distribution.h"
 #include "lib/log.h"
+#include "lib/process/program.h"
 
 enum {
     NFT_MS = 3000,
@@ -38,65 +36,30 @@ struct firewall {
     qb_loop_timer_handle timer;
 };
 
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
-
 /* --- nft --- */
-
-static void read_rest(int fd, struct hf_buf *out)
-{
-    char bytes[4096];
-    ssize_t got;
-
-    while ((got = read(fd, bytes, sizeof(bytes))) > 0)
-        hf_buf_add(out, bytes, (size_t)got);
-}
 
 /* Runs nft, which blocks for a few milliseconds.  input may be NULL.  out receives the output. */
 static struct hf_error *run_nft(char *const *argv, const char *input, struct hf_buf *out)
 {
     struct hf_child_spec spec = {.path = "/usr/sbin/nft", .argv = argv, .input = input};
-    HF_CLEANUP(hf_buf_free) struct hf_buf errors = {0};
-    int64_t end = now_ms() + NFT_MS;
-    struct hf_child child;
-    int status = 0, error = hf_child_start(&spec, &child);
-    bool ended = false;
+    HF_CLEANUP(program_result_free) struct program_result result = {0};
+    struct hf_error *error;
+    const char *errors;
 
-    if (error != 0) {
+    if (access(spec.path, X_OK) != 0) {
+        int number = errno;
         HF_CLEANUP(hf_freep) char *hint = hf_install_hint("nftables");
 
         return hf_error_new(
             HF_REFUSED, "groups of addresses or ports, and fullnat, need nftables: cannot run %s: %s (%s)",
-            spec.path, strerror(error), hint);
+            spec.path, strerror(number), hint);
     }
-    while (!ended && now_ms() < end) {
-        struct pollfd fds[] = {
-            {child.output, POLLIN, 0}, {child.errors, POLLIN, 0}, {child.pidfd, POLLIN, 0}};
-
-        poll(fds, HF_ARRAY_LENGTH(fds), (int)(end - now_ms()));
-        read_rest(child.output, out);
-        read_rest(child.errors, &errors);
-        ended = hf_child_reap(&child, &status);
-    }
-    if (!ended) {
-        hf_child_signal(&child, SIGKILL);
-        waitpid(child.pid, &status, 0);
-    }
-    read_rest(child.output, out);
-    read_rest(child.errors, &errors);
-    close(child.output);
-    close(child.errors);
-    close(child.pidfd);
-    if (ended && WIFEXITED(status) && WEXITSTATUS(status) == 0)
-        return NULL;
-    if (errors.length > 0)
-        errors.data[strcspn(errors.data, "\n")] = '\0';
-    return hf_error_new(HF_REFUSED, "nft: %s", ended ? hf_buf_text(&errors) : "it did not end");
+    error = program_run(&spec, NFT_MS, SIZE_MAX, &result);
+    hf_buf_puts(out, hf_buf_text(&result.output));
+    errors = hf_buf_text(&result.errors);
+    if (error == NULL && result.code != 0)
+        error = hf_error_new(HF_REFUSED, "%.*s", (int)strcspn(errors, "\n"), errors);
+    return hf_error_wrap(error, "nft");
 }
 
 static char *show(void)
@@ -129,7 +92,7 @@ static void look(void *context)
     struct hf_error *error;
 
     firewall->timer = 0;
-    firewall->looked_at = now_ms();
+    firewall->looked_at = hf_monotonic_ms();
     now = show();
     if (firewall->left == NULL || strcmp(now, firewall->left) == 0)
         return;
@@ -146,7 +109,7 @@ static int32_t on_news(int32_t fd, int32_t events, void *context)
 {
     struct firewall *firewall = context;
     char bytes[8192];
-    int64_t now = now_ms(), at = firewall->looked_at + REST_MS;
+    int64_t now = hf_monotonic_ms(), at = firewall->looked_at + REST_MS;
 
     while (recv(fd, bytes, sizeof(bytes), MSG_DONTWAIT) >= 0 || errno == ENOBUFS)
         ;

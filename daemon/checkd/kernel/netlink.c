@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "lib/alloc.h"
+#include "lib/clock.h"
 
 enum {
     MESSAGE_MOST = 64 * 1024,
@@ -28,14 +29,6 @@ struct kernel {
     qb_loop_timer_handle timer;
     char bytes[MESSAGE_MOST] __attribute__((aligned(NLMSG_ALIGNTO)));
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
 
 /* --- the socket --- */
 
@@ -87,7 +80,7 @@ static void on_time(void *context);
 
 static void arm(struct kernel *kernel)
 {
-    int64_t now = now_ms(), due = exchange_deadline(kernel->exchange);
+    int64_t now = hf_monotonic_ms(), due = exchange_deadline(kernel->exchange);
 
     qb_loop_timer_del(kernel->loop, kernel->timer);
     kernel->timer = 0;
@@ -120,7 +113,7 @@ static void send_queued(void *context)
 
     kernel->sends = false;
     if (kernel->socket != NULL)
-        exchange_send(kernel->exchange, now_ms(), &out);
+        exchange_send(kernel->exchange, hf_monotonic_ms(), &out);
     part = (struct iovec){out.data, out.length};
     if (out.length > 0)
         sent = sendmsg(nl_socket_get_fd(kernel->socket), &header, 0);

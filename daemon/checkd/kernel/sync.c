@@ -19,6 +19,8 @@
 #include "daemon/checkd/kernel/sync_bootstrap.h"
 #include "daemon/checkd/kernel/netlink_blocking.h"
 #include "lib/alloc.h"
+#include "lib/clock.h"
+#include "lib/fnv.h"
 #include "lib/log.h"
 
 #define GROUP 0xe0000051U /* 224.0.0.81, the multicast group of the kernel's sync daemons */
@@ -72,14 +74,6 @@ struct sync {
     bool nowhere; /* no interface has the network of a service */
     bool addresses_known, was_ready;
 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-}
 
 static void arm(struct sync *sync);
 
@@ -235,7 +229,7 @@ static void follow(struct sync *sync)
         return;
     }
     if (sync->now.state == 0)
-        learner_begin(&sync->learner, false, now_ms());
+        learner_begin(&sync->learner, false, hf_monotonic_ms());
     set_kernel(sync, wanted.state);
     /* Start the new role before stopping the old one.  If the interface changed, restart both daemons. */
     for (uint32_t role = IP_VS_STATE_MASTER; role <= IP_VS_STATE_BACKUP; role <<= 1) {
@@ -253,7 +247,7 @@ static void follow(struct sync *sync)
     if (wanted.state != 0)
         memcpy(sync->now.interface, wanted.interface, INTERFACE_TEXT);
     if (sync->now.state != wanted.state) {
-        sync->again_at = now_ms() + AGAIN_MS;
+        sync->again_at = hf_monotonic_ms() + AGAIN_MS;
         return;
     }
     sync->refusals = 0;
@@ -297,7 +291,7 @@ static int32_t on_note(int32_t fd, int32_t events, void *context)
         return 0;
     if (note.kind == NOTE_ASK && (sync->now.state & IP_VS_STATE_MASTER) != 0)
         begin_reading(sync, READ_TO_TELL);
-    learner_hear(&sync->learner, &note, now_ms());
+    learner_hear(&sync->learner, &note, hf_monotonic_ms());
     arm(sync);
     return 0;
 }
@@ -373,7 +367,7 @@ static void end_reading(struct sync *sync)
         hf_notice("another director was told of %u connections", sync->connections);
         return;
     }
-    learner_counted(&sync->learner, sync->connections, now_ms());
+    learner_counted(&sync->learner, sync->connections, hf_monotonic_ms());
     if (sync->learner.knows)
         hf_notice("this director knows the %u connections of the others", sync->connections);
 }
@@ -381,9 +375,9 @@ static void end_reading(struct sync *sync)
 /* The list may have a million lines: it is read in pieces. */
 static void read_on(struct sync *sync)
 {
-    int64_t end = now_ms() + READ_MS;
+    int64_t end = hf_monotonic_ms() + READ_MS;
 
-    while (now_ms() < end) {
+    while (hf_monotonic_ms() < end) {
         ssize_t got = read(sync->list, sync->bytes + sync->have, sizeof(sync->bytes) - 1 - sync->have);
         char *line = sync->bytes, *next;
 
@@ -421,7 +415,7 @@ static void begin_reading(struct sync *sync, enum reading reading)
 static void on_time(void *context)
 {
     struct sync *sync = context;
-    int64_t now = now_ms();
+    int64_t now = hf_monotonic_ms();
     bool knew = sync->learner.knows;
     struct learner_update update = {0};
 
@@ -456,7 +450,8 @@ bool sync_is_ready(const struct sync *sync)
 static void arm(struct sync *sync)
 {
     bool is_ready = sync_is_ready(sync);
-    int64_t now = now_ms(), due = sync->now.state == 0 ? INT64_MAX : learner_deadline(&sync->learner);
+    int64_t now = hf_monotonic_ms(),
+            due = sync->now.state == 0 ? INT64_MAX : learner_deadline(&sync->learner);
 
     if ((sync->now.state & IP_VS_STATE_MASTER) != 0 && sync->here_at < due)
         due = sync->here_at;
@@ -538,13 +533,13 @@ static void take_service(struct sync *sync, const struct service *service)
 static uint32_t id_of(const struct reaches *reached)
 {
     const struct endpoint *least = NULL;
-    uint32_t hash = 2166136261U;
+    uint32_t hash = HF_FNV32_START;
 
     for (size_t i = 0; i < reached->count; i++)
         if (least == NULL || memcmp(&reached->at[i].first, least, sizeof(*least)) < 0)
             least = &reached->at[i].first;
-    for (size_t i = 0; least != NULL && i < sizeof(least->address); i++)
-        hash = (hash ^ least->address[i]) * 16777619U;
+    if (least != NULL)
+        hash = hf_fnv32(hash, least->address, sizeof(least->address));
     return hash % 255 + 1;
 }
 
@@ -571,7 +566,7 @@ static void find_daemons(struct sync *sync)
         sync->now = found;
         open_notes(sync, found.interface);
     }
-    learner_begin(&sync->learner, found.state != 0, now_ms());
+    learner_begin(&sync->learner, found.state != 0, hf_monotonic_ms());
 }
 
 void sync_serve(struct sync *sync, const struct service *const *services, size_t count)
@@ -638,8 +633,8 @@ struct hf_error *sync_new(qb_loop_t *loop, struct settings *settings, const stru
                           .again_at = INT64_MAX,
                           .notes = -1};
     if (getrandom(&sync->self, sizeof(sync->self), 0) != sizeof(sync->self))
-        sync->self = (uint64_t)now_ms();
-    learner_begin(&sync->learner, false, now_ms());
+        sync->self = (uint64_t)hf_monotonic_ms();
+    learner_begin(&sync->learner, false, hf_monotonic_ms());
     error = addresses_new(loop, on_addresses, sync, &sync->addresses);
     if (error != NULL)
         free(HF_STEAL(sync));

@@ -12,6 +12,7 @@
 #include "daemon/sched/sched.h"
 #include "daemon/sched/history.h"
 #include "lib/balancer.h"
+#include "lib/fnv.h"
 
 enum { REMEMBERED = 4096 };
 
@@ -44,9 +45,7 @@ struct alerts {
 
 static uint64_t hash_add(uint64_t hash, const char *text)
 {
-    for (const char *c = text == NULL ? "\1" : text; *c != '\0'; c++)
-        hash = (hash ^ (unsigned char)*c) * UINT64_C(1099511628211);
-    return (hash ^ 0xff) * UINT64_C(1099511628211);
+    return hf_fnv64_text(hf_fnv64_text(hash, text == NULL ? "\1" : text), "\xff");
 }
 
 static uint64_t hash_of(const char *const *words, size_t count)
