@@ -2,6 +2,8 @@
  *
  * Reading is answered from this node's copy of the CIB; a change goes through the replica, which answers
  * when every member has it; `settle` is a question to the coordinator. */
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "daemon/node/private.h"
 #include "lib/secret.h"
 
@@ -217,54 +219,20 @@ static struct hf_error *find_node(struct node *node, const xmlNode *request, uin
 
 static void set_forever(struct node *node, uint64_t client, uint32_t id, const char *name, const char *value)
 {
-    struct hf_buf change = {0};
     char number[12];
     const xmlNode *element = cib_document_find(cib_replica_document(node->replica), node_id_text(id, number));
-    const xmlNode *set = hf_xml_child(element, "instance_attributes");
     HF_CLEANUP(hf_freep) char *set_id = hf_asprintf("nodes-%s", number);
-    HF_CLEANUP(hf_freep) char *pair_id = hf_asprintf("%s-%s", hf_xml_get_or(set, "id", set_id), name);
-    const xmlNode *pair = NULL;
+    const struct cib_pair_place place = {
+        .owner = element, .owner_id = number, .kind = CIB_ATTRIBUTES, .new_set = set_id, .name = name};
+    HF_CLEANUP(hf_freep) char *change = cib_pair_change(&place, value, "attribute");
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
+    struct hf_error *error =
+        change == NULL ? NULL : hf_xml_parse(change, strlen(change), "change", &document);
 
-    HF_XML_EACH (candidate, set, "nvpair")
-        if (strcmp(hf_xml_get_or(candidate, "name", ""), name) == 0)
-            pair = candidate;
-    hf_buf_puts(&change, "<change origin=\"attribute\">");
-    if (value == NULL && pair != NULL) {
-        hf_buf_puts(&change, "<delete id=\"");
-        hf_buf_xml(&change, hf_xml_get_or(pair, "id", ""));
-        hf_buf_puts(&change, "\"/>");
-    } else if (value != NULL && pair != NULL) {
-        hf_buf_puts(&change, "<set id=\"");
-        hf_buf_xml(&change, hf_xml_get_or(pair, "id", ""));
-        hf_buf_puts(&change, "\"><attr name=\"value\" value=\"");
-        hf_buf_xml(&change, value);
-        hf_buf_puts(&change, "\"/></set>");
-    } else if (value != NULL) {
-        hf_buf_printf(&change, "<create into=\"%s\">",
-                      set == NULL ? number : hf_xml_get_or(set, "id", set_id));
-        if (set == NULL)
-            hf_buf_printf(&change, "<instance_attributes id=\"%s\">", set_id);
-        hf_buf_puts(&change, "<nvpair id=\"");
-        hf_buf_xml(&change, pair_id);
-        hf_buf_puts(&change, "\" name=\"");
-        hf_buf_xml(&change, name);
-        hf_buf_puts(&change, "\" value=\"");
-        hf_buf_xml(&change, value);
-        hf_buf_printf(&change, "\"/>%s</create>", set == NULL ? "</instance_attributes>" : "");
-    }
-    hf_buf_puts(&change, "</change>");
-    if (value == NULL && pair == NULL) {
-        node_reply(node, client, NULL, NULL, NULL);
-    } else {
-        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
-        struct hf_error *error = hf_xml_parse(hf_buf_text(&change), change.length, "change", &document);
-
-        if (error != NULL)
-            node_reply(node, client, error, NULL, NULL);
-        else
-            client_change(node, client, xmlDocGetRootElement(document), hf_buf_text(&change), change.length);
-    }
-    hf_buf_free(&change);
+    if (change == NULL || error != NULL)
+        node_reply(node, client, error, NULL, NULL);
+    else
+        client_change(node, client, xmlDocGetRootElement(document), change, strlen(change));
 }
 
 /* Has the update made, if the client may; it is freed. */

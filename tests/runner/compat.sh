@@ -147,6 +147,18 @@ check "cleanup" crm_resource -C -r ip -N n1
 equal "is the daemon's" '<cleanup resource="ip" node="n1"/>' "$(tail -1 "$dir/log")"
 equal "what is not done here" 64 "$(code crm_resource --force-start -r ip)"
 
+story "crm_resource reads the value that the scheduler uses"
+cat >"$dir/sets.xml" <<'EOS'
+<cib validate-with="none"><configuration><crm_config/><nodes/><resources>
+<primitive id="a" class="ocf" provider="heartbeat" type="Dummy">
+<instance_attributes id="low" score="1"><nvpair id="l" name="state" value="low"/></instance_attributes>
+<instance_attributes id="high" score="2"><nvpair id="h" name="state" value="high"/></instance_attributes></primitive>
+<primitive id="b" class="ocf" provider="heartbeat" type="Dummy"><instance_attributes id-ref="low"/></primitive>
+</resources><constraints/></configuration><status/></cib>
+EOS
+equal "the highest score" high "$(CIB_file=$dir/sets.xml crm_resource -r a -g state)"
+equal "an id-ref" low "$(CIB_file=$dir/sets.xml crm_resource -r b -g state)"
+
 story "stonith_admin"
 check "--reboot" stonith_admin --reboot=n2 --tag controld
 equal "is the cluster's to do" '<fence node="n2" action="reboot" timeout="120000"/>' "$(tail -1 "$dir/log")"

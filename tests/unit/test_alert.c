@@ -91,6 +91,27 @@ static void each_recipient_is_told_with_its_own_settings(void **state)
     free_calls(&calls);
 }
 
+static void settings_follow_scores_and_references(void **state)
+{
+    static const char text[] =
+        "<configuration><alerts><alert id='a' path='/a'>"
+        "<meta_attributes score='1'><nvpair name='timeout' value='1s'/></meta_attributes>"
+        "<meta_attributes score='2'><nvpair name='timeout' value='2s'/></meta_attributes>"
+        "<instance_attributes id='i'><nvpair name='debug' value='true'/></instance_attributes></alert>"
+        "<alert id='b' path='/b'><instance_attributes id-ref='i'/></alert></alerts></configuration>";
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
+    struct calls calls = {0};
+    struct alert_reader reader = {.take = take, .context = &calls};
+
+    assert_null(hf_xml_parse(text, strlen(text), "test", &document));
+    reader.alerts = hf_xml_child(xmlDocGetRootElement(document), "alerts");
+    alert_calls(&reader, &failed, true);
+    assert_int_equal(calls.count, 2);
+    assert_int_equal(calls.call[0]->timeout_ms, 2000);
+    equal(calls.call[1], "debug", "true");
+    free_calls(&calls);
+}
+
 static void an_agent_is_told_what_pacemaker_tells(void **state)
 {
     struct calls calls = {0};
@@ -297,6 +318,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_recipient_is_told_with_its_own_settings),
+        cmocka_unit_test(settings_follow_scores_and_references),
         cmocka_unit_test(an_agent_is_told_what_pacemaker_tells),
         cmocka_unit_test(a_selection_holds),
         cmocka_unit_test(a_burst_is_one_mail),

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 
@@ -109,24 +110,13 @@ bool alert_wanted(const xmlNode *alerts, enum alert_kind kind, const char *name)
 
 /* --- settings --- */
 
-static bool counts(const struct alert_reader *reader, const xmlNode *set)
-{
-    return hf_xml_child(set, "rule") == NULL ||
-           (reader->applies != NULL && reader->applies(reader->context, set));
-}
-
-/* The first set that has the attribute wins, as everywhere in the CIB. */
 static const char *meta(const struct alert_reader *reader, const xmlNode *element, const char *name,
                         const char *missing)
 {
-    HF_XML_EACH (set, element, "meta_attributes") {
-        if (!counts(reader, set))
-            continue;
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                return hf_xml_get_or(pair, "value", missing);
-    }
-    return missing;
+    const struct cib_rules rules = {reader->applies, reader->context};
+    const char *value = cib_value(element, CIB_META, name, &rules);
+
+    return value != NULL ? value : missing;
 }
 
 /* A recipient's own setting, else its alert's. */
@@ -235,19 +225,15 @@ static void put_event(struct alert_call *call, const struct alert_event *event)
     }
 }
 
-/* The first set that has a name wins within an element. */
 static void put_settings(const struct alert_reader *reader, struct alert_call *call, const xmlNode *element)
 {
-    for (const xmlNode *set = element == NULL ? NULL : element->last; set != NULL; set = set->prev) {
-        if (!hf_xml_is(set, "instance_attributes") || !counts(reader, set))
-            continue;
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *name = hf_xml_get_or(pair, "name", "");
+    const struct cib_rules rules = {reader->applies, reader->context};
+    HF_CLEANUP(cib_values_free) struct cib_values values = {0};
 
-            if (*name != '\0' && strchr(name, '=') == NULL)
-                put(call, name, hf_xml_get(pair, "value"));
-        }
-    }
+    cib_values_add(&values, element, CIB_PARAMETERS, &rules);
+    for (size_t i = 0; i < values.count; i++)
+        if (*values.at[i].name != '\0' && strchr(values.at[i].name, '=') == NULL)
+            put(call, values.at[i].name, values.at[i].value);
 }
 
 /* --- calls --- */

@@ -6,6 +6,7 @@
  *
  * An update may repeat old information, because a joining daemon publishes its whole status.  A hash table
  * remembers the reported events.  At worst, a collision causes a duplicate alert. */
+#include "daemon/cib/query.h"
 #include "daemon/node/alert/alert.h"
 #include "daemon/node/alert/alert_watch.h"
 #include "daemon/node/local/local.h"
@@ -291,11 +292,10 @@ static struct lasting *find_lasting(struct alerts *alerts, const char *node_id, 
     return NULL;
 }
 
-static void note_lasting(struct node *node, const xmlNode *element, const xmlNode *pair)
+static void note_lasting(struct node *node, const xmlNode *element, const char *name, const char *value)
 {
     struct alerts *alerts = node->alerts;
-    const char *id = hf_xml_get_or(element, "id", ""), *name = hf_xml_get_or(pair, "name", ""),
-               *value = hf_xml_get_or(pair, "value", "");
+    const char *id = hf_xml_get_or(element, "id", "");
     struct lasting *known = find_lasting(alerts, id, name);
 
     if (known != NULL && strcmp(known->value, value) == 0) {
@@ -328,9 +328,8 @@ static void look_at_configuration(struct node *node)
     for (size_t i = 0; i < alerts->n_lasting; i++)
         alerts->lasting[i].still_there = false;
     HF_XML_EACH (element, nodes, "node")
-        HF_XML_EACH (set, element, "instance_attributes")
-            HF_XML_EACH (pair, set, "nvpair")
-                note_lasting(node, element, pair);
+        CIB_EACH_PAIR (pair, element, CIB_ATTRIBUTES)
+            note_lasting(node, element, pair.name, pair.value);
     for (size_t i = alerts->n_lasting; i-- > 0;) {
         struct lasting gone = alerts->lasting[i];
 

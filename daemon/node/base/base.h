@@ -105,8 +105,6 @@ const xmlNode *node_cib(const struct node *node);
 /* A cluster option's value; borrowed. */
 const char *node_property(const struct node *node, const char *name, const char *missing);
 bool node_fencing_enabled(const struct node *node);
-/* The nvpair with this name in the element's <instance_attributes>, or NULL. */
-const xmlNode *node_nvpair(const xmlNode *attributes, const char *name);
 /* Submits an event to the replica, and passes the resulting updates to node->on_update. */
 void node_replica_step(struct node *node, struct cib_event *event);
 /* Sends a status update to the group, and empties update.  Client 0 gets no answer. */

@@ -1,6 +1,8 @@
 /* cib_access.c - reads this node's replica of the CIB, and submits events to it. */
 #include "daemon/node/base/base.h"
 
+#include "daemon/cib/query.h"
+
 /* An event for the replica that came up while its updates were carried out. */
 struct pending_event {
     struct pending_event *next;
@@ -17,13 +19,9 @@ const char *node_property(const struct node *node, const char *name, const char 
 {
     const xmlNode *options =
         hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "crm_config");
+    const char *value = cib_any_value(options, CIB_PROPERTIES, name);
 
-    HF_XML_EACH (set, options, "cluster_property_set") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                return hf_xml_get_or(pair, "value", missing);
-    }
-    return missing;
+    return value != NULL ? value : missing;
 }
 
 bool node_fencing_enabled(const struct node *node)
@@ -33,16 +31,6 @@ bool node_fencing_enabled(const struct node *node)
     hf_parse_bool(node_property(node, "stonith-enabled", NULL), &enabled);
     hf_parse_bool(node_property(node, "fencing-enabled", NULL), &enabled);
     return enabled;
-}
-
-const xmlNode *node_nvpair(const xmlNode *attributes, const char *name)
-{
-    HF_XML_EACH (set, attributes, "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                return pair;
-    }
-    return NULL;
 }
 
 static void replica_step_now(struct node *node, struct cib_event *event)

@@ -4,6 +4,7 @@
  * even when this node is gone.  Members of older versions replicate it unchanged. */
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/node/base/base.h"
 
 struct trouble {
@@ -101,8 +102,7 @@ void troubles_publish(struct node *node)
 
     for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next) {
         HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s", trouble->name);
-        const xmlNode *pair = node_nvpair(hf_xml_child(state, "transient_attributes"), name);
-        const char *had = hf_xml_get(pair, "value");
+        const char *had = cib_transient(state, name);
 
         if (trouble->text == NULL ? had != NULL : had == NULL || strcmp(had, trouble->text) != 0)
             cib_status_set_attribute(&update, id, name, trouble->text);

@@ -1,6 +1,8 @@
 /* dispatch.c - sends each action of a transition to the node or module that performs it. */
 #include "daemon/node/coordinator/private.h"
 
+#include "daemon/cib/query.h"
+
 enum {
     FENCE_RETRY_MS = 2000,
     FENCE_ATTEMPTS = 10, /* stonith-max-attempts */
@@ -36,17 +38,15 @@ static void clear_failcount(struct node *node, const struct graph_action *action
     struct hf_buf update = {0}, entry = {0};
     size_t length = strlen(action->op.resource);
 
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *name = hf_xml_get_or(pair, "name", "");
-            size_t prefix = strncmp(name, "fail-count-", 11) == 0     ? 11
-                            : strncmp(name, "last-failure-", 13) == 0 ? 13
-                                                                      : 0;
+    CIB_EACH_TRANSIENT (pair, state, "") {
+        const char *name = pair.name;
+        size_t prefix = strncmp(name, "fail-count-", 11) == 0     ? 11
+                        : strncmp(name, "last-failure-", 13) == 0 ? 13
+                                                                  : 0;
 
-            if (prefix > 0 && strncmp(name + prefix, action->op.resource, length) == 0 &&
-                name[prefix + length] == '#')
-                cib_status_set_attribute(&update, action->node_id, name, NULL);
-        }
+        if (prefix > 0 && strncmp(name + prefix, action->op.resource, length) == 0 &&
+            name[prefix + length] == '#')
+            cib_status_set_attribute(&update, action->node_id, name, NULL);
     }
     hf_buf_printf(&entry, "%s_last_failure_0", action->op.resource);
     cib_status_remove_history(&update, action->node_id, action->op.resource, hf_buf_text(&entry));

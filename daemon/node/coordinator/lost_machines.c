@@ -3,6 +3,7 @@
  * Each member times the loss with its own monotonic clock, so a new coordinator need not restart the wait.
  * The node's state in the CIB also records it, for `status'.  The scheduler decides which resources start
  * elsewhere, and when (daemon/sched/takeover.c). */
+#include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
 #include "daemon/sched/history.h"
 
@@ -41,10 +42,8 @@ void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *upda
 {
     const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
 
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair")
-            cib_status_set_attribute(update, id, hf_xml_get_or(pair, "name", ""), NULL);
-    }
+    CIB_EACH_TRANSIENT (pair, state, "")
+        cib_status_set_attribute(update, id, pair.name, NULL);
 }
 
 static bool is_waited_for(const struct node *node)
@@ -77,7 +76,7 @@ void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct 
  * left or been fenced is out of date, so it must be waited for or fenced again. */
 static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
-    if (node_nvpair(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
+    if (cib_transient(state, NODE_LEFT_ALONE) != NULL)
         return;
     cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
     if (is_waited_for(node))
@@ -86,10 +85,10 @@ static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, 
 
 static bool is_marked(const xmlNode *state, const char *word)
 {
-    const xmlNode *mark = node_nvpair(hf_xml_child(state, "transient_attributes"), HISTORY_LOST);
+    const char *mark = cib_transient(state, HISTORY_LOST);
 
-    return strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0 &&
-           strstr(hf_xml_get_or(mark, "value", ""), word) != NULL;
+    return strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0 && mark != NULL &&
+           strstr(mark, word) != NULL;
 }
 
 bool lost_is_unattended(const xmlNode *state)
@@ -152,8 +151,7 @@ static const xmlNode *next_lost(const struct node *node, const xmlNode *state, u
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
 
     for (state = state == NULL ? status->children : state->next; state != NULL; state = state->next) {
-        const char *text =
-            hf_xml_get(node_nvpair(hf_xml_child(state, "transient_attributes"), HISTORY_LOST), "value");
+        const char *text = cib_transient(state, HISTORY_LOST);
         int64_t number;
 
         if (text == NULL || strcmp(text, HISTORY_LOST_OVER) == 0 ||

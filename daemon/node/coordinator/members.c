@@ -4,6 +4,8 @@
  * resources keep running in the meantime. */
 #include "daemon/node/coordinator/private.h"
 
+#include "daemon/cib/query.h"
+
 enum {
     AWAY_HOLD_MS = 3000,   /* how long decisions wait for a missing daemon on a reachable machine */
     AWAY_GRACE_MS = 10000, /* how long that daemon may be missing */
@@ -164,7 +166,7 @@ static bool left_something(struct node *node, const xmlNode *state, const char *
 
     if (strcmp(hf_xml_get_or(state, "expected", ""), "down") != 0)
         return false;
-    if (node_nvpair(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL)
+    if (cib_transient(state, NODE_LEFT_ALONE) != NULL)
         return true;
     if (!runs_anything(state))
         return false;

@@ -1,4 +1,6 @@
 /* node_list.c - the coordinator keeps <nodes> complete. */
+#include "daemon/cib/pairs.h"
+#include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
 #include "daemon/node/coordinator/rename.h"
 
@@ -31,12 +33,8 @@ bool configured_lacks_nodes(const struct node *node)
 
 static void put_property(struct hf_buf *change, const xmlNode *set, const char *name, const char *value)
 {
-    HF_XML_EACH (pair, set, "nvpair")
-        if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-            return;
-    hf_buf_printf(change, "<nvpair id=\"cib-bootstrap-options-%s\" name=\"%s\" value=\"", name, name);
-    hf_buf_xml(change, value);
-    hf_buf_puts(change, "\"/>");
+    if (cib_pair_in(set, name) == NULL)
+        cib_pair_print(change, "cib-bootstrap-options", name, value);
 }
 
 static void put_properties(struct node *node, const xmlNode *configuration, struct hf_buf *change)

@@ -6,6 +6,8 @@
  * corosync (lost_machines.c). */
 #include "daemon/node/coordinator/private.h"
 
+#include "daemon/cib/query.h"
+
 #define PEERS_RECORD "#peers" /* not a valid resource name */
 enum { PEERS_VERSION = 128 }; /* differs from the record versions of start_records.c */
 
@@ -34,7 +36,7 @@ static bool peers_in_maintenance(const struct cib_document *cib, const char *id)
         hf_xml_child_by_id(hf_xml_child(cib_document_configuration(cib), "nodes"), "node", id);
     bool on = false;
 
-    return hf_parse_bool(hf_xml_get_or(node_nvpair(entry, "maintenance"), "value", ""), &on) && on;
+    return hf_parse_bool(cib_any_value(entry, CIB_ATTRIBUTES, "maintenance"), &on) && on;
 }
 
 static bool peers_may_run(const struct node *node, uint32_t id)
@@ -44,10 +46,9 @@ static bool peers_may_run(const struct node *node, uint32_t id)
     const xmlNode *state = cib_document_node_state(cib, node_id_text(id, text));
 
     if (node_left_cleanly(node, id))
-        return node_nvpair(hf_xml_child(state, "transient_attributes"), NODE_LEFT_ALONE) != NULL;
+        return cib_transient(state, NODE_LEFT_ALONE) != NULL;
     /* The whole cluster is stopped: this node will not see the last of the others leave. */
-    if (node->farewell && node_is_member(node, id) &&
-        node_nvpair(hf_xml_child(state, "transient_attributes"), "shutdown") != NULL)
+    if (node->farewell && node_is_member(node, id) && cib_transient(state, "shutdown") != NULL)
         return peers_in_maintenance(cib, text);
     return strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 || lost_is_unattended(state) ||
            peers_has(node, id);

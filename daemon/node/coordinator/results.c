@@ -2,18 +2,19 @@
  * update failcounts, and trigger the scheduler. */
 #include <stdio.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
 
 enum { INFINITY_SCORE = 1000000 };
 
 static int64_t failcount_now(const xmlNode *state, const char *name)
 {
-    const xmlNode *pair = node_nvpair(hf_xml_child(state, "transient_attributes"), name);
+    const char *count = cib_transient(state, name);
     int64_t value = 0;
 
-    if (strcmp(hf_xml_get_or(pair, "value", ""), "INFINITY") == 0)
+    if (count != NULL && strcmp(count, "INFINITY") == 0)
         return INFINITY_SCORE;
-    hf_parse_int64(hf_xml_get(pair, "value"), &value);
+    hf_parse_int64(count, &value);
     return value;
 }
 

@@ -6,6 +6,7 @@
  * Until then the VIP stays, even if the scores prefer another node.
  *
  * A coordinator of an earlier version does not answer, and the client falls back on a constraint. */
+#include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
 #include "daemon/sched/history.h"
 
@@ -15,7 +16,7 @@ static const char *attribute_of(const struct node *node, const char *id, const c
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s%s", prefix, resource);
     const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
 
-    return hf_xml_get(node_nvpair(hf_xml_child(state, "transient_attributes"), name), "value");
+    return cib_transient(state, name);
 }
 
 static struct hf_error *refuse(struct node *node, uint32_t to, const char *resource)

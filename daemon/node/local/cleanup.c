@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "daemon/cib/document.h"
+#include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "lib/alloc.h"
 
@@ -73,11 +74,9 @@ void node_cleanup(struct node *node, const char *resource, bool refresh)
     const xmlNode *lrm = hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources");
     struct hf_buf update = {0};
 
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (cleanup_counts(&wanted, hf_xml_get_or(pair, "name", "")))
-                cib_status_set_attribute(&update, id, hf_xml_get(pair, "name"), NULL);
-    }
+    CIB_EACH_TRANSIENT (pair, state, "")
+        if (cleanup_counts(&wanted, pair.name))
+            cib_status_set_attribute(&update, id, pair.name, NULL);
     HF_XML_EACH (entry, lrm, "lrm_resource") {
         const char *name = hf_xml_get_or(entry, "id", "");
 

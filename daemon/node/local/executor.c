@@ -6,6 +6,7 @@
  * know by itself travels with the call (userdata.h). */
 #include <stdio.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/node/local/userdata.h"
 #include "daemon/sched/digest.h"
@@ -578,13 +579,11 @@ static void put_remembered(struct node *node, struct hf_buf *update)
         return;
     hf_error_free(hf_xml_parse(kept, strlen(kept), "attributes", &remembered));
     node_id_text(node->self, id);
-    HF_XML_EACH (set, xmlDocGetRootElement(remembered), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *name = hf_xml_get_or(pair, "name", "");
+    CIB_EACH_PAIR (pair, xmlDocGetRootElement(remembered), CIB_ATTRIBUTES) {
+        const char *name = pair.name;
 
-            if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name))
-                cib_status_set_attribute(update, id, name, hf_xml_get(pair, "value"));
-        }
+        if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name))
+            cib_status_set_attribute(update, id, name, pair.value);
     }
 }
 
@@ -615,11 +614,11 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     put_remembered(node, update);
     if (!node->leaving)
         cib_status_set_attribute(update, id, "shutdown", NULL);
-    if (node_nvpair(attributes, NODE_LEFT_ALONE) != NULL) {
+    if (cib_transient(state, NODE_LEFT_ALONE) != NULL) {
         cib_status_set_attribute(update, id, "maintenance", NULL);
         cib_status_set_attribute(update, id, NODE_LEFT_ALONE, NULL);
     }
-    if (node_nvpair(attributes, HISTORY_LOST) != NULL)
+    if (cib_transient(state, HISTORY_LOST) != NULL)
         cib_status_set_attribute(update, id, HISTORY_LOST, NULL);
     xmlFreeDoc(scratch);
 }

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
@@ -159,13 +160,8 @@ void withheld_applied(struct node *node, const void *update, size_t length)
     for (size_t i = 0; i < withheld->count; i++)
         withheld->at[i].seen = false;
     HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
-        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes")
-            HF_XML_EACH (pair, set, "nvpair") {
-                const char *name = hf_xml_get_or(pair, "name", "");
-
-                if (strncmp(name, HISTORY_DAMPENED, strlen(HISTORY_DAMPENED)) == 0)
-                    look_at(node, name + strlen(HISTORY_DAMPENED));
-            }
+        CIB_EACH_TRANSIENT (pair, state, HISTORY_DAMPENED)
+            look_at(node, pair.suffix);
     for (size_t i = withheld->count; i-- > 0;) {
         if (withheld->at[i].seen)
             continue;

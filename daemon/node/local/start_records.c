@@ -14,6 +14,7 @@
  * a boot, after a cleanup, and periodically while the agent is not installed.  A configured resource whose
  * stop failed for lack of its agent is also searched for, so that its state is known once the agent is
  * back. */
+#include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
@@ -171,11 +172,9 @@ static bool operation_has(const xmlNode *resource, const char *task, const char 
     HF_XML_EACH (op, hf_xml_child(resource, "operations"), "op") {
         if (strcmp(hf_xml_get_or(op, "name", ""), task) != 0)
             continue;
-        HF_XML_EACH (set, op, "instance_attributes") {
-            HF_XML_EACH (pair, set, "nvpair")
-                if (strcmp(hf_xml_get_or(pair, "name", ""), name) == 0)
-                    return true;
-        }
+        CIB_EACH_PAIR (pair, op, CIB_PARAMETERS)
+            if (strcmp(pair.name, name) == 0)
+                return true;
     }
     return false;
 }

@@ -27,6 +27,7 @@
  * and their guards make VRRP priorities of it. */
 #include <stdio.h>
 
+#include "daemon/cib/query.h"
 #include "proto/guard/vip_options.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
@@ -757,15 +758,13 @@ bool vip_is_own_attribute(const char *name)
 
 static void put_attributes(struct hf_buf *text, const xmlNode *parent)
 {
-    HF_XML_EACH (set, parent, "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *name = hf_xml_get_or(pair, "name", "");
+    CIB_EACH_PAIR (pair, parent, CIB_ATTRIBUTES) {
+        const char *name = pair.name;
 
-            /* what the agents set themselves is no news to them */
-            if (!vip_is_own_attribute(name) && !withheld_is(name) &&
-                strncmp(name, "master-", strlen("master-")) != 0)
-                hf_buf_printf(text, "%s=%s\n", name, hf_xml_get_or(pair, "value", ""));
-        }
+        /* what the agents set themselves is no news to them */
+        if (!vip_is_own_attribute(name) && !withheld_is(name) &&
+            strncmp(name, "master-", strlen("master-")) != 0)
+            hf_buf_printf(text, "%s=%s\n", name, pair.value);
     }
 }
 

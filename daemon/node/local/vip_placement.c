@@ -1,6 +1,8 @@
 /* vip_placement.c - ends the placement of a VIP on this node, which coordinator/vip_move.c began. */
 #include "daemon/node/local/private.h"
 
+#include "daemon/cib/query.h"
+
 enum { ARRIVE_MS = 60000 };
 
 /* A placement on this node. */
@@ -67,16 +69,9 @@ void vip_placement_run(struct node *node)
     char id[12];
 
     state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
-    HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *name = hf_xml_get_or(pair, "name", "");
-            size_t length = strlen(HISTORY_PLACED);
-
-            if (strncmp(name, HISTORY_PLACED, length) == 0 &&
-                is_over(node, name + length, hf_xml_get_or(pair, "value", "")))
-                cib_status_set_attribute(&update, id, name, NULL);
-        }
-    }
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_PLACED)
+        if (is_over(node, pair.suffix, pair.value))
+            cib_status_set_attribute(&update, id, pair.name, NULL);
     node->local->placements->looked = true;
     node_status_update(node, &update, 0);
 }

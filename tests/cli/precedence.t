@@ -1,0 +1,30 @@
+Commands read and change the value that the scheduler uses: set scores, set order, id-refs and templates count.
+$ holdfast configure <<'END'
+> node n1
+> primitive scored Dummy params 1: state=/low params 2: state=/high
+> primitive ordered Dummy params state=/early params state=/late
+> primitive source Dummy params $id=shared state=/shared
+> primitive user Dummy params $id-ref=shared
+> clone first source meta $id=roles promotable=true
+> clone second user meta $id-ref=roles
+> property low: 1: cluster-delay=10s
+> property high: 2: cluster-delay=20s
+> END
+$ for id in scored ordered user; do holdfast resource param $id show state; done
+/high
+/late
+/shared
+$ holdfast resource param user
+state=/shared
+$ holdfast configure get-property cluster-delay
+20s
+$ holdfast resource param scored set state /new; holdfast configure set ordered.state /new
+$ holdfast configure show scored ordered
+primitive scored ocf:heartbeat:Dummy \
+	params 1: state=/low \
+	params 2: state=/new
+primitive ordered ocf:heartbeat:Dummy \
+	params state=/early \
+	params state=/new
+$ holdfast resource promote second; holdfast resource meta second show target-role
+Promoted
