@@ -54,6 +54,14 @@ is_number() {
     esac
 }
 
+# Prints a duration in milliseconds, or fails.  Only whole seconds are converted without holdfast-runner.
+duration_ms() {
+    case $1 in
+    '' | 0?* | *[!0-9]*) holdfast-runner --duration "$1" 2>/dev/null ;;
+    *) echo $(($1 * 1000)) ;;
+    esac
+}
+
 # The time this action has, in seconds: the cluster's timeout, or a default when run by hand.
 action_timeout() { # DEFAULT
     if is_number "${OCF_RESKEY_CRM_meta_timeout:-}"; then

@@ -53,7 +53,7 @@ validate_shared() {
         exit_reason "ip_nonlocal_bind is '$OCF_RESKEY_ip_nonlocal_bind'; expected auto, true or false"
         return $OCF_ERR_CONFIGURED
     fi
-    if ! is_number "$OCF_RESKEY_graceful_seconds"; then
+    if ! duration_ms "$OCF_RESKEY_graceful_seconds" >/dev/null; then
         exit_reason "graceful_seconds is '$OCF_RESKEY_graceful_seconds'; expected a number of seconds"
         return $OCF_ERR_CONFIGURED
     fi
@@ -278,8 +278,8 @@ start() {
 
 # --- stop ---
 
-all_gone_within() { # SECONDS
-    left=$(($1 * 10))
+all_gone_within() { # MILLISECONDS
+    left=$((($1 + 99) / 100))
     while [ -n "$(master_pid)" ]; do
         [ $left -gt 0 ] || return 1
         left=$((left - 1))
@@ -293,17 +293,18 @@ stop() { # [SECONDS for open connections]
         return $OCF_SUCCESS
     }
     timeout=$(action_timeout 30)
-    graceful=${1:-$OCF_RESKEY_graceful_seconds}
+    graceful=$(duration_ms "${1:-$OCF_RESKEY_graceful_seconds}")
     # Reserve five seconds for SIGTERM and SIGKILL.
-    [ "$graceful" -le $((timeout - 5)) ] || graceful=$((timeout > 5 ? timeout - 5 : 0))
+    longest=$((timeout > 5 ? (timeout - 5) * 1000 : 0))
+    [ "$graceful" -le $longest ] || graceful=$longest
     # The graceful signal closes the listeners and lets connections finish.  SIGTERM exits cleanly at once.
     if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$group" 2>/dev/null && all_gone_within "$graceful"; then
         :
-    elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within 2; then
-        log_info "connections were still open after $graceful s and have been closed"
+    elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within 2000; then
+        log_info "connections were still open after $graceful ms and have been closed"
     else
         kill -s KILL -- "-$group" 2>/dev/null
-        until all_gone_within 1; do kill -s KILL -- "-$group" 2>/dev/null; done
+        until all_gone_within 1000; do kill -s KILL -- "-$group" 2>/dev/null; done
         log_info "$title had to be killed"
     fi
     rm -rf "$dir"
@@ -378,7 +379,7 @@ reload() {
 # --- actions ---
 
 perform() { # ACTION, other than meta-data and usage
-    is_number "$OCF_RESKEY_graceful_seconds" || [ "$1" != stop ] || OCF_RESKEY_graceful_seconds=10
+    duration_ms "$OCF_RESKEY_graceful_seconds" >/dev/null || [ "$1" != stop ] || OCF_RESKEY_graceful_seconds=10
     validate
     status=$?
     if [ $status != $OCF_SUCCESS ]; then

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "lib/duration.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -37,80 +38,15 @@ bool fence_action_parse(const char *name, enum fence_action *action)
 
 /* --- times --- */
 
-static const struct {
-    const char *unit;
-    int64_t ms;
-} units[] = {
-    {"", 1000},        {"s", 1000},    {"sec", 1000},  {"ms", 1},       {"msec", 1},
-    {"m", 60000},      {"min", 60000}, {"h", 3600000}, {"hr", 3600000}, {"d", 86400000},
-    {"day", 86400000}, {"us", 0},      {"usec", 0},
-};
-
-/* Digits at *text, at most what can be multiplied by a day without harm. */
-static bool parse_digits(const char **text, int64_t *value)
-{
-    if (!isdigit((unsigned char)**text))
-        return false;
-    for (*value = 0; isdigit((unsigned char)**text); (*text)++)
-        if ((*value = *value * 10 + (**text - '0')) > INT32_MAX)
-            return false;
-    return true;
-}
-
-/* "P1DT2H3M4S": weeks to seconds, in this order of the standard, which is not enforced. */
-static bool parse_iso(const char *text, int64_t *ms)
-{
-    bool time = false, any = false;
-
-    for (*ms = 0; *text != '\0'; text++) {
-        int64_t value;
-
-        if (*text == 'T') {
-            time = true;
-            continue;
-        }
-        if (!parse_digits(&text, &value))
-            return false;
-        if (!time && *text == 'W')
-            *ms += value * 7 * 86400000;
-        else if (!time && *text == 'D')
-            *ms += value * 86400000;
-        else if (time && *text == 'H')
-            *ms += value * 3600000;
-        else if (time && *text == 'M')
-            *ms += value * 60000;
-        else if (time && *text == 'S')
-            *ms += value * 1000;
-        else
-            return false;
-        any = true;
-    }
-    return any;
-}
-
 bool fence_parse_time(const char *text, int64_t *ms)
 {
-    int64_t value, result;
+    const int64_t longest_ms = INT64_C(1000) * 365 * 86400000;
+    int64_t value;
 
-    if (text == NULL)
+    if (!hf_duration_ms(text, HF_BARE_SECONDS, &value) || value > longest_ms)
         return false;
-    text += strspn(text, " \t");
-    if (*text == 'P') {
-        if (!parse_iso(text + 1, &result))
-            return false;
-        *ms = result;
-        return true;
-    }
-    if (!parse_digits(&text, &value))
-        return false;
-    text += strspn(text, " \t");
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(units); i++) {
-        if (strcasecmp(text, units[i].unit) != 0)
-            continue;
-        *ms = units[i].ms > 0 ? value * units[i].ms : value / 1000;
-        return true;
-    }
-    return false;
+    *ms = value;
+    return true;
 }
 
 /* --- parameters --- */

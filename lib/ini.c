@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lib/buf.h"
+#include "lib/duration.h"
 #include "lib/text.h"
 
 /* The no-break space that text copied from a page may have is a blank, too. */
@@ -113,21 +114,20 @@ struct hf_error *hf_ini_read(const char *path, size_t limit, char **text)
 
 bool hf_ini_number(const char *text, bool duration, uint32_t least, uint32_t most, uint32_t *value)
 {
-    unsigned long long number;
-    char *end;
+    int64_t number;
 
-    if (!isdigit((unsigned char)text[0]))
-        return false;
-    errno = 0;
-    number = strtoull(text, &end, 10);
-    if (errno != 0 || number > UINT32_MAX)
-        return false;
-    if (duration && strcmp(end, "s") == 0)
-        number *= 1000;
-    else if (duration && strcmp(end, "min") == 0)
-        number *= 60000;
-    else if (*end != '\0' && !(duration && strcmp(end, "ms") == 0))
-        return false;
+    if (duration) {
+        /* A fraction of a millisecond means that the unit was forgotten, as in "drain = 1.5". */
+        if (!hf_duration_us(text, HF_BARE_MS, &number) || number % 1000 != 0)
+            return false;
+        number /= 1000;
+    } else {
+        char *end;
+
+        number = strtoll(text, &end, 10);
+        if (!isdigit((unsigned char)text[0]) || *end != '\0')
+            return false;
+    }
     if (number < least || number > most)
         return false;
     *value = (uint32_t)number;

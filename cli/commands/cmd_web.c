@@ -9,7 +9,6 @@
 #include "cli/shell/command.h"
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
-#include "lib/ini.h"
 #include "lib/random.h"
 #include "lib/xml.h"
 #include "lib/hex.h"
@@ -154,13 +153,6 @@ static struct hf_error *setting_change(struct session *session, const char *set,
 
 static bool parse_lifetime_s(const char *text, int64_t *seconds)
 {
-    HF_CLEANUP(hf_freep) char *number = hf_strndup(text, strcspn(text, "d"));
-    uint32_t days;
-
-    if (strcmp(text + strlen(number), "d") == 0 && hf_ini_number(number, false, 1, MOST_DAYS, &days)) {
-        *seconds = (int64_t)days * DAY_S;
-        return true;
-    }
     if (!parse_duration(text, seconds))
         return false;
     *seconds /= 1000;

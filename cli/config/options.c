@@ -10,6 +10,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/cib/schema-upgrade.h"
 #include "lib/buf.h"
+#include "lib/duration.h"
 #include "lib/print.h"
 #include "lib/xml.h"
 
@@ -184,30 +185,14 @@ enum time_kind { NO_TIME, TOO_LONG, NEGATIVE, FINE };
 /* A number with a unit, or an ISO 8601 duration. */
 static enum time_kind read_time(const char *text)
 {
-    static const struct {
-        const char *name;
-        int64_t ms; /* of a thousand */
-    } units[] = {{"", 1000000},     {"s", 1000000},    {"sec", 1000000},  {"ms", 1000},
-                 {"msec", 1000},    {"us", 1},         {"usec", 1},       {"m", 60000000},
-                 {"min", 60000000}, {"h", 3600000000}, {"hr", 3600000000}};
     bool negative = *text == '-';
-    int64_t number = 0;
-    size_t digits;
+    int64_t us;
 
-    if (*text == 'P')
-        return text[1] != '\0' && text[strspn(text, "PYMWDTHS0123456789.,")] == '\0' ? FINE : NO_TIME;
-    text += *text == '-' || *text == '+';
-    digits = strspn(text, "0123456789");
-    for (size_t i = 0; i < digits && number <= LONGEST_MS * 1000; i++)
-        number = number * 10 + (text[i] - '0');
-    text += digits;
-    text += strspn(text, " ");
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(units) && digits > 0; i++)
-        if (strcasecmp(text, units[i].name) == 0)
-            return number > LONGEST_MS * 1000 / units[i].ms ? TOO_LONG
-                   : negative && number > 0                 ? NEGATIVE
-                                                            : FINE;
-    return NO_TIME;
+    if (!hf_duration_us(text + negative, HF_BARE_SECONDS, &us))
+        return NO_TIME;
+    if (us > LONGEST_MS * 1000 && *text != 'P') /* the scheduler shortens a period such as P1Y */
+        return TOO_LONG;
+    return negative && us > 0 ? NEGATIVE : FINE;
 }
 
 static bool is_choice(const char *text, const char *choice)

@@ -13,7 +13,7 @@
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 
-enum { REASON_LENGTH = 200, LONGEST_DAYS = 3660 };
+enum { REASON_LENGTH = 200 };
 
 static const struct mode {
     const char *name, *words, *end; /* end: the command that ends it */
@@ -42,17 +42,11 @@ static const char *who_asks(void)
 
 static struct hf_error *read_time(const char *text, int64_t now, struct until *until)
 {
-    int64_t ms, days = 0;
-    char *rest;
+    int64_t ms;
     struct tm parts;
     time_t end;
 
-    ms = days = strtol(text, &rest, 10);
-    if (rest != text && strcmp(rest, "d") == 0 && days <= LONGEST_DAYS)
-        ms = days * 24 * 3600 * 1000;
-    else if (!parse_duration(text, &ms))
-        ms = 0;
-    if (ms < 1000)
+    if (!parse_duration(text, &ms) || ms < 1000)
         return hf_error_new(HF_USAGE, "found --for '%s', expected a time such as 30min, 2h or 1d", text);
     end = (time_t)(now + ms / 1000);
     gmtime_r(&end, &parts);

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/duration.h"
+
 /* Days from 1970-01-01 to a day of the civil calendar (Hinnant's algorithm). */
 static int64_t days_from_civil(int64_t year, int month, int day)
 {
@@ -191,7 +193,6 @@ bool log_time_parse(const char *text, int64_t now, int32_t utc_offset, int64_t *
 {
     int64_t local = now + utc_offset, today = (local - local % 86400), number, ms;
     int year, month, day, hour, minute, second = 0, used = 0;
-    char unit = '\0';
 
     if (sscanf(text, "@%" SCNd64 "%n", &number, &used) == 1 && text[used] == '\0') {
         *seconds = number;
@@ -208,10 +209,9 @@ bool log_time_parse(const char *text, int64_t now, int32_t utc_offset, int64_t *
         if (*text != ' ' && *text != 'T')
             return false;
         text++;
-    } else if (sscanf(text, "%" SCNd64 "%c%n", &number, &unit, &used) == 2 && text[used] == '\0') {
-        ms = unit == 's' ? 1 : unit == 'm' ? 60 : unit == 'h' ? 3600 : unit == 'd' ? 86400 : 0;
-        *seconds = now - number * ms;
-        return ms != 0 && number >= 0 && number < 100000000;
+    } else if (hf_duration_ms(text, HF_BARE_SECONDS, &ms)) {
+        *seconds = now - ms / 1000;
+        return text[strspn(text, "0123456789.+ ")] != '\0'; /* a bare number might be an hour or a year */
     }
     used = 0;
     if (sscanf(text, "%2d:%2d%n", &hour, &minute, &used) != 2 || hour > 23 || minute > 59 || hour < 0 ||

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "cli/pacemaker/compat.h"
+#include "lib/duration.h"
 #include "lib/print.h"
 
 enum { FENCE_MS = 120000, OPT_OUTPUT_AS = 256, OPT_IGNORED };
@@ -146,8 +147,6 @@ static const struct option known[] = {
 
 static bool take_option(struct stonith_options *options, int option)
 {
-    int64_t seconds;
-
     switch (option) {
     case '?':
         return false;
@@ -160,10 +159,7 @@ static bool take_option(struct stonith_options *options, int option)
         options->node = optarg;
         return true;
     case 't':
-        if (!hf_parse_int64(optarg, &seconds) || seconds <= 0)
-            return false;
-        options->timeout_ms = seconds * 1000;
-        return true;
+        return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms) && options->timeout_ms > 0;
     case OPT_OUTPUT_AS:
         options->xml = strcmp(optarg, "xml") == 0;
         return options->xml || strcmp(optarg, "text") == 0;

@@ -8,6 +8,7 @@
 
 #include "cli/shell/foreign.h"
 #include "cli/session/shadow.h"
+#include "lib/duration.h"
 #include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
@@ -132,25 +133,9 @@ struct hf_error *command_unknown(const struct command_area *area, const char *wo
 
 bool parse_duration(const char *text, int64_t *ms)
 {
-    static const struct {
-        const char *unit;
-        int64_t ms;
-    } units[] = {{"", 1000},   {"ms", 1},      {"s", 1000},   {"sec", 1000},
-                 {"m", 60000}, {"min", 60000}, {"h", 3600000}};
-    char *end;
-    long number;
+    const int64_t longest_ms = INT64_C(10000000) * 3600000;
 
-    errno = 0;
-    number = strtol(text, &end, 10);
-    if (end == text || errno != 0 || number < 0 || number > 10000000)
-        return false;
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(units); i++) {
-        if (strcmp(end, units[i].unit) != 0)
-            continue;
-        *ms = number * units[i].ms;
-        return true;
-    }
-    return false;
+    return hf_duration_ms(text, HF_BARE_SECONDS, ms) && *ms <= longest_ms;
 }
 
 /* Takes one option at argv[at]; *used is how many words it was (0: none of ours). */

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/duration.h"
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/hooks_client.h"
 #include "proto/guard/hooks_users.h"
@@ -471,6 +472,7 @@ static int dispatch(int argc, char **argv)
     bool environment = false;
     struct command command = {0};
     const char *timeout = "5";
+    int64_t timeout_ms;
     const struct hf_option known[] = {
         {.name = "socket", .text = &command.socket},
         {.name = "timeout", .letter = 't', .text = &timeout},
@@ -489,7 +491,8 @@ static int dispatch(int argc, char **argv)
         return code == 0 ? OCF_SUCCESS : OCF_ERR_ARGS;
     if (command.successor != NULL && command.successor[0] == '\0')
         command.successor = NULL;
-    command.timeout_ms = (int)(strtod(timeout, NULL) * 1000);
+    if (hf_duration_ms(timeout, HF_BARE_SECONDS, &timeout_ms) && timeout_ms <= INT32_MAX)
+        command.timeout_ms = (int)timeout_ms;
     if (optind == argc || command.timeout_ms <= 0)
         return misuse();
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {

@@ -14,6 +14,7 @@
 #include "daemon/runner/leftover.h"
 #include "daemon/runner/report.h"
 #include "daemon/runner/server.h"
+#include "lib/duration.h"
 #include "lib/log.h"
 #include "lib/program.h"
 
@@ -32,6 +33,7 @@ static const char usage_text[] =
     "       holdfast-runner --call [--resource ID] [--timeout MS] [--agents DIR]\n"
     "                       CLASS[:PROVIDER]:TYPE ACTION [NAME=VALUE...]\n"
     "       holdfast-runner --list [--socket PATH]\n"
+    "       holdfast-runner --duration TIME\n"
     "       holdfast-runner --version\n"
     "Runs resource agents for holdfastd. With --call, runs one action in the foreground.\n"
     "--agents sets the OCF root directory; the default is " HF_OCF_ROOT "\n"
@@ -40,22 +42,31 @@ static const char usage_text[] =
 /* False if the value is no number of milliseconds. */
 static bool parse_ms(const char *text, uint32_t *value)
 {
-    char *end;
+    int64_t ms;
 
-    errno = 0;
-
-    unsigned long number = strtoul(text, &end, 10);
-
-    if (errno != 0 || end == text || *end != '\0' || text[0] == '-' || number > UINT32_MAX)
+    if (!hf_duration_ms(text, HF_BARE_MS, &ms) || ms > UINT32_MAX)
         return false;
-    *value = (uint32_t)number;
+    *value = (uint32_t)ms;
     return true;
+}
+
+/* Lets shell agents share the grammar of lib/duration.h. */
+static int print_duration(const char *text)
+{
+    int64_t ms;
+
+    if (!hf_duration_ms(text, HF_BARE_SECONDS, &ms)) {
+        fprintf(stderr, NAME ": invalid duration '%s'\n", text);
+        return HF_USAGE;
+    }
+    printf("%lld\n", (long long)ms);
+    return HF_OK;
 }
 
 /* The exit code to end with, or -1 to go on. */
 static int parse_options(int argc, char **argv, struct options *options)
 {
-    const char *timeout = NULL;
+    const char *timeout = NULL, *duration = NULL;
     const struct hf_option known[] = {
         {.name = "socket", .letter = 's', .text = &options->socket},
         {.name = "agents", .letter = 'a', .text = &options->agents},
@@ -63,6 +74,7 @@ static int parse_options(int argc, char **argv, struct options *options)
         {.name = "list", .letter = 'l', .flag = &options->list},
         {.name = "resource", .letter = 'r', .text = &options->resource},
         {.name = "timeout", .letter = 't', .text = &timeout},
+        {.name = "duration", .text = &duration},
         {.name = "foreground", .letter = 'f', .flag = &options->foreground},
         {.name = "verbose", .letter = 'v', .flag = &options->verbose},
     };
@@ -73,6 +85,8 @@ static int parse_options(int argc, char **argv, struct options *options)
                                        .words = HF_WORDS_BEHIND};
     int code = hf_program_options(&program, argc, argv);
 
+    if (code < 0 && duration != NULL)
+        return print_duration(duration);
     if (code >= 0 || timeout == NULL || parse_ms(timeout, &options->timeout_ms))
         return code;
     fprintf(stderr, NAME ": --timeout %s: expected milliseconds\n", timeout);

@@ -220,7 +220,6 @@ void sc_calendar(int64_t epoch, int utc_offset, struct calendar *c);
 bool sc_time_parse(const char *text, int64_t now, int utc_offset, int64_t *epoch);
 int64_t sc_time_add(int64_t epoch, int utc_offset, int64_t years, int64_t months, int64_t days,
                     int64_t seconds);
-bool sc_duration_parse(const char *text, int64_t *seconds);
 const char *sc_time_text(struct run *run, int64_t epoch);
 
 /* --- location.c --- */

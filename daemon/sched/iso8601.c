@@ -234,57 +234,6 @@ int64_t sc_time_add(int64_t epoch, int utc_offset, int64_t years, int64_t months
     return from_calendar(&c, utc_offset) + days * 86400 + seconds;
 }
 
-/* More is no duration but a slip of the keyboard: 31,000 years, and of a unit so many that they fit. */
-#define MOST_SECONDS INT64_C(1000000000000)
-#define MOST_UNITS 1000000000L
-
-/* PnYnMnWnDTnHnMnS in seconds; a year has 365 days and a month 30 here. */
-bool sc_duration_parse(const char *text, int64_t *seconds)
-{
-    bool in_time = false;
-
-    if (*text++ != 'P' || *text == '\0')
-        return false;
-    *seconds = 0;
-    while (*text != '\0') {
-        if (*text == 'T') {
-            in_time = true;
-            text++;
-            continue;
-        }
-        char *end;
-        long value = strtol(text, &end, 10);
-        if (end == text || value > MOST_UNITS || value < -MOST_UNITS)
-            return false;
-        switch (*end) {
-        case 'Y':
-            *seconds += value * 365 * 86400L;
-            break;
-        case 'M':
-            *seconds += value * (in_time ? 60 : 30 * 86400L);
-            break;
-        case 'W':
-            *seconds += value * 7 * 86400L;
-            break;
-        case 'D':
-            *seconds += value * 86400L;
-            break;
-        case 'H':
-            *seconds += value * 3600L;
-            break;
-        case 'S':
-            *seconds += value;
-            break;
-        default:
-            return false;
-        }
-        if (*seconds > MOST_SECONDS || *seconds < -MOST_SECONDS)
-            return false;
-        text = end + 1;
-    }
-    return true;
-}
-
 /* "2021-03-05 12:30:00Z" in UTC, as crm_mon prints it with TZ=UTC; shape 0: "Fri Mar  5 12:30:00 2021". */
 const char *sc_time_text(struct run *run, int64_t epoch)
 {

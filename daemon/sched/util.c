@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "lib/duration.h"
 #include "lib/fnv.h"
 
 void *sc_grow(struct run *run, void *old, int *capacity, size_t size)
@@ -90,45 +91,12 @@ int64_t sc_xml_long(const xmlNode *element, const char *name, int64_t missing)
 /* "10", "10s", "500ms", "2min", "1h", "P1DT2H": milliseconds. */
 bool sc_interval(const char *text, int64_t *ms)
 {
-    static const struct {
-        const char *unit;
-        int64_t multiplier, divisor;
-    } units[] = {{"", 1000, 1},     {"s", 1000, 1},    {"sec", 1000, 1},  {"ms", 1, 1},
-                 {"msec", 1, 1},    {"us", 1, 1000},   {"usec", 1, 1000}, {"m", 60000, 1},
-                 {"min", 60000, 1}, {"h", 3600000, 1}, {"hr", 3600000, 1}};
-    char *end = NULL;
-
     *ms = 0;
-    if (text == NULL)
-        return true;
-    while (isspace((unsigned char)*text))
-        text++;
-    if (*text == 'P') {
-        int64_t seconds;
-        if (!sc_duration_parse(text, &seconds) || seconds < 0)
-            return false;
-        *ms = seconds > UINT_MAX / 1000 ? UINT_MAX : seconds * 1000;
-        return true;
-    }
-    errno = 0;
-    long long number = strtoll(text, &end, 10);
-    if (end == text || number < 0)
+    if (text != NULL && !hf_duration_ms_lenient(text, HF_BARE_SECONDS, ms))
         return false;
-    while (isdigit((unsigned char)*end) || *end == '.')
-        end++;
-    while (isspace((unsigned char)*end))
-        end++;
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(units); i++) {
-        size_t length = strcspn(end, " \t\n");
-        if (strlen(units[i].unit) == length && strncasecmp(end, units[i].unit, length) == 0) {
-            *ms = number > INT64_MAX / units[i].multiplier ? INT64_MAX
-                                                           : number * units[i].multiplier / units[i].divisor;
-            if (*ms > UINT_MAX)
-                *ms = UINT_MAX;
-            return true;
-        }
-    }
-    return false;
+    if (*ms > UINT_MAX)
+        *ms = UINT_MAX;
+    return true;
 }
 
 int64_t sc_interval_or(const char *text, int64_t missing)

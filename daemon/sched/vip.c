@@ -8,6 +8,7 @@
 
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+#include "lib/duration.h"
 
 enum { FAULTS_MAX = 255 };
 
@@ -62,8 +63,10 @@ int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node
 bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node)
 {
     const char *delay = sc_attr(sc_params(run, rsc, node), "preempt_delay");
+    int64_t delay_us;
 
-    return delay != NULL && strtod(delay, NULL) > 0 && said_of(run, rsc, node, HISTORY_READY) == NULL;
+    return hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0 &&
+           said_of(run, rsc, node, HISTORY_READY) == NULL;
 }
 
 struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "lib/duration.h"
 #include "lib/ini.h"
 
 enum { LONGEST_MS = 24 * 60 * 60 * 1000 };
@@ -76,11 +77,12 @@ struct hf_error *words_duration(struct words *words, uint32_t least, uint32_t *m
     if (error != NULL)
         return error;
 
-    bool bare = text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
-    HF_CLEANUP(hf_freep) char *full = bare ? hf_asprintf("%ss", text) : hf_strdup(text);
+    int64_t value;
 
-    if (hf_ini_number(full, true, least, LONGEST_MS, ms))
+    if (hf_duration_ms(text, HF_BARE_SECONDS, &value) && value >= least && value <= LONGEST_MS) {
+        *ms = (uint32_t)value;
         return NULL;
+    }
     return hf_error_new(HF_USAGE, "%s '%s', expected a time such as 2s or 500ms, at least %u ms", words->word,
                         text, least);
 }

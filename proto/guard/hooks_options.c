@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lib/duration.h"
 #include "proto/guard/protocol.h"
 
 #define BLANKS " \t\r\n"
@@ -71,14 +72,11 @@ static bool take_name(const char *value, struct hook *hook)
 
 static bool take_timeout(const char *value, struct hook *hook)
 {
-    size_t length = strspn(value, "0123456789.");
-    char *end;
-    double seconds = strtod(value, &end);
+    int64_t ms;
 
-    if (end != value + length || (*end != '\0' && strcmp(end, "s") != 0) || seconds < 0.001 ||
-        seconds > TIMEOUT_MAX_S)
+    if (!hf_duration_ms(value, HF_BARE_SECONDS, &ms) || ms < 1 || ms > TIMEOUT_MAX_S * INT64_C(1000))
         return false;
-    hook->timeout_ms = (uint32_t)(seconds * 1000);
+    hook->timeout_ms = (uint32_t)ms;
     return true;
 }
 

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/duration.h"
 #include "proto/guard/track.h"
 
 #define BLANKS " \t\r"
@@ -64,12 +65,11 @@ static struct hf_error *take_number(const struct track_option *option, const cha
 {
     int32_t *member = (int32_t *)(void *)((char *)entry + option->offset);
     char *end;
-    double number = option->syntax == SECONDS ? strtod(value, &end) * 1000 : (double)strtoll(value, &end, 10);
+    int64_t number = strtoll(value, &end, 10);
+    bool valid = option->syntax == SECONDS ? hf_duration_ms(value, HF_BARE_SECONDS, &number)
+                                           : isdigit((unsigned char)value[*value == '-']) && *end == '\0';
 
-    if (option->syntax == SECONDS && strcmp(end, "s") == 0)
-        end++;
-    if (isdigit((unsigned char)value[*value == '-']) && *end == '\0' && number >= option->least &&
-        number <= option->most) {
+    if (valid && number >= option->least && number <= option->most) {
         *member = (int32_t)number;
         return NULL;
     }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/duration.h"
 #include "proto/guard/hooks_options.h"
 #include "proto/guard/track.h"
 #include "proto/guard/vip_parameters.h"
@@ -58,23 +59,11 @@ static bool parse_number(const char *text, long least, long most, long *number)
 /* "100ms", "0.1", "2s", "1min" to microseconds. */
 static bool parse_time(const char *text, uint64_t *us)
 {
-    char *end;
-    double number;
+    int64_t value;
 
-    if (!isdigit((unsigned char)text[0]))
+    if (!hf_duration_us(text, HF_BARE_SECONDS, &value) || value > INT64_C(4000000000))
         return false;
-    number = strtod(text, &end);
-    if (strcmp(end, "ms") == 0)
-        number *= 1000;
-    else if (*end == '\0' || strcmp(end, "s") == 0)
-        number *= 1000000;
-    else if (strcmp(end, "min") == 0)
-        number *= 60000000;
-    else
-        return false;
-    if (!(number >= 0 && number <= 4e9))
-        return false;
-    *us = (uint64_t)(number + 0.5);
+    *us = (uint64_t)value;
     return true;
 }
 

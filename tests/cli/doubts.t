@@ -8,8 +8,8 @@ holdfast: refused (--force overrides): primitive a: op monitor: operation attrib
 $ holdfast configure primitive a Dummy op monitor interval=1194h timeout=20s
 holdfast: refused (--force overrides): primitive a: op monitor: operation attribute interval: found '1194h', expected no more than 49 days
 [3]
-$ holdfast configure primitive a Dummy op monitor interval=1d
-holdfast: refused (--force overrides): primitive a: op monitor: operation attribute interval: found '1d', expected a time, such as 30s, 5min or PT1H
+$ holdfast configure primitive a Dummy op monitor interval=1w
+holdfast: refused (--force overrides): primitive a: op monitor: operation attribute interval: found '1w', expected a time, such as 30s, 5min or PT1H
 [3]
 $ holdfast configure op_defaults timeout=4294967296ms
 holdfast: refused (--force overrides): operation attribute timeout: found '4294967296ms', expected no more than 49 days

@@ -21,7 +21,6 @@ static void read_texts(struct run *run, const char *text)
         sc_calendar(value, 0, &c);
         sc_time_add(value, 0, 1, 1, 1, 1);
     }
-    sc_duration_parse(text, &value);
     sc_interval(text, &value);
     sc_score(run, text, &score);
     sc_key_parse(run, text, &resource, &operation, &value);

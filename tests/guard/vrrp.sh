@@ -290,7 +290,7 @@ ends() { # CLAIM CODE NODE ACTION NAME=VALUE...
     equal "$claim" "$code" $?
     printf '%s\n' "$out" >"$scratch/agent"
 }
-cp "$top/agents/VIP" "$top/agents/agent.sh" "$share/"
+cp "$top/agents/VIP" "$build/holdfast-runner" "$top/agents/agent.sh" "$share/"
 ends "not running" 7 n1 monitor
 ends "valid" 0 n1 validate-all vrid=20
 ends "start" 0 n1 start vrid=20
@@ -318,7 +318,7 @@ looks() { # CLAIM CODE NODE NAME=VALUE...: the monitor that the cluster runs now
     ends "$1" "$2" "$3" monitor CRM_meta_interval=2000 "${@:4}"
 }
 has_priority() { says "$1" ", priority $2," || { ask "$1" status; false; }; }
-track='/usr/bin/test -e /root/up'
+track='timeout=0.5min /usr/bin/test -e /root/up'
 for n in n1 n2; do
     lab exec $n touch /root/up
     ends "start with a command to track" 0 $n start track_script="$track"

@@ -78,7 +78,7 @@ static void test_wrong(void **state)
         {"[guard]\ncluster = a\ncluster = b\n", "f:3: cluster: it was set before"},
         {"[guard]\nlease = 5\n", "f:2: lease: expected a duration from 100 to 60000 ms"},
         {"[guard]\nlease = 99999999999s\n", "f:2: lease: expected a duration"},
-        {"[guard]\nlease = 300 ms\n", "f:2: lease: expected a duration"},
+        {"[guard]\nlease = 300 mm\n", "f:2: lease: expected a duration"},
         {"[guard]\nlease = -300ms\n", "f:2: lease: expected a duration"},
         {"[guard]\npriority = 100\n", "f:2: priority: expected a number from 0 to 99"},
         {"[guard]\npriority = 2s\n", "f:2: priority: expected a number"},

@@ -108,7 +108,7 @@ static void begin_as_master(void)
 static void options_are_read(void **state)
 {
     static const char *const wrong[] = {" ",           "user=nobody",  "user= x",       "user=a: x",
-                                        "user=:a x",   "timeout=0 x",  "timeout=1e3 x", "timeout=nan x",
+                                        "user=:a x",   "timeout=0 x",  "timeout=1e9 x", "timeout=nan x",
                                         "timeout=. x", "priority=0 x", "name='open x",  "timeout=86401 x"};
     struct hook hook;
 

@@ -47,16 +47,15 @@ static void times_in_many_spellings(void **state)
 
 static void durations(void **state)
 {
-    int64_t seconds = 0;
+    int64_t ms = 0;
     (void)state;
 
-    assert_true(sc_duration_parse("PT1H", &seconds));
-    assert_int_equal(seconds, 3600);
-    assert_true(sc_duration_parse("P1DT1M", &seconds));
-    assert_int_equal(seconds, 86460);
-    assert_false(sc_duration_parse("1h", &seconds));
-    assert_false(sc_duration_parse("P20273112120Y61M10S", &seconds)); /* more than fits */
-    assert_false(sc_duration_parse("PT999999999H999999999H", &seconds));
+    assert_true(sc_interval("PT1H", &ms));
+    assert_int_equal(ms, 3600000);
+    assert_true(sc_interval("P1DT1M", &ms));
+    assert_int_equal(ms, 86460000);
+    assert_false(sc_interval("P20273112120Y61M10S", &ms)); /* more than fits */
+    assert_false(sc_interval("PT999999999H999999999H", &ms));
 }
 
 static void intervals(void **state)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "lib/clock.h"
-#include "lib/ini.h"
+#include "lib/duration.h"
 #include "proto/conf/web_settings.h"
 #include "web/server/job.h"
 
@@ -133,7 +133,7 @@ void endpoints_serve(struct endpoints *endpoints, struct request *request, const
 {
     const char *known = request_header(request, "If-None-Match"),
                *wait = js_text(request->parameters, "wait");
-    uint32_t seconds = 0;
+    int64_t wait_ms = 0;
     struct topic *topic;
 
     if (*service == '\0') {
@@ -142,7 +142,8 @@ void endpoints_serve(struct endpoints *endpoints, struct request *request, const
         request_answer(request, MHD_HTTP_OK, response_json(list));
         return;
     }
-    if (*wait != '\0' && !hf_ini_number(wait, false, 0, WAIT_MOST_S, &seconds)) {
+    if (*wait != '\0' &&
+        (!hf_duration_ms(wait, HF_BARE_SECONDS, &wait_ms) || wait_ms > WAIT_MOST_S * 1000LL)) {
         request_answer(
             request, MHD_HTTP_BAD_REQUEST,
             response_error(hf_error_new(HF_USAGE, "wait: expected seconds from 0 to %d", WAIT_MOST_S)));
@@ -151,11 +152,11 @@ void endpoints_serve(struct endpoints *endpoints, struct request *request, const
     topic = topic_get(endpoints, service);
     if (topic->status != MHD_HTTP_OK || known == NULL || strstr(known, topic->etag) == NULL) {
         request_share(request, topic->status, topic->response);
-    } else if (seconds == 0) {
+    } else if (wait_ms == 0) {
         request_share(request, MHD_HTTP_NOT_MODIFIED, topic->response);
     } else {
         hf_grow(&topic->waiters, &topic->capacity, topic->count + 1, sizeof(*topic->waiters));
-        topic->waiters[topic->count++] = (struct waiter){request, hf_monotonic_ms() + seconds * 1000LL};
+        topic->waiters[topic->count++] = (struct waiter){request, hf_monotonic_ms() + wait_ms};
     }
 }
 

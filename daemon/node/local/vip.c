@@ -28,6 +28,7 @@
 #include <stdio.h>
 
 #include "daemon/cib/query.h"
+#include "lib/duration.h"
 #include "proto/guard/vip_options.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
@@ -686,9 +687,10 @@ static char *readiness(const struct vip *vip)
 static void time_delay(const struct node *node, struct vip *vip)
 {
     const char *delay = parameter_of(node, vip, "preempt_delay");
+    int64_t delay_us;
 
     vip->delay_ms = vip_options_milliseconds(delay);
-    if (vip->delay_ms == 0 && delay != NULL && strtod(delay, NULL) > 0)
+    if (vip->delay_ms == 0 && hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0)
         vip->delay_ms = 1; /* the scheduler waits for any delay above 0 */
     vip->ready_at = vip->fit_since + vip->delay_ms > node->now ? vip->fit_since + vip->delay_ms : 0;
 }
