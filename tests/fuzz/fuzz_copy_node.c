@@ -3,7 +3,7 @@
  * The input is a series of events.  Each has a byte for its kind, a byte for the server, and counted bytes.
  * Everything that the keeper sends must be well framed, and a ticket counts as kept only after it was put.
  *
- * Links: daemon/copy/keeper.o daemon/copy/seal.o arbiter/copywire.o libholdfast.a */
+ * Links: daemon/copy/keeper.o libcopyproto.a proto/lock/copy_frame.o libholdfast.a */
 #include <assert.h>
 
 #include "proto/lock/copy_frame.h"

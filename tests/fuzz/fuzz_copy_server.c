@@ -3,7 +3,7 @@
  * The input is a series of messages, each after a byte that selects one of three connections.  Each accepted
  * message gets one answer, a cluster has at most one writer, and its copy stays within the limit.
  *
- * Links: arbiter/copytalk.o arbiter/copyfile.o arbiter/copywire.o libholdfast.a */
+ * Links: arbiter/copy_session.o arbiter/copyfile.o proto/lock/copy_frame.o libholdfast.a */
 #include <assert.h>
 #include <ftw.h>
 #include <stdio.h>

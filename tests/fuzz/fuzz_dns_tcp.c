@@ -1,7 +1,7 @@
 /* fuzz_dns_tcp.c - a stream of DNS queries, in pieces whose size the first byte gives.  The name server must
  * send whole responses, in the order of the queries.
  *
- * Links: tests/fuzz/client.c web/server/nameserver.o libweb.a libholdfast.a */
+ * Links: tests/fuzz/client.c web/server/nameserver.o libweb.a libconf.a libholdfast.a */
 #include <assert.h>
 #include <string.h>
 #include <sys/socket.h>

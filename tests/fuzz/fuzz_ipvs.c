@@ -5,7 +5,7 @@
  *
  * The input is a statement, a zero byte, a byte that sets the size of the pieces, and the server's answer.
  *
- * Links: libipvs.a libholdfast.a */
+ * Links: libipvs.a libcheckdproto.a libholdfast.a */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

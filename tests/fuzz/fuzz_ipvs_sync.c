@@ -2,7 +2,7 @@
  *
  * Any host on the network can send the former, and can add to the latter through the kernel's sync daemon.
  *
- * Links: libipvs.a libholdfast.a */
+ * Links: libipvs.a libcheckdproto.a libholdfast.a */
 #include <assert.h>
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* fuzz_seal.c - the input as a list of keys, as a sealed part, and as a text that is sealed and then damaged.
  *
- * Links: daemon/copy/seal.o libholdfast.a */
+ * Links: libcopyproto.a libholdfast.a */
 #include <assert.h>
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * An action needs the token with the role operate and never runs as root.  No parameter becomes an option.
  * This file plays holdfastd, the command line, PAM and the change of user.
  *
- * Links: web/broker/broker.o web/broker/identity.o setup/hex.o libweb.a libcib.a libholdfast.a -lpam
+ * Links: web/broker/broker.o web/broker/identity.o libweb.a libconf.a libcib.a libholdfast.a -lpam
  * Links: -Wl,--wrap=identity_become,--wrap=identity_log_in,--wrap=identity_log_out,--wrap=alarm */
 #include <assert.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  * may become markup or redirect to another site.  This file plays the broker.
  *
  * Links: tests/fuzz/client.c web/server/http.o web/server/routes.o web/server/views.o
- * Links: web/server/endpoints.o libweb.a libholdfast.a */
+ * Links: web/server/endpoints.o libweb.a libconf.a libholdfast.a */
 #include <assert.h>
 #include <string.h>
 
