@@ -299,9 +299,9 @@ int compat_run_mon(struct compat *compat, int argc, char **argv)
         options.view.sections = MON_ALL;
     if (options.daemon && options.output_to == NULL)
         return compat_fail(compat, COMPAT_USAGE, "--daemonize requires --output-to");
-    if (options.once && !options.daemon && options.view.format != MON_HTML)
-        return show(compat, &options);
     options.view.refresh_s = (int)(options.interval_ms / 1000);
+    if (options.once && !options.daemon)
+        return show(compat, &options);
     if (options.daemon && daemon(0, 0) != 0)
         return compat_fail(compat, COMPAT_ERROR, "cannot become a daemon: %s", strerror(errno));
     if (options.pid_file != NULL)

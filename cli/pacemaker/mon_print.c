@@ -63,114 +63,124 @@ static const char *dc_id(const struct state *state)
     return "";
 }
 
-/* --- text --- */
+/* --- the layout of text and HTML: headings with nested lists --- */
 
-static void text_counts(const struct status_model *model, struct hf_buf *out)
+struct outline {
+    const struct mon_view *view;
+    struct hf_buf *out;
+    int open_lists; /* in HTML */
+};
+
+static void outline_nest(struct outline *outline, int depth)
 {
-    hf_buf_printf(out, "  * %d node%s configured\n  * %d resource instance%s configured", model->n_nodes,
-                  model->n_nodes == 1 ? "" : "s", model->n_resources_total,
-                  model->n_resources_total == 1 ? "" : "s");
+    for (; outline->open_lists > depth; outline->open_lists--)
+        hf_buf_puts(outline->out, "</ul>\n");
+    for (; outline->open_lists < depth; outline->open_lists++)
+        hf_buf_puts(outline->out, "<ul>\n");
+}
+
+/* Adds a heading if depth is 0, and otherwise a list item. */
+static HF_PRINTF(3, 4) void outline_add(struct outline *outline, int depth, const char *format, ...)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = hf_vasprintf(format, arguments);
+    va_end(arguments);
+    if (outline->view->format != MON_HTML) {
+        hf_buf_printf(outline->out, "%*s%s%s\n", depth * 2, "", depth > 0 ? "* " : "", text);
+        return;
+    }
+    outline_nest(outline, depth);
+    hf_buf_puts(outline->out, depth > 0 ? "<li>" : "<h2>");
+    hf_buf_xml(outline->out, text);
+    hf_buf_puts(outline->out, depth > 0 ? "</li>\n" : "</h2>\n");
+}
+
+/* Adds a heading that follows other content. */
+static void outline_section(struct outline *outline, const char *title)
+{
+    if (outline->view->format != MON_HTML)
+        hf_buf_putc(outline->out, '\n');
+    outline_add(outline, 0, "%s", title);
+}
+
+/* --- the content of text and HTML --- */
+
+static void outline_counts(struct outline *outline, const struct status_model *model)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf notes = {0};
+
     if (model->n_disabled > 0)
-        hf_buf_printf(out, " (%d DISABLED", model->n_disabled);
+        hf_buf_printf(&notes, " (%d DISABLED", model->n_disabled);
     if (model->n_blocked > 0)
-        hf_buf_printf(out, "%s%d BLOCKED from further action due to failure",
+        hf_buf_printf(&notes, "%s%d BLOCKED from further action due to failure",
                       model->n_disabled > 0 ? ", " : " (", model->n_blocked);
-    hf_buf_puts(out, model->n_disabled > 0 || model->n_blocked > 0 ? ")\n" : "\n");
+    outline_add(outline, 1, "%d node%s configured", model->n_nodes, model->n_nodes == 1 ? "" : "s");
+    outline_add(outline, 1, "%d resource instance%s configured%s%s", model->n_resources_total,
+                model->n_resources_total == 1 ? "" : "s", hf_buf_text(&notes), notes.length > 0 ? ")" : "");
 }
 
-static void text_options(const struct status_model *model, struct hf_buf *out)
-{
-    hf_buf_printf(out, "  * Fencing: %s\n  * No quorum policy: %s\n",
-                  model->fencing_enabled ? "enabled" : "disabled", model->no_quorum_policy);
-}
-
-static void text_summary(const struct state *state, struct hf_buf *out)
+static void outline_times(struct outline *outline, const struct state *state)
 {
     static const struct {
         const char *word, *attribute;
     } parts[] = {{"by", "update-user"}, {"via", "update-client"}, {"on", "update-origin"}};
-    const struct status_model *model = state->model;
-    unsigned sections = state->view->sections;
+    HF_CLEANUP(hf_buf_free) struct hf_buf origin = {0};
     char text[64];
 
-    if ((sections & MON_SUMMARY) == 0)
-        return;
-    hf_buf_puts(out, "Cluster Summary:\n");
+    time_text(state->now, text);
+    outline_add(outline, 1, "Last updated: %s", text);
+    last_change(state, text);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
+        if (*hf_xml_get_or(state->root, parts[i].attribute, "") != '\0')
+            put_origin(&origin, parts[i].word, hf_xml_get(state->root, parts[i].attribute));
+    outline_add(outline, 1, "Last change:  %s%s", text, hf_buf_text(&origin));
+}
+
+static void outline_summary(struct outline *outline, const struct state *state)
+{
+    const struct status_model *model = state->model;
+    unsigned sections = state->view->sections;
+
+    outline_add(outline, 0, "Cluster Summary:");
     if (sections & MON_STACK)
-        hf_buf_printf(out, "  * Stack: %s\n", model->stack != NULL ? model->stack : "corosync");
+        outline_add(outline, 1, "Stack: %s", model->stack != NULL ? model->stack : "corosync");
     if ((sections & MON_DC) && model->dc == NULL)
-        hf_buf_puts(out, "  * Current DC: NONE\n");
+        outline_add(outline, 1, "Current DC: NONE");
     else if (sections & MON_DC)
-        hf_buf_printf(out, "  * Current DC: %s (version %s) - partition %s quorum\n", model->dc,
-                      state->dc_version, model->have_quorum ? "with" : "WITHOUT");
-    if (sections & MON_TIMES) {
-        time_text(state->now, text);
-        hf_buf_printf(out, "  * Last updated: %s\n", text);
-        last_change(state, text);
-        hf_buf_printf(out, "  * Last change:  %s", text);
-        for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
-            if (*hf_xml_get_or(state->root, parts[i].attribute, "") != '\0')
-                put_origin(out, parts[i].word, hf_xml_get(state->root, parts[i].attribute));
-        hf_buf_putc(out, '\n');
-    }
+        outline_add(outline, 1, "Current DC: %s (version %s) - partition %s quorum", model->dc,
+                    state->dc_version, model->have_quorum ? "with" : "WITHOUT");
+    if (sections & MON_TIMES)
+        outline_times(outline, state);
     if (sections & MON_COUNTS)
-        text_counts(model, out);
-    if (sections & MON_OPTIONS)
-        text_options(model, out);
-    if (model->maintenance_mode)
-        hf_buf_puts(out, "\n              *** Resource management is DISABLED ***\n"
-                         "  The cluster will not attempt to start, stop or recover services\n");
-}
-
-/* The section that this line of the scheduler's output begins, or 0 if it is not a heading. */
-static unsigned heading(const char *line)
-{
-    static const struct {
-        const char *text;
-        unsigned section;
-    } headings[] = {
-        {"* Node List:", MON_NODES},
-        {"* Full List of Resources:", MON_RESOURCES},
-        {"* Active Resources:", MON_RESOURCES},
-        {"* Inactive Resources:", MON_RESOURCES},
-        {"* Node Attributes:", MON_ATTRIBUTES},
-        {"* Migration Summary:", MON_FAILCOUNTS},
-        {"* Failed Resource Actions:", MON_FAILURES},
-    };
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(headings); i++)
-        if (strncmp(line, headings[i].text, strlen(headings[i].text)) == 0)
-            return headings[i].section;
-    return 0;
-}
-
-/* The scheduler prints sections as list items.  They become headings here, each after an empty line. */
-static void text_sections(const struct state *state, struct hf_buf *out)
-{
-    const struct mon_view *view = state->view;
-    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
-    unsigned flags = (view->inactive ? STATUS_SHOW_INACTIVE : 0U) | (view->detail ? STATUS_SHOW_DETAIL : 0U) |
-                     (view->by_node ? STATUS_BY_NODE : 0U) |
-                     (view->sections & MON_ATTRIBUTES ? STATUS_SHOW_ATTRIBUTES : 0U) |
-                     (view->sections & MON_FAILCOUNTS ? STATUS_SHOW_FAILCOUNTS : 0U) |
-                     (view->sections & MON_FAILURES ? STATUS_SHOW_FAILED : 0U) | STATUS_SHOW_PENDING;
-    bool shown = false;
-
-    sched_print_status(state->output, flags, "", &text);
-    for (const char *line = hf_buf_text(&text); *line != '\0';) {
-        size_t length = strcspn(line, "\n"), skip = 0;
-        unsigned section = heading(line);
-
-        if (section != 0) {
-            shown = (view->sections & section) != 0;
-            skip = 2;
-            if (shown && out->length > 0)
-                hf_buf_putc(out, '\n');
-        }
-        if (shown && length > 0)
-            hf_buf_printf(out, "%.*s\n", (int)(length - skip), line + skip);
-        line += length + (line[length] == '\n');
+        outline_counts(outline, model);
+    if (sections & MON_OPTIONS) {
+        outline_add(outline, 1, "Fencing: %s", model->fencing_enabled ? "enabled" : "disabled");
+        outline_add(outline, 1, "No quorum policy: %s", model->no_quorum_policy);
     }
+    if (model->maintenance_mode) {
+        outline_section(outline, "              *** Resource management is DISABLED ***");
+        outline_add(outline, 0, "  The cluster will not attempt to start, stop or recover services");
+    }
+}
+
+static void outline_status_item(void *context, enum sched_section section, int depth, const char *text)
+{
+    static const unsigned sections[] = {
+        [SCHED_SECTION_NODES] = MON_NODES,           [SCHED_SECTION_RESOURCES] = MON_RESOURCES,
+        [SCHED_SECTION_ATTRIBUTES] = MON_ATTRIBUTES, [SCHED_SECTION_FAILCOUNTS] = MON_FAILCOUNTS,
+        [SCHED_SECTION_FAILURES] = MON_FAILURES,
+    };
+    struct outline *outline = context;
+
+    if ((outline->view->sections & sections[section]) == 0)
+        return;
+    if (depth == 0 && outline->out->length > 0)
+        outline_section(outline, text);
+    else
+        outline_add(outline, depth, "%s", text);
 }
 
 static bool ban_counts(const struct state *state, const struct status_ban *ban)
@@ -180,74 +190,58 @@ static bool ban_counts(const struct state *state, const struct status_ban *ban)
     return prefix == NULL || strncmp(ban->constraint, prefix, strlen(prefix)) == 0;
 }
 
-static void text_rest(const struct state *state, struct hf_buf *out)
+static void outline_tickets(struct outline *outline, const struct status_model *model)
+{
+    if (model->n_tickets > 0)
+        outline_section(outline, "Tickets:");
+    for (int i = 0; i < model->n_tickets; i++)
+        outline_add(outline, 1, "%s\t%s%s", model->tickets[i].id,
+                    model->tickets[i].granted ? "granted" : "revoked",
+                    model->tickets[i].standby ? " [standby]" : "");
+}
+
+static void outline_bans(struct outline *outline, const struct state *state)
 {
     const struct status_model *model = state->model;
 
-    if (state->view->sections & MON_TICKETS) {
-        hf_buf_puts(out, model->n_tickets > 0 ? "\nTickets:\n" : "");
-        for (int i = 0; i < model->n_tickets; i++)
-            hf_buf_printf(out, "  * %s\t%s%s\n", model->tickets[i].id,
-                          model->tickets[i].granted ? "granted" : "revoked",
-                          model->tickets[i].standby ? " [standby]" : "");
-    }
-    if (state->view->sections & MON_BANS) {
-        hf_buf_puts(out, model->n_bans > 0 ? "\nNegative Location Constraints:\n" : "");
-        for (int i = 0; i < model->n_bans; i++)
-            if (ban_counts(state, &model->bans[i]))
-                hf_buf_printf(out, "  * %s\tprevents %s from running %son %s\n", model->bans[i].constraint,
-                              model->bans[i].resource, model->bans[i].promoted_only ? "as Promoted " : "",
-                              model->bans[i].node);
-    }
+    if (model->n_bans > 0)
+        outline_section(outline, "Negative Location Constraints:");
+    for (int i = 0; i < model->n_bans; i++)
+        if (ban_counts(state, &model->bans[i]))
+            outline_add(outline, 1, "%s\tprevents %s from running %son %s", model->bans[i].constraint,
+                        model->bans[i].resource, model->bans[i].promoted_only ? "as Promoted " : "",
+                        model->bans[i].node);
 }
 
-static void print_text(const struct state *state, struct hf_buf *out)
+static void print_outline(const struct state *state, struct hf_buf *out)
 {
-    text_summary(state, out);
-    text_sections(state, out);
-    text_rest(state, out);
-}
+    const struct mon_view *view = state->view;
+    struct outline outline = {.view = view, .out = out};
+    unsigned flags = (view->inactive ? STATUS_SHOW_INACTIVE : 0U) | (view->detail ? STATUS_SHOW_DETAIL : 0U) |
+                     (view->by_node ? STATUS_BY_NODE : 0U) |
+                     (view->sections & MON_ATTRIBUTES ? STATUS_SHOW_ATTRIBUTES : 0U) |
+                     (view->sections & MON_FAILCOUNTS ? STATUS_SHOW_FAILCOUNTS : 0U) |
+                     (view->sections & MON_FAILURES ? STATUS_SHOW_FAILED : 0U) | STATUS_SHOW_PENDING;
 
-/* --- HTML: the same headings and items --- */
-
-static int depth_of(const char *line)
-{
-    size_t blanks = strspn(line, " ");
-
-    return strncmp(line + blanks, "* ", 2) == 0 ? (int)(blanks / 2) : 0;
+    if (view->sections & MON_SUMMARY)
+        outline_summary(&outline, state);
+    sched_outline(state->output, flags, outline_status_item, &outline);
+    if (view->sections & MON_TICKETS)
+        outline_tickets(&outline, state->model);
+    if (view->sections & MON_BANS)
+        outline_bans(&outline, state);
+    outline_nest(&outline, 0);
 }
 
 static void print_html(const struct state *state, struct hf_buf *out)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
-    int depth = 0;
-
-    print_text(state, &text);
     hf_buf_puts(out, "<!DOCTYPE html>\n<html>\n <head>\n  <meta charset=\"utf-8\"/>\n");
     if (state->view->refresh_s > 0)
         hf_buf_printf(out, "  <meta http-equiv=\"refresh\" content=\"%d\"/>\n", state->view->refresh_s);
     hf_buf_puts(out, "  <title>");
     hf_buf_xml(out, state->view->title == NULL ? "Cluster Status" : state->view->title);
     hf_buf_puts(out, "</title>\n </head>\n <body>\n");
-    for (const char *line = hf_buf_text(&text); *line != '\0';) {
-        size_t length = strcspn(line, "\n");
-        int to = depth_of(line);
-        size_t skip = to > 0 ? (size_t)to * 2 + 2 : 0;
-        HF_CLEANUP(hf_freep) char *words = hf_asprintf("%.*s", (int)(length - skip), line + skip);
-
-        for (; depth > to; depth--)
-            hf_buf_puts(out, "</ul>\n");
-        for (; depth < to; depth++)
-            hf_buf_puts(out, "<ul>\n");
-        if (*words != '\0') {
-            hf_buf_puts(out, to > 0 ? "<li>" : "<h2>");
-            hf_buf_xml(out, words);
-            hf_buf_puts(out, to > 0 ? "</li>\n" : "</h2>\n");
-        }
-        line += length + (line[length] == '\n');
-    }
-    for (; depth > 0; depth--)
-        hf_buf_puts(out, "</ul>\n");
+    print_outline(state, out);
     hf_buf_puts(out, " </body>\n</html>\n");
 }
 
@@ -447,7 +441,7 @@ struct hf_error *mon_print(struct compat *compat, const struct mon_view *view, s
     if (view->format == MON_LINE)
         *code = print_line(&state, out);
     else if (view->format == MON_TEXT)
-        print_text(&state, out);
+        print_outline(&state, out);
     else if (view->format == MON_HTML)
         print_html(&state, out);
     else

@@ -52,8 +52,12 @@ static size_t first_active(const xmlNode *const *ops, size_t count)
 
 static const char *status_text(const xmlNode *op)
 {
-    static const char *const texts[] = {"pending",       "complete", "Cancelled",    "Timed Out",
-                                        "Not supported", "Error",    "Not installed"};
+    static const char *const texts[] = {"pending",           "complete",
+                                        "Cancelled",         "Timed Out",
+                                        "Not supported",     "Error",
+                                        "Hard error",        "Fatal error",
+                                        "Not installed",     "Internal communication failure",
+                                        "Cannot execute now"};
     long status = strtol(hf_xml_get_or(op, "op-status", "0"), NULL, 10);
 
     return status >= -1 && status < (long)HF_ARRAY_LENGTH(texts) - 1 ? texts[status + 1] : "unknown";

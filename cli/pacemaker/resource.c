@@ -187,18 +187,20 @@ static void list_ids(xmlNode *parent)
     }
 }
 
+static void print_listed(void *context, enum sched_section section, int depth, const char *text)
+{
+    if (section == SCHED_SECTION_RESOURCES)
+        printf("%*s%s%s\n", depth * 2, "", depth > 0 ? "* " : "", text);
+}
+
 static int print_all(struct compat *compat)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     struct sched_output *output;
     struct hf_error *error = compat_state(compat, &output);
-    const char *list;
 
     if (error != NULL)
         return compat_fail_error(compat, error);
-    sched_print_status(output, STATUS_SHOW_INACTIVE | STATUS_SHOW_PENDING, "", &text);
-    list = strstr(hf_buf_text(&text), "* Full List of Resources:");
-    printf("%s", list == NULL ? "No resources\n" : list + strlen("* "));
+    sched_outline(output, STATUS_SHOW_INACTIVE | STATUS_SHOW_PENDING, print_listed, NULL);
     return COMPAT_OK;
 }
 

@@ -8,9 +8,10 @@
 struct printer {
     const struct status_model *model;
     unsigned flags;
-    const char *prefix;
-    struct hf_buf *out;
-    int depth;
+    sched_outline_visitor *visit;
+    void *context;
+    enum sched_section section;
+    int depth, lines;
     int utc_offset; /* seconds, for the times shown */
     const char *under; /* the node whose resources are listed, or NULL */
 };
@@ -19,7 +20,14 @@ static void line(struct printer *p, const char *text)
 {
     HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(text);
 
-    hf_buf_printf(p->out, "%s%*s* %s\n", p->prefix, p->depth * 2, "", hf_utf8_clean(masked, HF_CHARS_LINE));
+    p->visit(p->context, p->section, p->depth, hf_utf8_clean(masked, HF_CHARS_LINE));
+    p->lines++;
+}
+
+static void begin_section(struct printer *p, enum sched_section section, const char *title)
+{
+    p->section = section;
+    line(p, title);
 }
 
 static HF_PRINTF(2, 3) void linef(struct printer *p, const char *format, ...)
@@ -85,7 +93,7 @@ static void print_nodes(struct printer *p)
 {
     if (p->model->n_nodes == 0)
         return;
-    line(p, "Node List:");
+    begin_section(p, SCHED_SECTION_NODES, "Node List:");
     p->depth++;
     for (int i = 0; i < p->model->n_nodes; i++)
         if (has_own_line(&p->model->nodes[i]))
@@ -384,7 +392,7 @@ static void print_what_is_under(struct printer *p, const struct status_resource 
 
 static void print_by_node(struct printer *p)
 {
-    line(p, "Node List:");
+    begin_section(p, SCHED_SECTION_NODES, "Node List:");
     p->depth++;
     for (int i = 0; i < p->model->n_nodes; i++) {
         HF_CLEANUP(hf_buf_free) struct hf_buf name = {0};
@@ -407,9 +415,13 @@ static void print_resources(struct printer *p)
 {
     bool all = p->flags & STATUS_SHOW_INACTIVE;
     bool rest = p->flags & STATUS_BY_NODE; /* what is active was under its node */
-    struct hf_buf *out = p->out, list = {0};
+    int before;
 
-    p->out = &list;
+    begin_section(p, SCHED_SECTION_RESOURCES,
+                  rest  ? "Inactive Resources:"
+                  : all ? "Full List of Resources:"
+                        : "Active Resources:");
+    before = p->lines;
     p->depth++;
     for (int i = 0; i < p->model->n_resources; i++) {
         const struct status_resource *rsc = &p->model->resources[i];
@@ -417,13 +429,9 @@ static void print_resources(struct printer *p)
             continue;
         print_resource(p, rsc);
     }
-    if (list.length == 0)
+    if (p->lines == before)
         line(p, rest ? "No inactive resources" : all ? "No resources" : "No active resources");
     p->depth--;
-    p->out = out;
-    line(p, rest ? "Inactive Resources:" : all ? "Full List of Resources:" : "Active Resources:");
-    hf_buf_add(out, hf_buf_text(&list), list.length);
-    hf_buf_free(&list);
 }
 
 /* --- failures --- */
@@ -495,8 +503,7 @@ static void print_failures(struct printer *p)
 {
     if (p->model->n_failures == 0)
         return;
-    hf_buf_putc(p->out, '\n');
-    line(p, "Failed Resource Actions:");
+    begin_section(p, SCHED_SECTION_FAILURES, "Failed Resource Actions:");
     p->depth++;
     for (int i = 0; i < p->model->n_failures; i++) {
         if (p->flags & STATUS_SHOW_TECHNICAL)
@@ -532,10 +539,8 @@ static void print_attributes(struct printer *p, struct sched_output *output)
         const struct sched_attribute *at = sched_attributes(output, p->model->nodes[i].name, &n);
         if (n == 0)
             continue;
-        if (!any) {
-            hf_buf_putc(p->out, '\n');
-            line(p, "Node Attributes:");
-        }
+        if (!any)
+            begin_section(p, SCHED_SECTION_ATTRIBUTES, "Node Attributes:");
         any = true;
         p->depth++;
         linef(p, "Node: %s:", p->model->nodes[i].name);
@@ -568,8 +573,7 @@ static void print_failcounts(struct printer *p, struct sched_output *output)
         online = online || p->model->nodes[i].online;
     if (!online)
         return;
-    hf_buf_putc(p->out, '\n');
-    line(p, "Migration Summary:");
+    begin_section(p, SCHED_SECTION_FAILCOUNTS, "Migration Summary:");
     p->depth++;
     for (int i = 0; i < p->model->n_nodes; i++) {
         int n;
@@ -586,13 +590,13 @@ static void print_failcounts(struct printer *p, struct sched_output *output)
 
 /* --- the whole --- */
 
-void sched_print_status(const struct sched_output *output, unsigned flags, const char *prefix,
-                        struct hf_buf *out)
+void sched_outline(const struct sched_output *output, unsigned flags, sched_outline_visitor *visit,
+                   void *context)
 {
     struct printer p = {.model = &output->run.model,
                         .flags = flags,
-                        .prefix = prefix,
-                        .out = out,
+                        .visit = visit,
+                        .context = context,
                         .utc_offset = output->run.input->utc_offset};
     /* What is not in the model is looked up when it is asked for, and kept. */
     struct sched_output *lookup = (struct sched_output *)output;
@@ -601,7 +605,6 @@ void sched_print_status(const struct sched_output *output, unsigned flags, const
         print_by_node(&p);
     else
         print_nodes(&p);
-    hf_buf_putc(out, '\n');
     if (!(flags & STATUS_BY_NODE) || (flags & STATUS_SHOW_INACTIVE))
         print_resources(&p);
     if (flags & STATUS_SHOW_ATTRIBUTES)
@@ -610,4 +613,27 @@ void sched_print_status(const struct sched_output *output, unsigned flags, const
         print_failcounts(&p, lookup);
     if (flags & STATUS_SHOW_FAILED)
         print_failures(&p);
+}
+
+struct text_layout {
+    const char *prefix;
+    bool headings;
+    struct hf_buf *out;
+};
+
+static void put_text(void *context, enum sched_section section, int depth, const char *text)
+{
+    const struct text_layout *layout = context;
+
+    if (depth == 0 && section != SCHED_SECTION_NODES)
+        hf_buf_putc(layout->out, '\n');
+    hf_buf_printf(layout->out, "%s%*s%s%s\n", layout->prefix, depth * 2, "",
+                  depth == 0 && layout->headings ? "" : "* ", text);
+}
+
+void sched_print_status(const struct sched_output *output, unsigned flags, const char *prefix,
+                        struct hf_buf *out)
+{
+    sched_outline(output, flags, put_text,
+                  &(struct text_layout){prefix, (flags & STATUS_HEADINGS) != 0, out});
 }

@@ -257,12 +257,27 @@ enum {
     STATUS_SHOW_TECHNICAL = 1 << 6,  /* failed actions with their keys and codes */
     STATUS_SHOW_OPERATIONS = 1 << 7, /* XML: what was done with each resource */
     STATUS_BY_NODE = 1 << 8,         /* text: what runs under each node, and then what does not */
+    STATUS_HEADINGS = 1 << 9,        /* text: the titles of sections are no list items */
     STATUS_SIMULATE = STATUS_SHOW_PENDING | STATUS_SHOW_INACTIVE, /* what crm_simulate shows */
 };
 
 /* "Node List", "Full List of Resources" and what else is asked for; each line with prefix. */
 void sched_print_status(const struct sched_output *output, unsigned flags, const char *prefix,
                         struct hf_buf *out);
+
+enum sched_section {
+    SCHED_SECTION_NODES,
+    SCHED_SECTION_RESOURCES,
+    SCHED_SECTION_ATTRIBUTES,
+    SCHED_SECTION_FAILCOUNTS,
+    SCHED_SECTION_FAILURES,
+};
+
+/* depth is 0 for the title of a section, and the level of nesting for its items. */
+typedef void sched_outline_visitor(void *context, enum sched_section section, int depth, const char *text);
+/* Visits the titles and items of sched_print_status(), for callers with a layout of their own. */
+void sched_outline(const struct sched_output *output, unsigned flags, sched_outline_visitor *visit,
+                   void *context);
 /* <nodes>, <resources> and what else is asked for (attributes, failcounts, failures, operations), in parent; all
  * resources, whatever they do. */
 void sched_print_xml(struct sched_output *output, unsigned flags, xmlNode *parent);

@@ -189,12 +189,21 @@ cat >"$dir/secrets.xml" <<'EOS'
  transition-key="1:1:0:x" exit-reason="cannot open http://me:hunter2@db/"/>
 </lrm_resource></lrm_resources></lrm></node_state></status></cib>
 EOS
-for format in text xml; do
-    shown=$(CIB_file=$dir/secrets.xml crm_mon -1rA --output-as=$format)
+for format in text xml html; do
+    shown=$(CIB_file=$dir/secrets.xml timeout 60 crm_mon -1rA --output-as=$format)
     equal "$format: no secret" "" "$(grep hunter2 <<<"$shown")"
     check "$format: the exit reason" grep -q 'cannot open http://me:' <<<"$shown"
     check "$format: the promotion score" grep -q 'master-tokens.*1001' <<<"$shown"
     check "$format: the agent's attribute" grep -q 'tokens-data-status.*LATEST' <<<"$shown"
+done
+
+story "crm_mon's HTML, and the names of operation statuses"
+CIB_file=$dir/secrets.xml check "-1 exits" timeout 60 crm_mon -1 --output-as=html --include=none,nodes --output-to="$dir/page.html"
+equal "it has the chosen section" '<body> <h2>Node List:</h2> <ul> <li>Online: [ n1 ]</li> </ul> </body>' \
+    "$(sed -n '/<body>/,/<.body>/p' "$dir/page.html" | xargs)"
+for status in '5 Hard error' '7 Not installed'; do
+    sed "s/op-status=\"0\"/op-status=\"${status%% *}\"/" "$dir/secrets.xml" >"$dir/status.xml"
+    equal "status $status" "${status#* }" "$(CIB_file=$dir/status.xml crm_resource -o | sed 's/.*: //')"
 done
 
 # Both read the same file.  Versions, the time of day, and words that Pacemaker 3 has changed are made equal.
