@@ -3,9 +3,12 @@
 
 #include <string.h>
 
+#include "lib/error_position.h"
+
 struct hf_error {
     enum hf_error_kind kind;
     char *text;
+    size_t position_length; /* of the prefix that hf_error_at() added */
 };
 
 static const char *const names[] = {
@@ -61,7 +64,24 @@ struct hf_error *hf_error_wrap(struct hf_error *error, const char *format, ...)
     va_end(arguments);
     old = error->text;
     error->text = hf_asprintf("%s: %s", text, old);
+    error->position_length = 0;
     return error;
+}
+
+struct hf_error *hf_error_at(int line, int column, struct hf_error *error)
+{
+    size_t length = strlen(hf_error_text(error));
+
+    error = column > 0 ? hf_error_wrap(error, "line %d, column %d", line, column)
+                       : hf_error_wrap(error, "line %d", line);
+    if (error != NULL)
+        error->position_length = strlen(error->text) - length;
+    return error;
+}
+
+const char *hf_error_without_position(const struct hf_error *error)
+{
+    return error == NULL ? "" : error->text + error->position_length;
 }
 
 enum hf_error_kind hf_error_kind(const struct hf_error *error)

@@ -288,26 +288,26 @@ void machine_stop_node(bool corosync)
 
 /* --- the cluster --- */
 
-static int count_of(const char *text, const char *line)
+static int count_of(const char *json, const char *key)
 {
     int count = 0;
 
-    for (const char *at = text; (at = strstr(at, line)) != NULL; at++)
-        count += at == text || at[-1] == '\n';
+    for (const char *at = json; (at = strstr(at, key)) != NULL; at++)
+        count++;
     return count;
 }
 
 struct hf_error *machine_wait(int members)
 {
-    char *argv[] = {(char *)"holdfast", (char *)"cluster", (char *)"status", NULL};
+    char *argv[] = {(char *)"holdfast", (char *)"--json", (char *)"cluster", (char *)"status", NULL};
     int found = 0;
 
     for (int64_t end = hf_monotonic_ms() + WAIT_S * INT64_C(1000); hf_monotonic_ms() < end;) {
         HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};
         struct hf_error *error = program_call(argv, NULL, RUN_MS, &output);
 
-        found = error == NULL && strstr(hf_buf_text(&output), "Joined: yes") != NULL
-                    ? count_of(hf_buf_text(&output), "Member: ")
+        found = error == NULL && strstr(hf_buf_text(&output), "\"joined\": true") != NULL
+                    ? count_of(hf_buf_text(&output), "\"name\": ")
                     : 0;
         hf_error_free(error);
         if (found >= members)
@@ -323,15 +323,12 @@ struct hf_error *machine_wait(int members)
 
 bool machine_hears(const char *node)
 {
-    char *argv[] = {(char *)"holdfast", (char *)"cluster", (char *)"status", NULL};
+    char *argv[] = {(char *)"holdfast", (char *)"--json", (char *)"cluster", (char *)"status", NULL};
     HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};
-    HF_CLEANUP(hf_freep) char *line = hf_asprintf("Member: %s", node);
-    bool found = false;
+    HF_CLEANUP(hf_freep) char *member = hf_asprintf("\"name\": \"%s\"", node);
 
     hf_error_free(program_call(argv, NULL, RUN_MS, &output));
-    for (const char *at = hf_buf_text(&output); !found && (at = strstr(at, line)) != NULL; at++)
-        found = strchr(" \n", at[strlen(line)]) != NULL; /* also matches the end of the text */
-    return found;
+    return count_of(hf_buf_text(&output), member) > 0;
 }
 
 bool machine_hears_id(const char *id)

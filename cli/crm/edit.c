@@ -11,6 +11,7 @@
 #include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
+#include "lib/error_position.h"
 
 /* --- the index --- */
 
@@ -651,7 +652,7 @@ struct hf_error *crm_edit_apply_all(struct crm_edit *edit, struct crm_statements
             agenda.done[i] = true;
             left--;
             if (line > 0)
-                error = hf_error_wrap(error, "line %d", line);
+                error = hf_error_at(line, 0, error);
         }
         wait = left < before;
     }

@@ -7,6 +7,7 @@
 
 #include "lib/buf.h"
 #include "lib/utf8.h"
+#include "lib/error_position.h"
 
 void crm_lexer_init(struct crm_lexer *lexer, const char *text, size_t length)
 {
@@ -118,8 +119,9 @@ static struct hf_error *lex_quoted(struct crm_lexer *lexer, struct hf_buf *text)
         hf_buf_putc(text, take(lexer));
     }
     if (at_end(lexer))
-        return hf_error_new(HF_USAGE, "line %d, column %d: this %c quote is not closed, expected another %c",
-                            line, column, quote, quote);
+        return hf_error_at(
+            line, column,
+            hf_error_new(HF_USAGE, "this %c quote is not closed, expected another %c", quote, quote));
     take(lexer);
     return NULL;
 }
@@ -181,8 +183,9 @@ static struct hf_error *check_bytes(const struct crm_lexer *lexer)
         size_t length = hf_utf8_length(at.at, (size_t)(at.end - at.at), HF_CHARS_XML);
 
         if (length == 0)
-            return hf_error_new(HF_USAGE, "line %d, column %d: found byte 0x%02x, expected text in UTF-8",
-                                at.line, at.column, (unsigned char)*at.at);
+            return hf_error_at(
+                at.line, at.column,
+                hf_error_new(HF_USAGE, "found byte 0x%02x, expected text in UTF-8", (unsigned char)*at.at));
         skip(&at, length);
     }
     return NULL;

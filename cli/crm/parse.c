@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "lib/buf.h"
+#include "lib/error_position.h"
 
 const char *const crm_roles[] = {"Stopped", "Started", "Promoted", "Unpromoted", "Master", "Slave", NULL};
 const char *const crm_actions[] = {"start", "stop", "promote", "demote", NULL};
@@ -123,7 +124,7 @@ bool crm_wrong(struct crm_parser *parser, const struct crm_word *word, const cha
     va_start(arguments, format);
     message = hf_vasprintf(format, arguments);
     va_end(arguments);
-    parser->error = hf_error_new(HF_USAGE, "line %d, column %d: %s", line, column, message);
+    parser->error = hf_error_at(line, column, hf_error_new(HF_USAGE, "%s", message));
     return false;
 }
 

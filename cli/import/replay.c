@@ -7,6 +7,7 @@
 
 #include "cli/crm/print.h"
 #include "lib/xml.h"
+#include "lib/error_position.h"
 
 /* --- words --- */
 
@@ -118,11 +119,8 @@ void replay_end(struct replay *replay, struct hf_error *error)
     struct import_item *item = replay->item;
 
     if (error != NULL) {
-        const char *text = hf_error_text(error), *reason = strstr(text, ": ");
-
         /* The parser's line and column are not the script's. */
-        import_is(import, item, IMPORT_MISSING, "%s",
-                  strncmp(text, "line ", 5) == 0 && reason != NULL ? reason + 2 : text);
+        import_is(import, item, IMPORT_MISSING, "%s", hf_error_without_position(error));
         import_look(import, item, "left out: %s", item->note);
         hf_error_free(error);
     }
