@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "fence/state.h"
+#include "proto/phrases.h"
 
 /* --- orders --- */
 
@@ -548,7 +549,7 @@ static char *describe_failure(const struct run *run, const struct fence_event *r
     reason += strspn(reason, " \t\r\n");
     length = strcspn(reason, "\r\n");
     if (result->timed_out)
-        return hf_asprintf("timed out on %s", run->node);
+        return hf_asprintf(WORDS_FENCE_TIMEOUT "%s", run->node);
     if (length > 0)
         return hf_asprintf("failed on %s: %.*s", run->node, (int)(length < 200 ? length : 200), reason);
     return hf_asprintf("failed on %s with exit code %d", run->node, result->exit_status);

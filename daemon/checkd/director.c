@@ -255,6 +255,7 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
         director->said_at = now - director->said_at >= SAY_AGAIN_MS ? now : director->said_at;
         return;
     }
+    job->silent = outcome == PROBE_SILENT;
     if (checks_result(director->checks, job, reason, weight, now)) {
         users = check_users(job, &count);
         for (size_t i = 0; i < count; i++)
@@ -593,7 +594,7 @@ static void put_server(struct hf_buf *out, const struct pool *pool, const struct
     if (member->job->answered != 0)
         hf_buf_printf(out, "checked-ms-ago='%lld' took-ms='%u' ", (long long)(now - member->job->answered),
                       member->job->took_ms);
-    hf_buf_puts(out, "reason='");
+    hf_buf_printf(out, "silent='%d' reason='", member->job->silent);
     hf_buf_xml(out, member_reason(member));
     hf_buf_puts(out, "'/>");
 }

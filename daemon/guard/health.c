@@ -6,6 +6,7 @@
  * Under a lock, an unsound VIP offers the lock to other nodes, and serves if none takes it.  Without a lock,
  * the guard cannot know whether another node would serve, so an unsound VIP is also unfit. */
 #include "daemon/guard/private.h"
+#include "proto/phrases.h"
 
 enum {
     WARNING_MS = 10000,     /* how long a transient warning is shown */
@@ -116,20 +117,21 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
 
     if (strcmp(name, VIP_ANY_INTERFACE) == 0)
         snprintf(fault, TEXT_SIZE,
-                 "no network interface here has an address in the VIP's network, and nic names none");
+                 WORDS_NO_INTERFACE " here has an address in the VIP's network, and nic names none");
     else if (vip->health.ifindex == 0)
-        snprintf(fault, TEXT_SIZE, "there is no network interface %s", name);
+        snprintf(fault, TEXT_SIZE, "there is " WORDS_NO_INTERFACE " %s", name);
     else if (!vip->health.up)
-        snprintf(fault, TEXT_SIZE, "%s is down", name);
+        snprintf(fault, TEXT_SIZE, "%s" WORDS_INTERFACE_DOWN, name);
     else if (!vip->health.adverts_up)
-        snprintf(fault, TEXT_SIZE, "%s is down", vip_advert_interface(&vip->config));
+        snprintf(fault, TEXT_SIZE, "%s" WORDS_INTERFACE_DOWN, vip_advert_interface(&vip->config));
     for (unsigned i = 0; i < vip->family_count && fault[0] == '\0'; i++) {
         enum vrrp_family which = vip->families[i].vrrp.config.family;
 
         if (!vip->families[i].has_source &&
             (vip->families[i].had_source || vip->group->right != VRRP_RIGHT_LOCK))
             snprintf(fault, TEXT_SIZE,
-                     "%s has no IPv%d address of its own to send adverts from%s; advert_nic can name another "
+                     "%s" WORDS_NO_SOURCE
+                     "%d address of its own to send adverts from%s; advert_nic can name another "
                      "interface",
                      vip_advert_interface(&vip->config), (int)which,
                      which == VRRP_IPV6 ? " (a link-local one)" : "");
@@ -166,7 +168,7 @@ static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE
 
     guard_address_text(&claim->address, address);
     snprintf(text, TEXT_SIZE,
-             "%s is in use by another machine, with the MAC address %02x:%02x:%02x:%02x:%02x:%02x", address,
+             "%s" WORDS_ADDRESS_IN_USE ", with the MAC address %02x:%02x:%02x:%02x:%02x:%02x", address,
              mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
@@ -279,7 +281,7 @@ void health_judge(struct guard *guard, struct vip *vip)
         snprintf(fault, sizeof(fault), "%s has no carrier",
                  health->adverts_fail ? vip_advert_interface(&vip->config) : vip->config.interface);
     } else if (down != NULL) {
-        snprintf(fault, sizeof(fault), "%s, which is tracked, is down", down);
+        snprintf(fault, sizeof(fault), "%s" WORDS_TRACKED_DOWN, down);
     } else if (health_is_claimed(guard, vip)) {
         health_describe_claim(&vip->claim, fault);
         health->fit = false;

@@ -80,6 +80,8 @@ static void write_properties(struct hf_writer *writer, const xmlNode *element)
             is_number = is_number || strcmp(numbers[i], name) == 0;
         if (is_number)
             hf_write_int(writer, name, NULL, number(element, name));
+        else if (strcmp(name, "silent") == 0)
+            hf_write_bool(writer, name, NULL, number(element, name) != 0);
         else
             hf_write_string(writer, name, NULL, hf_xml_get(element, name));
     }

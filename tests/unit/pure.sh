@@ -19,7 +19,7 @@ allowed='^(str[a-z_]+|mem[a-z]+|__(str|mem|v?sn?printf|v?asprintf)[a-z]*_chk|v?s
 allowed+='|abort|__assert_fail|__stack_chk_fail|__errno_location|__ctype_[a-z]+_loc|_GLOBAL_OFFSET_TABLE_|__popcountdi2'
 allowed+='|atoi|tolower|ntohl|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|compress2|compressBound|uncompress'
 # Jansson's values and ldns' packets, not their files or resolvers.
-allowed+='|json_(array|object|string|integer|true|pack|copy|equal|delete)[a-z_]*|ldns_(pkt|rr|rdf2|wire2|hexdigit)[a-z0-9_]*'
+allowed+='|json_(array|object|string|integer|true|false|pack|copy|equal|delete)[a-z_]*|ldns_(pkt|rr|rdf2|wire2|hexdigit)[a-z0-9_]*'
 # Sanitizers' own.
 allowed+='|__(asan|ubsan|lsan|sanitizer)_[a-z0-9_]+'
 # libxml2's trees, not its files.

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 #include <ldns/ldns.h>
+#include <libxml/parser.h>
 #include <string.h>
 
 #include "web/core/admission.h"
@@ -296,6 +297,29 @@ static void text_stays_text(void **state)
     assert_null(strchr(hf_buf_text(&out), '\n')); /* which would end an event */
 }
 
+static void a_checkers_code_counts_more_than_its_reason(void **state)
+{
+    static const char *const steps[][2] = {
+        {"state='up'", "1"},
+        {"state='down' silent='1' reason='any text'", "1 old"},
+        {"state='down' reason='no connection within 500 ms'", "1 old"}, /* from version 0.2.0 */
+        {"state='down' silent='0' reason='503 database unreachable'", ""}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(steps); i++) {
+        HF_CLEANUP(hf_freep)
+        char *text = hf_asprintf(
+            "<reply><service resource='web'><server at='10.0.0.1:80' weight='1' %s/></service></reply>",
+            steps[i][0]);
+        xmlDoc *reply = xmlParseDoc((const xmlChar *)text);
+        json_t *services = json_array();
+
+        services_add_ipvs(services, xmlDocGetRootElement(reply));
+        xmlFreeDoc(reply);
+        hear(*state, SOURCE_IPVS, json_pack("{so}", "services", services), 0);
+        assert_listed(*state, steps[i][1]);
+    }
+}
+
 static void versions_are_shown_while_they_differ(void **state)
 {
     json_auto_t *status = parsed("{'nodes': [{'name': 'a'}, {'name': 'b'}, {'name': 'c'}], 'node-versions': "
@@ -318,6 +342,8 @@ int main(void)
         cmocka_unit_test(other_sites_are_kept_out),
         cmocka_unit_test(a_guesser_slows_down_nobody_else),
         cmocka_unit_test(a_parameter_is_one_plain_word),
+        cmocka_unit_test_setup_teardown(a_checkers_code_counts_more_than_its_reason, make_directory,
+                                        free_directory),
         cmocka_unit_test_setup_teardown(a_blind_checker_keeps_the_last_good_list, make_directory,
                                         free_directory),
         cmocka_unit_test_setup_teardown(other_nodes_stand_in_for_a_silent_checker, make_directory,

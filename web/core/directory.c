@@ -7,6 +7,7 @@
 #include "proto/conf/web_conf.h"
 #include "web/core/services.h"
 #include "proto/conf/web_settings.h"
+#include "proto/phrases.h"
 
 struct directory {
     json_t *said[SOURCES];
@@ -42,12 +43,12 @@ void directory_free(struct directory *directory)
  * response. */
 static bool server_is_silent(const json_t *server)
 {
-    static const char *const silences[] = {" within ", "TOUT", "nreachable", "No route", "SOCKERR"};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(silences) && js_is(server, "state", "down"); i++)
-        if (strstr(js_text(server, "reason"), silences[i]) != NULL)
-            return true;
-    return js_is(server, "state", "checking");
+    if (!js_is(server, "state", "down"))
+        return js_is(server, "state", "checking");
+    if (json_object_get(server, "silent") != NULL)
+        return js_flag(server, "silent");
+    /* HAProxy and the checkers of released versions give only a reason. */
+    return phrase_decode(PHRASE_IN_CHECK_RESULT, js_text(server, "reason")).code == PHRASE_SERVER_SILENT;
 }
 
 static bool service_is_blind(const json_t *service)

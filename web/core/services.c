@@ -30,19 +30,21 @@ static json_int_t services_number(const char *text)
 }
 
 /* at: 10.0.0.21:80, [fd00::21]:80, or an address alone. */
-static void service_add_server(json_t *service, const struct told *told)
+static json_t *service_add_server(json_t *service, const struct told *told)
 {
     bool bracket = *told->at == '[';
     const char *begin = told->at + bracket;
     size_t length = strcspn(begin, bracket ? "]" : strchr(begin, ':') == strrchr(begin, ':') ? ":" : "");
     HF_CLEANUP(hf_freep) char *address = hf_strndup(begin, length);
 
-    json_array_append_new(
-        json_object_get(service, "servers"),
+    json_t *server =
         json_pack("{so so sI ss so sI sI sI}", "name", js_string(told->name), "address", js_string(address),
                   "port", services_number(begin + length + strspn(begin + length, "]:")), "state",
                   told->state, "reason", js_string(told->reason), "weight", services_number(told->weight),
-                  "connections", services_number(told->connections), "rate", services_number(told->rate)));
+                  "connections", services_number(told->connections), "rate", services_number(told->rate));
+
+    json_array_append_new(json_object_get(service, "servers"), server);
+    return server;
 }
 
 void services_add_ipvs(json_t *services, const xmlNode *reply)
@@ -60,7 +62,11 @@ void services_add_ipvs(json_t *services, const xmlNode *reply)
                                 .connections = hf_xml_get(server, "active"),
                                 .rate = hf_xml_get(server, "new-per-s")};
 
-            service_add_server(service, &told);
+            json_t *added = service_add_server(service, &told);
+            bool silent;
+
+            if (hf_parse_bool(hf_xml_get(server, "silent"), &silent))
+                json_object_set_new(added, "silent", json_boolean(silent));
         }
     }
 }
@@ -130,14 +136,12 @@ static void stat_add_server(json_t *service, const char *const row[COLUMNS])
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s/%s", row[BACKEND], row[SERVER]);
     HF_CLEANUP(hf_freep) char *reason = hf_asprintf("%s %s", check, row[WORDS]);
 
-    service_add_server(service,
-                       &(struct told){name, row[ADDRESS], state, strcmp(state, "down") == 0 ? reason : "",
-                                      row[WEIGHT], row[CONNECTIONS], row[RATE]});
-    if (strcmp(row[BACKUP], "1") == 0) {
-        json_t *servers = json_object_get(service, "servers");
+    json_t *server = service_add_server(service, &(struct told){name, row[ADDRESS], state,
+                                                                strcmp(state, "down") == 0 ? reason : "",
+                                                                row[WEIGHT], row[CONNECTIONS], row[RATE]});
 
-        json_object_set_new(json_array_get(servers, json_array_size(servers) - 1), "backup", json_true());
-    }
+    if (strcmp(row[BACKUP], "1") == 0)
+        json_object_set_new(server, "backup", json_true());
 }
 
 void services_add_haproxy(json_t *services, const char *resource, const char *stat)

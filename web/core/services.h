@@ -4,7 +4,8 @@
  *       {"name": as used in commands, "address": "10.0.0.21", "port": 80,
  *        "weight": 1, "connections": 0, "rate": 0,
  *        "state": "up", "down", "checking", "draining" or "maintenance",
- *        "reason": "", "backup": true or missing}]} */
+ *        "reason": "", "silent": whether its check got no response (IPVS only),
+ *        "backup": true or missing}]} */
 #ifndef WEB_SERVICES_H
 #define WEB_SERVICES_H
 

@@ -24,6 +24,7 @@
 #include "lib/clock.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
+#include "proto/phrases.h"
 
 enum { AT_ONCE = 256, ROUNDS_MOST = 64 };
 
@@ -168,8 +169,8 @@ static void hand_over(struct prober *prober, struct probe *probe)
 /* Takes ownership of why. */
 static void go_on(struct prober *prober, struct probe *probe, enum wire_result result, char *why)
 {
-    if (result == WIRE_BAD || result == WIRE_IMPOSSIBLE)
-        tell(prober, probe, result == WIRE_BAD ? PROBE_BAD : PROBE_IMPOSSIBLE, why, -1);
+    if (result == WIRE_BAD || result == WIRE_UNREACHABLE || result == WIRE_IMPOSSIBLE)
+        tell(prober, probe, probe_outcome_of(result), why, -1);
     else if (result != WIRE_DONE)
         watch(prober, probe, probe->wire.fd, EPOLLOUT);
     else if (needs_sandbox(probe->job))
@@ -331,7 +332,8 @@ void probe_expire(struct prober *prober, struct check_job *job)
     const char *what = probe->stage == STAGE_SCRIPT ? "did not end" : "no connection";
 
     if (probe->stage != STAGE_SANDBOX) /* which reports its own timeouts */
-        tell(prober, probe, PROBE_BAD, hf_asprintf("%s within %u ms", what, job->check->timeout_ms), -1);
+        tell(prober, probe, PROBE_SILENT,
+             hf_asprintf("%s" WORDS_CHECK_TIMEOUT "%u ms", what, job->check->timeout_ms), -1);
 }
 
 void probe_cancel(struct prober *prober, struct check_job *job)

@@ -8,14 +8,24 @@
 #include <time.h>
 
 #include "daemon/checkd/check/schedule.h"
+#include "daemon/checkd/check/socket.h"
 
 struct prober;
 
 enum probe_outcome {
     PROBE_GOOD,
     PROBE_BAD,
+    PROBE_SILENT,     /* bad, without any response: a timeout, or no route to the server */
     PROBE_IMPOSSIBLE, /* a local problem, such as a lack of descriptors, memory or ports */
 };
+
+/* The outcome of a probe whose connection has failed. */
+static inline enum probe_outcome probe_outcome_of(enum wire_result failure)
+{
+    return failure == WIRE_IMPOSSIBLE    ? PROBE_IMPOSSIBLE
+           : failure == WIRE_UNREACHABLE ? PROBE_SILENT
+                                         : PROBE_BAD;
+}
 
 /* reason is NULL on success, and weight is as in checks_result().  The job's probe has ended, so a new one
  * may be started. */

@@ -54,9 +54,9 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
         if (trial->job != job || trial->state != TRIAL_WAITS)
             continue;
         settle(trials, trial,
-               outcome == PROBE_GOOD  ? TRIAL_UP
-               : outcome == PROBE_BAD ? TRIAL_DOWN
-                                      : TRIAL_IMPOSSIBLE,
+               outcome == PROBE_GOOD         ? TRIAL_UP
+               : outcome == PROBE_IMPOSSIBLE ? TRIAL_IMPOSSIBLE
+                                             : TRIAL_DOWN,
                reason);
     }
 }

@@ -23,6 +23,7 @@ struct check_job {
     struct detour detour;
     enum verdict verdict;
     int weight;       /* set by a script, or -1; for a file with add-weight, the signed amount to add */
+    bool silent;      /* the last check got no response at all */
     char *reason;     /* why the last check failed; cleared when the server is good */
     int64_t since;    /* when the verdict last changed, ms */
     int64_t answered; /* time of the last answer, ms; 0: none yet */

@@ -15,6 +15,7 @@
 #include "daemon/checkd/check/socket.h"
 #include "lib/clock.h"
 #include "lib/random.h"
+#include "proto/phrases.h"
 
 enum { READ_AT_ONCE = 16 * 1024, UNREAD_MAX = 64 * 1024, EXPIRE_PAUSE_MS = 5 };
 
@@ -80,7 +81,7 @@ static void conversation_free(struct conversation *talk)
 
 static void conversation_end(struct conversation *talk, enum probe_outcome outcome, const char *reason)
 {
-    if (outcome == PROBE_BAD && talk->dialogue.optional)
+    if ((outcome == PROBE_BAD || outcome == PROBE_SILENT) && talk->dialogue.optional)
         outcome = PROBE_GOOD;
     conversation_reply(talk->all, talk->request.id, outcome, reason,
                        talk->check->kind == CHECK_AGENT && talk->dialogue.judged);
@@ -98,9 +99,10 @@ static void conversation_end_with_verdict(struct conversation *talk)
 static void conversation_time_out(struct conversation *talk)
 {
     const char *what = talk->in_handshake ? "no TLS handshake" : talk->dialogue.awaits;
-    HF_CLEANUP(hf_freep) char *reason = hf_asprintf("%s within %u ms", what, talk->request.timeout_ms);
+    HF_CLEANUP(hf_freep)
+    char *reason = hf_asprintf("%s" WORDS_CHECK_TIMEOUT "%u ms", what, talk->request.timeout_ms);
 
-    conversation_end(talk, talk->dialogue.patient ? PROBE_GOOD : PROBE_BAD, reason);
+    conversation_end(talk, talk->dialogue.patient ? PROBE_GOOD : PROBE_SILENT, reason);
 }
 
 /* --- talking --- */
@@ -121,8 +123,8 @@ static bool conversation_proceed(struct conversation *talk, enum wire_result res
 {
     if (result == WIRE_DONE)
         return true;
-    if (result == WIRE_BAD || result == WIRE_IMPOSSIBLE)
-        conversation_end(talk, result == WIRE_BAD ? PROBE_BAD : PROBE_IMPOSSIBLE, *why);
+    if (result == WIRE_BAD || result == WIRE_UNREACHABLE || result == WIRE_IMPOSSIBLE)
+        conversation_end(talk, probe_outcome_of(result), *why);
     else
         conversation_wait(talk, result == WIRE_WAITS_TO_READ ? EPOLLIN : EPOLLIN | EPOLLOUT);
     free(HF_STEAL(*why));

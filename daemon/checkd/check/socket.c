@@ -30,6 +30,11 @@ static socklen_t address_of(const struct endpoint *at, struct sockaddr_storage *
     return sizeof(*six);
 }
 
+static enum wire_result remote_failure(int error)
+{
+    return error == ENETUNREACH || error == EHOSTUNREACH ? WIRE_UNREACHABLE : WIRE_BAD;
+}
+
 /* A call failed: is it the server's fault or this machine's? */
 static enum wire_result blame(int error, wire_reason *why)
 {
@@ -39,7 +44,7 @@ static enum wire_result blame(int error, wire_reason *why)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(ours); i++)
         if (error == ours[i])
             return WIRE_IMPOSSIBLE;
-    return WIRE_BAD;
+    return remote_failure(error);
 }
 
 /* --- connecting --- */
@@ -142,7 +147,7 @@ enum wire_result wire_connected(const struct wire *wire, wire_reason *why)
     if (error == 0)
         return WIRE_DONE;
     *why = hf_strdup(strerror(error));
-    return WIRE_BAD;
+    return remote_failure(error);
 }
 
 static struct endpoint endpoint_of(const struct sockaddr_storage *storage)
@@ -222,7 +227,7 @@ enum wire_result wire_send(struct wire *wire, const char *bytes, size_t *length,
     if (errno == EAGAIN || errno == EINTR)
         return WIRE_WAITS_TO_WRITE;
     *why = hf_strdup(strerror(errno));
-    return errno == ENOBUFS || errno == ENOMEM || errno == EPERM ? WIRE_IMPOSSIBLE : WIRE_BAD;
+    return errno == ENOBUFS || errno == ENOMEM || errno == EPERM ? WIRE_IMPOSSIBLE : remote_failure(errno);
 }
 
 static enum wire_result read_tls(struct wire *wire, char *bytes, size_t size, size_t *length, bool *more,
@@ -267,7 +272,7 @@ enum wire_result wire_read(struct wire *wire, char *bytes, size_t size, size_t *
     if (errno == EAGAIN || errno == EINTR)
         return WIRE_WAITS_TO_READ;
     *why = hf_strdup(strerror(errno));
-    return WIRE_BAD;
+    return remote_failure(errno);
 }
 
 void wire_abort(struct wire *wire)

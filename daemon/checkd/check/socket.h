@@ -17,8 +17,9 @@ enum wire_result {
     WIRE_DONE,
     WIRE_WAITS_TO_READ,
     WIRE_WAITS_TO_WRITE,
-    WIRE_BAD,        /* the server's fault */
-    WIRE_IMPOSSIBLE, /* this machine's fault */
+    WIRE_BAD,         /* the server's fault */
+    WIRE_UNREACHABLE, /* there is no route to the server */
+    WIRE_IMPOSSIBLE,  /* this machine's fault */
 };
 
 /* Why something failed; the caller frees. */

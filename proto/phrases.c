@@ -1,0 +1,43 @@
+/* phrases.c - see phrases.h. */
+#include "proto/phrases.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+#include "lib/alloc.h"
+
+/* The first matching row counts. */
+static const struct {
+    enum phrase_field field;
+    enum phrase_code code;
+    const char *words;
+    bool at_start;
+} phrases[] = {
+    {PHRASE_IN_VIP_FAULT, PHRASE_TRACKED_DOWN, WORDS_TRACKED_DOWN, false},
+    {PHRASE_IN_VIP_FAULT, PHRASE_NO_INTERFACE, WORDS_NO_INTERFACE, false},
+    {PHRASE_IN_VIP_FAULT, PHRASE_ADDRESS_IN_USE, WORDS_ADDRESS_IN_USE, false},
+    {PHRASE_IN_VIP_FAULT, PHRASE_NO_SOURCE, WORDS_NO_SOURCE, false},
+    {PHRASE_IN_VIP_FAULT, PHRASE_INTERFACE_DOWN, WORDS_INTERFACE_DOWN, false},
+    {PHRASE_IN_FENCE_RESULT, PHRASE_FENCE_TIMEOUT, " " WORDS_FENCE_TIMEOUT, true},
+    {PHRASE_IN_CHECK_RESULT, PHRASE_SERVER_SILENT, WORDS_CHECK_TIMEOUT, false},
+    /* The C library's texts for ENETUNREACH and EHOSTUNREACH, and HAProxy's check codes */
+    {PHRASE_IN_CHECK_RESULT, PHRASE_SERVER_SILENT, "nreachable", false},
+    {PHRASE_IN_CHECK_RESULT, PHRASE_SERVER_SILENT, "No route", false},
+    {PHRASE_IN_CHECK_RESULT, PHRASE_SERVER_SILENT, "TOUT", false},
+    {PHRASE_IN_CHECK_RESULT, PHRASE_SERVER_SILENT, "SOCKERR", false},
+};
+
+struct phrase_match phrase_decode(enum phrase_field field, const char *text)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(phrases); i++) {
+        const char *found = phrases[i].field == field ? strstr(text, phrases[i].words) : NULL;
+        const char *subject = found;
+
+        if (found == NULL || (phrases[i].at_start && found != text))
+            continue;
+        while (subject > text && subject[-1] != ' ')
+            subject--;
+        return (struct phrase_match){phrases[i].code, subject, (size_t)(found - subject)};
+    }
+    return (struct phrase_match){PHRASE_OTHER, text, 0};
+}

@@ -1,0 +1,44 @@
+/* phrases.h - the phrases that stand for codes in released protocols.
+ *
+ * A guard's fault, a failed fencing and a failed server check travel as text, and nodes of version 0.2.0
+ * recognize them by these words.  The words are therefore protocol constants and must never change.  Senders
+ * build their text from the macros, and receivers call phrase_decode() and decide by its code. */
+#ifndef HF_PROTO_PHRASES_H
+#define HF_PROTO_PHRASES_H
+
+#include <stddef.h>
+
+#define WORDS_NO_INTERFACE "no network interface"
+#define WORDS_TRACKED_DOWN ", which is tracked, is down"
+#define WORDS_INTERFACE_DOWN " is down"
+#define WORDS_NO_SOURCE " has no IPv"
+#define WORDS_ADDRESS_IN_USE " is in use by another machine"
+#define WORDS_FENCE_TIMEOUT "timed out on "
+#define WORDS_CHECK_TIMEOUT " within "
+
+enum phrase_field {
+    PHRASE_IN_VIP_FAULT,
+    PHRASE_IN_FENCE_RESULT, /* the part of a fencing's reason that follows a device's name */
+    PHRASE_IN_CHECK_RESULT,
+};
+
+enum phrase_code {
+    PHRASE_OTHER,
+    PHRASE_NO_INTERFACE,
+    PHRASE_TRACKED_DOWN,
+    PHRASE_INTERFACE_DOWN,
+    PHRASE_NO_SOURCE, /* the interface has no address to send adverts from */
+    PHRASE_ADDRESS_IN_USE,
+    PHRASE_FENCE_TIMEOUT,
+    PHRASE_SERVER_SILENT,
+};
+
+struct phrase_match {
+    enum phrase_code code;
+    const char *subject; /* the word before the phrase, such as an interface; not terminated */
+    size_t subject_length;
+};
+
+struct phrase_match phrase_decode(enum phrase_field field, const char *text);
+
+#endif
