@@ -61,10 +61,11 @@ static struct hf_error *pair_read(const char *certificate, const char *key, stru
     pair->key = PEM_read_bio_PrivateKey(bytes, NULL, NULL, (void *)"");
     BIO_free(bytes);
     if (pair->certificate == NULL)
-        return hf_error_new(HF_REFUSED, "%s: expected a certificate in PEM", certificate);
+        return hf_error_new(HF_REFUSED, "%s is not a certificate in PEM format", certificate);
     if (pair->key == NULL || X509_check_private_key(pair->certificate, pair->key) != 1)
-        return hf_error_new(HF_REFUSED, "%s: expected the key of %s, in PEM and without a passphrase", key,
-                            certificate);
+        return hf_error_new(
+            HF_REFUSED, "%s is not the key of %s\nhint: the key must be in PEM format and have no passphrase",
+            key, certificate);
     return NULL;
 }
 
@@ -144,7 +145,7 @@ static struct hf_error *pair_make(const char *names, struct pair *pair)
     if (X509_set_pubkey(made, pair->key) != 1 || !certificate_extend(made, NID_subject_alt_name, subjects) ||
         !certificate_extend(made, NID_ext_key_usage, "serverAuth") ||
         X509_sign(made, pair->key, EVP_sha256()) == 0)
-        return hf_error_new(HF_FAILED, "cannot make a certificate for %s", subjects);
+        return hf_error_new(HF_FAILED, "cannot create a certificate for %s", subjects);
 
     bytes = BIO_new(BIO_s_mem());
     PEM_write_bio_PrivateKey(bytes, pair->key, NULL, NULL, 0, NULL, NULL);

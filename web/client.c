@@ -121,7 +121,7 @@ static struct hf_error *client_execute(const char *command, const char *text)
     pid_t child = 0;
 
     if (input == NULL)
-        return hf_error_errno(errno, "cannot make a temporary file");
+        return hf_error_errno(errno, "cannot create a temporary file");
     fputs(text, input);
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, fileno(input), STDIN_FILENO);
@@ -147,7 +147,7 @@ static struct hf_error *client_deliver(struct client *client, const json_t *list
         return NULL;
     free(HF_STEAL(client->delivered));
     if (js_flag(listing, "old"))
-        fputs(NAME ": no checker sees the servers; this is the last good list\n", stderr);
+        fputs(NAME ": no health checker can reach the servers; using the last good list\n", stderr);
     if (client->file != NULL &&
         (number = hf_replace_file(client->file, text, strlen(text), 0644, (gid_t)-1)) != 0)
         return hf_error_errno(number, "cannot write %s", client->file);
@@ -256,7 +256,7 @@ static void client_take_answer(struct client *client, struct node *node, CURLcod
         fprintf(stderr, NAME ": %.*s: %s\n", (int)strcspn(node->url, "?"), node->url,
                 result != CURLE_OK ? curl_easy_strerror(result)
                 : answer != NULL   ? js_text(answer, "message")
-                                   : "this is no holdfast-webd");
+                                   : "the server is not holdfast-webd");
     node->complained = true;
     if (client->watch)
         node->ask_at = hf_monotonic_ms() + AGAIN_MS;
@@ -302,7 +302,9 @@ static struct hf_error *client_run(struct client *client)
             return client_deliver(client, listing);
         } else if (running == 0) {
             return hf_error_new(HF_FAILED, "no node has a list for %s%s", client->service,
-                                client->from == NULL ? "; 'holdfast web status' says who can be asked" : "");
+                                client->from == NULL
+                                    ? "\nhint: run 'holdfast web status' to see which nodes serve lists"
+                                    : "");
         }
     }
 }
@@ -314,7 +316,7 @@ static struct hf_error *client_start(struct client *client)
 
     if (strcmp(client->format, "plain") != 0 && strcmp(client->format, "nginx") != 0 &&
         strcmp(client->format, "json") != 0)
-        return hf_error_new(HF_USAGE, "--format '%s', expected plain, nginx or json", client->format);
+        return hf_error_new(HF_USAGE, "unknown format '%s'\nhint: use plain, nginx or json", client->format);
     client->multi = curl_multi_init();
     while (client->count < NODES_MOST && (base = strsep(&rest, ",")) != NULL)
         client_add_node(client, base);
@@ -348,7 +350,8 @@ int main(int argc, char **argv)
         client.format = "json";
     client.service = argv[optind];
     curl_global_init(CURL_GLOBAL_DEFAULT);
-    error = optind + 1 == argc ? client_start(&client) : hf_error_new(HF_USAGE, "expected one service");
+    error = optind + 1 == argc ? client_start(&client)
+                               : hf_error_new(HF_USAGE, "exactly one service name is required");
     if (error != NULL && client.json) {
         json_auto_t *told = js_error(hf_error_new(hf_error_kind(error), "%s", hf_error_text(error)));
 

@@ -118,12 +118,12 @@ static struct hf_error *listen_for_jobs(int *listener)
     struct hf_error *error;
 
     if (user == NULL)
-        return hf_error_new(HF_FAILED, "there is no user " WEB_USER "; 'systemd-sysusers' makes it");
+        return hf_error_new(HF_FAILED, "user " WEB_USER " does not exist\nhint: run 'systemd-sysusers'");
     error = switch_claim();
     if (error == NULL)
         error = hf_socket_listen(BROKER_SOCKET, SOCK_STREAM, 0600, JOBS_WAITING, listener);
     if (error == NULL && chown(BROKER_SOCKET, user->pw_uid, user->pw_gid) != 0)
-        error = hf_error_errno(errno, "cannot give " BROKER_SOCKET " to " WEB_USER);
+        error = hf_error_errno(errno, "cannot change the owner of " BROKER_SOCKET " to " WEB_USER);
     return error;
 }
 
@@ -145,7 +145,7 @@ static struct hf_error *serve(void)
     if (error != NULL)
         return error;
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0 || (server = fork()) < 0)
-        return hf_error_errno(errno, "cannot start the server's process");
+        return hf_error_errno(errno, "cannot start the server process");
     if (server == 0) {
         close(listener);
         close(ends[0]);
@@ -154,7 +154,7 @@ static struct hf_error *serve(void)
     switch_close(&sockets);
     close(ends[1]);
     broker_serve(listener, ends[0], &config);
-    return hf_error_new(HF_FAILED, "the server's process has ended");
+    return hf_error_new(HF_FAILED, "the server process has exited");
 }
 
 /* --- for holdfastd --- */

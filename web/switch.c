@@ -91,7 +91,7 @@ struct hf_error *switch_claim(void)
     hf_make_folder_of(LOCK);
     fd = open(LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0 || fcntl(fd, F_SETLK, &(struct flock){.l_type = F_WRLCK}) != 0)
-        return hf_error_errno(errno, "cannot lock " LOCK "; does holdfast-webd run already?");
+        return hf_error_errno(errno, "cannot lock " LOCK " (is holdfast-webd already running?)");
     return NULL;
 }
 
@@ -218,7 +218,7 @@ static struct hf_error *switch_describe(char **state)
     if (error == NULL && config.tls)
         error = certificate_provide(&config, &fingerprint);
     if (error == NULL && switch_find() == 0)
-        error = hf_error_new(HF_FAILED, "holdfast-webd does not run; 'journalctl -t holdfast-webd' says why");
+        error = hf_error_new(HF_FAILED, "holdfast-webd is not running (see 'journalctl -t holdfast-webd')");
     if (error != NULL)
         return error;
     if (all)

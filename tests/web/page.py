@@ -167,7 +167,7 @@ def without_script():
     within(60, "the page is whole", lambda: (browser.get(home), text("main")())[1], "has the address.*vip moves to.*HAProxy · 2 of 2")
     equal("and does not claim to be live", "", text("#link")())
     press("a[href='/explain?resource=db']")
-    within(20, "its links are pages", text("h1"), "Why db")
+    within(20, "its links are pages", text("h1"), "Placement of db")
 
 
 try:

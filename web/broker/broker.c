@@ -54,9 +54,11 @@ static struct hf_error *broker_check_quorum(void)
     bool quorate = true;
 
     hf_parse_bool(hf_xml_get(hf_xml_child(xmlDocGetRootElement(reply), "node"), "quorate"), &quorate);
-    return quorate ? NULL
-                   : hf_error_new(HF_NO_QUORUM, "this node has no quorum, so it changes nothing: it reaches "
-                                                "too few of the other nodes and lock servers");
+    return quorate
+               ? NULL
+               : hf_error_new(
+                     HF_NO_QUORUM,
+                     "this node has no quorum, so it cannot make changes\nhint: use a node that has quorum");
 }
 
 static json_t *broker_command(const json_t *request, const struct identity *who)
@@ -67,12 +69,12 @@ static json_t *broker_command(const json_t *request, const struct identity *who)
     struct hf_error *error;
 
     if (command == NULL)
-        return run_failure(hf_error_new(HF_USAGE, "there is no such command"));
+        return run_failure(hf_error_new(HF_USAGE, "unknown command"));
     if (command->effect != NULL && *who->name == '\0')
-        return broker_wants_login(hf_error_new(HF_REFUSED, "An action needs a login, or a token."));
+        return broker_wants_login(hf_error_new(HF_REFUSED, "An action needs a login or a token."));
     if (command->effect != NULL && !who->operates)
-        return run_failure(
-            hf_error_new(HF_REFUSED, "%s only reads, expected one with the role operate", who->name));
+        return run_failure(hf_error_new(
+            HF_REFUSED, "%s is read-only\nhint: use a token with the role 'operate'", who->name));
     error = web_command_words(command, json_object_get(request, "parameters"), &words);
     if (error == NULL && command->effect != NULL)
         error = broker_check_quorum();
@@ -174,7 +176,7 @@ static json_t *broker_for_somebody(const json_t *request, const struct web_confi
             return answer;
         }
     }
-    return run_failure(hf_error_new(HF_USAGE, "there is no such job"));
+    return run_failure(hf_error_new(HF_USAGE, "unknown job"));
 }
 
 /* --- all jobs --- */

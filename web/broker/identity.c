@@ -109,7 +109,7 @@ struct hf_error *identity_log_in(const char *user, const char *password, const c
     /* Non-members also go through PAM, so that the delay does not reveal membership. Their password is not
      * passed on, so this login cannot be used to guess root's password. */
     if (!identity_authenticate(member ? user : "nobody", member ? password : "-", from) || !member) {
-        hf_warn("login from %s refused: %s", from, member ? user : "no member of haclient");
+        hf_warn("login from %s refused: %s", from, member ? user : "not a member of haclient");
         return hf_error_new(HF_REFUSED,
                             "Login refused: wrong user or password, or not in the group haclient.");
     }
@@ -119,7 +119,7 @@ struct hf_error *identity_log_in(const char *user, const char *password, const c
     path = session_path(*secret);
     number = hf_replace_file(path, user, strlen(user), 0600, (gid_t)-1);
     if (number != 0)
-        return hf_error_errno(number, "cannot keep the session in " WEB_RUNDIR);
+        return hf_error_errno(number, "cannot store the session in " WEB_RUNDIR);
     hf_notice("%s logged in from %s", user, from);
     return NULL;
 }
@@ -156,13 +156,15 @@ static struct hf_error *identity_by_token(const char *secret, const xmlNode *cib
         if (!web_token_parse(pair.value, &token) || strcmp(token.digest, digest) != 0)
             continue;
         if (token.end <= time(NULL))
-            return hf_error_new(HF_REFUSED, "the token %s has ended; 'holdfast web token' makes another",
+            return hf_error_new(HF_REFUSED,
+                                "token %s has expired\nhint: create a new one with 'holdfast web token'",
                                 web_setting_name(pair.element));
         *identity = (struct identity){hf_asprintf("token %s", web_setting_name(pair.element)),
                                       hf_strdup(CLUSTER_ACCOUNT), .operates = token.operates};
         return NULL;
     }
-    return hf_error_new(HF_REFUSED, "this is no token of the cluster; 'holdfast web token' makes one");
+    return hf_error_new(
+        HF_REFUSED, "the token is not valid for this cluster\nhint: create one with 'holdfast web token'");
 }
 
 struct hf_error *identity_find(const json_t *request, const xmlNode *cib, bool public,
@@ -173,10 +175,10 @@ struct hf_error *identity_find(const json_t *request, const xmlNode *cib, bool p
     if (!token && *js_text(request, "session") != '\0')
         return identity_by_session(js_text(request, "session"), cib, identity);
     if (!token && (!public || (cib != NULL && cib_acl_concerns(cib, WEB_USER))))
-        return hf_error_new(HF_REFUSED, "This cluster is shown after a login, or with a token.");
+        return hf_error_new(HF_REFUSED, "Viewing this cluster requires a login or a token.");
     if (cib == NULL) /* without the CIB, it is unknown whether ACLs apply */
-        return hf_error_new(HF_TIMED_OUT, "holdfastd does not answer on this machine: ask another node, or "
-                                          "start it with 'holdfast cluster start'");
+        return hf_error_new(HF_TIMED_OUT, "holdfastd is not responding on this node\nhint: use another node, "
+                                          "or run 'holdfast cluster start'");
     if (token)
         return identity_by_token(js_text(request, "token"), cib, identity);
     *identity = (struct identity){.name = hf_strdup(""), .account = hf_strdup(CLUSTER_ACCOUNT)};
@@ -196,10 +198,12 @@ struct hf_error *identity_become(const char *account)
     gid_t gid;
 
     if (entry == NULL)
-        return hf_error_new(HF_FAILED, "there is no user %s; 'systemd-sysusers' makes Holdfast's", account);
+        return hf_error_new(HF_FAILED,
+                            "user %s does not exist\nhint: run 'systemd-sysusers' to create Holdfast's users",
+                            account);
     uid = entry->pw_uid;
     gid = entry->pw_gid;
     if (initgroups(account, gid) != 0 || setresgid(gid, gid, gid) != 0 || setresuid(uid, uid, uid) != 0)
-        return hf_error_errno(errno, "cannot become the user %s", account);
+        return hf_error_errno(errno, "cannot switch to user %s", account);
     return NULL;
 }

@@ -125,7 +125,7 @@ json_t *run_preview(const struct web_command *command, const json_t *words)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     HF_CLEANUP(hf_freep) char *file = NULL, *text = NULL;
-    char folder[] = "/tmp/holdfast-web.XXXXXX";
+    char directory[] = "/tmp/holdfast-web.XXXXXX";
     json_t *preview;
     int number;
 
@@ -133,14 +133,14 @@ json_t *run_preview(const struct web_command *command, const json_t *words)
         reply = run_request(RUN_CIB);
     if (run_cib_in(reply) == NULL)
         return run_foresight(words, command->effect, json_array(), NULL);
-    if (mkdtemp(folder) == NULL)
-        return run_failure(hf_error_errno(errno, "cannot make a folder in /tmp"));
-    file = hf_asprintf("%s/cib.xml", folder);
+    if (mkdtemp(directory) == NULL)
+        return run_failure(hf_error_errno(errno, "cannot create a directory in /tmp"));
+    file = hf_asprintf("%s/cib.xml", directory);
     text = hf_xml_text(run_cib_in(reply), false);
     number = hf_replace_file(file, text, strlen(text), 0600, (gid_t)-1);
     preview = number == 0 ? run_on_copy(command, words, file)
                           : run_failure(hf_error_errno(number, "cannot write %s", file));
-    nftw(folder, run_remove, 1, FTW_DEPTH | FTW_PHYS);
+    nftw(directory, run_remove, 1, FTW_DEPTH | FTW_PHYS);
     return preview;
 }
 

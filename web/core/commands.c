@@ -70,9 +70,8 @@ static struct hf_error *command_add_parameter(const char *word, json_t *left, js
         return hf_error_new(HF_USAGE, "the parameter '%s' is missing", name);
     if (!command_is_plain(js_text(left, name)))
         return hf_error_new(
-            HF_USAGE,
-            "parameter '%s': expected a name, an address or a time, as a string of at most %d bytes", name,
-            VALUE_MOST);
+            HF_USAGE, "parameter '%s' must be a name, an address or a time, as a string of at most %d bytes",
+            name, VALUE_MOST);
     json_array_append(words, value);
     json_object_del(left, name);
     return NULL;

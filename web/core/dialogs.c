@@ -29,7 +29,7 @@ void dialog_explain(struct hf_buf *out, const char *resource, const json_t *answ
 {
     const json_t *reasons = json_object_get(answer, "reasons");
 
-    html(out, "<h1>Why %s is where it is</h1><code>holdfast explain %s</code><ul class=reasons>", resource,
+    html(out, "<h1>Placement of %s</h1><code>holdfast explain %s</code><ul class=reasons>", resource,
          resource);
     JS_EACH (reason, reasons) {
         html(out, "<li class=%s><small>%s%s%s · score %s</small>%s",

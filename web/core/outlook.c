@@ -48,7 +48,8 @@ static void outlook_tell(json_t *lines, const char *id, const json_t *now, const
     else if (*comes != '\0')
         text = hf_asprintf("%s %s %s", id, *leaves != '\0' ? "moves to" : "starts on", comes);
     else if (*leaves != '\0')
-        text = *stays != '\0' ? hf_asprintf("%s goes on at %s", id, stays) : hf_asprintf("%s stops", id);
+        text =
+            *stays != '\0' ? hf_asprintf("%s keeps running on %s", id, stays) : hf_asprintf("%s stops", id);
     if (text != NULL)
         outlook_add(lines, stuck || *stays == '\0' ? "bad" : "ok", text);
 }
@@ -63,7 +64,7 @@ static json_t *outlook_lines(const json_t *status, const json_t *simulated, cons
 
     if (after == NULL) {
         HF_CLEANUP(hf_freep)
-        char *text = hf_asprintf("cannot be foreseen: %s", js_text(simulated, "message"));
+        char *text = hf_asprintf("the simulation failed: %s", js_text(simulated, "message"));
 
         outlook_add(lines, "bad", text);
         return lines;

@@ -52,8 +52,9 @@ static struct MHD_Response *endpoints_refusal(const struct directory *directory,
 
     *status = unknown ? MHD_HTTP_NOT_FOUND : MHD_HTTP_SERVICE_UNAVAILABLE;
     return response_error(
-        unknown ? hf_error_new(HF_REFUSED, "there is no service '%.80s'; /endpoints lists them", name)
-                : hf_error_new(HF_FAILED, "this node has seen no server of a service '%.80s' yet", name));
+        unknown ? hf_error_new(HF_REFUSED,
+                               "service '%.80s' does not exist\nhint: /endpoints lists the services", name)
+                : hf_error_new(HF_FAILED, "this node has no server list for service '%.80s' yet", name));
 }
 
 /* The ETag depends only on the content, so that it is valid on every node. */
@@ -146,7 +147,8 @@ void endpoints_serve(struct endpoints *endpoints, struct request *request, const
         (!hf_duration_ms(wait, HF_BARE_SECONDS, &wait_ms) || wait_ms > WAIT_MOST_S * 1000LL)) {
         request_answer(
             request, MHD_HTTP_BAD_REQUEST,
-            response_error(hf_error_new(HF_USAGE, "wait: expected seconds from 0 to %d", WAIT_MOST_S)));
+            response_error(hf_error_new(HF_USAGE, "parameter 'wait' must be a number of seconds from 0 to %d",
+                                        WAIT_MOST_S)));
         return;
     }
     topic = topic_get(endpoints, service);

@@ -265,15 +265,14 @@ static void connection_begin(struct connection *connection)
     unsigned long long length = text == NULL ? 0 : strtoull(text, NULL, 10);
 
     if (request_header(request, "Transfer-Encoding") != NULL)
-        request_refuse(request, MHD_HTTP_LENGTH_REQUIRED, "expected a body with a Content-Length");
+        request_refuse(request, MHD_HTTP_LENGTH_REQUIRED, "the request must have a Content-Length header");
     else if (length > BODY_MOST)
-        request_refuse(request, MHD_HTTP_CONTENT_TOO_LARGE,
-                       "the body is too long, expected at most 8192 bytes");
+        request_refuse(request, MHD_HTTP_CONTENT_TOO_LARGE, "the body is longer than 8192 bytes");
     else if (length > 0 && !request_has_type(request, HTTP_JSON) &&
              !request_has_type(request, MHD_HTTP_POST_ENCODING_FORM_URLENCODED))
         request_refuse(request, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
-                       "expected a body of " HTTP_JSON " or " MHD_HTTP_POST_ENCODING_FORM_URLENCODED
-                       ", not compressed");
+                       "the body must be " HTTP_JSON " or " MHD_HTTP_POST_ENCODING_FORM_URLENCODED
+                       ", without compression");
 }
 
 /* Called when the whole request has arrived. */
@@ -292,7 +291,7 @@ static void connection_handle(struct connection *connection)
         request_take_form(request, body.data);
     if (request->parameters == NULL)
         request_refuse(request, MHD_HTTP_BAD_REQUEST,
-                       "expected parameters in UTF-8, each once; in JSON as one object");
+                       "parameters must be unique and in UTF-8, and a JSON body must be one object");
     else
         connection->http->spec.handle(connection->http->spec.context, request);
     if (!connection->answered)
@@ -430,7 +429,7 @@ struct hf_error *http_start(const struct http_spec *spec, struct http **result)
                          NULL, NULL, http_on_request, http, MHD_OPTION_ARRAY, options, MHD_OPTION_END);
     if (http->daemon == NULL) {
         free(http);
-        return hf_error_new(HF_FAILED, "libmicrohttpd does not start%s",
+        return hf_error_new(HF_FAILED, "cannot start the HTTP server%s",
                             spec->key != NULL ? " with this certificate and key" : "");
     }
     http->again = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

@@ -57,18 +57,19 @@ static void refuse(struct request *request, unsigned status, const char *header,
 static void refuse_busy(struct request *request)
 {
     refuse(request, MHD_HTTP_TOO_MANY_REQUESTS, "Retry-After", "1",
-           "too many requests are under way; nothing was done");
+           "too many requests are in progress; this one was not carried out");
 }
 
 static void refuse_method(struct request *request, const char *allowed)
 {
     refuse(request, MHD_HTTP_METHOD_NOT_ALLOWED, "Allow", allowed,
-           "not with this method; the header Allow has those that are");
+           "method not allowed\nhint: the Allow header lists the methods for this path");
 }
 
 static void refuse_path(struct request *request)
 {
-    refuse(request, MHD_HTTP_NOT_FOUND, NULL, NULL, "there is no such path; /api/v1/openapi.json has all");
+    refuse(request, MHD_HTTP_NOT_FOUND, NULL, NULL,
+           "path not found\nhint: /api/v1/openapi.json lists all paths");
 }
 
 static unsigned status_of(const json_t *line)
@@ -248,7 +249,7 @@ static void show_dialog(struct site *site, struct request *request, const json_t
     long long code = js_number(line, "code");
 
     if (code != HF_OK) {
-        title = code == HF_TIMED_OUT ? "No answer" : code == HF_FAILED ? "It failed" : "Refused";
+        title = code == HF_TIMED_OUT ? "No answer" : code == HF_FAILED ? "Failed" : "Refused";
         hf_buf_reset(content);
         dialog_message(content, title, message);
     }
@@ -343,7 +344,7 @@ static void submit(struct site *site, struct request *request, const char *job, 
         call_broker(site, request, job_for(request, job, path), finish_form);
     else
         show_login(site, request, MHD_HTTP_BAD_REQUEST,
-                   "This form is not of your present session; nothing was done.");
+                   "This form belongs to another session. Nothing was changed.");
 }
 
 static void route_action(struct site *site, struct request *request, const char *path)
@@ -426,15 +427,14 @@ void routes_handle(void *context, struct request *request)
 
     if (host == NULL || !admission_knows_host(host, site->names))
         refuse(request, MHD_HTTP_MISDIRECTED_REQUEST, NULL, NULL,
-               "this node is not known by that name; use its address, or add the name: holdfast web on "
-               "--name NAME");
+               "unknown host name\nhint: use the node's address, or run 'holdfast web on --name NAME'");
     else if (route == NULL)
         refuse_path(request);
     else if (!known || strstr(route->methods, request->method) == NULL)
         refuse_method(request, route->methods);
     else if (is_post(request) && admission_is_foreign(host, request_header(request, "Origin"),
                                                       request_header(request, "Sec-Fetch-Site")))
-        refuse(request, MHD_HTTP_FORBIDDEN, NULL, NULL, "another site has sent this; nothing was done");
+        refuse(request, MHD_HTTP_FORBIDDEN, NULL, NULL, "cross-site requests are not allowed");
     else
         route->serve(site, request, request->path + strcspn(route->path, "*"));
 }
