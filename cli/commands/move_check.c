@@ -47,9 +47,10 @@ struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
 
     if (error == NULL && sched_parted(output, move->id, move->node, &reason))
         error = hf_error_new(
-            HF_REFUSED, "'%s' is with %s, which would not be on %s%s%s%s%s; --force moves it all the same",
+            HF_REFUSED,
+            "'%s' runs with %s, which would not be on %s%s%s%s%s\nhint: use --force to move it anyway",
             move->id, reason.resource, move->node, reason.cause != NULL ? ": " : "",
-            reason.cause != NULL ? reason.cause : "", reason.remedy != NULL ? "; change it: " : "",
+            reason.cause != NULL ? reason.cause : "", reason.remedy != NULL ? "\nhint: " : "",
             reason.remedy != NULL ? reason.remedy : "");
     sched_output_free(output);
     return error;
@@ -89,7 +90,7 @@ static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move
     error = hf_error_new(HF_FAILED, "it was asked for, but '%s' is %s %son %s%s%s%s%s", move->id,
                          move->away ? "still" : "not", move->promoted ? "promoted " : "", move->node,
                          count > 0 ? ": " : "", count > 0 ? reasons[0].cause : "",
-                         count > 0 && reasons[0].remedy != NULL ? "; change it: " : "",
+                         count > 0 && reasons[0].remedy != NULL ? "\nhint: " : "",
                          count > 0 && reasons[0].remedy != NULL ? reasons[0].remedy : "");
     free(HF_STEAL(reasons));
     sched_output_free(output);

@@ -159,8 +159,7 @@ static void tell(const struct sched_trouble *trouble, struct hf_buf *text)
     hf_buf_printf(text, "%s'%s' is %s: %s%s%s%s%s", text->length > 0 ? "\n" : "", trouble->resource,
                   trouble->what, reason->node != NULL ? reason->node : "", reason->node != NULL ? ": " : "",
                   reason->cause != NULL ? reason->cause : "'holdfast explain' says more",
-                  reason->remedy != NULL ? "; change it: " : "",
-                  reason->remedy != NULL ? reason->remedy : "");
+                  reason->remedy != NULL ? "\nhint: " : "", reason->remedy != NULL ? reason->remedy : "");
 }
 
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)

@@ -43,7 +43,7 @@ static void write_reason(struct hf_writer *writer, const struct sched_reason *re
                   part && reason->node != NULL ? " on " : "", reason->node != NULL ? reason->node : "",
                   part || reason->node != NULL ? ": " : "", cause);
     if (remedy != NULL)
-        hf_write_line(writer, "             change it: %s", remedy);
+        hf_write_line(writer, "             hint: %s", remedy);
 }
 
 static bool is_about(const char *id, const char *resource)
@@ -76,6 +76,17 @@ static void add_promoted(const struct status_resource *rsc, struct hf_buf *nodes
         add_promoted(&rsc->children[i], nodes);
 }
 
+static bool is_promoted_on(const struct status_resource *rsc, const char *node)
+{
+    for (int i = 0; rsc->n_children == 0 && rsc->role == STATUS_PROMOTED && i < rsc->n_nodes; i++)
+        if (strcmp(rsc->nodes[i], node) == 0)
+            return true;
+    for (int i = 0; i < rsc->n_children; i++)
+        if (is_promoted_on(&rsc->children[i], node))
+            return true;
+    return false;
+}
+
 /* The clone that a resource is in, or is, if that is promotable. */
 static const struct status_resource *promotable(const struct status_model *model, const char *id)
 {
@@ -92,7 +103,7 @@ static void write_promotion(struct hf_writer *writer, const struct status_resour
 
     add_promoted(clone, &promoted);
     for (int i = 0; i < clone->n_nodes; i++)
-        if (strstr(hf_buf_text(&promoted), clone->nodes[i]) == NULL)
+        if (!is_promoted_on(clone, clone->nodes[i]))
             hf_buf_printf(&others, "%s%s", others.length > 0 ? ", " : "", clone->nodes[i]);
     hf_write_string(writer, "promoted", NULL, promoted.length > 0 ? hf_buf_text(&promoted) : NULL);
     hf_write_line(writer, "  now: promoted %s%s%s%s%s", promoted.length > 0 ? "on " : "nowhere",
@@ -117,8 +128,7 @@ static void write_state(struct hf_writer *writer, const struct status_model *mod
     }
     hf_write_end(writer);
     if (clone == NULL)
-        hf_write_line(writer, nodes.length > 0 ? "  now: runs on %s" : "  now: runs nowhere",
-                      hf_buf_text(&nodes));
+        hf_write_line(writer, nodes.length > 0 ? "  now: runs on %s" : "  now: stopped", hf_buf_text(&nodes));
 }
 
 /* What the scheduler would do with it. */
@@ -140,12 +150,12 @@ static void write_changes(struct hf_writer *writer, struct sched_output *output,
         hf_write_end(writer);
         hf_write_line(writer, "  next: %s %s%s%s%s", c->what, c->from != NULL ? c->from : "",
                       c->from != NULL && c->to != NULL ? " -> " : "", c->to != NULL ? c->to : "",
-                      c->blocked ? ", which cannot be done yet" : "");
+                      c->blocked ? " (blocked)" : "");
         found++;
     }
     hf_write_end(writer);
     if (found == 0)
-        hf_write_line(writer, "  next: stays as it is");
+        hf_write_line(writer, "  next: no change");
 }
 
 static bool is_node(const struct status_model *model, const char *name)
@@ -174,13 +184,12 @@ struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, cons
         return error;
     if (node != NULL && !is_node(sched_status(output), node)) {
         sched_output_free(output);
-        return hf_error_new(HF_REFUSED, "there is no node %s", node);
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist", node);
     }
     reasons = sched_explain(output, resource, node, &count);
     if (reasons == NULL) {
         sched_output_free(output);
-        return hf_error_new(HF_REFUSED, "there is nothing to explain of '%s': expected the id of a resource",
-                            resource);
+        return hf_error_new(HF_REFUSED, "resource '%s' does not exist", resource);
     }
     hf_write_line(writer, "%s%s%s:", resource, node != NULL ? " on " : "", node != NULL ? node : "");
     write_state(writer, sched_status(output), resource);
@@ -267,15 +276,15 @@ struct hf_error *explain_if_held(struct hf_writer *writer, const xmlDoc *cib, co
     if (is_on(sched_status(output)->resources, sched_status(output)->n_resources, id, NULL) &&
         (promoted ? !will_be_promoted(output, id, node) : !will_be_on(output, id, node))) {
         reasons = sched_explain(output, id, NULL, &count);
-        hf_write_line(writer, "'%s' does not %s %s now:", id, promoted ? "get promoted on" : "go to", node);
+        hf_write_line(writer, "'%s' cannot %s %s now:", id, promoted ? "be promoted on" : "move to", node);
         hf_write_list(writer, "held");
         for (int i = 0; i < count; i++)
             if (holds(&reasons[i], node))
                 write_reason(writer, &reasons[i], id, &(struct why_locks){0});
         hf_write_end(writer);
         hf_write_line(writer,
-                      "  A move is an infinite score: it outweighs finite ones. 'explain %s@%s' says more.",
-                      id, node);
+                      "  A move overrides only finite scores. For details, run 'holdfast explain %s@%s'.", id,
+                      node);
     }
     free(HF_STEAL(reasons));
     sched_output_free(output);

@@ -69,7 +69,7 @@ static void check_on_fail(struct run *run, struct resource *rsc, struct op_confi
 
     if (config->task == TASK_STOP) {
         if (sc_ieq(value, "standby") || sc_ieq(value, "demote") || sc_ieq(value, "stop")) {
-            sc_warn(run, "%s: on-fail=\"%s\" is not possible for stop; using the default", rsc->id, value);
+            sc_warn(run, "%s: on-fail=\"%s\" is not allowed for stop; using the default", rsc->id, value);
             sc_attr_set(run, &config->meta, "on-fail", NULL);
         }
     } else if (config->task == TASK_DEMOTE && value == NULL) {
@@ -82,7 +82,8 @@ static void check_on_fail(struct run *run, struct resource *rsc, struct op_confi
         sc_attr_set(run, &config->meta, "on-fail", "ignore");
     } else if (sc_ieq(value, "demote") && config->task != TASK_PROMOTE &&
                (config->entry == NULL || !is_promoted_monitor(config->entry))) {
-        sc_warn(run, "%s: on-fail=\"demote\" is only for promote and monitor with role Promoted", rsc->id);
+        sc_warn(run, "%s: on-fail=\"demote\" applies only to promote, and to monitor with role Promoted",
+                rsc->id);
         sc_attr_set(run, &config->meta, "on-fail", NULL);
     }
 }
@@ -444,8 +445,15 @@ void sc_expect(struct run *run, struct action *action, int rc)
 void sc_reason(struct run *run, struct action *action, const char *reason, bool overwrite)
 {
     (void)run;
-    if (action->reason == NULL || overwrite)
-        action->reason = reason;
+    sc_reason_coded(action, (struct action_cause){.kind = DUE_TO_OTHER}, reason, overwrite);
+}
+
+void sc_reason_coded(struct action *action, struct action_cause cause, const char *reason, bool overwrite)
+{
+    if (action->reason != NULL && !overwrite)
+        return;
+    action->reason = reason;
+    action->cause = cause;
 }
 
 struct action *sc_clear_failcount(struct run *run, struct resource *rsc, struct node *node,

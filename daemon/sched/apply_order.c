@@ -210,6 +210,9 @@ static void clear_because(struct run *run, struct action *action, unsigned flag,
                                                     : "required";
         action->reason = hf_arena_printf(run->arena, "%s%s%s %s", what, reason->rsc == NULL ? "" : " ",
                                          reason->rsc == NULL ? "" : reason->rsc->id, reason->name);
+        if (flag != ACT_MIGRATABLE && reason->rsc != NULL)
+            action->cause = (struct action_cause){flag == ACT_RUNNABLE ? DUE_TO_BLOCKED : DUE_TO_ORDERING,
+                                                  reason->task, reason->rsc};
     }
 }
 

@@ -36,7 +36,7 @@ static void shutdown_lock(struct run *run, struct resource *rsc)
         sc_recheck(run, rsc->lock_time + sc_seconds(run->shutdown_lock_ms) + 1);
     for (int i = 0; i < run->by_name.n; i++)
         if (run->by_name.at[i] != rsc->lock_node)
-            sc_score_node(run, rsc, run->by_name.at[i], -SC_INFINITY, "shutdown-lock");
+            sc_score_node(run, rsc, run->by_name.at[i], -SC_INFINITY, SC_NOTE_SHUTDOWN_LOCK);
 }
 
 static void stickiness(struct run *run, struct resource *rsc)
@@ -49,7 +49,7 @@ static void stickiness(struct run *run, struct resource *rsc)
         return;
     if (!run->symmetric && sc_placement(&rsc->allowed, rsc->active.at[0]) == NULL)
         return;
-    sc_score_node(run, rsc, rsc->active.at[0], wish, "stickiness");
+    sc_score_node(run, rsc, rsc->active.at[0], wish, SC_NOTE_STICKINESS);
 }
 
 static bool has_clear_action(const struct resource *rsc, const struct node *node)
@@ -67,7 +67,7 @@ static void failure_threshold(struct run *run, struct resource *rsc, struct node
     for (int i = 0; i < rsc->children.n; i++)
         failure_threshold(run, rsc->children.at[i], node);
     if (rsc->children.n == 0 && !has_clear_action(rsc, node) && sc_threshold_reached(run, rsc, node, &banned))
-        sc_score_node(run, banned, node, -SC_INFINITY, "__fail_limit__");
+        sc_score_node(run, banned, node, -SC_INFINITY, SC_NOTE_STATE);
 }
 
 static bool node_has_failures(struct run *run, struct node *node)
@@ -325,7 +325,7 @@ static struct node *assign_primitive(struct run *run, struct resource *rsc, stru
     rsc->flags |= RSC_ASSIGNING;
     apply_colocations(run, rsc);
     if (rsc->next_role == ROLE_STOPPED)
-        sc_score_all(run, rsc, -SC_INFINITY, "target-role");
+        sc_score_all(run, rsc, -SC_INFINITY, SC_NOTE_STATE);
     else if (rsc->next_role > rsc->orig_role && !run->quorate && run->no_quorum_policy == QUORUM_FREEZE)
         rsc->next_role = rsc->orig_role;
     sc_note_scores(run, rsc, "pcmk__primitive_assign");

@@ -191,7 +191,7 @@ void sc_unpack_colocation(struct run *run, xmlNode *xml)
     int score = 0;
 
     if (text != NULL && !sc_score(run, text, &score)) {
-        sc_warn(run, "constraint %s: \"%s\" is no score", id, text);
+        sc_warn(run, "constraint %s: \"%s\" is not a valid score", id, text);
         return;
     }
     if (!sc_in_lifetime(run, xml, NULL))
@@ -723,7 +723,7 @@ static void block(struct run *run, struct resource *rsc, enum task task, const s
         if (text == NULL)
             text = hf_arena_printf(run->arena, "colocation with %s", reason->id);
         action->flags &= ~(unsigned)ACT_RUNNABLE;
-        sc_reason(run, action, text, false);
+        sc_reason_coded(action, (struct action_cause){DUE_TO_BLOCKED, task, reason}, text, false);
         sc_block_dependents(run, action);
         sc_update_for_orderings(run, action);
     }

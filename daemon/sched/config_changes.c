@@ -38,7 +38,8 @@ static void force_restart(struct run *run, struct resource *rsc, const char *nam
                           struct node *node)
 {
     struct action *required = sc_action_named(run, rsc, name, interval_ms, NULL, false);
-    sc_reason(run, required, "resource definition change", true);
+    sc_reason_coded(required, (struct action_cause){.kind = DUE_TO_PARAMETERS}, "resource definition change",
+                    true);
     sc_trigger_unfencing(run, rsc, node, "Device parameters changed", NULL);
 }
 
@@ -52,7 +53,8 @@ static void reload(struct run *run, struct resource *rsc, struct node *node)
     }
     rsc->flags |= RSC_RELOAD;
     struct action *action = sc_action(run, rsc, TASK_RELOAD, node, false);
-    sc_reason(run, action, "resource definition change", false);
+    sc_reason_coded(action, (struct action_cause){.kind = DUE_TO_PARAMETERS}, "resource definition change",
+                    false);
     struct ordering ordering = {.flags = AR_ORDERED | AR_THEN_CANCELS_FIRST,
                                 .first = action,
                                 .then_rsc = rsc,

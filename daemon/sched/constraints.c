@@ -168,7 +168,7 @@ bool sc_constraint_role(struct run *run, const char *id, const char *text, enum 
 {
     *role = sc_role_parse(text);
     if (*role == ROLE_UNKNOWN && text != NULL && !sc_ieq(text, "Unknown")) {
-        sc_warn(run, "constraint %s: \"%s\" is no role", id, text);
+        sc_warn(run, "constraint %s: \"%s\" is not a valid role", id, text);
         return false;
     }
     if (*role == ROLE_STARTED)
@@ -206,7 +206,7 @@ void sc_unpack_constraints(struct run *run)
     HF_XML_EACH_ANY (xml, hf_xml_child(run->config, "constraints")) {
         xmlNode *expanded = NULL;
         if (hf_xml_get(xml, "id") == NULL) {
-            sc_warn(run, "a constraint without id is ignored");
+            sc_warn(run, "a constraint without an id is ignored");
         } else if (hf_xml_is(xml, "rsc_order")) {
             if (!run->orders_known)
                 unpack_order(run, xml);

@@ -21,12 +21,40 @@ void sc_add_reason(struct reasons *list, struct sched_reason reason)
     list->at[list->n++] = reason;
 }
 
-void sc_inherit_root(struct sched_reason *reason, const struct sched_reason *from)
+/* The cause of another resource's state, with that resource's name unless the cause already has it. */
+static const char *root_words(struct run *run, const struct resource *other, const struct sched_reason *root)
 {
-    reason->kind = from->kind;
-    reason->root_resource = from->root_resource;
-    reason->root_node = from->root_node;
-    reason->remedy = from->remedy;
+    if (root->rank == SCHED_RANK_FOLLOWS || root->kind == SCHED_CAUSE_DISABLED ||
+        root->kind == SCHED_CAUSE_UNMANAGED)
+        return root->cause;
+    return hf_arena_printf(
+        run->arena, "%s%s%s: %s", root->root_resource != NULL ? root->root_resource : other->xml_id,
+        root->node != NULL ? " on " : "", root->node != NULL ? root->node : "", root->cause);
+}
+
+void sc_follow(struct run *run, const struct resource *rsc, const struct resource *other, bool promoted,
+               struct sched_reason *reason)
+{
+    struct sched_reason root = sc_main_reason(run, (struct resource *)other, NULL);
+    const char *link = rsc->parent != NULL && rsc->parent == other->parent && rsc->parent->kind == KIND_GROUP
+                           ? hf_arena_printf(run->arena, "%s comes after %s in group %s", rsc->xml_id,
+                                             other->xml_id, rsc->parent->xml_id)
+                           : hf_arena_printf(run->arena, "%s depends on %s", rsc->xml_id, other->xml_id);
+
+    reason->rank = SCHED_RANK_FOLLOWS;
+    reason->node = NULL;
+    reason->kind = root.kind;
+    if (root.cause == NULL) {
+        reason->root_resource = other->xml_id;
+        reason->cause = hf_arena_printf(run->arena, "%s is not %s; %s", other->xml_id,
+                                        promoted ? "promoted" : "running", link);
+        reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", other->xml_id);
+        return;
+    }
+    reason->root_resource = root.root_resource;
+    reason->root_node = root.root_node;
+    reason->remedy = root.remedy;
+    reason->cause = hf_arena_printf(run->arena, "%s; %s", root_words(run, other, &root), link);
 }
 
 bool sc_is_asked(const char *node, const struct node *there)
@@ -59,44 +87,22 @@ bool sc_will_be_on(const struct resource *rsc, const struct node *node)
 /* What the summary says after "due to", as a sentence; NULL for what says nothing new. */
 static const char *action_words(struct run *run, const struct action *action)
 {
-    const char *reason = action->reason;
+    bool runnable = action->flags & ACT_RUNNABLE;
 
-    if (strcmp(reason, "node availability") == 0)
+    switch (action->cause.kind) {
+    case DUE_TO_NODE:
         return NULL;
-    if (strcmp(reason, "resource definition change") == 0)
-        return (action->flags & ACT_RUNNABLE)
-                   ? hf_arena_printf(run->arena, "%s: its parameters are not those that it was started with",
-                                     action->name)
-                   : NULL;
-    if (sc_prefix(reason, "required "))
-        return hf_arena_printf(run->arena, "%s: an ordering goes with %s", action->name, reason + 9);
-    return hf_arena_printf(run->arena, "%s%s: %s", action->name,
-                           (action->flags & ACT_RUNNABLE) ? "" : " cannot be done", reason);
-}
-
-/* The resource whose start or promotion action waits for, and that cannot be done: "unrunnable db start". */
-static struct resource *waits_for(struct run *run, const struct action *action)
-{
-    const char *begin = action->reason + strlen("unrunnable "), *end = strrchr(action->reason, ' ');
-
-    if (!sc_prefix(action->reason, "unrunnable ") || end <= begin)
-        return NULL;
-    return sc_names_get(&run->rsc_by_id, hf_arena_strndup(run->arena, begin, (size_t)(end - begin)));
-}
-
-/* The words for that, with what holds the other one up. */
-static void follow_order(struct run *run, const struct action *action, struct resource *first,
-                         struct sched_reason *reason)
-{
-    struct sched_reason behind = sc_main_reason(run, first, NULL);
-
-    reason->rank = SCHED_RANK_FOLLOWS;
-    reason->node = NULL;
-    reason->cause = hf_arena_printf(run->arena, "%s waits for the start of %s, which cannot be done%s%s%s%s",
-                                    action->name, first->id, behind.cause != NULL ? ": " : "",
-                                    behind.node != NULL ? behind.node : "", behind.node != NULL ? ": " : "",
-                                    behind.cause != NULL ? behind.cause : "");
-    sc_inherit_root(reason, &behind);
+    case DUE_TO_PARAMETERS:
+        return runnable ? hf_arena_printf(run->arena, "%s is needed because the parameters have changed",
+                                          action->name)
+                        : NULL;
+    case DUE_TO_ORDERING:
+        return hf_arena_printf(run->arena, "%s is needed because of an ordering with %s", action->name,
+                               action->cause.rsc->id);
+    default:
+        return hf_arena_printf(run->arena, "%s is %s due to %s", action->name,
+                               runnable ? "needed" : "blocked", action->reason);
+    }
 }
 
 static void explain_actions(struct run *run, const struct resource *rsc, const char *node,
@@ -112,9 +118,10 @@ static void explain_actions(struct run *run, const struct resource *rsc, const c
                                       .rank =
                                           (action->flags & ACT_RUNNABLE) ? SCHED_RANK_SCORE : SCHED_RANK_RULE,
                                       .cause = action_words(run, action)};
-        struct resource *first = waits_for(run, action);
-        if (first != NULL && first != rsc)
-            follow_order(run, action, first, &reason);
+        const struct action_cause *cause = &action->cause;
+        if (cause->kind == DUE_TO_BLOCKED && cause->rsc != rsc)
+            sc_follow(run, rsc, cause->rsc, cause->task == TASK_PROMOTE || cause->task == TASK_PROMOTED,
+                      &reason);
         if (reason.cause != NULL)
             sc_add_reason(list, reason);
     }
@@ -169,6 +176,13 @@ static void fold_nodes(const struct run *run, struct reasons *list)
     }
 }
 
+/* Whether two chains of dependencies end at the same cause. */
+static bool same_root(const struct sched_reason *x, const struct sched_reason *y)
+{
+    return x->rank == SCHED_RANK_FOLLOWS && y->rank == SCHED_RANK_FOLLOWS && x->kind == y->kind &&
+           x->root_resource != NULL && sc_eq(x->root_resource, y->root_resource);
+}
+
 /* The same cause reaches a resource through each of its parts: once is enough. */
 static int without_repetitions(struct sched_reason *at, int n)
 {
@@ -177,7 +191,8 @@ static int without_repetitions(struct sched_reason *at, int n)
     for (int i = 0; i < n; i++) {
         bool again = false;
         for (int k = kept - 1; k >= 0 && !again; k--)
-            again = strcmp(at[k].cause, at[i].cause) == 0 && sc_eq(at[k].node, at[i].node);
+            again = same_root(&at[k], &at[i]) ||
+                    (strcmp(at[k].cause, at[i].cause) == 0 && sc_eq(at[k].node, at[i].node));
         if (!again)
             at[kept++] = at[i];
     }

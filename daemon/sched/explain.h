@@ -13,8 +13,12 @@ struct reasons {
 };
 
 void sc_add_reason(struct reasons *list, struct sched_reason reason);
-/* Copies the root cause and its remedy. */
-void sc_inherit_root(struct sched_reason *reason, const struct sched_reason *from);
+/* Makes reason say that rsc depends on other, which does not run or is not promoted.  The root cause comes
+ * first, and supplies the codes and the remedy. */
+void sc_follow(struct run *run, const struct resource *rsc, const struct resource *other, bool promoted,
+               struct sched_reason *reason);
+/* The command that declares a node to be down, with its warning as a shell comment. */
+const char *sc_confirm_remedy(struct run *run, const struct node *node);
 /* node: the one that is asked about, or NULL for all. */
 bool sc_is_asked(const char *node, const struct node *there);
 /* Describes the resource's last failure on the node, as in "start failed: ...".  NULL if there is none. */
@@ -30,14 +34,20 @@ void sc_fencing_words(struct run *run, const struct node *node, struct sched_rea
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason);
 /* Whether the node is absent but keeps its resources.  If so, sets the cause and remedy. */
 bool sc_left_words(struct run *run, const struct node *node, struct sched_reason *reason);
-/* If said reports a refused login, returns the command that corrects the device's parameter; otherwise
- * NULL. */
-const char *sc_login_remedy(struct run *run, struct resource *device, const char *said);
+
 /* The resource that defines this meta attribute: rsc itself or an ancestor. */
 const struct resource *sc_meta_owner(const struct resource *rsc, const char *name);
 /* Whether an instance is to be active, or promoted, somewhere after this decision. */
 bool sc_will_run(const struct resource *rsc, bool promoted);
 bool sc_will_be_on(const struct resource *rsc, const struct node *node);
+
+/* The parameter whose value the agent complains about, or NULL. */
+const char *sc_blamed_parameter(struct run *run, struct resource *rsc, const struct node *node,
+                                const struct status_failure *failure);
+/* If said reports a refused login, returns the command that corrects the device's parameter; otherwise
+ * NULL. */
+const char *sc_login_remedy(struct run *run, struct resource *device, const char *said);
+bool sc_lacks_fence_agent(const char *said);
 
 void sc_explain_failures(struct run *run, struct resource *rsc, const char *node, struct reasons *list);
 void sc_explain_nodes(struct run *run, const struct resource *rsc, const char *node, struct reasons *list);

@@ -27,7 +27,8 @@ const char *sc_failure_text(struct run *run, const struct resource *rsc, const s
         return NULL;
     if (*failure->exit_reason == '\0')
         return hf_arena_printf(run->arena, "%s failed: %s", failure->operation,
-                               failure->status == TIMED_OUT ? "it did not end in time" : failure->rc_text);
+                               failure->status == TIMED_OUT ? "the operation did not complete in time"
+                                                            : failure->rc_text);
     return hf_arena_printf(run->arena, "%s failed: %s%s%s%s", failure->operation, failure->exit_reason,
                            failure->status == TIMED_OUT ? "" : " (",
                            failure->status == TIMED_OUT ? "" : failure->rc_text,
@@ -80,60 +81,13 @@ static const char *longer_timeout(struct run *run, const struct resource *rsc,
                            interval != NULL ? interval : "", (long long)seconds, sc_top(rsc)->xml_id);
 }
 
-/* In 'open() "/var/log/nginx/access.log" failed (2: No such file or directory)', the missing file is the last
- * path before "No such file". */
-static bool blames_other_file(const char *reason, const char *value)
-{
-    const char *said = strstr(reason, "No such file"), *path = said, *found;
-
-    while (path != NULL && path > reason && !(path[0] == '/' && strchr(" \"'`(=:", path[-1]) != NULL))
-        path--;
-    found = path == NULL || path == reason ? NULL : path;
-    return found != NULL && strncmp(found, value, strlen(value)) != 0;
-}
-
-/* Whether the reason blames the value itself.  "/etc/web.conf:12" blames the file's content instead. */
-static bool blames(const char *reason, const char *value)
-{
-    size_t length = strlen(value);
-    const char *found = length < 2 ? NULL : strstr(reason, value);
-    bool whole = found != NULL && (found == reason || strchr(" \t'\"[(=:<`", found[-1]) != NULL);
-
-    if (!whole || strstr(reason, " line ") != NULL || blames_other_file(reason, value))
-        return false;
-    for (; found != NULL; found = strstr(found + 1, value))
-        if (found[length] == ':' && found[length + 1] >= '0' && found[length + 1] <= '9')
-            return false;
-    return true;
-}
-
-/* The parameter whose value the agent complains about, or NULL. */
-static const char *blamed_parameter(struct run *run, struct resource *rsc, const struct node *node,
-                                    const struct status_failure *failure)
-{
-    static const char *const wrong[] = {
-        "not found",      "No such", "not exist", "nvalid",    "ouldn't find", "annot",
-        "could not find", "missing", "unknown",   "not valid", "unreachable",  "could not be started"};
-    const struct attrs *params = sc_params(run, rsc, node);
-    bool is_wrong = failure->rc == OCF_INVALID_PARAM;
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(wrong); i++)
-        is_wrong = is_wrong || strstr(failure->exit_reason, wrong[i]) != NULL;
-    for (int i = 0; is_wrong && i < params->n; i++)
-        if (params->at[i].value != NULL && !sc_prefix(params->at[i].name, "CRM_meta_") &&
-            blames(failure->exit_reason, params->at[i].value))
-            return params->at[i].name;
-    /* IPaddr2's words for an address that is in none of the machine's networks. */
-    return strstr(failure->exit_reason, "Unable to find nic or netmask") != NULL ? "ip" : NULL;
-}
-
 /* The command that corrects the parameter which the agent complains about, or NULL. */
 static const char *parameter_remedy(struct run *run, struct resource *rsc, const struct node *node,
                                     const struct status_failure *failure)
 {
     const char *login =
         (rsc->flags & RSC_FENCE_DEVICE) ? sc_login_remedy(run, rsc, failure->exit_reason) : NULL;
-    const char *parameter = login != NULL ? NULL : blamed_parameter(run, rsc, node, failure);
+    const char *parameter = login != NULL ? NULL : sc_blamed_parameter(run, rsc, node, failure);
 
     return parameter == NULL ? login
                              : hf_arena_printf(run->arena, "holdfast resource param %s set %s VALUE",
@@ -163,14 +117,14 @@ static const char *count_words(struct run *run, const struct resource *rsc, int 
     if (count < SC_INFINITY)
         hf_buf_printf(&text, "; %d failure%s", count, count == 1 ? "" : "s");
     else
-        hf_buf_puts(&text, "; it is tried there again after a while");
+        hf_buf_puts(&text, "; it will be retried");
     if (last > 0)
-        hf_buf_printf(&text, "%s last at %s", count < SC_INFINITY ? "," : ";", sc_time_text(run, last));
+        hf_buf_printf(&text, "%s at %s", count < SC_INFINITY ? ", last" : "; last failure",
+                      sc_time_text(run, last));
     if (count < SC_INFINITY && rsc->ban_after_failures > 0 && rsc->ban_after_failures < SC_INFINITY)
-        hf_buf_printf(&text, banned ? "; migration-threshold is %d" : "; it may until there are %d",
-                      rsc->ban_after_failures);
+        hf_buf_printf(&text, "; migration-threshold is %d", rsc->ban_after_failures);
     if (banned && last > 0 && rsc->failure_expiration_ms > 0)
-        hf_buf_printf(&text, "; forgotten at %s (failure-timeout)",
+        hf_buf_printf(&text, "; expires at %s (failure-timeout)",
                       sc_time_text(run, last + sc_seconds(rsc->failure_expiration_ms) + 1));
     return hf_arena_strdup(run->arena, hf_buf_text(&text));
 }
@@ -200,7 +154,7 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
                                   .kind = SCHED_CAUSE_FAILED,
                                   .root_resource = rsc->xml_id,
                                   .remedy = sc_failure_remedy(run, rsc, there)};
-    reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "it failed there",
+    reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "the resource failed",
                                    count > 0 ? count_words(run, rsc, count, last, banned) : "");
     sc_add_reason(list, reason);
 }

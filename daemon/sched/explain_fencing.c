@@ -3,6 +3,7 @@
  * Never suggest extending pcmk_host_list.  A device that does not control the node might switch off a
  * different one, and the cluster would wrongly consider the node fenced. */
 #include "daemon/sched/explain.h"
+#include "proto/phrases.h"
 
 enum { LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
 
@@ -48,29 +49,6 @@ static struct resource *blamed_device(const struct run *run, const char *reason,
 
 /* --- remedies --- */
 
-static bool is_login(const char *said)
-{
-    static const char *const words[] = {"login", "Login", "uthenti", "assword", "denied", "nauthorized"};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
-        if (strstr(said, words[i]) != NULL)
-            return true;
-    return false;
-}
-
-const char *sc_login_remedy(struct run *run, struct resource *device, const char *said)
-{
-    static const char *const names[] = {"password", "passwd", "passwd_script", "password_script", "username",
-                                        "login",    "ip",     "ipaddr"};
-    const struct attrs *params = sc_params(run, device, NULL);
-
-    for (size_t i = 0; is_login(said) && i < HF_ARRAY_LENGTH(names); i++)
-        if (sc_attr(params, names[i]) != NULL)
-            return hf_arena_printf(run->arena, "holdfast resource param %s set %s VALUE", device->xml_id,
-                                   names[i]);
-    return NULL;
-}
-
 /* Suggests three times the current timeout. */
 static const char *longer_timeout(struct run *run, struct resource *device, const char *action)
 {
@@ -90,8 +68,17 @@ static const char *remedy_of(struct run *run, const xmlNode *event, const char *
 
     if (device == NULL)
         return NULL;
-    return sc_prefix(said, " timed out") ? longer_timeout(run, device, hf_xml_get_or(event, "action", "off"))
-                                         : sc_login_remedy(run, device, said);
+    return phrase_decode(PHRASE_IN_FENCE_RESULT, said).code == PHRASE_FENCE_TIMEOUT
+               ? longer_timeout(run, device, hf_xml_get_or(event, "action", "off"))
+               : sc_login_remedy(run, device, said);
+}
+
+const char *sc_confirm_remedy(struct run *run, const struct node *node)
+{
+    return hf_arena_printf(run->arena,
+                           "holdfast fence confirm %s # Warning: never confirm a node that may still be "
+                           "running. Two nodes could then write to the same data.",
+                           node->name);
 }
 
 void sc_fencing_words(struct run *run, const struct node *node, struct sched_reason *reason)
@@ -101,17 +88,12 @@ void sc_fencing_words(struct run *run, const struct node *node, struct sched_rea
         event == NULL ? "" : hf_xml_get_or(event, "reason", hf_xml_get_or(event, "last-reason", ""));
 
     reason->kind = SCHED_CAUSE_FENCING;
-    reason->cause = "the node's state is not known: it must be fenced first";
+    reason->cause = "the node must be fenced first, because its state is unknown";
     if (*said != '\0')
         reason->cause =
-            hf_arena_printf(run->arena, "it must be fenced first, and that fails: %s%s", said,
-                            strstr(said, "/fence_") != NULL && strstr(said, "No such file") != NULL
-                                ? ": install that fence agent, on all nodes"
-                                : "");
+            hf_arena_printf(run->arena, "the node must be fenced first, but fencing failed: %s%s", said,
+                            sc_lacks_fence_agent(said) ? ": install the fence agent on all nodes" : "");
     reason->remedy = remedy_of(run, event, said);
-    if (reason->remedy != NULL)
-        return;
-    reason->cause =
-        hf_arena_printf(run->arena, "%s; if it is down for certain, somebody can say so", reason->cause);
-    reason->remedy = hf_arena_printf(run->arena, "holdfast fence confirm %s", node->name);
+    if (reason->remedy == NULL)
+        reason->remedy = sc_confirm_remedy(run, node);
 }

@@ -2,6 +2,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/explain.h"
 #include "daemon/sched/history.h"
+#include "proto/phrases.h"
 
 #define VIP_ATTRIBUTE "holdfast-vip-"
 #define VIP_FAULT " fault="
@@ -44,13 +45,11 @@ bool sc_left_words(struct run *run, const struct node *node, struct sched_reason
         return false;
     reason->kind = SCHED_CAUSE_NODE_ABSENT;
     if (sc_eq(hf_xml_get(node->state, "expected"), "down")) {
-        reason->cause =
-            "the node left while something ran there, which no other node starts until it is back; if it is "
-            "down for certain, somebody can say so";
-        reason->remedy = hf_arena_printf(run->arena, "holdfast fence confirm %s", node->name);
+        reason->cause = "the node left without stopping its resources, so no other node may start them";
+        reason->remedy = sc_confirm_remedy(run, node);
     } else {
-        reason->cause = "the node's daemon (holdfastd) is gone, and without fencing no other node starts "
-                        "what may run there";
+        reason->cause = "the node's daemon (holdfastd) is not running, and its resources cannot be taken "
+                        "over without fencing";
         reason->remedy = hf_arena_printf(run->arena, "ssh root@%s systemctl start holdfastd", node->name);
     }
     return true;
@@ -59,7 +58,7 @@ bool sc_left_words(struct run *run, const struct node *node, struct sched_reason
 /* What failed there with on-fail=standby. */
 static void standby_words(struct run *run, const struct node *node, struct sched_reason *reason)
 {
-    reason->cause = "the node is in standby, because an operation failed there (on-fail=standby)";
+    reason->cause = "the node is in standby because an operation failed (on-fail=standby)";
     reason->remedy = "holdfast resource cleanup";
     for (int i = 0; i < run->model.n_failures; i++) {
         const struct status_failure *failure = &run->model.failures[i];
@@ -69,8 +68,7 @@ static void standby_words(struct run *run, const struct node *node, struct sched
         if (how == NULL)
             continue;
         reason->cause = hf_arena_printf(
-            run->arena,
-            "the node is in standby, because an operation of %s failed there (on-fail=standby): %s",
+            run->arena, "the node is in standby because an operation of %s failed (on-fail=standby): %s",
             rsc->xml_id, how);
         reason->remedy = hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(rsc)->xml_id);
     }
@@ -102,7 +100,7 @@ static struct sched_reason node_reason(struct run *run, const struct node *node)
         reason.remedy = hf_arena_printf(run->arena, "holdfast node online %s", node->name);
     } else if (node->maintenance) {
         reason.kind = SCHED_CAUSE_NODE_MAINTENANCE;
-        reason.cause = "the node is in maintenance: nothing is done there";
+        reason.cause = "the node is in maintenance";
         reason.remedy = hf_arena_printf(run->arena, "holdfast node ready %s", node->name);
     } else if (node->shutdown) {
         reason.rank = SCHED_RANK_AWAY;
@@ -124,35 +122,29 @@ static const char *vip_fault(struct run *run, const struct resource *rsc, const 
     const char *fault = said == NULL ? NULL : strstr(said, VIP_FAULT);
 
     if (unfit != NULL)
-        return hf_arena_printf(run->arena, "its guard cannot serve it there:%s", unfit + strcspn(unfit, " "));
+        return hf_arena_printf(run->arena, "the guard cannot serve the VIP:%s", unfit + strcspn(unfit, " "));
     return fault == NULL || fault[strlen(VIP_FAULT)] == '\0' ? NULL : fault + strlen(VIP_FAULT);
 }
 
-/* The word before `what' in fault, such as "eth1" for " is down"; NULL if fault does not contain `what'. */
-static const char *word_before(struct run *run, const char *fault, const char *what)
-{
-    const char *end = strstr(fault, what), *begin = end;
-
-    while (begin != NULL && begin > fault && begin[-1] != ' ')
-        begin--;
-    return end == NULL ? NULL : hf_arena_strndup(run->arena, begin, (size_t)(end - begin));
-}
-
-/* The remedy for the guard's fault, chosen by its text (daemon/guard/health.c), or NULL. */
+/* The remedy for the guard's fault, or NULL. */
 static const char *vip_remedy(struct run *run, const struct resource *rsc, const struct node *node,
                               const char *fault)
 {
-    const char *down = word_before(run, fault, " is down"), *bare = word_before(run, fault, " has no IPv");
+    struct phrase_match phrase = phrase_decode(PHRASE_IN_VIP_FAULT, fault);
+    const char *interface = hf_arena_strndup(run->arena, phrase.subject, phrase.subject_length);
 
-    if (strstr(fault, "no network interface") != NULL)
+    switch (phrase.code) {
+    case PHRASE_NO_INTERFACE:
         return hf_arena_printf(run->arena, "holdfast resource param %s set nic VALUE", rsc->xml_id);
-    if (strstr(fault, "in use by another machine") != NULL)
+    case PHRASE_ADDRESS_IN_USE:
         return hf_arena_printf(run->arena, "holdfast resource param %s set ip VALUE", rsc->xml_id);
-    if (bare != NULL && strstr(fault, " address of its own") != NULL)
-        return hf_arena_printf(run->arena, "ssh root@%s ip address add VALUE dev %s", node->name, bare);
-    return down == NULL || strstr(fault, "which is tracked") != NULL
-               ? NULL
-               : hf_arena_printf(run->arena, "ssh root@%s ip link set %s up", node->name, down);
+    case PHRASE_NO_SOURCE:
+        return hf_arena_printf(run->arena, "ssh root@%s ip address add VALUE dev %s", node->name, interface);
+    case PHRASE_INTERFACE_DOWN:
+        return hf_arena_printf(run->arena, "ssh root@%s ip link set %s up", node->name, interface);
+    default:
+        return NULL;
+    }
 }
 
 static void explain_vip(struct run *run, const struct resource *rsc, struct node *node, struct reasons *list)

@@ -1,44 +1,46 @@
 /* explain_notes.c - turns the notes recorded during scheduling (reasons.c) into sentences. */
 #include "daemon/sched/explain.h"
 
-/* Notes that other files explain better, or that are of no interest. */
-static bool is_said_better(const char *cause)
-{
-    static const char *const known[] = {
-        "__fail_limit__",          "target-role",        "not_managed_default", "__no_ticket__",
-        "__ticket_standby__",      "__loss_of_ticket__", "symmetric_default",   "__stateful_without_ticket__",
-        "collective_limit_reached"};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(known); i++)
-        if (strcmp(known[i], cause) == 0)
-            return true;
-    return false;
-}
-
-struct wording {
-    const char *cause, *words;
+/* The notes that always have the same words. */
+static const struct wording {
+    enum note_kind note;
     enum sched_rank rank;
-    bool failure; /* explain_failure.c usually has more details */
+    enum sched_cause kind;
+    const char *words;
+    const char *command; /* of `holdfast resource', or NULL */
+} wordings[] = {
+    {SC_NOTE_STICKINESS, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
+     "the resource prefers its current node (resource-stickiness)", "move"},
+    {SC_NOTE_SHUTDOWN_LOCK, SCHED_RANK_LEFT, SCHED_CAUSE_OTHER,
+     "the resource is locked to a node that was shut down (shutdown-lock)", NULL},
+    {SC_NOTE_STOP_FAILED, SCHED_RANK_FAILURE, SCHED_CAUSE_FAILED,
+     "stop failed, so the resource may still be running", "cleanup"},
+    {SC_NOTE_PROBE_FAILED, SCHED_RANK_FAILURE, SCHED_CAUSE_FAILED,
+     "a probe found that the agent cannot work on this node", "cleanup"},
+    {SC_NOTE_HARD_ERROR, SCHED_RANK_FAILURE, SCHED_CAUSE_FAILED, "an operation failed with a permanent error",
+     "cleanup"},
+    {SC_NOTE_FATAL_ERROR, SCHED_RANK_FAILURE, SCHED_CAUSE_FAILED,
+     "the agent rejected the resource's parameters", "cleanup"},
+    {SC_NOTE_ON_FAIL_BAN, SCHED_RANK_FAILURE, SCHED_CAUSE_FAILED,
+     "an operation failed, and its on-fail setting bans the node", "cleanup"},
+    {SC_NOTE_REMOVED, SCHED_RANK_WANTED, SCHED_CAUSE_DISABLED,
+     "the resource is no longer in the configuration", NULL},
+    {SC_NOTE_PROMOTION_SCORE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER, "the agent set this promotion score",
+     NULL},
+    {SC_NOTE_VIP_MOVED, SCHED_RANK_SCORE, SCHED_CAUSE_MOVED, "an administrator moved the VIP to this node",
+     "clear"},
+    {SC_NOTE_PREEMPT_DELAY, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
+     "the node has not been free of faults for preempt_delay yet", NULL},
+    {SC_NOTE_SYNC_BANNED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
+     "another VIP of its sync group cannot be promoted on this node", NULL},
+    {SC_NOTE_SYNC_FAULT, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
+     "another VIP of its sync group has a fault or is stopped on this node", NULL},
 };
 
-static const struct wording wordings[] = {
-    {"stickiness", "it runs there now, and stays by its resource-stickiness", SCHED_RANK_SCORE, false},
-    {"shutdown-lock", "it is locked to the node that it ran on when that was shut down (shutdown-lock)",
-     SCHED_RANK_LEFT, false},
-    {"__stop_fail__", "a stop failed there: it may still be running", SCHED_RANK_FAILURE, true},
-    {"masked-probe-failure", "a probe found that its agent cannot work there", SCHED_RANK_FAILURE, true},
-    {"hard-error", "an operation failed there in a way that a repetition does not mend", SCHED_RANK_FAILURE,
-     true},
-    {"fatal-error", "an operation failed in a way that no node can mend: look at its parameters",
-     SCHED_RANK_FAILURE, true},
-    {"__removed_do_not_run__", "it is no longer in the configuration", SCHED_RANK_WANTED, false},
-    {"promotion score", "its agent asks to be promoted there (promotion score)", SCHED_RANK_SCORE, false},
-};
-
-static const struct wording *wording_of(const char *cause)
+static const struct wording *wording_of(enum note_kind note)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(wordings); i++)
-        if (strcmp(wordings[i].cause, cause) == 0)
+        if (wordings[i].note == note)
             return &wordings[i];
     return NULL;
 }
@@ -66,11 +68,10 @@ static void expression_words(const xmlNode *expression, const struct node *node,
     hf_buf_printf(text, "%s %s%s%s", name, hf_xml_get_or(expression, "operation", "?"),
                   value != NULL ? " " : "", value != NULL ? value : "");
     if (*name != '#')
-        hf_buf_printf(text, ", and %s is %s there", name, here != NULL ? here : "not set");
+        hf_buf_printf(text, " (%s is %s)", name, here != NULL ? here : "not set");
 }
 
-/* Summarises the constraint's rules, as in " until 2026-12-24T10:00:00Z" or ": pingd lt 1, and pingd is 0
- * there". */
+/* Summarises the constraint's rules, as in " until 2026-12-24T10:00:00Z" or ": pingd lt 1 (pingd is 0)". */
 static const char *rule_words(struct run *run, xmlNode *constraint, const struct node *node)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf rules = {0}, until = {0};
@@ -99,10 +100,10 @@ static bool is_health(const char *id)
 
 static const char *wish(int score)
 {
-    return score >= SC_INFINITY    ? "must"
-           : score <= -SC_INFINITY ? "must not"
-           : score > 0             ? "should"
-                                   : "should not";
+    return score >= SC_INFINITY    ? "requires"
+           : score <= -SC_INFINITY ? "forbids"
+           : score > 0             ? "prefers"
+                                   : "avoids";
 }
 
 /* Returns false if another reason already covers this one. */
@@ -114,15 +115,14 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
     const char *rule = constraint != NULL ? rule_words(run, constraint, node) : "";
 
     reason->rank = reason->score <= -SC_INFINITY ? SCHED_RANK_RULE : SCHED_RANK_SCORE;
-    reason->root_resource = rsc->xml_id;
     reason->kind = SCHED_CAUSE_CONSTRAINT;
     if (sc_prefix(id, "cli-ban-") || sc_prefix(id, "cli-prefer-") || sc_prefix(id, "cli-standby-")) {
         reason->kind = SCHED_CAUSE_MOVED;
         if (reason->score <= -SC_INFINITY)
             reason->rank = SCHED_RANK_MOVED;
-        reason->cause =
-            hf_arena_printf(run->arena, "somebody moved it %s%s (resource move or ban; constraint %s)",
-                            reason->score < 0 ? "away from there" : "there", rule, id);
+        reason->cause = hf_arena_printf(
+            run->arena, "an administrator %s this node%s (constraint %s)",
+            reason->score < 0 ? "banned the resource from" : "moved the resource to", rule, id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast resource clear %s", sc_top(rsc)->xml_id);
         return true;
     }
@@ -130,11 +130,11 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
         reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
         reason->root_resource = NULL;
         reason->cause =
-            hf_arena_printf(run->arena, "the node's health (node-health-strategy=%s)", reason->id);
+            hf_arena_printf(run->arena, "the node's health score (node-health-strategy=%s)", reason->id);
         return node == NULL || sc_node_health(run, node) >= 0;
     }
-    reason->cause = hf_arena_printf(run->arena, "location constraint %s says that it %s be there%s", id,
-                                    wish(reason->score), rule);
+    reason->cause =
+        hf_arena_printf(run->arena, "location constraint %s %s this node%s", id, wish(reason->score), rule);
     reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", id);
     return true;
 }
@@ -142,59 +142,40 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
 /* --- one note --- */
 
 /* A resource that must be colocated with a stopped resource inherits that resource's reason. */
-static void follow(struct run *run, struct sched_reason *reason)
+static void follow(struct run *run, const struct resource *rsc, struct sched_reason *reason)
 {
     struct resource *other = reason->on == NULL ? NULL : sc_names_get(&run->rsc_by_id, reason->on);
 
-    reason->rank = reason->score <= -SC_INFINITY ? SCHED_RANK_RULE : SCHED_RANK_SCORE;
-    if (other == NULL || reason->score > -SC_INFINITY || sc_will_run(other, reason->on_promoted))
-        return;
-    struct sched_reason first = sc_main_reason(run, other, NULL);
-    reason->rank = SCHED_RANK_FOLLOWS;
-    if (first.cause == NULL)
-        return;
-    reason->node = NULL;
-    reason->cause =
-        hf_arena_printf(run->arena, "it must be where %s is%s, and that is nowhere: %s%s%s", other->id,
-                        reason->on_promoted ? " promoted" : "", first.node != NULL ? first.node : "",
-                        first.node != NULL ? ": " : "", first.cause);
-    sc_inherit_root(reason, &first);
+    if (other != NULL && reason->score <= -SC_INFINITY && !sc_will_run(other, reason->on_promoted))
+        sc_follow(run, rsc, other, reason->on_promoted, reason);
 }
 
-static bool note_words(struct run *run, struct sched_reason *reason, const struct resource *asked,
-                       bool have_failure)
+/* Completes the note's reason.  Returns false if another reason explains it better. */
+static bool note_words(struct run *run, enum note_kind note, struct sched_reason *reason, bool have_failure)
 {
     const struct resource *rsc = sc_names_get(&run->rsc_by_id, reason->resource);
-    const struct wording *known = wording_of(reason->cause);
+    const struct wording *known = wording_of(note);
 
-    if (sc_prefix(reason->cause, "its guard cannot serve it"))
-        return false; /* explain_node.c covers this for all nodes */
-    if (sc_prefix(reason->cause, "it was moved here by hand")) {
-        reason->kind = SCHED_CAUSE_MOVED;
-        reason->rank = SCHED_RANK_SCORE;
-        reason->remedy = hf_arena_printf(run->arena, "holdfast resource clear %s", sc_top(asked)->xml_id);
-        return true;
-    }
-    if (strcmp(reason->cause, "location") == 0 && rsc != NULL)
-        return location_words(run, reason, rsc);
+    reason->root_resource = rsc->xml_id;
     reason->rank = reason->score <= -SC_INFINITY ? SCHED_RANK_RULE : SCHED_RANK_SCORE;
+    if (note == SC_NOTE_LOCATION)
+        return location_words(run, reason, rsc);
     if (known != NULL) {
         reason->cause = known->words;
         reason->rank = known->rank;
-        reason->kind = known->failure                     ? SCHED_CAUSE_FAILED
-                       : known->rank == SCHED_RANK_WANTED ? SCHED_CAUSE_DISABLED
-                                                          : SCHED_CAUSE_OTHER;
-        if (known->failure)
+        reason->kind = known->kind;
+        if (known->command != NULL)
             reason->remedy =
-                hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(asked)->xml_id);
-        else if (known == &wordings[0])
-            reason->remedy = hf_arena_printf(run->arena, "holdfast resource move %s", sc_top(asked)->xml_id);
-        return !known->failure || !have_failure;
+                hf_arena_printf(run->arena, "holdfast resource %s %s", known->command, sc_top(rsc)->xml_id);
+        return known->kind != SCHED_CAUSE_FAILED || !have_failure; /* explain_failure.c has the details */
     }
-    if (reason->id != NULL && *reason->id != '#')
-        reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", reason->id);
-    follow(run, reason);
-    return true;
+    if (note == SC_NOTE_COLOCATION) {
+        reason->kind = SCHED_CAUSE_CONSTRAINT;
+        if (reason->id != NULL && *reason->id != '#')
+            reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", reason->id);
+        follow(run, rsc, reason);
+    }
+    return reason->cause != NULL;
 }
 
 /* Whether name is rsc, or one of its ancestors or descendants. */
@@ -222,16 +203,17 @@ void sc_explain_notes(struct run *run, const struct resource *rsc, const char *n
     for (int i = 0; i < list->n; i++)
         have_failure = have_failure || (list->at[i].rank == SCHED_RANK_FAILURE && list->at[i].score < 0);
     for (int i = 0; i < run->reasons.n; i++) {
-        struct sched_reason reason = run->reasons.at[i];
+        struct sched_reason reason = run->reasons.at[i].reason;
+        enum note_kind note = run->reasons.at[i].kind;
         bool elsewhere = node != NULL && reason.node != NULL && strcmp(reason.node, node) != 0;
-        if (is_said_better(reason.cause) || !concerns(run, reason.resource, rsc) ||
+        if (note == SC_NOTE_STATE || !concerns(run, reason.resource, rsc) ||
             (elsewhere && !draws_away(run, &reason, rsc, node)) ||
-            !note_words(run, &reason, rsc, have_failure))
+            !note_words(run, note, &reason, have_failure))
             continue;
         if (elsewhere && reason.score >= SC_INFINITY)
             reason.rank =
                 reason.id != NULL && sc_prefix(reason.id, "cli-") ? SCHED_RANK_MOVED : SCHED_RANK_RULE;
-        if (elsewhere && wording_of(run->reasons.at[i].cause) == &wordings[0])
+        if (elsewhere && note == SC_NOTE_STICKINESS)
             reason.remedy =
                 hf_arena_printf(run->arena, "holdfast resource move %s %s", sc_top(rsc)->xml_id, node);
         sc_add_reason(list, reason);

@@ -13,6 +13,20 @@ const struct resource *sc_meta_owner(const struct resource *rsc, const char *nam
     return rsc;
 }
 
+/* Blames a meta attribute, and names the resource, group or clone on which it is set. */
+static void blame_meta(struct run *run, const struct resource *rsc, const char *name, const char *state,
+                       struct sched_reason *reason)
+{
+    static const char *const nouns[] = {[KIND_PRIMITIVE] = "resource",
+                                        [KIND_GROUP] = "group",
+                                        [KIND_CLONE] = "clone",
+                                        [KIND_BUNDLE] = "bundle"};
+    const struct resource *owner = sc_meta_owner(rsc, name);
+
+    reason->root_resource = owner->xml_id;
+    reason->cause = hf_arena_printf(run->arena, "%s %s is %s", nouns[owner->kind], owner->xml_id, state);
+}
+
 /* --- left alone --- */
 
 static bool on_maintenance_node(const struct resource *rsc, const struct node **node)
@@ -30,16 +44,17 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
 {
     reason->root_resource = rsc->xml_id;
     reason->kind = SCHED_CAUSE_BLOCKED;
-    reason->cause = "a failure blocks it: it is left as it is until that is cleaned up";
+    reason->cause = "a failure blocks the resource until it is cleaned up";
     reason->remedy = hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(rsc)->xml_id);
     if (rsc->children.n == 0 && rsc->active.n > 1 && rsc->multiply == MULTI_BLOCK)
-        reason->cause = "it runs on several nodes (multiple-active=block): it is left as it is";
+        reason->cause = "the resource is blocked because it runs on several nodes (multiple-active=block)";
     for (int i = 0; rsc->children.n == 0 && i < run->by_name.n; i++) {
         const char *how = sc_failure_text(run, rsc, run->by_name.at[i]);
         if (how == NULL)
             continue;
         reason->node = run->by_name.at[i]->name;
-        reason->cause = hf_arena_printf(run->arena, "%s; it is left as it is until that is cleaned up", how);
+        reason->cause =
+            hf_arena_printf(run->arena, "%s; the resource is blocked until the failure is cleaned up", how);
         reason->remedy = sc_failure_remedy(run, rsc, run->by_name.at[i]);
     }
 }
@@ -54,36 +69,35 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
     bool value;
 
     if (run->maintenance_mode) {
-        reason.cause = "the cluster is in maintenance (maintenance-mode): nothing is done to any resource";
+        reason.cause = "the cluster is in maintenance (maintenance-mode)";
         reason.remedy = "holdfast configure property maintenance-mode=false";
     } else if (hf_parse_bool(alone, &value) && value) {
-        reason.cause = "it is in maintenance: nothing is done to it, not even monitoring";
-        reason.remedy = hf_arena_printf(run->arena, "holdfast resource maintenance %s off",
-                                        sc_meta_owner(rsc, "maintenance")->xml_id);
+        blame_meta(run, rsc, "maintenance", "in maintenance, so it is not started, stopped or monitored",
+                   &reason);
+        reason.remedy =
+            hf_arena_printf(run->arena, "holdfast resource maintenance %s off", reason.root_resource);
     } else if (hf_parse_bool(managed, &value) && !value) {
-        reason.cause = "it is not managed (is-managed=false): it is watched, but not started or stopped";
-        reason.remedy = hf_arena_printf(run->arena, "holdfast resource manage %s",
-                                        sc_meta_owner(rsc, "is-managed")->xml_id);
+        blame_meta(run, rsc, "is-managed", "not managed (is-managed=false), so it is only monitored",
+                   &reason);
+        reason.remedy = hf_arena_printf(run->arena, "holdfast resource manage %s", reason.root_resource);
     } else if (sc_held_words(run, rsc, &reason)) {
         reason.resource = rsc->id;
     } else if (rsc->flags & RSC_BLOCKED) {
         blocked_words(run, rsc, &reason);
     } else if (sc_lacks_device(run, rsc)) {
         reason.kind = SCHED_CAUSE_NO_DEVICE;
-        reason.cause =
-            "fencing is enabled (stonith-enabled) but there is no fence device: nothing is started "
-            "or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without";
+        reason.cause = "fencing is enabled (stonith-enabled) but there is no fence device; configure one or "
+                       "disable fencing";
         reason.remedy = "holdfast configure property stonith-enabled=false";
     } else if (on_maintenance_node(rsc, &node) && sc_left_words(run, node, &reason)) {
         reason.node = node->name;
     } else if (on_maintenance_node(rsc, &node)) {
-        reason.cause = hf_arena_printf(
-            run->arena, "it is on %s, a node in maintenance: nothing is done to it", node->name);
+        reason.cause = hf_arena_printf(run->arena, "node %s is in maintenance", node->name);
         reason.root_node = node->name;
         reason.kind = SCHED_CAUSE_NODE_MAINTENANCE;
         reason.remedy = hf_arena_printf(run->arena, "holdfast node ready %s", node->name);
     } else if (rsc->children.n == 0) {
-        reason.cause = "it is not managed: nothing is done to it";
+        blame_meta(run, rsc, "is-managed", "not managed", &reason);
         reason.remedy = hf_arena_printf(run->arena, "holdfast resource manage %s", rsc->xml_id);
     }
     return reason;
@@ -109,7 +123,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
 
     if (held == NULL)
         return false;
-    what = rsc == held ? "it" : sc_printable_id(held);
+    what = sc_printable_id(held);
     where = held->held_by->name;
     reason->rank = SCHED_RANK_FENCING;
     reason->kind = SCHED_CAUSE_NODE_ABSENT;
@@ -117,29 +131,27 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
     if (held->held_by->lost.heard || !held->held_by->lost.is) {
         reason->cause =
             hf_arena_printf(run->arena,
-                            "%s may run on %s, whose daemon (holdfastd) is gone: without fencing no "
-                            "other node starts it until that is back, or the machine is off",
+                            "%s may run on %s, whose daemon (holdfastd) is not running; without fencing, the "
+                            "takeover waits until the daemon is back or the node is off",
                             what, where);
         reason->remedy = hf_arena_printf(run->arena, "ssh root@%s systemctl start holdfastd", where);
         return true;
     }
     if (held->held_by->maintenance) {
-        reason->cause =
-            hf_arena_printf(run->arena,
-                            "%s may run on %s, which is in maintenance and not heard: no other node "
-                            "starts it until that is back, or somebody says that it is off",
-                            what, where);
+        reason->cause = hf_arena_printf(run->arena,
+                                        "%s may run on %s, which is in maintenance and unreachable; the "
+                                        "takeover waits until the node is back or confirmed to be down",
+                                        what, where);
     } else {
         reason->kind = SCHED_CAUSE_TAKEOVER;
-        reason->cause = hf_arena_printf(run->arena,
-                                        "%s may run on %s for another %lld s, which is not heard and not "
-                                        "fenced: %s would make that shorter",
-                                        what, where, (long long)((held->held_ms + 999) / 1000),
-                                        held->held_by->lost.limit_ms > 0
-                                            ? "a fence device, or a shorter timeout of its stop,"
-                                            : "a fence device, a watchdog, or a shorter timeout of its stop");
+        reason->cause =
+            hf_arena_printf(run->arena,
+                            "%s may run on %s for another %lld s, because the node is unreachable and not "
+                            "fenced; a fence device%s or a shorter stop timeout would reduce the wait",
+                            what, where, (long long)((held->held_ms + 999) / 1000),
+                            held->held_by->lost.limit_ms > 0 ? "" : ", a watchdog");
     }
-    reason->remedy = hf_arena_printf(run->arena, "holdfast fence confirm %s", held->held_by->name);
+    reason->remedy = sc_confirm_remedy(run, held->held_by);
     return true;
 }
 
@@ -154,9 +166,9 @@ static const char *missing_nodes(struct run *run)
     for (int i = 0; i < run->by_name.n; i++)
         if (!run->by_name.at[i]->online && !run->by_name.at[i]->remote)
             hf_buf_printf(&names, "%s%s", n++ > 0 ? ", " : "", run->by_name.at[i]->name);
-    return n == 0
-               ? ""
-               : hf_arena_printf(run->arena, "; %s %s not heard", hf_buf_text(&names), n == 1 ? "is" : "are");
+    return n == 0 ? ""
+                  : hf_arena_printf(run->arena, "; %s %s unreachable", hf_buf_text(&names),
+                                    n == 1 ? "is" : "are");
 }
 
 static void explain_quorum(struct run *run, const struct resource *rsc, struct reasons *list)
@@ -169,15 +181,15 @@ static void explain_quorum(struct run *run, const struct resource *rsc, struct r
     case QUORUM_FREEZE:
         reason.score = 0;
         policy = "freeze";
-        effect = ": what runs stays, nothing is started or moved here";
+        effect = ", so no resource is started or moved";
         break;
     case QUORUM_DEMOTE:
         policy = "demote";
-        effect = ": it is demoted, or stopped";
+        effect = ", so resources are demoted or stopped";
         break;
     case QUORUM_FENCE:
         policy = "suicide";
-        effect = ": its nodes are fenced";
+        effect = ", so its nodes are fenced";
         break;
     case QUORUM_IGNORE:
         return;
@@ -202,7 +214,7 @@ static void explain_tickets(struct run *run, const struct resource *rsc, struct 
                                       .id = constraint->id,
                                       .rank = SCHED_RANK_TICKET,
                                       .kind = SCHED_CAUSE_TICKET};
-        reason.cause = hf_arena_printf(run->arena, "ticket %s is %s here (constraint %s)", ticket->id,
+        reason.cause = hf_arena_printf(run->arena, "ticket %s is %s at this site (constraint %s)", ticket->id,
                                        ticket->granted ? "in standby" : "not granted", constraint->id);
         reason.remedy = hf_arena_printf(run->arena, "holdfast site ticket %s %s",
                                         ticket->granted ? "activate" : "grant", ticket->id);
@@ -215,23 +227,19 @@ static void explain_tickets(struct run *run, const struct resource *rsc, struct 
 static void explain_role(struct run *run, const struct resource *rsc, struct reasons *list)
 {
     enum role role = sc_role_parse(sc_attr(&rsc->meta, "target-role"));
-    const struct resource *owner = sc_meta_owner(rsc, "target-role");
-    struct sched_reason reason = {.resource = rsc->id,
-                                  .score = -SC_INFINITY,
-                                  .rank = SCHED_RANK_WANTED,
-                                  .kind = SCHED_CAUSE_DISABLED,
-                                  .root_resource = owner->xml_id};
+    struct sched_reason reason = {
+        .resource = rsc->id, .score = -SC_INFINITY, .rank = SCHED_RANK_WANTED, .kind = SCHED_CAUSE_DISABLED};
 
     if (rsc->active.n > 0 && (rsc->flags & RSC_BLOCKED))
         reason.rank = SCHED_RANK_SCORE; /* the failure that blocks it matters more */
     if (role == ROLE_STOPPED) {
-        reason.cause = "it is to be stopped (target-role=Stopped)";
-        reason.remedy = hf_arena_printf(run->arena, "holdfast resource start %s", owner->xml_id);
+        blame_meta(run, rsc, "target-role", "set to be stopped (target-role=Stopped)", &reason);
+        reason.remedy = hf_arena_printf(run->arena, "holdfast resource start %s", reason.root_resource);
         sc_add_reason(list, reason);
     } else if (role == ROLE_UNPROMOTED && (sc_top(rsc)->flags & RSC_PROMOTABLE)) {
         reason.score = 0;
-        reason.cause = "it is not to be promoted (target-role=Unpromoted)";
-        reason.remedy = hf_arena_printf(run->arena, "holdfast resource promote %s", owner->xml_id);
+        blame_meta(run, rsc, "target-role", "set to stay unpromoted (target-role=Unpromoted)", &reason);
+        reason.remedy = hf_arena_printf(run->arena, "holdfast resource promote %s", reason.root_resource);
         sc_add_reason(list, reason);
     }
 }
@@ -245,7 +253,7 @@ void sc_explain_state(struct run *run, const struct resource *rsc, struct reason
             list, (struct sched_reason){.resource = rsc->id,
                                         .score = -SC_INFINITY,
                                         .kind = SCHED_CAUSE_DISABLED,
-                                        .cause = "all resources are to be stopped (stop-all-resources)",
+                                        .cause = "all resources are set to be stopped (stop-all-resources)",
                                         .remedy = "holdfast configure property stop-all-resources=false"});
     }
     explain_role(run, rsc, list);
@@ -279,8 +287,8 @@ static void explain_clone(struct run *run, const struct resource *clone, struct 
         return;
     struct sched_reason reason = {
         .resource = clone->id, .score = clone->clone->max == 0 ? -SC_INFINITY : 0, .rank = SCHED_RANK_RULE};
-    reason.cause = hf_arena_printf(run->arena, "as many instances as there may be run already (clone-max=%d)",
-                                   clone->clone->max);
+    reason.cause = hf_arena_printf(
+        run->arena, "the maximum number of instances is already running (clone-max=%d)", clone->clone->max);
     reason.remedy =
         hf_arena_printf(run->arena, "holdfast resource meta %s set clone-max %d", clone->xml_id, nodes);
     sc_add_reason(list, reason);
@@ -298,9 +306,10 @@ static void explain_choice(struct run *run, const struct resource *rsc, const ch
         if (!sc_is_asked(node, there) || placement != NULL || there->remote)
             continue;
         if (rsc->flags & RSC_EXCLUSIVE_PROBES) {
-            reason.cause = "a location constraint keeps it to other nodes (resource-discovery=exclusive)";
+            reason.cause =
+                "a location constraint restricts the resource to other nodes (resource-discovery=exclusive)";
         } else if (!run->symmetric) {
-            reason.cause = "no location constraint lets it run there (symmetric-cluster=false)";
+            reason.cause = "no location constraint allows this node (symmetric-cluster=false)";
         } else {
             continue;
         }

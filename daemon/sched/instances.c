@@ -239,7 +239,7 @@ void sc_assign_instances(struct run *run, struct resource *collective, struct re
         if (!(instance->flags & RSC_UNASSIGNED))
             continue;
         if (assigned >= max_total)
-            sc_score_all(run, instance, -SC_INFINITY, "collective_limit_reached");
+            sc_score_all(run, instance, -SC_INFINITY, SC_NOTE_STATE);
         else if (assign_instance(run, instance, NULL, max_per_node) != NULL)
             assigned++;
     }

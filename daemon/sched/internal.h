@@ -99,6 +99,7 @@ struct action *sc_pseudo(struct run *run, struct resource *rsc, enum task task, 
 struct action *sc_pseudo_global(struct run *run, const char *name);
 void sc_expect(struct run *run, struct action *action, int rc);
 void sc_reason(struct run *run, struct action *action, const char *reason, bool overwrite);
+void sc_reason_coded(struct action *action, struct action_cause cause, const char *reason, bool overwrite);
 struct action *sc_clear_failcount(struct run *run, struct resource *rsc, struct node *node,
                                   const char *reason);
 bool sc_order_actions(struct run *run, struct action *first, struct action *then, unsigned flags);
@@ -295,7 +296,9 @@ struct node *sc_router(const struct action *action);
 
 /* --- reasons.c --- */
 void sc_note(struct run *run, const struct resource *rsc, const struct node *node, int score,
-             const char *cause, const char *id);
+             enum note_kind kind, const char *id);
+/* The note that was added last.  There is none without input->show_scores. */
+struct sched_reason *sc_last_note(struct run *run);
 void sc_note_with(struct run *run, const struct resource *dependent, const struct node *node, int score,
                   const struct resource *primary, const struct colocation *colocation);
 void sc_note_promotion_with(struct run *run, const struct resource *instance, const struct node *node,
@@ -320,8 +323,8 @@ struct node *sc_active_node(const struct resource *rsc, int *all, int *clean);
 struct node *sc_current(const struct resource *rsc);
 bool sc_lacks_device(const struct run *run, const struct resource *rsc);
 bool sc_flag_below(const struct resource *rsc, unsigned flag, bool any);
-void sc_score_node(struct run *run, struct resource *rsc, struct node *node, int score, const char *why);
-void sc_score_all(struct run *run, struct resource *rsc, int score, const char *why);
+void sc_score_node(struct run *run, struct resource *rsc, struct node *node, int score, enum note_kind why);
+void sc_score_all(struct run *run, struct resource *rsc, int score, enum note_kind why);
 void sc_add_running(struct run *run, struct resource *rsc, struct node *node, bool failed);
 void sc_ban_from_all(struct run *run, struct resource *rsc);
 void sc_sort(void *array, int n, int (*compare)(const void *, const void *, void *), void *context);

@@ -96,7 +96,7 @@ static void unpack_for(struct run *run, xmlNode *xml, struct resource *rsc, cons
     if (node == NULL)
         return;
     if (!sc_score(run, score_text, &score)) {
-        sc_warn(run, "constraint %s: \"%s\" is no score", id, score_text);
+        sc_warn(run, "constraint %s: \"%s\" is not a valid score", id, score_text);
         return;
     }
     if (!location_role(run, id, role_text != NULL ? role_text : hf_xml_get(xml, "role"), &role) ||
@@ -114,7 +114,8 @@ static void unpack_pattern(struct run *run, xmlNode *xml, const char *pattern)
     regex_t regex;
 
     if (regcomp(&regex, pattern + invert, REG_EXTENDED) != 0) {
-        sc_warn(run, "constraint %s: \"%s\" is no regular expression", hf_xml_get(xml, "id"), pattern);
+        sc_warn(run, "constraint %s: \"%s\" is not a valid regular expression", hf_xml_get(xml, "id"),
+                pattern);
         return;
     }
     int n_matches = (int)regex.re_nsub + 1 < 10 ? (int)regex.re_nsub + 1 : 10;
@@ -182,7 +183,7 @@ static void apply_to(struct run *run, struct resource *rsc, const struct locatio
             allowed->score = sc_add(allowed->score, score);
         }
         if (score != 0 && run->input->show_scores)
-            sc_note(run, rsc, entry->node, score, "location", location->id);
+            sc_note(run, rsc, entry->node, score, SC_NOTE_LOCATION, location->id);
         if (allowed->probe < location->probe) {
             if (location->probe == PROBE_EXCLUSIVE)
                 rsc->flags |= RSC_EXCLUSIVE_PROBES;

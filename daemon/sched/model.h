@@ -380,6 +380,40 @@ struct edges {
     int n;
 };
 
+/* Why a score was given; explain_notes.c has the words. */
+enum note_kind {
+    SC_NOTE_STATE,     /* explained from the cluster's state instead */
+    SC_NOTE_SYMMETRIC, /* the default score of a symmetric cluster */
+    SC_NOTE_LOCATION,
+    SC_NOTE_COLOCATION,
+    SC_NOTE_CAPACITY,
+    SC_NOTE_STICKINESS,
+    SC_NOTE_SHUTDOWN_LOCK,
+    SC_NOTE_STOP_FAILED,
+    SC_NOTE_PROBE_FAILED,
+    SC_NOTE_HARD_ERROR,
+    SC_NOTE_FATAL_ERROR,
+    SC_NOTE_ON_FAIL_BAN,
+    SC_NOTE_REMOVED,
+    SC_NOTE_PROMOTION_SCORE,
+    SC_NOTE_VIP_MOVED,
+    SC_NOTE_PREEMPT_DELAY,
+    SC_NOTE_SYNC_BANNED,
+    SC_NOTE_SYNC_FAULT,
+};
+
+struct note {
+    enum note_kind kind;
+    struct sched_reason reason;
+};
+
+/* Why an action is required or cannot run. */
+struct action_cause {
+    enum { DUE_TO_OTHER, DUE_TO_NODE, DUE_TO_PARAMETERS, DUE_TO_ORDERING, DUE_TO_BLOCKED } kind;
+    enum task task;             /* the other resource's action, for DUE_TO_BLOCKED */
+    const struct resource *rsc; /* the other resource, or NULL */
+};
+
 struct action {
     int id;
     unsigned flags;
@@ -395,7 +429,8 @@ struct action {
     struct op_config *op; /* NULL without resource */
     struct attrs meta;    /* what this action adds to op->meta */
     enum needs needs;
-    const char *reason;
+    const char *reason; /* in crm_simulate's words */
+    struct action_cause cause;
     const char *cancel_task; /* of TASK_CANCEL: the name of what is cancelled */
     const char *notify_type; /* of notify actions: "pre", "confirmed-pre"... as in the key */
     const char *notify_task;
@@ -685,7 +720,7 @@ struct run {
     } changes;
     bool changes_known;
     struct {
-        struct sched_reason *at;
+        struct note *at;
         int n, capacity;
     } reasons;
     int followed; /* while explaining: how many resources lie between this one and the one asked about */

@@ -73,7 +73,7 @@ static enum order_kind kind_of(struct run *run, const xmlNode *xml)
     if (sc_eq(kind, "Serialize"))
         return KIND_SERIALIZE;
     if (!sc_eq(kind, "Mandatory"))
-        sc_warn(run, "constraint %s: kind \"%s\" is none of Optional, Mandatory, Serialize",
+        sc_warn(run, "constraint %s: kind \"%s\" is not one of Optional, Mandatory, Serialize",
                 hf_xml_get_or(xml, "id", ""), kind);
     return KIND_MANDATORY;
 }

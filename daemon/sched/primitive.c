@@ -37,7 +37,7 @@ static void stop(struct run *run, struct resource *rsc, bool optional)
         }
         struct action *action = sc_action(run, rsc, TASK_STOP, current, optional);
         if (rsc->assigned == NULL)
-            sc_reason(run, action, "node availability", true);
+            sc_reason_coded(action, (struct action_cause){.kind = DUE_TO_NODE}, "node availability", true);
         else if ((rsc->flags & RSC_RESTARTING) && (rsc->flags & RSC_STOP_UNEXPECTED))
             sc_reason(run, action, "being multiply active", true);
         if (!(rsc->flags & RSC_MANAGED))

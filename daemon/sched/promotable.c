@@ -101,7 +101,7 @@ void sc_add_promotion_scores(struct run *run, struct resource *rsc)
             if (score > 0) {
                 placement->score = sc_add(placement->score, score);
                 if (run->input->show_scores)
-                    sc_note(run, child, run->nodes.at[n], score, "promotion score", NULL);
+                    sc_note(run, child, run->nodes.at[n], score, SC_NOTE_PROMOTION_SCORE, NULL);
             }
             if (score > child->priority)
                 child->priority = score;
@@ -145,7 +145,7 @@ static void apply_promoted_locations(struct run *run, struct resource *child, co
         for (int n = location->nodes.n - 1; location->role_filter == ROLE_PROMOTED && n >= 0; n--)
             if (location->nodes.at[n].node == chosen) {
                 child->priority = sc_add(child->priority, location->nodes.at[n].score);
-                sc_note(run, child, chosen, location->nodes.at[n].score, "location", location->id);
+                sc_note(run, child, chosen, location->nodes.at[n].score, SC_NOTE_LOCATION, location->id);
                 break;
             }
     }

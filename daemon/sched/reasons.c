@@ -4,25 +4,30 @@
 #include "daemon/sched/model.h"
 
 void sc_note(struct run *run, const struct resource *rsc, const struct node *node, int score,
-             const char *cause, const char *id)
+             enum note_kind kind, const char *id)
 {
     if (!run->input->show_scores)
         return;
     struct sched_reason reason = {.resource = rsc->id,
                                   .node = node == NULL ? NULL : node->name,
                                   .score = score,
-                                  .cause = cause,
                                   .id = id};
-    SC_PUSH(run, &run->reasons, reason);
+    struct note note = {kind, reason};
+    SC_PUSH(run, &run->reasons, note);
 }
 
-static const char *score_words(struct run *run, int score)
+struct sched_reason *sc_last_note(struct run *run)
+{
+    return &run->reasons.at[run->reasons.n - 1].reason;
+}
+
+static const char *score_words(int score)
 {
     if (score >= SC_INFINITY)
         return "must";
     if (score <= -SC_INFINITY)
         return "must not";
-    return hf_arena_printf(run->arena, "should%s (%d)", score < 0 ? " not" : "", score);
+    return score < 0 ? "should not" : "should";
 }
 
 static const char *place_of(struct run *run, const struct resource *primary)
@@ -30,27 +35,28 @@ static const char *place_of(struct run *run, const struct resource *primary)
     struct nodes places = {0};
 
     sc_locations(run, primary, LOC_ASSIGNED, &places);
-    return places.n == 0   ? "runs nowhere"
-           : places.n == 1 ? hf_arena_printf(run->arena, "goes to %s", places.at[0]->name)
-                           : "is not there";
+    return places.n == 0   ? "is stopped"
+           : places.n == 1 ? hf_arena_printf(run->arena, "is placed on %s", places.at[0]->name)
+                           : "runs on several nodes";
 }
 
 /* Where the primary goes changes what the dependent thinks of node. */
 void sc_note_with(struct run *run, const struct resource *dependent, const struct node *node, int score,
                   const struct resource *primary, const struct colocation *colocation)
 {
-    const char *what = "be where", *promoted = colocation->primary_role == ROLE_PROMOTED ? " promoted" : "";
+    const char *what = "run with",
+               *promoted = colocation->primary_role == ROLE_PROMOTED ? "the promoted instance of " : "";
 
     if (!run->input->show_scores)
         return;
     if (colocation->attribute != NULL)
         what = hf_arena_printf(run->arena, "have the same %s as", colocation->attribute);
-    sc_note(run, dependent, node, score,
-            hf_arena_printf(run->arena, "it %s %s %s is%s, which %s", score_words(run, colocation->score),
-                            what, primary->id, promoted, place_of(run, primary)),
-            colocation->id);
-    run->reasons.at[run->reasons.n - 1].on = primary->id;
-    run->reasons.at[run->reasons.n - 1].on_promoted = *promoted != '\0';
+    sc_note(run, dependent, node, score, SC_NOTE_COLOCATION, colocation->id);
+    sc_last_note(run)->cause =
+        hf_arena_printf(run->arena, "%s %s %s %s%s, which %s", dependent->xml_id,
+                        score_words(colocation->score), what, promoted, primary->id, place_of(run, primary));
+    sc_last_note(run)->on = colocation->score > 0 ? primary->id : NULL;
+    sc_last_note(run)->on_promoted = colocation->primary_role == ROLE_PROMOTED;
 }
 
 /* Where the primary is counts for, or against, the promotion of an instance on node. */
@@ -59,11 +65,13 @@ void sc_note_promotion_with(struct run *run, const struct resource *instance, co
 {
     if (!run->input->show_scores)
         return;
-    sc_note(run, instance, node, score,
-            hf_arena_printf(run->arena, "it %s be promoted where %s is, which is %s",
-                            score_words(run, colocation->score), colocation->primary->id,
-                            (score > 0) == (colocation->score > 0) ? "here" : "not here"),
-            colocation->id);
+    sc_note(run, instance, node, score, SC_NOTE_COLOCATION, colocation->id);
+    sc_last_note(run)->cause =
+        hf_arena_printf(run->arena, "%s %s be promoted with %s, which %s on this node", instance->xml_id,
+                        score_words(colocation->score), colocation->primary->id,
+                        (score > 0) == (colocation->score > 0) ? "runs" : "does not run");
+    sc_last_note(run)->on = colocation->score > 0 ? colocation->primary->id : NULL;
+    sc_last_note(run)->on_promoted = colocation->primary_role == ROLE_PROMOTED;
 }
 
 /* What the dependent thinks of node has weight for its primary: it would be dragged along. */
@@ -72,11 +80,10 @@ void sc_note_drags(struct run *run, const struct resource *primary, const struct
 {
     if (!run->input->show_scores)
         return;
-    sc_note(run, primary, node, score,
-            hf_arena_printf(run->arena, "%s, which %s be with it, would %s", dependent->id,
-                            score_words(run, colocation->score),
-                            score > 0 ? "rather be here" : "rather not be here"),
-            colocation->id);
+    sc_note(run, primary, node, score, SC_NOTE_COLOCATION, colocation->id);
+    sc_last_note(run)->cause = hf_arena_printf(run->arena, "%s %s run with %s, and %s this node",
+                                               dependent->id, score_words(colocation->score), primary->xml_id,
+                                               (score > 0) == (colocation->score > 0) ? "prefers" : "avoids");
 }
 
 /* The scores that rsc, and all in it, give to the nodes just before one is chosen.  stage says which decision

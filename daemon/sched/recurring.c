@@ -41,7 +41,7 @@ static bool read_recurring(struct run *run, const struct resource *rsc, const xm
     }
     out->role = sc_role_parse(role);
     if (role != NULL && out->role == ROLE_UNKNOWN) {
-        sc_warn(run, "%s: operation %s has role \"%s\", which is none", rsc->id, out->name, role);
+        sc_warn(run, "%s: operation %s has the invalid role \"%s\"", rsc->id, out->name, role);
         return false;
     }
     return sc_op_entry(rsc, out->name, out->interval_ms, false) != NULL;
@@ -237,7 +237,9 @@ void sc_create_recurring(struct run *run, struct resource *rsc)
         if (!read_recurring(run, rsc, xml, &op))
             continue;
         if (is_duplicate(rsc, op.name, op.interval_ms)) {
-            sc_warn(run, "%s: operation %s is configured twice with one interval; ignored", rsc->id, op.name);
+            sc_warn(run,
+                    "%s: operation %s is configured twice with the same interval; ignoring the duplicate",
+                    rsc->id, op.name);
             continue;
         }
         if (start != NULL)

@@ -196,9 +196,9 @@ bool sc_flag_below(const struct resource *rsc, unsigned flag, bool any)
 /* --- scores --- */
 
 /* Adds score to what rsc and all below it think of node. */
-void sc_score_node(struct run *run, struct resource *rsc, struct node *node, int score, const char *why)
+void sc_score_node(struct run *run, struct resource *rsc, struct node *node, int score, enum note_kind why)
 {
-    bool is_default = sc_ieq(why, "symmetric_default");
+    bool is_default = why == SC_NOTE_SYMMETRIC;
 
     if (is_default && ((rsc->flags & RSC_EXCLUSIVE_PROBES) || node->base.probe == PROBE_NEVER))
         return;
@@ -211,7 +211,7 @@ void sc_score_node(struct run *run, struct resource *rsc, struct node *node, int
 }
 
 /* The same for all nodes. */
-void sc_score_all(struct run *run, struct resource *rsc, int score, const char *why)
+void sc_score_all(struct run *run, struct resource *rsc, int score, enum note_kind why)
 {
     for (int i = 0; i < run->by_name.n; i++)
         sc_score_node(run, rsc, run->by_name.at[i], score, why);
@@ -281,7 +281,7 @@ void sc_add_running(struct run *run, struct resource *rsc, struct node *node, bo
             rsc->flags = (rsc->flags | RSC_MAINTENANCE) & ~(unsigned)RSC_MANAGED;
     }
     if (!(rsc->flags & RSC_MANAGED)) {
-        sc_score_node(run, rsc, node, SC_INFINITY, "not_managed_default");
+        sc_score_node(run, rsc, node, SC_INFINITY, SC_NOTE_STATE);
         for (struct resource *parent = rsc->parent; parent != NULL; parent = parent->parent)
             SC_PUSH(run, &parent->active, node);
         return;

@@ -278,13 +278,11 @@ static void explain(struct run *run, const struct sync_group *group, const struc
     const struct candidate *candidate = &group->nodes[node->index];
 
     if (candidate->delayed)
-        sc_note(run, instance, node, -1, "the node has not been free of faults for preempt_delay yet", NULL);
+        sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
     if (candidate->banned && instance->promotion_priority >= 0)
-        sc_note(run, instance, node, -SC_INFINITY, "another VIP of its sync group cannot be promoted there",
-                NULL);
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_SYNC_BANNED, NULL);
     if (candidate->faults > 0 && instance->fitness == VIP_SOUND && node != group->chosen)
-        sc_note(run, instance, node, -SC_INFINITY,
-                "another VIP of its sync group has a fault there, or does not run there", NULL);
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_SYNC_FAULT, NULL);
 }
 
 /* The group's verdict replaces the instance's own.  A score that is not negative lets the guard take over. */

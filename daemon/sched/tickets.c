@@ -8,9 +8,9 @@ static bool role_concerned(const struct resource *rsc, const struct ticket_const
     return constraint->role == ROLE_UNKNOWN || constraint->role == rsc->orig_role;
 }
 
-static void ban(struct run *run, struct resource *rsc, const char *why)
+static void ban(struct run *run, struct resource *rsc)
 {
-    sc_score_all(run, rsc, -SC_INFINITY, why);
+    sc_score_all(run, rsc, -SC_INFINITY, SC_NOTE_STATE);
 }
 
 /* The ticket is gone while the resource is active: what loss-policy says. */
@@ -18,16 +18,16 @@ static void ticket_lost(struct run *run, struct resource *rsc, const struct tick
 {
     switch (constraint->loss) {
     case LOSS_STOP:
-        ban(run, rsc, "__loss_of_ticket__");
+        ban(run, rsc);
         break;
     case LOSS_DEMOTE:
         if (constraint->role != ROLE_PROMOTED) /* else it is only not promoted */
-            ban(run, rsc, "__loss_of_ticket__");
+            ban(run, rsc);
         break;
     case LOSS_FENCE:
         if (!role_concerned(rsc, constraint))
             return;
-        ban(run, rsc, "__loss_of_ticket__");
+        ban(run, rsc);
         for (int i = 0; i < rsc->active.n; i++)
             sc_fence_node(run, rsc->active.at[i], "deadman ticket was lost", false);
         break;
@@ -52,7 +52,7 @@ static void apply(struct run *run, struct resource *rsc, const struct ticket_con
     if (!ticket->granted && rsc->active.n > 0)
         ticket_lost(run, rsc, constraint);
     else if (!only_promoted)
-        ban(run, rsc, ticket->granted ? "__ticket_standby__" : "__no_ticket__");
+        ban(run, rsc);
 }
 
 static enum loss_policy parse_loss(const struct run *run, const char *text, enum role role)
@@ -123,6 +123,6 @@ void sc_require_promotion_tickets(struct run *run, struct resource *rsc)
         const struct ticket_constraint *constraint = rsc->tickets.at[i];
         if (constraint->role == ROLE_PROMOTED &&
             (!constraint->ticket->granted || constraint->ticket->standby))
-            sc_score_all(run, rsc, -SC_INFINITY, "__stateful_without_ticket__");
+            sc_score_all(run, rsc, -SC_INFINITY, SC_NOTE_STATE);
     }
 }

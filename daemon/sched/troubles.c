@@ -48,6 +48,19 @@ static bool is_coming(const struct resource *rsc)
     return (rsc->flags & RSC_START_PENDING) != 0;
 }
 
+/* Whether an instance is chosen for promotion, and no dependency blocks the promotion. */
+static bool will_be_promoted(const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (will_be_promoted(rsc->children.at[i]))
+            return true;
+    for (const struct action *action = rsc->actions; action != NULL; action = action->next_of_rsc)
+        if (action->task == TASK_PROMOTE && !(action->flags & ACT_RUNNABLE) &&
+            action->cause.kind == DUE_TO_BLOCKED)
+            return false;
+    return rsc->children.n == 0 && sc_will_run(rsc, true);
+}
+
 /* --- the preferred node --- */
 
 /* A move's constraint does not count as a preference, so that a forgotten move is reported. */
@@ -109,8 +122,7 @@ static void check_place(struct run *run, struct resource *rsc, bool promoted, st
         return;
     reason = sc_main_reason(run, rsc, wanted->name);
     if (reason.cause == NULL) {
-        reason.cause =
-            "what speaks for where it runs now, its resource-stickiness or what it is with, weighs more";
+        reason.cause = "its current node has a higher score, because of resource-stickiness or a colocation";
         reason.remedy =
             hf_arena_printf(run->arena, "holdfast resource move %s %s", rsc->xml_id, wanted->name);
     }
@@ -160,6 +172,24 @@ static void check_instances(struct run *run, struct resource *rsc, struct troubl
     }
 }
 
+/* Reports the members of a cloned group that run in none of its instances. */
+static void check_members(struct run *run, const struct resource *clone, struct troubles *list)
+{
+    for (int m = 0; m < clone->children.at[0]->children.n; m++) {
+        struct resource *first = clone->children.at[0]->children.at[m];
+        bool runs = false;
+
+        for (int i = 0; i < clone->children.n && !runs; i++) {
+            const struct resources *members = &clone->children.at[i]->children;
+
+            runs = m < members->n && (members->at[m]->active.n > 0 || is_coming(members->at[m]));
+        }
+        if (!runs)
+            add(list, first->xml_id, SCHED_TROUBLE_STOPPED, "stopped", NULL,
+                sc_main_reason(run, first, NULL));
+    }
+}
+
 static void check_clone(struct run *run, struct resource *rsc, struct troubles *list)
 {
     bool promotable = rsc->flags & RSC_PROMOTABLE, coming = false;
@@ -172,10 +202,12 @@ static void check_clone(struct run *run, struct resource *rsc, struct troubles *
         return;
     }
     check_instances(run, rsc, list);
-    if (promotable && !is_somewhere(run, rsc, true) && !sc_will_run(rsc, true)) {
+    if (rsc->children.n > 0)
+        check_members(run, rsc, list);
+    if (promotable && !is_somewhere(run, rsc, true) && !will_be_promoted(rsc)) {
         struct sched_reason reason = sc_main_reason(run, rsc, NULL);
         if (reason.cause == NULL)
-            reason.cause = "its agent asks for a promotion nowhere (no promotion score)";
+            reason.cause = "the agent has not set a promotion score on any node";
         add(list, rsc->id, SCHED_TROUBLE_NOT_PROMOTED, "promoted nowhere", NULL, reason);
     } else if (promotable) {
         check_place(run, rsc, true, list);

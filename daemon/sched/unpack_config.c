@@ -127,7 +127,7 @@ static void unpack_placement(struct run *run)
     run->placement_minimal = sc_ieq(run->placement_strategy, "minimal");
     if (!run->placement_default && !run->placement_balanced && !run->placement_minimal &&
         !sc_ieq(run->placement_strategy, "utilization")) {
-        sc_warn(run, "placement-strategy: \"%s\" is none of default, utilization, minimal, balanced",
+        sc_warn(run, "placement-strategy: \"%s\" is not one of default, utilization, minimal, balanced",
                 run->placement_strategy);
         run->placement_default = true;
     }

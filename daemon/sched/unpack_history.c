@@ -506,7 +506,7 @@ static void failed(struct event *event, enum on_fail configured, enum role fail_
     if (*on_fail < configured)
         *on_fail = configured;
     if (event->task == TASK_STOP)
-        sc_score_node(event->run, rsc, event->node, -SC_INFINITY, "__stop_fail__");
+        sc_score_node(event->run, rsc, event->node, -SC_INFINITY, SC_NOTE_STOP_FAILED);
     else if (event->task == TASK_MIGRATE_TO)
         migrate_to_failed(event);
     else if (event->task == TASK_MIGRATE_FROM)
@@ -636,7 +636,7 @@ static void mask_probe(struct event *event, const struct past_op *last_failure, 
 
     succeeded(event, event->expected, last_failure, on_fail);
     record_failure(event);
-    sc_score_node(event->run, banned, event->node, -SC_INFINITY, "masked-probe-failure");
+    sc_score_node(event->run, banned, event->node, -SC_INFINITY, SC_NOTE_PROBE_FAILED);
 }
 
 static void handle_failure(struct event *event, const struct past_op **last_failure, enum on_fail *on_fail)
@@ -656,9 +656,9 @@ static void handle_failure(struct event *event, const struct past_op **last_fail
     }
     failed(event, configured, fail_role, last_failure, on_fail);
     if (event->status == EXEC_ERROR_HARD)
-        sc_score_node(event->run, top, event->node, -SC_INFINITY, "hard-error");
+        sc_score_node(event->run, top, event->node, -SC_INFINITY, SC_NOTE_HARD_ERROR);
     else if (event->status == EXEC_ERROR_FATAL)
-        sc_score_all(event->run, top, -SC_INFINITY, "fatal-error");
+        sc_score_all(event->run, top, -SC_INFINITY, SC_NOTE_FATAL_ERROR);
 }
 
 static void not_installed(struct event *event, const struct past_op **last_failure, enum on_fail *on_fail)
@@ -670,7 +670,7 @@ static void not_installed(struct event *event, const struct past_op **last_failu
     failure_handling(event, &configured, &fail_role);
     if (configured == FAIL_IGNORE)
         *on_fail = FAIL_BAN;
-    sc_score_node(event->run, top, event->node, -SC_INFINITY, "hard-error");
+    sc_score_node(event->run, top, event->node, -SC_INFINITY, SC_NOTE_HARD_ERROR);
     failed(event, configured, fail_role, last_failure, on_fail);
 }
 
@@ -796,7 +796,7 @@ static void apply_on_fail(struct run *run, struct resource *rsc, struct node *no
         rsc->flags = (rsc->flags | RSC_BLOCKED) & ~(unsigned)RSC_MANAGED;
         break;
     case FAIL_BAN:
-        sc_score_node(run, rsc, node, -SC_INFINITY, "__action_migration_auto__");
+        sc_score_node(run, rsc, node, -SC_INFINITY, SC_NOTE_ON_FAIL_BAN);
         break;
     case FAIL_STOP:
         rsc->flags |= RSC_STAYS_STOPPED;
@@ -898,7 +898,7 @@ static struct resource *removed_resource(struct run *run, const char *id, const 
     if (!run->stop_removed)
         rsc->flags &= ~(unsigned)RSC_MANAGED;
     else
-        sc_score_all(run, rsc, -SC_INFINITY, "__removed_do_not_run__");
+        sc_score_all(run, rsc, -SC_INFINITY, SC_NOTE_REMOVED);
     return rsc;
 }
 

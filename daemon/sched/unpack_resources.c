@@ -205,7 +205,7 @@ static void unpack_requires(struct run *run, struct resource *rsc)
 
     if (value != NULL && !sc_ieq(value, "nothing") && !sc_ieq(value, "quorum") && !sc_ieq(value, "fencing") &&
         !sc_ieq(value, "unfencing") && !sc_ieq(value, "lease")) {
-        sc_warn(run, "resource %s: requires=\"%s\" is none of nothing, quorum, fencing, unfencing, lease",
+        sc_warn(run, "resource %s: requires=\"%s\" is not one of nothing, quorum, fencing, unfencing, lease",
                 rsc->id, value);
         value = NULL;
     }
@@ -412,7 +412,8 @@ static bool unpack_primitive(struct run *run, struct resource *rsc)
     bool ocf = sc_ieq(rsc->class_, "ocf");
 
     if (!ocf && !(rsc->flags & RSC_FENCE_DEVICE) && (rsc->flags & RSC_UNIQUE) && top->kind == KIND_CLONE) {
-        sc_warn(run, "%s: %s resources cannot be globally unique; taken as anonymous", rsc->id, rsc->class_);
+        sc_warn(run, "%s: %s resources cannot be globally unique; treating the clone as anonymous", rsc->id,
+                rsc->class_);
         top->clone->node_max = 1;
         if (top->clone->max > run->nodes.n)
             top->clone->max = run->nodes.n;
@@ -464,7 +465,7 @@ struct resource *sc_unpack_resource(struct run *run, xmlNode *xml, struct resour
 
     hf_xml_fetch_ahead(xml);
     if (id == NULL || !kind_of(xml, &kind)) {
-        sc_warn(run, "<%s> is no resource or has no id; ignored", (const char *)xml->name);
+        sc_warn(run, "<%s> is not a resource or has no id; ignored", (const char *)xml->name);
         return NULL;
     }
     if ((xml = apply_template(run, xml)) == NULL)
@@ -495,7 +496,7 @@ struct resource *sc_unpack_resource(struct run *run, xmlNode *xml, struct resour
     if (!unpack_kind(run, rsc, clone))
         return NULL;
     if (run->symmetric || guest)
-        sc_score_all(run, rsc, 0, run->symmetric ? "symmetric_default" : "remote_connection_default");
+        sc_score_all(run, rsc, 0, run->symmetric ? SC_NOTE_SYMMETRIC : SC_NOTE_STATE);
     struct rule_input rule = {.run = run};
     sc_read_sets(xml, "utilization", NULL, &rule, &rsc->utilization);
     sc_names_put(run, &run->rsc_by_id, rsc->id, rsc, false);
@@ -686,5 +687,6 @@ void sc_unpack_resources(struct run *run)
     }
     sort_by_priority(&run->resources);
     if (run->fencing_enabled && !run->have_fencing)
-        sc_warn(run, "fencing is enabled but no fence device is configured: resources stay as they are");
+        sc_warn(run,
+                "fencing is enabled but no fence device is configured, so no resource is started or stopped");
 }

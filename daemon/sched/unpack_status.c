@@ -191,7 +191,7 @@ static void unpack_state(struct run *run, const xmlNode *state)
     struct node *node = node_of_state(run, state);
 
     if (node == NULL || hf_xml_get(state, "id") == NULL) {
-        sc_warn(run, "status has a state of node %s, which is not configured",
+        sc_warn(run, "the status section mentions node %s, which is not configured",
                 hf_xml_get_or(state, "uname", "without a name"));
         return;
     }

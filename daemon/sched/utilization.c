@@ -60,15 +60,15 @@ static bool enough(const struct node *node, const struct attrs *needed)
 /* "no room: it needs cpu=3, and 1 is left"; only for people. */
 static const char *shortage(struct run *run, const struct node *node, const struct attrs *needed)
 {
-    for (int i = 0; run->input->show_scores && i < needed->n; i++) {
+    for (int i = 0; i < needed->n; i++) {
         const char *name = needed->at[i].name, *left = sc_attr(&node->utilization, name);
         if (number(needed->at[i].value) > number(left))
-            return hf_arena_printf(run->arena,
-                                   "there is no room: %s=%s is needed, with what must be with it, "
-                                   "and %d is left",
-                                   name, needed->at[i].value, (int)number(left));
+            return hf_arena_printf(
+                run->arena,
+                "the node has no room: %s=%s is needed (including colocated resources), and %d is free", name,
+                needed->at[i].value, (int)number(left));
     }
-    return "there is no room";
+    return "the node has no room";
 }
 
 static bool listed(const struct resources *list, const struct resource *rsc)
@@ -168,9 +168,11 @@ static void ban_without(struct run *run, struct resource *rsc, const struct attr
         const struct placement *placement = sc_placement(&rsc->allowed, node);
         if (placement == NULL || !sc_available(run, node, placement, false) || enough(node, needed))
             continue;
-        sc_score_node(run, rsc, node, -SC_INFINITY, shortage(run, node, needed));
-        if (run->input->show_scores)
-            run->reasons.at[run->reasons.n - 1].remedy = make_room(run, node, needed);
+        sc_score_node(run, rsc, node, -SC_INFINITY, SC_NOTE_CAPACITY);
+        if (run->input->show_scores) {
+            sc_last_note(run)->cause = shortage(run, node, needed);
+            sc_last_note(run)->remedy = make_room(run, node, needed);
+        }
     }
 }
 

@@ -39,13 +39,7 @@ enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, con
     }
     if (why == NULL)
         return worst;
-    worst = sc_prefix(why, HISTORY_UNFIT_POOR) ? VIP_POOR : VIP_UNFIT;
-    if (run->input->show_scores)
-        sc_note(run, rsc, node, worst == VIP_POOR ? -1 : -SC_INFINITY,
-                hf_arena_printf(run->arena, "its guard cannot serve it there%s: %s",
-                                worst == VIP_POOR ? " as it should" : "", why + strcspn(why, " ")),
-                NULL);
-    return worst;
+    return sc_prefix(why, HISTORY_UNFIT_POOR) ? VIP_POOR : VIP_UNFIT;
 }
 
 int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node *node)
@@ -92,6 +86,6 @@ bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node
     for (int i = 0; i < rsc->children.n && !moved; i++)
         moved = sc_vip_moved(run, rsc->children.at[i], node);
     if (moved && rsc->children.n == 0 && run->input->show_scores)
-        sc_note(run, rsc, node, SC_INFINITY, "it was moved here by hand, and stays while it can", NULL);
+        sc_note(run, rsc, node, SC_INFINITY, SC_NOTE_VIP_MOVED, NULL);
     return moved;
 }

@@ -75,7 +75,7 @@ warning: location l1: 'a' is in clone cl, expected 'cl' in its place
 warning: order o3: 'c' is in clone cg, expected 'cg' in its place
 warning: order o5: 'b' is named twice with action start, expected another resource
 warning: cluster option fencing-enabled: "flase" is not a boolean; using its default
-warning: fencing is enabled but no fence device is configured: resources stay as they are
+warning: fencing is enabled but no fence device is configured, so no resource is started or stopped
 The configuration is valid.
 $ holdfast --json configure verify | grep o5
     "order o5: 'b' is named twice with action start, expected another resource",

@@ -2,16 +2,16 @@ Why a resource is where it is: its state, what would happen, and causes with the
 $ holdfast configure primitive a ocf:test:Good ip=1
 $ holdfast explain a
 a:
-  now: runs nowhere
-  next: stays as it is
-          0  fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without
-             change it: holdfast configure property stonith-enabled=false
+  now: stopped
+  next: no change
+          0  fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+             hint: holdfast configure property stonith-enabled=false
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
 $ holdfast explain a@nowhere
-holdfast: there is no node nowhere
+holdfast: node 'nowhere' does not exist
 [3]
 $ holdfast explain nothing
-holdfast: there is nothing to explain of 'nothing': expected the id of a resource
+holdfast: resource 'nothing' does not exist
 [3]
 $ cat >cib.xml <<'END'
 > <cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
@@ -44,179 +44,179 @@ $ holdfast explain db
 db:
   now: runs on n1
   next: Recover n1
-  -INFINITY  n3: somebody moved it away from there (resource move or ban; constraint cli-ban-db-on-n3)
-             change it: holdfast resource clear db
+  -INFINITY  n3: an administrator banned the resource from this node (constraint cli-ban-db-on-n3)
+             hint: holdfast resource clear db
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
-  -INFINITY  n2: web, which must be with it, would rather not be here
-             change it: holdfast configure delete web-with-db
-        100  n1: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move db
-         50  n1: location constraint loc says that it should be there
-             change it: holdfast configure delete loc
-          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; it may until there are 3
-             change it: holdfast resource cleanup db
+             hint: holdfast node online n2
+  -INFINITY  n2: web must run with db, and avoids this node
+             hint: holdfast configure delete web-with-db
+        100  n1: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move db
+         50  n1: location constraint loc prefers this node
+             hint: holdfast configure delete loc
+          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
+             hint: holdfast resource cleanup db
 $ holdfast explain db@n3
 db on n3:
   now: runs on n1
   next: Recover n1
-  -INFINITY  n3: somebody moved it away from there (resource move or ban; constraint cli-ban-db-on-n3)
-             change it: holdfast resource clear db
-        100  n1: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move db n3
-         50  n1: location constraint loc says that it should be there
-             change it: holdfast configure delete loc
+  -INFINITY  n3: an administrator banned the resource from this node (constraint cli-ban-db-on-n3)
+             hint: holdfast resource clear db
+        100  n1: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move db n3
+         50  n1: location constraint loc prefers this node
+             hint: holdfast configure delete loc
 $ with 's/#monitor_10000" value="2"/#monitor_10000" value="3"/' explain db@n1
 db on n1:
   now: runs on n1
   next: Stop n1
   -INFINITY  n1: monitor failed: it went away (Not running); 3 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
-             change it: holdfast resource cleanup db
-        100  n1: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move db
-         50  n1: location constraint loc says that it should be there
-             change it: holdfast configure delete loc
+             hint: holdfast resource cleanup db
+        100  n1: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move db
+         50  n1: location constraint loc prefers this node
+             hint: holdfast configure delete loc
 $ with 's/#monitor_10000" value="2"/#monitor_10000" value="INFINITY"/; s/name="migration-threshold" value="3"/name="failure-timeout" value="1h"/' explain db@n1
 db on n1:
   now: runs on n1
-  next: stays as it is
-        100  n1: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move db
-         50  n1: location constraint loc says that it should be there
-             change it: holdfast configure delete loc
+  next: no change
+        100  n1: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move db
+         50  n1: location constraint loc prefers this node
+             hint: holdfast configure delete loc
 $ with 's/#monitor_10000" value="2"/#monitor_10000" value="3"/' explain web
 web:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  it must be where db is, and that is nowhere: n1: monitor failed: it went away (Not running); 3 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
-             change it: holdfast resource cleanup db
+  now: stopped
+  next: no change
+  -INFINITY  db on n1: monitor failed: it went away (Not running); 3 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3; web depends on db
+             hint: holdfast resource cleanup db
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
+             hint: holdfast node online n2
 $ holdfast explain web@n1
 web on n1:
-  now: runs nowhere
+  now: stopped
   next: Start n1
 $ with 's/with-rsc="db" score="INFINITY"/with-rsc="db" score="200"/; s|<rsc_location id="loc"|<rsc_location id="far" rsc="web" node="n1" score="-100000"/>&|' explain db@n1
 db on n1:
   now: runs on n1
   next: Recover n1
-        100  n1: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move db
-         50  n1: location constraint loc says that it should be there
-             change it: holdfast configure delete loc
-        -20  n1: web, which should (200) be with it, would rather not be here
-             change it: holdfast configure delete web-with-db
-          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; it may until there are 3
-             change it: holdfast resource cleanup db
+        100  n1: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move db
+         50  n1: location constraint loc prefers this node
+             hint: holdfast configure delete loc
+        -20  n1: web should run with db, and avoids this node
+             hint: holdfast configure delete web-with-db
+          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
+             hint: holdfast resource cleanup db
 $ holdfast explain big
 big:
-  now: runs nowhere
-  next: stays as it is
+  now: stopped
+  next: no change
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
-  -INFINITY  n1: there is no room: cpu=2 is needed, with what must be with it, and 1 is left
-             change it: holdfast node utilization n1 set cpu 5
-  -INFINITY  n3: there is no room: cpu=2 is needed, with what must be with it, and 1 is left
-             change it: holdfast node utilization n3 set cpu 2
+             hint: holdfast node online n2
+  -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
+             hint: holdfast node utilization n1 set cpu 5
+  -INFINITY  n3: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
+             hint: holdfast node utilization n3 set cpu 2
 $ meta big is-managed false
 big:
-  now: runs nowhere
-  next: stays as it is
-          0  it is not managed (is-managed=false): it is watched, but not started or stopped
-             change it: holdfast resource manage big
+  now: stopped
+  next: no change
+          0  resource big is not managed (is-managed=false), so it is only monitored
+             hint: holdfast resource manage big
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
+             hint: holdfast node online n2
 $ meta big maintenance true
 big:
-  now: runs nowhere
-  next: stays as it is
-          0  it is in maintenance: nothing is done to it, not even monitoring
-             change it: holdfast resource maintenance big off
+  now: stopped
+  next: no change
+          0  resource big is in maintenance, so it is not started, stopped or monitored
+             hint: holdfast resource maintenance big off
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
+             hint: holdfast node online n2
 $ meta big target-role Stopped
 big:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  it is to be stopped (target-role=Stopped)
-             change it: holdfast resource start big
+  now: stopped
+  next: no change
+  -INFINITY  resource big is set to be stopped (target-role=Stopped)
+             hint: holdfast resource start big
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
+             hint: holdfast node online n2
 $ option maintenance-mode true big
 big:
-  now: runs nowhere
-  next: stays as it is
-          0  the cluster is in maintenance (maintenance-mode): nothing is done to any resource
-             change it: holdfast configure property maintenance-mode=false
+  now: stopped
+  next: no change
+          0  the cluster is in maintenance (maintenance-mode)
+             hint: holdfast configure property maintenance-mode=false
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
+             hint: holdfast node online n2
 $ option stop-all-resources true big
 big:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  all resources are to be stopped (stop-all-resources)
-             change it: holdfast configure property stop-all-resources=false
+  now: stopped
+  next: no change
+  -INFINITY  all resources are set to be stopped (stop-all-resources)
+             hint: holdfast configure property stop-all-resources=false
   -INFINITY  n2: the node is in standby
-             change it: holdfast node online n2
+             hint: holdfast node online n2
 $ with 's/value="false"/value="true"/' explain big@n1
 big on n1:
-  now: runs nowhere
-  next: stays as it is
-          0  fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without
-             change it: holdfast configure property stonith-enabled=false
+  now: stopped
+  next: no change
+          0  fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+             hint: holdfast configure property stonith-enabled=false
 $ with 's/have-quorum="1"/have-quorum="0"/' explain big@n1
 big on n1:
-  now: runs nowhere
-  next: stays as it is
+  now: stopped
+  next: no change
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
-  -INFINITY  n1: there is no room: cpu=2 is needed, with what must be with it, and 1 is left
-             change it: holdfast node utilization n1 set cpu 5
+  -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
+             hint: holdfast node utilization n1 set cpu 5
 $ with 's/have-quorum="1"/have-quorum="0"/; s|<nvpair id="o1"|<nvpair id="o9" name="no-quorum-policy" value="freeze"/>&|' explain big@n1
 big on n1:
-  now: runs nowhere
-  next: stays as it is
-          0  this partition has no quorum (no-quorum-policy=freeze): what runs stays, nothing is started or moved here
-  -INFINITY  n1: there is no room: cpu=2 is needed, with what must be with it, and 1 is left
-             change it: holdfast node utilization n1 set cpu 5
+  now: stopped
+  next: no change
+          0  this partition has no quorum (no-quorum-policy=freeze), so no resource is started or moved
+  -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
+             hint: holdfast node utilization n1 set cpu 5
 $ with 's/name="standby" value="on"/name="maintenance" value="true"/' explain big@n2
 big on n2:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  n2: the node is in maintenance: nothing is done there
-             change it: holdfast node ready n2
+  now: stopped
+  next: no change
+  -INFINITY  n2: the node is in maintenance
+             hint: holdfast node ready n2
 $ with 's/name="standby" value="on"/name="#health-disk" value="red"/; s|<nvpair id="o1"|<nvpair id="o9" name="node-health-strategy" value="migrate-on-red"/>&|' explain big@n2
 big on n2:
-  now: runs nowhere
-  next: stays as it is
+  now: stopped
+  next: no change
   -INFINITY  n2: the node's health is red (#health-disk, node-health-strategy=migrate-on-red)
-             change it: holdfast node attribute n2 delete '#health-disk'
+             hint: holdfast node attribute n2 delete '#health-disk'
 $ with 's|<rsc_location id="loc"|<rsc_ticket id="t" rsc="big" ticket="site"/>&|' explain big@n1
 big on n1:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  ticket site is not granted here (constraint t)
-             change it: holdfast site ticket grant site
+  now: stopped
+  next: no change
+  -INFINITY  ticket site is not granted at this site (constraint t)
+             hint: holdfast site ticket grant site
 $ with 's|<rsc_location id="loc"|<rsc_location id="cli-prefer-big" rsc="big" node="n1" score="INFINITY"/>&|' explain big@n1
 big on n1:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  n1: there is no room: cpu=2 is needed, with what must be with it, and 1 is left
-             change it: holdfast node utilization n1 set cpu 5
-   INFINITY  n1: somebody moved it there (resource move or ban; constraint cli-prefer-big)
-             change it: holdfast resource clear big
+  now: stopped
+  next: no change
+  -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
+             hint: holdfast node utilization n1 set cpu 5
+   INFINITY  n1: an administrator moved the resource to this node (constraint cli-prefer-big)
+             hint: holdfast resource clear big
 $ with 's|<rsc_location id="loc"|<rsc_order id="ord" first="big" then="g"/>&|; s|id="big" class="ocf" provider="pacemaker" type="Dummy">|&<meta_attributes id="x"><nvpair id="x1" name="target-role" value="Stopped"/></meta_attributes>|' explain g@n1
 g on n1:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  start waits for the start of big, which cannot be done: it is to be stopped (target-role=Stopped)
-             change it: holdfast resource start big
-  -INFINITY  g2 on n1: it must be where g1 is, which goes to n3
+  now: stopped
+  next: no change
+  -INFINITY  resource big is set to be stopped (target-role=Stopped); g depends on big
+             hint: holdfast resource start big
+  -INFINITY  g2 on n1: g2 must run with g1, which is placed on n3
 $ with 's/in_ccm="true" crmd="online" join="member" expected="member"\/>/in_ccm="false" crmd="offline" join="down" expected="down"\/>/' explain big
 big:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  n1: there is no room: cpu=2 is needed, with what must be with it, and 1 is left
-             change it: holdfast node utilization n1 set cpu 5
+  now: stopped
+  next: no change
+  -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
+             hint: holdfast node utilization n1 set cpu 5
   -INFINITY  n2: the node is offline
   -INFINITY  n3: the node is offline
 $ holdfast --json explain db@n3
@@ -237,7 +237,7 @@ $ holdfast --json explain db@n3
       "resource": "db",
       "node": "n3",
       "score": "-INFINITY",
-      "cause": "somebody moved it away from there (resource move or ban; constraint cli-ban-db-on-n3)",
+      "cause": "an administrator banned the resource from this node (constraint cli-ban-db-on-n3)",
       "id": "cli-ban-db-on-n3",
       "remedy": "holdfast resource clear db"
     },
@@ -245,7 +245,7 @@ $ holdfast --json explain db@n3
       "resource": "db",
       "node": "n1",
       "score": "100",
-      "cause": "it runs there now, and stays by its resource-stickiness",
+      "cause": "the resource prefers its current node (resource-stickiness)",
       "id": null,
       "remedy": "holdfast resource move db n3"
     },
@@ -253,7 +253,7 @@ $ holdfast --json explain db@n3
       "resource": "db",
       "node": "n1",
       "score": "50",
-      "cause": "location constraint loc says that it should be there",
+      "cause": "location constraint loc prefers this node",
       "id": "loc",
       "remedy": "holdfast configure delete loc"
     }
@@ -261,35 +261,35 @@ $ holdfast --json explain db@n3
 }
 $ with 's|<node_state id="2" uname="n2" in_ccm="true" crmd="online" join="member" expected="member"/>|<node_state id="2" uname="n2" in_ccm="false" crmd="offline" join="down" expected="member"/>|; s/"stonith-enabled" value="false"/"stonith-enabled" value="true"/; s|<resources>|&<primitive id="f" class="stonith" type="fence_x"/>|' explain big@n2
 big on n2:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  n2: the node's state is not known: it must be fenced first; if it is down for certain, somebody can say so
-             change it: holdfast fence confirm n2
+  now: stopped
+  next: no change
+  -INFINITY  n2: the node must be fenced first, because its state is unknown
+             hint: holdfast fence confirm n2 # Warning: never confirm a node that may still be running. Two nodes could then write to the same data.
 $ with 's|<node_state id="2" uname="n2" in_ccm="true" crmd="online" join="member"|<node_state id="2" uname="n2" in_ccm="true" crmd="online" join="pending"|; s/"stonith-enabled" value="false"/"stonith-enabled" value="true"/; s|<resources>|&<primitive id="f" class="stonith" type="fence_x"/>|' explain big@n2
 big on n2:
-  now: runs nowhere
-  next: stays as it is
+  now: stopped
+  next: no change
   -INFINITY  n2: the node is joining
 $ with 's|<node_state id="3" uname="n3"[^/]*/>|<node_state id="3" uname="n3" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="3"><instance_attributes id="s3"><nvpair id="s31" name="shutdown" value="1700000000"/></instance_attributes></transient_attributes></node_state>|' explain web@n3
 web on n3:
-  now: runs nowhere
+  now: stopped
   next: Start n1
-  -INFINITY  n3: it must be where db is, which goes to n1
-             change it: holdfast configure delete web-with-db
+  -INFINITY  n3: web must run with db, which is placed on n1
+             hint: holdfast configure delete web-with-db
   -INFINITY  n3: the node is shutting down
 $ with 's|name="monitor" interval="10s"/>|name="monitor" interval="10s" on-fail="standby"/>|' explain big@n1
 big on n1:
-  now: runs nowhere
-  next: stays as it is
-  -INFINITY  n1: the node is in standby, because an operation of db failed there (on-fail=standby): monitor failed: it went away (Not running)
-             change it: holdfast resource cleanup db
+  now: stopped
+  next: no change
+  -INFINITY  n1: the node is in standby because an operation of db failed (on-fail=standby): monitor failed: it went away (Not running)
+             hint: holdfast resource cleanup db
 $ with 's|name="monitor" interval="10s"/>|name="monitor" interval="10s" on-fail="block"/>|' explain db@n1
 db on n1:
   now: runs on n1
-  next: stays as it is
-          0  n1: monitor failed: it went away (Not running); it is left as it is until that is cleaned up
-             change it: holdfast resource cleanup db
-         50  n1: location constraint loc says that it should be there
-             change it: holdfast configure delete loc
-          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; it may until there are 3
-             change it: holdfast resource cleanup db
+  next: no change
+          0  n1: monitor failed: it went away (Not running); the resource is blocked until the failure is cleaned up
+             hint: holdfast resource cleanup db
+         50  n1: location constraint loc prefers this node
+             hint: holdfast configure delete loc
+          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
+             hint: holdfast resource cleanup db

@@ -150,8 +150,8 @@ Pending or Failed Fencing Actions:
   * 2023-11-14 22:15:00 off of n2 failed (attempt 3): asked for by operator on n1: no answer
 
 Not Running, or Not in Place:
-  * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
-  * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
+  * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
+  * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
 $ holdfast resource scores c; holdfast resource scores c --json | head -8
 c on n1: -INFINITY (pcmk__primitive_assign)
 c on n2: -INFINITY (pcmk__primitive_assign)

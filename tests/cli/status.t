@@ -45,9 +45,21 @@ Failed Resource Actions:
   * c 10s-interval monitor on n1 returned 'Not running' (it went away) at 2023-11-14 22:13:20Z after 0.25s
 
 Not Running, or Not in Place:
-  * why b is stopped: it is to be stopped (target-role=Stopped); change it: holdfast resource start b
+  * why b is stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b
 $ holdfast status -1 --json | sed 's/"updated": .*,/"updated": 0,/' | head -40
 {
+  "verdict": "degraded",
+  "findings": [
+    {
+      "code": "node-offline",
+      "severity": "degraded",
+      "subject": "n2",
+      "node": "n2",
+      "message": "node n2 is offline",
+      "remedy": null,
+      "caused-by": null
+    }
+  ],
   "dc": "n1",
   "have-quorum": true,
   "maintenance-mode": false,
@@ -75,18 +87,6 @@ $ holdfast status -1 --json | sed 's/"updated": .*,/"updated": 0,/' | head -40
       "health": 1,
       "resources": 2
     },
-    {
-      "name": "n2",
-      "id": "2",
-      "type": "member",
-      "state": "OFFLINE",
-      "online": false,
-      "unclean": false,
-      "pending": false,
-      "standby": false,
-      "standby-onfail": false,
-      "maintenance": false,
-      "shutdown": false,
 $ holdfast status -2
 holdfast: found '-2', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, protection (--json for programs, 'node show' and 'resource status' for parts)
 [2]
@@ -164,12 +164,12 @@ Current cluster status:
 
   * Full List of Resources:
 $ printf 'property stonith-enabled=true\n' | holdfast configure load update -; holdfast verify
-warning: fencing is enabled but no fence device is configured: resources stay as they are
+warning: fencing is enabled but no fence device is configured, so no resource is started or stopped
 cib.xml is valid.
 $ holdfast status --brief
 TROUBLE: quorum, coordinator n1, 1 of 2 nodes online
 ! n2 OFFLINE
-- b  stopped: it is to be stopped (target-role=Stopped); change it: holdfast resource start b
+- b  stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b
 - c  monitor failed on n1: it went away; forget it: holdfast resource cleanup c
   a  n1
 ! c  n1, FAILED
@@ -188,7 +188,7 @@ $ holdfast status --brief --json
       "kind": "trouble",
       "level": "note",
       "name": "b",
-      "says": "stopped: it is to be stopped (target-role=Stopped); change it: holdfast resource start b"
+      "says": "stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b"
     },
     {
       "kind": "trouble",

@@ -97,8 +97,8 @@ VIPs:
     * n2: BACKUP on eth0, priority 240
 
 Not Running, or Not in Place:
-  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
-  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
+  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
+  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
 $ sed 's/term=7/& lease=300 failover=262/' lock.xml >took.xml; holdfast --file took.xml status | grep -A1 MASTER
     * n1: MASTER on eth0, priority 250
       * took over 262 ms after the former master's last advert (lease 300 ms)
@@ -115,8 +115,8 @@ VIPs:
     * n2: FAULT on eth0, priority 0 (does not take it by itself), FAULT: eth0 has no carrier
 
 Not Running, or Not in Place:
-  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
-  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without; change it: holdfast configure property stonith-enabled=false
+  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
+  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
 $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
   "vips": [
     {
@@ -162,14 +162,14 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "resource": "vip-clone",
       "is": "stopped",
       "node": null,
-      "cause": "fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without",
+      "cause": "fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
       "remedy": "holdfast configure property stonith-enabled=false"
     },
     {
       "resource": "haproxy",
       "is": "stopped",
       "node": null,
-      "cause": "fencing is enabled (stonith-enabled) but there is no fence device: nothing is started or stopped anywhere. Configure one (a primitive stonith:AGENT), or do without",
+      "cause": "fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
       "remedy": "holdfast configure property stonith-enabled=false"
     }
   ],
@@ -179,40 +179,40 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
 $ cp "$tests/vip-held.xml" held.xml
 $ holdfast --file held.xml resource move vip n2
 'vip' is to be promoted on n2, for ever (constraint cli-prefer-vip); 'holdfast resource clear vip' ends that.
-'vip' does not get promoted on n2 now:
-   INFINITY  vip:0 on n1: it must be promoted where proxies is, which is here
-             change it: holdfast configure delete with-proxy
-  A move is an infinite score: it outweighs finite ones. 'explain vip@n2' says more.
+'vip' cannot be promoted on n2 now:
+   INFINITY  vip:0 on n1: vip must be promoted with proxies, which runs on this node
+             hint: holdfast configure delete with-proxy
+  A move overrides only finite scores. For details, run 'holdfast explain vip@n2'.
 $ holdfast --file held.xml explain vip
 vip:
   now: promoted on n1, which has the address; unpromoted on n2
-  next: stays as it is
-   INFINITY  vip:0 on n1: it must be promoted where proxies is, which is here
-             change it: holdfast configure delete with-proxy
-   INFINITY  vip:1 on n2: it must be promoted where proxies is, which is here
-             change it: holdfast configure delete with-proxy
-   INFINITY  vip:1 on n2: somebody moved it there (resource move or ban; constraint cli-prefer-vip)
-             change it: holdfast resource clear vip-clone
-          5  vip:0 on n1: its agent asks to be promoted there (promotion score)
-          5  vip:1 on n2: its agent asks to be promoted there (promotion score)
-          1  vip:0 on n1: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move vip-clone
-          1  vip:1 on n2: it runs there now, and stays by its resource-stickiness
-             change it: holdfast resource move vip-clone
+  next: no change
+   INFINITY  vip:0 on n1: vip must be promoted with proxies, which runs on this node
+             hint: holdfast configure delete with-proxy
+   INFINITY  vip:1 on n2: an administrator moved the resource to this node (constraint cli-prefer-vip)
+             hint: holdfast resource clear vip-clone
+   INFINITY  vip:1 on n2: vip must be promoted with proxies, which runs on this node
+             hint: holdfast configure delete with-proxy
+          5  vip:0 on n1: the agent set this promotion score
+          5  vip:1 on n2: the agent set this promotion score
+          1  vip:0 on n1: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move vip-clone
+          1  vip:1 on n2: the resource prefers its current node (resource-stickiness)
+             hint: holdfast resource move vip-clone
 $ holdfast --file held.xml resource clear vip; holdfast --file held.xml configure delete with-proxy; holdfast --file held.xml configure colocation with-proxy 1000: vip-clone:Promoted proxies
 $ holdfast --file held.xml resource move vip-clone n2; holdfast --file held.xml explain vip | sed -n 2,5p
 'vip-clone' is to be promoted on n2, for ever (constraint cli-prefer-vip-clone); 'holdfast resource clear vip-clone' ends that.
   now: promoted on n1, which has the address; unpromoted on n2
   next: Demote n1 -> n1
   next: Promote n2 -> n2
-   INFINITY  vip:1 on n2: somebody moved it there (resource move or ban; constraint cli-prefer-vip-clone)
+   INFINITY  vip:1 on n2: an administrator moved the resource to this node (constraint cli-prefer-vip-clone)
 $ holdfast --file held.xml resource move proxies n2
 'proxies' is to be on n2, for ever (constraint cli-prefer-proxies); 'holdfast resource clear proxies' ends that.
 $ holdfast --file held.xml node standby n2; holdfast --file held.xml resource move vip n2
 'vip' is to be promoted on n2, for ever (constraint cli-prefer-vip); 'holdfast resource clear vip' ends that.
-'vip' does not get promoted on n2 now:
+'vip' cannot be promoted on n2 now:
   -INFINITY  vip-clone on n2: the node is in standby
-             change it: holdfast node online n2
-  A move is an infinite score: it outweighs finite ones. 'explain vip@n2' says more.
+             hint: holdfast node online n2
+  A move overrides only finite scores. For details, run 'holdfast explain vip@n2'.
 $ holdfast --force configure vip 10.0.9.1/24 id=both >/dev/null 2>&1; holdfast --force resource param both set ip '10.0.9.1/24 fd00::1/64'; holdfast status 2>&1 | grep -F '* both ('
   * both (10.0.9.1/24 fd00::1/64): nowhere

@@ -40,7 +40,7 @@ happen() {
 }
 
 # The first cause in the text of `explain`, and its remedy.
-first_cause() { holdfast explain "$1" | awk '/^ +-?(INFINITY|[0-9]+)  / { if (n++) exit; print } n && /change it: /' ; }
+first_cause() { holdfast explain "$1" | awk '/^ +-?(INFINITY|[0-9]+)  / { if (n++) exit; print } n && /hint: /' ; }
 
 # NAME RESOURCE[@NODE] "CAUSE" "REMEDY" [WHAT-HAPPENS...], with the configuration on standard input.  CAUSE and REMEDY
 # are extended regular expressions; a remedy that works on a CIB file is run, and must start the resource (on NODE).
@@ -59,7 +59,7 @@ XML
     said=$(first_cause "$asked")
     head -n 1 <<<"$said" | grep -qE -- "$cause" || { fail "the first cause is not '$cause'"; return; }
     holdfast status | grep -E "why $resource(:[0-9]+)? is " | grep -qE -- "$cause" || { fail "status does not say why"; return; }
-    typed=$(sed -n 's/^ *change it: //p' <<<"$said")
+    typed=$(sed -n 's/^ *hint: //p' <<<"$said")
     grep -qE -- "^($remedy)$" <<<"$typed" || { fail "the remedy is not '$remedy'"; return; }
     case $typed in
     '' | *' resource cleanup '* | *' site ticket '* | *' fence confirm '* | *' VALUE' | ssh*) ;; # these need a real cluster
@@ -74,10 +74,60 @@ XML
 
 # --- requested by an administrator ---
 
-trouble "the group is stopped" b 'to be stopped \(target-role=Stopped\)' 'holdfast resource start g' <<'CRM'
+trouble "the group is stopped" b 'group g is set to be stopped \(target-role=Stopped\)' 'holdfast resource start g' <<'CRM'
 primitive a Dummy
 primitive b Dummy
 group g a b meta target-role=Stopped
+CRM
+trouble "an earlier member is stopped" c 'resource a is set to be stopped.*c comes after b in group g' 'holdfast resource start a' <<'CRM'
+primitive a Dummy meta target-role=Stopped
+primitive b Dummy
+primitive c Dummy
+group g a b c
+CRM
+trouble "a running group is stopped" b 'group g is set to be stopped' 'holdfast resource start g' + run holdfast resource stop g + <<'CRM'
+primitive a Dummy
+primitive b Dummy meta target-role=Started
+group g a b
+CRM
+for constraint in 'colocation with inf: a' 'order after Mandatory:'; do
+    for primary in g db; do
+        trouble "$constraint $primary, in a stopped group" a 'group g is set to be stopped.*a depends on' 'holdfast resource start g' <<CRM
+primitive disk Dummy
+primitive db Dummy
+group g disk db meta target-role=Stopped
+primitive a Dummy
+$constraint $primary $([[ $constraint != order* ]] || echo a)
+CRM
+    done
+done
+trouble "it needs a group whose last member is stopped" a 'resource db is set to be stopped' 'holdfast resource start db' <<'CRM'
+primitive disk Dummy
+primitive db Dummy meta target-role=Stopped
+group g disk db
+primitive a Dummy
+colocation with inf: a g
+order after Mandatory: g a
+CRM
+trouble "it needs a stopped clone" a 'clone c is set to be stopped.*a depends on c' 'holdfast resource start c' <<'CRM'
+primitive db Dummy
+clone c db meta target-role=Stopped
+primitive a Dummy
+colocation with inf: a c
+CRM
+trouble "a member of a cloned group is stopped" b 'resource b is set to be stopped' 'holdfast resource start b' <<'CRM'
+primitive a Dummy
+primitive b Dummy meta target-role=Stopped
+group g a b
+clone c g
+CRM
+trouble "its promotion needs a stopped clone" webs 'clone c is set to be stopped' 'holdfast resource start c' <<'CRM'
+primitive proxy Dummy
+clone c proxy meta target-role=Stopped
+primitive web ocf:pacemaker:Stateful
+clone webs web meta promotable=true
+location l webs role=Promoted 5: n1
+colocation with inf: webs:Promoted c
 CRM
 trouble "all resources are stopped" a 'stop-all-resources' 'holdfast configure property stop-all-resources=false' <<'CRM'
 property stop-all-resources=true
@@ -88,10 +138,10 @@ property maintenance-mode=true
 primitive a Dummy
 location l a 100: n1
 CRM
-trouble "a resource is in maintenance" a 'it is in maintenance' 'holdfast resource maintenance a off' <<'CRM'
+trouble "a resource is in maintenance" a 'resource a is in maintenance' 'holdfast resource maintenance a off' <<'CRM'
 primitive a Dummy meta maintenance=true
 CRM
-trouble "the group is not managed" b 'not managed' 'holdfast resource manage g' <<'CRM'
+trouble "the group is not managed" b 'group g is not managed' 'holdfast resource manage g' <<'CRM'
 primitive a Dummy
 primitive b Dummy
 group g a b meta is-managed=false
@@ -225,20 +275,20 @@ location l a 100: n2
 CRM
 }
 EDIT=$(unfenced 'power: failed on n1: Unable to connect/login to fencing device') \
-    trouble "the login of the fence device is refused" a 'n2: it must be fenced.*Unable to connect/login' \
+    trouble "the login of the fence device is refused" a 'n2: the node must be fenced.*Unable to connect/login' \
     'holdfast resource param power set password VALUE' < <(fence_device)
-EDIT=$(unfenced 'power: timed out on n1') trouble "the fence device takes too long" a 'n2: it must be fenced.*timed out on n1' \
+EDIT=$(unfenced 'power: timed out on n1') trouble "the fence device takes too long" a 'n2: the node must be fenced.*timed out on n1' \
     'holdfast resource param power set pcmk_reboot_timeout 180s' < <(fence_device)
 EDIT=$(unfenced 'power: failed on n1: /usr/sbin/fence_nowhere: No such file or directory') \
     trouble "the fence agent is not installed" a 'n2: .*fence_nowhere: No such file or directory: install' \
-    'holdfast fence confirm n2' < <(fence_device)
+    'holdfast fence confirm n2 # Warning: .*' < <(fence_device)
 
 # --- a node that is waited for ---
 
 left() { # EXPECTED: n2 is in maintenance because its daemon is gone
     printf '/node_state.*n2/{s/expected="[a-z]*"/expected="%s"/;s|$|%s|}' "$1" '<transient_attributes id="2"><instance_attributes id="s2"><nvpair id="s21" name="maintenance" value="true"\/><nvpair id="s22" name="left-alone" value="true"\/><\/instance_attributes><\/transient_attributes>'
 }
-EDIT=$(left down) trouble "a node left with something that runs" a 'n2: the node left' 'holdfast fence confirm n2' <<'CRM'
+EDIT=$(left down) trouble "a node left with something that runs" a 'n2: the node left' 'holdfast fence confirm n2 # Warning: .*' <<'CRM'
 primitive a Dummy
 location l a 100: n2
 CRM
@@ -291,7 +341,7 @@ CRM
 
 # The remedy must name the operation as it is configured.
 late='/rc-code="1"/{s/op-status="[0-9]*"/op-status="2"/;s/exit-reason="[^"]*"//}'
-EDIT=$late trouble "a start takes too long" a 'start failed: it did not end in time' \
+EDIT=$late trouble "a start takes too long" a 'start failed: the operation did not complete in time' \
     'holdfast configure set a.start.timeout 90s && holdfast resource cleanup a' -F a_start_0@n1=1 -F a_start_0@n2=1 <<'CRM'
 primitive a Dummy op start interval=0 timeout=30s op monitor interval=10s timeout=5s
 CRM
@@ -315,6 +365,18 @@ EDIT=$(unfit 'eth1 has no IPv4 address of its own to send adverts from') trouble
     'eth1 has no IPv4 address' 'ssh root@n1 ip address add VALUE dev eth1' < <(address)
 EDIT=$(unfit '10.0.0.9 is in use by another machine, with the MAC address 02:00:00:00:00:fa') trouble "another machine has the address" \
     vip-clone '10.0.0.9 is in use by another machine.*02:00:00:00:00:fa' 'holdfast resource param vip set ip VALUE' < <(address)
+
+# --- node names that contain each other ---
+
+name="n1 is unpromoted while n10 is promoted" resource=webs
+holdfast --force configure >out 2>&1 <<'CRM'
+node 10: n10
+primitive web ocf:pacemaker:Stateful
+clone webs web meta promotable=true
+location l webs role=Promoted 5: n10
+CRM
+settle --node-up n10
+if holdfast explain webs | grep -q 'promoted on n10; unpromoted on .*n1'; then passed=$((passed + 1)); else fail "n1 is not listed"; fi
 
 # --- moves ---
 
@@ -364,7 +426,7 @@ for now in $states; do
 done
 cp failed.xml cib.xml
 if holdfast resource move web n2 >out 2>&1; then fail "is not refused"
-elif ! grep -q "proxies.*n2.*start failed.*--force" out; then fail "is refused with other words: $(cat out)"
+elif ! grep -qz "proxies.*n2.*start failed.*--force" out; then fail "is refused with other words: $(cat out)"
 elif ! holdfast --force resource move web n2 >out 2>&1; then fail "is refused with --force: $(cat out)"
 else passed=$((passed + 1)); fi
 

@@ -31,7 +31,7 @@
 check "the lab is up" lab up --nodes 2 --arbiter --fence --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
 
-first() { hf n1 explain "$1" | awk '/^ +-?(INFINITY|[0-9]+)  / { if (n++) exit; print } n && /change it: /'; }
+first() { hf n1 explain "$1" | awk '/^ +-?(INFINITY|[0-9]+)  / { if (n++) exit; print } n && /hint: /'; }
 because() { # RESOURCE PATTERN: the first cause, and the line in status
     if first "$1" | head -n 1 | grep -E -- "$2" && hf n1 status | grep -E "why $1 is .*$2"; then return; fi
     hf n1 explain "$1"
@@ -62,7 +62,7 @@ type_at() { # NODE COMMAND-LINE
         eval "$line"
     )
 }
-remedy_for() { first "$1" | sed -n 's/^ *change it: //p' | grep .; } # RESOURCE
+remedy_for() { first "$1" | sed -n 's/^ *hint: //p' | grep .; } # RESOURCE
 typed() { # RESOURCE [VALUE]: runs the command that `explain` suggests, filling in the placeholder VALUE
     local remedy
     remedy=$(remedy_for "$1")
