@@ -3,6 +3,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "cli/config/resources.h"
 #include "cli/simulate/explain.h"
 #include "cli/shell/command.h"
 #include "cli/config/constraints.h"
@@ -146,23 +147,19 @@ static void write_doubt(struct hf_writer *writer, struct hf_error *error)
 }
 
 /* Only an instance of a promotable clone can be promoted. */
-static struct hf_error *role_check(const xmlNode *resource, bool promotable)
+static struct hf_error *role_check(const xmlNode *resource)
 {
-    const char *role = cib_own_value(resource, CIB_META, "target-role"),
-               *says = cib_own_value(resource, CIB_META, "promotable");
+    const char *role = hf_xml_get(cib_own_pair(resource, CIB_META, "target-role"), "value");
     struct hf_error *error = NULL;
 
-    if (hf_xml_is(resource, "master"))
-        promotable = true;
-    else if (hf_xml_is(resource, "clone") && says != NULL)
-        hf_parse_bool(says, &promotable);
-    if (role != NULL && !promotable && (strcasecmp(role, "Promoted") == 0 || strcasecmp(role, "Master") == 0))
+    if (role != NULL && (strcasecmp(role, "Promoted") == 0 || strcasecmp(role, "Master") == 0) &&
+        resource_promotable(resource) == NULL)
         return hf_error_new(HF_REFUSED,
                             "%s %s: target-role=%s has no effect: it is not in a promotable clone",
                             (const char *)resource->name, hf_xml_get_or(resource, "id", ""), role);
     HF_XML_EACH_ANY (child, resource)
         if (error == NULL && crm_section_of((const char *)child->name) != NULL)
-            error = role_check(child, promotable);
+            error = role_check(child);
     return error;
 }
 
@@ -193,7 +190,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
             if (error == NULL)
                 error = rule_check(element);
             if (error == NULL && strcmp(name, "resources") == 0)
-                error = role_check(element, false);
+                error = role_check(element);
             write_doubt(writer, error);
         }
     }

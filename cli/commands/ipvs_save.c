@@ -24,15 +24,22 @@ static void put_service(xmlNode *services, const xmlNode *primitive)
         hf_xml_set(service, names[i], balancer_parameter(primitive, names[i]));
 }
 
+static bool is_stopped(const xmlNode *resource)
+{
+    for (; resource != NULL && !hf_xml_is(resource, "resources"); resource = resource->parent) {
+        const char *role = cib_value(resource, CIB_META, "target-role", NULL);
+
+        if (role != NULL && strcasecmp(role, "Stopped") == 0)
+            return true;
+    }
+    return false;
+}
+
 /* A stopped service is not in the kernel's table. */
 static void put_services(xmlNode *services, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (element, parent) {
-        const char *role = cib_value(element, CIB_META, "target-role", NULL);
-
-        if (role != NULL && strcasecmp(role, "Stopped") == 0)
-            continue;
-        if (balancer_is(element))
+        if (balancer_is(element) && !is_stopped(element))
             put_service(services, element);
         else
             put_services(services, element);

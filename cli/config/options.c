@@ -334,9 +334,10 @@ static struct hf_error *check_utilization(const xmlNode *object)
 {
     struct hf_error *error = NULL;
 
-    CIB_EACH_PAIR (pair, object, CIB_UTILIZATION)
-        if (error == NULL)
-            error = option_check_utilization(pair.name, hf_xml_get(pair.element, "value"));
+    HF_XML_EACH (set, object, CIB_UTILIZATION)
+        CIB_EACH_IN_SET (pair, set)
+            if (error == NULL)
+                error = option_check_utilization(pair.name, hf_xml_get(pair.element, "value"));
     return error;
 }
 

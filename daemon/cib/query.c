@@ -95,17 +95,18 @@ static const xmlNode *resolve(const xmlNode *element)
 
 struct cib_pair cib_pairs_in(const xmlNode *set)
 {
-    return (struct cib_pair){.set = set, .next = hf_xml_child(resolve(set), "nvpair"), .prefix = ""};
+    return (struct cib_pair){.set = set, .next = hf_xml_child(set, "nvpair"), .prefix = ""};
 }
 
 struct cib_pair cib_pairs(const xmlNode *owner, const char *kind, const char *prefix)
 {
-    struct cib_pair pair = cib_pairs_in(hf_xml_child(owner, kind));
+    const xmlNode *set = hf_xml_child(owner, kind);
 
-    pair.kind = kind;
-    pair.prefix = prefix;
-    pair.prefix_length = strlen(prefix);
-    return pair;
+    return (struct cib_pair){.set = set,
+                             .next = hf_xml_child(resolve(set), "nvpair"),
+                             .kind = kind,
+                             .prefix = prefix,
+                             .prefix_length = strlen(prefix)};
 }
 
 static bool advance(struct cib_pair *pair)

@@ -89,6 +89,7 @@ struct cib_pair {
 
 #define CIB_EACH_PAIR(pair, owner, kind)                                                                     \
     for (struct cib_pair pair = cib_pairs((owner), (kind), ""); cib_pair_next(&(pair));)
+/* A set that is an id-ref counts as empty, so a pass over all sets visits each pair once. */
 #define CIB_EACH_IN_SET(pair, set) for (struct cib_pair pair = cib_pairs_in(set); cib_pair_next(&(pair));)
 /* The transient attributes of a <node_state> whose names start with the prefix, which may be "". */
 #define CIB_EACH_TRANSIENT(pair, state, prefix)                                                              \

@@ -36,7 +36,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
 bool sc_left_words(struct run *run, const struct node *node, struct sched_reason *reason);
 
 /* The resource that defines this meta attribute: rsc itself or an ancestor. */
-const struct resource *sc_meta_owner(const struct resource *rsc, const char *name);
+const struct resource *sc_meta_owner(struct run *run, const struct resource *rsc, const char *name);
 /* Whether an instance is to be active, or promoted, somewhere after this decision. */
 bool sc_will_run(const struct resource *rsc, bool promoted);
 bool sc_will_be_on(const struct resource *rsc, const struct node *node);

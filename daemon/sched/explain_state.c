@@ -4,11 +4,11 @@
 
 #include "daemon/cib/query.h"
 
-const struct resource *sc_meta_owner(const struct resource *rsc, const char *name)
+const struct resource *sc_meta_owner(struct run *run, const struct resource *rsc, const char *name)
 {
     for (const struct resource *at = rsc; at != NULL; at = at->parent)
-        CIB_EACH_PAIR (pair, at->xml, CIB_META)
-            if (sc_eq(pair.name, name))
+        HF_XML_EACH (set, at->xml, CIB_META)
+            if (cib_pair_in(sc_deref(run, set), name) != NULL)
                 return at;
     return rsc;
 }
@@ -21,7 +21,7 @@ static void blame_meta(struct run *run, const struct resource *rsc, const char *
                                         [KIND_GROUP] = "group",
                                         [KIND_CLONE] = "clone",
                                         [KIND_BUNDLE] = "bundle"};
-    const struct resource *owner = sc_meta_owner(rsc, name);
+    const struct resource *owner = sc_meta_owner(run, rsc, name);
 
     reason->root_resource = owner->xml_id;
     reason->cause = hf_arena_printf(run->arena, "%s %s is %s", nouns[owner->kind], owner->xml_id, state);

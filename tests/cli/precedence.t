@@ -28,3 +28,7 @@ primitive ordered ocf:heartbeat:Dummy \
 	params state=/new
 $ holdfast resource promote second; holdfast resource meta second show target-role
 Promoted
+$ holdfast --force configure rsc_template far ocf:pacemaker:remote params server=192.0.2.7 2>/dev/null
+$ holdfast --force configure primitive r1 @far 2>/dev/null; holdfast configure node r1:remote
+$ holdfast node server r1
+192.0.2.7
