@@ -230,7 +230,7 @@ static const char *remote_role(const xmlNode *element)
     if (strcmp(hf_xml_get_or(element, "type", ""), "remote") == 0 &&
         strcmp(hf_xml_get_or(element, "provider", ""), "pacemaker") == 0)
         return "a remote node";
-    return cib_own_value(element, CIB_META, "remote-node") != NULL ? "a guest node" : NULL;
+    return cib_own_pair(element, CIB_META, "remote-node") != NULL ? "a guest node" : NULL;
 }
 
 void nodes_report_remote(const xmlNode *root, import_remark *remark, void *context)
