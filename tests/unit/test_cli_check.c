@@ -166,6 +166,9 @@ static void test_fencing(void **state)
     FOUND(CIB("", PROXIES), machines,
           {"fencing", "", "nothing is started", "holdfast configure property stonith-enabled=false"});
     assert_found(CIB("", DATABASE DEVICE), machines, 2, NULL, 0);
+    assert_found(CIB(UNFENCED, "<group id='g'><meta_attributes><nvpair name='requires' value='quorum'/>"
+                               "</meta_attributes>" DATABASE "</group>"),
+                 machines, 2, NULL, 0);
     FOUND(CIB(UNFENCED, DATABASE DEVICE), machines,
           {"fencing", "", "it fences nobody", "holdfast configure property stonith-enabled=true"});
 }
