@@ -129,10 +129,12 @@ static bool is_changed(const struct view *before, const struct view *now, const 
     return strcmp(text, other) != 0;
 }
 
-/* A resource on the wrong node still counts as running. */
+/* A resource on the wrong node still counts as running. So does a clone that lacks an instance, unless the
+ * instance has failed. */
 static bool runs(const struct sched_trouble *trouble)
 {
-    return trouble->kind == SCHED_TROUBLE_NOT_PREFERRED || trouble->kind == SCHED_TROUBLE_NO_INSTANCE;
+    return trouble->kind == SCHED_TROUBLE_NOT_PREFERRED ||
+           (trouble->kind == SCHED_TROUBLE_NO_INSTANCE && trouble->reason.kind != SCHED_CAUSE_FAILED);
 }
 
 static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,
