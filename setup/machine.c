@@ -1,6 +1,7 @@
 /* machine.c - see machine.h. */
 #include "setup/machine.h"
 
+#include <glob.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
@@ -11,6 +12,7 @@
 
 #include "lib/clock.h"
 #include "lib/process/program.h"
+#include "proto/lock/config.h"
 #include "setup/files.h"
 #include "lib/distribution.h"
 
@@ -269,9 +271,35 @@ struct hf_error *machine_pause_node(void)
     return error != NULL ? error : machine_run("systemctl", "stop", "holdfast-guard", "corosync", NULL);
 }
 
+static bool has_lock_keys(const struct arbiter_config *config)
+{
+    HF_CLEANUP(hf_freep) char *pattern = hf_asprintf("%s/*.key", config->key_dir);
+    glob_t keys = {0};
+    bool found = glob(pattern, GLOB_NOSORT, NULL, &keys) == 0;
+
+    globfree(&keys);
+    return found;
+}
+
+bool machine_is_arbiter(void)
+{
+    HF_CLEANUP(hf_freep) char *conf = machine_conf();
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
+
+    if (conf != NULL || access(GUARD_CONF, F_OK) == 0)
+        return false;
+    arbiter_config_here(&config);
+    return config.ca != NULL || has_lock_keys(&config);
+}
+
+bool machine_unit_is_enabled(const char *unit)
+{
+    return succeeds(machine_run("systemctl", "is-enabled", unit, NULL));
+}
+
 bool machine_serves_at_boot(void)
 {
-    return succeeds(machine_run("systemctl", "is-enabled", "holdfastd", NULL));
+    return machine_unit_is_enabled("holdfastd");
 }
 
 void machine_stop_node(bool corosync)
@@ -279,7 +307,7 @@ void machine_stop_node(bool corosync)
     hf_error_free(machine_run("systemctl", "disable", "--now", "holdfastd", "holdfast-guard", NULL));
     hf_error_free(machine_run("systemctl", "stop", "holdfast-runner", NULL));
     /* A lock server that is enabled in its own right may be the arbiter of other clusters. */
-    if (!succeeds(machine_run("systemctl", "is-enabled", "holdfast-arbiterd", NULL)))
+    if (!machine_unit_is_enabled("holdfast-arbiterd"))
         hf_error_free(machine_run("systemctl", "stop", "holdfast-arbiterd", NULL));
     hf_error_free(machine_run("systemctl", "stop", "holdfast-hookd", NULL));
     if (corosync)

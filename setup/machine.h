@@ -39,6 +39,9 @@ struct hf_error *machine_end_daemon(void) HF_MUST_CHECK;
 struct hf_error *machine_pause_node(void) HF_MUST_CHECK;
 /* Whether an interface has that address. */
 bool machine_has(const char *address);
+/* Whether this machine is a lock server for clusters without being a node of any. */
+bool machine_is_arbiter(void);
+bool machine_unit_is_enabled(const char *unit);
 /* Whether holdfastd is started at a boot. */
 bool machine_serves_at_boot(void);
 /* Stops and disables the node's units, optionally including corosync. */

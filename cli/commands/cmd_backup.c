@@ -20,6 +20,8 @@
 #include "lib/process/program.h"
 #include "lib/durable.h"
 #include "lib/xml.h"
+#include "setup/machine.h"
+#include "setup/units.h"
 
 #define SEAL HF_LIBEXECDIR "/holdfast-seal"
 #define KEPT ".before-restore"
@@ -314,6 +316,18 @@ static struct hf_error *put_files(const char *root, const char *instead)
     return putting.error;
 }
 
+static struct hf_error *enable_units(struct session *session)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
+    struct hf_error *error = machine_make_users();
+
+    if (error == NULL)
+        error = units_apply(UNITS_ENABLE, &names);
+    if (error == NULL)
+        hf_write_line(session->writer, "Enabled %s.", hf_buf_text(&names));
+    return error;
+}
+
 static struct hf_error *restore_machine(struct session *session, const char *folder, const char *node)
 {
     HF_CLEANUP(hf_freep)
@@ -335,14 +349,14 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
         error = put_files(own, NULL);
     if (error != NULL)
         return error;
-    hf_write_line(session->writer, "%d files of node %s are in place%s.", putting.placed, node,
-                  putting.kept > 0 ? "; what was there is kept beside them, as *" KEPT : "");
-    hf_write_line(session->writer,
-                  "Next, on all nodes:\n  systemd-sysusers && systemd-tmpfiles --create\n"
-                  "  systemctl enable corosync holdfast-guard holdfastd\n  systemctl restart corosync "
-                  "holdfast-guard holdfastd\nThen, on one of them, the same command again: it loads the "
-                  "configuration.");
-    return NULL;
+    hf_write_line(session->writer, "Restored %d files of node %s.%s", putting.placed, node,
+                  putting.kept > 0 ? " The files that they replace were renamed with the suffix " KEPT "."
+                                   : "");
+    error = machine_has_systemd() ? enable_units(session) : NULL;
+    if (error == NULL)
+        hf_write_line(session->writer, "Next, run 'holdfast cluster restart' on every restored node.\n"
+                                       "Then repeat this command on one node to load the configuration.");
+    return error;
 }
 
 static struct hf_error *restore_cluster(struct session *session, const char *folder)

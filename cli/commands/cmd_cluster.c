@@ -7,9 +7,12 @@
 
 #include "cli/shell/command.h"
 #include "lib/clock.h"
-#include "lib/process/program.h"
+#include "cli/simulate/outage.h"
+#include "setup/machine.h"
+#include "setup/units.h"
 #include "status/render/status.h"
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 
@@ -201,22 +204,16 @@ static struct hf_error *run_health(struct session *session, int argc, char **arg
 
 /* --- this machine's services --- */
 
-enum { SERVICE_MS = 31 * 60 * 1000, START_MS = 60000 };
+enum { START_MS = 60000 };
 
-static struct hf_error *systemctl(const char *verb)
+static struct hf_error *change_units(struct session *session, enum units_action action, const char *done)
 {
-    static char *const services[] = {(char *)"holdfastd", (char *)"holdfast-runner", (char *)"corosync"};
-    char *argv[] = {(char *)"systemctl", (char *)verb, services[0], NULL, NULL, NULL};
+    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
+    struct hf_error *error = units_apply(action, &names);
 
-    if (access("/run/systemd/system", F_OK) != 0)
-        return hf_error_new(HF_FAILED,
-                            "systemd does not run this machine: %s holdfastd as it was set up here", verb);
-    /* holdfastd's unit brings the others along; what is taken away is named. */
-    if (strcmp(verb, "start") != 0) {
-        argv[3] = services[1];
-        argv[4] = services[2];
-    }
-    return program_call(argv, NULL, SERVICE_MS, NULL);
+    if (error == NULL)
+        hf_write_line(session->writer, "%s %s.", done, hf_buf_text(&names));
+    return error;
 }
 
 /* Asks until the daemon answers that it is in sync with the others; HF_TIMED_OUT with the last answer. */
@@ -251,14 +248,19 @@ static struct hf_error *run_wait(struct session *session, int argc, char **argv)
     return wait_joined(session, limit_ms);
 }
 
-static struct hf_error *run_start(struct session *session, int argc, char **argv)
+static struct hf_error *bring_up(struct session *session, enum units_action action, const char *done)
 {
-    struct hf_error *error = systemctl("start");
+    struct hf_error *error = change_units(session, action, done);
 
-    if (error != NULL || session->wait_ms < 0)
+    if (error != NULL || session->wait_ms < 0 || machine_is_arbiter())
         return error;
     error = wait_joined(session, session->wait_ms);
     return error != NULL ? error : session_settle(session, session->wait_ms);
+}
+
+static struct hf_error *run_start(struct session *session, int argc, char **argv)
+{
+    return bring_up(session, UNITS_START, "Started");
 }
 
 static struct hf_error *shut_down(struct session *session, const char *node)
@@ -283,6 +285,8 @@ static struct hf_error *stop_all(struct session *session)
     const xmlNode *node = hf_xml_child(xmlDocGetRootElement(reply), "node");
     const char *self = hf_xml_get_or(node, "name", "");
 
+    if (error == NULL)
+        hf_print_message("holdfast: warning: this takes the service down: all nodes stop their managed resources\n");
     HF_XML_EACH (member, node, "member")
         if (error == NULL && strcmp(hf_xml_get_or(member, "name", ""), self) != 0)
             error = shut_down(session, hf_xml_get_or(member, "name", ""));
@@ -295,26 +299,26 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
 
     if (argc == 2 && strcmp(argv[1], "--all") == 0)
         return stop_all(session);
+    outage_warn(session, argc > 1 ? ABSENCE_RESOURCES : ABSENCE_VOTE, argv + 1, argc - 1);
     for (int i = 1; i < argc && error == NULL; i++)
         error = shut_down(session, argv[i]);
-    return argc > 1 ? error : systemctl("stop");
+    return argc > 1 ? error : change_units(session, UNITS_STOP, "Stopped");
 }
 
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)
 {
-    struct hf_error *error = systemctl("stop");
-
-    return error != NULL ? error : run_start(session, argc, argv);
+    outage_warn(session, ABSENCE_VOTE, NULL, 0);
+    return bring_up(session, UNITS_RESTART, "Restarted");
 }
 
 static struct hf_error *run_enable(struct session *session, int argc, char **argv)
 {
-    return systemctl("enable");
+    return change_units(session, UNITS_ENABLE, "Enabled");
 }
 
 static struct hf_error *run_disable(struct session *session, int argc, char **argv)
 {
-    return systemctl("disable");
+    return change_units(session, UNITS_DISABLE, "Disabled");
 }
 
 static struct hf_error *run_accept_loss(struct session *session, int argc, char **argv)

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cli/shell/command.h"
+#include "cli/simulate/outage.h"
 #include "cli/config/options.h"
 #include "daemon/cib/query.h"
 #include "status/render/status.h"
@@ -79,6 +80,8 @@ static struct hf_error *set_mode_until(struct session *session, int argc, char *
                             argv[0], argc - 1, argv[0]);
     if (strcmp(lifetime, "reboot") != 0 && strcmp(lifetime, "forever") != 0)
         return hf_error_new(HF_USAGE, "found '%s', expected reboot or forever", lifetime);
+    if (strcmp(name, "standby") == 0)
+        outage_warn(session, ABSENCE_RESOURCES, &node, 1);
     if (strcmp(lifetime, "forever") == 0)
         return change_mode(session, node, name, until);
     if (until->note != NULL)

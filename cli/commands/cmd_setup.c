@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cli/shell/command.h"
+#include "cli/simulate/outage.h"
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/ini.h"
@@ -192,8 +193,10 @@ struct hf_error *run_address(struct session *session, int argc, char **argv)
 
 struct hf_error *run_leave(struct session *session, int argc, char **argv)
 {
-    struct hf_error *error = argc > 1 ? leave_for(argv[1], session->force) : leave_cluster(session->force);
+    struct hf_error *error;
 
+    outage_warn(session, ABSENCE_VOTE, argv + 1, argc - 1);
+    error = argc > 1 ? leave_for(argv[1], session->force) : leave_cluster(session->force);
     if (error == NULL && argc > 1)
         hf_write_line(session->writer, "%s is no node of the cluster any more.", argv[1]);
     else if (error == NULL)

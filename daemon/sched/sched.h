@@ -240,6 +240,9 @@ struct sched_reason *sched_explain(struct sched_output *output, const char *reso
  * is on its way.  The same holds for the array. */
 struct sched_trouble *sched_troubles(struct sched_output *output, int *count);
 
+/* The ids of the resources that run, or are promoted, and will do so nowhere after this decision. */
+const char *const *sched_outages(struct sched_output *output, int *count);
+
 /* Whether something that resource should be with, and is with, will not be on node after this decision, which
  * resource is moved to: that, and why it is not there.  Needs input->show_scores. */
 bool sched_parted(struct sched_output *output, const char *resource, const char *node,

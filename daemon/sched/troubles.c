@@ -284,6 +284,32 @@ struct sched_trouble *sched_troubles(struct sched_output *output, int *count)
     return list.at;
 }
 
+/* --- resources that the decision stops everywhere --- */
+
+static bool stops_everywhere(const struct run *run, const struct resource *rsc)
+{
+    bool promoted = (rsc->flags & RSC_PROMOTABLE) && is_somewhere(run, rsc, true);
+
+    for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
+        if (stops_everywhere(run, rsc->children.at[i]))
+            return true;
+    return !(rsc->flags & RSC_REMOVED) && is_somewhere(run, rsc, promoted) && !sc_will_run(rsc, promoted);
+}
+
+const char *const *sched_outages(struct sched_output *output, int *count)
+{
+    struct run *run = &output->run;
+    const char **ids = hf_arena_alloc(run->arena, ((size_t)run->resources.n + 1) * sizeof(*ids));
+
+    *count = 0;
+    for (int i = 0; i < run->resources.n; i++) {
+        const struct resource *rsc = run->resources.at[i];
+        if (!(rsc->flags & RSC_FENCE_DEVICE) && stops_everywhere(run, rsc))
+            ids[(*count)++] = rsc->id;
+    }
+    return ids;
+}
+
 /* --- colocations that a move would break --- */
 
 static bool are_together(const struct run *run, const struct resource *rsc, const struct colocation *with)

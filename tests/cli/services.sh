@@ -200,6 +200,6 @@ check "stop" hf cluster stop
 on sh -c 'echo nonsense >/etc/corosync/corosync.conf'
 check "fails" exits 1 hf cluster start
 check "and says what" says 'systemctl' hf cluster start
-check "a machine without systemd" says 'systemd does not run this machine' \
+check "a machine without systemd" says 'this machine does not run systemd' \
     unshare --mount sh -c "mount -t tmpfs tmpfs /run && '$build/holdfast' cluster start"
 finish

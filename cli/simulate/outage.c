@@ -1,0 +1,123 @@
+/* outage.c - see outage.h. */
+#include "cli/simulate/outage.h"
+
+#include <stdbool.h>
+#include <string.h>
+#include <time.h>
+
+#include "cli/simulate/simulate_change.h"
+#include "lib/print.h"
+#include "lib/xml.h"
+#include "lib/zone.h"
+#include "status/report.h"
+
+enum { NAMES_SHOWN = 5, QUERY_MS = 3000 };
+
+static char *join_names(const char *const *names, int count)
+{
+    struct hf_buf text = {0};
+
+    for (int i = 0; i < count && i < NAMES_SHOWN; i++)
+        hf_buf_printf(&text, "%s%s", i > 0 ? ", " : "", names[i]);
+    if (count > NAMES_SHOWN)
+        hf_buf_printf(&text, " and %d more", count - NAMES_SHOWN);
+    return hf_buf_take(&text);
+}
+
+/* One of two nodes keeps quorum through the lock, so only larger clusters count votes. */
+static bool loses_quorum(const struct status_model *model, int leaving)
+{
+    int configured = 0, online = 0;
+
+    for (int i = 0; i < model->n_nodes; i++) {
+        configured += model->nodes[i].type == STATUS_NODE_CLUSTER;
+        online += model->nodes[i].type == STATUS_NODE_CLUSTER && model->nodes[i].online;
+    }
+    return configured > 2 && 2 * (online - leaving) <= configured;
+}
+
+/* Returns the names of the resources that the changes would stop, or NULL if there are none. */
+static char *stopped_by(const struct status_input *state, const struct simulate_changes *changes)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc((xmlDoc *)state->cib, 1);
+    HF_CLEANUP(simulate_notes_free) struct simulate_notes notes = {0};
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = simulate_change(cib, changes, state->now, NULL, &notes);
+    const struct sched_input input = {.now = state->now, .utc_offset = state->utc_offset};
+    struct sched_output *plan = NULL;
+    int count = 0;
+
+    if (error == NULL)
+        error = sched_run(cib, &input, &plan);
+    if (error != NULL)
+        return NULL;
+
+    const char *const *ids = sched_outages(plan, &count);
+    char *names = count > 0 ? join_names(ids, count) : NULL;
+
+    sched_output_free(plan);
+    return names;
+}
+
+/* A problem on the remaining machines may stop the service although the scheduler finds a place for it.
+ * Standby and stop also tend to precede a reboot, which removes this machine's lock server. */
+static void warn_if_degraded(const struct status_report *report, const char *nodes)
+{
+    for (size_t i = 0; i < report->findings.count; i++) {
+        const struct finding *finding = &report->findings.item[i];
+        bool elsewhere = finding->node == NULL || strcmp(finding->node, nodes) != 0;
+
+        if (finding->severity != SEVERITY_DEGRADED || finding->cause != FINDING_NONE || !elsewhere)
+            continue;
+        hf_print_message(
+            "holdfast: warning: the cluster is already degraded: %s\n"
+            "hint: the service may go down without %s; see 'holdfast status' before a shutdown\n",
+            finding->message, nodes);
+        return;
+    }
+}
+
+static void warn(const struct status_report *report, enum node_absence absence, struct simulate_list nodes)
+{
+    const struct status_node *first = status_report_node(report, nodes.at[0]);
+
+    if (nodes.n == 1 && (first == NULL || !first->online))
+        return;
+
+    bool no_quorum = absence == ABSENCE_VOTE && loses_quorum(report->model, nodes.n);
+    const struct simulate_changes changes = {.node_standby = nodes, .quorum = no_quorum ? "false" : NULL};
+    HF_CLEANUP(hf_freep) char *names = join_names(nodes.at, nodes.n);
+    HF_CLEANUP(hf_freep) char *stopped = stopped_by(&report->input, &changes);
+
+    if (stopped == NULL)
+        warn_if_degraded(report, names);
+    else
+        hf_print_message("holdfast: warning: this takes the service down: without %s, %s %s\n"
+                         "hint: 'holdfast status' shows why the other nodes cannot take over\n",
+                         names, no_quorum ? "the cluster loses quorum and stops" : "no node can run",
+                         stopped);
+}
+
+void outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *reply = NULL;
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    struct status_input input = {.now = time(NULL), .utc_offset = hf_utc_offset(time(NULL))};
+
+    /* The short timeout keeps a hung daemon from delaying the command that stops it. */
+    error = session_call(session, "<query what=\"node\"/>", QUERY_MS, &reply);
+    if (error == NULL)
+        error = session_cib(session, &cib);
+    input.cib = cib;
+    input.node = hf_xml_child(xmlDocGetRootElement(reply), "node");
+    if (error == NULL)
+        error = status_report_build(&input, &report);
+    if (error != NULL)
+        return;
+
+    const char *self = hf_xml_get_or(input.node, "name", "");
+
+    warn(report, absence,
+         count > 0 ? (struct simulate_list){(const char **)nodes, count} : (struct simulate_list){&self, 1});
+}
