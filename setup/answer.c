@@ -15,7 +15,7 @@
 #include "setup/arbiter_paths.h"
 #include "setup/channel.h"
 #include "setup/corosync_key.h"
-#include "setup/down.h"
+#include "setup/down_check.h"
 #include "setup/files.h"
 #include "lib/hex.h"
 #include "setup/join.h"

@@ -9,7 +9,7 @@
 #include "proto/lock/command.h"
 #include "proto/lock/config.h"
 #include "proto/conf/corosync_conf.h"
-#include "setup/aside.h"
+#include "setup/old_files.h"
 #include "setup/corosync_key.h"
 #include "setup/dial.h"
 #include "setup/files.h"

@@ -13,7 +13,7 @@
 #define MEMBERS_DONE "done\n"
 
 /* Sends a request to all nodes in conf, and returns HF_REFUSED if one fails. what is the request's keyword
- * (daemon/holdfastd/asked.c). except is a node that may be absent, or NULL. */
+ * (daemon/holdfastd/inquiries.c). except is a node that may be absent, or NULL. */
 struct hf_error *members_ask(const char *what, const char *text, const char *conf,
                              const char *except) HF_MUST_CHECK;
 /* Like members_ask(), but retries if a node does not answer in time. The request must be idempotent. */

@@ -929,7 +929,7 @@ static struct hf_error *run_verify_pending(struct session *session, int argc, ch
 
 /* --- history, diff, rollback --- */
 
-/* Before the number of a configuration that was given up (daemon/holdfastd/givenup.h). */
+/* Before the number of a configuration that was given up (daemon/holdfastd/discarded_store.h). */
 #define REVISION_GIVEN_UP "given-up."
 
 static bool is_revision(const char *name)

@@ -8,7 +8,7 @@
 #include "proto/conf/guard_conf.h"
 #include "lib/ini.h"
 #include "setup/address.h"
-#include "setup/begin.h"
+#include "setup/first_node.h"
 #include "setup/leave.h"
 #include "setup/token_input.h"
 

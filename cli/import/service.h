@@ -1,5 +1,5 @@
-/* service.h - a virtual_server while it is translated.  Private to services.c, entrances.c, servers.c and
- * checks.c. */
+/* service.h - a virtual_server while it is translated.  Private to services.c, service_addresses.c, servers.c
+ * and checks.c. */
 #ifndef HF_CLI_IMPORT_SERVICE_H
 #define HF_CLI_IMPORT_SERVICE_H
 
@@ -63,7 +63,7 @@ void import_put_pair(struct hf_buf *text, const char *name, const char *value);
 void import_put_command(struct import_service *service, struct hf_buf *text, struct import_item *block,
                         const char *name, const char *option);
 
-/* --- entrances.c --- */
+/* --- service_addresses.c --- */
 
 /* The protocol of a virtual_server, as in struct import_service. */
 const char *import_protocol(struct import *import, struct import_item *item);

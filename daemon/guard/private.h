@@ -81,7 +81,7 @@ struct annex {
 
 struct vip {
     struct vip_config config; /* begins with the key */
-    struct vip_state state;   /* news.c derives it from the members below */
+    struct vip_state state;   /* reports.c derives it from the members below */
     struct vip_state told;
     struct group *group;
     struct vip *same_vrid; /* the next VIP with the same state.vrid */
@@ -223,7 +223,7 @@ static inline int64_t earlier(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-/* A VIP without a VRID sends no adverts (voice.c). */
+/* A VIP without a VRID sends no adverts (advert_senders.c). */
 static inline bool vip_is_silent(const struct vip *vip)
 {
     return vip->state.vrid == 0;
@@ -393,7 +393,7 @@ bool answers_overtaken(struct guard *guard, const struct vip *vip);
 void answers_send(struct guard *guard);
 int64_t answers_deadline(const struct guard *guard);
 
-/* --- voice.c: which VIPs send adverts --- */
+/* --- advert_senders.c: which VIPs send adverts --- */
 
 /* A VIP needs adverts if it has no lock, or if its VRID is configured. */
 bool voice_is_needed(const struct guard *guard, const struct vip_config *config);
@@ -440,7 +440,7 @@ void duty_mind(struct guard *guard);
 void duty_result(struct guard *guard, const struct guard_event *event);
 void duty_end(struct guard *guard);
 
-/* --- news.c: what clients are told --- */
+/* --- reports.c: what clients are told --- */
 
 void news_start(struct guard *guard);
 void news_server_down(struct guard *guard, unsigned server, const char *why);

@@ -7,7 +7,7 @@
 #define GUARDD_ADDRESSES_H
 
 #include "daemon/guard/guard.h"
-#include "daemon/guardd/errands.h"
+#include "daemon/guardd/blocking_calls.h"
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/network.h"
 

@@ -6,7 +6,7 @@
 #ifndef GUARDD_PROBE_H
 #define GUARDD_PROBE_H
 
-#include "daemon/guardd/errands.h"
+#include "daemon/guardd/blocking_calls.h"
 #include "daemon/guardd/network.h"
 
 enum { PROBE_ANSWER_MAX = 128 /* bytes of a frame that matter */ };

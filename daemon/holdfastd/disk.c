@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "daemon/holdfastd/givenup.h"
+#include "daemon/holdfastd/discarded_store.h"
 #include "lib/buf.h"
 #include "lib/log.h"
 #include "lib/worker.h"

@@ -23,7 +23,7 @@ struct disk_handlers {
      * error (borrowed). given_up: what was asked for, 0 for others. */
     void (*answered)(void *context, uint64_t client, uint64_t given_up, const char *text,
                      const struct hf_error *error);
-    /* There is a configuration that was given up and nobody has looked at (givenup.h): a sentence; NULL: none. */
+    /* There is a configuration that was given up and nobody has looked at (discarded_store.h): a sentence; NULL: none. */
     void (*given_up)(void *context, const char *text);
 };
 

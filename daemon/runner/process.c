@@ -11,7 +11,7 @@
 
 #include "daemon/runner/agentlog.h"
 #include "daemon/runner/capture.h"
-#include "daemon/runner/held.h"
+#include "daemon/runner/held_pipe.h"
 #include "daemon/runner/leftover.h"
 #include "daemon/runner/reason.h"
 #include "daemon/runner/relay.h"
@@ -198,7 +198,7 @@ static void refuse(struct operation_result *end, int error, const char *reason)
     end->output = "";
 }
 
-/* An agent that takes long may wait for a service that it started; see held.h. */
+/* An agent that takes long may wait for a service that it started; see held_pipe.h. */
 static void look(void *data)
 {
     struct runner_process *process = data;

@@ -24,7 +24,7 @@
 #include <unistd.h>
 
 #include "proto/runner/client.h"
-#include "daemon/runner/held.h"
+#include "daemon/runner/held_pipe.h"
 #include "lib/alloc.h"
 
 /* A folder with an OCF root in it, a runner that serves it, and a client. */

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/holdfastd/arrange.h"
+#include "daemon/holdfastd/lock_setup.h"
 #include "daemon/holdfastd/copies.h"
 #include "daemon/node/alert/alert.h"
 #include "daemon/node/base/message.h"

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "daemon/cib/log.h"
-#include "daemon/holdfastd/givenup.h"
+#include "daemon/holdfastd/discarded_store.h"
 #include "lib/xml.h"
 
 /* A file in the original format. */

@@ -12,7 +12,7 @@
  * therefore never owns a VIP by quorum while another owns it by lease.  A node that joins later, or has lost
  * its disk, gets the announcement before it can own a VIP.
  *
- * This file treats the servers and the key as opaque text from the shell (daemon/holdfastd/arrange.c). */
+ * This file treats the servers and the key as opaque text from the shell (daemon/holdfastd/lock_setup.c). */
 #include "daemon/node/quorum/private.h"
 
 enum {

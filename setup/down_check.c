@@ -1,5 +1,5 @@
-/* down.c - see down.h. */
-#include "setup/down.h"
+/* down_check.c - see down_check.h. */
+#include "setup/down_check.h"
 
 #include <string.h>
 

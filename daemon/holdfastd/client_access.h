@@ -1,9 +1,9 @@
-/* readers.h - looks up clients' groups, and applies ACLs to old revisions.
+/* client_access.h - looks up clients' groups, and applies ACLs to old revisions.
  *
  * Old revisions come from the disk, not from the node's CIB, so they are filtered here with the current
  * ACLs. */
-#ifndef HF_HOLDFASTD_READERS_H
-#define HF_HOLDFASTD_READERS_H
+#ifndef HF_HOLDFASTD_CLIENT_ACCESS_H
+#define HF_HOLDFASTD_CLIENT_ACCESS_H
 
 #include <stdint.h>
 

@@ -1,5 +1,5 @@
-/* givenup.c - see givenup.h. */
-#include "daemon/holdfastd/givenup.h"
+/* discarded_store.c - see discarded_store.h. */
+#include "daemon/holdfastd/discarded_store.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,6 +1,6 @@
-/* asked.h - answers another node's questions about this machine (NODE_TELL) by running a program. */
-#ifndef HF_HOLDFASTD_ASKED_H
-#define HF_HOLDFASTD_ASKED_H
+/* inquiries.h - answers another node's questions about this machine (NODE_TELL) by running a program. */
+#ifndef HF_HOLDFASTD_INQUIRIES_H
+#define HF_HOLDFASTD_INQUIRIES_H
 
 #include <qb/qbloop.h>
 

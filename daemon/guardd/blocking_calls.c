@@ -1,5 +1,5 @@
-/* errands.c - see errands.h. */
-#include "daemon/guardd/errands.h"
+/* blocking_calls.c - see blocking_calls.h. */
+#include "daemon/guardd/blocking_calls.h"
 
 #include <errno.h>
 #include <pthread.h>

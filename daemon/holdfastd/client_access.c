@@ -1,5 +1,5 @@
-/* readers.c - see readers.h. */
-#include "daemon/holdfastd/readers.h"
+/* client_access.c - see client_access.h. */
+#include "daemon/holdfastd/client_access.h"
 
 #include <grp.h>
 #include <limits.h>

@@ -1,4 +1,4 @@
-/* entrances.c - see service.h: the address, mark or group at which clients reach a virtual_server. */
+/* service_addresses.c - see service.h: the address, mark or group at which clients reach a virtual_server. */
 #include <string.h>
 #include <strings.h>
 

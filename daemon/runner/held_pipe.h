@@ -1,9 +1,9 @@
-/* held.h - unblocks an agent that reads from a pipe which its service keeps open.
+/* held_pipe.h - unblocks an agent that reads from a pipe which its service keeps open.
  *
  * `output=$(nginx 2>&1)` ends when the last writer closes the pipe.  A service that keeps its inherited
  * standard error never closes it, so the agent would time out although the service is running. */
-#ifndef HF_RUNNER_HELD_H
-#define HF_RUNNER_HELD_H
+#ifndef HF_RUNNER_HELD_PIPE_H
+#define HF_RUNNER_HELD_PIPE_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,8 +1,8 @@
-/* held.c - ends an agent's wait for a service's pipe; see held.h.
+/* held_pipe.c - ends an agent's wait for a service's pipe; see held_pipe.h.
  *
  * A shell treats a read error as end of file.  So the read end is made non-blocking, which does not affect
  * the writers.  SIGSTOP and SIGCONT then make the reader repeat its read(). */
-#include "daemon/runner/held.h"
+#include "daemon/runner/held_pipe.h"
 
 #include <dirent.h>
 #include <fcntl.h>

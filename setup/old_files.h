@@ -1,6 +1,7 @@
-/* aside.h - sets aside the files of a machine's previous cluster, so that they are kept but not reused. */
-#ifndef SETUP_ASIDE_H
-#define SETUP_ASIDE_H
+/* old_files.h - sets aside the files of a machine's previous cluster, so that they are kept but not reused.
+ */
+#ifndef SETUP_OLD_FILES_H
+#define SETUP_OLD_FILES_H
 
 #include <stdbool.h>
 

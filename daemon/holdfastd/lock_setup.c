@@ -1,5 +1,5 @@
-/* arrange.c - see arrange.h. */
-#include "daemon/holdfastd/arrange.h"
+/* lock_setup.c - see lock_setup.h. */
+#include "daemon/holdfastd/lock_setup.h"
 
 #include <string.h>
 #include <sys/stat.h>

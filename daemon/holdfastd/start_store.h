@@ -1,11 +1,11 @@
-/* kept.h - private state that must survive a power cut (NODE_KEEP): the parameters with which local resources
- * were started, and which other nodes may be running resources.
+/* start_store.h - private state that must survive a power cut (NODE_KEEP): the parameters with which local
+ * resources were started, and which other nodes may be running resources.
  *
  * Shell.  A thread rewrites one root-only file in the state directory.  A start can only be undone with its
  * original parameters, so the call waits until they are on disk.  An unresponsive disk delays the call by two
  * seconds, and blocks nothing else. */
-#ifndef HF_HOLDFASTD_KEPT_H
-#define HF_HOLDFASTD_KEPT_H
+#ifndef HF_HOLDFASTD_START_STORE_H
+#define HF_HOLDFASTD_START_STORE_H
 
 #include <qb/qbloop.h>
 

@@ -1,10 +1,10 @@
-/* consent.h - answers corosync's request to shut down (corosync-cfgtool -H).
+/* shutdown_request.h - answers corosync's request to shut down (corosync-cfgtool -H).
  *
  * A node without corosync is cut off, and its resources may be started elsewhere.  The request is therefore
  * refused while resources run here.  corosync can still be stopped by force, or by systemd, which stops
  * holdfastd first. */
-#ifndef HF_HOLDFASTD_CONSENT_H
-#define HF_HOLDFASTD_CONSENT_H
+#ifndef HF_HOLDFASTD_SHUTDOWN_REQUEST_H
+#define HF_HOLDFASTD_SHUTDOWN_REQUEST_H
 
 #include <qb/qbloop.h>
 #include <stdbool.h>

@@ -1,10 +1,11 @@
-/* givenup.h - stores configurations that this node had to discard when it rejoined the others (NODE_GIVE_UP).
+/* discarded_store.h - stores configurations that this node had to discard when it rejoined the others
+ * (NODE_GIVE_UP).
  *
  * Shell.  Each is a snapshot (daemon/cib/log.h) in the CIB's directory.  Its file name, given-up.K, is also
  * its name for users.  The suffix .seen is added once a user has viewed it.  Only the latest few are kept.
  * All functions block. */
-#ifndef HF_HOLDFASTD_GIVENUP_H
-#define HF_HOLDFASTD_GIVENUP_H
+#ifndef HF_HOLDFASTD_DISCARDED_STORE_H
+#define HF_HOLDFASTD_DISCARDED_STORE_H
 
 #include <stdint.h>
 

@@ -1,5 +1,5 @@
-/* asked.c - see asked.h. */
-#include "daemon/holdfastd/asked.h"
+/* inquiries.c - see inquiries.h. */
+#include "daemon/holdfastd/inquiries.h"
 
 #include <errno.h>
 #include <inttypes.h>

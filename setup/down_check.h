@@ -1,6 +1,7 @@
-/* down.h - checks that a node is really down. An unreachable node may still be running and hold leases. */
-#ifndef SETUP_DOWN_H
-#define SETUP_DOWN_H
+/* down_check.h - checks that a node is really down. An unreachable node may still be running and hold leases.
+ */
+#ifndef SETUP_DOWN_CHECK_H
+#define SETUP_DOWN_CHECK_H
 
 #include "lib/error.h"
 

@@ -1,6 +1,6 @@
-/* begin.h - `holdfast setup': the first node of a cluster, and tokens for the others. */
-#ifndef SETUP_BEGIN_H
-#define SETUP_BEGIN_H
+/* first_node.h - `holdfast setup': the first node of a cluster, and tokens for the others. */
+#ifndef SETUP_FIRST_NODE_H
+#define SETUP_FIRST_NODE_H
 
 #include "setup/token.h"
 

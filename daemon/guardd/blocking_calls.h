@@ -1,9 +1,9 @@
-/* errands.h - a thread for blocking system calls, so that the loop keeps renewing leases.
+/* blocking_calls.h - a thread for blocking system calls, so that the loop keeps renewing leases.
  *
  * Errands are passed by value over a socket.  Unlike lib/worker.h, this shares no mutex and no heap, so the
  * real-time loop never waits for a thread that is not being scheduled. */
-#ifndef GUARDD_ERRANDS_H
-#define GUARDD_ERRANDS_H
+#ifndef GUARDD_BLOCKING_CALLS_H
+#define GUARDD_BLOCKING_CALLS_H
 
 #include <stdbool.h>
 

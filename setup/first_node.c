@@ -1,5 +1,5 @@
-/* begin.c - see begin.h. */
-#include "setup/begin.h"
+/* first_node.c - see first_node.h. */
+#include "setup/first_node.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -10,9 +10,9 @@
 #include "proto/conf/guard_conf.h"
 #include "lib/buf.h"
 #include "setup/arbiter_paths.h"
-#include "setup/aside.h"
+#include "setup/old_files.h"
 #include "setup/corosync_key.h"
-#include "setup/down.h"
+#include "setup/down_check.h"
 #include "setup/files.h"
 #include "setup/machine.h"
 #include "setup/members.h"

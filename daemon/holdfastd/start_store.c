@@ -1,5 +1,5 @@
-/* kept.c - see kept.h. */
-#include "daemon/holdfastd/kept.h"
+/* start_store.c - see start_store.h. */
+#include "daemon/holdfastd/start_store.h"
 
 #include <errno.h>
 #include <fcntl.h>

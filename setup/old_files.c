@@ -1,5 +1,6 @@
-/* aside.c - see aside.h. Old state stays inside the state directory, which may be a separate file system. */
-#include "setup/aside.h"
+/* old_files.c - see old_files.h. Old state stays inside the state directory, which may be a separate file
+ * system. */
+#include "setup/old_files.h"
 
 #include <dirent.h>
 #include <errno.h>

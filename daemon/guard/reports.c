@@ -1,4 +1,4 @@
-/* news.c - reports to clients: the full state when they connect, and changes after that. */
+/* reports.c - reports to clients: the full state when they connect, and changes after that. */
 #include "daemon/guard/private.h"
 
 #include <inttypes.h>

@@ -1,10 +1,10 @@
-/* arrange.h - sets up the nodes as each other's lock servers.
+/* lock_setup.h - sets up the nodes as each other's lock servers.
  *
- * A thin shell around daemon/node/quorum/lock_servers.c.  It reports with NODE_SERVERS whether the guard would use
- * such servers and whether all are reachable, and carries out NODE_TAKE_SERVERS and NODE_SERVE_LOCKS.  A
- * thread does the file and socket work (lockfiles.h). */
-#ifndef HF_ARRANGE_H
-#define HF_ARRANGE_H
+ * A thin shell around daemon/node/quorum/lock_servers.c.  It reports with NODE_SERVERS whether the guard
+ * would use such servers and whether all are reachable, and carries out NODE_TAKE_SERVERS and
+ * NODE_SERVE_LOCKS.  A thread does the file and socket work (lockfiles.h). */
+#ifndef HF_LOCK_SETUP_H
+#define HF_LOCK_SETUP_H
 
 #include "daemon/holdfastd/corosync.h"
 #include "daemon/holdfastd/guard.h"

@@ -1,5 +1,5 @@
-/* consent.c - see consent.h. */
-#include "daemon/holdfastd/consent.h"
+/* shutdown_request.c - see shutdown_request.h. */
+#include "daemon/holdfastd/shutdown_request.h"
 
 #include <corosync/cfg.h>
 #include <poll.h>

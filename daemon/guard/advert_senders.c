@@ -1,4 +1,4 @@
-/* voice.c - decides which VIPs send adverts.
+/* advert_senders.c - decides which VIPs send adverts.
  *
  * Under a lock, the lock servers determine the MASTER, so adverts are optional.  If a guard has more than a
  * few VIPs, one VIP advertises for each sync group.  The others are silent: they have no VRID, and learn
