@@ -98,7 +98,7 @@ static struct hf_error *start(struct files *files, const char *cluster, bool has
         error = lock_key_new(ARBITER_KEY, cluster);
     }
     if (error == NULL && afresh) {
-        error = aside_state();
+        error = old_files_move_state();
         cleared = error == NULL;
     }
     if (error == NULL)
@@ -109,7 +109,7 @@ static struct hf_error *start(struct files *files, const char *cluster, bool has
         return NULL;
     machine_stop_node(afresh);
     if (cleared)
-        aside_undo();
+        old_files_undo();
     unlink(ARBITER_KEY);
     files_undo(files);
     return hf_error_wrap(error, "nothing was changed");

@@ -160,7 +160,7 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
             error = hear_any(channel);
         /* The configuration that this machine had in another cluster might win over this one's. */
         if (error == NULL && had == NULL) {
-            error = aside_state();
+            error = old_files_move_state();
             cleared = error == NULL;
         }
         if (error == NULL)
@@ -171,7 +171,7 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
             machine_stop_node(had == NULL);
             files_undo(&files);
             if (cleared)
-                aside_undo();
+                old_files_undo();
         }
     }
     files_free(&files);

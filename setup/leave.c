@@ -42,10 +42,10 @@ static void put_files_aside(void)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf(), *key = corosync_key_file(conf == NULL ? "" : conf);
 
-    aside_file(GUARD_CONF);
-    aside_file(ARBITER_KEY);
-    aside_file(key);
-    aside_file(COROSYNC_CONF);
+    old_files_move(GUARD_CONF);
+    old_files_move(ARBITER_KEY);
+    old_files_move(key);
+    old_files_move(COROSYNC_CONF);
 }
 
 static struct hf_error *end_here(const struct guard_config *guard)
@@ -58,7 +58,7 @@ static struct hf_error *end_here(const struct guard_config *guard)
         return error;
     /* From here on, the other nodes continue without this one even if a step fails. */
     machine_stop_node(true);
-    error = aside_state();
+    error = old_files_move_state();
     if (error == NULL)
         put_files_aside();
     return error;
@@ -72,7 +72,7 @@ struct hf_error *leave_cluster(bool force)
 
     if (error != NULL)
         return error;
-    if (aside_has(GUARD_CONF) && !machine_serves_at_boot()) {
+    if (old_files_exist(GUARD_CONF) && !machine_serves_at_boot()) {
         put_files_aside();
         return NULL;
     }

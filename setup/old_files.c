@@ -16,7 +16,7 @@
 #define LEFT "left"
 #define FOLDER HF_STATEDIR "/" LEFT
 
-void aside_file(const char *path)
+void old_files_move(const char *path)
 {
     HF_CLEANUP(hf_freep) char *beside = hf_asprintf("%s.left", path);
 
@@ -24,7 +24,7 @@ void aside_file(const char *path)
         fprintf(stderr, "cannot rename %s: %s\n", path, strerror(errno));
 }
 
-bool aside_has(const char *path)
+bool old_files_exist(const char *path)
 {
     HF_CLEANUP(hf_freep) char *beside = hf_asprintf("%s.left", path);
 
@@ -53,7 +53,7 @@ static int move_all(const char *from, const char *to)
     return failed;
 }
 
-struct hf_error *aside_state(void)
+struct hf_error *old_files_move_state(void)
 {
     struct hf_error *error = machine_run("rm", "-rf", FOLDER, NULL);
     int failed;
@@ -62,11 +62,11 @@ struct hf_error *aside_state(void)
         return NULL; /* the machine has no cluster state */
     failed = error == NULL ? move_all(HF_STATEDIR, FOLDER) : 0;
     if (failed != 0)
-        aside_undo();
+        old_files_undo();
     return failed == 0 ? error : hf_error_errno(failed, "cannot put away what is in " HF_STATEDIR);
 }
 
-void aside_undo(void)
+void old_files_undo(void)
 {
     int failed = move_all(FOLDER, HF_STATEDIR);
 

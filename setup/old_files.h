@@ -8,12 +8,12 @@
 #include "lib/error.h"
 
 /* Renames the file with the suffix ".left". A missing file is ignored. */
-void aside_file(const char *path);
+void old_files_move(const char *path);
 /* Whether the file was set aside and has not been created again. */
-bool aside_has(const char *path);
+bool old_files_exist(const char *path);
 /* Moves holdfastd's state (configuration, resource history and lock servers) into the subdirectory "left". */
-struct hf_error *aside_state(void) HF_MUST_CHECK;
-/* Reverts aside_state(). */
-void aside_undo(void);
+struct hf_error *old_files_move_state(void) HF_MUST_CHECK;
+/* Reverts old_files_move_state(). */
+void old_files_undo(void);
 
 #endif

@@ -5,7 +5,7 @@
  * about their master from the lock. */
 #include "daemon/guard/private.h"
 
-bool voice_is_needed(const struct guard *guard, const struct vip_config *config)
+bool advert_senders_is_needed(const struct guard *guard, const struct vip_config *config)
 {
     return group_right_for(guard, config) != VRRP_RIGHT_LOCK || config->vrid != 0 ||
            (config->flags & VIP_VMAC);
@@ -20,7 +20,7 @@ static void voice_set(struct guard *guard, struct vip *vip, bool speaks)
 }
 
 /* Proceeds in id order, so that all nodes choose the same VIPs. */
-void voice_assign(struct guard *guard)
+void advert_senders_assign(struct guard *guard)
 {
     const struct group *voiced[VIPS_FEW];
     size_t count = 0;
@@ -33,14 +33,14 @@ void voice_assign(struct guard *guard)
             for_group = for_group && voiced[k] != vip->group;
         if (for_group)
             voiced[count++] = vip->group;
-        if (!voice_is_needed(guard, &vip->config))
+        if (!advert_senders_is_needed(guard, &vip->config))
             voice_set(guard, vip, for_group || guard->vips.count <= VIPS_FEW);
     }
 }
 
 /* A VIP that expects adverts may have a silent master, on a node with more VIPs.  It accepts the lock as
  * proof of a master once the lease must have been renewed. */
-void voice_follow_lock(struct guard *guard, struct group *group)
+void advert_senders_follow_lock(struct guard *guard, struct group *group)
 {
     bool renewed;
 

@@ -30,7 +30,7 @@ static void guard_start(struct guard *guard, const struct guard_event *event)
     guard->watchdog.timeout_ms = guard->device.timeout_ms;
     guard->top_token = orders->top;
     guard->lease_due = NEVER;
-    news_start(guard);
+    reports_start(guard);
     for (size_t i = 0; i < orders->vip_count; i++) {
         lifecycle_inherit(guard, &orders->vips[i], deadlines, event->network);
         deadlines += orders->vips[i].address_count;
@@ -158,7 +158,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         guard_tick(guard);
         break;
     case GUARD_ON_CLOCK:
-        news_clock(guard, event->wall);
+        reports_clock(guard, event->wall);
         break;
     case GUARD_ON_RESULT:
         guard_take_result(guard, event);
@@ -172,9 +172,9 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         break;
     case GUARD_ON_CLIENT:
         if (event->only != 0)
-            news_tell_only(guard, event->client, event->only);
+            reports_tell_only(guard, event->client, event->only);
         else
-            news_tell_all(guard, event->client);
+            reports_tell_all(guard, event->client);
         break;
     case GUARD_ON_OWNER:
         owner_present(guard, event->present);
@@ -195,7 +195,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         locks_step(guard, (struct lease_event){.type = LEASE_LINK_DOWN, .server = event->server});
         /* fall through */
     case GUARD_ON_LINK_WHY:
-        news_server_down(guard, event->server, event->text);
+        reports_server_down(guard, event->server, event->text);
         break;
     case GUARD_ON_LINK_QUIET:
         locks_step(guard, (struct lease_event){.type = LEASE_PING, .server = event->server});
@@ -238,7 +238,7 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
         return; /* do not settle a large group again for each gate */
 
     for (struct group *group; (group = agenda_take(guard, AGENDA_SETTLE)) != NULL;) {
-        voice_follow_lock(guard, group);
+        advert_senders_follow_lock(guard, group);
         group_settle(guard, group);
         lifecycle_reap(guard, group);
     }
@@ -251,7 +251,7 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
     duty_mind(guard);
     if (!guard->backlog)
         answers_send(guard);
-    news_tell_changes(guard);
+    reports_tell_changes(guard);
 }
 
 int64_t guard_deadline(const struct guard *guard)

@@ -188,7 +188,7 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
     if (lifecycle_keeps_group(guard, old, config))
         lifecycle_remember(draft, old);
     lifecycle_describe(guard, draft);
-    if (vip_is_silent(draft) && voice_is_needed(guard, config)) {
+    if (vip_is_silent(draft) && advert_senders_is_needed(guard, config)) {
         lifecycle_refuse(why,
                          "VIP %s: all 255 VRIDs on %s are in use; expected a lock from lock servers, or "
                          "fewer VIPs with more addresses each",
@@ -285,7 +285,7 @@ static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, c
 
     sorted_insert(&guard->vips, vip);
     vrid_enter(guard, vip);
-    voice_assign(guard);
+    advert_senders_assign(guard);
     for (unsigned i = 0; i < vip->config.address_count; i++)
         lifecycle_protect(guard, vip, i, deadlines == NULL ? NULL : &deadlines[i]);
     if (vip->group->tenure == TENURE_HANDING_OVER)
@@ -421,7 +421,7 @@ void lifecycle_reap(struct guard *guard, struct group *group)
         } else if (gates_vip_is_shut(vip)) {
             lifecycle_withdraw(guard, vip, NULL);
             lifecycle_discard(guard, vip);
-            voice_assign(guard);
+            advert_senders_assign(guard);
         }
     }
 }

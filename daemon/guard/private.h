@@ -396,11 +396,11 @@ int64_t answers_deadline(const struct guard *guard);
 /* --- advert_senders.c: which VIPs send adverts --- */
 
 /* A VIP needs adverts if it has no lock, or if its VRID is configured. */
-bool voice_is_needed(const struct guard *guard, const struct vip_config *config);
+bool advert_senders_is_needed(const struct guard *guard, const struct vip_config *config);
 /* Call after adding or removing a VIP. */
-void voice_assign(struct guard *guard);
+void advert_senders_assign(struct guard *guard);
 /* A silent VIP treats another holder of its lock like a master's advert. */
-void voice_follow_lock(struct guard *guard, struct group *group);
+void advert_senders_follow_lock(struct guard *guard, struct group *group);
 
 /* --- adverts.c: what other routers say --- */
 
@@ -442,12 +442,12 @@ void duty_end(struct guard *guard);
 
 /* --- reports.c: what clients are told --- */
 
-void news_start(struct guard *guard);
-void news_server_down(struct guard *guard, unsigned server, const char *why);
-void news_clock(struct guard *guard, int64_t wall);
-void news_tell_changes(struct guard *guard);
-void news_tell_all(struct guard *guard, uint64_t client);
+void reports_start(struct guard *guard);
+void reports_server_down(struct guard *guard, unsigned server, const char *why);
+void reports_clock(struct guard *guard, int64_t wall);
+void reports_tell_changes(struct guard *guard);
+void reports_tell_all(struct guard *guard, uint64_t client);
 /* The VIPs with this vip_id_hash(), and their faulty addresses. */
-void news_tell_only(struct guard *guard, uint64_t client, uint32_t hash);
+void reports_tell_only(struct guard *guard, uint64_t client, uint32_t hash);
 
 #endif

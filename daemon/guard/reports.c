@@ -253,7 +253,7 @@ static void news_of_server(struct guard *guard, struct server *server)
     update_tell(guard, NULL, GUARD_SERVER, told, sizeof(*told));
 }
 
-void news_server_down(struct guard *guard, unsigned server, const char *why)
+void reports_server_down(struct guard *guard, unsigned server, const char *why)
 {
     COPY_TEXT(guard->servers[server].why_down, why);
     guard->lease_changed = true;
@@ -263,7 +263,7 @@ void news_server_down(struct guard *guard, unsigned server, const char *why)
 
 /* The wall clock keeps its offset from CLOCK_BOOTTIME even while it is slewed.  A change means that it was
  * set. */
-void news_clock(struct guard *guard, int64_t wall)
+void reports_clock(struct guard *guard, int64_t wall)
 {
     int64_t offset = wall - guard->now;
     int64_t step = guard->wall_offset == NEVER ? 0 : offset - guard->wall_offset;
@@ -282,7 +282,7 @@ void news_clock(struct guard *guard, int64_t wall)
 
 /* --- entry points --- */
 
-void news_start(struct guard *guard)
+void reports_start(struct guard *guard)
 {
     guard->wall_offset = NEVER;
     for (unsigned i = 0; i < guard->settings.lease.servers; i++) {
@@ -295,7 +295,7 @@ void news_start(struct guard *guard)
     }
 }
 
-void news_tell_changes(struct guard *guard)
+void reports_tell_changes(struct guard *guard)
 {
     for (struct group *group; !guard->backlog && (group = agenda_take(guard, AGENDA_TELL)) != NULL;) {
         for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
@@ -311,7 +311,7 @@ void news_tell_changes(struct guard *guard)
         news_of_server(guard, &guard->servers[i]);
 }
 
-void news_tell_all(struct guard *guard, uint64_t client)
+void reports_tell_all(struct guard *guard, uint64_t client)
 {
     update_tell(guard, &client, GUARD_GATE, &guard->settings.gate, sizeof(guard->settings.gate));
     for (unsigned i = 0; i < guard->settings.lease.servers; i++)
@@ -341,7 +341,7 @@ void news_tell_all(struct guard *guard, uint64_t client)
     update_tell(guard, &client, GUARD_BOOT, guard->settings.lease.boot, FRAME_BOOT_BYTES);
 }
 
-void news_tell_only(struct guard *guard, uint64_t client, uint32_t hash)
+void reports_tell_only(struct guard *guard, uint64_t client, uint32_t hash)
 {
     for (size_t i = 0; i < guard->vips.count; i++) {
         struct vip *vip = guard->vips.items[i];

@@ -54,7 +54,7 @@ struct entry {
 struct addresses {
     struct gate *gate;
     struct network *network;
-    struct errands *errands;
+    struct blocking_calls *errands;
     addresses_handler *handler;
     void *context;
     struct sorted entries, interfaces;
@@ -446,13 +446,13 @@ bool addresses_have_backlog(const struct addresses *addresses)
 
 /* --- whether the gate still comes first --- */
 
-static void poll_run(struct errand *errand)
+static void poll_run(struct blocking_call *errand)
 {
     gate_poll(errand->subject, errand->results);
 }
 
 /* The thread's result may be stale, so it only triggers a check. */
-static void poll_done(const struct errand *errand)
+static void poll_done(const struct blocking_call *errand)
 {
     struct addresses *addresses = errand->context;
     bool first = gate_owns(addresses->gate, errand->results);
@@ -472,12 +472,12 @@ static void poll_done(const struct errand *errand)
 
 static void poll_start(struct addresses *addresses, struct interface *interface)
 {
-    const struct errand errand = {
+    const struct blocking_call errand = {
         .run = poll_run, .done = poll_done, .context = addresses, .subject = interface->found.ifindex};
 
     if (!interface->attached || interface->polling || !gate_needs_polling(addresses->gate))
         return;
-    interface->polling = errands_add(addresses->errands, &errand);
+    interface->polling = blocking_calls_add(addresses->errands, &errand);
     if (!interface->polling)
         interface_attach(addresses->gate, interface);
 }
@@ -658,7 +658,7 @@ void addresses_log_stale(const struct addresses *addresses)
     }
 }
 
-struct addresses *addresses_new(struct gate *gate, struct network *network, struct errands *errands,
+struct addresses *addresses_new(struct gate *gate, struct network *network, struct blocking_calls *errands,
                                 addresses_handler *handler, void *context)
 {
     struct addresses *addresses = hf_calloc(1, sizeof(*addresses));

@@ -17,7 +17,7 @@ struct addresses;
 typedef void addresses_handler(void *context, const struct guard_address *address);
 
 /* gate, network and errands outlive it. */
-struct addresses *addresses_new(struct gate *gate, struct network *network, struct errands *errands,
+struct addresses *addresses_new(struct gate *gate, struct network *network, struct blocking_calls *errands,
                                 addresses_handler *handler, void *context);
 /* Leaves gates and addresses as they are.  NULL is fine. */
 void addresses_free(struct addresses *addresses);

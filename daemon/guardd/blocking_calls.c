@@ -9,7 +9,7 @@
 
 enum { LOOP_END, THREAD_END };
 
-struct errands {
+struct blocking_calls {
     struct loop *loop;
     int ends[2];
     pthread_t thread;
@@ -17,8 +17,8 @@ struct errands {
 
 static void *errands_run(void *context)
 {
-    const struct errands *errands = context;
-    struct errand errand;
+    const struct blocking_calls *errands = context;
+    struct blocking_call errand;
 
     while (TEMP_FAILURE_RETRY(recv(errands->ends[THREAD_END], &errand, sizeof(errand), 0)) > 0) {
         errand.run(&errand);
@@ -30,23 +30,23 @@ static void *errands_run(void *context)
 
 static void on_done(void *context, uint32_t events)
 {
-    const struct errands *errands = context;
-    struct errand errand;
+    const struct blocking_calls *errands = context;
+    struct blocking_call errand;
 
     if (recv(errands->ends[LOOP_END], &errand, sizeof(errand), MSG_DONTWAIT) > 0)
         errand.done(&errand);
 }
 
-static void errands_discard(struct errands *errands)
+static void errands_discard(struct blocking_calls *errands)
 {
     close(errands->ends[LOOP_END]);
     close(errands->ends[THREAD_END]);
     free(errands);
 }
 
-struct hf_error *errands_new(struct loop *loop, struct errands **result)
+struct hf_error *blocking_calls_new(struct loop *loop, struct blocking_calls **result)
 {
-    struct errands made = {.loop = loop}, *errands;
+    struct blocking_calls made = {.loop = loop}, *errands;
     int number;
 
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, made.ends) != 0)
@@ -62,7 +62,7 @@ struct hf_error *errands_new(struct loop *loop, struct errands **result)
     return NULL;
 }
 
-void errands_free(struct errands *errands)
+void blocking_calls_free(struct blocking_calls *errands)
 {
     if (errands == NULL)
         return;
@@ -72,18 +72,18 @@ void errands_free(struct errands *errands)
     errands_discard(errands);
 }
 
-bool errands_add(struct errands *errands, const struct errand *errand)
+bool blocking_calls_add(struct blocking_calls *errands, const struct blocking_call *errand)
 {
     return send(errands->ends[LOOP_END], errand, sizeof(*errand), MSG_DONTWAIT | MSG_NOSIGNAL) > 0;
 }
 
-static void run_close(struct errand *errand)
+static void run_close(struct blocking_call *errand)
 {
     close(errand->subject);
 }
 
-void errands_close(struct errands *errands, int fd)
+void blocking_calls_close(struct blocking_calls *errands, int fd)
 {
-    if (!errands_add(errands, &(struct errand){.run = run_close, .subject = fd}))
+    if (!blocking_calls_add(errands, &(struct blocking_call){.run = run_close, .subject = fd}))
         close(fd);
 }

@@ -9,24 +9,24 @@
 
 #include "daemon/guardd/loop.h"
 
-struct errand {
-    void (*run)(struct errand *errand);        /* in the thread; neither allocates nor logs */
-    void (*done)(const struct errand *errand); /* on the loop; may be NULL */
-    void *context;                             /* for done() */
-    int subject;                               /* a descriptor or an interface index */
+struct blocking_call {
+    void (*run)(struct blocking_call *errand);        /* in the thread; neither allocates nor logs */
+    void (*done)(const struct blocking_call *errand); /* on the loop; may be NULL */
+    void *context;                                    /* for done() */
+    int subject;                                      /* a descriptor or an interface index */
     uint32_t results[2];
 };
 
-struct errands;
+struct blocking_calls;
 
 /* loop outlives *result, which is the caller's.  The thread has the caller's priority and signal mask. */
-struct hf_error *errands_new(struct loop *loop, struct errands **result) HF_MUST_CHECK;
+struct hf_error *blocking_calls_new(struct loop *loop, struct blocking_calls **result) HF_MUST_CHECK;
 /* Waits until all have been run; no done() is called any more.  NULL is fine. */
-void errands_free(struct errands *errands);
+void blocking_calls_free(struct blocking_calls *errands);
 
 /* Errands run in order.  Returns false if the queue is full. */
-bool errands_add(struct errands *errands, const struct errand *errand);
+bool blocking_calls_add(struct blocking_calls *errands, const struct blocking_call *errand);
 /* close(), in the thread unless too many errands wait. */
-void errands_close(struct errands *errands, int fd);
+void blocking_calls_close(struct blocking_calls *errands, int fd);
 
 #endif

@@ -266,7 +266,7 @@ struct hf_error *guardd_open(struct guardd *guardd)
     if (error == NULL)
         error = control_new(guardd->loop, config->socket, &hooks, guardd, &guardd->control);
     if (error == NULL)
-        error = errands_new(guardd->loop, &guardd->errands);
+        error = blocking_calls_new(guardd->loop, &guardd->errands);
     if (error == NULL)
         error = network_new(&guardd->network);
     if (error == NULL)
@@ -307,7 +307,7 @@ void guardd_close(struct guardd *guardd)
     network_free(guardd->network);
     sockets_free(guardd->sockets);
     probe_free(guardd->probe);
-    errands_free(guardd->errands);
+    blocking_calls_free(guardd->errands);
     loop_free(guardd->loop);
 }
 

@@ -25,7 +25,7 @@ struct guardd {
     bool backlog;       /* as the guard was told */
     bool sockets_stale; /* the VRRP sockets no longer match the VIPs */
     struct loop *loop;
-    struct errands *errands;
+    struct blocking_calls *errands;
     struct gate *gate;
     struct network *network;
     struct addresses *addresses;

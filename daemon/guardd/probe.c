@@ -43,7 +43,7 @@ struct port {
 
 struct probe {
     struct loop *loop;
-    struct errands *errands;
+    struct blocking_calls *errands;
     probe_handler *handler;
     void *context;
     struct port *ports; /* open until LISTEN_MS after the last probe */
@@ -191,7 +191,7 @@ static void close_ports(struct probe *probe)
 
         probe->ports = port->next;
         loop_unwatch(probe->loop, port->fd);
-        errands_close(probe->errands, port->fd); /* that takes an RCU grace period */
+        blocking_calls_close(probe->errands, port->fd); /* that takes an RCU grace period */
         free(port);
     }
 }
@@ -205,7 +205,8 @@ static void on_timer(void *context, uint32_t events)
         close_ports(probe);
 }
 
-struct probe *probe_new(struct loop *loop, struct errands *errands, probe_handler *handler, void *context)
+struct probe *probe_new(struct loop *loop, struct blocking_calls *errands, probe_handler *handler,
+                        void *context)
 {
     struct probe *probe = hf_calloc(1, sizeof(*probe));
 

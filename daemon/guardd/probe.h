@@ -18,7 +18,8 @@ typedef void probe_handler(void *context, int ifindex, const struct gate_address
                            const uint8_t mac[6]);
 
 /* loop and errands are borrowed, and outlive it. */
-struct probe *probe_new(struct loop *loop, struct errands *errands, probe_handler *handler, void *context);
+struct probe *probe_new(struct loop *loop, struct blocking_calls *errands, probe_handler *handler,
+                        void *context);
 /* NULL is fine. */
 void probe_free(struct probe *probe);
 

@@ -10,13 +10,13 @@
 #include "lib/secret.h"
 #include "lib/xml.h"
 
-struct asked {
+struct inquiries {
     uint64_t client;
     char *user;
 };
 
-struct readers {
-    struct asked *asked;
+struct client_access {
+    struct inquiries *asked;
     size_t count, capacity;
 };
 
@@ -66,13 +66,13 @@ void reader_clear(struct reader *reader)
     *reader = (struct reader){.user = NULL};
 }
 
-void readers_ask(struct readers *readers, uint64_t client, const char *user)
+void client_access_ask(struct client_access *readers, uint64_t client, const char *user)
 {
     hf_grow(&readers->asked, &readers->capacity, readers->count + 1, sizeof(*readers->asked));
-    readers->asked[readers->count++] = (struct asked){client, hf_strdup(user)};
+    readers->asked[readers->count++] = (struct inquiries){client, hf_strdup(user)};
 }
 
-static char *take_user(struct readers *readers, uint64_t client)
+static char *take_user(struct client_access *readers, uint64_t client)
 {
     for (size_t i = 0; i < readers->count; i++) {
         char *user = readers->asked[i].user;
@@ -116,7 +116,8 @@ static char *visible_list(const struct cib_acl *acl, const xmlNode *cib, xmlNode
     return hf_buf_take(&text);
 }
 
-char *readers_answer(struct readers *readers, uint64_t client, const xmlNode *cib, const char *text)
+char *client_access_answer(struct client_access *readers, uint64_t client, const xmlNode *cib,
+                           const char *text)
 {
     HF_CLEANUP(hf_freep) char *user = take_user(readers, client);
     HF_CLEANUP(hf_freep) char *whole = hf_asprintf("<answer>%s</answer>", text);
@@ -143,12 +144,12 @@ char *readers_answer(struct readers *readers, uint64_t client, const xmlNode *ci
     return visible;
 }
 
-struct readers *readers_new(void)
+struct client_access *client_access_new(void)
 {
-    return hf_calloc(1, sizeof(struct readers));
+    return hf_calloc(1, sizeof(struct client_access));
 }
 
-void readers_free(struct readers *readers)
+void client_access_free(struct client_access *readers)
 {
     if (readers == NULL)
         return;

@@ -22,14 +22,15 @@ struct hf_error *reader_of_request(struct reader *reader, const xmlNode *cib, co
                                    const char *text, size_t length) HF_MUST_CHECK;
 void reader_clear(struct reader *reader);
 
-struct readers;
+struct client_access;
 
-struct readers *readers_new(void);
-void readers_free(struct readers *readers);
+struct client_access *client_access_new(void);
+void client_access_free(struct client_access *readers);
 /* Records the user of a client that has requested old revisions. */
-void readers_ask(struct readers *readers, uint64_t client, const char *user);
+void client_access_ask(struct client_access *readers, uint64_t client, const char *user);
 /* Filters <revision> elements or a <configuration> for this client.  Returns a text that the caller frees, or
  * NULL if no filtering is needed. */
-char *readers_answer(struct readers *readers, uint64_t client, const xmlNode *cib, const char *text);
+char *client_access_answer(struct client_access *readers, uint64_t client, const xmlNode *cib,
+                           const char *text);
 
 #endif

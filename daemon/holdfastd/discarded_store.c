@@ -47,7 +47,7 @@ static bool parse_name(const char *name, struct file *file)
     return true;
 }
 
-uint64_t givenup_number(const char *name)
+uint64_t discarded_store_number(const char *name)
 {
     struct file file;
 
@@ -119,7 +119,7 @@ static void put_attribute(struct hf_buf *out, const char *name, const struct cib
     hf_buf_putc(out, '"');
 }
 
-void givenup_list(const char *directory, struct hf_buf *out)
+void discarded_store_list(const char *directory, struct hf_buf *out)
 {
     HF_CLEANUP(files_free) struct files files = {0};
 
@@ -145,7 +145,7 @@ void givenup_list(const char *directory, struct hf_buf *out)
     }
 }
 
-struct hf_error *givenup_read(const char *directory, uint64_t number, struct hf_buf *out)
+struct hf_error *discarded_store_read(const char *directory, uint64_t number, struct hf_buf *out)
 {
     HF_CLEANUP(files_free) struct files files = {0};
     HF_CLEANUP(hf_buf_free) struct hf_buf others = {0};
@@ -177,7 +177,7 @@ struct hf_error *givenup_read(const char *directory, uint64_t number, struct hf_
 
 /* --- writing --- */
 
-struct hf_error *givenup_keep(const char *directory, const void *bytes, size_t length)
+struct hf_error *discarded_store_keep(const char *directory, const void *bytes, size_t length)
 {
     HF_CLEANUP(files_free) struct files files = {0};
     HF_CLEANUP(hf_freep) char *path = NULL;
@@ -194,7 +194,7 @@ struct hf_error *givenup_keep(const char *directory, const void *bytes, size_t l
     return error == 0 ? NULL : hf_error_errno(error, "cannot write %s", path);
 }
 
-void givenup_seen(const char *directory, uint64_t number)
+void discarded_store_seen(const char *directory, uint64_t number)
 {
     HF_CLEANUP(hf_freep) char *before = path_of(directory, number, false);
     HF_CLEANUP(hf_freep) char *after = path_of(directory, number, true);
@@ -220,7 +220,7 @@ static char *describe(const struct file *file, const struct cib_document *docume
         when, hf_xml_get_or(cib_document_root(document), "update-user", "root"), file->number);
 }
 
-char *givenup_trouble(const char *directory)
+char *discarded_store_trouble(const char *directory)
 {
     HF_CLEANUP(files_free) struct files files = {0};
     struct cib_saved saved = {0};

@@ -15,16 +15,17 @@
 #define GIVENUP_NAME "given-up."
 
 /* Returns the K of "given-up.K", or 0 for any other name. */
-uint64_t givenup_number(const char *name);
-struct hf_error *givenup_keep(const char *directory, const void *bytes, size_t length) HF_MUST_CHECK;
+uint64_t discarded_store_number(const char *name);
+struct hf_error *discarded_store_keep(const char *directory, const void *bytes, size_t length) HF_MUST_CHECK;
 /* Appends a <revision> for each, newest first. */
-void givenup_list(const char *directory, struct hf_buf *out);
+void discarded_store_list(const char *directory, struct hf_buf *out);
 /* Appends the <configuration> of one. */
-struct hf_error *givenup_read(const char *directory, uint64_t number, struct hf_buf *out) HF_MUST_CHECK;
+struct hf_error *discarded_store_read(const char *directory, uint64_t number,
+                                      struct hf_buf *out) HF_MUST_CHECK;
 /* Marks a configuration as viewed. */
-void givenup_seen(const char *directory, uint64_t number);
+void discarded_store_seen(const char *directory, uint64_t number);
 /* Describes the oldest configuration that has not been viewed, or returns NULL.  The caller frees the
  * text. */
-char *givenup_trouble(const char *directory);
+char *discarded_store_trouble(const char *directory);
 
 #endif

@@ -59,7 +59,7 @@ static void list_revisions(struct disk *disk, struct job *job)
     }
     cib_revisions_free(revisions, count);
     if (job->error == NULL)
-        givenup_list(disk->directory, &job->bytes);
+        discarded_store_list(disk->directory, &job->bytes);
 }
 
 static void read_revision(struct disk *disk, struct job *job)
@@ -81,11 +81,11 @@ static void give_up(struct disk *disk, struct job *job)
     HF_CLEANUP(hf_freep) char *text = NULL;
 
     if (job->bytes.length > 0)
-        job->error = givenup_keep(disk->directory, job->bytes.data, job->bytes.length);
+        job->error = discarded_store_keep(disk->directory, job->bytes.data, job->bytes.length);
     if (job->given_up != 0)
-        givenup_seen(disk->directory, job->given_up);
+        discarded_store_seen(disk->directory, job->given_up);
     hf_buf_reset(&job->bytes);
-    text = givenup_trouble(disk->directory);
+    text = discarded_store_trouble(disk->directory);
     if (text != NULL)
         hf_buf_puts(&job->bytes, text);
 }
@@ -107,7 +107,7 @@ static void do_job(void *context, struct hf_job *head)
         break;
     case JOB_QUERY:
         if (job->given_up != 0)
-            job->error = givenup_read(disk->directory, job->given_up, &job->bytes);
+            job->error = discarded_store_read(disk->directory, job->given_up, &job->bytes);
         else if (job->number == 0)
             list_revisions(disk, job);
         else

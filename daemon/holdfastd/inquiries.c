@@ -40,7 +40,7 @@ static const struct answer {
 
 struct question {
     struct question *next;
-    struct asked *asked;
+    struct inquiries *asked;
     uint32_t asker;
     uint64_t ticket;
     struct hf_child child;
@@ -48,14 +48,14 @@ struct question {
     qb_loop_timer_handle timer;
 };
 
-struct asked {
+struct inquiries {
     qb_loop_t *loop;
     void (*step)(void *context, struct node_event *event);
     void *context;
     struct question *questions;
 };
 
-static void close_fd(struct asked *asked, int *fd)
+static void close_fd(struct inquiries *asked, int *fd)
 {
     if (*fd < 0)
         return;
@@ -66,7 +66,7 @@ static void close_fd(struct asked *asked, int *fd)
 
 static void forget(struct question *question)
 {
-    struct asked *asked = question->asked;
+    struct inquiries *asked = question->asked;
     struct question **at = &asked->questions;
 
     while (*at != question)
@@ -108,7 +108,7 @@ static int32_t on_output(int32_t fd, int32_t revents, void *data)
 static void answer(void *data)
 {
     struct question *question = data;
-    struct asked *asked = question->asked;
+    struct inquiries *asked = question->asked;
     HF_CLEANUP(hf_freep) char *text = hf_buf_take(&question->text);
     struct node_event event = {.type = NODE_TOLD};
 
@@ -162,7 +162,7 @@ static int start(struct question *question, const struct answer *known, const ch
     return hf_child_start(&spec, &question->child);
 }
 
-void asked_perform(struct asked *asked, const struct node_effect *effect)
+void inquiries_perform(struct inquiries *asked, const struct node_effect *effect)
 {
     size_t length = strcspn(effect->bytes, " ");
     const struct answer *known = answer_to(effect->bytes, length);
@@ -192,15 +192,16 @@ void asked_perform(struct asked *asked, const struct node_effect *effect)
     qb_loop_timer_add(asked->loop, QB_LOOP_MED, LIMIT_MS * MS, question, on_late, &question->timer);
 }
 
-struct asked *asked_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event), void *context)
+struct inquiries *inquiries_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
+                                void *context)
 {
-    struct asked *asked = hf_calloc(1, sizeof(*asked));
+    struct inquiries *asked = hf_calloc(1, sizeof(*asked));
 
-    *asked = (struct asked){.loop = loop, .step = step, .context = context};
+    *asked = (struct inquiries){.loop = loop, .step = step, .context = context};
     return asked;
 }
 
-void asked_free(struct asked *asked)
+void inquiries_free(struct inquiries *asked)
 {
     if (asked == NULL)
         return;

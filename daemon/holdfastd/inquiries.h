@@ -6,13 +6,13 @@
 
 #include "daemon/node/node.h"
 
-struct asked;
+struct inquiries;
 
 /* step gets a NODE_TOLD for each question, "" if it is not known here. */
-struct asked *asked_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
-                        void *context);
+struct inquiries *inquiries_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
+                                void *context);
 /* NULL is fine. */
-void asked_free(struct asked *asked);
-void asked_perform(struct asked *asked, const struct node_effect *effect);
+void inquiries_free(struct inquiries *asked);
+void inquiries_perform(struct inquiries *asked, const struct node_effect *effect);
 
 #endif

@@ -22,7 +22,7 @@ enum {
 
 enum errand_kind { TRY, TAKE, SERVE };
 
-struct errand {
+struct blocking_call {
     struct hf_job head;
     enum errand_kind kind;
     char *text; /* TAKE, SERVE */
@@ -33,7 +33,7 @@ struct errand {
     char *why; /* the error; NULL on success */
 };
 
-struct arrange {
+struct lock_setup {
     qb_loop_t *loop;
     struct guard_side *guard;
     void (*step)(void *context, struct node_event *event);
@@ -53,7 +53,7 @@ struct arrange {
 
 /* --- what the node is told --- */
 
-static uint8_t flags_now(const struct arrange *arrange)
+static uint8_t flags_now(const struct lock_setup *arrange)
 {
     enum guard_side_right right = guard_side_right(arrange->guard);
     uint8_t flags = 0;
@@ -67,7 +67,7 @@ static uint8_t flags_now(const struct arrange *arrange)
     return (uint8_t)(flags | (arrange->serves ? NODE_SERVERS_SERVES : 0));
 }
 
-static void tell(struct arrange *arrange, bool always)
+static void tell(struct lock_setup *arrange, bool always)
 {
     const struct node_servers known = {.kept = arrange->kept,
                                        .offer = arrange->reaches ? arrange->offer : "",
@@ -81,7 +81,7 @@ static void tell(struct arrange *arrange, bool always)
     arrange->step(arrange->context, &event);
 }
 
-static void say_trouble(struct arrange *arrange, const char *unreached)
+static void say_trouble(struct lock_setup *arrange, const char *unreached)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct node_event event = {.type = NODE_TROUBLE};
@@ -106,7 +106,7 @@ static void say_trouble(struct arrange *arrange, const char *unreached)
 
 static void run(void *context, struct hf_job *job)
 {
-    struct errand *errand = (struct errand *)job;
+    struct blocking_call *errand = (struct blocking_call *)job;
     struct hf_error *error = NULL;
 
     if (errand->kind == TRY)
@@ -122,8 +122,8 @@ static void run(void *context, struct hf_job *job)
 
 static void done(void *context, struct hf_job *job)
 {
-    struct arrange *arrange = context;
-    const struct errand *errand = (struct errand *)job;
+    struct lock_setup *arrange = context;
+    const struct blocking_call *errand = (struct blocking_call *)job;
 
     if (errand->kind == TRY) {
         arrange->trying = false;
@@ -143,7 +143,7 @@ static void done(void *context, struct hf_job *job)
 
 static void errand_free(struct hf_job *job)
 {
-    struct errand *errand = (struct errand *)job;
+    struct blocking_call *errand = (struct blocking_call *)job;
 
     for (unsigned i = 0; i < errand->count; i++)
         free(errand->addresses[i]);
@@ -154,9 +154,9 @@ static void errand_free(struct hf_job *job)
 
 static const struct hf_worker_hooks hooks = {.run = run, .done = done, .free = errand_free};
 
-static void try_servers(struct arrange *arrange)
+static void try_servers(struct lock_setup *arrange)
 {
-    struct errand *errand = hf_calloc(1, sizeof(*errand));
+    struct blocking_call *errand = hf_calloc(1, sizeof(*errand));
 
     errand->kind = TRY;
     errand->count = arrange->count;
@@ -166,9 +166,9 @@ static void try_servers(struct arrange *arrange)
     hf_worker_add(arrange->worker, &errand->head);
 }
 
-void arrange_perform(struct arrange *arrange, const struct node_effect *effect)
+void lock_setup_perform(struct lock_setup *arrange, const struct node_effect *effect)
 {
-    struct errand *errand = hf_calloc(1, sizeof(*errand));
+    struct blocking_call *errand = hf_calloc(1, sizeof(*errand));
 
     errand->kind = effect->type == NODE_TAKE_SERVERS ? TAKE : SERVE;
     errand->text = hf_strdup(effect->bytes);
@@ -181,7 +181,7 @@ void arrange_perform(struct arrange *arrange, const struct node_effect *effect)
 
 static void look(void *data);
 
-static void look_later(struct arrange *arrange)
+static void look_later(struct lock_setup *arrange)
 {
     if (arrange->timer == 0 && arrange->count > 0 && guard_side_right(arrange->guard) == GUARD_SIDE_TAKES)
         qb_loop_timer_add(arrange->loop, QB_LOOP_LOW, LOOK_MS * MS, arrange, look, &arrange->timer);
@@ -189,7 +189,7 @@ static void look_later(struct arrange *arrange)
 
 static void look(void *data)
 {
-    struct arrange *arrange = data;
+    struct lock_setup *arrange = data;
 
     arrange->timer = 0;
     if (guard_side_right(arrange->guard) != GUARD_SIDE_TAKES)
@@ -202,7 +202,7 @@ static void look(void *data)
 }
 
 /* Another server may have taken the place of one that is gone (setup/servers.h). */
-static void read_anew(struct arrange *arrange)
+static void read_anew(struct lock_setup *arrange)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct stat now;
@@ -219,7 +219,7 @@ static void read_anew(struct arrange *arrange)
     tell(arrange, true);
 }
 
-void arrange_guard(struct arrange *arrange)
+void lock_setup_guard(struct lock_setup *arrange)
 {
     if (arrange == NULL)
         return;
@@ -238,7 +238,7 @@ static int by_id(const void *a, const void *b)
     return one->id < other->id ? -1 : one->id > other->id;
 }
 
-static void forget_addresses(struct arrange *arrange)
+static void forget_addresses(struct lock_setup *arrange)
 {
     for (unsigned i = 0; i < arrange->count; i++)
         free(arrange->addresses[i]);
@@ -247,7 +247,8 @@ static void forget_addresses(struct arrange *arrange)
 
 /* Chooses an odd number of servers to avoid ties: the nodes with the lowest ids, and the arbiter if it makes
  * the number odd. */
-void arrange_nodes(struct arrange *arrange, const struct corosync_node *nodes, int count, uint32_t notice_ms)
+void lock_setup_nodes(struct lock_setup *arrange, const struct corosync_node *nodes, int count,
+                      uint32_t notice_ms)
 {
     const struct corosync_node *sorted[COROSYNC_NODES_MAX];
     const char *arbiter = guard_side_arbiter(arrange->guard);
@@ -278,17 +279,17 @@ void arrange_nodes(struct arrange *arrange, const struct corosync_node *nodes, i
         arrange->offer = hf_strdup("");
         forget_addresses(arrange);
     }
-    arrange_guard(arrange);
+    lock_setup_guard(arrange);
 }
 
 /* --- start and stop --- */
 
-struct arrange *arrange_start(qb_loop_t *loop, struct guard_side *guard,
-                              void (*step)(void *context, struct node_event *event), void *context)
+struct lock_setup *lock_setup_start(qb_loop_t *loop, struct guard_side *guard,
+                                    void (*step)(void *context, struct node_event *event), void *context)
 {
-    struct arrange *arrange = hf_calloc(1, sizeof(*arrange));
+    struct lock_setup *arrange = hf_calloc(1, sizeof(*arrange));
 
-    *arrange = (struct arrange){.loop = loop, .guard = guard, .step = step, .context = context};
+    *arrange = (struct lock_setup){.loop = loop, .guard = guard, .step = step, .context = context};
     if (guard_side_has_own_right(guard))
         lockfiles_forget();
     arrange->kept = lockfiles_load();
@@ -299,7 +300,7 @@ struct arrange *arrange_start(qb_loop_t *loop, struct guard_side *guard,
     return arrange;
 }
 
-void arrange_stop(struct arrange *arrange)
+void lock_setup_stop(struct lock_setup *arrange)
 {
     if (arrange == NULL)
         return;

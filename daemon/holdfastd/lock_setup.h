@@ -10,18 +10,19 @@
 #include "daemon/holdfastd/guard.h"
 #include "daemon/node/node.h"
 
-struct arrange;
+struct lock_setup;
 
 /* guard: outlives it.  step gets NODE_SERVERS, and NODE_TROUBLE if the nodes cannot be lock servers. */
-struct arrange *arrange_start(qb_loop_t *loop, struct guard_side *guard,
-                              void (*step)(void *context, struct node_event *event), void *context);
+struct lock_setup *lock_setup_start(qb_loop_t *loop, struct guard_side *guard,
+                                    void (*step)(void *context, struct node_event *event), void *context);
 /* NULL is fine. */
-void arrange_stop(struct arrange *arrange);
+void lock_setup_stop(struct lock_setup *arrange);
 /* The configured nodes; notice_ms as corosync_notice_ms() has it. */
-void arrange_nodes(struct arrange *arrange, const struct corosync_node *nodes, int count, uint32_t notice_ms);
+void lock_setup_nodes(struct lock_setup *arrange, const struct corosync_node *nodes, int count,
+                      uint32_t notice_ms);
 /* Call after a report from the guard.  NULL is fine. */
-void arrange_guard(struct arrange *arrange);
+void lock_setup_guard(struct lock_setup *arrange);
 /* Carries out NODE_TAKE_SERVERS and NODE_SERVE_LOCKS. */
-void arrange_perform(struct arrange *arrange, const struct node_effect *effect);
+void lock_setup_perform(struct lock_setup *arrange, const struct node_effect *effect);
 
 #endif

@@ -56,26 +56,26 @@ struct daemon {
     struct options options;
     qb_loop_t *loop;
     struct corosync *corosync;
-    struct consent *consent;
+    struct shutdown_request *consent;
     struct hf_control_server *control;
     struct runner_client *runner;
     struct fence_runner *fences;
     struct vote *vote; /* NULL until there is a node */
     struct guard_side *guard;
     struct networks *networks;
-    struct arrange *arrange; /* NULL until there is a node */
+    struct lock_setup *arrange; /* NULL until there is a node */
     struct copies *copies;
     struct cib_schema *schema;
     struct cib_store *store;
     struct cib_saved saved; /* until the node takes it */
     struct disk *disk;
     char *disk_trouble, *given_up; /* NULL: none */
-    struct kept *kept;
+    struct start_store *kept;
     struct plans *plans;
     struct alerter *alerter;
-    struct asked *asked;
+    struct inquiries *asked;
     struct chronicle *chronicle;
-    struct readers *readers;
+    struct client_access *readers;
     struct node *node; /* NULL until corosync said who we are */
     qb_loop_timer_handle timer;
     int64_t timer_at;
@@ -159,7 +159,7 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         break;
     case NODE_TAKE_SERVERS:
     case NODE_SERVE_LOCKS:
-        arrange_perform(daemon->arrange, effect);
+        lock_setup_perform(daemon->arrange, effect);
         break;
     case NODE_REPLY:
         hf_control_reply(daemon->control, effect->client, effect->bytes, effect->length);
@@ -168,24 +168,24 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         disk_give_up(daemon->disk, effect->bytes, effect->length);
         break;
     case NODE_KEEP:
-        kept_put(daemon->kept, effect->resource, effect->bytes, effect->length);
+        start_store_put(daemon->kept, effect->resource, effect->bytes, effect->length);
         break;
     case NODE_RUN:
-        kept_run(daemon->kept, effect->call);
+        start_store_run(daemon->kept, effect->call);
         break;
     case NODE_CANCEL:
-        kept_hurry(daemon->kept, effect->call->resource);
+        start_store_hurry(daemon->kept, effect->call->resource);
         complain(runner_client_cancel(daemon->runner, effect->call));
         break;
     case NODE_FORGET:
-        kept_hurry(daemon->kept, effect->resource);
+        start_store_hurry(daemon->kept, effect->resource);
         complain(runner_client_forget(daemon->runner, effect->resource));
         break;
     case NODE_HURRY:
         complain(runner_client_hurry(daemon->runner, effect->resource));
         break;
     case NODE_LIST:
-        kept_hurry(daemon->kept, NULL);
+        start_store_hurry(daemon->kept, NULL);
         daemon->n_history = 0;
         runner_client_list(daemon->runner);
         break;
@@ -228,7 +228,7 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         alerter_call(daemon->alerter, effect->alert);
         break;
     case NODE_TELL:
-        asked_perform(daemon->asked, effect);
+        inquiries_perform(daemon->asked, effect);
         break;
     case NODE_REMEMBER:
         attributes_keep(effect->bytes);
@@ -296,7 +296,7 @@ static void on_guard(void *context, struct node_event *event)
     struct daemon *daemon = context;
 
     step(daemon, event);
-    arrange_guard(daemon->arrange);
+    lock_setup_guard(daemon->arrange);
 }
 
 static bool coordinates(void *context)
@@ -328,7 +328,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
             config.name = nodes[i].name;
     make_uuid(config.uuid);
     config.attributes = attributes_load();
-    config.kept = kept_list(daemon->kept, &config.n_kept);
+    config.kept = start_store_list(daemon->kept, &config.n_kept);
     config.copy_keys = copy_keys = copykeys_load(daemon->options.state_directory);
     hf_notice("this node is %s (id %" PRIu32 ")", config.name, config.self);
     daemon->node = node_new(&config, &daemon->saved);
@@ -336,7 +336,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->copies = copies_start(daemon->loop, daemon->schema, daemon->options.guard_config, on_event, daemon);
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
     daemon->networks = networks_start(daemon->loop);
-    daemon->arrange = arrange_start(daemon->loop, daemon->guard, on_event, daemon);
+    daemon->arrange = lock_setup_start(daemon->loop, daemon->guard, on_event, daemon);
     guard_side_measure(daemon->guard, on_lease_extended);
     guard_side_start(daemon->guard);
     daemon->vote = vote_open(daemon->loop, daemon->corosync, holds_lock, daemon);
@@ -384,10 +384,10 @@ static void on_nodes(void *context, const struct corosync_node *nodes, int count
     event.names.count = count;
     event.names.cluster = cluster;
     alerter_cluster(daemon->alerter, cluster);
-    consent_attach(daemon->consent);
+    shutdown_request_attach(daemon->consent);
     step(daemon, &event);
     networks_set(daemon->networks, nodes, count);
-    arrange_nodes(daemon->arrange, nodes, count, corosync_notice_ms(daemon->corosync));
+    lock_setup_nodes(daemon->arrange, nodes, count, corosync_notice_ms(daemon->corosync));
 }
 
 static struct node_member *members_of(const struct corosync_member *from, int count)
@@ -504,7 +504,7 @@ static void on_answered(void *context, uint64_t client, uint64_t given_up, const
 {
     struct daemon *daemon = context;
     HF_CLEANUP(hf_freep)
-    char *visible = readers_answer(daemon->readers, client, known_cib(daemon), error == NULL ? text : "");
+    char *visible = client_access_answer(daemon->readers, client, known_cib(daemon), error == NULL ? text : "");
 
     reply(daemon, client, error, visible != NULL ? visible : text);
     if (given_up != 0 && (error != NULL || visible == NULL)) /* who may not see everything has not seen it */
@@ -521,7 +521,7 @@ static bool ask_disk(struct daemon *daemon, uint64_t client, const char *user, c
     HF_CLEANUP(hf_error_freep) struct hf_error *error = hf_xml_parse(text, length, "request", &document);
     const xmlNode *root = document == NULL ? NULL : xmlDocGetRootElement(document);
     const char *what = hf_xml_get_or(root, "what", "");
-    uint64_t given_up = givenup_number(hf_xml_get_or(root, "number", ""));
+    uint64_t given_up = discarded_store_number(hf_xml_get_or(root, "number", ""));
     int64_t number = 0;
 
     if (!hf_xml_is(root, "query") || strncmp(what, "revision", 8) != 0)
@@ -534,7 +534,7 @@ static bool ask_disk(struct daemon *daemon, uint64_t client, const char *user, c
         reply(daemon, client, wrong, "");
         return true;
     }
-    readers_ask(daemon->readers, client, user);
+    client_access_ask(daemon->readers, client, user);
     if (given_up != 0)
         disk_query_given_up(daemon->disk, client, given_up);
     else
@@ -737,9 +737,9 @@ static struct hf_error *start(struct daemon *daemon)
     daemon->timer_at = INT64_MAX;
     daemon->schema = cib_schema_new();
     daemon->fences = fence_runner_new(daemon->loop, NULL, on_fenced, daemon);
-    daemon->readers = readers_new();
+    daemon->readers = client_access_new();
     daemon->alerter = alerter_new(daemon->loop, coordinates, daemon);
-    daemon->asked = asked_new(daemon->loop, on_event, daemon);
+    daemon->asked = inquiries_new(daemon->loop, on_event, daemon);
     daemon->plans = plans_start(daemon->loop, on_planned, daemon);
     error = hf_control_listen(daemon->loop, HF_CONTROL_NAME, on_request, daemon, &daemon->control);
     if (error == NULL)
@@ -747,10 +747,10 @@ static struct hf_error *start(struct daemon *daemon)
     if (error != NULL)
         return error;
     daemon->chronicle = chronicle_open(daemon->loop, daemon->options.state_directory);
-    daemon->kept = kept_open(daemon->loop, daemon->options.state_directory, send_call, daemon);
+    daemon->kept = start_store_open(daemon->loop, daemon->options.state_directory, send_call, daemon);
     qb_loop_signal_add(daemon->loop, QB_LOOP_HIGH, SIGTERM, daemon, on_signal, &handle);
     qb_loop_signal_add(daemon->loop, QB_LOOP_HIGH, SIGINT, daemon, on_signal, &handle);
-    daemon->consent = consent_open(daemon->loop, runs_something, daemon);
+    daemon->consent = shutdown_request_open(daemon->loop, runs_something, daemon);
     daemon->corosync = corosync_open(daemon->loop, &handlers);
     return NULL;
 }
@@ -758,20 +758,20 @@ static struct hf_error *start(struct daemon *daemon)
 static void finish(struct daemon *daemon)
 {
     corosync_close(daemon->corosync);
-    consent_close(daemon->consent);
-    kept_close(daemon->kept);
+    shutdown_request_close(daemon->consent);
+    start_store_close(daemon->kept);
     runner_client_free(daemon->runner);
     networks_stop(daemon->networks);
-    arrange_stop(daemon->arrange);
+    lock_setup_stop(daemon->arrange);
     guard_side_close(daemon->guard);
     copies_stop(daemon->copies);
     vote_close(daemon->vote);
     fence_runner_free(daemon->fences);
     plans_stop(daemon->plans);
     alerter_free(daemon->alerter);
-    asked_free(daemon->asked);
+    inquiries_free(daemon->asked);
     chronicle_close(daemon->chronicle);
-    readers_free(daemon->readers);
+    client_access_free(daemon->readers);
     disk_stop(daemon->disk);
     hf_control_unlisten(daemon->control);
     node_free(daemon->node);

@@ -7,7 +7,7 @@
 #include "lib/alloc.h"
 #include "lib/log.h"
 
-struct consent {
+struct shutdown_request {
     qb_loop_t *loop;
     bool (*busy)(void *context);
     void *context;
@@ -17,7 +17,7 @@ struct consent {
 };
 
 /* libcfg gives its callback no context. */
-static struct consent *asked;
+static struct shutdown_request *asked;
 
 static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flags_t flags)
 {
@@ -33,7 +33,7 @@ static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flag
                                   refused ? COROSYNC_CFG_SHUTDOWN_FLAG_NO : COROSYNC_CFG_SHUTDOWN_FLAG_YES);
 }
 
-static void detach(struct consent *consent)
+static void detach(struct shutdown_request *consent)
 {
     if (!consent->attached)
         return;
@@ -44,7 +44,7 @@ static void detach(struct consent *consent)
 
 static int32_t on_ready(int32_t fd, int32_t events, void *data)
 {
-    struct consent *consent = data;
+    struct shutdown_request *consent = data;
 
     if ((events & (POLLERR | POLLHUP | POLLNVAL)) == 0 &&
         corosync_cfg_dispatch(consent->handle, CS_DISPATCH_ALL) == CS_OK)
@@ -53,16 +53,16 @@ static int32_t on_ready(int32_t fd, int32_t events, void *data)
     return -1;
 }
 
-struct consent *consent_open(qb_loop_t *loop, bool (*busy)(void *context), void *context)
+struct shutdown_request *shutdown_request_open(qb_loop_t *loop, bool (*busy)(void *context), void *context)
 {
-    struct consent *consent = hf_calloc(1, sizeof(*consent));
+    struct shutdown_request *consent = hf_calloc(1, sizeof(*consent));
 
-    *consent = (struct consent){.loop = loop, .busy = busy, .context = context};
+    *consent = (struct shutdown_request){.loop = loop, .busy = busy, .context = context};
     asked = consent;
     return consent;
 }
 
-void consent_attach(struct consent *consent)
+void shutdown_request_attach(struct shutdown_request *consent)
 {
     const corosync_cfg_callbacks_t callbacks = {.corosync_cfg_shutdown_callback = on_shutdown};
 
@@ -78,7 +78,7 @@ void consent_attach(struct consent *consent)
     consent->attached = true;
 }
 
-void consent_close(struct consent *consent)
+void shutdown_request_close(struct shutdown_request *consent)
 {
     if (consent == NULL)
         return;

@@ -9,13 +9,13 @@
 #include <qb/qbloop.h>
 #include <stdbool.h>
 
-struct consent;
+struct shutdown_request;
 
 /* busy tells whether any resource may be running here.  A process can have only one instance. */
-struct consent *consent_open(qb_loop_t *loop, bool (*busy)(void *context), void *context);
+struct shutdown_request *shutdown_request_open(qb_loop_t *loop, bool (*busy)(void *context), void *context);
 /* Call when corosync is available.  Does nothing if already attached. */
-void consent_attach(struct consent *consent);
+void shutdown_request_attach(struct shutdown_request *consent);
 /* NULL is fine. */
-void consent_close(struct consent *consent);
+void shutdown_request_close(struct shutdown_request *consent);
 
 #endif

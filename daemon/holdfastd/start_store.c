@@ -27,13 +27,13 @@ struct held {
     struct operation call;
 };
 
-struct kept {
+struct start_store {
     qb_loop_t *loop;
     char *path;
-    kept_send *send;
+    start_store_send *send;
     void *context;
     struct entry *entries;
-    struct node_kept *list; /* their heads, for kept_list() */
+    struct node_kept *list; /* their heads, for start_store_list() */
     size_t count, capacity;
     uint64_t change, writing, written; /* the latest change, the one being written, the last on disk */
     struct held *held, **held_end;     /* calls that wait, in their order */
@@ -66,7 +66,7 @@ static void job_free(struct hf_job *head)
 
 /* --- calls that wait --- */
 
-static bool is_safe(const struct kept *kept, const char *resource)
+static bool is_safe(const struct start_store *kept, const char *resource)
 {
     for (size_t i = 0; i < kept->count; i++)
         if (strcmp(kept->entries[i].head.resource, resource) == 0)
@@ -76,7 +76,7 @@ static bool is_safe(const struct kept *kept, const char *resource)
 
 /* Sends the waiting calls of resource (NULL: of all).  If safe is set, sends only those whose record is on
  * disk. */
-static void release(struct kept *kept, const char *resource, bool safe)
+static void release(struct start_store *kept, const char *resource, bool safe)
 {
     for (struct held **link = &kept->held; *link != NULL;) {
         struct held *held = *link;
@@ -98,7 +98,7 @@ static void release(struct kept *kept, const char *resource, bool safe)
 
 static void lose_patience(void *data)
 {
-    struct kept *kept = data;
+    struct start_store *kept = data;
 
     kept->timer_set = false;
     if (kept->held != NULL)
@@ -110,7 +110,7 @@ static void lose_patience(void *data)
 /* --- writing --- */
 
 /* Rewrites the whole file.  Only one write runs at a time; later changes go into the next one. */
-static void begin_to_write(struct kept *kept)
+static void begin_to_write(struct start_store *kept)
 {
     struct job *job;
 
@@ -131,7 +131,7 @@ static void begin_to_write(struct kept *kept)
     hf_worker_add(kept->worker, &job->head);
 }
 
-static void drop_gone(struct kept *kept)
+static void drop_gone(struct start_store *kept)
 {
     size_t left = 0;
 
@@ -148,7 +148,7 @@ static void drop_gone(struct kept *kept)
 
 static void written(void *context, struct hf_job *head)
 {
-    struct kept *kept = context;
+    struct start_store *kept = context;
     const struct job *job = (struct job *)head;
 
     if (job->error != 0 && !kept->complained)
@@ -165,7 +165,7 @@ static void written(void *context, struct hf_job *head)
 
 static const struct hf_worker_hooks hooks = {.run = do_job, .done = written, .free = job_free};
 
-static struct entry *entry_of(struct kept *kept, const char *resource)
+static struct entry *entry_of(struct start_store *kept, const char *resource)
 {
     for (size_t i = 0; i < kept->count; i++)
         if (strcmp(kept->entries[i].head.resource, resource) == 0)
@@ -175,7 +175,7 @@ static struct entry *entry_of(struct kept *kept, const char *resource)
     return &kept->entries[kept->count++];
 }
 
-static void set(struct kept *kept, const char *resource, const void *bytes, size_t length)
+static void set(struct start_store *kept, const char *resource, const void *bytes, size_t length)
 {
     struct entry *entry = entry_of(kept, resource);
 
@@ -185,14 +185,14 @@ static void set(struct kept *kept, const char *resource, const void *bytes, size
     entry->change = kept->change;
 }
 
-void kept_put(struct kept *kept, const char *resource, const void *bytes, size_t length)
+void start_store_put(struct start_store *kept, const char *resource, const void *bytes, size_t length)
 {
     kept->change++;
     set(kept, resource, bytes, length);
     begin_to_write(kept);
 }
 
-void kept_hurry(struct kept *kept, const char *resource)
+void start_store_hurry(struct start_store *kept, const char *resource)
 {
     if (kept->held != NULL)
         release(kept, resource, false);
@@ -209,12 +209,12 @@ static bool leaves_traces(const char *operation)
     return false;
 }
 
-void kept_run(struct kept *kept, const struct operation *call)
+void start_store_run(struct start_store *kept, const struct operation *call)
 {
     struct held *held;
 
     if (!leaves_traces(call->task) || is_safe(kept, call->resource)) {
-        kept_hurry(kept, call->resource);
+        start_store_hurry(kept, call->resource);
         kept->send(kept->context, call);
         return;
     }
@@ -229,7 +229,7 @@ void kept_run(struct kept *kept, const struct operation *call)
 
 /* --- reading --- */
 
-static void load(struct kept *kept)
+static void load(struct start_store *kept)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
     int error = hf_read_file(kept->path, KEPT_LIMIT, &bytes);
@@ -251,9 +251,10 @@ static void load(struct kept *kept)
         hf_warn("%s cannot be read whole: some of what was started here may not be known", kept->path);
 }
 
-struct kept *kept_open(qb_loop_t *loop, const char *directory, kept_send *send, void *context)
+struct start_store *start_store_open(qb_loop_t *loop, const char *directory, start_store_send *send,
+                                     void *context)
 {
-    struct kept *kept = hf_calloc(1, sizeof(*kept));
+    struct start_store *kept = hf_calloc(1, sizeof(*kept));
 
     kept->loop = loop;
     kept->path = hf_asprintf("%s/started", directory);
@@ -265,9 +266,9 @@ struct kept *kept_open(qb_loop_t *loop, const char *directory, kept_send *send, 
     return kept;
 }
 
-const struct node_kept *kept_list(const struct kept *kept, size_t *count)
+const struct node_kept *start_store_list(const struct start_store *kept, size_t *count)
 {
-    struct kept *writable = (struct kept *)kept;
+    struct start_store *writable = (struct start_store *)kept;
 
     writable->list = hf_realloc(writable->list, kept->count + 1, sizeof(*kept->list));
     for (size_t i = 0; i < kept->count; i++)
@@ -276,7 +277,7 @@ const struct node_kept *kept_list(const struct kept *kept, size_t *count)
     return kept->list;
 }
 
-void kept_close(struct kept *kept)
+void start_store_close(struct start_store *kept)
 {
     if (kept == NULL)
         return;

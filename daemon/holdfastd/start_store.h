@@ -11,23 +11,24 @@
 
 #include "daemon/node/node.h"
 
-struct kept;
+struct start_store;
 
 /* Hands a call to the agent runner. */
-typedef void kept_send(void *context, const struct operation *call);
+typedef void start_store_send(void *context, const struct operation *call);
 
 /* Loads the file.  Unreadable records are logged and dropped. */
-struct kept *kept_open(qb_loop_t *loop, const char *directory, kept_send *send, void *context);
+struct start_store *start_store_open(qb_loop_t *loop, const char *directory, start_store_send *send,
+                                     void *context);
 /* Writes pending changes and drops the waiting calls, whose agents have not started.  NULL is fine. */
-void kept_close(struct kept *kept);
-/* The list that node_config wants, valid until kept_put(). */
-const struct node_kept *kept_list(const struct kept *kept, size_t *count);
+void start_store_close(struct start_store *kept);
+/* The list that node_config wants, valid until start_store_put(). */
+const struct node_kept *start_store_list(const struct start_store *kept, size_t *count);
 
 /* Copies bytes.  NULL deletes the resource's record. */
-void kept_put(struct kept *kept, const char *resource, const void *bytes, size_t length);
+void start_store_put(struct start_store *kept, const char *resource, const void *bytes, size_t length);
 /* Sends the call.  A call that starts something waits until its resource's record is on disk. */
-void kept_run(struct kept *kept, const struct operation *call);
+void start_store_run(struct start_store *kept, const struct operation *call);
 /* Sends the waiting calls of resource (NULL: of all), so that another order cannot overtake them. */
-void kept_hurry(struct kept *kept, const char *resource);
+void start_store_hurry(struct start_store *kept, const char *resource);
 
 #endif

@@ -25,7 +25,7 @@ struct daemon {
     struct process *process;
     struct node *node;
     struct guard_side *guard;
-    struct arrange *arrange;
+    struct lock_setup *arrange;
     struct copies *copies;
     struct runner_client *runner;
     struct operation_result *history;
@@ -205,7 +205,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         break;
     case NODE_TAKE_SERVERS:
     case NODE_SERVE_LOCKS:
-        arrange_perform(daemon->arrange, effect);
+        lock_setup_perform(daemon->arrange, effect);
         break;
     case NODE_REPLY:
         daemon_reply(machine, effect);
@@ -343,7 +343,7 @@ static void daemon_on_guard(void *context, struct node_event *event)
     struct machine *machine = context;
 
     daemon_step(machine, event);
-    arrange_guard(machine->daemon->arrange);
+    lock_setup_guard(machine->daemon->arrange);
 }
 
 static void daemon_tick(void *context)
@@ -571,7 +571,7 @@ static void daemon_tell_names(struct machine *machine)
         guard_copy(nodes[i].address, sizeof(nodes[i].address), names[i].name);
     }
     daemon_step(machine, &(struct node_event){.type = NODE_NAMES, .names = {names, count, SIM_CLUSTER_NAME}});
-    arrange_nodes(machine->daemon->arrange, nodes, count, (uint32_t)world_notice_ms(cluster->world));
+    lock_setup_nodes(machine->daemon->arrange, nodes, count, (uint32_t)world_notice_ms(cluster->world));
 }
 
 static void *daemon_start(void *context, struct world *world, unsigned number, cib_member self)
@@ -592,7 +592,7 @@ static void *daemon_start(void *context, struct world *world, unsigned number, c
                                        &daemon_runner_hooks, machine);
     daemon->copies = copies_start(NULL, NULL, "guard.conf", daemon_on_event, machine);
     daemon->guard = guard_side_open(NULL, "guard.conf", daemon_on_guard, machine);
-    daemon->arrange = arrange_start(NULL, daemon->guard, daemon_on_event, machine);
+    daemon->arrange = lock_setup_start(NULL, daemon->guard, daemon_on_event, machine);
     guard_side_start(daemon->guard);
     daemon_tell_names(machine);
     return machine;
@@ -605,7 +605,7 @@ static void daemon_stop(void *process)
 
     system_enter(machine);
     runner_client_free(daemon->runner);
-    arrange_stop(daemon->arrange);
+    lock_setup_stop(daemon->arrange);
     guard_side_close(daemon->guard);
     copies_stop(daemon->copies);
     system_close(machine);

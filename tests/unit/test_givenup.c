@@ -60,7 +60,7 @@ static void keep(const char *folder, const char *tag, const char *command)
     cib_document_set_origin(document, 1766375000, command, "alice");
     cib_log_put_snapshot(&bytes, document, 0);
     cib_document_free(document);
-    ok(givenup_keep(folder, bytes.data, bytes.length));
+    ok(discarded_store_keep(folder, bytes.data, bytes.length));
 }
 
 static unsigned count(const char *folder, const char *words)
@@ -68,7 +68,7 @@ static unsigned count(const char *folder, const char *words)
     HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
     unsigned found = 0;
 
-    givenup_list(folder, &list);
+    discarded_store_list(folder, &list);
     for (const char *at = hf_buf_text(&list); (at = strstr(at, words)) != NULL; at++)
         found++;
     return found;
@@ -76,7 +76,7 @@ static unsigned count(const char *folder, const char *words)
 
 static void expect_trouble(const char *folder, const char *words)
 {
-    HF_CLEANUP(hf_freep) char *text = givenup_trouble(folder);
+    HF_CLEANUP(hf_freep) char *text = discarded_store_trouble(folder);
 
     if (words == NULL)
         assert_null(text);
@@ -96,15 +96,15 @@ static void test_named_until_seen(void **state)
     assert_int_equal(count(folder, "number=\"given-up."), 2);
     assert_int_equal(count(folder, "time=\"1766375000\" version=\"0.46.0\""), 2);
     assert_int_equal(count(folder, "origin=\"configure tag precious: d1\" user=\"alice\""), 1);
-    ok(givenup_read(folder, 1, &text));
+    ok(discarded_store_read(folder, 1, &text));
     assert_non_null(strstr(hf_buf_text(&text), "<tag id=\"precious\"/>"));
-    givenup_seen(folder, 1);
+    discarded_store_seen(folder, 1);
     expect_trouble(folder, "given-up.2");
-    givenup_seen(folder, 2);
-    givenup_seen(folder, 2);
+    discarded_store_seen(folder, 2);
+    discarded_store_seen(folder, 2);
     expect_trouble(folder, NULL);
     assert_int_equal(count(folder, "number=\"given-up."), 2);
-    ok(givenup_read(folder, 2, &text));
+    ok(discarded_store_read(folder, 2, &text));
 }
 
 static void test_names(void **state)
@@ -113,13 +113,13 @@ static void test_names(void **state)
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     struct hf_error *error;
 
-    assert_int_equal(givenup_number("given-up.12"), 12);
-    assert_int_equal(givenup_number("12"), 0);
-    assert_int_equal(givenup_number("given-up."), 0);
-    assert_int_equal(givenup_number("given-up.-1"), 0);
-    assert_int_equal(givenup_number("given-up.1.seen"), 0);
+    assert_int_equal(discarded_store_number("given-up.12"), 12);
+    assert_int_equal(discarded_store_number("12"), 0);
+    assert_int_equal(discarded_store_number("given-up."), 0);
+    assert_int_equal(discarded_store_number("given-up.-1"), 0);
+    assert_int_equal(discarded_store_number("given-up.1.seen"), 0);
     keep(folder, "a", "b");
-    error = givenup_read(folder, 7, &text);
+    error = discarded_store_read(folder, 7, &text);
     assert_non_null(strstr(hf_error_text(error), "which has given-up.1"));
     hf_error_free(error);
 }
@@ -150,7 +150,7 @@ static void test_damaged(void **state)
 
     write_as(folder, "given-up.3", written, strlen(written) - 9);
     expect_trouble(folder, "cannot be read: ");
-    givenup_seen(folder, 3);
+    discarded_store_seen(folder, 3);
     expect_trouble(folder, NULL);
     keep(folder, "a", "b");
     expect_trouble(folder, "given-up.4");
