@@ -230,7 +230,7 @@ const struct vip_parameter vip_parameters[] = {
         TIME(announce_spacing_ms),
         .by_default = "0",
         .example = "50ms",
-        .wrong = "50us",
+        .wrong = "50ns",
         .summary = "Time between the announcements in a burst, in seconds",
     },
     {
@@ -246,7 +246,7 @@ const struct vip_parameter vip_parameters[] = {
         TIME(refresh_ms),
         .by_default = "60",
         .example = "5min",
-        .wrong = "1h",
+        .wrong = "1w",
         .summary = "Time between periodic announcements, in seconds; 0 for none",
     },
     {
