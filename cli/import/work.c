@@ -100,16 +100,6 @@ bool import_seconds(struct import *import, struct import_item *item, double *sec
     return false;
 }
 
-const char *import_command(const struct import_item *item)
-{
-    const char *rest;
-
-    if (item == NULL || (item->quoted && item->count == 2))
-        return item == NULL ? "" : item->words[1];
-    rest = item->text + strcspn(item->text, " \t");
-    return item->quoted && strchr(item->words[1], ' ') != NULL ? item->words[1] : rest + strspn(rest, " \t");
-}
-
 /* --- fate --- */
 
 struct import_item *import_part(struct import *import, struct import_item *item, size_t from, size_t count)

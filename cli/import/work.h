@@ -47,9 +47,6 @@ bool import_number(struct import *import, struct import_item *item, long least, 
 /* Parses seconds, with an optional fraction. */
 bool import_seconds(struct import *import, struct import_item *item, double *seconds);
 
-/* Returns the command after the item's keyword, quoted or not. Returns "" if item is NULL. */
-const char *import_command(const struct import_item *item);
-
 /* Whether a switch is there, and not followed by off, false or no. */
 bool import_is_on(const struct import_item *item);
 /* The last item of this name in any global_defs, or NULL. */

@@ -540,23 +540,6 @@ struct hf_error *session_change(struct session *session, const struct session_ed
                                     : change_and_wait(session, edit, changed);
 }
 
-struct hf_error *session_plan(struct session *session, const struct session_edit *edit, char **operations)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL, *after = NULL;
-    struct hf_buf text = {0};
-    struct hf_error *error = session_cib(session, &before);
-
-    *operations = NULL;
-    if (error != NULL)
-        return error;
-    after = xmlCopyDoc(before, 1);
-    error = edit_copy(after, edit);
-    if (error == NULL && changes_between(configuration_of(before), configuration_of(after), &text))
-        *operations = hf_buf_take(&text);
-    hf_buf_free(&text);
-    return error;
-}
-
 struct hf_error *session_settle(struct session *session, int64_t wait_ms)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;

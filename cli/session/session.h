@@ -81,9 +81,6 @@ struct hf_error *session_change_step(struct session *session, const xmlNode *bef
 /* *changed (may be NULL): whether something was changed, also if the wait for the cluster then failed. */
 struct hf_error *session_change(struct session *session, const struct session_edit *edit,
                                 bool *changed) HF_MUST_CHECK;
-/* The operations that an edit comes to, without doing them; the caller's, NULL if there are none. */
-struct hf_error *session_plan(struct session *session, const struct session_edit *edit,
-                              char **operations) HF_MUST_CHECK;
 /* Waits until the cluster has nothing left to do, at most wait_ms; nothing for a file. */
 struct hf_error *session_settle(struct session *session, int64_t wait_ms) HF_MUST_CHECK;
 

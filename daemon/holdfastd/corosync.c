@@ -579,11 +579,6 @@ bool corosync_connected(const struct corosync *link)
     return link->connected;
 }
 
-size_t corosync_backlog(const struct corosync *link)
-{
-    return link->out.bytes;
-}
-
 const uint32_t *corosync_heard(const struct corosync *link, int *count)
 {
     *count = link->connected ? link->n_heard : 1;

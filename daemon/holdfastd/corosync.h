@@ -68,8 +68,6 @@ bool corosync_connected(const struct corosync *link);
 uint32_t corosync_notice_ms(const struct corosync *link);
 /* Sends to all members, this one included, in the agreed order; kept and retried while corosync is busy. */
 void corosync_send(struct corosync *link, const void *bytes, size_t length);
-/* Bytes that wait to be sent: the caller stops taking new work above a limit of its own. */
-size_t corosync_backlog(const struct corosync *link);
 /* The machines that are heard, this one included; borrowed. */
 const uint32_t *corosync_heard(const struct corosync *link, int *count);
 /* Its cmap_handle_t, borrowed; 0 without corosync.  To open another costs milliseconds. */

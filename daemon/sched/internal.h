@@ -344,7 +344,6 @@ void sc_unpack_ticket_constraint(struct run *run, xmlNode *xml);
 void sc_require_promotion_tickets(struct run *run, struct resource *rsc);
 
 /* --- unpack_bundle.c --- */
-struct bundle_data *sc_bundle_data(const struct resource *rsc);
 struct resource *sc_in_container(const struct resource *container);
 struct replica *sc_replica_of_remote(const struct resource *remote);
 bool sc_needs_remote_name(struct run *run, struct resource *rsc);

@@ -136,11 +136,6 @@ const char *const *sched_warnings(const struct sched_output *output, int *count)
     return output->run.warnings.at;
 }
 
-size_t sched_memory(const struct sched_output *output)
-{
-    return hf_arena_size(output->run.arena);
-}
-
 static bool is_known_as(const struct resource *rsc, const char *id)
 {
     if (sc_eq(rsc->history_id, id))

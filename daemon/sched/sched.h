@@ -217,8 +217,6 @@ enum sched_hold sched_holds(const struct sched_output *output, const char *node)
 int64_t sched_next_recheck(const struct sched_output *output);
 /* What was wrong with the configuration, in the order found. */
 const char *const *sched_warnings(const struct sched_output *output, int *count);
-/* Bytes of the run's arena. */
-size_t sched_memory(const struct sched_output *output);
 
 /* Reads a time in ISO 8601 (UTC unless it has a zone); "now" is taken for missing parts. */
 bool sched_parse_time(const char *text, int64_t now, int64_t *epoch);

@@ -15,11 +15,6 @@
 #define REMOTED "/usr/sbin/pacemaker-remoted"
 #define REMOTE_PORT "3121"
 
-struct bundle_data *sc_bundle_data(const struct resource *rsc)
-{
-    return sc_bundle_of(rsc)->bundle;
-}
-
 /* What runs inside a replica's container, or NULL. */
 struct resource *sc_in_container(const struct resource *container)
 {

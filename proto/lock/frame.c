@@ -114,21 +114,6 @@ const char *frame_answer_name(enum frame_answer answer)
     return "unknown";
 }
 
-const char *frame_goodbye_name(enum frame_goodbye reason)
-{
-    switch (reason) {
-    case FRAME_BYE_REPLACED:
-        return "replaced by a later session of this node";
-    case FRAME_BYE_SESSION:
-        return "no such session";
-    case FRAME_BYE_BAD_FRAME:
-        return "bad frame";
-    case FRAME_BYE_LIMIT:
-        return "limit reached";
-    }
-    return "unknown reason";
-}
-
 size_t frame_encode(const struct frame *frame, uint8_t bytes[FRAME_MAX])
 {
     struct cursor cursor = {.at = bytes, .left = FRAME_MAX};

@@ -131,7 +131,6 @@ uint64_t frame_summand(uint64_t hash, uint64_t term, bool holds);
 
 /* The words used in status and logs. */
 const char *frame_answer_name(enum frame_answer answer);
-const char *frame_goodbye_name(enum frame_goodbye reason);
 
 /* Writes a frame without items (for REQUEST and REPLY: an empty one); returns its length in bytes. */
 size_t frame_encode(const struct frame *frame, uint8_t bytes[FRAME_MAX]);

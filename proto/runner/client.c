@@ -245,11 +245,6 @@ void runner_client_ack(struct runner_client *client, uint64_t sequence)
         send_or_die(client, &frame);
 }
 
-bool runner_client_attached(const struct runner_client *client)
-{
-    return client->greeted;
-}
-
 /* --- receiving --- */
 
 static void greeted(struct runner_client *client, uint64_t instance)

@@ -53,7 +53,5 @@ struct hf_error *runner_client_hurry(struct runner_client *client, const char *r
 void runner_client_list(struct runner_client *client);
 /* This result and all before it are safe. */
 void runner_client_ack(struct runner_client *client, uint64_t sequence);
-/* Whether a runner is attached now. */
-bool runner_client_attached(const struct runner_client *client);
 
 #endif
