@@ -45,7 +45,7 @@ struct node {
     struct hf_buf out;
     size_t sent;      /* bytes of out already sent */
     int64_t deadline; /* ms: to finish a message, or to begin the next */
-    struct copytalk talk;
+    struct copy_session talk;
     bool broken;
 };
 
@@ -64,7 +64,7 @@ struct copies {
 
 static void node_free(struct copies *copies, struct node *node)
 {
-    copytalk_end(&copies->book, &node->talk);
+    copy_session_end(&copies->book, &node->talk);
     SSL_shutdown(node->ssl);
     SSL_free(node->ssl);
     ERR_clear_error();
@@ -163,7 +163,7 @@ static void begin_message(struct copies *copies, struct node *node)
         return;
     }
     node->size = (size_t)size;
-    if (node->size <= PREFIX || !copytalk_wants(&copies->book, &node->talk, node->size - COPY_HEAD))
+    if (node->size <= PREFIX || !copy_session_wants(&copies->book, &node->talk, node->size - COPY_HEAD))
         return;
     node->message = hf_realloc(NULL, node->size, 1);
     if (node->size > RECORD)
@@ -178,9 +178,9 @@ static void end_message(struct copies *copies, struct node *node)
     if (node->message != NULL)
         memcpy(node->message, node->prefix, PREFIX);
     if (node->message != NULL || node->size <= PREFIX)
-        node->broken = !copytalk_take(&copies->book, &node->talk, body, length, &node->out);
+        node->broken = !copy_session_take(&copies->book, &node->talk, body, length, &node->out);
     else
-        node->broken = !copytalk_refuse(&node->talk, body, length, &node->out);
+        node->broken = !copy_session_refuse(&node->talk, body, length, &node->out);
     say_trouble(node);
     hf_freep(&node->message);
     node->size = node->received = 0;

@@ -18,16 +18,16 @@ static void answer(struct hf_buf *out, enum copy_type type, enum copy_answer wha
     copy_end(out, begin);
 }
 
-static enum copy_answer disk_failed(struct copytalk *talk, struct hf_error *error)
+static enum copy_answer disk_failed(struct copy_session *talk, struct hf_error *error)
 {
     hf_error_free(talk->trouble);
     talk->trouble = error;
     return COPY_DISK;
 }
 
-void copytalk_end(struct copybook *book, struct copytalk *talk)
+void copy_session_end(struct copybook *book, struct copy_session *talk)
 {
-    for (struct copytalk **at = &book->open; *at != NULL; at = &(*at)->next)
+    for (struct copy_session **at = &book->open; *at != NULL; at = &(*at)->next)
         if (*at == talk) {
             *at = talk->next;
             break;
@@ -38,16 +38,16 @@ void copytalk_end(struct copybook *book, struct copytalk *talk)
 }
 
 /* Revokes write access from the cluster's other connections. */
-static void take_from_others(struct copybook *book, const struct copytalk *talk)
+static void take_from_others(struct copybook *book, const struct copy_session *talk)
 {
-    for (struct copytalk *other = book->open, *next; other != NULL; other = next) {
+    for (struct copy_session *other = book->open, *next; other != NULL; other = next) {
         next = other->next;
         if (other != talk && strcmp(other->cluster, talk->cluster) == 0 && !HF_MUTANT(MUTANT_COPY_OLD_WRITER))
-            copytalk_end(book, other);
+            copy_session_end(book, other);
     }
 }
 
-static struct hf_error *open_file(struct copybook *book, struct copytalk *talk)
+static struct hf_error *open_file(struct copybook *book, struct copy_session *talk)
 {
     struct hf_error *error;
 
@@ -61,7 +61,7 @@ static struct hf_error *open_file(struct copybook *book, struct copytalk *talk)
     return NULL;
 }
 
-static void open_copy(struct copybook *book, struct copytalk *talk, uint64_t opening, struct hf_buf *out)
+static void open_copy(struct copybook *book, struct copy_session *talk, uint64_t opening, struct hf_buf *out)
 {
     struct hf_error *error;
     uint64_t before;
@@ -76,7 +76,7 @@ static void open_copy(struct copybook *book, struct copytalk *talk, uint64_t ope
     before = copyfile_opening(talk->file);
     if (opening < before && !HF_MUTANT(MUTANT_COPY_ANY_OPENING)) {
         answer(out, COPY_HAVE, COPY_TAKEN, before);
-        copytalk_end(book, talk);
+        copy_session_end(book, talk);
         return;
     }
     take_from_others(book, talk);
@@ -98,8 +98,8 @@ static void open_copy(struct copybook *book, struct copytalk *talk, uint64_t ope
     talk->writes = true;
 }
 
-static enum copy_answer put(const struct copybook *book, struct copytalk *talk, bool whole, const void *part,
-                            size_t length)
+static enum copy_answer put(const struct copybook *book, struct copy_session *talk, bool whole,
+                            const void *part, size_t length)
 {
     struct hf_error *error;
 
@@ -116,8 +116,8 @@ static enum copy_answer put(const struct copybook *book, struct copytalk *talk, 
     return COPY_DONE;
 }
 
-bool copytalk_take(struct copybook *book, struct copytalk *talk, const void *message, size_t length,
-                   struct hf_buf *out)
+bool copy_session_take(struct copybook *book, struct copy_session *talk, const void *message, size_t length,
+                       struct hf_buf *out)
 {
     struct hf_reader body = hf_reader(message, length);
     enum copy_type type = hf_get_u8(&body);
@@ -138,12 +138,13 @@ bool copytalk_take(struct copybook *book, struct copytalk *talk, const void *mes
     return true;
 }
 
-bool copytalk_wants(const struct copybook *book, const struct copytalk *talk, size_t length)
+bool copy_session_wants(const struct copybook *book, const struct copy_session *talk, size_t length)
 {
     return length <= COPY_PUT_FIELDS + (talk->writes ? book->most : 0);
 }
 
-bool copytalk_refuse(const struct copytalk *talk, const void *fields, size_t length, struct hf_buf *out)
+bool copy_session_refuse(const struct copy_session *talk, const void *fields, size_t length,
+                         struct hf_buf *out)
 {
     struct hf_reader body = hf_reader(fields, COPY_PUT_FIELDS);
     enum copy_type type = hf_get_u8(&body);

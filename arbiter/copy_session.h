@@ -8,9 +8,9 @@
 #include "arbiter/copyfile.h"
 
 /* A connection. */
-struct copytalk {
+struct copy_session {
     const char *cluster; /* borrowed */
-    struct copytalk *next;
+    struct copy_session *next;
     struct copyfile *file;    /* NULL: not opened, or since opened by another connection */
     bool writes;              /* this connection opened the copy last */
     bool whole;               /* it has stored a whole configuration since then */
@@ -21,17 +21,19 @@ struct copytalk {
 struct copybook {
     const char *folder; /* borrowed */
     size_t most;        /* limit in bytes for each cluster */
-    struct copytalk *open;
+    struct copy_session *open;
 };
 
 /* Handles a message without its length prefix and appends the reply.  Returns false if it is malformed. */
-bool copytalk_take(struct copybook *book, struct copytalk *talk, const void *message, size_t length,
-                   struct hf_buf *out);
+bool copy_session_take(struct copybook *book, struct copy_session *talk, const void *message, size_t length,
+                       struct hf_buf *out);
 /* Whether the part in a message of this length could be stored.  If not, it need not be buffered. */
-bool copytalk_wants(const struct copybook *book, const struct copytalk *talk, size_t length);
-/* Like copytalk_take() for an unwanted message, of which only the first COPY_PUT_FIELDS bytes are given. */
-bool copytalk_refuse(const struct copytalk *talk, const void *fields, size_t length, struct hf_buf *out);
+bool copy_session_wants(const struct copybook *book, const struct copy_session *talk, size_t length);
+/* Like copy_session_take() for an unwanted message, of which only the first COPY_PUT_FIELDS bytes are given.
+ */
+bool copy_session_refuse(const struct copy_session *talk, const void *fields, size_t length,
+                         struct hf_buf *out);
 /* The connection is over. */
-void copytalk_end(struct copybook *book, struct copytalk *talk);
+void copy_session_end(struct copybook *book, struct copy_session *talk);
 
 #endif

@@ -50,11 +50,11 @@ struct waiter {
 struct director {
     qb_loop_t *loop;
     char *folder;
-    struct checks *checks;
+    struct schedule *checks;
     struct prober *prober;
-    struct kernel *kernel;
+    struct netlink *kernel;
     struct host *host;
-    struct news *news;
+    struct notifications *news;
     struct served *served; /* sorted by key */
     size_t count;
     struct table table; /* the kernel's table after all pending changes */
@@ -64,7 +64,7 @@ struct director {
     void (*counted)(void *context);
     void *counted_context;
     char *refused;
-    char *offered; /* cache for offer_check() */
+    char *offered; /* cache for features_check() */
     struct repairs repairs;
     int64_t plans;
 };
@@ -78,7 +78,7 @@ static void send_change(void *context, enum table_change change, const struct ta
 {
     struct director *director = context;
 
-    kernel_change(director->kernel, change, service, server);
+    netlink_change(director->kernel, change, service, server);
 }
 
 /* Changes the kernel's service to match wanted, and empties wanted. */
@@ -89,22 +89,22 @@ static void make(struct director *director, struct table_service *wanted)
 }
 
 /* For checks that go through the service. */
-static void make_detours(struct director *director, const struct service *service)
+static void make_via_services(struct director *director, const struct service *service)
 {
     struct table_service wanted;
 
     for (size_t i = 0; i < service->count; i++) {
         if (!service->servers[i].check->via)
             continue;
-        detour_plan(service, &service->servers[i], &wanted);
+        via_service_plan(service, &service->servers[i], &wanted);
         make(director, &wanted);
     }
 }
 
 static void tell(struct director *director, struct served *served)
 {
-    news_tell(director->news, served->name, served->at, served->pool,
-              table_find(&director->table, &served->key), host_is_ready(director->host));
+    notifications_tell(director->news, served->name, served->at, served->pool,
+                       table_find(&director->table, &served->key), host_is_ready(director->host));
 }
 
 static void on_ready(void *context)
@@ -127,7 +127,7 @@ static void plan(struct director *director, struct served *served)
     served->pool->epoch = hf_realtime_ms() - now;
     pool_plan(served->pool, is, now, &wanted);
     make(director, &wanted);
-    make_detours(director, served->pool->service);
+    make_via_services(director, served->pool->service);
     tell(director, served);
     served->look_at = pool_deadline(served->pool, now);
 }
@@ -151,7 +151,7 @@ static void settle(struct director *director)
 {
     struct waiter waiter = director->waiter;
 
-    if (waiter.ready == NULL || !director->known || !kernel_idle(director->kernel))
+    if (waiter.ready == NULL || !director->known || !netlink_idle(director->kernel))
         return;
     director->waiter = (struct waiter){0};
     waiter.ready(waiter.context, director->refused);
@@ -236,7 +236,7 @@ static void on_lost(void *context, const char *why)
     arm(director);
 }
 
-static const struct exchange_hooks hooks = {on_changed, on_read, on_lost};
+static const struct request_queue_hooks hooks = {on_changed, on_read, on_lost};
 
 /* --- checks --- */
 
@@ -249,14 +249,14 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
     void *const *users;
 
     if (outcome == PROBE_IMPOSSIBLE) {
-        checks_postpone(director->checks, job, reason, now);
+        schedule_postpone(director->checks, job, reason, now);
         if (now - director->said_at >= SAY_AGAIN_MS)
             hf_log(LOG_ERR, "this machine cannot check its servers: %s; they stay as they are", reason);
         director->said_at = now - director->said_at >= SAY_AGAIN_MS ? now : director->said_at;
         return;
     }
     job->silent = outcome == PROBE_SILENT;
-    if (checks_result(director->checks, job, reason, weight, now)) {
+    if (schedule_result(director->checks, job, reason, weight, now)) {
         users = check_users(job, &count);
         for (size_t i = 0; i < count; i++)
             plan(director, find_served(director, &((struct pool *)users[i])->service->key));
@@ -272,7 +272,7 @@ static void begin_checks(struct director *director, int64_t now)
 {
     struct check_job *job;
 
-    for (int i = 0; i < BEGIN_AT_ONCE && (job = checks_next(director->checks, now)) != NULL; i++) {
+    for (int i = 0; i < BEGIN_AT_ONCE && (job = schedule_next(director->checks, now)) != NULL; i++) {
         if (job->probe != NULL)
             probe_expire(director->prober, job);
         else
@@ -295,10 +295,10 @@ static void compare(struct director *director, int64_t now)
         return;
     if (director->repeat_at <= now) {
         director->repeat_at = now + COMPARE_MS;
-        news_repeat(director->news);
+        notifications_repeat(director->news);
     }
     director->compare_at = now + COMPARE_MS;
-    kernel_read(director->kernel);
+    netlink_read(director->kernel);
 }
 
 static int64_t next_look(const struct director *director)
@@ -317,13 +317,13 @@ static int64_t next_look(const struct director *director)
 static int32_t on_turn(int32_t fd, int32_t events, void *context)
 {
     struct director *director = context;
-    int64_t now = hf_monotonic_ms(), end = now + (kernel_idle(director->kernel) ? TURN_MS : 0), due = now;
+    int64_t now = hf_monotonic_ms(), end = now + (netlink_idle(director->kernel) ? TURN_MS : 0), due = now;
 
     do {
         prober_turn(director->prober, due > now ? (int)(due - now) : 0);
         now = hf_monotonic_ms();
         begin_checks(director, now);
-        due = checks_deadline(director->checks);
+        due = schedule_deadline(director->checks);
     } while (now < end && due - now <= CLOSE_MS);
     if (director->look_at <= now)
         compare(director, now);
@@ -333,7 +333,7 @@ static int32_t on_turn(int32_t fd, int32_t events, void *context)
 
 static void arm(struct director *director)
 {
-    int64_t due = checks_deadline(director->checks);
+    int64_t due = schedule_deadline(director->checks);
 
     director->look_at = next_look(director);
     prober_wake(director->prober, due < director->look_at ? due : director->look_at);
@@ -428,11 +428,11 @@ static void remember(struct director *director)
 
         fwrite(&service->key, sizeof(service->key), 1, file);
         for (size_t k = 0; k < service->count; k++) {
-            struct service_key detour = {.at.family = service->key.at.family,
-                                         .mark = detour_of(service, &service->servers[k]).mark};
+            struct service_key via = {.at.family = service->key.at.family,
+                                      .mark = via_service_of(service, &service->servers[k]).mark};
 
-            if (detour.mark != 0)
-                fwrite(&detour, sizeof(detour), 1, file);
+            if (via.mark != 0)
+                fwrite(&via, sizeof(via), 1, file);
         }
     }
     if (file == NULL || fclose(file) != 0 || rename(new, path) != 0)
@@ -444,7 +444,7 @@ static bool is_ours(const struct director *director, const struct service_key *k
     bool found = find_served(director, key) != NULL;
 
     for (size_t i = 0; i < director->count && !found; i++)
-        found = detour_is_of(director->served[i].pool->service, key);
+        found = via_service_is_of(director->served[i].pool->service, key);
     return found;
 }
 
@@ -490,11 +490,11 @@ static void serve(struct director *director, struct statements *statements)
             served->pool = HF_STEAL(before->pool);
         /* A group's text is rebuilt, because the order of its addresses may have changed. */
         served->at =
-            before != NULL && service->reaches.count < 2 ? HF_STEAL(before->at) : service_text(service);
+            before != NULL && service->ranges.count < 2 ? HF_STEAL(before->at) : service_text(service);
         if (statement->unchanged)
             continue;
         if (served->pool != NULL)
-            news_change(director->news, served->pool->service, service);
+            notifications_change(director->news, served->pool->service, service);
         if (served->pool == NULL)
             served->pool = pool_new(director->checks, service, now);
         else
@@ -502,7 +502,7 @@ static void serve(struct director *director, struct statements *statements)
     }
     for (size_t i = 0; i < old_count; i++) {
         if (old[i].pool != NULL)
-            news_end(director->news, old[i].name, old[i].pool);
+            notifications_end(director->news, old[i].name, old[i].pool);
         pool_free(old[i].pool, director->checks);
         free(old[i].name);
         free(old[i].text);
@@ -527,7 +527,7 @@ struct hf_error *director_load(struct director *director)
     struct hf_error *error = read_all(director, &statements);
 
     for (size_t i = 0; i < statements.count && error == NULL; i++)
-        error = hf_error_wrap(offer_check(statements.at[i].service, &director->offered), "%s",
+        error = hf_error_wrap(features_check(statements.at[i].service, &director->offered), "%s",
                               statements.at[i].name);
     if (error == NULL)
         error = prepare_host(director, &statements);
@@ -538,7 +538,7 @@ struct hf_error *director_load(struct director *director)
         for (size_t i = 0; i < statements.count; i++)
             if (!statements.at[i].unchanged)
                 plan(director, &director->served[i]);
-        kernel_read(director->kernel); /* all services are planned again with the result */
+        netlink_read(director->kernel); /* all services are planned again with the result */
         arm(director);
     }
     statements_free(&statements);
@@ -556,7 +556,7 @@ void director_count(struct director *director, void (*ready)(void *context), voi
 {
     director->counted = ready;
     director->counted_context = context;
-    kernel_read(director->kernel);
+    netlink_read(director->kernel);
 }
 
 /* --- status --- */
@@ -611,7 +611,7 @@ bool director_is_idle(const struct director *director)
 
 bool director_is_telling(const struct director *director)
 {
-    return news_are_under_way(director->news);
+    return notifications_are_under_way(director->news);
 }
 
 char *director_status(struct director *director, const char *resource)
@@ -652,12 +652,12 @@ struct hf_error *director_new(qb_loop_t *loop, const char *folder, struct direct
 
     director->loop = loop;
     director->folder = hf_strdup(folder);
-    director->news = news_new(loop);
+    director->news = notifications_new(loop);
     director->prober = prober_new(on_result, director);
     qb_loop_poll_add(loop, QB_LOOP_MED, prober_fd(director->prober), POLLIN, director, on_turn);
-    director->checks = checks_new(on_drop, director->prober);
+    director->checks = schedule_new(on_drop, director->prober);
     director->said_at = -SAY_AGAIN_MS;
-    error = kernel_open(loop, &hooks, director, &director->kernel);
+    error = netlink_open(loop, &hooks, director, &director->kernel);
     if (error == NULL)
         error = host_new(loop, &host, &director->host);
     if (error != NULL)
@@ -678,11 +678,11 @@ void director_free(struct director *director)
         free(director->served[i].at);
     }
     free(director->served);
-    checks_free(director->checks);
+    schedule_free(director->checks);
     prober_free(director->prober);
     host_free(director->host);
-    kernel_close(director->kernel);
-    news_free(director->news);
+    netlink_close(director->kernel);
+    notifications_free(director->news);
     table_clear(&director->table);
     free(director->refused);
     free(director->offered);

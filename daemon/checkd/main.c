@@ -327,7 +327,7 @@ static struct hf_error *run_check(char *const *words, struct hf_writer *writer)
     if (error == NULL)
         error = files_check(service);
     if (error == NULL && writer != NULL)
-        error = try_service(service, writer);
+        error = run_once_service(service, writer);
     service_free(service);
     return error;
 }

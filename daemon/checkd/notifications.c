@@ -11,14 +11,14 @@
 #include "lib/buf.h"
 #include "lib/log.h"
 
-struct news {
+struct notifications {
     struct tasks *tasks;
     struct cluster *cluster;
 };
 
 /* The context of the pool listener. */
 struct telling {
-    struct news *news;
+    struct notifications *news;
     const char *resource;
     const char *service; /* its name */
     enum { UNKNOWN, OTHERS, OURS } clients;
@@ -26,18 +26,18 @@ struct telling {
 
 /* --- which director reports --- */
 
-static bool is_in(const struct sockaddr *address, const struct reach *reach)
+static bool is_in(const struct sockaddr *address, const struct address_range *range)
 {
-    bool six = reach->first.family == AF_INET6;
+    bool six = range->first.family == AF_INET6;
     size_t length = six ? 16 : 4;
     const void *bytes;
 
-    if (address == NULL || address->sa_family != reach->first.family)
+    if (address == NULL || address->sa_family != range->first.family)
         return false;
     bytes = six ? (const void *)&((const struct sockaddr_in6 *)address)->sin6_addr
                 : (const void *)&((const struct sockaddr_in *)address)->sin_addr;
-    return memcmp(bytes, reach->first.address, length) >= 0 &&
-           memcmp(bytes, reach->last.address, length) <= 0;
+    return memcmp(bytes, range->first.address, length) >= 0 &&
+           memcmp(bytes, range->last.address, length) <= 0;
 }
 
 /* Every director checks the servers, but only the owner of the address reports changes.  A firewall mark
@@ -47,11 +47,11 @@ static bool is_ours(const struct service *service)
     struct ifaddrs *addresses;
     bool found = false;
 
-    if (service->reaches.count == 0 || getifaddrs(&addresses) != 0)
+    if (service->ranges.count == 0 || getifaddrs(&addresses) != 0)
         return true;
     for (const struct ifaddrs *at = addresses; at != NULL; at = at->ifa_next)
-        for (size_t i = 0; i < service->reaches.count && !found; i++)
-            found = is_in(at->ifa_addr, &service->reaches.at[i]);
+        for (size_t i = 0; i < service->ranges.count && !found; i++)
+            found = is_in(at->ifa_addr, &service->ranges.at[i]);
     freeifaddrs(addresses);
     return found;
 }
@@ -145,7 +145,7 @@ static void on_change(void *context, const struct pool *pool, const struct membe
  * entries count. */
 static bool is_idle(const struct service *service, const struct table_server *server)
 {
-    bool closes = service->reaches.count > 0 && service->reaches.at[0].protocol != IPPROTO_UDP;
+    bool closes = service->ranges.count > 0 && service->ranges.at[0].protocol != IPPROTO_UDP;
 
     return server == NULL || (closes ? server->load.active : server->connections) == 0;
 }
@@ -175,8 +175,8 @@ static void tell_idle(struct telling *telling, const struct pool *pool, const st
     hf_buf_free(&idle);
 }
 
-void news_tell(struct news *news, const char *resource, const char *service, struct pool *pool,
-               const struct table_service *is, bool ready)
+void notifications_tell(struct notifications *news, const char *resource, const char *service,
+                        struct pool *pool, const struct table_service *is, bool ready)
 {
     struct telling telling = {news, resource, service, UNKNOWN};
 
@@ -187,14 +187,15 @@ void news_tell(struct news *news, const char *resource, const char *service, str
                     false);
 }
 
-void news_change(struct news *news, const struct service *before, const struct service *after)
+void notifications_change(struct notifications *news, const struct service *before,
+                          const struct service *after)
 {
     if (before->attribute != NULL &&
         (after->attribute == NULL || strcmp(before->attribute, after->attribute) != 0))
         cluster_set(news->cluster, before->attribute, NULL, false);
 }
 
-void news_end(struct news *news, const char *resource, const struct pool *pool)
+void notifications_end(struct notifications *news, const char *resource, const struct pool *pool)
 {
     HF_CLEANUP(hf_freep) char *idle = hf_asprintf("%s%s", HF_BALANCER_IDLE, resource);
 
@@ -203,26 +204,26 @@ void news_end(struct news *news, const char *resource, const struct pool *pool)
         cluster_set(news->cluster, pool->service->attribute, NULL, false);
 }
 
-void news_repeat(struct news *news)
+void notifications_repeat(struct notifications *news)
 {
     cluster_repeat(news->cluster);
 }
 
-bool news_are_under_way(const struct news *news)
+bool notifications_are_under_way(const struct notifications *news)
 {
     return tasks_are_running(news->tasks);
 }
 
-struct news *news_new(qb_loop_t *loop)
+struct notifications *notifications_new(qb_loop_t *loop)
 {
-    struct news *news = hf_calloc(1, sizeof(*news));
+    struct notifications *news = hf_calloc(1, sizeof(*news));
 
     news->tasks = tasks_new(loop);
     news->cluster = cluster_new(loop, news->tasks);
     return news;
 }
 
-void news_free(struct news *news)
+void notifications_free(struct notifications *news)
 {
     if (news == NULL)
         return;

@@ -10,7 +10,7 @@
 #include "lib/fnv.h"
 #include "lib/ini.h"
 
-enum { REACHES_MOST = 1000 };
+enum { ADDRESS_GROUP_MAX = 1000 };
 
 /* Groups use a range of marks that other software is unlikely to use. */
 #define MARK_BASE 0x40000000U
@@ -54,32 +54,32 @@ static char *cut_ports(char **word)
 }
 
 /* "192.0.2.10", "192.0.2.10-192.0.2.20", "192.0.2.10-20". */
-static struct hf_error *take_addresses(char *text, struct reach *reach)
+static struct hf_error *take_addresses(char *text, struct address_range *range)
 {
     char *last = strchr(text, '-');
     struct hf_error *error;
 
     if (last != NULL)
         *last++ = '\0';
-    error = endpoint_parse(text, &reach->first);
-    reach->last = reach->first;
+    error = endpoint_parse(text, &range->first);
+    range->last = range->first;
     if (error != NULL || last == NULL)
         return error;
 
-    const char *dot = strrchr(text, reach->first.family == AF_INET6 ? ':' : '.');
+    const char *dot = strrchr(text, range->first.family == AF_INET6 ? ':' : '.');
     bool whole = strpbrk(last, ".:") != NULL;
     HF_CLEANUP(hf_freep)
     char *full = whole ? hf_strdup(last) : hf_asprintf("%.*s%s", (int)(dot + 1 - text), text, last);
 
-    error = endpoint_parse(full, &reach->last);
+    error = endpoint_parse(full, &range->last);
     if (error == NULL &&
-        (reach->last.family != reach->first.family || reach->last.port != 0 ||
-         memcmp(reach->first.address, reach->last.address, sizeof(reach->first.address)) > 0))
+        (range->last.family != range->first.family || range->last.port != 0 ||
+         memcmp(range->first.address, range->last.address, sizeof(range->first.address)) > 0))
         error = hf_error_new(HF_USAGE, "addresses '%s-%s', expected a first and a last one", text, last);
     return error;
 }
 
-static struct hf_error *take_ports(char *text, struct reach *reach)
+static struct hf_error *take_ports(char *text, struct address_range *range)
 {
     char *last = strchr(text, '-');
     uint32_t from, to;
@@ -90,89 +90,89 @@ static struct hf_error *take_ports(char *text, struct reach *reach)
         !hf_ini_number(last == NULL ? text : last, false, from, 65535, &to))
         return hf_error_new(HF_USAGE, "the port is '%s%s%s', expected 1 to 65535, or two of them: 8000-8100",
                             text, last == NULL ? "" : "-", last == NULL ? "" : last);
-    reach->first.port = (uint16_t)from;
-    reach->last.port = (uint16_t)to;
+    range->first.port = (uint16_t)from;
+    range->last.port = (uint16_t)to;
     return NULL;
 }
 
-static struct hf_error *add(struct reaches *reaches, const struct reach *reach)
+static struct hf_error *add(struct address_group *ranges, const struct address_range *range)
 {
-    if (reaches->count == REACHES_MOST)
-        return hf_error_new(HF_REFUSED, "more than %d addresses and ports", REACHES_MOST);
-    if (reaches->count > 0 && reaches->at[0].first.family != reach->first.family)
+    if (ranges->count == ADDRESS_GROUP_MAX)
+        return hf_error_new(HF_REFUSED, "more than %d addresses and ports", ADDRESS_GROUP_MAX);
+    if (ranges->count > 0 && ranges->at[0].first.family != range->first.family)
         return hf_error_new(HF_USAGE, "addresses of IPv4 and IPv6, expected a service for each");
-    hf_grow(&reaches->at, &reaches->capacity, reaches->count + 1, sizeof(*reaches->at));
-    reaches->at[reaches->count++] = *reach;
+    hf_grow(&ranges->at, &ranges->capacity, ranges->count + 1, sizeof(*ranges->at));
+    ranges->at[ranges->count++] = *range;
     return NULL;
 }
 
-struct hf_error *reaches_add(struct reaches *reaches, const char *word)
+struct hf_error *address_group_add(struct address_group *ranges, const char *word)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(word);
     char *address = copy, *ports, *port;
-    struct reach reach = {0};
-    struct hf_error *error = take_protocol(copy, &reach.protocol);
+    struct address_range range = {0};
+    struct hf_error *error = take_protocol(copy, &range.protocol);
 
     if (error != NULL)
         return error;
     ports = cut_ports(&address);
-    error = take_addresses(address, &reach);
+    error = take_addresses(address, &range);
     if (error == NULL && ports == NULL)
-        error = add(reaches, &reach);
+        error = add(ranges, &range);
     while (error == NULL && (port = strsep(&ports, ",")) != NULL) {
-        error = take_ports(port, &reach);
+        error = take_ports(port, &range);
         if (error == NULL)
-            error = add(reaches, &reach);
+            error = add(ranges, &range);
     }
     return hf_error_wrap(error, "'%s'", word);
 }
 
-bool reaches_are_simple(const struct reaches *reaches)
+bool address_group_is_simple(const struct address_group *ranges)
 {
-    return reaches->count == 1 && endpoint_equal(&reaches->at[0].first, &reaches->at[0].last);
+    return ranges->count == 1 && endpoint_equal(&ranges->at[0].first, &ranges->at[0].last);
 }
 
 static int by_bytes(const void *a, const void *b)
 {
-    return memcmp(a, b, sizeof(struct reach));
+    return memcmp(a, b, sizeof(struct address_range));
 }
 
-uint32_t reaches_mark(const struct reaches *reaches)
+uint32_t address_group_mark(const struct address_group *ranges)
 {
-    size_t length = reaches->count * sizeof(*reaches->at);
-    HF_CLEANUP(hf_freep) unsigned char *bytes = hf_memdup(reaches->at, length);
+    size_t length = ranges->count * sizeof(*ranges->at);
+    HF_CLEANUP(hf_freep) unsigned char *bytes = hf_memdup(ranges->at, length);
 
-    qsort(bytes, reaches->count, sizeof(*reaches->at), by_bytes);
+    qsort(bytes, ranges->count, sizeof(*ranges->at), by_bytes);
     return MARK_BASE | (hf_fnv32(HF_FNV32_START, bytes, length) & MARK_BITS);
 }
 
-char *reaches_text(const struct reaches *reaches)
+char *address_group_text(const struct address_group *ranges)
 {
     struct hf_buf text = {0};
 
-    for (size_t i = 0; i < reaches->count; i++) {
-        const struct reach *reach = &reaches->at[i];
-        struct endpoint first = reach->first, last = reach->last;
+    for (size_t i = 0; i < ranges->count; i++) {
+        const struct address_range *range = &ranges->at[i];
+        struct endpoint first = range->first, last = range->last;
         char from[ENDPOINT_TEXT], to[ENDPOINT_TEXT];
         bool one = memcmp(first.address, last.address, sizeof(first.address)) == 0;
 
         first.port = last.port = 0;
         endpoint_text(&first, from);
         endpoint_text(&last, to);
-        hf_buf_printf(&text, first.family == AF_INET6 && reach->first.port != 0 ? "%s[%s%s%s]" : "%s%s%s%s",
+        hf_buf_printf(&text, first.family == AF_INET6 && range->first.port != 0 ? "%s[%s%s%s]" : "%s%s%s%s",
                       i == 0 ? "" : " also ", from, one ? "" : "-", one ? "" : to);
-        if (reach->first.port != 0)
-            hf_buf_printf(&text, ":%u", reach->first.port);
-        if (reach->last.port != reach->first.port)
-            hf_buf_printf(&text, "-%u", reach->last.port);
-        if (reach->protocol != IPPROTO_TCP)
-            hf_buf_puts(&text, reach->protocol == IPPROTO_UDP ? "/udp" : "/sctp");
+        if (range->first.port != 0)
+            hf_buf_printf(&text, ":%u", range->first.port);
+        if (range->last.port != range->first.port)
+            hf_buf_printf(&text, "-%u", range->last.port);
+        if (range->protocol != IPPROTO_TCP)
+            hf_buf_puts(&text, range->protocol == IPPROTO_UDP ? "/udp" : "/sctp");
     }
     return hf_buf_take(&text);
 }
 
-void reaches_free(struct reaches *reaches)
+void address_group_free(struct address_group *ranges)
 {
-    free(reaches->at);
-    *reaches = (struct reaches){0};
+    free(ranges->at);
+    *ranges = (struct address_group){0};
 }

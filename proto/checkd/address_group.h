@@ -11,25 +11,25 @@
 
 #include "proto/checkd/endpoint.h"
 
-struct reach {
+struct address_range {
     struct endpoint first, last; /* inclusive ranges of addresses and ports; port 0: all */
     uint16_t protocol;           /* IPPROTO_TCP, _UDP, _SCTP */
 };
 
-/* Empty when zero-initialised.  Free it with reaches_free(). */
-struct reaches {
-    struct reach *at;
+/* Empty when zero-initialised.  Free it with address_group_free(). */
+struct address_group {
+    struct address_range *at;
     size_t count, capacity;
 };
 
 /* Parses a word and adds its ranges.  HF_USAGE names the invalid part. */
-struct hf_error *reaches_add(struct reaches *reaches, const char *word) HF_MUST_CHECK;
+struct hf_error *address_group_add(struct address_group *ranges, const char *word) HF_MUST_CHECK;
 /* Whether there is one address with either one port or all ports.  Such a service needs no mark. */
-bool reaches_are_simple(const struct reaches *reaches);
+bool address_group_is_simple(const struct address_group *ranges);
 /* The mark of a group: the same on all nodes, in whatever order it was written. */
-uint32_t reaches_mark(const struct reaches *reaches);
+uint32_t address_group_mark(const struct address_group *ranges);
 /* Formats a group in statement syntax.  The caller frees. */
-char *reaches_text(const struct reaches *reaches);
-void reaches_free(struct reaches *reaches);
+char *address_group_text(const struct address_group *ranges);
+void address_group_free(struct address_group *ranges);
 
 #endif

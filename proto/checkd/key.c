@@ -32,16 +32,16 @@ struct hf_error *service_key_take_ipv6(struct service_key *key)
     return NULL;
 }
 
-struct service_key service_key_of(const struct reaches *reaches)
+struct service_key service_key_of(const struct address_group *ranges)
 {
-    const struct reach *first = &reaches->at[0];
+    const struct address_range *first = &ranges->at[0];
 
-    if (reaches_are_simple(reaches))
+    if (address_group_is_simple(ranges))
         return (struct service_key){.at = first->first, .protocol = first->protocol};
-    return (struct service_key){.at.family = first->first.family, .mark = reaches_mark(reaches)};
+    return (struct service_key){.at.family = first->first.family, .mark = address_group_mark(ranges)};
 }
 
-struct hf_error *service_key_take(struct words *words, struct reaches *reaches, struct service_key *key)
+struct hf_error *service_key_take(struct words *words, struct address_group *ranges, struct service_key *key)
 {
     struct hf_error *error;
 
@@ -52,9 +52,9 @@ struct hf_error *service_key_take(struct words *words, struct reaches *reaches, 
         key->at.family = AF_INET;
         return words_number(words, 1, UINT32_MAX, &key->mark);
     }
-    error = reaches_add(reaches, words->word);
+    error = address_group_add(ranges, words->word);
     if (error == NULL)
-        *key = service_key_of(reaches);
+        *key = service_key_of(ranges);
     return error;
 }
 
@@ -62,13 +62,13 @@ struct hf_error *service_key_parse(const char *text, struct service_key *key)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(text);
     struct words words = {.text = copy};
-    struct reaches reaches = {0};
+    struct address_group ranges = {0};
     struct hf_error *error;
 
     *key = (struct service_key){0};
     words.word = words_next(&words);
-    error = service_key_take(&words, &reaches, key);
-    reaches_free(&reaches);
+    error = service_key_take(&words, &ranges, key);
+    address_group_free(&ranges);
     words.word = error == NULL ? words_next(&words) : NULL;
     if (words.word == NULL)
         return error;

@@ -20,10 +20,10 @@ char *service_name(const struct service_key *key);
 /* Parses the format of service_name() or a group (address_group.h).  Fails with HF_USAGE. */
 struct hf_error *service_key_parse(const char *text, struct service_key *key) HF_MUST_CHECK;
 /* Returns the kernel's key for a group, which must not be empty. */
-struct service_key service_key_of(const struct reaches *reaches);
-/* Parses the start of a statement: an address, a group or `mark NUMBER'.  For a mark, reaches stays empty and
+struct service_key service_key_of(const struct address_group *ranges);
+/* Parses the start of a statement: an address, a group or `mark NUMBER'.  For a mark, ranges stays empty and
  * `ipv6' may follow. */
-struct hf_error *service_key_take(struct words *words, struct reaches *reaches,
+struct hf_error *service_key_take(struct words *words, struct address_group *ranges,
                                   struct service_key *key) HF_MUST_CHECK;
 struct hf_error *service_key_take_ipv6(struct service_key *key) HF_MUST_CHECK;
 

@@ -20,13 +20,13 @@ static int remove_file(const char *path, const struct stat *status, int type, st
     return remove(path);
 }
 
-static void deliver(struct copybook *book, struct copytalk *talk, const uint8_t *bytes, size_t length)
+static void deliver(struct copybook *book, struct copy_session *talk, const uint8_t *bytes, size_t length)
 {
     HF_CLEANUP(hf_freep) char *message = hf_memdup(bytes, length);
     HF_CLEANUP(hf_buf_free) struct hf_buf answer = {0};
 
-    if (!copytalk_take(book, talk, message, length, &answer)) {
-        copytalk_end(book, talk);
+    if (!copy_session_take(book, talk, message, length, &answer)) {
+        copy_session_end(book, talk);
         return;
     }
     assert(answer.length > 0 && copy_size(answer.data, answer.length) == (int64_t)answer.length);
@@ -38,7 +38,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     char directory[] = "/dev/shm/holdfast-fuzz.XXXXXX";
     struct copybook book = {.folder = mkdtemp(directory), .most = LIMIT};
-    struct copytalk talks[] = {{.cluster = "web"}, {.cluster = "web"}, {.cluster = "db"}};
+    struct copy_session talks[] = {{.cluster = "web"}, {.cluster = "web"}, {.cluster = "db"}};
     int64_t length;
 
     assert(book.folder != NULL);
@@ -50,7 +50,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         size -= 1 + (size_t)length;
     }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(talks); i++)
-        copytalk_end(&book, &talks[i]);
+        copy_session_end(&book, &talks[i]);
     assert(book.open == NULL);
     nftw(directory, remove_file, 1, FTW_DEPTH | FTW_PHYS);
     return 0;

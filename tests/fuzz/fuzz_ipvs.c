@@ -38,25 +38,25 @@ static void written_again(const struct check *check)
 
 static void talk(const struct check *check, const struct endpoint *at, const uint8_t *answer, size_t length)
 {
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
     size_t piece = length == 0 ? 1 : answer[0] + 1U;
 
     if (check->kind == CHECK_NONE || check->kind == CHECK_FILE || check_runs_command(check))
         return;
-    dialogue_begin(&dialogue, check, at, 0x4142, &(struct dialogue_secrets){check->password, "nonce"});
+    protocol_begin(&dialogue, check, at, 0x4142, &(struct protocol_secrets){check->password, "nonce"});
     for (size_t from = 1; from < length && !dialogue.judged; from += piece) {
         size_t part = length - from < piece ? length - from : piece;
         char *copy = hf_memdup(answer + from, part); /* lets ASan detect reads past the end */
 
-        dialogue_take(&dialogue, copy, part);
+        protocol_take(&dialogue, copy, part);
         free(copy);
     }
-    dialogue_take(&dialogue, "", 0);
-    if (dialogue.in.length > DIALOGUE_KEEPS + 0x10000 || (dialogue.reason != NULL && !dialogue.judged))
+    protocol_take(&dialogue, "", 0);
+    if (dialogue.in.length > PROTOCOL_KEEPS + 0x10000 || (dialogue.reason != NULL && !dialogue.judged))
         abort();
     if (check->kind == CHECK_AGENT && dialogue.reason != NULL)
         agent_hear(&(struct agent_state){0}, dialogue.reason);
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

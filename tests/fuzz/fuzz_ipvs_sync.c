@@ -17,23 +17,23 @@ enum { TICK_MS = 100, MEANINGFUL_BYTES = 12, HEADER = 8 };
  */
 static void hear_notes(const uint8_t *data, size_t size)
 {
-    struct learner learner;
+    struct sync_bootstrap bootstrap;
     struct note note;
     int64_t now = 0;
 
-    learner_begin(&learner, size % 2 != 0, now);
+    sync_bootstrap_begin(&bootstrap, size % 2 != 0, now);
     for (; note_read(data, size, &note); data += NOTE_BYTES, size -= NOTE_BYTES) {
         uint8_t again[NOTE_BYTES];
 
         note_write(&note, again);
         assert(memcmp(again + HEADER, data + HEADER, MEANINGFUL_BYTES) == 0);
-        learner_hear(&learner, &note, now);
+        sync_bootstrap_hear(&bootstrap, &note, now);
         now += (int64_t)data[NOTE_BYTES - 2] * TICK_MS;
-        if (learner_step(&learner, now).count)
-            learner_counted(&learner, data[NOTE_BYTES - 1], now);
-        learner_lacks(&learner);
-        assert(learner.teller_count <= LEARNER_TELLERS);
-        assert(learner.knows || learner_deadline(&learner) < INT64_MAX);
+        if (sync_bootstrap_step(&bootstrap, now).count)
+            sync_bootstrap_counted(&bootstrap, data[NOTE_BYTES - 1], now);
+        sync_bootstrap_lacks(&bootstrap);
+        assert(bootstrap.teller_count <= SYNC_BOOTSTRAP_SENDERS);
+        assert(bootstrap.knows || sync_bootstrap_deadline(&bootstrap) < INT64_MAX);
     }
 }
 

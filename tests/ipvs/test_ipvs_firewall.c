@@ -39,7 +39,7 @@ static void set(const char *statement)
     HF_CLEANUP(hf_freep) char *rules = NULL;
 
     assert_null(service_parse(statement, &service));
-    rules = rules_text((const struct service *const *)&service, 1);
+    rules = nft_rules_text((const struct service *const *)&service, 1);
     assert_null(firewall_set(firewall, rules));
     service_free(service);
 }

@@ -74,7 +74,7 @@ struct line {
     uint64_t served; /* the connection id at the server; 0: none */
     enum keeper_link link;
     const char *why; /* why the keeper closed it */
-    struct copytalk talk;
+    struct copy_session talk;
     int64_t last[2];    /* arrival time of the last message in each direction */
     int64_t stalled[2]; /* time of the retransmission, which later messages wait for */
 };
@@ -221,7 +221,7 @@ static void hang_up(struct copying *c, int node, int server, uint64_t number)
 
 static void end_at_server(struct copying *c, int node, int server)
 {
-    copytalk_end(&c->books[server], &c->lines[node][server].talk);
+    copy_session_end(&c->books[server], &c->lines[node][server].talk);
     c->lines[node][server].served = 0;
 }
 
@@ -241,7 +241,7 @@ static void connect(struct copying *c, const struct event *event)
         return;
     }
     end_at_server(c, event->node, event->server);
-    line->talk = (struct copytalk){.cluster = "c1"};
+    line->talk = (struct copy_session){.cluster = "c1"};
     line->served = line->number;
     line->stalled[0] = line->stalled[1] = 0;
     line->last[0] = line->last[1] = 0;
@@ -497,7 +497,7 @@ static void serve(struct copying *c, const struct event *event)
         return;
     }
     while (next_message(event, &at, &message, &length))
-        copytalk_take(&c->books[event->server], &line->talk, message, length, &answer);
+        copy_session_take(&c->books[event->server], &line->talk, message, length, &answer);
     post(c, event->node, event->server, false, answer.data, answer.length,
          world_write(c->world, event->server));
     check(c);

@@ -146,7 +146,7 @@ struct connection {
     const struct tcp_client *client;
     bool at_node, at_server; /* whether each end is open */
     bool up;
-    struct copytalk *talk; /* the server's */
+    struct copy_session *talk; /* the server's */
     struct tcp_way {
         struct connection *connection;
         struct hf_buf unsent; /* held up by a cut */

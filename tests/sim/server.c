@@ -172,7 +172,7 @@ static void server_take_frame(struct connection *connection, const void *bytes, 
 static void server_end_talk(struct connection *connection)
 {
     if (connection->talk != NULL)
-        copytalk_end(&connection->server->server->book, connection->talk);
+        copy_session_end(&connection->server->server->book, connection->talk);
     free(HF_STEAL(connection->talk));
 }
 
@@ -183,15 +183,15 @@ static void server_take_copy(void *context, const void *bytes, size_t length)
 
     if (connection->talk == NULL)
         connection->talk =
-            hf_memdup(&(struct copytalk){.cluster = SIM_CLUSTER_NAME}, sizeof(struct copytalk));
+            hf_memdup(&(struct copy_session){.cluster = SIM_CLUSTER_NAME}, sizeof(struct copy_session));
     copydisk_fill((int)machine->number, machine->ailments.server_disk_full);
     for (size_t at = 0, size; at < length; at += size) {
         HF_CLEANUP(hf_buf_free) struct hf_buf answer = {0};
         const char *message = (const char *)bytes + at;
 
         size = (size_t)copy_size(message, length - at);
-        if (!copytalk_take(&machine->server->book, connection->talk, message + COPY_HEAD, size - COPY_HEAD,
-                           &answer))
+        if (!copy_session_take(&machine->server->book, connection->talk, message + COPY_HEAD,
+                               size - COPY_HEAD, &answer))
             abort(); /* the keeper sends only valid messages */
         promises_copy(connection, message + COPY_HEAD, answer.data + COPY_HEAD);
         tcp_send(&connection->to_node, answer.data, answer.length);

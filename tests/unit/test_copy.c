@@ -218,7 +218,7 @@ static void what_is_no_copy_is_set_aside(void **state)
 /* --- who writes --- */
 
 /* Sends a message to the server and returns its answer. */
-static enum copy_answer say(struct copybook *book, struct copytalk *talk, enum copy_type type,
+static enum copy_answer say(struct copybook *book, struct copy_session *talk, enum copy_type type,
                             uint64_t number)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf message = {0}, answer = {0};
@@ -227,7 +227,7 @@ static enum copy_answer say(struct copybook *book, struct copytalk *talk, enum c
     hf_put_u64(&message, number);
     if (type != COPY_OPEN)
         hf_put_string(&message, "part");
-    assert_true(copytalk_take(book, talk, message.data, message.length, &answer));
+    assert_true(copy_session_take(book, talk, message.data, message.length, &answer));
     assert_true(answer.length > COPY_HEAD + 1);
     return (enum copy_answer)answer.data[COPY_HEAD + 1];
 }
@@ -235,7 +235,7 @@ static enum copy_answer say(struct copybook *book, struct copytalk *talk, enum c
 static void who_is_refused_takes_nothing_from_others(void **state)
 {
     struct copybook book = {.folder = *state, .most = 1000};
-    struct copytalk one = {.cluster = "a/b"}, late = {.cluster = "a/b"}, next = {.cluster = "a/b"};
+    struct copy_session one = {.cluster = "a/b"}, late = {.cluster = "a/b"}, next = {.cluster = "a/b"};
 
     assert_int_equal(say(&book, &one, COPY_OPEN, 2), COPY_BLANK);
     assert_int_equal(say(&book, &one, COPY_WHOLE, 1), COPY_DONE);
@@ -243,9 +243,9 @@ static void who_is_refused_takes_nothing_from_others(void **state)
     assert_int_equal(say(&book, &one, COPY_PUT, 2), COPY_DONE);
     assert_int_equal(say(&book, &next, COPY_OPEN, 3), COPY_DONE);
     assert_int_equal(say(&book, &one, COPY_PUT, 3), COPY_TAKEN);
-    copytalk_end(&book, &one);
-    copytalk_end(&book, &late);
-    copytalk_end(&book, &next);
+    copy_session_end(&book, &one);
+    copy_session_end(&book, &late);
+    copy_session_end(&book, &next);
 }
 
 /* --- the node's side --- */

@@ -187,7 +187,7 @@ static void packets_are_wrapped_as_said(void **state)
 /* --- pools --- */
 
 struct story {
-    struct checks *checks;
+    struct schedule *checks;
     struct pool *pool;
     struct table table;
     int64_t now;
@@ -207,14 +207,14 @@ static void count(void *context, enum table_change change, const struct table_se
 
 static void begin(struct story *story, const char *statement)
 {
-    *story = (struct story){.checks = checks_new(drop, NULL), .now = 1000};
+    *story = (struct story){.checks = schedule_new(drop, NULL), .now = 1000};
     story->pool = pool_new(story->checks, read_service(statement), story->now);
 }
 
 static void end(struct story *story)
 {
     pool_free(story->pool, story->checks);
-    checks_free(story->checks);
+    schedule_free(story->checks);
     table_clear(&story->table);
 }
 
@@ -247,12 +247,12 @@ static void elapse_with(struct story *story, int64_t ms, unsigned dead)
     for (int64_t end_at = story->now + ms; story->now < end_at; story->now += 10) {
         struct check_job *job;
 
-        while ((job = checks_next(story->checks, story->now)) != NULL) {
+        while ((job = schedule_next(story->checks, story->now)) != NULL) {
             bool is_dead = false;
 
             for (size_t i = 0; i < story->pool->service->count; i++)
                 is_dead = is_dead || (story->pool->members[i].job == job && (dead >> i & 1) != 0);
-            checks_result(story->checks, job, is_dead ? "no answer" : NULL, -1, story->now);
+            schedule_result(story->checks, job, is_dead ? "no answer" : NULL, -1, story->now);
         }
     }
 }
@@ -481,13 +481,13 @@ static void a_server_speaks_for_itself(void **state)
     (void)state;
     begin(&story, "10.0.0.1:80 initial up to 10.0.0.2 weight 10 to 10.0.0.3 check tcp agent 8081");
     agent = story.pool->members[0].job->agent;
-    checks_result(story.checks, agent, "50%", 0, story.now);
+    schedule_result(story.checks, agent, "50%", 0, story.now);
     assert_string_equal(weights(&story), "5 1");
-    checks_result(story.checks, agent, "drain # for a while", 0, story.now);
+    schedule_result(story.checks, agent, "drain # for a while", 0, story.now);
     assert_string_equal(weights(&story), "0 1");
     assert_int_equal(story.pool->members[0].state, SERVER_DRAINING);
     assert_string_equal(member_reason(&story.pool->members[0]), "drain # for a while");
-    checks_result(story.checks, agent, "ready 100%", 0, story.now);
+    schedule_result(story.checks, agent, "ready 100%", 0, story.now);
     assert_string_equal(weights(&story), "10 1");
     end(&story);
 }
@@ -535,13 +535,13 @@ static void news_are_told_once(void **state)
         struct check_job *job;
         struct table_service wanted, *is;
 
-        while ((job = checks_next(story.checks, story.now)) != NULL) {
+        while ((job = schedule_next(story.checks, story.now)) != NULL) {
             const struct member *member = &story.pool->members[turn * AT_ONCE % SERVERS];
             bool dead = turn < SERVERS / AT_ONCE &&
                         memcmp(&job->at, &member->server->at, sizeof(job->at)) >= 0 &&
                         memcmp(&job->at, &member[AT_ONCE - 1].server->at, sizeof(job->at)) <= 0;
 
-            checks_result(story.checks, job, dead ? "no answer" : NULL, -1, story.now);
+            schedule_result(story.checks, job, dead ? "no answer" : NULL, -1, story.now);
         }
         is = table_find(&story.table, &story.pool->service->key);
         pool_plan(story.pool, is, story.now, &wanted);
@@ -561,7 +561,7 @@ static void news_are_told_once(void **state)
 
 static void the_same_check_runs_once(void **state)
 {
-    struct checks *checks = checks_new(drop, NULL);
+    struct schedule *checks = schedule_new(drop, NULL);
     struct pool *pools[5];
     struct check_job *job;
     int asked = 0;
@@ -574,20 +574,20 @@ static void the_same_check_runs_once(void **state)
         pools[i] = pool_new(checks, read_service(statement), 0);
     }
     for (int64_t now = 0; now < 10000; now += 10)
-        while ((job = checks_next(checks, now)) != NULL) {
+        while ((job = schedule_next(checks, now)) != NULL) {
             asked++;
-            checks_result(checks, job, NULL, -1, now);
+            schedule_result(checks, job, NULL, -1, now);
         }
     assert_in_range(asked, 10, 11);
     for (int i = 0; i < 5; i++)
         pool_free(pools[i], checks);
-    checks_free(checks);
+    schedule_free(checks);
 }
 
 /* All of ten thousand servers are checked on time, although a tenth of them never answer. */
 static void nobody_delays_another(void **state)
 {
-    struct checks *checks = checks_new(drop, NULL);
+    struct schedule *checks = schedule_new(drop, NULL);
     struct hf_buf statement = {0};
     struct pool *pool;
     struct check_job *job;
@@ -601,14 +601,14 @@ static void nobody_delays_another(void **state)
     for (int64_t now = 0; now < 60000; now++) {
         unsigned at_once = 0;
 
-        while ((job = checks_next(checks, now)) != NULL) {
+        while ((job = schedule_next(checks, now)) != NULL) {
             if (job->probe != NULL) { /* its time is up */
                 job->probe = NULL;
-                checks_result(checks, job, "no answer", -1, now);
+                schedule_result(checks, job, "no answer", -1, now);
             } else if (job->at.address[3] % 10 == 0) {
                 job->probe = job;
             } else {
-                checks_result(checks, job, NULL, -1, now);
+                schedule_result(checks, job, NULL, -1, now);
             }
             at_once++;
             asked++;
@@ -619,14 +619,14 @@ static void nobody_delays_another(void **state)
     assert_in_range(asked, 65000, 77000);
     assert_true(most < 20);
     pool_free(pool, checks);
-    checks_free(checks);
+    schedule_free(checks);
     hf_buf_free(&statement);
 }
 
 /* Identical checks share one job, regardless of word order and service. */
 static void order_of_words_is_no_matter(void **state)
 {
-    struct checks *checks = checks_new(drop, NULL);
+    struct schedule *checks = schedule_new(drop, NULL);
     struct pool *a = pool_new(
         checks, read_service("10.0.0.1:80 to 10.0.1.1 check http /a host b status \"200 301-302\" every 1s"),
         0);
@@ -642,7 +642,7 @@ static void order_of_words_is_no_matter(void **state)
     pool_free(a, checks);
     pool_free(b, checks);
     pool_free(c, checks);
-    checks_free(checks);
+    schedule_free(checks);
 }
 
 /* Printing a check and parsing the text gives the same check. */
@@ -685,22 +685,22 @@ static void a_check_reads_what_it_writes(void **state)
 }
 
 /* The result of the next check, whenever it is due. */
-static bool next_result(struct checks *checks, const struct check_job *of, const char *reason, int weight,
+static bool next_result(struct schedule *checks, const struct check_job *of, const char *reason, int weight,
                         int64_t *now)
 {
     for (;; *now += 10) {
-        struct check_job *job = checks_next(checks, *now);
+        struct check_job *job = schedule_next(checks, *now);
 
         if (job == of)
-            return checks_result(checks, job, reason, weight, *now);
+            return schedule_result(checks, job, reason, weight, *now);
         if (job != NULL)
-            checks_result(checks, job, NULL, -1, *now);
+            schedule_result(checks, job, NULL, -1, *now);
     }
 }
 
 static void rise_and_fall(void **state)
 {
-    struct checks *checks = checks_new(drop, NULL);
+    struct schedule *checks = schedule_new(drop, NULL);
     struct pool *pool = pool_new(
         checks,
         read_service("10.0.0.1:80 to 10.0.0.2 check tcp every 1s retries 1 retry-after 100ms rise 2 fall 2"),
@@ -719,35 +719,35 @@ static void rise_and_fall(void **state)
     assert_true(next_result(checks, job, NULL, -1, &now));
     assert_int_equal(job->verdict, VERDICT_GOOD);
     pool_free(pool, checks);
-    checks_free(checks);
+    schedule_free(checks);
 }
 
 /* A local problem, such as a lack of descriptors or a missing interface, takes no server down. */
 static void who_cannot_ask_knows_nothing(void **state)
 {
-    struct checks *checks = checks_new(drop, NULL);
+    struct schedule *checks = schedule_new(drop, NULL);
     struct pool *pool = pool_new(checks, read_service("10.0.0.1:80 to 10.0.0.2 check tcp retries 0"), 0);
-    struct check_job *job = checks_next(checks, 0);
+    struct check_job *job = schedule_next(checks, 0);
     int64_t now = 0;
 
     (void)state;
-    checks_result(checks, job, NULL, -1, now);
+    schedule_result(checks, job, NULL, -1, now);
     for (int i = 0; i < 5; i++) {
         for (job = NULL; job == NULL; now += 10)
-            job = checks_next(checks, now);
-        checks_postpone(checks, job, "Too many open files", now);
+            job = schedule_next(checks, now);
+        schedule_postpone(checks, job, "Too many open files", now);
         assert_int_equal(job->verdict, VERDICT_GOOD);
     }
     assert_string_equal(job->reason, "it cannot be checked from here: Too many open files");
     assert_false(next_result(checks, job, NULL, -1, &now));
     assert_null(job->reason);
     pool_free(pool, checks);
-    checks_free(checks);
+    schedule_free(checks);
 }
 
 static void an_agent_speaks_for_its_server(void **state)
 {
-    struct checks *checks = checks_new(drop, NULL);
+    struct schedule *checks = schedule_new(drop, NULL);
     struct pool *pool = pool_new(checks, read_service("10.0.0.1:80 to 10.0.0.2 check http / agent 8081"), 0);
     const struct check_job *agent = pool->members[0].job->agent;
     int64_t now = 0;
@@ -767,7 +767,7 @@ static void an_agent_speaks_for_its_server(void **state)
     assert_true(agent->said.down);
     assert_false(next_result(checks, agent, "nonsense 5", 0, &now));
     pool_free(pool, checks);
-    checks_free(checks);
+    schedule_free(checks);
 }
 
 static void haproxys_word_for_failure(void **state)
@@ -828,10 +828,10 @@ static void a_file_adds_to_the_weight(void **state)
     int weight;
 
     begin(&story, "10.0.0.1:80 to 10.0.0.2 weight 10 check file /run/x add-weight 2");
-    job = checks_next(story.checks, story.now);
+    job = schedule_next(story.checks, story.now);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
         assert_null(file_check_judge(job->check, cases[i].contents, &weight));
-        checks_result(story.checks, job, NULL, weight, story.now);
+        schedule_result(story.checks, job, NULL, weight, story.now);
         assert_string_equal(weights(&story), cases[i].weights);
     }
 

@@ -12,7 +12,7 @@
 #include "daemon/checkd/check/scram.h"
 #include "daemon/checkd/service/service.h"
 
-struct talk {
+struct netlink_blocking {
     const char *check, *answer;
     size_t length;
     const char *verdict; /* "": good; otherwise a part of the reason */
@@ -20,27 +20,27 @@ struct talk {
 
 #define BYTES(text) text, sizeof(text) - 1
 
-static void try_one(const struct talk *talk, size_t piece)
+static void try_one(const struct netlink_blocking *talk, size_t piece)
 {
     HF_CLEANUP(hf_freep) char *statement = hf_asprintf("10.0.0.1:80 to 10.0.0.2 check %s", talk->check);
     struct service *service;
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
     const char *reason;
 
     assert_null(service_parse(statement, &service));
-    dialogue_begin(&dialogue, service->servers[0].check, &service->servers[0].at, 1,
-                   &(struct dialogue_secrets){service->servers[0].check->password, "nonce"});
+    protocol_begin(&dialogue, service->servers[0].check, &service->servers[0].at, 1,
+                   &(struct protocol_secrets){service->servers[0].check->password, "nonce"});
     for (size_t at = 0; at < talk->length; at += piece)
-        dialogue_take(&dialogue, talk->answer + at, piece);
-    assert_true(dialogue_take(&dialogue, "", 0));
+        protocol_take(&dialogue, talk->answer + at, piece);
+    assert_true(protocol_take(&dialogue, "", 0));
     reason = dialogue.reason == NULL ? "" : dialogue.reason;
     if (*talk->verdict == '\0' ? *reason != '\0' : strstr(reason, talk->verdict) == NULL)
         fail_msg("%s in pieces of %zu: '%s', expected '%s'", talk->check, piece, reason, talk->verdict);
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
     service_free(service);
 }
 
-static void try_all(const struct talk *talks, size_t count)
+static void try_all(const struct netlink_blocking *talks, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         try_one(&talks[i], talks[i].length);
@@ -64,7 +64,7 @@ static void try_all(const struct talk *talks, size_t count)
 
 static void mysql_answers(void **state)
 {
-    static const struct talk talks[] = {
+    static const struct netlink_blocking talks[] = {
         {"mysql", BYTES(LOGGED_IN), ""},
         {"mysql", BYTES(GREETING), "closed: no answer to the login"},
         {"mysql", BYTES("\12\0\0\0\377\20\4Too\33man"), "error 1040: Too?man"},
@@ -90,7 +90,7 @@ static void mysql_answers(void **state)
 
 static void postgres_answers(void **state)
 {
-    static const struct talk talks[] = {
+    static const struct netlink_blocking talks[] = {
         {"postgres", BYTES(AUTH_OK READY), ""},
         {"postgres", BYTES(READY), "not PostgreSQL"},
         {"postgres", BYTES("HTTP/1.1 400 Bad Request\r\n"), "not PostgreSQL"},
@@ -101,7 +101,8 @@ static void postgres_answers(void **state)
         {"postgres password x", BYTES(SASL CHALLENGE AUTH_OK READY), "did not prove"},
         {"postgres primary", BYTES(AUTH_OK READY READY), "did not report its role"},
     };
-    static const struct talk injected = {"postgres tls", BYTES("S" AUTH_OK READY), "unencrypted data"};
+    static const struct netlink_blocking injected = {"postgres tls", BYTES("S" AUTH_OK READY),
+                                                     "unencrypted data"};
 
     try_all(talks, HF_ARRAY_LENGTH(talks));
     try_one(&injected, injected.length);
@@ -109,7 +110,7 @@ static void postgres_answers(void **state)
 
 static void redis_answers(void **state)
 {
-    static const struct talk talks[] = {
+    static const struct netlink_blocking talks[] = {
         {"redis", BYTES("+PONG\r\n"), ""},
         {"redis", BYTES("-LOADING Redis is loading\r\n"), "LOADING"},
         {"redis", BYTES("220 mail\r\n"), "not Redis"},

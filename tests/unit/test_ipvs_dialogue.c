@@ -34,25 +34,25 @@ static const struct endpoint server = {.address = {10, 0, 0, 2}, .family = AF_IN
 static char *talk(const struct check *check, const char *answer, size_t length, size_t piece, bool closes,
                   struct hf_buf *said)
 {
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
     char *result;
 
-    dialogue_begin(&dialogue, check, &server, 0x1234, NULL);
+    protocol_begin(&dialogue, check, &server, 0x1234, NULL);
     for (size_t at = 0; at < length && !dialogue.judged; at += piece)
-        dialogue_take(&dialogue, answer + at, length - at < piece ? length - at : piece);
+        protocol_take(&dialogue, answer + at, length - at < piece ? length - at : piece);
     if (!dialogue.judged && closes)
-        dialogue_take(&dialogue, "", 0);
+        protocol_take(&dialogue, "", 0);
     hf_buf_add(said, hf_buf_text(&dialogue.out), dialogue.out.length);
     result = hf_strdup(!dialogue.judged ? "?" : dialogue.reason == NULL ? "" : dialogue.reason);
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
     return result;
 }
 
-struct talk {
+struct netlink_blocking {
     const char *check, *answer, *verdict;
 };
 
-static void try_all(const struct talk *talks, size_t count, bool closes)
+static void try_all(const struct netlink_blocking *talks, size_t count, bool closes)
 {
     for (size_t i = 0; i < count; i++) {
         struct check *check = read_check(talks[i].check);
@@ -76,7 +76,7 @@ static void try_all(const struct talk *talks, size_t count, bool closes)
 
 static void http_answers(void **state)
 {
-    static const struct talk closed[] = {
+    static const struct netlink_blocking closed[] = {
         {"http /", OK "\r\nfine", ""},
         {"http /", OK, ""},
         {"http /", "HTTP/1.0 503 Busy\r\n\r\n", "status 503, expected 200-399"},
@@ -103,7 +103,7 @@ static void http_answers(void **state)
         {"http / digest fbe5e21a5d7b60ec33b0cb9d6e0fb0a4", OK "\r\nfine", "the digest of the answer is"},
     };
     /* These responses have a known length, so the server need not close the connection. */
-    static const struct talk kept[] = {
+    static const struct netlink_blocking kept[] = {
         {"http / match ^fine$", OK "content-length: 4\r\n\r\nfine and more", ""},
         {"http / match ^fine$", "HTTP/1.1 100 Continue\r\n\r\n" OK "Content-Length:4\r\n\r\nfine", ""},
         {"http / method HEAD match ^$", OK "Content-Length: 4\r\n\r\n", ""},
@@ -159,18 +159,18 @@ static void a_body_without_end(void **state)
     memset(bytes, 'x', sizeof(bytes));
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
         struct check *check = read_check(cases[i].check);
-        struct dialogue dialogue;
+        struct protocol_state dialogue;
 
-        dialogue_begin(&dialogue, check, &server, 1, NULL);
-        dialogue_take(&dialogue, OK "\r\n", strlen(OK "\r\n"));
+        protocol_begin(&dialogue, check, &server, 1, NULL);
+        protocol_take(&dialogue, OK "\r\n", strlen(OK "\r\n"));
         for (int k = 0; k < 1024 && !dialogue.judged; k++)
-            dialogue_take(&dialogue, bytes, sizeof(bytes));
-        assert_true(dialogue.in.capacity <= 4 * DIALOGUE_KEEPS);
+            protocol_take(&dialogue, bytes, sizeof(bytes));
+        assert_true(dialogue.in.capacity <= 4 * PROTOCOL_KEEPS);
         if (dialogue.judged)
             assert_non_null(strstr(dialogue.reason, cases[i].verdict));
         else
             assert_string_equal(cases[i].verdict, "?");
-        dialogue_clear(&dialogue);
+        protocol_clear(&dialogue);
         check_release(check);
     }
 }
@@ -178,21 +178,21 @@ static void a_body_without_end(void **state)
 static void endless_headers(void **state)
 {
     struct check *check = read_check("http / expect x");
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
 
     (void)state;
-    dialogue_begin(&dialogue, check, &server, 1, NULL);
-    dialogue_take(&dialogue, OK, strlen(OK));
+    protocol_begin(&dialogue, check, &server, 1, NULL);
+    protocol_take(&dialogue, OK, strlen(OK));
     for (int i = 0; i < 100000 && !dialogue.judged; i++)
-        dialogue_take(&dialogue, "A: b\r\n", 6);
+        protocol_take(&dialogue, "A: b\r\n", 6);
     assert_non_null(strstr(dialogue.reason, "header of the answer is longer"));
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
     check_release(check);
 }
 
 static void smtp_answers(void **state)
 {
-    static const struct talk closed[] = {
+    static const struct netlink_blocking closed[] = {
         {"smtp", "220 me\r\n250 you\r\n221 bye\r\n", ""},
         {"smtp", "220-one\r\n220 two\r\n250-a\r\n250 b\r\n", ""},
         {"smtp", "220 me\n250\n221\n", ""},
@@ -216,42 +216,42 @@ static void smtp_answers(void **state)
 static void smtp_without_end(void **state)
 {
     struct check *check = read_check("smtp");
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
 
     (void)state;
-    dialogue_begin(&dialogue, check, &server, 1, NULL);
+    protocol_begin(&dialogue, check, &server, 1, NULL);
     for (int i = 0; i < 100000 && !dialogue.judged; i++)
-        dialogue_take(&dialogue, "220-more\r\n", 10);
+        protocol_take(&dialogue, "220-more\r\n", 10);
     assert_non_null(strstr(dialogue.reason, "longer than"));
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
     check_release(check);
 }
 
 static void plain_answers(void **state)
 {
-    static const struct talk closed[] = {
+    static const struct netlink_blocking closed[] = {
         {"tcp send PING%0d%0a expect +PONG", "+PONG\r\n", ""},
         {"tcp expect a%00b", "nothing", "does not have"},
         {"tcp match ^SSH-2", "SSH-2.0-x\r\n", ""},
         {"tcp send x", "", ""},
     };
     struct check *check = read_check("udp send %00%7f%25x expect \"\"");
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
 
     (void)state;
     try_all(closed, HF_ARRAY_LENGTH(closed), true);
-    dialogue_begin(&dialogue, check, &server, 1, NULL);
+    protocol_begin(&dialogue, check, &server, 1, NULL);
     assert_int_equal(dialogue.out.length, 4);
     assert_memory_equal(dialogue.out.data, "\0\x7f%x", 4);
     assert_false(dialogue.patient);
-    assert_true(dialogue_take(&dialogue, "any", 3));
+    assert_true(protocol_take(&dialogue, "any", 3));
     assert_null(dialogue.reason);
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
     check_release(check);
 }
 
 /* Turns the query into a response with this code, and optionally an A record for 10.9.8.7. */
-static void answer_dns(struct dialogue *dialogue, uint8_t code, bool record)
+static void answer_dns(struct protocol_state *dialogue, uint8_t code, bool record)
 {
     static const uint8_t address[] = {0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 10, 9, 8, 7};
     char packet[512];
@@ -265,7 +265,7 @@ static void answer_dns(struct dialogue *dialogue, uint8_t code, bool record)
         memcpy(packet + length, address, sizeof(address));
         length += sizeof(address);
     }
-    dialogue_take(dialogue, packet, length);
+    protocol_take(dialogue, packet, length);
 }
 
 static void dns_answers(void **state)
@@ -286,19 +286,19 @@ static void dns_answers(void **state)
     (void)state;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
         struct check *check = read_check(cases[i].check);
-        struct dialogue dialogue;
+        struct protocol_state dialogue;
 
-        dialogue_begin(&dialogue, check, &server, 0x1234, NULL);
-        assert_false(dialogue_take(&dialogue, "\x12\x34", 2));
-        assert_false(dialogue_take(&dialogue, "\x12\x35........................", 26));
-        assert_false(dialogue_take(&dialogue, dialogue.out.data, dialogue.out.length)); /* our own question */
+        protocol_begin(&dialogue, check, &server, 0x1234, NULL);
+        assert_false(protocol_take(&dialogue, "\x12\x34", 2));
+        assert_false(protocol_take(&dialogue, "\x12\x35........................", 26));
+        assert_false(protocol_take(&dialogue, dialogue.out.data, dialogue.out.length)); /* our own question */
         answer_dns(&dialogue, cases[i].code, cases[i].record);
         assert_true(dialogue.judged);
         if (cases[i].verdict == NULL)
             assert_null(dialogue.reason);
         else
             assert_non_null(strstr(dialogue.reason, cases[i].verdict));
-        dialogue_clear(&dialogue);
+        protocol_clear(&dialogue);
         check_release(check);
     }
 }
@@ -306,23 +306,23 @@ static void dns_answers(void **state)
 static void ping_answers(void **state)
 {
     struct check *check = read_check("ping");
-    struct dialogue dialogue;
+    struct protocol_state dialogue;
     char packet[64];
     size_t length;
 
     (void)state;
-    dialogue_begin(&dialogue, check, &server, 0x1234, NULL);
+    protocol_begin(&dialogue, check, &server, 0x1234, NULL);
     length = dialogue.out.length;
     memcpy(packet, dialogue.out.data, length);
-    assert_false(dialogue_take(&dialogue, packet, length)); /* a request is no answer */
+    assert_false(protocol_take(&dialogue, packet, length)); /* a request is no answer */
     packet[0] = 0;
-    assert_false(dialogue_take(&dialogue, packet, length - 1));
+    assert_false(protocol_take(&dialogue, packet, length - 1));
     packet[7] ^= 1;
-    assert_false(dialogue_take(&dialogue, packet, length)); /* the reply to another request */
+    assert_false(protocol_take(&dialogue, packet, length)); /* the reply to another request */
     packet[7] ^= 1;
-    assert_true(dialogue_take(&dialogue, packet, length));
+    assert_true(protocol_take(&dialogue, packet, length));
     assert_null(dialogue.reason);
-    dialogue_clear(&dialogue);
+    protocol_clear(&dialogue);
     check_release(check);
 }
 

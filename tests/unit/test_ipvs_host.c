@@ -94,7 +94,7 @@ static void it_is_told_as_the_kernel_does(void **state)
 
 /* Simulates two directors.  One reports `told' connections, of which `arrive' reach the other. */
 struct story {
-    struct learner learner;
+    struct sync_bootstrap bootstrap;
     int64_t now;
     uint32_t told, arrive;
     bool answers;
@@ -106,16 +106,16 @@ static void elapse(struct story *story, int64_t ms)
     struct note note = {.from = 5, .connections = story->told};
 
     for (int64_t end = story->now + ms; story->now < end; story->now += 100) {
-        struct learner_update update = learner_step(&story->learner, story->now);
+        struct sync_bootstrap_update update = sync_bootstrap_step(&story->bootstrap, story->now);
 
         if (story->answers && story->now % 1000 == 0)
-            learner_hear(&story->learner, &note, story->now);
+            sync_bootstrap_hear(&story->bootstrap, &note, story->now);
         if (update.count)
-            learner_counted(&story->learner, story->arrive, story->now);
+            sync_bootstrap_counted(&story->bootstrap, story->arrive, story->now);
         story->asked += update.ask;
         if (update.ask && story->answers) {
             note.kind = NOTE_TOLD;
-            learner_hear(&story->learner, &note, story->now);
+            sync_bootstrap_hear(&story->bootstrap, &note, story->now);
             note.kind = NOTE_HERE;
         }
     }
@@ -126,28 +126,28 @@ static void a_newcomer_learns(void **state)
     struct story story = {.told = 200, .arrive = 150, .answers = true};
 
     (void)state;
-    learner_begin(&story.learner, false, 0);
+    sync_bootstrap_begin(&story.bootstrap, false, 0);
     elapse(&story, 1000);
-    assert_false(story.learner.knows);
-    assert_int_equal(learner_lacks(&story.learner), 50);
+    assert_false(story.bootstrap.knows);
+    assert_int_equal(sync_bootstrap_lacks(&story.bootstrap), 50);
     story.arrive = 200;
     elapse(&story, 2000);
-    assert_true(story.learner.knows);
-    assert_false(story.learner.late);
-    assert_int_equal(learner_lacks(&story.learner), 0);
+    assert_true(story.bootstrap.knows);
+    assert_false(story.bootstrap.late);
+    assert_int_equal(sync_bootstrap_lacks(&story.bootstrap), 0);
     assert_in_range(story.asked, 2, 3);
-    assert_true(learner_deadline(&story.learner) == INT64_MAX);
+    assert_true(sync_bootstrap_deadline(&story.bootstrap) == INT64_MAX);
     /* After a cut cable is repaired, there may be new connections to learn. */
     story.answers = false;
     elapse(&story, 10000);
-    assert_true(story.learner.knows);
+    assert_true(story.bootstrap.knows);
     story.answers = true;
     story.told = 300;
     elapse(&story, 1500);
-    assert_false(story.learner.knows);
+    assert_false(story.bootstrap.knows);
     story.arrive = 300;
     elapse(&story, 2000);
-    assert_true(story.learner.knows);
+    assert_true(story.bootstrap.knows);
 }
 
 static void nobody_waits_for_ever(void **state)
@@ -155,19 +155,19 @@ static void nobody_waits_for_ever(void **state)
     struct story alone = {0}, late = {.told = 200, .arrive = 199, .answers = true};
 
     (void)state;
-    learner_begin(&alone.learner, false, 0);
+    sync_bootstrap_begin(&alone.bootstrap, false, 0);
     elapse(&alone, 2900);
-    assert_false(alone.learner.knows);
+    assert_false(alone.bootstrap.knows);
     elapse(&alone, 200);
-    assert_true(alone.learner.knows);
-    assert_false(alone.learner.late);
-    learner_begin(&late.learner, false, 0);
+    assert_true(alone.bootstrap.knows);
+    assert_false(alone.bootstrap.late);
+    sync_bootstrap_begin(&late.bootstrap, false, 0);
     elapse(&late, 59000);
-    assert_false(late.learner.knows);
+    assert_false(late.bootstrap.knows);
     elapse(&late, 2000);
-    assert_true(late.learner.knows);
-    assert_true(late.learner.late);
-    assert_int_equal(learner_lacks(&late.learner), 1);
+    assert_true(late.bootstrap.knows);
+    assert_true(late.bootstrap.late);
+    assert_int_equal(sync_bootstrap_lacks(&late.bootstrap), 1);
 }
 
 static void notes_are_read_as_written(void **state)
@@ -206,8 +206,8 @@ static void groups_and_sources_have_rules(void **state)
     (void)state;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(statements); i++)
         assert_null(service_parse(statements[i], &services[i]));
-    rules = rules_text((const struct service *const *)services, HF_ARRAY_LENGTH(statements));
-    none = rules_text((const struct service *const *)&services[3], 1);
+    rules = nft_rules_text((const struct service *const *)services, HF_ARRAY_LENGTH(statements));
+    none = nft_rules_text((const struct service *const *)&services[3], 1);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(expected); i++)
         if (strstr(rules, expected[i]) == NULL)
             fail_msg("no '%s' in\n%s", expected[i], rules);
@@ -223,24 +223,24 @@ static void a_detour_leads_to_one_server(void **state)
 {
     struct service *service;
     struct table_service wanted;
-    struct detour first, second;
+    struct via_service first, second;
 
     (void)state;
     assert_null(service_parse("10.0.0.1:80 dr to 10.0.1.1 to 10.0.1.2 own-check tcp check http / via service",
                               &service));
-    first = detour_of(service, &service->servers[0]);
-    second = detour_of(service, &service->servers[1]);
+    first = via_service_of(service, &service->servers[0]);
+    second = via_service_of(service, &service->servers[1]);
     assert_int_equal(second.mark, 0);
     assert_int_not_equal(first.mark, 0);
     assert_int_equal(first.to.address[3], 1);
     assert_int_equal(first.to.port, 80);
-    detour_plan(service, &service->servers[0], &wanted);
+    via_service_plan(service, &service->servers[0], &wanted);
     assert_int_equal(wanted.key.mark, first.mark);
     assert_int_equal(wanted.count, 1);
     assert_int_equal(wanted.servers[0].forward, FORWARD_DR);
     assert_int_equal(wanted.servers[0].weight, 1);
-    assert_true(detour_is_of(service, &wanted.key));
-    assert_false(detour_is_of(service, &service->key));
+    assert_true(via_service_is_of(service, &wanted.key));
+    assert_false(via_service_is_of(service, &service->key));
     table_service_clear(&wanted);
     service_free(service);
 }

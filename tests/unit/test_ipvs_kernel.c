@@ -25,7 +25,7 @@ enum { FAMILY = 30 };
 /* --- a kernel --- */
 
 struct world {
-    struct exchange *exchange;
+    struct request_queue *queue;
     struct table kernel;  /* what the kernel has */
     struct table seen;    /* what was read */
     struct hf_buf answer; /* on its way */
@@ -100,7 +100,7 @@ static bool deliver(struct world *world)
     HF_CLEANUP(hf_buf_free) struct hf_buf out = {0};
     int left;
 
-    exchange_send(world->exchange, 1000, &out);
+    request_queue_send(world->queue, 1000, &out);
     if (out.length == 0)
         return false;
     world->sends++;
@@ -123,7 +123,7 @@ static void answer(struct world *world, size_t most)
     struct hf_buf answer = world->answer;
 
     world->answer = (struct hf_buf){0};
-    exchange_take(world->exchange, answer.data, answer.length < most ? answer.length : most);
+    request_queue_take(world->queue, answer.data, answer.length < most ? answer.length : most);
     hf_buf_free(&answer);
 }
 
@@ -158,7 +158,7 @@ static void on_lost(void *context, const char *why)
     ((struct world *)context)->losses++;
 }
 
-static const struct exchange_hooks hooks = {on_changed, on_read, on_lost};
+static const struct request_queue_hooks hooks = {on_changed, on_read, on_lost};
 
 static struct table_service make_service(unsigned number)
 {
@@ -178,11 +178,11 @@ static void add(struct world *world, unsigned services, unsigned servers)
     for (unsigned i = 1; i <= services; i++) {
         struct table_service service = make_service(i);
 
-        exchange_change(world->exchange, TABLE_ADD_SERVICE, &service, NULL);
+        request_queue_change(world->queue, TABLE_ADD_SERVICE, &service, NULL);
         for (unsigned k = 1; k <= servers; k++) {
             struct table_server server = make_server(k);
 
-            exchange_change(world->exchange, TABLE_ADD_SERVER, &service, &server);
+            request_queue_change(world->queue, TABLE_ADD_SERVER, &service, &server);
         }
     }
 }
@@ -194,7 +194,7 @@ static struct world begin(void)
 
 static void end(struct world *world)
 {
-    exchange_free(world->exchange);
+    request_queue_free(world->queue);
     table_clear(&world->kernel);
     table_clear(&world->seen);
     hf_buf_free(&world->answer);
@@ -226,14 +226,14 @@ static void many_changes_go_together(void **state)
     struct world world = begin();
 
     (void)state;
-    world.exchange = exchange_new(FAMILY, &hooks, &world);
+    world.queue = request_queue_new(FAMILY, &hooks, &world);
     add(&world, 10, 29);
-    assert_false(exchange_is_idle(world.exchange));
+    assert_false(request_queue_is_idle(world.queue));
     settle(&world);
-    assert_true(exchange_is_idle(world.exchange));
+    assert_true(request_queue_is_idle(world.queue));
     assert_int_equal(world.done, 300);
     assert_int_equal(world.sends, 2);
-    exchange_read(world.exchange);
+    request_queue_read(world.queue);
     settle(&world);
     assert_int_equal(world.reads, 1);
     assert_int_equal(world.seen.count, 10);
@@ -246,7 +246,7 @@ static void a_refusal_comes_with_its_change(void **state)
     struct world world = begin();
 
     (void)state;
-    world.exchange = exchange_new(FAMILY, &hooks, &world);
+    world.queue = request_queue_new(FAMILY, &hooks, &world);
     world.refuse = ENOENT;
     add(&world, 1, 0);
     add(&world, 2, 0);
@@ -262,18 +262,18 @@ static void half_a_table_is_none(void **state)
     struct world world = begin();
 
     (void)state;
-    world.exchange = exchange_new(FAMILY, &hooks, &world);
+    world.queue = request_queue_new(FAMILY, &hooks, &world);
     add(&world, 3, 3);
     settle(&world);
-    exchange_read(world.exchange);
+    request_queue_read(world.queue);
     assert_true(deliver(&world));
     answer(&world, 200);
-    assert_int_equal(exchange_deadline(world.exchange), 6000);
-    exchange_lose(world.exchange, FAMILY, strerror(ENOBUFS));
+    assert_int_equal(request_queue_deadline(world.queue), 6000);
+    request_queue_lose(world.queue, FAMILY, strerror(ENOBUFS));
     assert_int_equal(world.losses, 1);
     assert_int_equal(world.reads, 0);
-    assert_true(exchange_deadline(world.exchange) == INT64_MAX);
-    exchange_read(world.exchange);
+    assert_true(request_queue_deadline(world.queue) == INT64_MAX);
+    request_queue_read(world.queue);
     settle(&world);
     assert_int_equal(world.reads, 1);
     assert_int_equal(differences(&world.seen, &world.kernel), 0);
@@ -286,15 +286,15 @@ static void late_answers_are_nobodys(void **state)
     struct hf_buf late;
 
     (void)state;
-    world.exchange = exchange_new(FAMILY, &hooks, &world);
+    world.queue = request_queue_new(FAMILY, &hooks, &world);
     add(&world, 2, 0);
     assert_true(deliver(&world));
     late = world.answer;
     world.answer = (struct hf_buf){0};
-    exchange_lose(world.exchange, FAMILY, "no answer");
+    request_queue_lose(world.queue, FAMILY, "no answer");
     add(&world, 1, 1);
     assert_true(deliver(&world));
-    exchange_take(world.exchange, late.data, late.length);
+    request_queue_take(world.queue, late.data, late.length);
     assert_int_equal(world.done, 0);
     answer(&world, SIZE_MAX);
     assert_int_equal(world.done, 2);
@@ -307,17 +307,17 @@ static void a_table_that_changes_is_read_again(void **state)
     struct world world = begin();
 
     (void)state;
-    world.exchange = exchange_new(FAMILY, &hooks, &world);
+    world.queue = request_queue_new(FAMILY, &hooks, &world);
     add(&world, 3, 2);
     settle(&world);
     world.interrupt = 3;
-    exchange_read(world.exchange);
+    request_queue_read(world.queue);
     settle(&world);
     assert_int_equal(world.reads, 1);
     assert_int_equal(differences(&world.seen, &world.kernel), 0);
     /* A table that keeps changing is still read eventually. */
     world.interrupt = 1000;
-    exchange_read(world.exchange);
+    request_queue_read(world.queue);
     settle(&world);
     assert_int_equal(world.reads, 2);
     assert_int_equal(differences(&world.seen, &world.kernel), 0);
@@ -331,15 +331,15 @@ static void what_is_queued_is_in_the_table(void **state)
     struct table_server server = make_server(1), other = make_server(2);
 
     (void)state;
-    world.exchange = exchange_new(FAMILY, &hooks, &world);
+    world.queue = request_queue_new(FAMILY, &hooks, &world);
     add(&world, 2, 1);
     settle(&world);
-    exchange_read(world.exchange);
+    request_queue_read(world.queue);
     assert_true(deliver(&world));
-    exchange_change(world.exchange, TABLE_ADD_SERVICE, &third, NULL);
-    exchange_change(world.exchange, TABLE_ADD_SERVER, &third, &server);
-    exchange_change(world.exchange, TABLE_ADD_SERVER, &first, &other);
-    exchange_change(world.exchange, TABLE_REMOVE_SERVER, &first, &server);
+    request_queue_change(world.queue, TABLE_ADD_SERVICE, &third, NULL);
+    request_queue_change(world.queue, TABLE_ADD_SERVER, &third, &server);
+    request_queue_change(world.queue, TABLE_ADD_SERVER, &first, &other);
+    request_queue_change(world.queue, TABLE_REMOVE_SERVER, &first, &server);
     answer(&world, SIZE_MAX);
     settle(&world);
     assert_int_equal(world.reads, 1);
@@ -449,7 +449,7 @@ static void say_change(void *context, enum table_change what, const struct table
 /* Returns the messages that apply a statement to an empty table. */
 static struct hf_buf messages_of(const char *statement)
 {
-    struct checks *checks = checks_new(NULL, NULL);
+    struct schedule *checks = schedule_new(NULL, NULL);
     struct hf_buf messages = {0};
     struct table_service wanted;
     struct service *service;
@@ -462,7 +462,7 @@ static struct hf_buf messages_of(const char *statement)
     table_difference(NULL, &wanted, say_change, &messages);
     table_service_clear(&wanted);
     pool_free(pool, checks);
-    checks_free(checks);
+    schedule_free(checks);
     return messages;
 }
 

@@ -1,4 +1,4 @@
-/* agent.c - see agent.h.  In the dialogue of an agent check, the server sends one line without being
+/* agent.c - see agent.h.  In the protocol of an agent check, the server sends one line without being
  * asked. */
 #include "daemon/checkd/check/agent.h"
 
@@ -61,12 +61,12 @@ bool agent_hear(struct agent_state *state, const char *line)
 
 /* --- the dialogue --- */
 
-static void agent_begin(struct dialogue *dialogue)
+static void agent_begin(struct protocol_state *dialogue)
 {
     dialogue->awaits = "no word of the agent";
 }
 
-static void agent_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void agent_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     const char *text;
 
@@ -75,9 +75,9 @@ static void agent_take(struct dialogue *dialogue, const char *bytes, size_t leng
     if (length > 0 && strpbrk(text, "\r\n") == NULL && dialogue->in.length <= LINE_MOST)
         return;
     if (*text == '\0')
-        dialogue_bad(dialogue, "%s", "");
+        protocol_bad(dialogue, "%s", "");
     else
-        dialogue_bad(dialogue, "%.*s", (int)strcspn(text, "\r\n"), text);
+        protocol_bad(dialogue, "%.*s", (int)strcspn(text, "\r\n"), text);
 }
 
 const struct protocol agent_protocol = {agent_begin, agent_take, NULL};

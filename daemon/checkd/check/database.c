@@ -5,17 +5,17 @@
 
 enum { ANSWERS_MOST = 64 * 1024, SHOWN = 200 };
 
-const char *database_user(const struct dialogue *dialogue)
+const char *database_user(const struct protocol_state *dialogue)
 {
     return dialogue->check->user != NULL ? dialogue->check->user : "holdfast";
 }
 
-const char *database_password(const struct dialogue *dialogue)
+const char *database_password(const struct protocol_state *dialogue)
 {
     return dialogue->secrets.password != NULL ? dialogue->secrets.password : "";
 }
 
-bool database_needs_login(const struct dialogue *dialogue)
+bool database_needs_login(const struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
 
@@ -23,11 +23,11 @@ bool database_needs_login(const struct dialogue *dialogue)
            check->role != ROLE_ANY;
 }
 
-void database_take(struct dialogue *dialogue, const char *bytes, size_t length,
-                   bool (*next)(struct dialogue *dialogue, struct hf_reader *unused))
+void database_take(struct protocol_state *dialogue, const char *bytes, size_t length,
+                   bool (*next)(struct protocol_state *dialogue, struct hf_reader *unused))
 {
     if (length == 0) {
-        dialogue_bad(dialogue, "the connection was closed: %s", dialogue->awaits);
+        protocol_bad(dialogue, "the connection was closed: %s", dialogue->awaits);
         return;
     }
     hf_buf_add(&dialogue->in, bytes, length);
@@ -41,10 +41,10 @@ void database_take(struct dialogue *dialogue, const char *bytes, size_t length,
         dialogue->seen = dialogue->in.length - unused.left;
         /* Anyone on the path could have added these bytes, which would pass for encrypted ones. */
         if (dialogue->after_tls.length > waiting && unused.left > 0 && !dialogue->judged)
-            dialogue_bad(dialogue, "the server sent unencrypted data before the TLS handshake");
+            protocol_bad(dialogue, "the server sent unencrypted data before the TLS handshake");
     }
     if (!dialogue->judged && dialogue->in.length > ANSWERS_MOST)
-        dialogue_bad(dialogue, "the answers are longer than %d bytes", ANSWERS_MOST);
+        protocol_bad(dialogue, "the answers are longer than %d bytes", ANSWERS_MOST);
 }
 
 struct hf_reader database_part(struct hf_reader *reader, size_t length)
@@ -68,26 +68,26 @@ const char *database_string(struct hf_reader *reader)
     return part.failed ? "" : (const char *)part.at;
 }
 
-void database_judge_role(struct dialogue *dialogue)
+void database_judge_role(struct protocol_state *dialogue)
 {
     enum database_role wanted = dialogue->check->role, role = dialogue->login.role;
 
     if (wanted == ROLE_ANY || wanted == role)
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     else if (role == ROLE_ANY)
-        dialogue_bad(dialogue, "the server did not report its role");
+        protocol_bad(dialogue, "the server did not report its role");
     else if (role == ROLE_REPLICA)
-        dialogue_bad(dialogue, "the server is a replica, not the primary");
+        protocol_bad(dialogue, "the server is a replica, not the primary");
     else
-        dialogue_bad(dialogue, "the server is the primary, not a replica");
+        protocol_bad(dialogue, "the server is the primary, not a replica");
 }
 
-void database_refused(struct dialogue *dialogue, const char *prefix, const void *text, size_t length)
+void database_refused(struct protocol_state *dialogue, const char *prefix, const void *text, size_t length)
 {
     const char *bytes = text;
     char shown[SHOWN + 1] = "";
 
     for (size_t i = 0; i < length && i < SHOWN; i++)
         shown[i] = (char)(bytes[i] >= ' ' && bytes[i] <= '~' ? bytes[i] : '?');
-    dialogue_bad(dialogue, "%s%s", prefix, shown);
+    protocol_bad(dialogue, "%s%s", prefix, shown);
 }

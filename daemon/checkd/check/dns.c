@@ -1,4 +1,4 @@
-/* dns.c - the dialogue of DNS checks (RFC 1035): one query over UDP.  libresolv parses the answer. */
+/* dns.c - the protocol of DNS checks (RFC 1035): one query over UDP.  libresolv parses the answer. */
 #include "daemon/checkd/check/dns.h"
 
 #include <arpa/inet.h>
@@ -30,7 +30,7 @@ static void put_number(struct hf_buf *out, unsigned number)
     hf_buf_putc(out, (char)number);
 }
 
-static void dns_begin(struct dialogue *dialogue)
+static void dns_begin(struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
     struct hf_buf *out = &dialogue->out;
@@ -38,7 +38,7 @@ static void dns_begin(struct dialogue *dialogue)
     int length = dn_comp(check->argument, name, sizeof(name), NULL, NULL);
 
     if (length < 0) {
-        dialogue_bad(dialogue, "'%s' is no name that DNS knows", check->argument);
+        protocol_bad(dialogue, "'%s' is no name that DNS knows", check->argument);
         return;
     }
     put_number(out, dialogue->number);
@@ -92,7 +92,7 @@ static void put_record(struct hf_buf *text, const ns_msg *message, const ns_rr *
     hf_buf_printf(text, "%s\n", name);
 }
 
-static void read_records(struct dialogue *dialogue, ns_msg *message)
+static void read_records(struct protocol_state *dialogue, ns_msg *message)
 {
     ns_rr record;
 
@@ -101,24 +101,24 @@ static void read_records(struct dialogue *dialogue, ns_msg *message)
             put_record(&dialogue->in, message, &record);
 }
 
-static void dns_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void dns_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     ns_msg message;
 
     if (length < NS_HFIXEDSZ || ns_get16((const unsigned char *)bytes) != dialogue->number)
         return; /* not the answer to our query */
     if (ns_initparse((const unsigned char *)bytes, (int)length, &message) != 0) {
-        dialogue_bad(dialogue, "the answer is not DNS");
+        protocol_bad(dialogue, "the answer is not DNS");
         return;
     }
     if (ns_msg_getflag(message, ns_f_qr) == 0)
         return;
     if (ns_msg_getflag(message, ns_f_rcode) != ns_r_noerror) {
-        dialogue_bad(dialogue, "the answer is %s", code_name((unsigned)ns_msg_getflag(message, ns_f_rcode)));
+        protocol_bad(dialogue, "the answer is %s", code_name((unsigned)ns_msg_getflag(message, ns_f_rcode)));
         return;
     }
     read_records(dialogue, &message);
-    dialogue_judge(dialogue, 0, true);
+    protocol_judge(dialogue, 0, true);
 }
 
 const struct protocol dns_protocol = {dns_begin, dns_take, NULL};

@@ -1,4 +1,4 @@
-/* http.c - the dialogue of HTTP checks (RFC 9112).
+/* http.c - the protocol of HTTP checks (RFC 9112).
  *
  * Only as much of the response is read as the check needs.  Redirects are not followed, but judged by their
  * status. */
@@ -55,7 +55,7 @@ static const EVP_MD *digest_kind(const char *digest)
     return length == 32 ? EVP_md5() : length == 40 ? EVP_sha1() : length == 64 ? EVP_sha256() : EVP_sha512();
 }
 
-static void http_begin(struct dialogue *dialogue)
+static void http_begin(struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
     struct hf_buf *out = &dialogue->out;
@@ -76,12 +76,12 @@ static void http_begin(struct dialogue *dialogue)
         dialogue->http.digest = EVP_MD_CTX_new();
         if (dialogue->http.digest == NULL ||
             !EVP_DigestInit_ex(dialogue->http.digest, digest_kind(check->digest), NULL))
-            dialogue_bad(dialogue, "this machine's OpenSSL does not make a digest such as '%s'",
+            protocol_bad(dialogue, "this machine's OpenSSL does not make a digest such as '%s'",
                          check->digest);
     }
 }
 
-static void http_clear(struct dialogue *dialogue)
+static void http_clear(struct protocol_state *dialogue)
 {
     EVP_MD_CTX_free(dialogue->http.digest);
 }
@@ -110,7 +110,7 @@ static bool needs_body(const struct check *check)
 }
 
 /* The status is all that most checks want to know. */
-static void read_status(struct dialogue *dialogue)
+static void read_status(struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
     int status = status_of(hf_buf_text(&dialogue->in), dialogue->in.length);
@@ -118,20 +118,20 @@ static void read_status(struct dialogue *dialogue)
     if (status == 0)
         return;
     if (status < 0) {
-        dialogue_bad(dialogue, "the answer is not HTTP");
+        protocol_bad(dialogue, "the answer is not HTTP");
     } else if (!check_status_is_good(check, status) && status >= 200) {
         HF_CLEANUP(hf_freep) char *statuses = check_statuses(check);
 
-        dialogue_bad(dialogue, "status %d, expected %s", status, statuses);
+        protocol_bad(dialogue, "status %d, expected %s", status, statuses);
     } else if (status >= 200 && !needs_body(check)) {
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     } else {
         dialogue->step = STEP_HEAD;
     }
 }
 
 /* Returns the offset of the body, or 0 if the header is incomplete. */
-static size_t head_length(struct dialogue *dialogue)
+static size_t head_length(struct protocol_state *dialogue)
 {
     const char *text = hf_buf_text(&dialogue->in);
     size_t i = dialogue->seen > 3 ? dialogue->seen - 3 : 0;
@@ -169,7 +169,7 @@ static bool line_has(const char *line, const char *word)
 }
 
 /* Determines the length of the body (RFC 9112, 6.3) and processes the part that has already arrived. */
-static void end_head(struct dialogue *dialogue, size_t length)
+static void end_head(struct protocol_state *dialogue, size_t length)
 {
     const char *text = hf_buf_text(&dialogue->in), *content_length = header(text, length, "content-length");
     int status = status_of(text, length);
@@ -187,7 +187,7 @@ static void end_head(struct dialogue *dialogue, size_t length)
         return;
     }
     if (content_length != NULL && !isdigit((unsigned char)*content_length)) {
-        dialogue_bad(dialogue, "the answer is not HTTP: its Content-Length is no number");
+        protocol_bad(dialogue, "the answer is not HTTP: its Content-Length is no number");
         return;
     }
     dialogue->http.body = length;
@@ -203,7 +203,7 @@ static void end_head(struct dialogue *dialogue, size_t length)
         dialogue->http.left = 0;
     }
     if (dialogue->check->digest == NULL)
-        dialogue_judge(dialogue, length, false);
+        protocol_judge(dialogue, length, false);
     if (dialogue->judged)
         return;
     if (rest_length > 0 || (!dialogue->http.chunked && !dialogue->http.endless && dialogue->http.left == 0))
@@ -212,7 +212,7 @@ static void end_head(struct dialogue *dialogue, size_t length)
 
 /* --- the response body --- */
 
-static void end_body(struct dialogue *dialogue)
+static void end_body(struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
     unsigned char digest[EVP_MAX_MD_SIZE];
@@ -223,17 +223,17 @@ static void end_body(struct dialogue *dialogue)
         EVP_DigestFinal_ex(dialogue->http.digest, digest, &length);
         hex_put(text, digest, length);
         if (strcasecmp(text, check->digest) != 0) {
-            dialogue_bad(dialogue, "the digest of the answer is %s, expected %s", text, check->digest);
+            protocol_bad(dialogue, "the digest of the answer is %s, expected %s", text, check->digest);
             return;
         }
     }
-    dialogue_judge(dialogue, dialogue->http.body, true);
+    protocol_judge(dialogue, dialogue->http.body, true);
 }
 
-static void add_body(struct dialogue *dialogue, const char *bytes, size_t length)
+static void add_body(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     const struct check *check = dialogue->check;
-    size_t room = dialogue->in.length < DIALOGUE_KEEPS ? DIALOGUE_KEEPS - dialogue->in.length : 0;
+    size_t room = dialogue->in.length < PROTOCOL_KEEPS ? PROTOCOL_KEEPS - dialogue->in.length : 0;
 
     if (check->digest != NULL)
         EVP_DigestUpdate(dialogue->http.digest, bytes, length);
@@ -241,10 +241,10 @@ static void add_body(struct dialogue *dialogue, const char *bytes, size_t length
         return;
     hf_buf_add(&dialogue->in, bytes, length < room ? length : room);
     if (check->digest == NULL)
-        dialogue_judge(dialogue, dialogue->http.body, false);
+        protocol_judge(dialogue, dialogue->http.body, false);
 }
 
-static void begin_chunk(struct dialogue *dialogue)
+static void begin_chunk(struct protocol_state *dialogue)
 {
     dialogue->step = STEP_CHUNK;
     if (dialogue->http.left == 0) /* the last chunk; only trailers follow */
@@ -252,7 +252,7 @@ static void begin_chunk(struct dialogue *dialogue)
 }
 
 /* Processes one byte of chunk framing. */
-static void frame_byte(struct dialogue *dialogue, char c)
+static void frame_byte(struct protocol_state *dialogue, char c)
 {
     int digit = hex_digit(c);
     bool wrong = false;
@@ -275,10 +275,10 @@ static void frame_byte(struct dialogue *dialogue, char c)
         dialogue->step = STEP_CHUNK_EXTENSION;
     }
     if (wrong)
-        dialogue_bad(dialogue, "the answer is not HTTP: a chunk without a length");
+        protocol_bad(dialogue, "the answer is not HTTP: a chunk without a length");
 }
 
-static void read_body(struct dialogue *dialogue, const char *bytes, size_t length)
+static void read_body(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     while (length > 0 && !dialogue->judged) {
         bool framing = dialogue->step != STEP_BODY && dialogue->step != STEP_CHUNK;
@@ -304,19 +304,19 @@ static void read_body(struct dialogue *dialogue, const char *bytes, size_t lengt
         end_body(dialogue);
 }
 
-static void http_end(struct dialogue *dialogue)
+static void http_end(struct protocol_state *dialogue)
 {
     if (dialogue->step == STEP_BODY && dialogue->http.endless)
         end_body(dialogue);
     else if (dialogue->in.length == 0)
-        dialogue_bad(dialogue, "the connection was closed without an answer");
+        protocol_bad(dialogue, "the connection was closed without an answer");
     else if (dialogue->step == STEP_STATUS)
-        dialogue_bad(dialogue, "the answer is not HTTP");
+        protocol_bad(dialogue, "the answer is not HTTP");
     else
-        dialogue_bad(dialogue, "the connection was closed in the middle of the answer");
+        protocol_bad(dialogue, "the connection was closed in the middle of the answer");
 }
 
-static void http_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void http_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     size_t head;
 
@@ -342,7 +342,7 @@ static void http_take(struct dialogue *dialogue, const char *bytes, size_t lengt
     if (head > 0)
         end_head(dialogue, head);
     else if (dialogue->in.length > HEAD_MOST)
-        dialogue_bad(dialogue, "the header of the answer is longer than %d bytes", HEAD_MOST);
+        protocol_bad(dialogue, "the header of the answer is longer than %d bytes", HEAD_MOST);
 }
 
 const struct protocol http_protocol = {http_begin, http_take, http_clear};

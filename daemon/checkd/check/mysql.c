@@ -1,4 +1,4 @@
-/* mysql.c - the dialogue of MySQL and MariaDB checks: greeting, login, the role, COM_QUIT.
+/* mysql.c - the protocol of MySQL and MariaDB checks: greeting, login, the role, COM_QUIT.
  *
  * The server blocks a host after max_connect_errors unfinished handshakes.  A refused login counts as
  * finished. The dialogue therefore answers until the server accepts or refuses, even if the login cannot
@@ -67,27 +67,27 @@ static void put_zeros(struct hf_buf *out, size_t count)
         hf_put_u8(out, 0);
 }
 
-static void put_packet(struct dialogue *dialogue, struct hf_buf *out, const void *body, size_t length)
+static void put_packet(struct protocol_state *dialogue, struct hf_buf *out, const void *body, size_t length)
 {
     put_number(out, (uint32_t)length, 3);
     hf_put_u8(out, dialogue->login.sequence++);
     hf_buf_add(out, body, length);
 }
 
-static void put_command(struct dialogue *dialogue, const void *body, size_t length)
+static void put_command(struct protocol_state *dialogue, const void *body, size_t length)
 {
     dialogue->login.sequence = 0;
     put_packet(dialogue, &dialogue->out, body, length);
 }
 
-static void quit(struct dialogue *dialogue)
+static void quit(struct protocol_state *dialogue)
 {
     put_command(dialogue, &(uint8_t){COM_QUIT}, 1);
 }
 
-static void not_mysql(struct dialogue *dialogue)
+static void not_mysql(struct protocol_state *dialogue)
 {
-    dialogue_bad(dialogue, "the answer is not MySQL");
+    protocol_bad(dialogue, "the answer is not MySQL");
 }
 
 /* --- the login --- */
@@ -102,14 +102,14 @@ static enum method method_of(const char *name)
 }
 
 /* The password is withheld from a server that should have offered TLS. */
-static const char *password_of(const struct dialogue *dialogue)
+static const char *password_of(const struct protocol_state *dialogue)
 {
     return dialogue->login.obstacle == NULL ? database_password(dialogue) : "";
 }
 
 /* What the plugin expects first.  An unsupported plugin gets a wrong proof of the right length, because a
  * wrong length counts as an unfinished handshake.  The server also picks such plugins for unknown users. */
-static void put_proof(struct dialogue *dialogue, struct hf_buf *out)
+static void put_proof(struct protocol_state *dialogue, struct hf_buf *out)
 {
     const char *password = password_of(dialogue);
 
@@ -130,7 +130,7 @@ static void put_proof(struct dialogue *dialogue, struct hf_buf *out)
     }
 }
 
-static void log_in(struct dialogue *dialogue, bool tls)
+static void log_in(struct protocol_state *dialogue, bool tls)
 {
     const char *database = dialogue->check->database;
     HF_CLEANUP(hf_buf_free) struct hf_buf body = {0}, proof = {0};
@@ -156,7 +156,7 @@ static void log_in(struct dialogue *dialogue, bool tls)
     dialogue->awaits = "no answer to the login";
 }
 
-static void take_greeting(struct dialogue *dialogue, struct hf_reader *body)
+static void take_greeting(struct protocol_state *dialogue, struct hf_reader *body)
 {
     struct hf_reader first, second;
     uint32_t abilities;
@@ -181,7 +181,7 @@ static void take_greeting(struct dialogue *dialogue, struct hf_reader *body)
     log_in(dialogue, dialogue->check->tls && dialogue->login.obstacle == NULL);
 }
 
-static void take_switch(struct dialogue *dialogue, struct hf_reader *body)
+static void take_switch(struct protocol_state *dialogue, struct hf_reader *body)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf proof = {0};
 
@@ -193,7 +193,7 @@ static void take_switch(struct dialogue *dialogue, struct hf_reader *body)
 }
 
 /* caching_sha2_password wants the password itself for the first login after the server has started. */
-static void take_more(struct dialogue *dialogue, struct hf_reader *body)
+static void take_more(struct protocol_state *dialogue, struct hf_reader *body)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf answer = {0};
     const char *password = password_of(dialogue);
@@ -216,7 +216,7 @@ static void take_more(struct dialogue *dialogue, struct hf_reader *body)
     put_packet(dialogue, &dialogue->out, hf_buf_text(&answer), answer.length);
 }
 
-static void take_success(struct dialogue *dialogue)
+static void take_success(struct protocol_state *dialogue)
 {
     static const char query[] = "\003SELECT @@global.read_only"; /* COM_QUERY */
 
@@ -228,9 +228,9 @@ static void take_success(struct dialogue *dialogue)
     }
     quit(dialogue);
     if (dialogue->login.obstacle != NULL)
-        dialogue_bad(dialogue, "%s", dialogue->login.obstacle);
+        protocol_bad(dialogue, "%s", dialogue->login.obstacle);
     else
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
 }
 
 /* --- answers --- */
@@ -248,7 +248,7 @@ static bool is_refused_login(uint32_t code)
     return false;
 }
 
-static void take_error(struct dialogue *dialogue, struct hf_reader *body)
+static void take_error(struct protocol_state *dialogue, struct hf_reader *body)
 {
     uint32_t code = get_number(body, 2);
     HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("error %u: ", code);
@@ -258,16 +258,16 @@ static void take_error(struct dialogue *dialogue, struct hf_reader *body)
     if (dialogue->step >= STEP_COLUMNS)
         quit(dialogue);
     if (dialogue->login.obstacle != NULL)
-        dialogue_bad(dialogue, "%s", dialogue->login.obstacle);
+        protocol_bad(dialogue, "%s", dialogue->login.obstacle);
     else if (!database_needs_login(dialogue) && is_refused_login(code))
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     else
         database_refused(dialogue, prefix, body->at, body->left);
 }
 
 /* The result is the columns, an end marker, the row, and another end marker.  A row begins with the length of
  * its value, which is a number, or OFF, ON and others since MariaDB 12. */
-static void take_result(struct dialogue *dialogue, uint8_t first, const struct hf_reader *body)
+static void take_result(struct protocol_state *dialogue, uint8_t first, const struct hf_reader *body)
 {
     if (first == PACKET_SWITCH && dialogue->step == STEP_COLUMNS) {
         dialogue->step = STEP_ROWS;
@@ -281,7 +281,7 @@ static void take_result(struct dialogue *dialogue, uint8_t first, const struct h
     }
 }
 
-static void take_packet(struct dialogue *dialogue, struct hf_reader *body)
+static void take_packet(struct protocol_state *dialogue, struct hf_reader *body)
 {
     uint8_t first = hf_get_u8(body);
     bool logs_in = dialogue->step != STEP_GREETING;
@@ -303,7 +303,7 @@ static void take_packet(struct dialogue *dialogue, struct hf_reader *body)
         not_mysql(dialogue);
 }
 
-static bool next_packet(struct dialogue *dialogue, struct hf_reader *unused)
+static bool next_packet(struct protocol_state *dialogue, struct hf_reader *unused)
 {
     uint32_t length = get_number(unused, 3);
     uint8_t sequence = hf_get_u8(unused);
@@ -319,12 +319,12 @@ static bool next_packet(struct dialogue *dialogue, struct hf_reader *unused)
     return true;
 }
 
-static void mysql_begin(struct dialogue *dialogue)
+static void mysql_begin(struct protocol_state *dialogue)
 {
     dialogue->awaits = "no greeting";
 }
 
-static void mysql_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void mysql_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     database_take(dialogue, bytes, length, next_packet);
 }

@@ -1,4 +1,4 @@
-/* ping.c - the dialogue of ping checks: one ICMP echo (RFC 792, RFC 4443). */
+/* ping.c - the protocol of ping checks: one ICMP echo (RFC 792, RFC 4443). */
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>
 #include <string.h>
@@ -21,7 +21,7 @@ static uint16_t checksum(const unsigned char *bytes, size_t length)
 }
 
 /* The kernel computes the ICMPv6 checksum.  On a ping socket, it also replaces the identifier. */
-static void ping_begin(struct dialogue *dialogue)
+static void ping_begin(struct protocol_state *dialogue)
 {
     bool six = dialogue->at.family == AF_INET6;
     uint8_t high = (uint8_t)(dialogue->number >> 8), low = (uint8_t)dialogue->number;
@@ -36,7 +36,7 @@ static void ping_begin(struct dialogue *dialogue)
     hf_buf_add(&dialogue->out, packet, sizeof(packet));
 }
 
-static void ping_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void ping_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     const unsigned char *packet = (const unsigned char *)bytes;
     bool six = dialogue->at.family == AF_INET6;
@@ -44,7 +44,7 @@ static void ping_take(struct dialogue *dialogue, const char *bytes, size_t lengt
     if (length >= HEADER + sizeof(payload) && packet[0] == (six ? ICMP6_ECHO_REPLY : ICMP_ECHOREPLY) &&
         (packet[6] << 8 | packet[7]) == dialogue->number &&
         memcmp(packet + HEADER, payload, sizeof(payload)) == 0)
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
 }
 
 const struct protocol ping_protocol = {ping_begin, ping_take, NULL};

@@ -1,4 +1,4 @@
-/* postgres.c - the dialogue of PostgreSQL checks (protocol 3.0): startup, login, the role, Terminate.
+/* postgres.c - the protocol of PostgreSQL checks (protocol 3.0): startup, login, the role, Terminate.
  *
  * PostgreSQL logs nothing about a client that hangs up when it is asked for a password, or that ends its
  * session with Terminate.  A check ends in one of these two ways. */
@@ -36,12 +36,12 @@ static void put_message(struct hf_buf *out, char type, const void *body, size_t 
     hf_buf_add(out, body, length);
 }
 
-static void put_text(struct dialogue *dialogue, char type, const char *text)
+static void put_text(struct protocol_state *dialogue, char type, const char *text)
 {
     put_message(&dialogue->out, type, text, strlen(text) + 1);
 }
 
-static void start_up(struct dialogue *dialogue, struct hf_buf *out)
+static void start_up(struct protocol_state *dialogue, struct hf_buf *out)
 {
     const char *database = dialogue->check->database != NULL ? dialogue->check->database : "postgres";
     const char *const words[] = {
@@ -56,7 +56,7 @@ static void start_up(struct dialogue *dialogue, struct hf_buf *out)
     dialogue->awaits = "no answer to the login";
 }
 
-static void postgres_begin(struct dialogue *dialogue)
+static void postgres_begin(struct protocol_state *dialogue)
 {
     if (!dialogue->check->tls) {
         start_up(dialogue, &dialogue->out);
@@ -67,9 +67,9 @@ static void postgres_begin(struct dialogue *dialogue)
     dialogue->awaits = "no answer to the request for TLS";
 }
 
-static void not_postgres(struct dialogue *dialogue)
+static void not_postgres(struct protocol_state *dialogue)
 {
-    dialogue_bad(dialogue, "the answer is not PostgreSQL");
+    protocol_bad(dialogue, "the answer is not PostgreSQL");
 }
 
 /* --- the login --- */
@@ -85,7 +85,7 @@ static void md5_text(const char *text, const void *more, size_t length, char res
     hex_put(result, digest, MD5_BYTES);
 }
 
-static void send_md5(struct dialogue *dialogue, const struct hf_reader *salt)
+static void send_md5(struct protocol_state *dialogue, const struct hf_reader *salt)
 {
     const char *user = database_user(dialogue);
     char stored[MD5_TEXT], answer[3 + MD5_TEXT] = "md5";
@@ -96,7 +96,7 @@ static void send_md5(struct dialogue *dialogue, const struct hf_reader *salt)
 }
 
 /* PostgreSQL takes the user from the startup message, so SCRAM's user is empty. */
-static void begin_scram(struct dialogue *dialogue)
+static void begin_scram(struct protocol_state *dialogue)
 {
     HF_CLEANUP(hf_freep) char *first = scram_first("", dialogue->secrets.nonce);
     HF_CLEANUP(hf_buf_free) struct hf_buf body = {0};
@@ -107,34 +107,34 @@ static void begin_scram(struct dialogue *dialogue)
     dialogue->step = STEP_CHALLENGE;
 }
 
-static void continue_scram(struct dialogue *dialogue, uint32_t request, const struct hf_reader *body)
+static void continue_scram(struct protocol_state *dialogue, uint32_t request, const struct hf_reader *body)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strndup((const char *)body->at, body->left), *answer = NULL;
 
     if (dialogue->step == STEP_SIGNATURE) {
         dialogue->step = STEP_VERDICT;
         if (request != AUTH_SASL_FINAL || !scram_verify(text, dialogue->login.signature))
-            dialogue_bad(dialogue, "the server did not prove that it knows the password");
+            protocol_bad(dialogue, "the server did not prove that it knows the password");
         return;
     }
     if (request == AUTH_SASL_CONTINUE)
         answer = scram_final("", dialogue->secrets.nonce, database_password(dialogue), text,
                              dialogue->login.signature);
     if (answer == NULL) {
-        dialogue_bad(dialogue, "the server's SCRAM challenge is invalid, or asks for too many iterations");
+        protocol_bad(dialogue, "the server's SCRAM challenge is invalid, or asks for too many iterations");
         return;
     }
     put_message(&dialogue->out, 'p', answer, strlen(answer));
     dialogue->step = STEP_SIGNATURE;
 }
 
-static void send_password(struct dialogue *dialogue, uint32_t request, const struct hf_reader *body)
+static void send_password(struct protocol_state *dialogue, uint32_t request, const struct hf_reader *body)
 {
     dialogue->step = STEP_VERDICT;
     if (dialogue->secrets.password == NULL && dialogue->check->role == ROLE_ANY)
-        dialogue_good(dialogue); /* as for pg_isready: the server accepts connections */
+        protocol_good(dialogue); /* as for pg_isready: the server accepts connections */
     else if (dialogue->secrets.password == NULL)
-        dialogue_bad(dialogue, "the server asks for a password, and the check has none");
+        protocol_bad(dialogue, "the server asks for a password, and the check has none");
     else if (request == AUTH_CLEARTEXT)
         put_text(dialogue, 'p', dialogue->secrets.password);
     else if (request == AUTH_MD5)
@@ -142,10 +142,10 @@ static void send_password(struct dialogue *dialogue, uint32_t request, const str
     else if (request == AUTH_SASL && memmem(body->at, body->left, MECHANISM, sizeof(MECHANISM)) != NULL)
         begin_scram(dialogue);
     else
-        dialogue_bad(dialogue, "the server's authentication method is not scram-sha-256, md5 or password");
+        protocol_bad(dialogue, "the server's authentication method is not scram-sha-256, md5 or password");
 }
 
-static void take_request(struct dialogue *dialogue, struct hf_reader *body)
+static void take_request(struct protocol_state *dialogue, struct hf_reader *body)
 {
     uint32_t request = hf_get_u32(body);
     bool open = !body->failed && dialogue->step < STEP_SESSION;
@@ -162,13 +162,13 @@ static void take_request(struct dialogue *dialogue, struct hf_reader *body)
 
 /* --- the session --- */
 
-static void terminate(struct dialogue *dialogue)
+static void terminate(struct protocol_state *dialogue)
 {
     put_message(&dialogue->out, 'X', "", 0);
 }
 
 /* SQLSTATE class 28 is a refused login, and 3D000 an unknown database. */
-static void take_error(struct dialogue *dialogue, struct hf_reader *body)
+static void take_error(struct protocol_state *dialogue, struct hf_reader *body)
 {
     const char *code = "", *message = "an error without a message";
 
@@ -181,12 +181,12 @@ static void take_error(struct dialogue *dialogue, struct hf_reader *body)
     if (dialogue->step == STEP_QUERY)
         terminate(dialogue);
     if (!database_needs_login(dialogue) && (strncmp(code, "28", 2) == 0 || strcmp(code, "3D000") == 0))
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     else
         database_refused(dialogue, "", message, strlen(message));
 }
 
-static void take_row(struct dialogue *dialogue, struct hf_reader *body)
+static void take_row(struct protocol_state *dialogue, struct hf_reader *body)
 {
     size_t length;
     uint16_t columns = hf_get_u16(body);
@@ -196,7 +196,7 @@ static void take_row(struct dialogue *dialogue, struct hf_reader *body)
         dialogue->login.role = *value == 't' ? ROLE_REPLICA : *value == 'f' ? ROLE_PRIMARY : ROLE_ANY;
 }
 
-static void take_ready(struct dialogue *dialogue)
+static void take_ready(struct protocol_state *dialogue)
 {
     if (dialogue->step < STEP_SESSION) {
         not_postgres(dialogue);
@@ -210,17 +210,17 @@ static void take_ready(struct dialogue *dialogue)
     }
 }
 
-static void take_tls_answer(struct dialogue *dialogue, uint8_t answer)
+static void take_tls_answer(struct protocol_state *dialogue, uint8_t answer)
 {
     if (answer == 'S')
         start_up(dialogue, &dialogue->after_tls);
     else if (answer == 'N')
-        dialogue_bad(dialogue, "the server does not offer TLS");
+        protocol_bad(dialogue, "the server does not offer TLS");
     else
         not_postgres(dialogue);
 }
 
-static bool next_message(struct dialogue *dialogue, struct hf_reader *unused)
+static bool next_message(struct protocol_state *dialogue, struct hf_reader *unused)
 {
     uint8_t type = hf_get_u8(unused);
     uint32_t length;
@@ -247,7 +247,7 @@ static bool next_message(struct dialogue *dialogue, struct hf_reader *unused)
     return true;
 }
 
-static void postgres_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void postgres_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     database_take(dialogue, bytes, length, next_message);
 }

@@ -44,7 +44,7 @@ struct probe {
     struct probe *next, **at;
     struct check_job *job; /* NULL in STAGE_DYING */
     enum stage stage;
-    struct wire wire;
+    struct check_socket sock;
     struct script *script;
     char *password; /* of a login, or NULL */
     uint32_t id;    /* of its request to the sandbox */
@@ -68,7 +68,7 @@ static void drop(struct prober *prober, struct probe *probe)
         probe->next->at = probe->at;
     if (probe->stage == STAGE_SANDBOX)
         sandbox_forget(prober->sandbox, probe->id);
-    wire_close(&probe->wire); /* this also removes it from the epoll set */
+    check_socket_close(&probe->sock); /* this also removes it from the epoll set */
     script_free(probe->script);
     free(probe->password);
     free(probe);
@@ -131,7 +131,7 @@ static bool watch(struct prober *prober, struct probe *probe, int fd, uint32_t e
 
 static bool needs_sandbox(const struct check_job *job)
 {
-    return job->check->tls || dialogue_is_needed(job->check, &job->at);
+    return job->check->tls || protocol_is_needed(job->check, &job->at);
 }
 
 static void on_sandbox(void *context, void *owner, enum probe_outcome outcome, const char *reason, int weight)
@@ -146,16 +146,16 @@ static void hand_over(struct prober *prober, struct probe *probe)
 {
     const struct check *check = probe->job->check;
     int64_t left = probe->began + check->timeout_ms - hf_monotonic_ms();
-    struct conversation_request request = {.timeout_ms = check->timeout_ms,
-                                           .left_ms = left > 0 ? (uint32_t)left : 0,
-                                           .is_raw = probe->wire.is_raw,
-                                           .at = probe->job->at};
+    struct session_request request = {.timeout_ms = check->timeout_ms,
+                                      .left_ms = left > 0 ? (uint32_t)left : 0,
+                                      .is_raw = probe->sock.is_raw,
+                                      .at = probe->job->at};
     struct hf_descriptors fds = {0};
-    struct hf_error *error = secure_open_files(check, &fds);
+    struct hf_error *error = check_tls_open_files(check, &fds);
 
     if (error == NULL) {
-        fds.at[fds.count++] = probe->wire.fd;
-        probe->wire.fd = -1;
+        fds.at[fds.count++] = probe->sock.fd;
+        probe->sock.fd = -1;
         error = sandbox_ask(prober->sandbox, probe, &request, check, probe->password, &fds);
     }
     if (error != NULL) {
@@ -167,12 +167,12 @@ static void hand_over(struct prober *prober, struct probe *probe)
 }
 
 /* Takes ownership of why. */
-static void go_on(struct prober *prober, struct probe *probe, enum wire_result result, char *why)
+static void go_on(struct prober *prober, struct probe *probe, enum check_socket_result result, char *why)
 {
-    if (result == WIRE_BAD || result == WIRE_UNREACHABLE || result == WIRE_IMPOSSIBLE)
+    if (result == CHECK_SOCKET_BAD || result == WIRE_UNREACHABLE || result == CHECK_SOCKET_IMPOSSIBLE)
         tell(prober, probe, probe_outcome_of(result), why, -1);
-    else if (result != WIRE_DONE)
-        watch(prober, probe, probe->wire.fd, EPOLLOUT);
+    else if (result != CHECK_SOCKET_DONE)
+        watch(prober, probe, probe->sock.fd, EPOLLOUT);
     else if (needs_sandbox(probe->job))
         hand_over(prober, probe);
     else
@@ -182,14 +182,15 @@ static void go_on(struct prober *prober, struct probe *probe, enum wire_result r
 static void on_socket(struct prober *prober, struct probe *probe, uint32_t events)
 {
     char *why = NULL;
-    enum wire_result result =
-        (events & (EPOLLERR | EPOLLHUP)) != 0 ? wire_connected(&probe->wire, &why) : WIRE_DONE;
+    enum check_socket_result result = (events & (EPOLLERR | EPOLLHUP)) != 0
+                                          ? check_socket_connected(&probe->sock, &why)
+                                          : CHECK_SOCKET_DONE;
 
-    if (result == WIRE_DONE && probe->job->check->proxy != 0)
-        result = wire_announce(&probe->wire, probe->job->check->proxy, &why);
+    if (result == CHECK_SOCKET_DONE && probe->job->check->proxy != 0)
+        result = check_socket_announce(&probe->sock, probe->job->check->proxy, &why);
     /* Closing does not remove a socket from the set while another process has it. */
-    if (result == WIRE_DONE && needs_sandbox(probe->job))
-        epoll_ctl(prober->epoll, EPOLL_CTL_DEL, probe->wire.fd, NULL);
+    if (result == CHECK_SOCKET_DONE && needs_sandbox(probe->job))
+        epoll_ctl(prober->epoll, EPOLL_CTL_DEL, probe->sock.fd, NULL);
     go_on(prober, probe, result, why);
 }
 
@@ -197,7 +198,7 @@ static void begin_connection(struct prober *prober, struct probe *probe)
 {
     struct hf_error *error = files_password(probe->job->check, &probe->password);
     char *why = NULL;
-    enum wire_result result;
+    enum check_socket_result result;
 
     if (error == NULL && needs_sandbox(probe->job)) {
         error = sandbox_start(prober->sandbox); /* before connections can use up the descriptors */
@@ -207,7 +208,7 @@ static void begin_connection(struct prober *prober, struct probe *probe)
         tell_impossible(prober, probe, error);
         return;
     }
-    result = wire_open(&probe->wire, probe->job->check, &probe->job->at, &probe->job->detour, &why);
+    result = check_socket_open(&probe->sock, probe->job->check, &probe->job->at, &probe->job->via, &why);
     go_on(prober, probe, result, why);
 }
 
@@ -313,7 +314,7 @@ void probe_begin(struct prober *prober, struct check_job *job)
 {
     struct probe *probe = hf_calloc(1, sizeof(*probe));
 
-    *probe = (struct probe){.next = prober->probes, .at = &prober->probes, .job = job, .wire.fd = -1};
+    *probe = (struct probe){.next = prober->probes, .at = &prober->probes, .job = job, .sock.fd = -1};
     if (probe->next != NULL)
         probe->next->at = &probe->next;
     prober->probes = probe;

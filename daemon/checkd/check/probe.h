@@ -20,14 +20,14 @@ enum probe_outcome {
 };
 
 /* The outcome of a probe whose connection has failed. */
-static inline enum probe_outcome probe_outcome_of(enum wire_result failure)
+static inline enum probe_outcome probe_outcome_of(enum check_socket_result failure)
 {
-    return failure == WIRE_IMPOSSIBLE    ? PROBE_IMPOSSIBLE
-           : failure == WIRE_UNREACHABLE ? PROBE_SILENT
-                                         : PROBE_BAD;
+    return failure == CHECK_SOCKET_IMPOSSIBLE ? PROBE_IMPOSSIBLE
+           : failure == WIRE_UNREACHABLE      ? PROBE_SILENT
+                                              : PROBE_BAD;
 }
 
-/* reason is NULL on success, and weight is as in checks_result().  The job's probe has ended, so a new one
+/* reason is NULL on success, and weight is as in schedule_result().  The job's probe has ended, so a new one
  * may be started. */
 typedef void probe_result(void *context, struct check_job *job, enum probe_outcome outcome,
                           const char *reason, int weight);

@@ -27,34 +27,34 @@ static bool owes_handshake(const struct check *check, const struct endpoint *at)
     return only_connects(check) && at->port == MYSQL_PORT && !check->tls && !check->reset;
 }
 
-bool dialogue_is_needed(const struct check *check, const struct endpoint *at)
+bool protocol_is_needed(const struct check *check, const struct endpoint *at)
 {
     return !only_connects(check) || owes_handshake(check, at);
 }
 
-void dialogue_begin(struct dialogue *dialogue, const struct check *check, const struct endpoint *at,
-                    uint16_t number, const struct dialogue_secrets *secrets)
+void protocol_begin(struct protocol_state *dialogue, const struct check *check, const struct endpoint *at,
+                    uint16_t number, const struct protocol_secrets *secrets)
 {
     bool optional = owes_handshake(check, at);
 
-    *dialogue = (struct dialogue){.protocol = protocols[optional ? CHECK_MYSQL : check->kind],
-                                  .check = check,
-                                  .at = *at,
-                                  .number = number,
-                                  .secrets = secrets != NULL ? *secrets : (struct dialogue_secrets){0},
-                                  .optional = optional,
-                                  .awaits = "no answer"};
+    *dialogue = (struct protocol_state){.protocol = protocols[optional ? CHECK_MYSQL : check->kind],
+                                        .check = check,
+                                        .at = *at,
+                                        .number = number,
+                                        .secrets = secrets != NULL ? *secrets : (struct protocol_secrets){0},
+                                        .optional = optional,
+                                        .awaits = "no answer"};
     dialogue->protocol->begin(dialogue);
 }
 
-bool dialogue_take(struct dialogue *dialogue, const char *bytes, size_t length)
+bool protocol_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     if (!dialogue->judged)
         dialogue->protocol->take(dialogue, bytes, length);
     return dialogue->judged;
 }
 
-void dialogue_clear(struct dialogue *dialogue)
+void protocol_clear(struct protocol_state *dialogue)
 {
     if (dialogue->protocol->clear != NULL)
         dialogue->protocol->clear(dialogue);
@@ -64,12 +64,12 @@ void dialogue_clear(struct dialogue *dialogue)
     free(HF_STEAL(dialogue->reason));
 }
 
-void dialogue_good(struct dialogue *dialogue)
+void protocol_good(struct protocol_state *dialogue)
 {
     dialogue->judged = true;
 }
 
-void dialogue_bad(struct dialogue *dialogue, const char *format, ...)
+void protocol_bad(struct protocol_state *dialogue, const char *format, ...)
 {
     va_list arguments;
 
@@ -79,7 +79,7 @@ void dialogue_bad(struct dialogue *dialogue, const char *format, ...)
     dialogue->judged = true;
 }
 
-char *dialogue_line(struct dialogue *dialogue)
+char *protocol_line(struct protocol_state *dialogue)
 {
     char *line = dialogue->in.data == NULL ? NULL : dialogue->in.data + dialogue->seen;
     char *end = line == NULL ? NULL : memchr(line, '\n', dialogue->in.length - dialogue->seen);
@@ -114,7 +114,7 @@ static char *bytes_of(const char *text, size_t *length)
     return bytes;
 }
 
-static bool has_expected(struct dialogue *dialogue)
+static bool has_expected(struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
     bool plain = check->kind == CHECK_TCP || check->kind == CHECK_UDP;
@@ -130,17 +130,17 @@ static bool has_expected(struct dialogue *dialogue)
     return found;
 }
 
-void dialogue_judge(struct dialogue *dialogue, size_t body, bool whole)
+void protocol_judge(struct protocol_state *dialogue, size_t body, bool whole)
 {
     const struct check *check = dialogue->check;
     const char *text = hf_buf_text(&dialogue->in) + body;
     size_t length = dialogue->in.length - body;
     enum pattern_result match = PATTERN_FOUND, no_match = PATTERN_ABSENT;
 
-    whole = whole || dialogue->in.length >= DIALOGUE_KEEPS;
+    whole = whole || dialogue->in.length >= PROTOCOL_KEEPS;
     if (check->expect != NULL && !has_expected(dialogue)) {
         if (whole)
-            dialogue_bad(dialogue, "the answer does not have '%s'", check->expect);
+            protocol_bad(dialogue, "the answer does not have '%s'", check->expect);
         return;
     }
     if (!whole && (check->match != NULL || check->no_match != NULL))
@@ -150,19 +150,19 @@ void dialogue_judge(struct dialogue *dialogue, size_t body, bool whole)
     if (check->no_match != NULL)
         no_match = pattern_search(check->no_match, text, length);
     if (match == PATTERN_TOO_MUCH || no_match == PATTERN_TOO_MUCH)
-        dialogue_bad(dialogue, "it would take too long to compare the answer with '%s'",
+        protocol_bad(dialogue, "it would take too long to compare the answer with '%s'",
                      pattern_text(match == PATTERN_TOO_MUCH ? check->match : check->no_match));
     else if (match == PATTERN_ABSENT)
-        dialogue_bad(dialogue, "the answer does not match '%s'", pattern_text(check->match));
+        protocol_bad(dialogue, "the answer does not match '%s'", pattern_text(check->match));
     else if (no_match == PATTERN_FOUND)
-        dialogue_bad(dialogue, "the answer matches '%s'", pattern_text(check->no_match));
+        protocol_bad(dialogue, "the answer matches '%s'", pattern_text(check->no_match));
     else
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
 }
 
 /* --- plain send and expect --- */
 
-static void plain_begin(struct dialogue *dialogue)
+static void plain_begin(struct protocol_state *dialogue)
 {
     const struct check *check = dialogue->check;
     bool waits = check->expect != NULL || check->match != NULL || check->no_match != NULL;
@@ -176,14 +176,14 @@ static void plain_begin(struct dialogue *dialogue)
     if (check->kind == CHECK_UDP)
         dialogue->patient = !waits;
     else if (!waits)
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
 }
 
-static void plain_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void plain_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     hf_buf_add(&dialogue->in, bytes, length);
     dialogue->awaits = "not the expected answer";
-    dialogue_judge(dialogue, 0, length == 0 || dialogue->check->kind == CHECK_UDP);
+    protocol_judge(dialogue, 0, length == 0 || dialogue->check->kind == CHECK_UDP);
 }
 
 const struct protocol plain_protocol = {plain_begin, plain_take, NULL};

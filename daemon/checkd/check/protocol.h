@@ -9,24 +9,24 @@
 #include "daemon/checkd/check/definition.h"
 #include "lib/buf.h"
 
-enum { DIALOGUE_KEEPS = 256 * 1024 /* only this many bytes of an answer are examined */ };
+enum { PROTOCOL_KEEPS = 256 * 1024 /* only this many bytes of an answer are examined */ };
 
 struct protocol;
 
 /* What a login needs from the shell.  Both strings must outlive the dialogue. */
-struct dialogue_secrets {
+struct protocol_secrets {
     const char *password; /* NULL: none */
     const char *nonce;    /* random, printable, without commas */
 };
 
-struct dialogue {
+struct protocol_state {
     const struct protocol *protocol;
     const struct check *check;
     struct endpoint at;
     uint16_t number;         /* unique id, for protocols that match answers to requests */
     struct hf_buf out;       /* to be sent; the shell empties it */
     struct hf_buf after_tls; /* if not empty: the shell starts TLS once `out' is sent, and then sends this */
-    struct dialogue_secrets secrets;
+    struct protocol_secrets secrets;
     bool optional; /* the server is good whatever happens: the dialogue only ends the connection cleanly */
     const char *awaits; /* the reason to report on a timeout: "no greeting" */
     bool patient;       /* a timeout counts as success */
@@ -53,32 +53,32 @@ struct dialogue {
 
 /* take() gets the received bytes, or length 0 at the end of the stream.  A datagram is passed whole. */
 struct protocol {
-    void (*begin)(struct dialogue *dialogue);
-    void (*take)(struct dialogue *dialogue, const char *bytes, size_t length);
-    void (*clear)(struct dialogue *dialogue); /* or NULL */
+    void (*begin)(struct protocol_state *dialogue);
+    void (*take)(struct protocol_state *dialogue, const char *bytes, size_t length);
+    void (*clear)(struct protocol_state *dialogue); /* or NULL */
 };
 
 /* Whether the check exchanges any data after connecting. */
-bool dialogue_is_needed(const struct check *check, const struct endpoint *at);
+bool protocol_is_needed(const struct check *check, const struct endpoint *at);
 /* check must outlive the dialogue.  secrets may be NULL if the check has no password. */
-void dialogue_begin(struct dialogue *dialogue, const struct check *check, const struct endpoint *at,
-                    uint16_t number, const struct dialogue_secrets *secrets);
+void protocol_begin(struct protocol_state *dialogue, const struct check *check, const struct endpoint *at,
+                    uint16_t number, const struct protocol_secrets *secrets);
 /* Processes bytes from the server.  Length 0 means that no more will come.  True once there is a verdict. */
-bool dialogue_take(struct dialogue *dialogue, const char *bytes, size_t length);
-void dialogue_clear(struct dialogue *dialogue);
+bool protocol_take(struct protocol_state *dialogue, const char *bytes, size_t length);
+void protocol_clear(struct protocol_state *dialogue);
 
 /* --- for protocols --- */
 
 extern const struct protocol http_protocol, smtp_protocol, dns_protocol, plain_protocol, ping_protocol,
     agent_protocol, mysql_protocol, postgres_protocol, redis_protocol;
 
-void dialogue_good(struct dialogue *dialogue);
-void dialogue_bad(struct dialogue *dialogue, const char *format, ...) HF_PRINTF(2, 3);
+void protocol_good(struct protocol_state *dialogue);
+void protocol_bad(struct protocol_state *dialogue, const char *format, ...) HF_PRINTF(2, 3);
 /* Returns the next complete line of `in', terminated in place without its newline, or NULL if there is
  * none. */
-char *dialogue_line(struct dialogue *dialogue);
+char *protocol_line(struct protocol_state *dialogue);
 /* Judges the answer by `expect', `match' and `no-match'.  It passes if none of them is set.  whole means that
  * the answer is complete. */
-void dialogue_judge(struct dialogue *dialogue, size_t body, bool whole);
+void protocol_judge(struct protocol_state *dialogue, size_t body, bool whole);
 
 #endif

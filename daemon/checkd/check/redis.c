@@ -1,4 +1,4 @@
-/* redis.c - the dialogue of Redis checks: AUTH if there is an account, PING, and INFO if the role matters. */
+/* redis.c - the protocol of Redis checks: AUTH if there is an account, PING, and INFO if the role matters. */
 #include <string.h>
 
 #include "daemon/checkd/check/database.h"
@@ -9,21 +9,21 @@ enum step { STEP_AUTH, STEP_PING, STEP_INFO };
 enum { INFO_MOST = 60 * 1024 };
 
 /* Arguments carry their length, so a password may contain anything. */
-static void put_command(struct dialogue *dialogue, const char *const *words, size_t count)
+static void put_command(struct protocol_state *dialogue, const char *const *words, size_t count)
 {
     hf_buf_printf(&dialogue->out, "*%zu\r\n", count);
     for (size_t i = 0; i < count; i++)
         hf_buf_printf(&dialogue->out, "$%zu\r\n%s\r\n", strlen(words[i]), words[i]);
 }
 
-static void ping(struct dialogue *dialogue)
+static void ping(struct protocol_state *dialogue)
 {
     put_command(dialogue, (const char *[]){"PING"}, 1);
     dialogue->step = STEP_PING;
     dialogue->awaits = "no answer to PING";
 }
 
-static void redis_begin(struct dialogue *dialogue)
+static void redis_begin(struct protocol_state *dialogue)
 {
     const char *user = dialogue->check->user, *password = database_password(dialogue);
 
@@ -42,7 +42,7 @@ static bool has_line(const struct hf_reader *info, const char *line)
 }
 
 /* line is "$LENGTH"; false if that many bytes have not come yet. */
-static bool take_info(struct dialogue *dialogue, const char *line, struct hf_reader *unused)
+static bool take_info(struct protocol_state *dialogue, const char *line, struct hf_reader *unused)
 {
     struct hf_reader info;
     uint32_t length;
@@ -61,14 +61,14 @@ static bool take_info(struct dialogue *dialogue, const char *line, struct hf_rea
     return true;
 }
 
-static void take_status(struct dialogue *dialogue, const char *line)
+static void take_status(struct protocol_state *dialogue, const char *line)
 {
     if (strcmp(line, dialogue->step == STEP_AUTH ? "+OK" : "+PONG") != 0) {
         database_refused(dialogue, "the answer is not Redis: ", line, strlen(line));
     } else if (dialogue->step == STEP_AUTH) {
         ping(dialogue);
     } else if (dialogue->check->role == ROLE_ANY) {
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     } else {
         put_command(dialogue, (const char *[]){"INFO", "replication"}, 2);
         dialogue->step = STEP_INFO;
@@ -76,7 +76,7 @@ static void take_status(struct dialogue *dialogue, const char *line)
     }
 }
 
-static bool next_reply(struct dialogue *dialogue, struct hf_reader *unused)
+static bool next_reply(struct protocol_state *dialogue, struct hf_reader *unused)
 {
     const uint8_t *end = memmem(unused->at, unused->left, "\r\n", 2);
     HF_CLEANUP(hf_freep) char *line = NULL;
@@ -87,7 +87,7 @@ static bool next_reply(struct dialogue *dialogue, struct hf_reader *unused)
     database_part(unused, (size_t)(end - unused->at) + 2);
     /* The first word of an error is its code. */
     if (strncmp(line, "-NOAUTH ", strlen("-NOAUTH ")) == 0 && !database_needs_login(dialogue))
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     else if (*line == '-')
         database_refused(dialogue, "", line + 1, strlen(line + 1));
     else if (dialogue->step == STEP_INFO)
@@ -97,7 +97,7 @@ static bool next_reply(struct dialogue *dialogue, struct hf_reader *unused)
     return true;
 }
 
-static void redis_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void redis_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     database_take(dialogue, bytes, length, next_reply);
 }

@@ -22,7 +22,7 @@ struct trial {
 };
 
 struct trials {
-    struct checks *checks;
+    struct schedule *checks;
     struct trial *at;
     size_t count, waiting; /* waiting: outstanding results of servers and agents */
 };
@@ -43,7 +43,7 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
     size_t count;
     void *const *users = check_users(job, &count);
 
-    checks_result(trials->checks, job, reason, weight, hf_monotonic_ms());
+    schedule_result(trials->checks, job, reason, weight, hf_monotonic_ms());
     for (size_t i = 0; i < count; i++) {
         struct trial *trial = users[i];
 
@@ -76,7 +76,7 @@ static void begin(struct trials *trials, const struct service *service)
         struct trial *trial = &trials->at[i];
 
         trial->server = &service->servers[i];
-        trial->job = checks_hold(trials->checks, trial->server->check, &trial->server->at, trial, now);
+        trial->job = schedule_hold(trials->checks, trial->server->check, &trial->server->at, trial, now);
         trials->waiting += trial->job->agent != NULL;
         if (trial->server->check->kind == CHECK_NONE)
             settle(trials, trial, TRIAL_UP, NULL);
@@ -91,10 +91,10 @@ static void ask(struct trials *trials, struct prober *prober)
     struct check_job *job;
 
     while (trials->waiting > 0) {
-        int64_t now = hf_monotonic_ms(), wait = checks_deadline(trials->checks) - now;
+        int64_t now = hf_monotonic_ms(), wait = schedule_deadline(trials->checks) - now;
 
         prober_turn(prober, wait < 0 ? 0 : wait < WAIT_MS ? (int)wait : WAIT_MS);
-        for (now = hf_monotonic_ms(); (job = checks_next(trials->checks, now)) != NULL;) {
+        for (now = hf_monotonic_ms(); (job = schedule_next(trials->checks, now)) != NULL;) {
             if (job->probe != NULL)
                 probe_expire(prober, job);
             else
@@ -124,13 +124,13 @@ static void write_trial(struct hf_writer *writer, const struct trial *trial)
                   *reason == '\0' ? "" : ": ", reason, *said == '\0' ? "" : "; its agent: ", said);
 }
 
-struct hf_error *try_service(const struct service *service, struct hf_writer *writer)
+struct hf_error *run_once_service(const struct service *service, struct hf_writer *writer)
 {
     struct trials trials = {0};
     struct prober *prober = prober_new(on_result, &trials);
     size_t bad = 0;
 
-    trials.checks = checks_new(on_drop, prober);
+    trials.checks = schedule_new(on_drop, prober);
     begin(&trials, service);
     ask(&trials, prober);
     hf_write_answer(writer);
@@ -141,11 +141,11 @@ struct hf_error *try_service(const struct service *service, struct hf_writer *wr
     }
     hf_write_end(writer);
     for (size_t i = 0; i < trials.count; i++) {
-        checks_release(trials.checks, trials.at[i].job, &trials.at[i]);
+        schedule_release(trials.checks, trials.at[i].job, &trials.at[i]);
         free(trials.at[i].reason);
     }
     free(trials.at);
-    checks_free(trials.checks);
+    schedule_free(trials.checks);
     prober_free(prober);
     return bad == 0 ? NULL : hf_error_new(HF_REFUSED, "%zu of %zu servers are not up", bad, trials.count);
 }

@@ -6,6 +6,6 @@
 #include "lib/writer.h"
 
 /* Writes the result for each server.  Fails with HF_REFUSED if any is down. */
-struct hf_error *try_service(const struct service *service, struct hf_writer *writer) HF_MUST_CHECK;
+struct hf_error *run_once_service(const struct service *service, struct hf_writer *writer) HF_MUST_CHECK;
 
 #endif

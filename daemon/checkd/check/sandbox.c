@@ -152,7 +152,7 @@ static bool sandbox_flush(struct sandbox *sandbox)
     return true;
 }
 
-struct hf_error *sandbox_ask(struct sandbox *sandbox, void *owner, struct conversation_request *request,
+struct hf_error *sandbox_ask(struct sandbox *sandbox, void *owner, struct session_request *request,
                              const struct check *check, const char *password, struct hf_descriptors *fds)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
@@ -208,10 +208,10 @@ static void sandbox_fail(struct sandbox *sandbox, const char *reason)
 /* False if the process has ended or sent an invalid reply. */
 static bool sandbox_read(struct sandbox *sandbox)
 {
-    const ssize_t head = offsetof(struct conversation_reply, reason);
+    const ssize_t head = offsetof(struct session_reply, reason);
 
     for (int i = 0; i < REPLIES_AT_ONCE; i++) {
-        struct conversation_reply reply;
+        struct session_reply reply;
         ssize_t got = recv(sandbox->channel, &reply, sizeof(reply), 0);
 
         if (got < 0)

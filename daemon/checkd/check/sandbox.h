@@ -27,9 +27,9 @@ void sandbox_free(struct sandbox *sandbox);
 
 /* Starts the process unless it is running. */
 struct hf_error *sandbox_start(struct sandbox *sandbox) HF_MUST_CHECK;
-/* Sets request->id and takes the descriptors; see conversation_begin().  Unless there is an error, a later
+/* Sets request->id and takes the descriptors; see session_begin().  Unless there is an error, a later
  * sandbox_turn() reports exactly one result, even if the process dies or hangs.  password may be NULL. */
-struct hf_error *sandbox_ask(struct sandbox *sandbox, void *owner, struct conversation_request *request,
+struct hf_error *sandbox_ask(struct sandbox *sandbox, void *owner, struct session_request *request,
                              const struct check *check, const char *password,
                              struct hf_descriptors *fds) HF_MUST_CHECK;
 /* Discards the result of a request. */

@@ -22,7 +22,7 @@ struct cached_check {
 
 struct server {
     int epoll;
-    struct conversations *conversations;
+    struct sessions *sessions;
     struct hf_error *refusal;          /* why no check may be run */
     struct cached_check cache[CACHED]; /* saves compiling a check's patterns for each request */
     char bytes[SANDBOX_REQUEST_MAX];
@@ -73,7 +73,7 @@ static bool server_begin(struct server *server, size_t length, struct hf_descrip
     HF_CLEANUP(hf_freep) char *text = hf_get_string(&reader);
     HF_CLEANUP(hf_freep) char *password = reader.left > 0 ? hf_get_string(&reader) : NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
-    struct conversation_request request;
+    struct session_request request;
     struct check *check;
 
     if (!hf_reader_done(&reader) || length != sizeof(request))
@@ -81,12 +81,11 @@ static bool server_begin(struct server *server, size_t length, struct hf_descrip
     memcpy(&request, head, sizeof(request));
     error = server_find(server, text, &check);
     if (server->refusal != NULL || error != NULL)
-        conversation_refuse(server->conversations, request.id,
-                            hf_error_text(error != NULL ? error : server->refusal));
+        session_refuse(server->sessions, request.id, hf_error_text(error != NULL ? error : server->refusal));
     else if (fds->count != fds_sent)
-        conversation_refuse(server->conversations, request.id, strerror(EMFILE));
+        session_refuse(server->sessions, request.id, strerror(EMFILE));
     else
-        conversation_begin(server->conversations, &request, check, password, fds);
+        session_begin(server->sessions, &request, check, password, fds);
     return true;
 }
 
@@ -106,24 +105,24 @@ static bool server_read(struct server *server)
     return true;
 }
 
-/* A conversation times out only after all that had arrived by its deadline was read, because this process may
+/* A session times out only after all that had arrived by its deadline was read, because this process may
  * have been late itself. */
 static bool server_turn(struct server *server)
 {
     struct epoll_event events[AT_ONCE];
     int64_t now = hf_monotonic_ms();
-    int count = AT_ONCE, wait_ms = conversations_wait_ms(server->conversations, now);
+    int count = AT_ONCE, wait_ms = sessions_wait_ms(server->sessions, now);
 
     for (int round = 0; round < ROUNDS_MAX && count == AT_ONCE; round++) {
         count = epoll_wait(server->epoll, events, AT_ONCE, round == 0 ? wait_ms : 0);
         for (int i = 0; i < count; i++) {
             if (events[i].data.ptr != NULL)
-                conversation_step(events[i].data.ptr, events[i].events);
+                session_step(events[i].data.ptr, events[i].events);
             else if (!server_read(server))
                 return false;
         }
     }
-    conversations_expire(server->conversations, now);
+    sessions_expire(server->sessions, now);
     return true;
 }
 
@@ -148,10 +147,10 @@ struct hf_error *sandbox_main(void)
     server = hf_calloc(1, sizeof(*server));
     server->epoll = epoll;
     server->refusal = refusal;
-    server->conversations = conversations_new(epoll, SANDBOX_CHANNEL);
+    server->sessions = sessions_new(epoll, SANDBOX_CHANNEL);
     while (server_turn(server))
         continue;
-    conversations_free(server->conversations);
+    sessions_free(server->sessions);
     for (size_t i = 0; i < CACHED; i++) {
         check_release(server->cache[i].check);
         free(server->cache[i].text);

@@ -20,7 +20,7 @@ struct check_way {
     size_t jobs;
 };
 
-struct checks {
+struct schedule {
     void (*drop)(void *context, struct check_job *job);
     void *context;
     qb_map_t *by_key, *ways;
@@ -30,9 +30,9 @@ struct checks {
     struct hf_heap heap; /* of jobs, by due time */
 };
 
-struct checks *checks_new(void (*drop)(void *context, struct check_job *job), void *context)
+struct schedule *schedule_new(void (*drop)(void *context, struct check_job *job), void *context)
 {
-    struct checks *checks = hf_calloc(1, sizeof(*checks));
+    struct schedule *checks = hf_calloc(1, sizeof(*checks));
 
     checks->drop = drop;
     checks->context = context;
@@ -41,7 +41,7 @@ struct checks *checks_new(void (*drop)(void *context, struct check_job *job), vo
     return checks;
 }
 
-void checks_free(struct checks *checks)
+void schedule_free(struct schedule *checks)
 {
     check_release(checks->last);
     qb_map_destroy(checks->by_key);
@@ -61,7 +61,7 @@ static void key_of(const struct check_way *way, const struct endpoint *at, uint3
     hex_put(key, at->address, at->family == AF_INET ? 4 : sizeof(at->address));
 }
 
-static struct check_way *find_way(struct checks *checks, struct check *check)
+static struct check_way *find_way(struct schedule *checks, struct check *check)
 {
     struct check_way *way;
     char *text;
@@ -86,7 +86,7 @@ static struct check_way *find_way(struct checks *checks, struct check *check)
     return way;
 }
 
-static void leave_way(struct checks *checks, struct check_way *way)
+static void leave_way(struct schedule *checks, struct check_way *way)
 {
     if (--way->jobs > 0)
         return;
@@ -100,7 +100,7 @@ static void leave_way(struct checks *checks, struct check_way *way)
     free(way);
 }
 
-static struct check_job *new_job(struct checks *checks, struct check_way *way, const struct endpoint *at,
+static struct check_job *new_job(struct schedule *checks, struct check_way *way, const struct endpoint *at,
                                  const char *key, int64_t now)
 {
     struct check_job *job = hf_calloc(1, sizeof(*job));
@@ -126,9 +126,9 @@ static struct check_job *new_job(struct checks *checks, struct check_way *way, c
     return job;
 }
 
-struct check_job *checks_hold_through(struct checks *checks, struct check *check,
-                                      const struct endpoint *server, const struct detour *detour, void *user,
-                                      int64_t now)
+struct check_job *schedule_hold_through(struct schedule *checks, struct check *check,
+                                        const struct endpoint *server, const struct via_service *via,
+                                        void *user, int64_t now)
 {
     struct endpoint at = check->at.family != 0 ? check->at : *server;
     struct check_way *way = find_way(checks, check);
@@ -136,31 +136,31 @@ struct check_job *checks_hold_through(struct checks *checks, struct check *check
     struct check_job *job;
 
     at.port = check->at.port != 0 ? check->at.port : server->port;
-    if (detour->mark != 0)
-        at = detour->to;
-    key_of(way, &at, detour->mark, key);
+    if (via->mark != 0)
+        at = via->to;
+    key_of(way, &at, via->mark, key);
     job = qb_map_get(checks->by_key, key);
     if (job == NULL) {
         job = new_job(checks, way, &at, key, now);
-        job->detour = *detour;
+        job->via = *via;
     }
     hf_grow(&job->its_users, &job->its_user_capacity, job->its_user_count + 1, sizeof(void *));
     job->its_users[job->its_user_count++] = user;
     if (job->check->agent != NULL)
-        job->agent = checks_hold(checks, job->check->agent, server, user, now);
+        job->agent = schedule_hold(checks, job->check->agent, server, user, now);
     return job;
 }
 
-struct check_job *checks_hold(struct checks *checks, struct check *check, const struct endpoint *server,
-                              void *user, int64_t now)
+struct check_job *schedule_hold(struct schedule *checks, struct check *check, const struct endpoint *server,
+                                void *user, int64_t now)
 {
-    return checks_hold_through(checks, check, server, &(struct detour){0}, user, now);
+    return schedule_hold_through(checks, check, server, &(struct via_service){0}, user, now);
 }
 
-void checks_release(struct checks *checks, struct check_job *job, void *user)
+void schedule_release(struct schedule *checks, struct check_job *job, void *user)
 {
     if (job->agent != NULL)
-        checks_release(checks, job->agent, user);
+        schedule_release(checks, job->agent, user);
     for (size_t i = 0; i < job->its_user_count; i++) {
         if (job->its_users[i] != user)
             continue;
@@ -188,7 +188,7 @@ void *const *check_users(const struct check_job *job, size_t *count)
 
 /* --- time --- */
 
-struct check_job *checks_next(struct checks *checks, int64_t now)
+struct check_job *schedule_next(struct schedule *checks, int64_t now)
 {
     struct check_job *job =
         checks->heap.count == 0 ? NULL : HF_HEAP_FIRST(&checks->heap, struct check_job, its_due);
@@ -201,7 +201,7 @@ struct check_job *checks_next(struct checks *checks, int64_t now)
     return job;
 }
 
-int64_t checks_deadline(const struct checks *checks)
+int64_t schedule_deadline(const struct schedule *checks)
 {
     return hf_heap_first_key(&checks->heap);
 }
@@ -217,7 +217,7 @@ static int64_t next_regular(struct check_job *job, int64_t now)
     return job->its_planned;
 }
 
-void checks_postpone(struct checks *checks, struct check_job *job, const char *reason, int64_t now)
+void schedule_postpone(struct schedule *checks, struct check_job *job, const char *reason, int64_t now)
 {
     if (job->verdict != VERDICT_BAD) { /* keep the reason why a server is down */
         free(job->reason);
@@ -236,7 +236,7 @@ static bool judge(struct check_job *job, enum verdict verdict, int64_t now)
 }
 
 /* A silent agent changes nothing, because the main check decides whether the server is alive. */
-static bool hear(struct checks *checks, struct check_job *job, const char *text, bool spoke, int64_t now)
+static bool hear(struct schedule *checks, struct check_job *job, const char *text, bool spoke, int64_t now)
 {
     struct agent_state before = job->said;
 
@@ -248,7 +248,7 @@ static bool hear(struct checks *checks, struct check_job *job, const char *text,
            before.percent != job->said.percent;
 }
 
-static bool succeed(struct checks *checks, struct check_job *job, int weight, int64_t now)
+static bool succeed(struct schedule *checks, struct check_job *job, int weight, int64_t now)
 {
     bool weighs = weight != job->weight;
 
@@ -262,7 +262,8 @@ static bool succeed(struct checks *checks, struct check_job *job, int weight, in
     return judge(job, VERDICT_GOOD, now) || weighs;
 }
 
-bool checks_result(struct checks *checks, struct check_job *job, const char *reason, int weight, int64_t now)
+bool schedule_result(struct schedule *checks, struct check_job *job, const char *reason, int weight,
+                     int64_t now)
 {
     job->took_ms = (uint32_t)(now - job->its_begin);
     job->answered = now;

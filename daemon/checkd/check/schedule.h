@@ -20,7 +20,7 @@ enum verdict { VERDICT_NONE, VERDICT_GOOD, VERDICT_BAD };
 struct check_job {
     struct check *check;
     struct endpoint at;
-    struct detour detour;
+    struct via_service via;
     enum verdict verdict;
     int weight;       /* set by a script, or -1; for a file with add-weight, the signed amount to add */
     bool silent;      /* the last check got no response at all */
@@ -42,34 +42,35 @@ struct check_job {
     size_t its_user_count, its_user_capacity;
 };
 
-struct checks;
+struct schedule;
 
 /* drop() is called when a running job loses its last user, before the job is freed. */
-struct checks *checks_new(void (*drop)(void *context, struct check_job *job), void *context);
+struct schedule *schedule_new(void (*drop)(void *context, struct check_job *job), void *context);
 /* All jobs must have been released. */
-void checks_free(struct checks *checks);
+void schedule_free(struct schedule *checks);
 
 /* Finds or creates the job that checks server, and adds user to it.  A job is freed with its last user. */
-struct check_job *checks_hold(struct checks *checks, struct check *check, const struct endpoint *server,
-                              void *user, int64_t now);
-/* Like checks_hold(), but the check takes the detour if there is one. */
-struct check_job *checks_hold_through(struct checks *checks, struct check *check,
-                                      const struct endpoint *server, const struct detour *detour, void *user,
-                                      int64_t now);
-void checks_release(struct checks *checks, struct check_job *job, void *user);
+struct check_job *schedule_hold(struct schedule *checks, struct check *check, const struct endpoint *server,
+                                void *user, int64_t now);
+/* Like schedule_hold(), but the check goes through the helper service if there is one. */
+struct check_job *schedule_hold_through(struct schedule *checks, struct check *check,
+                                        const struct endpoint *server, const struct via_service *via,
+                                        void *user, int64_t now);
+void schedule_release(struct schedule *checks, struct check_job *job, void *user);
 /* The users of a check, borrowed. */
 void *const *check_users(const struct check_job *job, size_t *count);
 
 /* Returns the next job that is due, or NULL.  If its probe is not NULL, the job has timed out and the caller
  * must report the result. */
-struct check_job *checks_next(struct checks *checks, int64_t now);
-/* When checks_next() must be called again; INT64_MAX for never. */
-int64_t checks_deadline(const struct checks *checks);
+struct check_job *schedule_next(struct schedule *checks, int64_t now);
+/* When schedule_next() must be called again; INT64_MAX for never. */
+int64_t schedule_deadline(const struct schedule *checks);
 
 /* Records a result.  reason is NULL on success, and weight is as in struct check_job.  For an agent, weight
  * is 0 if reason is its report, and -1 if it was silent.  Returns true if the job's users see a change. */
-bool checks_result(struct checks *checks, struct check_job *job, const char *reason, int weight, int64_t now);
+bool schedule_result(struct schedule *checks, struct check_job *job, const char *reason, int weight,
+                     int64_t now);
 /* Reschedules a check that could not run because of a local problem.  The server keeps its verdict. */
-void checks_postpone(struct checks *checks, struct check_job *job, const char *reason, int64_t now);
+void schedule_postpone(struct schedule *checks, struct check_job *job, const char *reason, int64_t now);
 
 #endif

@@ -57,7 +57,7 @@ static void sign(const uint8_t key[SCRAM_KEY], const char *text, uint8_t result[
 char *scram_final(const char *user, const char *nonce, const char *password, const char *text,
                   uint8_t signature[SCRAM_KEY])
 {
-    HF_CLEANUP(hf_freep) char *copy = hf_strdup(text), *exchange = NULL;
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(text), *queue = NULL;
     uint8_t salted[SCRAM_KEY], key[SCRAM_KEY] = {0}, stored[SCRAM_KEY], proof[SCRAM_KEY] = {0};
     char encoded[KEY_TEXT];
     struct challenge challenge;
@@ -66,14 +66,14 @@ char *scram_final(const char *user, const char *nonce, const char *password, con
         PKCS5_PBKDF2_HMAC(password, (int)strlen(password), challenge.salt, challenge.salt_length,
                           (int)challenge.iterations, EVP_sha256(), SCRAM_KEY, salted) != 1)
         return NULL;
-    exchange = hf_asprintf("n=%s,r=%s,%s,c=biws,r=%s", user, nonce, text, challenge.nonce);
+    queue = hf_asprintf("n=%s,r=%s,%s,c=biws,r=%s", user, nonce, text, challenge.nonce);
     sign(salted, "Client Key", key);
     SHA256(key, SCRAM_KEY, stored);
-    sign(stored, exchange, proof);
+    sign(stored, queue, proof);
     for (size_t i = 0; i < SCRAM_KEY; i++)
         proof[i] ^= key[i];
     sign(salted, "Server Key", key);
-    sign(key, exchange, signature);
+    sign(key, queue, signature);
     EVP_EncodeBlock((uint8_t *)encoded, proof, SCRAM_KEY);
     return hf_asprintf("c=biws,r=%s,p=%s", challenge.nonce, encoded);
 }

@@ -19,200 +19,201 @@
 
 enum { READ_AT_ONCE = 16 * 1024, UNREAD_MAX = 64 * 1024, EXPIRE_PAUSE_MS = 5 };
 
-struct conversations {
+struct sessions {
     int epoll, channel;
-    struct secure *secure;
-    LIST_HEAD(, conversation) list;
+    struct check_tls *secure;
+    LIST_HEAD(, session) list;
     uint16_t number;   /* of the latest dialogue */
     int64_t expire_at; /* when the list is searched for timeouts next */
 };
 
-struct conversation {
-    LIST_ENTRY(conversation) link;
-    struct conversations *all;
-    struct conversation_request request;
+struct session {
+    LIST_ENTRY(session) link;
+    struct sessions *all;
+    struct session_request request;
     struct check *check;
     int64_t deadline;
-    struct wire wire;
+    struct check_socket sock;
     uint32_t watched; /* epoll events; 0: the socket is not in the set */
     SSL *ssl;         /* until the handshake starts */
     bool in_handshake;
-    struct dialogue dialogue; /* its protocol is NULL until it starts */
+    struct protocol_state dialogue; /* its protocol is NULL until it starts */
     char *password, *nonce;
 };
 
 /* --- ending --- */
 
-static void conversation_reply(const struct conversations *all, uint32_t id, enum probe_outcome outcome,
-                               const char *reason, bool agent_spoke)
+static void session_reply(const struct sessions *all, uint32_t id, enum probe_outcome outcome,
+                          const char *reason, bool agent_spoke)
 {
-    struct conversation_reply reply = {.id = id, .outcome = (uint8_t)outcome, .agent_spoke = agent_spoke};
+    struct session_reply reply = {.id = id, .outcome = (uint8_t)outcome, .agent_spoke = agent_spoke};
     size_t length;
 
     snprintf(reply.reason, sizeof(reply.reason), "%s", reason != NULL ? reason : "");
-    length = offsetof(struct conversation_reply, reason) + strlen(reply.reason) + 1;
+    length = offsetof(struct session_reply, reason) + strlen(reply.reason) + 1;
     TEMP_FAILURE_RETRY(send(all->channel, &reply, length, MSG_NOSIGNAL));
 }
 
-void conversation_refuse(const struct conversations *all, uint32_t id, const char *reason)
+void session_refuse(const struct sessions *all, uint32_t id, const char *reason)
 {
-    conversation_reply(all, id, PROBE_IMPOSSIBLE, reason, false);
+    session_reply(all, id, PROBE_IMPOSSIBLE, reason, false);
 }
 
-static void conversation_free(struct conversation *talk)
+static void session_free(struct session *session)
 {
-    LIST_REMOVE(talk, link);
+    LIST_REMOVE(session, link);
     /* A MySQL server that hangs would later find each closed connection in its queue, and count it as an
      * unfinished handshake.  It does not count connections that were reset. */
-    if (talk->dialogue.protocol == &mysql_protocol && !talk->dialogue.judged)
-        wire_abort(&talk->wire);
+    if (session->dialogue.protocol == &mysql_protocol && !session->dialogue.judged)
+        check_socket_abort(&session->sock);
     /* Closing would not remove the socket from the set while the daemon still has its descriptor. */
-    if (talk->watched != 0)
-        epoll_ctl(talk->all->epoll, EPOLL_CTL_DEL, talk->wire.fd, NULL);
-    wire_close(&talk->wire);
-    SSL_free(talk->ssl);
-    if (talk->dialogue.protocol != NULL)
-        dialogue_clear(&talk->dialogue);
-    check_release(talk->check);
-    free(talk->password);
-    free(talk->nonce);
-    free(talk);
+    if (session->watched != 0)
+        epoll_ctl(session->all->epoll, EPOLL_CTL_DEL, session->sock.fd, NULL);
+    check_socket_close(&session->sock);
+    SSL_free(session->ssl);
+    if (session->dialogue.protocol != NULL)
+        protocol_clear(&session->dialogue);
+    check_release(session->check);
+    free(session->password);
+    free(session->nonce);
+    free(session);
 }
 
-static void conversation_end(struct conversation *talk, enum probe_outcome outcome, const char *reason)
+static void session_end(struct session *session, enum probe_outcome outcome, const char *reason)
 {
-    if ((outcome == PROBE_BAD || outcome == PROBE_SILENT) && talk->dialogue.optional)
+    if ((outcome == PROBE_BAD || outcome == PROBE_SILENT) && session->dialogue.optional)
         outcome = PROBE_GOOD;
-    conversation_reply(talk->all, talk->request.id, outcome, reason,
-                       talk->check->kind == CHECK_AGENT && talk->dialogue.judged);
-    conversation_free(talk);
+    session_reply(session->all, session->request.id, outcome, reason,
+                  session->check->kind == CHECK_AGENT && session->dialogue.judged);
+    session_free(session);
 }
 
 /* Unread input is discarded first, or the server would see its connection reset. */
-static void conversation_end_with_verdict(struct conversation *talk)
+static void session_end_with_verdict(struct session *session)
 {
-    if (talk->wire.ssl == NULL)
-        (void)!recv(talk->wire.fd, NULL, UNREAD_MAX, MSG_TRUNC | MSG_DONTWAIT);
-    conversation_end(talk, talk->dialogue.reason == NULL ? PROBE_GOOD : PROBE_BAD, talk->dialogue.reason);
+    if (session->sock.ssl == NULL)
+        (void)!recv(session->sock.fd, NULL, UNREAD_MAX, MSG_TRUNC | MSG_DONTWAIT);
+    session_end(session, session->dialogue.reason == NULL ? PROBE_GOOD : PROBE_BAD, session->dialogue.reason);
 }
 
-static void conversation_time_out(struct conversation *talk)
+static void session_time_out(struct session *session)
 {
-    const char *what = talk->in_handshake ? "no TLS handshake" : talk->dialogue.awaits;
+    const char *what = session->in_handshake ? "no TLS handshake" : session->dialogue.awaits;
     HF_CLEANUP(hf_freep)
-    char *reason = hf_asprintf("%s" WORDS_CHECK_TIMEOUT "%u ms", what, talk->request.timeout_ms);
+    char *reason = hf_asprintf("%s" WORDS_CHECK_TIMEOUT "%u ms", what, session->request.timeout_ms);
 
-    conversation_end(talk, talk->dialogue.patient ? PROBE_GOOD : PROBE_SILENT, reason);
+    session_end(session, session->dialogue.patient ? PROBE_GOOD : PROBE_SILENT, reason);
 }
 
 /* --- talking --- */
 
-static void conversation_wait(struct conversation *talk, uint32_t events)
+static void session_wait(struct session *session, uint32_t events)
 {
-    struct epoll_event event = {.events = events, .data.ptr = talk};
-    int operation = talk->watched == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
+    struct epoll_event event = {.events = events, .data.ptr = session};
+    int operation = session->watched == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
 
-    if (events == talk->watched || epoll_ctl(talk->all->epoll, operation, talk->wire.fd, &event) == 0)
-        talk->watched = events;
+    if (events == session->watched ||
+        epoll_ctl(session->all->epoll, operation, session->sock.fd, &event) == 0)
+        session->watched = events;
     else
-        conversation_end(talk, PROBE_IMPOSSIBLE, strerror(errno));
+        session_end(session, PROBE_IMPOSSIBLE, strerror(errno));
 }
 
-/* Takes *why.  False if the conversation now waits or has ended. */
-static bool conversation_proceed(struct conversation *talk, enum wire_result result, char **why)
+/* Takes *why.  False if the session now waits or has ended. */
+static bool session_proceed(struct session *session, enum check_socket_result result, char **why)
 {
-    if (result == WIRE_DONE)
+    if (result == CHECK_SOCKET_DONE)
         return true;
-    if (result == WIRE_BAD || result == WIRE_UNREACHABLE || result == WIRE_IMPOSSIBLE)
-        conversation_end(talk, probe_outcome_of(result), *why);
+    if (result == CHECK_SOCKET_BAD || result == WIRE_UNREACHABLE || result == CHECK_SOCKET_IMPOSSIBLE)
+        session_end(session, probe_outcome_of(result), *why);
     else
-        conversation_wait(talk, result == WIRE_WAITS_TO_READ ? EPOLLIN : EPOLLIN | EPOLLOUT);
+        session_wait(session, result == CHECK_SOCKET_WAITS_TO_READ ? EPOLLIN : EPOLLIN | EPOLLOUT);
     free(HF_STEAL(*why));
     return false;
 }
 
-/* Sends the dialogue's output.  False if the conversation now waits or has ended. */
-static bool conversation_send(struct conversation *talk)
+/* Sends the dialogue's output.  False if the session now waits or has ended. */
+static bool session_send(struct session *session)
 {
-    struct hf_buf *out = &talk->dialogue.out;
+    struct hf_buf *out = &session->dialogue.out;
     char *why = NULL;
 
     while (out->length > 0) {
         size_t length = out->length;
 
-        if (!conversation_proceed(talk, wire_send(&talk->wire, out->data, &length, &why), &why))
+        if (!session_proceed(session, check_socket_send(&session->sock, out->data, &length, &why), &why))
             return false;
         memmove(out->data, out->data + length, out->length - length);
         out->length -= length;
     }
-    if (talk->dialogue.judged) {
-        conversation_end_with_verdict(talk);
-    } else if (talk->dialogue.after_tls.length > 0) {
-        talk->in_handshake = true;
-        conversation_wait(talk, EPOLLOUT);
+    if (session->dialogue.judged) {
+        session_end_with_verdict(session);
+    } else if (session->dialogue.after_tls.length > 0) {
+        session->in_handshake = true;
+        session_wait(session, EPOLLOUT);
     } else {
         return true;
     }
     return false;
 }
 
-static void conversation_receive(struct conversation *talk)
+static void session_receive(struct session *session)
 {
     char bytes[READ_AT_ONCE], *why = NULL;
     bool more = true;
     size_t length;
 
     while (more) {
-        if (!conversation_proceed(talk, wire_read(&talk->wire, bytes, sizeof(bytes), &length, &more, &why),
-                                  &why))
+        if (!session_proceed(
+                session, check_socket_read(&session->sock, bytes, sizeof(bytes), &length, &more, &why), &why))
             return;
-        dialogue_take(&talk->dialogue, bytes, length);
-        if (!conversation_send(talk))
+        protocol_take(&session->dialogue, bytes, length);
+        if (!session_send(session))
             return;
     }
 }
 
 /* Starts the dialogue, or resumes one that has negotiated TLS. */
-static void conversation_speak(struct conversation *talk)
+static void session_speak(struct session *session)
 {
-    struct dialogue *dialogue = &talk->dialogue;
+    struct protocol_state *dialogue = &session->dialogue;
 
-    talk->in_handshake = false;
-    if (!dialogue_is_needed(talk->check, &talk->request.at)) {
-        conversation_end(talk, PROBE_GOOD, NULL);
+    session->in_handshake = false;
+    if (!protocol_is_needed(session->check, &session->request.at)) {
+        session_end(session, PROBE_GOOD, NULL);
         return;
     }
     if (dialogue->protocol == NULL) {
-        dialogue_begin(dialogue, talk->check, &talk->request.at, ++talk->all->number,
-                       &(struct dialogue_secrets){talk->password, talk->nonce});
+        protocol_begin(dialogue, session->check, &session->request.at, ++session->all->number,
+                       &(struct protocol_secrets){session->password, session->nonce});
     } else {
         hf_buf_add(&dialogue->out, dialogue->after_tls.data, dialogue->after_tls.length);
         hf_buf_reset(&dialogue->after_tls);
     }
-    if (conversation_send(talk))
-        conversation_wait(talk, EPOLLIN);
+    if (session_send(session))
+        session_wait(session, EPOLLIN);
 }
 
-static void conversation_handshake(struct conversation *talk)
+static void session_handshake(struct session *session)
 {
     char *why = NULL;
 
-    talk->in_handshake = true;
-    if (talk->wire.ssl == NULL)
-        talk->wire.ssl = HF_STEAL(talk->ssl);
-    if (conversation_proceed(talk, wire_secure(&talk->wire, &why), &why))
-        conversation_speak(talk);
+    session->in_handshake = true;
+    if (session->sock.ssl == NULL)
+        session->sock.ssl = HF_STEAL(session->ssl);
+    if (session_proceed(session, check_socket_secure(&session->sock, &why), &why))
+        session_speak(session);
 }
 
-void conversation_step(struct conversation *talk, uint32_t events)
+void session_step(struct session *session, uint32_t events)
 {
-    if (talk->in_handshake)
-        conversation_handshake(talk);
-    else if ((events & EPOLLOUT) == 0 || conversation_send(talk))
-        conversation_receive(talk);
+    if (session->in_handshake)
+        session_handshake(session);
+    else if ((events & EPOLLOUT) == 0 || session_send(session))
+        session_receive(session);
 }
 
-static char *conversation_nonce(void)
+static char *session_nonce(void)
 {
     uint64_t bits[2];
 
@@ -220,73 +221,73 @@ static char *conversation_nonce(void)
     return hf_asprintf("%016" PRIx64 "%016" PRIx64, bits[0], bits[1]);
 }
 
-void conversation_begin(struct conversations *all, const struct conversation_request *request,
-                        struct check *check, const char *password, struct hf_descriptors *fds)
+void session_begin(struct sessions *all, const struct session_request *request, struct check *check,
+                   const char *password, struct hf_descriptors *fds)
 {
-    struct conversation *talk = hf_calloc(1, sizeof(*talk));
+    struct session *session = hf_calloc(1, sizeof(*session));
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
 
-    *talk = (struct conversation){.all = all,
-                                  .request = *request,
-                                  .check = check_hold(check),
-                                  .wire = {.fd = fds->at[--fds->count], .is_raw = request->is_raw != 0},
-                                  .password = hf_strdup(password),
-                                  .nonce = password != NULL ? conversation_nonce() : NULL};
-    LIST_INSERT_HEAD(&all->list, talk, link);
+    *session = (struct session){.all = all,
+                                .request = *request,
+                                .check = check_hold(check),
+                                .sock = {.fd = fds->at[--fds->count], .is_raw = request->is_raw != 0},
+                                .password = hf_strdup(password),
+                                .nonce = password != NULL ? session_nonce() : NULL};
+    LIST_INSERT_HEAD(&all->list, session, link);
     if (check->tls)
-        error = secure_connect(all->secure, check, fds, &request->at, talk->wire.fd, &talk->ssl);
+        error = check_tls_connect(all->secure, check, fds, &request->at, session->sock.fd, &session->ssl);
     /* The time that the request has waited for this process does not count against the server. */
-    talk->deadline = hf_monotonic_ms() + request->left_ms;
-    if (talk->deadline < all->expire_at)
-        all->expire_at = talk->deadline;
+    session->deadline = hf_monotonic_ms() + request->left_ms;
+    if (session->deadline < all->expire_at)
+        all->expire_at = session->deadline;
     if (error != NULL)
-        conversation_end(talk, PROBE_IMPOSSIBLE, hf_error_text(error));
+        session_end(session, PROBE_IMPOSSIBLE, hf_error_text(error));
     else if (check->tls && !check_negotiates_tls(check))
-        conversation_handshake(talk);
+        session_handshake(session);
     else
-        conversation_speak(talk);
+        session_speak(session);
 }
 
-/* --- all conversations --- */
+/* --- all sessions --- */
 
-int conversations_wait_ms(const struct conversations *all, int64_t now)
+int sessions_wait_ms(const struct sessions *all, int64_t now)
 {
     int64_t left = all->expire_at - now;
 
     return left < 0 ? 0 : left < INT_MAX ? (int)left : INT_MAX;
 }
 
-void conversations_expire(struct conversations *all, int64_t now)
+void sessions_expire(struct sessions *all, int64_t now)
 {
     int64_t earliest = INT64_MAX;
 
     if (now < all->expire_at)
         return;
-    for (struct conversation *talk = LIST_FIRST(&all->list), *next; talk != NULL; talk = next) {
-        next = LIST_NEXT(talk, link);
-        if (talk->deadline <= now)
-            conversation_time_out(talk);
-        else if (talk->deadline < earliest)
-            earliest = talk->deadline;
+    for (struct session *session = LIST_FIRST(&all->list), *next; session != NULL; session = next) {
+        next = LIST_NEXT(session, link);
+        if (session->deadline <= now)
+            session_time_out(session);
+        else if (session->deadline < earliest)
+            earliest = session->deadline;
     }
     all->expire_at = earliest > now + EXPIRE_PAUSE_MS ? earliest : now + EXPIRE_PAUSE_MS;
 }
 
-struct conversations *conversations_new(int epoll, int channel)
+struct sessions *sessions_new(int epoll, int channel)
 {
-    struct conversations *all = hf_calloc(1, sizeof(*all));
+    struct sessions *all = hf_calloc(1, sizeof(*all));
 
-    *all = (struct conversations){
-        .epoll = epoll, .channel = channel, .secure = secure_new(), .expire_at = INT64_MAX};
+    *all = (struct sessions){
+        .epoll = epoll, .channel = channel, .secure = check_tls_new(), .expire_at = INT64_MAX};
     return all;
 }
 
-void conversations_free(struct conversations *all)
+void sessions_free(struct sessions *all)
 {
-    for (struct conversation *talk = LIST_FIRST(&all->list), *next; talk != NULL; talk = next) {
-        next = LIST_NEXT(talk, link);
-        conversation_free(talk);
+    for (struct session *session = LIST_FIRST(&all->list), *next; session != NULL; session = next) {
+        next = LIST_NEXT(session, link);
+        session_free(session);
     }
-    secure_free(all->secure);
+    check_tls_free(all->secure);
     free(all);
 }

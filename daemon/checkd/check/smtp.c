@@ -1,4 +1,4 @@
-/* smtp.c - the dialogue of SMTP checks (RFC 5321): greeting, HELO, QUIT. */
+/* smtp.c - the protocol of SMTP checks (RFC 5321): greeting, HELO, QUIT. */
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +19,7 @@ static const struct {
     {"QUIT", 221, NULL, NULL},
 };
 
-static void smtp_begin(struct dialogue *dialogue)
+static void smtp_begin(struct protocol_state *dialogue)
 {
     dialogue->awaits = "no greeting";
 }
@@ -38,20 +38,20 @@ static int code_of(const char *line)
     return line[3] == '\0' || line[3] == ' ' || line[3] == '-' ? (int)strtol(line, NULL, 10) : -1;
 }
 
-static void smtp_line(struct dialogue *dialogue, const char *line)
+static void smtp_line(struct protocol_state *dialogue, const char *line)
 {
     const char *then = steps[dialogue->step].then;
     int code = code_of(line);
 
     if (code < 0) {
-        dialogue_bad(dialogue, "the answer is not SMTP: '%.*s'", SHOWN, line);
+        protocol_bad(dialogue, "the answer is not SMTP: '%.*s'", SHOWN, line);
     } else if (code != steps[dialogue->step].code) {
-        dialogue_bad(dialogue, "'%.*s' is the answer to %s, expected %d", SHOWN, line,
+        protocol_bad(dialogue, "'%.*s' is the answer to %s, expected %d", SHOWN, line,
                      steps[dialogue->step].to, steps[dialogue->step].code);
     } else if (!is_last(line)) {
         return;
     } else if (then == NULL) {
-        dialogue_good(dialogue);
+        protocol_good(dialogue);
     } else {
         const char *name = dialogue->check->helo != NULL ? dialogue->check->helo : "localhost";
 
@@ -61,23 +61,23 @@ static void smtp_line(struct dialogue *dialogue, const char *line)
     }
 }
 
-static void smtp_take(struct dialogue *dialogue, const char *bytes, size_t length)
+static void smtp_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     const char *line;
 
     if (length == 0 && steps[dialogue->step].then == NULL) {
-        dialogue_good(dialogue); /* the reply to QUIT is optional */
+        protocol_good(dialogue); /* the reply to QUIT is optional */
         return;
     }
     if (length == 0) {
-        dialogue_bad(dialogue, "the connection was closed: %s", dialogue->awaits);
+        protocol_bad(dialogue, "the connection was closed: %s", dialogue->awaits);
         return;
     }
     hf_buf_add(&dialogue->in, bytes, length);
-    while (!dialogue->judged && (line = dialogue_line(dialogue)) != NULL)
+    while (!dialogue->judged && (line = protocol_line(dialogue)) != NULL)
         smtp_line(dialogue, line);
     if (!dialogue->judged && dialogue->in.length > LINES_MOST)
-        dialogue_bad(dialogue, "the answer is longer than %d bytes", LINES_MOST);
+        protocol_bad(dialogue, "the answer is longer than %d bytes", LINES_MOST);
 }
 
 const struct protocol smtp_protocol = {smtp_begin, smtp_take, NULL};

@@ -30,34 +30,34 @@ static socklen_t address_of(const struct endpoint *at, struct sockaddr_storage *
     return sizeof(*six);
 }
 
-static enum wire_result remote_failure(int error)
+static enum check_socket_result remote_failure(int error)
 {
-    return error == ENETUNREACH || error == EHOSTUNREACH ? WIRE_UNREACHABLE : WIRE_BAD;
+    return error == ENETUNREACH || error == EHOSTUNREACH ? WIRE_UNREACHABLE : CHECK_SOCKET_BAD;
 }
 
 /* A call failed: is it the server's fault or this machine's? */
-static enum wire_result blame(int error, wire_reason *why)
+static enum check_socket_result blame(int error, wire_reason *why)
 {
     static const int ours[] = {EMFILE, ENFILE, ENOBUFS, ENOMEM, EADDRNOTAVAIL, EAGAIN, ENOSPC, EPERM, EACCES};
 
     *why = hf_strdup(strerror(error));
     for (size_t i = 0; i < HF_ARRAY_LENGTH(ours); i++)
         if (error == ours[i])
-            return WIRE_IMPOSSIBLE;
+            return CHECK_SOCKET_IMPOSSIBLE;
     return remote_failure(error);
 }
 
 /* --- connecting --- */
 
 /* Ping sockets are limited to net.ipv4.ping_group_range.  Root can use a raw socket instead. */
-static int open_ping(struct wire *wire, int family)
+static int open_ping(struct check_socket *sock, int family)
 {
     int protocol = family == AF_INET6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
     int fd = socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
 
     if (fd >= 0 || (errno != EACCES && errno != EPROTONOSUPPORT))
         return fd;
-    wire->is_raw = family == AF_INET;
+    sock->is_raw = family == AF_INET;
     return socket(family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
 }
 
@@ -94,11 +94,11 @@ static const char *set_options(int fd, const struct check *check)
 }
 
 /* Marks the socket and binds it to the source address that this machine uses to reach the server. */
-static bool take_detour(int fd, const struct detour *detour)
+static bool route_via_service(int fd, const struct via_service *via)
 {
     struct sockaddr_storage own, to;
-    socklen_t length = address_of(&detour->server, &to);
-    int probe = socket(detour->server.family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    socklen_t length = address_of(&via->server, &to);
+    int probe = socket(via->server.family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     bool done;
 
     ((struct sockaddr_in *)&to)->sin_port = htons(1); /* any will do: nothing is sent */
@@ -107,45 +107,46 @@ static bool take_detour(int fd, const struct detour *detour)
     if (probe >= 0)
         close(probe);
     ((struct sockaddr_in *)&own)->sin_port = 0;
-    return done && setsockopt(fd, SOL_SOCKET, SO_MARK, &detour->mark, sizeof(detour->mark)) == 0 &&
-           (detour->to.family != detour->server.family || bind(fd, (struct sockaddr *)&own, length) == 0);
+    return done && setsockopt(fd, SOL_SOCKET, SO_MARK, &via->mark, sizeof(via->mark)) == 0 &&
+           (via->to.family != via->server.family || bind(fd, (struct sockaddr *)&own, length) == 0);
 }
 
-enum wire_result wire_open(struct wire *wire, const struct check *check, const struct endpoint *at,
-                           const struct detour *detour, wire_reason *why)
+enum check_socket_result check_socket_open(struct check_socket *sock, const struct check *check,
+                                           const struct endpoint *at, const struct via_service *via,
+                                           wire_reason *why)
 {
     struct sockaddr_storage to;
     socklen_t length = address_of(at, &to);
     const char *word;
 
-    wire->fd =
+    sock->fd =
         check->kind == CHECK_PING
-            ? open_ping(wire, at->family)
+            ? open_ping(sock, at->family)
             : socket(at->family,
                      (is_datagram(check) ? SOCK_DGRAM : SOCK_STREAM) | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (wire->fd < 0)
+    if (sock->fd < 0)
         return blame(errno, why);
-    if ((word = set_options(wire->fd, check)) != NULL) {
+    if ((word = set_options(sock->fd, check)) != NULL) {
         *why = hf_asprintf("'%s' of the check: %s", word, strerror(errno));
-        return WIRE_IMPOSSIBLE;
+        return CHECK_SOCKET_IMPOSSIBLE;
     }
-    if (detour->mark != 0 && !take_detour(wire->fd, detour)) {
+    if (via->mark != 0 && !route_via_service(sock->fd, via)) {
         *why = hf_asprintf("'via service' of the check: %s", strerror(errno));
-        return WIRE_IMPOSSIBLE;
+        return CHECK_SOCKET_IMPOSSIBLE;
     }
-    if (connect(wire->fd, (struct sockaddr *)&to, length) != 0 && errno != EINPROGRESS)
+    if (connect(sock->fd, (struct sockaddr *)&to, length) != 0 && errno != EINPROGRESS)
         return blame(errno, why);
-    return is_datagram(check) ? WIRE_DONE : WIRE_WAITS_TO_WRITE;
+    return is_datagram(check) ? CHECK_SOCKET_DONE : CHECK_SOCKET_WAITS_TO_WRITE;
 }
 
-enum wire_result wire_connected(const struct wire *wire, wire_reason *why)
+enum check_socket_result check_socket_connected(const struct check_socket *sock, wire_reason *why)
 {
     int error = 0;
     socklen_t length = sizeof(error);
 
-    getsockopt(wire->fd, SOL_SOCKET, SO_ERROR, &error, &length);
+    getsockopt(sock->fd, SOL_SOCKET, SO_ERROR, &error, &length);
     if (error == 0)
-        return WIRE_DONE;
+        return CHECK_SOCKET_DONE;
     *why = hf_strdup(strerror(error));
     return remote_failure(error);
 }
@@ -167,81 +168,84 @@ static struct endpoint endpoint_of(const struct sockaddr_storage *storage)
 }
 
 /* The header always fits into the empty buffer of a new socket. */
-enum wire_result wire_announce(struct wire *wire, int version, wire_reason *why)
+enum check_socket_result check_socket_announce(struct check_socket *sock, int version, wire_reason *why)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf header = {0};
     struct sockaddr_storage own = {0}, peer = {0};
     socklen_t own_length = sizeof(own), peer_length = sizeof(peer);
     struct endpoint from, to;
 
-    if (getsockname(wire->fd, (struct sockaddr *)&own, &own_length) != 0 ||
-        getpeername(wire->fd, (struct sockaddr *)&peer, &peer_length) != 0)
+    if (getsockname(sock->fd, (struct sockaddr *)&own, &own_length) != 0 ||
+        getpeername(sock->fd, (struct sockaddr *)&peer, &peer_length) != 0)
         return blame(errno, why);
     from = endpoint_of(&own);
     to = endpoint_of(&peer);
     proxy_header(&header, version, &from, &to);
-    return send(wire->fd, header.data, header.length, MSG_NOSIGNAL) >= 0 ? WIRE_DONE : blame(errno, why);
+    return send(sock->fd, header.data, header.length, MSG_NOSIGNAL) >= 0 ? CHECK_SOCKET_DONE
+                                                                         : blame(errno, why);
 }
 
 /* --- TLS --- */
 
-static enum wire_result tls_result(const struct wire *wire, int result, wire_reason *why)
+static enum check_socket_result tls_result(const struct check_socket *sock, int result, wire_reason *why)
 {
-    int kind = SSL_get_error(wire->ssl, result);
+    int kind = SSL_get_error(sock->ssl, result);
 
     if (kind == SSL_ERROR_WANT_READ)
-        return WIRE_WAITS_TO_READ;
+        return CHECK_SOCKET_WAITS_TO_READ;
     if (kind == SSL_ERROR_WANT_WRITE)
-        return WIRE_WAITS_TO_WRITE;
-    *why = secure_explain(wire->ssl, result);
-    return WIRE_BAD;
+        return CHECK_SOCKET_WAITS_TO_WRITE;
+    *why = check_tls_explain(sock->ssl, result);
+    return CHECK_SOCKET_BAD;
 }
 
-enum wire_result wire_secure(struct wire *wire, wire_reason *why)
+enum check_socket_result check_socket_secure(struct check_socket *sock, wire_reason *why)
 {
     int result;
 
     ERR_clear_error();
     errno = 0;
-    result = SSL_do_handshake(wire->ssl);
-    return result == 1 ? WIRE_DONE : tls_result(wire, result, why);
+    result = SSL_do_handshake(sock->ssl);
+    return result == 1 ? CHECK_SOCKET_DONE : tls_result(sock, result, why);
 }
 
 /* --- bytes --- */
 
-enum wire_result wire_send(struct wire *wire, const char *bytes, size_t *length, wire_reason *why)
+enum check_socket_result check_socket_send(struct check_socket *sock, const char *bytes, size_t *length,
+                                           wire_reason *why)
 {
     size_t wanted = *length;
     ssize_t sent;
     int result;
 
-    if (wire->ssl != NULL) {
+    if (sock->ssl != NULL) {
         ERR_clear_error();
-        result = SSL_write_ex(wire->ssl, bytes, wanted, length);
-        return result == 1 ? WIRE_DONE : tls_result(wire, result, why);
+        result = SSL_write_ex(sock->ssl, bytes, wanted, length);
+        return result == 1 ? CHECK_SOCKET_DONE : tls_result(sock, result, why);
     }
-    sent = send(wire->fd, bytes, wanted, MSG_NOSIGNAL);
+    sent = send(sock->fd, bytes, wanted, MSG_NOSIGNAL);
     *length = sent < 0 ? 0 : (size_t)sent;
     if (sent >= 0)
-        return WIRE_DONE;
+        return CHECK_SOCKET_DONE;
     if (errno == EAGAIN || errno == EINTR)
-        return WIRE_WAITS_TO_WRITE;
+        return CHECK_SOCKET_WAITS_TO_WRITE;
     *why = hf_strdup(strerror(errno));
-    return errno == ENOBUFS || errno == ENOMEM || errno == EPERM ? WIRE_IMPOSSIBLE : remote_failure(errno);
+    return errno == ENOBUFS || errno == ENOMEM || errno == EPERM ? CHECK_SOCKET_IMPOSSIBLE
+                                                                 : remote_failure(errno);
 }
 
-static enum wire_result read_tls(struct wire *wire, char *bytes, size_t size, size_t *length, bool *more,
-                                 wire_reason *why)
+static enum check_socket_result read_tls(struct check_socket *sock, char *bytes, size_t size, size_t *length,
+                                         bool *more, wire_reason *why)
 {
     int result;
 
     ERR_clear_error();
     errno = 0;
-    result = SSL_read_ex(wire->ssl, bytes, size, length);
-    *more = SSL_pending(wire->ssl) > 0;
-    if (result == 1 || SSL_get_error(wire->ssl, result) == SSL_ERROR_ZERO_RETURN)
-        return WIRE_DONE;
-    return tls_result(wire, result, why);
+    result = SSL_read_ex(sock->ssl, bytes, size, length);
+    *more = SSL_pending(sock->ssl) > 0;
+    if (result == 1 || SSL_get_error(sock->ssl, result) == SSL_ERROR_ZERO_RETURN)
+        return CHECK_SOCKET_DONE;
+    return tls_result(sock, result, why);
 }
 
 /* IPv4's header comes with raw packets. */
@@ -255,39 +259,39 @@ static size_t strip_header(char *bytes, size_t length)
     return length - header;
 }
 
-enum wire_result wire_read(struct wire *wire, char *bytes, size_t size, size_t *length, bool *more,
-                           wire_reason *why)
+enum check_socket_result check_socket_read(struct check_socket *sock, char *bytes, size_t size,
+                                           size_t *length, bool *more, wire_reason *why)
 {
     ssize_t got;
 
     *length = 0;
     *more = false;
-    if (wire->ssl != NULL)
-        return read_tls(wire, bytes, size, length, more, why);
-    got = recv(wire->fd, bytes, size, 0);
+    if (sock->ssl != NULL)
+        return read_tls(sock, bytes, size, length, more, why);
+    got = recv(sock->fd, bytes, size, 0);
     if (got >= 0) {
-        *length = wire->is_raw ? strip_header(bytes, (size_t)got) : (size_t)got;
-        return WIRE_DONE;
+        *length = sock->is_raw ? strip_header(bytes, (size_t)got) : (size_t)got;
+        return CHECK_SOCKET_DONE;
     }
     if (errno == EAGAIN || errno == EINTR)
-        return WIRE_WAITS_TO_READ;
+        return CHECK_SOCKET_WAITS_TO_READ;
     *why = hf_strdup(strerror(errno));
     return remote_failure(errno);
 }
 
-void wire_abort(struct wire *wire)
+void check_socket_abort(struct check_socket *sock)
 {
-    reset_on_close(wire->fd);
+    reset_on_close(sock->fd);
 }
 
-void wire_close(struct wire *wire)
+void check_socket_close(struct check_socket *sock)
 {
-    if (wire->ssl != NULL) {
-        SSL_shutdown(wire->ssl);
-        SSL_free(HF_STEAL(wire->ssl));
+    if (sock->ssl != NULL) {
+        SSL_shutdown(sock->ssl);
+        SSL_free(HF_STEAL(sock->ssl));
         ERR_clear_error();
     }
-    if (wire->fd >= 0)
-        close(wire->fd);
-    wire->fd = -1;
+    if (sock->fd >= 0)
+        close(sock->fd);
+    sock->fd = -1;
 }

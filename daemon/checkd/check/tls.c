@@ -26,15 +26,15 @@ struct entry {
     uint64_t used;
 };
 
-struct secure {
+struct check_tls {
     struct entry entries[CONTEXTS];
     uint64_t turn;
     char *refused; /* what was wrong with the last certificate that was refused */
 };
 
-struct secure *secure_new(void)
+struct check_tls *check_tls_new(void)
 {
-    return hf_calloc(1, sizeof(struct secure));
+    return hf_calloc(1, sizeof(struct check_tls));
 }
 
 static void clear(struct entry *entry)
@@ -45,7 +45,7 @@ static void clear(struct entry *entry)
     *entry = (struct entry){0};
 }
 
-void secure_free(struct secure *secure)
+void check_tls_free(struct check_tls *secure)
 {
     if (secure == NULL)
         return;
@@ -112,7 +112,7 @@ static char *explain_certificate(SSL *ssl, X509 *certificate, int problem)
 static int on_verified(int good, X509_STORE_CTX *store)
 {
     SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-    struct secure *secure = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
+    struct check_tls *secure = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
 
     if (!good) {
         free(secure->refused);
@@ -141,7 +141,7 @@ static bool is_file(char *const names[FILES], int i)
            (i == AUTHORITY ? strcmp(names[i], "system") != 0 : names[CERTIFICATE] != NULL);
 }
 
-struct hf_error *secure_open_files(const struct check *check, struct hf_descriptors *files)
+struct hf_error *check_tls_open_files(const struct check *check, struct hf_descriptors *files)
 {
     char *const names[FILES] = {check->ca, check->certificate, check->key};
 
@@ -195,7 +195,8 @@ static struct hf_error *load(SSL_CTX *context, char *const names[FILES], const s
     return error;
 }
 
-static struct hf_error *fill(struct secure *secure, struct entry *entry, const struct hf_descriptors *files)
+static struct hf_error *fill(struct check_tls *secure, struct entry *entry,
+                             const struct hf_descriptors *files)
 {
     SSL_CTX *context = SSL_CTX_new(TLS_client_method());
 
@@ -216,7 +217,7 @@ static bool same_text(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-static struct hf_error *find(struct secure *secure, const struct check *check,
+static struct hf_error *find(struct check_tls *secure, const struct check *check,
                              const struct hf_descriptors *files, SSL_CTX **context)
 {
     char *const names[FILES] = {check->ca, check->certificate, check->key};
@@ -254,16 +255,16 @@ static struct hf_error *find(struct secure *secure, const struct check *check,
     return error;
 }
 
-struct hf_error *secure_check_files(const struct check *check)
+struct hf_error *check_tls_check_files(const struct check *check)
 {
-    struct secure *secure = secure_new();
+    struct check_tls *secure = check_tls_new();
     SSL_CTX *context;
     HF_CLEANUP(hf_descriptors_close) struct hf_descriptors files = {0};
-    struct hf_error *error = secure_open_files(check, &files);
+    struct hf_error *error = check_tls_open_files(check, &files);
 
     if (error == NULL)
         error = find(secure, check, &files, &context);
-    secure_free(secure);
+    check_tls_free(secure);
     return error;
 }
 
@@ -290,9 +291,9 @@ static void expect_name(SSL *ssl, const struct check *check, const struct endpoi
     X509_VERIFY_PARAM_set1_host(verify, name, 0);
 }
 
-struct hf_error *secure_connect(struct secure *secure, const struct check *check,
-                                const struct hf_descriptors *files, const struct endpoint *at, int fd,
-                                SSL **ssl)
+struct hf_error *check_tls_connect(struct check_tls *secure, const struct check *check,
+                                   const struct hf_descriptors *files, const struct endpoint *at, int fd,
+                                   SSL **ssl)
 {
     SSL_CTX *context;
     struct hf_error *error = find(secure, check, files, &context);
@@ -308,11 +309,11 @@ struct hf_error *secure_connect(struct secure *secure, const struct check *check
     return NULL;
 }
 
-char *secure_explain(SSL *ssl, int result)
+char *check_tls_explain(SSL *ssl, int result)
 {
     int failed = errno, kind = SSL_get_error(ssl, result);
     unsigned long code = ERR_peek_error();
-    struct secure *secure = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
+    struct check_tls *secure = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
     char *text;
 
     if (ERR_GET_REASON(code) == SSL_R_CERTIFICATE_VERIFY_FAILED && secure->refused != NULL)

@@ -10,28 +10,28 @@ static uint32_t hash(uint32_t before, const struct endpoint *at)
     return hf_fnv32(before, at, sizeof(*at));
 }
 
-struct detour detour_of(const struct service *service, const struct real_server *server)
+struct via_service via_service_of(const struct service *service, const struct real_server *server)
 {
-    struct detour detour = {0};
+    struct via_service via = {0};
 
-    if (!server->check->via || service->reaches.count == 0)
-        return detour;
-    detour.to = service->reaches.at[0].first;
-    detour.server = server->at;
-    detour.mark =
-        DETOUR_MARK_FIRST | (hash(hash(HF_FNV32_START ^ service->key.protocol, &detour.to), &server->at) &
-                             (DETOUR_MARK_LAST - DETOUR_MARK_FIRST));
-    return detour;
+    if (!server->check->via || service->ranges.count == 0)
+        return via;
+    via.to = service->ranges.at[0].first;
+    via.server = server->at;
+    via.mark =
+        VIA_SERVICE_MARK_FIRST | (hash(hash(HF_FNV32_START ^ service->key.protocol, &via.to), &server->at) &
+                                  (VIA_SERVICE_MARK_LAST - VIA_SERVICE_MARK_FIRST));
+    return via;
 }
 
-void detour_plan(const struct service *service, const struct real_server *server,
-                 struct table_service *wanted)
+void via_service_plan(const struct service *service, const struct real_server *server,
+                      struct table_service *wanted)
 {
-    struct detour detour = detour_of(service, server);
+    struct via_service via = via_service_of(service, server);
     struct endpoint at = server->at;
     struct table_server *entry;
 
-    *wanted = (struct table_service){.key = {.at.family = service->key.at.family, .mark = detour.mark},
+    *wanted = (struct table_service){.key = {.at.family = service->key.at.family, .mark = via.mark},
                                      .scheduler = "rr",
                                      .netmask = service->key.at.family == AF_INET6 ? 128 : ~0U};
     entry = table_get_server(wanted, &at);
@@ -40,10 +40,10 @@ void detour_plan(const struct service *service, const struct real_server *server
     entry->weight = 1;
 }
 
-bool detour_is_of(const struct service *service, const struct service_key *key)
+bool via_service_is_of(const struct service *service, const struct service_key *key)
 {
     for (size_t i = 0; key->mark != 0 && i < service->count; i++)
-        if (detour_of(service, &service->servers[i]).mark == key->mark)
+        if (via_service_of(service, &service->servers[i]).mark == key->mark)
             return true;
     return false;
 }

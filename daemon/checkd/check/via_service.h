@@ -11,23 +11,23 @@
 
 #include "daemon/checkd/kernel/table.h"
 
-/* The range of marks for detours.  It does not overlap with the marks of groups (address_group.c). */
-#define DETOUR_MARK_FIRST 0x20000000U
-#define DETOUR_MARK_LAST 0x3fffffffU
+/* The range of marks for helper services.  It does not overlap with the marks of groups (address_group.c). */
+#define VIA_SERVICE_MARK_FIRST 0x20000000U
+#define VIA_SERVICE_MARK_LAST 0x3fffffffU
 
-/* The detour to one server of one service, for checks_hold_through(). */
-struct detour {
+/* The helper service to one server of one service, for schedule_hold_through(). */
+struct via_service {
     uint32_t mark;          /* 0: there is none */
     struct endpoint to;     /* the service */
     struct endpoint server; /* the server to check */
 };
 
-/* Returns the server's detour.  Its mark is 0 unless the check goes through the service. */
-struct detour detour_of(const struct service *service, const struct real_server *server);
-/* Fills wanted with the kernel service for the detour.  wanted must be empty, and belongs to the caller. */
-void detour_plan(const struct service *service, const struct real_server *server,
-                 struct table_service *wanted);
-/* Whether key belongs to a detour of this service. */
-bool detour_is_of(const struct service *service, const struct service_key *key);
+/* Returns the server's helper service.  Its mark is 0 unless the check goes through the service. */
+struct via_service via_service_of(const struct service *service, const struct real_server *server);
+/* Fills wanted with the helper service.  wanted must be empty, and belongs to the caller. */
+void via_service_plan(const struct service *service, const struct real_server *server,
+                      struct table_service *wanted);
+/* Whether key belongs to a helper service of this service. */
+bool via_service_is_of(const struct service *service, const struct service_key *key);
 
 #endif

@@ -12,7 +12,7 @@
 enum { TRIAL_MARK = 0x7ffffffe };
 
 struct trial {
-    struct talk talk;
+    struct netlink_blocking netlink;
     struct table_service service;
 };
 
@@ -25,8 +25,8 @@ static int change(struct trial *trial, enum table_change what, const struct tabl
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
 
-    message_change(&request, trial->talk.family, trial->talk.sequence, what, &trial->service, server);
-    return talk_say(&trial->talk, &request, NULL, NULL);
+    message_change(&request, trial->netlink.family, trial->netlink.sequence, what, &trial->service, server);
+    return netlink_blocking_say(&trial->netlink, &request, NULL, NULL);
 }
 
 /* Whether the kernel supports a tunnel type.  A kernel without support silently uses ipip. */
@@ -40,8 +40,8 @@ static bool has_tunnel(struct trial *trial, const struct tunnel *tunnel)
 
     if (change(trial, TABLE_ADD_SERVER, &server) != 0)
         return false;
-    message_ask(&request, trial->talk.family, trial->talk.sequence, &trial->service);
-    talk_say(&trial->talk, &request, take_server, &trial->service);
+    message_ask(&request, trial->netlink.family, trial->netlink.sequence, &trial->service);
+    netlink_blocking_say(&trial->netlink, &request, take_server, &trial->service);
     found = table_find_server(&trial->service, &server.at);
     has = found != NULL && found->tunnel.type == tunnel->type;
     change(trial, TABLE_REMOVE_SERVER, &server);
@@ -65,7 +65,8 @@ static struct hf_error *refusal(int error, const struct service *service, const 
 }
 
 /* Adds a trial service with this persistence engine ("" for none), tests the tunnels, and removes it. */
-static struct hf_error *try_service(struct trial *trial, const struct service *service, const char *engine)
+static struct hf_error *run_once_service(struct trial *trial, const struct service *service,
+                                         const char *engine)
 {
     static const char *const tunnels[] = {"ipip", "gue", "gre"};
     struct hf_error *error = NULL;
@@ -100,7 +101,7 @@ static char *needs_of(const struct service *service)
                        tunnels);
 }
 
-struct hf_error *offer_check(const struct service *service, char **known)
+struct hf_error *features_check(const struct service *service, char **known)
 {
     HF_CLEANUP(hf_freep) char *needs = needs_of(service), *before = NULL;
     struct trial trial = {.service = {.key = {.at.family = service->key.at.family, .mark = TRIAL_MARK},
@@ -111,14 +112,14 @@ struct hf_error *offer_check(const struct service *service, char **known)
 
     if (*known != NULL && strstr(*known, needs) != NULL)
         return NULL;
-    error = talk_open(&trial.talk);
+    error = netlink_blocking_open(&trial.netlink);
     if (error != NULL)
         return error;
     memcpy(trial.service.scheduler, service->scheduler, sizeof(trial.service.scheduler));
-    error = try_service(&trial, service, "");
+    error = run_once_service(&trial, service, "");
     if (error == NULL && *service->engine != '\0')
-        error = try_service(&trial, service, service->engine);
-    talk_close(&trial.talk);
+        error = run_once_service(&trial, service, service->engine);
+    netlink_blocking_close(&trial.netlink);
     if (error == NULL) {
         before = *known;
         *known = hf_asprintf("%s%s", before == NULL ? "" : before, needs);

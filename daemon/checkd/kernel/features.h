@@ -8,6 +8,6 @@
 
 /* HF_REFUSED names what is missing: "this kernel has no scheduler 'mh' (module ip_vs_mh)".  *known caches
  * earlier results.  It starts as NULL, and the caller frees it. */
-struct hf_error *offer_check(const struct service *service, char **known) HF_MUST_CHECK;
+struct hf_error *features_check(const struct service *service, char **known) HF_MUST_CHECK;
 
 #endif

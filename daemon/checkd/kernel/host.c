@@ -20,7 +20,7 @@
 
 struct host {
     struct repairs *repairs;
-    struct settings *settings;
+    struct sysctls *settings;
     struct firewall *firewall;
     struct sync *sync;
     char *timeouts_file; /* stores the original timeouts */
@@ -30,7 +30,7 @@ struct host {
 
 static void want(struct host *host, const char *name, const char *value)
 {
-    struct hf_error *error = settings_want(host->settings, name, value);
+    struct hf_error *error = sysctls_want(host->settings, name, value);
 
     if (error != NULL)
         hf_warn("%s", hf_error_text(error));
@@ -65,7 +65,7 @@ static bool is_strict(void)
 
 /* With DR or a tunnel, the reply to a check through the service comes from the VIP.  The kernel must accept
  * it even if the VIP is a local address. */
-static void set_detours(struct host *host, const struct service *const *services, size_t count)
+static void set_via_services(struct host *host, const struct service *const *services, size_t count)
 {
     bool any = false;
 
@@ -91,7 +91,7 @@ static void set_kernel(struct host *host, const struct service *const *services,
     if (count == 0 || has_value("/proc/sys/net/ipv4/vs/conn_reuse_mode", '0'))
         want(host, "net/ipv4/vs/conn_reuse_mode", count > 0 ? "1" : NULL);
     want(host, "net/ipv4/vs/conntrack", masquerade ? "1" : NULL);
-    set_detours(host, services, count);
+    set_via_services(host, services, count);
 }
 
 /* --- timeouts --- */
@@ -148,27 +148,27 @@ static void set_timeouts(struct host *host, const struct service *const *service
     struct timeouts wanted = wanted_timeouts(services, count), before = {0};
     bool named = wanted.tcp + wanted.fin + wanted.udp > 0, known = read_before(host, &before);
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
-    struct talk talk;
+    struct netlink_blocking netlink;
     struct hf_error *error;
 
     if (!named && !known)
         return;
-    error = talk_open(&talk);
+    error = netlink_blocking_open(&netlink);
     if (error != NULL) {
         hf_error_free(error);
         return;
     }
     if (!known) {
-        message_ask_timeouts(&request, talk.family, talk.sequence);
-        talk_say(&talk, &request, take_timeouts, &before);
+        message_ask_timeouts(&request, netlink.family, netlink.sequence);
+        netlink_blocking_say(&netlink, &request, take_timeouts, &before);
         write_before(host, &before);
     }
     wanted = (struct timeouts){wanted.tcp == 0 ? before.tcp : wanted.tcp,
                                wanted.fin == 0 ? before.fin : wanted.fin,
                                wanted.udp == 0 ? before.udp : wanted.udp};
-    message_timeouts(&request, talk.family, talk.sequence, &wanted);
-    talk_say(&talk, &request, NULL, NULL);
-    talk_close(&talk);
+    message_timeouts(&request, netlink.family, netlink.sequence, &wanted);
+    netlink_blocking_say(&netlink, &request, NULL, NULL);
+    netlink_blocking_close(&netlink);
     if (!named)
         unlink(host->timeouts_file);
 }
@@ -177,7 +177,7 @@ static void set_timeouts(struct host *host, const struct service *const *service
 
 struct hf_error *host_serve(struct host *host, const struct service *const *services, size_t count)
 {
-    HF_CLEANUP(hf_freep) char *rules = rules_text(services, count);
+    HF_CLEANUP(hf_freep) char *rules = nft_rules_text(services, count);
     struct hf_error *error = sync_check(services, count);
 
     if (error == NULL)
@@ -188,13 +188,13 @@ struct hf_error *host_serve(struct host *host, const struct service *const *serv
     set_timeouts(host, services, count);
     sync_serve(host->sync, services, count);
     if (count == 0)
-        settings_restore(host->settings);
+        sysctls_restore(host->settings);
     return NULL;
 }
 
 void host_compare(struct host *host)
 {
-    settings_compare(host->settings, host->repairs, time(NULL));
+    sysctls_compare(host->settings, host->repairs, time(NULL));
 }
 
 bool host_is_ready(const struct host *host)
@@ -218,7 +218,7 @@ struct hf_error *host_new(qb_loop_t *loop, const struct host_spec *spec, struct 
 
     host->repairs = spec->repairs;
     host->timeouts_file = hf_asprintf("%s/timeouts", spec->folder);
-    host->settings = settings_new("/proc/sys", settings);
+    host->settings = sysctls_new("/proc/sys", settings);
     host->firewall = firewall_new(loop, rules, spec->repairs);
     error = sync_new(loop, host->settings, spec->table, spec->ready, spec->context, &host->sync);
     if (error != NULL)
@@ -233,7 +233,7 @@ void host_free(struct host *host)
         return;
     sync_free(host->sync);
     firewall_free(host->firewall);
-    settings_free(host->settings);
+    sysctls_free(host->settings);
     free(host->timeouts_file);
     free(host);
 }

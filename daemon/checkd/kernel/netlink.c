@@ -20,9 +20,9 @@ enum {
     AGAIN_MS = 1000,              /* after a failure to open the socket */
 };
 
-struct kernel {
+struct netlink {
     qb_loop_t *loop;
-    struct exchange *exchange;
+    struct request_queue *queue;
     struct nl_sock *socket; /* NULL until it can be reopened */
     uint16_t family;
     bool sends; /* a send is scheduled */
@@ -34,7 +34,7 @@ struct kernel {
 
 static int32_t on_readable(int32_t fd, int32_t events, void *context);
 
-static void close_socket(struct kernel *kernel)
+static void close_socket(struct netlink *kernel)
 {
     if (kernel->socket == NULL)
         return;
@@ -43,7 +43,7 @@ static void close_socket(struct kernel *kernel)
 }
 
 /* Loads the module if necessary.  Returns 0 or a libnl error. */
-static int open_socket(struct kernel *kernel)
+static int open_socket(struct netlink *kernel)
 {
     struct nl_sock *socket = nl_socket_alloc();
     const int room = RECEIVE_BUFFER;
@@ -67,20 +67,20 @@ static int open_socket(struct kernel *kernel)
 }
 
 /* Reopens the socket to discard stale answers.  A reloaded module may also have a new family id. */
-static void begin_afresh(struct kernel *kernel, const char *why)
+static void begin_afresh(struct netlink *kernel, const char *why)
 {
     close_socket(kernel);
     open_socket(kernel);
-    exchange_lose(kernel->exchange, kernel->family, why);
+    request_queue_lose(kernel->queue, kernel->family, why);
 }
 
 /* --- time --- */
 
 static void on_time(void *context);
 
-static void arm(struct kernel *kernel)
+static void arm(struct netlink *kernel)
 {
-    int64_t now = hf_monotonic_ms(), due = exchange_deadline(kernel->exchange);
+    int64_t now = hf_monotonic_ms(), due = request_queue_deadline(kernel->queue);
 
     qb_loop_timer_del(kernel->loop, kernel->timer);
     kernel->timer = 0;
@@ -93,7 +93,7 @@ static void arm(struct kernel *kernel)
 
 static void on_time(void *context)
 {
-    struct kernel *kernel = context;
+    struct netlink *kernel = context;
 
     kernel->timer = 0;
     begin_afresh(kernel, kernel->socket == NULL ? "IPVS went away" : "no answer");
@@ -104,7 +104,7 @@ static void on_time(void *context)
 
 static void send_queued(void *context)
 {
-    struct kernel *kernel = context;
+    struct netlink *kernel = context;
     struct sockaddr_nl to = {.nl_family = AF_NETLINK};
     struct hf_buf out = {0};
     struct iovec part;
@@ -113,7 +113,7 @@ static void send_queued(void *context)
 
     kernel->sends = false;
     if (kernel->socket != NULL)
-        exchange_send(kernel->exchange, hf_monotonic_ms(), &out);
+        request_queue_send(kernel->queue, hf_monotonic_ms(), &out);
     part = (struct iovec){out.data, out.length};
     if (out.length > 0)
         sent = sendmsg(nl_socket_get_fd(kernel->socket), &header, 0);
@@ -124,21 +124,21 @@ static void send_queued(void *context)
 }
 
 /* Defers sending to the end of this loop iteration, so that requests are batched. */
-static void send_soon(struct kernel *kernel)
+static void send_soon(struct netlink *kernel)
 {
     if (!kernel->sends)
         kernel->sends = qb_loop_job_add(kernel->loop, QB_LOOP_HIGH, kernel, send_queued) == 0;
 }
 
 /* Whether there was a message. */
-static bool receive(struct kernel *kernel, int fd)
+static bool receive(struct netlink *kernel, int fd)
 {
     struct iovec part = {kernel->bytes, sizeof(kernel->bytes)};
     struct msghdr header = {.msg_iov = &part, .msg_iovlen = 1};
     ssize_t got = recvmsg(fd, &header, MSG_DONTWAIT | MSG_TRUNC);
 
     if (got >= 0 && got <= (ssize_t)sizeof(kernel->bytes)) {
-        exchange_take(kernel->exchange, kernel->bytes, (size_t)got);
+        request_queue_take(kernel->queue, kernel->bytes, (size_t)got);
         return true;
     }
     if (got >= 0)
@@ -152,38 +152,38 @@ static bool receive(struct kernel *kernel, int fd)
  * Otherwise each answer would make room for one change, and changes would no longer be batched. */
 static int32_t on_readable(int32_t fd, int32_t events, void *context)
 {
-    struct kernel *kernel = context;
+    struct netlink *kernel = context;
 
-    while (receive(kernel, fd) && exchange_deadline(kernel->exchange) < INT64_MAX)
+    while (receive(kernel, fd) && request_queue_deadline(kernel->queue) < INT64_MAX)
         continue;
     send_queued(kernel);
     return 0;
 }
 
-void kernel_change(struct kernel *kernel, enum table_change change, const struct table_service *service,
-                   const struct table_server *server)
+void netlink_change(struct netlink *kernel, enum table_change change, const struct table_service *service,
+                    const struct table_server *server)
 {
-    exchange_change(kernel->exchange, change, service, server);
+    request_queue_change(kernel->queue, change, service, server);
     send_soon(kernel);
 }
 
-void kernel_read(struct kernel *kernel)
+void netlink_read(struct netlink *kernel)
 {
-    exchange_read(kernel->exchange);
+    request_queue_read(kernel->queue);
     send_soon(kernel);
 }
 
-bool kernel_idle(const struct kernel *kernel)
+bool netlink_idle(const struct netlink *kernel)
 {
-    return exchange_is_idle(kernel->exchange);
+    return request_queue_is_idle(kernel->queue);
 }
 
 /* --- creation and cleanup --- */
 
-struct hf_error *kernel_open(qb_loop_t *loop, const struct exchange_hooks *hooks, void *context,
-                             struct kernel **result)
+struct hf_error *netlink_open(qb_loop_t *loop, const struct request_queue_hooks *hooks, void *context,
+                              struct netlink **result)
 {
-    struct kernel *kernel = hf_calloc(1, sizeof(*kernel));
+    struct netlink *kernel = hf_calloc(1, sizeof(*kernel));
     int error;
 
     kernel->loop = loop;
@@ -193,18 +193,18 @@ struct hf_error *kernel_open(qb_loop_t *loop, const struct exchange_hooks *hooks
         return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s), expected module ip_vs",
                             nl_geterror(error));
     }
-    kernel->exchange = exchange_new(kernel->family, hooks, context);
+    kernel->queue = request_queue_new(kernel->family, hooks, context);
     *result = kernel;
     return NULL;
 }
 
-void kernel_close(struct kernel *kernel)
+void netlink_close(struct netlink *kernel)
 {
     if (kernel == NULL)
         return;
     qb_loop_timer_del(kernel->loop, kernel->timer);
     qb_loop_job_del(kernel->loop, QB_LOOP_HIGH, kernel, send_queued);
     close_socket(kernel);
-    exchange_free(kernel->exchange);
+    request_queue_free(kernel->queue);
     free(kernel);
 }

@@ -10,19 +10,19 @@
 
 #include "daemon/checkd/kernel/request_queue.h"
 
-struct kernel;
+struct netlink;
 
 /* HF_REFUSED: this kernel has no IPVS, and the module cannot be loaded. */
-struct hf_error *kernel_open(qb_loop_t *loop, const struct exchange_hooks *hooks, void *context,
-                             struct kernel **kernel) HF_MUST_CHECK;
+struct hf_error *netlink_open(qb_loop_t *loop, const struct request_queue_hooks *hooks, void *context,
+                              struct netlink **kernel) HF_MUST_CHECK;
 /* Accepts NULL. */
-void kernel_close(struct kernel *kernel);
+void netlink_close(struct netlink *kernel);
 
-void kernel_change(struct kernel *kernel, enum table_change change, const struct table_service *service,
-                   const struct table_server *server);
+void netlink_change(struct netlink *kernel, enum table_change change, const struct table_service *service,
+                    const struct table_server *server);
 /* Requests the whole table.  The result includes the changes queued so far. */
-void kernel_read(struct kernel *kernel);
+void netlink_read(struct netlink *kernel);
 /* Nothing is queued or unanswered. */
-bool kernel_idle(const struct kernel *kernel);
+bool netlink_idle(const struct netlink *kernel);
 
 #endif

@@ -11,43 +11,43 @@
 
 enum { ANSWER_MOST = 32 * 1024 };
 
-struct hf_error *talk_open(struct talk *talk)
+struct hf_error *netlink_blocking_open(struct netlink_blocking *netlink)
 {
     int family;
 
-    *talk = (struct talk){.socket = nl_socket_alloc()};
-    if (talk->socket == NULL)
+    *netlink = (struct netlink_blocking){.socket = nl_socket_alloc()};
+    if (netlink->socket == NULL)
         abort();
-    family = genl_connect(talk->socket);
+    family = genl_connect(netlink->socket);
     if (family == 0)
-        family = genl_ctrl_resolve(talk->socket, IPVS_GENL_NAME);
+        family = genl_ctrl_resolve(netlink->socket, IPVS_GENL_NAME);
     if (family < 0) {
-        talk_close(talk);
+        netlink_blocking_close(netlink);
         return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s), expected module ip_vs",
                             nl_geterror(family));
     }
-    talk->family = (uint16_t)family;
+    netlink->family = (uint16_t)family;
     return NULL;
 }
 
-void talk_close(struct talk *talk)
+void netlink_blocking_close(struct netlink_blocking *netlink)
 {
-    if (talk->socket != NULL)
-        nl_socket_free(talk->socket);
-    *talk = (struct talk){0};
+    if (netlink->socket != NULL)
+        nl_socket_free(netlink->socket);
+    *netlink = (struct netlink_blocking){0};
 }
 
-int talk_say(struct talk *talk, struct hf_buf *message,
-             void (*take)(void *context, const struct nlmsghdr *answer), void *context)
+int netlink_blocking_say(struct netlink_blocking *netlink, struct hf_buf *message,
+                         void (*take)(void *context, const struct nlmsghdr *answer), void *context)
 {
     char bytes[ANSWER_MOST] __attribute__((aligned(NLMSG_ALIGNTO)));
     struct iovec out = {message->data, message->length}, in = {bytes, sizeof(bytes)};
     struct msghdr header = {.msg_iov = &out, .msg_iovlen = 1};
-    int fd = nl_socket_get_fd(talk->socket), error;
+    int fd = nl_socket_get_fd(netlink->socket), error;
     ssize_t got = sendmsg(fd, &header, 0);
 
     hf_buf_reset(message);
-    for (talk->sequence++; got >= 0;) {
+    for (netlink->sequence++; got >= 0;) {
         header = (struct msghdr){.msg_iov = &in, .msg_iovlen = 1};
         got = recvmsg(fd, &header, 0);
 

@@ -9,7 +9,7 @@
 
 static bool is_group(const struct service *service)
 {
-    return service->reaches.count > 0 && service->key.mark != 0;
+    return service->ranges.count > 0 && service->key.mark != 0;
 }
 
 static const char *protocol_name(uint16_t protocol)
@@ -20,24 +20,24 @@ static const char *protocol_name(uint16_t protocol)
 /* "ip daddr 10.0.0.2-10.0.0.4 tcp dport 80 meta mark set 0x40000001". */
 static void put_marks(struct hf_buf *out, const struct service *service, const char *which)
 {
-    for (size_t i = 0; i < service->reaches.count; i++) {
-        const struct reach *reach = &service->reaches.at[i];
-        struct endpoint first = reach->first, last = reach->last;
+    for (size_t i = 0; i < service->ranges.count; i++) {
+        const struct address_range *range = &service->ranges.at[i];
+        struct endpoint first = range->first, last = range->last;
         char from[ENDPOINT_TEXT], to[ENDPOINT_TEXT];
         bool one = memcmp(first.address, last.address, sizeof(first.address)) == 0;
-        const char *protocol = protocol_name(reach->protocol);
+        const char *protocol = protocol_name(range->protocol);
 
         first.port = last.port = 0;
         endpoint_text(&first, from);
         endpoint_text(&last, to);
         hf_buf_printf(out, "        %s%s daddr %s%s%s ", which, first.family == AF_INET6 ? "ip6" : "ip", from,
                       one ? "" : "-", one ? "" : to);
-        if (reach->first.port == 0)
+        if (range->first.port == 0)
             hf_buf_printf(out, "meta l4proto %s ", protocol);
-        else if (reach->first.port == reach->last.port)
-            hf_buf_printf(out, "%s dport %u ", protocol, reach->first.port);
+        else if (range->first.port == range->last.port)
+            hf_buf_printf(out, "%s dport %u ", protocol, range->first.port);
         else
-            hf_buf_printf(out, "%s dport %u-%u ", protocol, reach->first.port, reach->last.port);
+            hf_buf_printf(out, "%s dport %u-%u ", protocol, range->first.port, range->last.port);
         hf_buf_printf(out, "meta mark set 0x%08x\n", service->key.mark);
     }
 }
@@ -61,11 +61,11 @@ static void put_source(struct hf_buf *out, const struct service *service)
     hf_buf_puts(out, "masquerade\n");
 }
 
-char *rules_text(const struct service *const *services, size_t count)
+char *nft_rules_text(const struct service *const *services, size_t count)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf marks = {0}, own = {0};
     HF_CLEANUP(hf_freep)
-    char *others = hf_asprintf("meta mark != 0x%08x-0x%08x ", DETOUR_MARK_FIRST, DETOUR_MARK_LAST);
+    char *others = hf_asprintf("meta mark != 0x%08x-0x%08x ", VIA_SERVICE_MARK_FIRST, VIA_SERVICE_MARK_LAST);
     HF_CLEANUP(hf_buf_free) struct hf_buf sources = {0};
     struct hf_buf out = {0};
 

@@ -10,6 +10,6 @@
 #define RULES_TABLE "inet holdfast_ipvs"
 
 /* The table's contents; "" if no service needs any.  The caller frees. */
-char *rules_text(const struct service *const *services, size_t count);
+char *nft_rules_text(const struct service *const *services, size_t count);
 
 #endif

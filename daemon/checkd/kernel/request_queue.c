@@ -26,8 +26,8 @@ struct request {
     uint32_t sequence;
 };
 
-struct exchange {
-    const struct exchange_hooks *hooks;
+struct request_queue {
+    const struct request_queue_hooks *hooks;
     void *context;
     uint16_t family;
     uint32_t sequence;
@@ -60,24 +60,24 @@ static struct request *take_first(struct request **first, struct request ***end)
     return request;
 }
 
-static void queue(struct exchange *exchange, const struct request *request)
+static void enqueue(struct request_queue *queue, const struct request *request)
 {
-    append(hf_memdup(request, sizeof(*request)), &exchange->queue_end);
+    append(hf_memdup(request, sizeof(*request)), &queue->queue_end);
 }
 
 /* Puts a request at the front of the queue, so that no change comes between the dumps of one table. */
-static void queue_first(struct exchange *exchange, const struct request *request)
+static void queue_first(struct request_queue *queue, const struct request *request)
 {
     struct request *first = hf_memdup(request, sizeof(*request));
 
-    first->next = exchange->queue;
-    if (exchange->queue == NULL)
-        exchange->queue_end = &first->next;
-    exchange->queue = first;
+    first->next = queue->queue;
+    if (queue->queue == NULL)
+        queue->queue_end = &first->next;
+    queue->queue = first;
 }
 
-void exchange_change(struct exchange *exchange, enum table_change change, const struct table_service *service,
-                     const struct table_server *server)
+void request_queue_change(struct request_queue *queue, enum table_change change,
+                          const struct table_service *service, const struct table_server *server)
 {
     struct request request = {.change = change, .service = *service, .with_server = server != NULL};
 
@@ -85,98 +85,98 @@ void exchange_change(struct exchange *exchange, enum table_change change, const 
     request.service.count = request.service.capacity = 0;
     if (server != NULL)
         request.server = *server;
-    queue(exchange, &request);
+    enqueue(queue, &request);
 }
 
-void exchange_read(struct exchange *exchange)
+void request_queue_read(struct request_queue *queue)
 {
-    if (exchange->reading)
+    if (queue->reading)
         return;
-    exchange->reading = true;
-    exchange->interruptions = 0;
-    queue(exchange, &(struct request){.dump = true});
+    queue->reading = true;
+    queue->interruptions = 0;
+    enqueue(queue, &(struct request){.dump = true});
 }
 
-bool exchange_is_idle(const struct exchange *exchange)
+bool request_queue_is_idle(const struct request_queue *queue)
 {
-    return exchange->queue == NULL && exchange->sent == NULL;
+    return queue->queue == NULL && queue->sent == NULL;
 }
 
 /* Sends one dump, or changes until TOGETHER of them are unanswered. */
-void exchange_send(struct exchange *exchange, int64_t now, struct hf_buf *out)
+void request_queue_send(struct request_queue *queue, int64_t now, struct hf_buf *out)
 {
-    while (exchange->queue != NULL && exchange->sent_count < TOGETHER &&
-           (exchange->sent_count == 0 || (!exchange->queue->dump && !exchange->sent->dump))) {
-        struct request *request = take_first(&exchange->queue, &exchange->queue_end);
+    while (queue->queue != NULL && queue->sent_count < TOGETHER &&
+           (queue->sent_count == 0 || (!queue->queue->dump && !queue->sent->dump))) {
+        struct request *request = take_first(&queue->queue, &queue->queue_end);
 
-        request->sequence = ++exchange->sequence;
+        request->sequence = ++queue->sequence;
         if (request->dump)
-            message_ask(out, exchange->family, request->sequence,
+            message_ask(out, queue->family, request->sequence,
                         request->with_server ? &request->service : NULL);
         else
-            message_change(out, exchange->family, request->sequence, request->change, &request->service,
+            message_change(out, queue->family, request->sequence, request->change, &request->service,
                            request->with_server ? &request->server : NULL);
-        append(request, &exchange->sent_end);
-        exchange->sent_count++;
-        exchange->sent_at = now;
+        append(request, &queue->sent_end);
+        queue->sent_count++;
+        queue->sent_at = now;
     }
 }
 
-int64_t exchange_deadline(const struct exchange *exchange)
+int64_t request_queue_deadline(const struct request_queue *queue)
 {
-    return exchange->sent == NULL ? INT64_MAX : exchange->sent_at + ANSWER_MS;
+    return queue->sent == NULL ? INT64_MAX : queue->sent_at + ANSWER_MS;
 }
 
 /* --- answers --- */
 
 /* Adds the queued changes, which the kernel has not seen yet, to a table that was just read. */
-static void apply_queued(const struct exchange *exchange, struct table *table)
+static void apply_queued(const struct request_queue *queue, struct table *table)
 {
-    for (const struct request *request = exchange->queue; request != NULL; request = request->next)
+    for (const struct request *request = queue->queue; request != NULL; request = request->next)
         if (!request->dump)
             table_apply(table, request->change, &request->service, &request->server);
 }
 
 /* After a dump, requests the servers of the next service or delivers the complete table. */
-static void read_on(struct exchange *exchange)
+static void read_on(struct request_queue *queue)
 {
     struct table table;
 
-    if (exchange->interrupted) {
-        exchange->interrupted = false;
-        exchange->asked = 0;
-        table_clear(&exchange->table);
-        exchange->interruptions++;
-        queue_first(exchange, &(struct request){.dump = true});
+    if (queue->interrupted) {
+        queue->interrupted = false;
+        queue->asked = 0;
+        table_clear(&queue->table);
+        queue->interruptions++;
+        queue_first(queue, &(struct request){.dump = true});
         return;
     }
-    if (exchange->asked < exchange->table.count) {
+    if (queue->asked < queue->table.count) {
         struct request request = {.dump = true, .with_server = true};
 
-        request.service.key = exchange->table.services[exchange->asked++].key;
-        queue_first(exchange, &request);
+        request.service.key = queue->table.services[queue->asked++].key;
+        queue_first(queue, &request);
         return;
     }
-    table = exchange->table;
-    exchange->table = (struct table){0};
-    exchange->asked = 0;
-    exchange->reading = false;
-    apply_queued(exchange, &table);
-    exchange->hooks->read(exchange->context, &table);
+    table = queue->table;
+    queue->table = (struct table){0};
+    queue->asked = 0;
+    queue->reading = false;
+    apply_queued(queue, &table);
+    queue->hooks->read(queue->context, &table);
 }
 
-static void answered(struct exchange *exchange, int error)
+static void answered(struct request_queue *queue, int error)
 {
-    struct request *request = take_first(&exchange->sent, &exchange->sent_end);
+    struct request *request = take_first(&queue->sent, &queue->sent_end);
 
-    exchange->sent_count--;
+    queue->sent_count--;
     if (request->dump && error != 0)
-        exchange_lose(exchange, exchange->family, strerror(error));
+        request_queue_lose(queue, queue->family, strerror(error));
     else if (request->dump)
-        read_on(exchange); /* a service that was removed meanwhile has no servers */
+        read_on(queue); /* a service that was removed meanwhile has no servers */
     else
-        exchange->hooks->changed(exchange->context, request->change, &request->service,
-                                 request->with_server ? &request->server : NULL, error);
+        queue->hooks->changed(queue->context, request->change, &request->service,
+                              request->with_server ? &request->server : NULL, error);
     free(request);
 }
 
@@ -190,65 +190,66 @@ static int error_in(const struct nlmsghdr *message)
     return error < 0 ? -error : 0;
 }
 
-static void take_message(struct exchange *exchange, const struct nlmsghdr *message)
+static void take_message(struct request_queue *queue, const struct nlmsghdr *message)
 {
-    const struct request *request = exchange->sent;
+    const struct request *request = queue->sent;
 
     if (request == NULL || message->nlmsg_seq != request->sequence)
         return; /* a late answer to an abandoned request */
     /* The table changed during the dump.  After a few retries, an inconsistent dump is accepted. */
-    if ((message->nlmsg_flags & NLM_F_DUMP_INTR) != 0 && exchange->interruptions < READ_AGAIN_MOST)
-        exchange->interrupted = true;
+    if ((message->nlmsg_flags & NLM_F_DUMP_INTR) != 0 && queue->interruptions < READ_AGAIN_MOST)
+        queue->interrupted = true;
     if (message->nlmsg_type == NLMSG_ERROR || message->nlmsg_type == NLMSG_DONE)
-        answered(exchange, error_in(message));
+        answered(queue, error_in(message));
     else if (request->dump && request->with_server)
-        message_take_server(message, &exchange->table.services[exchange->asked - 1]);
+        message_take_server(message, &queue->table.services[queue->asked - 1]);
     else if (request->dump)
-        message_take_service(message, &exchange->table);
+        message_take_service(message, &queue->table);
 }
 
-void exchange_take(struct exchange *exchange, const void *bytes, size_t length)
+void request_queue_take(struct request_queue *queue, const void *bytes, size_t length)
 {
     int left = (int)length;
 
     for (struct nlmsghdr *at = (struct nlmsghdr *)bytes; nlmsg_ok(at, left); at = nlmsg_next(at, &left))
-        take_message(exchange, at);
+        take_message(queue, at);
 }
 
 /* --- losses --- */
 
-static void forget_all(struct exchange *exchange)
+static void forget_all(struct request_queue *queue)
 {
-    while (exchange->sent != NULL)
-        free(take_first(&exchange->sent, &exchange->sent_end));
-    while (exchange->queue != NULL)
-        free(take_first(&exchange->queue, &exchange->queue_end));
-    exchange->sent_count = exchange->asked = 0;
-    exchange->reading = exchange->interrupted = false;
-    table_clear(&exchange->table);
+    while (queue->sent != NULL)
+        free(take_first(&queue->sent, &queue->sent_end));
+    while (queue->queue != NULL)
+        free(take_first(&queue->queue, &queue->queue_end));
+    queue->sent_count = queue->asked = 0;
+    queue->reading = queue->interrupted = false;
+    table_clear(&queue->table);
 }
 
-void exchange_lose(struct exchange *exchange, uint16_t family, const char *why)
+void request_queue_lose(struct request_queue *queue, uint16_t family, const char *why)
 {
-    forget_all(exchange);
-    exchange->family = family;
-    exchange->hooks->lost(exchange->context, why);
+    forget_all(queue);
+    queue->family = family;
+    queue->hooks->lost(queue->context, why);
 }
 
-struct exchange *exchange_new(uint16_t family, const struct exchange_hooks *hooks, void *context)
+struct request_queue *request_queue_new(uint16_t family, const struct request_queue_hooks *hooks,
+                                        void *context)
 {
-    struct exchange *exchange = hf_calloc(1, sizeof(*exchange));
+    struct request_queue *queue = hf_calloc(1, sizeof(*queue));
 
-    *exchange = (struct exchange){.hooks = hooks, .context = context, .family = family};
-    exchange->queue_end = &exchange->queue;
-    exchange->sent_end = &exchange->sent;
-    return exchange;
+    *queue = (struct request_queue){.hooks = hooks, .context = context, .family = family};
+    queue->queue_end = &queue->queue;
+    queue->sent_end = &queue->sent;
+    return queue;
 }
 
-void exchange_free(struct exchange *exchange)
+void request_queue_free(struct request_queue *queue)
 {
-    if (exchange == NULL)
+    if (queue == NULL)
         return;
-    forget_all(exchange);
-    free(exchange);
+    forget_all(queue);
+    free(queue);
 }

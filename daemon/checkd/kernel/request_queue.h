@@ -9,7 +9,7 @@
 #include "daemon/checkd/kernel/table.h"
 #include "lib/buf.h"
 
-struct exchange_hooks {
+struct request_queue_hooks {
     /* The kernel has answered a change.  error is 0 or an errno value. */
     void (*changed)(void *context, enum table_change change, const struct table_service *service,
                     const struct table_server *server, int error);
@@ -19,27 +19,28 @@ struct exchange_hooks {
     void (*lost)(void *context, const char *why);
 };
 
-struct exchange;
+struct request_queue;
 
 /* family is the generic netlink family id of IPVS. */
-struct exchange *exchange_new(uint16_t family, const struct exchange_hooks *hooks, void *context);
+struct request_queue *request_queue_new(uint16_t family, const struct request_queue_hooks *hooks,
+                                        void *context);
 /* Accepts NULL. */
-void exchange_free(struct exchange *exchange);
+void request_queue_free(struct request_queue *queue);
 
-void exchange_change(struct exchange *exchange, enum table_change change, const struct table_service *service,
-                     const struct table_server *server);
+void request_queue_change(struct request_queue *queue, enum table_change change,
+                          const struct table_service *service, const struct table_server *server);
 /* Asks for the whole table. */
-void exchange_read(struct exchange *exchange);
+void request_queue_read(struct request_queue *queue);
 /* Nothing is queued or unanswered. */
-bool exchange_is_idle(const struct exchange *exchange);
+bool request_queue_is_idle(const struct request_queue *queue);
 
 /* Appends the messages to send now, or nothing if answers must arrive first.  now is in ms. */
-void exchange_send(struct exchange *exchange, int64_t now, struct hf_buf *out);
+void request_queue_send(struct request_queue *queue, int64_t now, struct hf_buf *out);
 /* Processes one datagram from the kernel.  bytes must be aligned for netlink. */
-void exchange_take(struct exchange *exchange, const void *bytes, size_t length);
+void request_queue_take(struct request_queue *queue, const void *bytes, size_t length);
 /* Abandons all requests after answers were lost or sending failed.  family is the new family id of IPVS. */
-void exchange_lose(struct exchange *exchange, uint16_t family, const char *why);
-/* When to call exchange_lose() if answers are still missing; INT64_MAX if none are awaited. */
-int64_t exchange_deadline(const struct exchange *exchange);
+void request_queue_lose(struct request_queue *queue, uint16_t family, const char *why);
+/* When to call request_queue_lose() if answers are still missing; INT64_MAX if none are awaited. */
+int64_t request_queue_deadline(const struct request_queue *queue);
 
 #endif

@@ -40,7 +40,7 @@ enum reading { READ_NOTHING, READ_TO_TELL, READ_TO_COUNT };
 
 struct sync {
     qb_loop_t *loop;
-    struct settings *settings;
+    struct sysctls *settings;
     const struct table *table;
     struct addresses *addresses;
     qb_loop_timer_handle timer;
@@ -48,10 +48,10 @@ struct sync {
     void *context;
 
     /* Configuration from the statements. */
-    struct reaches reached;
-    struct reaches servers;      /* to detect that this machine is also a real server */
-    const char *why_not;         /* why synchronization is off, or NULL */
-    char wanted[INTERFACE_TEXT]; /* an interface or SYNC_AUTO */
+    struct address_group reached;
+    struct address_group servers; /* to detect that this machine is also a real server */
+    const char *why_not;          /* why synchronization is off, or NULL */
+    char wanted[INTERFACE_TEXT];  /* an interface or SYNC_AUTO */
 
     struct sync_daemon now; /* state is a bit mask of the running daemons */
     unsigned refusals;      /* consecutive refusals by the kernel */
@@ -59,7 +59,7 @@ struct sync {
 
     int64_t here_at;
     uint64_t self;
-    struct learner learner;
+    struct sync_bootstrap bootstrap;
     int notes; /* a socket; -1: none */
 
     int list;
@@ -79,30 +79,30 @@ static void arm(struct sync *sync);
 
 /* --- where the addresses are --- */
 
-static bool is_between(const struct endpoint *at, const struct reach *reach)
+static bool is_between(const struct endpoint *at, const struct address_range *range)
 {
-    return at->family == reach->first.family &&
-           memcmp(at->address, reach->first.address, sizeof(at->address)) >= 0 &&
-           memcmp(at->address, reach->last.address, sizeof(at->address)) <= 0;
+    return at->family == range->first.family &&
+           memcmp(at->address, range->first.address, sizeof(at->address)) >= 0 &&
+           memcmp(at->address, range->last.address, sizeof(at->address)) <= 0;
 }
 
 /* Ignores the loopback interface, where real servers keep the service's address. */
-static bool is_here(const struct sync *sync, const struct reach *reach)
+static bool is_here(const struct sync *sync, const struct address_range *range)
 {
     size_t count;
     const struct address *list = addresses_list(sync->addresses, &count);
 
     for (size_t i = 0; i < count; i++)
-        if (list[i].interface != LOOPBACK_INTERFACE && is_between(&list[i].at, reach))
+        if (list[i].interface != LOOPBACK_INTERFACE && is_between(&list[i].at, range))
             return true;
     return false;
 }
 
 static bool has_here(const struct sync *sync, const struct endpoint *address)
 {
-    struct reach reach = {.first = *address, .last = *address};
+    struct address_range range = {.first = *address, .last = *address};
 
-    return is_here(sync, &reach);
+    return is_here(sync, &range);
 }
 
 static bool in_network(const struct address *network, const struct endpoint *at)
@@ -156,7 +156,7 @@ static void take_daemon(void *context, const struct nlmsghdr *answer)
 }
 
 /* Starts or stops a daemon.  It is not an error if the daemon is already in that state. */
-static void set_daemon(struct sync *sync, struct talk *talk, uint32_t role, bool runs,
+static void set_daemon(struct sync *sync, struct netlink_blocking *netlink, uint32_t role, bool runs,
                        const struct sync_daemon *as)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
@@ -164,8 +164,8 @@ static void set_daemon(struct sync *sync, struct talk *talk, uint32_t role, bool
     int error;
 
     daemon.state = role;
-    message_daemon(&request, talk->family, talk->sequence, runs, &daemon);
-    error = talk_say(talk, &request, NULL, NULL);
+    message_daemon(&request, netlink->family, netlink->sequence, runs, &daemon);
+    error = netlink_blocking_say(netlink, &request, NULL, NULL);
     /* The first refusals are not logged.  They are expected while a service that is about to be removed has
      * servers of another address family. */
     if (error != 0 && error != (runs ? EEXIST : ESRCH) && ++sync->refusals == TELL_REFUSALS)
@@ -181,7 +181,7 @@ static void set_daemon(struct sync *sync, struct talk *talk, uint32_t role, bool
 
 static void want_setting(struct sync *sync, const char *name, const char *value)
 {
-    struct hf_error *error = settings_want(sync->settings, name, value);
+    struct hf_error *error = sysctls_want(sync->settings, name, value);
 
     if (error != NULL)
         hf_warn("%s", hf_error_text(error));
@@ -212,7 +212,7 @@ static void open_notes(struct sync *sync, const char *interface);
 static void follow(struct sync *sync)
 {
     struct sync_daemon wanted = {.state = wanted_roles(sync), .id = sync->now.id};
-    struct talk talk;
+    struct netlink_blocking netlink;
     struct hf_error *error;
     bool other;
 
@@ -223,25 +223,25 @@ static void follow(struct sync *sync)
     sync->again_at = INT64_MAX;
     if (wanted.state == sync->now.state && !other)
         return;
-    error = talk_open(&talk);
+    error = netlink_blocking_open(&netlink);
     if (error != NULL) {
         hf_error_free(error);
         return;
     }
     if (sync->now.state == 0)
-        learner_begin(&sync->learner, false, hf_monotonic_ms());
+        sync_bootstrap_begin(&sync->bootstrap, false, hf_monotonic_ms());
     set_kernel(sync, wanted.state);
     /* Start the new role before stopping the old one.  If the interface changed, restart both daemons. */
     for (uint32_t role = IP_VS_STATE_MASTER; role <= IP_VS_STATE_BACKUP; role <<= 1) {
         if (other && (sync->now.state & role) != 0)
-            set_daemon(sync, &talk, role, false, &sync->now);
+            set_daemon(sync, &netlink, role, false, &sync->now);
         if ((wanted.state & role) != 0 && (sync->now.state & role) == 0)
-            set_daemon(sync, &talk, role, true, &wanted);
+            set_daemon(sync, &netlink, role, true, &wanted);
     }
     for (uint32_t role = IP_VS_STATE_MASTER; role <= IP_VS_STATE_BACKUP; role <<= 1)
         if ((wanted.state & role) == 0 && (sync->now.state & role) != 0)
-            set_daemon(sync, &talk, role, false, &sync->now);
-    talk_close(&talk);
+            set_daemon(sync, &netlink, role, false, &sync->now);
+    netlink_blocking_close(&netlink);
     if (other)
         open_notes(sync, wanted.interface);
     if (wanted.state != 0)
@@ -291,7 +291,7 @@ static int32_t on_note(int32_t fd, int32_t events, void *context)
         return 0;
     if (note.kind == NOTE_ASK && (sync->now.state & IP_VS_STATE_MASTER) != 0)
         begin_reading(sync, READ_TO_TELL);
-    learner_hear(&sync->learner, &note, hf_monotonic_ms());
+    sync_bootstrap_hear(&sync->bootstrap, &note, hf_monotonic_ms());
     arm(sync);
     return 0;
 }
@@ -367,8 +367,8 @@ static void end_reading(struct sync *sync)
         hf_notice("another director was told of %u connections", sync->connections);
         return;
     }
-    learner_counted(&sync->learner, sync->connections, hf_monotonic_ms());
-    if (sync->learner.knows)
+    sync_bootstrap_counted(&sync->bootstrap, sync->connections, hf_monotonic_ms());
+    if (sync->bootstrap.knows)
         hf_notice("this director knows the %u connections of the others", sync->connections);
 }
 
@@ -416,25 +416,25 @@ static void on_time(void *context)
 {
     struct sync *sync = context;
     int64_t now = hf_monotonic_ms();
-    bool knew = sync->learner.knows;
-    struct learner_update update = {0};
+    bool knew = sync->bootstrap.knows;
+    struct sync_bootstrap_update update = {0};
 
     sync->timer = 0;
     if (sync->again_at <= now)
         follow(sync);
     if (sync->now.state != 0)
-        update = learner_step(&sync->learner, now);
+        update = sync_bootstrap_step(&sync->bootstrap, now);
     if (update.ask)
         say(sync, NOTE_ASK, 0);
     if (update.count)
         begin_reading(sync, READ_TO_COUNT);
-    if (!knew && sync->learner.late)
-        hf_warn("this director lacks %u connections of the others", learner_lacks(&sync->learner));
+    if (!knew && sync->bootstrap.late)
+        hf_warn("this director lacks %u connections of the others", sync_bootstrap_lacks(&sync->bootstrap));
     if ((sync->now.state & IP_VS_STATE_MASTER) != 0 && sync->here_at <= now) {
         say(sync, NOTE_HERE, 0);
         sync->here_at = now + HERE_MS;
         if (sync->now.state == IP_VS_STATE_MASTER)
-            sync->learner.heard = now; /* no other director is expected to send */
+            sync->bootstrap.heard = now; /* no other director is expected to send */
     }
     if (sync->reading != READ_NOTHING)
         read_on(sync);
@@ -444,14 +444,14 @@ static void on_time(void *context)
 /* The owner of the address already has the connections. */
 bool sync_is_ready(const struct sync *sync)
 {
-    return sync->now.state == 0 || (sync->now.state & IP_VS_STATE_MASTER) != 0 || sync->learner.knows;
+    return sync->now.state == 0 || (sync->now.state & IP_VS_STATE_MASTER) != 0 || sync->bootstrap.knows;
 }
 
 static void arm(struct sync *sync)
 {
     bool is_ready = sync_is_ready(sync);
     int64_t now = hf_monotonic_ms(),
-            due = sync->now.state == 0 ? INT64_MAX : learner_deadline(&sync->learner);
+            due = sync->now.state == 0 ? INT64_MAX : sync_bootstrap_deadline(&sync->bootstrap);
 
     if ((sync->now.state & IP_VS_STATE_MASTER) != 0 && sync->here_at < due)
         due = sync->here_at;
@@ -498,11 +498,11 @@ struct hf_error *sync_check(const struct service *const *services, size_t count)
     return NULL;
 }
 
-static void add_reaches(struct reaches *to, const struct reach *reaches, size_t count)
+static void add_ranges(struct address_group *to, const struct address_range *ranges, size_t count)
 {
     hf_grow(&to->at, &to->capacity, to->count + count, sizeof(*to->at));
     if (count > 0)
-        memcpy(to->at + to->count, reaches, count * sizeof(*reaches));
+        memcpy(to->at + to->count, ranges, count * sizeof(*ranges));
     to->count += count;
 }
 
@@ -516,21 +516,21 @@ static bool is_mixed(const struct service *service)
 
 static void take_service(struct sync *sync, const struct service *service)
 {
-    add_reaches(&sync->reached, service->reaches.at, service->reaches.count);
-    sync->marks = sync->marks || service->reaches.count == 0;
+    add_ranges(&sync->reached, service->ranges.at, service->ranges.count);
+    sync->marks = sync->marks || service->ranges.count == 0;
     if (strcmp(service->sync, SYNC_AUTO) != 0)
         memcpy(sync->wanted, service->sync, sizeof(sync->wanted));
     for (size_t i = 0; i < service->count; i++) {
         const struct real_server *server = &service->servers[i];
 
         if (server->forward != FORWARD_NAT)
-            add_reaches(&sync->servers, &(struct reach){.first = server->at, .last = server->at}, 1);
+            add_ranges(&sync->servers, &(struct address_range){.first = server->at, .last = server->at}, 1);
     }
 }
 
 /* Derives a sync id that is equal on all directors of these services and unlikely to match another
  * cluster's. */
-static uint32_t id_of(const struct reaches *reached)
+static uint32_t id_of(const struct address_group *reached)
 {
     const struct endpoint *least = NULL;
     uint32_t hash = HF_FNV32_START;
@@ -548,13 +548,13 @@ static void find_daemons(struct sync *sync)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
     struct sync_daemon found = {0};
-    struct talk talk;
-    struct hf_error *error = talk_open(&talk);
+    struct netlink_blocking netlink;
+    struct hf_error *error = netlink_blocking_open(&netlink);
 
     if (error == NULL) {
-        message_ask_daemons(&request, talk.family, talk.sequence);
-        talk_say(&talk, &request, take_daemon, &found);
-        talk_close(&talk);
+        message_ask_daemons(&request, netlink.family, netlink.sequence);
+        netlink_blocking_say(&netlink, &request, take_daemon, &found);
+        netlink_blocking_close(&netlink);
     }
     hf_error_free(error);
     if (found.state != 0 && found.id != sync->now.id) { /* they are not for these services */
@@ -566,7 +566,7 @@ static void find_daemons(struct sync *sync)
         sync->now = found;
         open_notes(sync, found.interface);
     }
-    learner_begin(&sync->learner, found.state != 0, hf_monotonic_ms());
+    sync_bootstrap_begin(&sync->bootstrap, found.state != 0, hf_monotonic_ms());
 }
 
 void sync_serve(struct sync *sync, const struct service *const *services, size_t count)
@@ -603,13 +603,13 @@ void sync_status(const struct sync *sync, struct hf_buf *out)
 {
     const char *state = sync->now.state == 0   ? "off"
                         : !sync_is_ready(sync) ? "learning"
-                        : sync->learner.late   ? "incomplete"
+                        : sync->bootstrap.late ? "incomplete"
                                                : "complete";
 
     hf_buf_printf(out, "<sync state='%s' tells='%s' hears='%s' interface='%s' lacks='%u' reason='", state,
                   (sync->now.state & IP_VS_STATE_MASTER) != 0 ? "true" : "false",
                   (sync->now.state & IP_VS_STATE_BACKUP) != 0 ? "true" : "false", sync->now.interface,
-                  learner_lacks(&sync->learner));
+                  sync_bootstrap_lacks(&sync->bootstrap));
     hf_buf_xml(out, sync->why_not != NULL ? sync->why_not
                     : sync->nowhere ? "no interface has the network of a service, expected 'sync INTERFACE'"
                                     : "");
@@ -618,7 +618,7 @@ void sync_status(const struct sync *sync, struct hf_buf *out)
 
 /* --- creation and cleanup --- */
 
-struct hf_error *sync_new(qb_loop_t *loop, struct settings *settings, const struct table *table,
+struct hf_error *sync_new(qb_loop_t *loop, struct sysctls *settings, const struct table *table,
                           void (*ready)(void *context), void *context, struct sync **result)
 {
     struct sync *sync = hf_calloc(1, sizeof(*sync));
@@ -634,7 +634,7 @@ struct hf_error *sync_new(qb_loop_t *loop, struct settings *settings, const stru
                           .notes = -1};
     if (getrandom(&sync->self, sizeof(sync->self), 0) != sizeof(sync->self))
         sync->self = (uint64_t)hf_monotonic_ms();
-    learner_begin(&sync->learner, false, hf_monotonic_ms());
+    sync_bootstrap_begin(&sync->bootstrap, false, hf_monotonic_ms());
     error = addresses_new(loop, on_addresses, sync, &sync->addresses);
     if (error != NULL)
         free(HF_STEAL(sync));
@@ -651,7 +651,7 @@ void sync_free(struct sync *sync)
         close(sync->list);
     close_notes(sync);
     addresses_free(sync->addresses);
-    reaches_free(&sync->reached);
-    reaches_free(&sync->servers);
+    address_group_free(&sync->reached);
+    address_group_free(&sync->servers);
     free(sync);
 }

@@ -17,7 +17,7 @@ struct sync;
 
 /* ready() is called when sync_is_ready() changes.  settings and table (the kernel's) belong to the caller,
  * and must remain valid. */
-struct hf_error *sync_new(qb_loop_t *loop, struct settings *settings, const struct table *table,
+struct hf_error *sync_new(qb_loop_t *loop, struct sysctls *settings, const struct table *table,
                           void (*ready)(void *context), void *context, struct sync **sync) HF_MUST_CHECK;
 /* Leaves the kernel's daemons running.  Accepts NULL. */
 void sync_free(struct sync *sync);

@@ -54,87 +54,87 @@ bool note_read(const uint8_t *bytes, size_t length, struct note *note)
 
 /* --- learning --- */
 
-void learner_begin(struct learner *learner, bool knows, int64_t now)
+void sync_bootstrap_begin(struct sync_bootstrap *bootstrap, bool knows, int64_t now)
 {
-    *learner = (struct learner){
+    *bootstrap = (struct sync_bootstrap){
         .knows = knows, .since = now, .heard = now, .asks = knows ? INT64_MAX : now, .counts = INT64_MAX};
 }
 
-static void remember(struct learner *learner, const struct note *note)
+static void remember(struct sync_bootstrap *bootstrap, const struct note *note)
 {
     size_t i = 0;
 
-    while (i < learner->teller_count && learner->tellers[i].from != note->from)
+    while (i < bootstrap->teller_count && bootstrap->tellers[i].from != note->from)
         i++;
-    if (i == LEARNER_TELLERS)
+    if (i == SYNC_BOOTSTRAP_SENDERS)
         return;
-    learner->tellers[i] = (struct teller){note->from, note->connections};
-    if (i == learner->teller_count)
-        learner->teller_count++;
+    bootstrap->tellers[i] = (struct teller){note->from, note->connections};
+    if (i == bootstrap->teller_count)
+        bootstrap->teller_count++;
 }
 
-void learner_hear(struct learner *learner, const struct note *note, int64_t now)
+void sync_bootstrap_hear(struct sync_bootstrap *bootstrap, const struct note *note, int64_t now)
 {
     if (note->kind == NOTE_ASK)
         return;
-    if (learner->knows && now - learner->heard > CUT_MS)
-        learner_begin(learner, false, now);
-    learner->heard = now;
-    if (learner->knows || note->kind != NOTE_TOLD)
+    if (bootstrap->knows && now - bootstrap->heard > CUT_MS)
+        sync_bootstrap_begin(bootstrap, false, now);
+    bootstrap->heard = now;
+    if (bootstrap->knows || note->kind != NOTE_TOLD)
         return;
-    remember(learner, note);
-    learner->asks = INT64_MAX;
-    learner->counts = now + SETTLE_MS;
+    remember(bootstrap, note);
+    bootstrap->asks = INT64_MAX;
+    bootstrap->counts = now + SETTLE_MS;
 }
 
-uint32_t learner_lacks(const struct learner *learner)
+uint32_t sync_bootstrap_lacks(const struct sync_bootstrap *bootstrap)
 {
     uint64_t told = 0;
 
-    for (size_t i = 0; i < learner->teller_count; i++)
-        told += learner->tellers[i].connections;
-    return told > learner->known ? (uint32_t)(told - learner->known) : 0;
+    for (size_t i = 0; i < bootstrap->teller_count; i++)
+        told += bootstrap->tellers[i].connections;
+    return told > bootstrap->known ? (uint32_t)(told - bootstrap->known) : 0;
 }
 
-void learner_counted(struct learner *learner, uint32_t known, int64_t now)
+void sync_bootstrap_counted(struct sync_bootstrap *bootstrap, uint32_t known, int64_t now)
 {
-    learner->known = known;
-    if (learner->knows)
+    bootstrap->known = known;
+    if (bootstrap->knows)
         return;
-    learner->knows = learner_lacks(learner) == 0;
-    learner->asks = learner->knows ? INT64_MAX : now + ASK_MS;
+    bootstrap->knows = sync_bootstrap_lacks(bootstrap) == 0;
+    bootstrap->asks = bootstrap->knows ? INT64_MAX : now + ASK_MS;
 }
 
-struct learner_update learner_step(struct learner *learner, int64_t now)
+struct sync_bootstrap_update sync_bootstrap_step(struct sync_bootstrap *bootstrap, int64_t now)
 {
-    struct learner_update update = {0};
+    struct sync_bootstrap_update update = {0};
 
-    if (learner->knows)
+    if (bootstrap->knows)
         return update;
-    if (now - learner->since >= GIVE_UP_MS || now - learner->heard >= ALONE_MS) {
-        learner->knows = true;
-        learner->late = learner_lacks(learner) > 0;
-        learner->asks = learner->counts = INT64_MAX;
+    if (now - bootstrap->since >= GIVE_UP_MS || now - bootstrap->heard >= ALONE_MS) {
+        bootstrap->knows = true;
+        bootstrap->late = sync_bootstrap_lacks(bootstrap) > 0;
+        bootstrap->asks = bootstrap->counts = INT64_MAX;
         return update;
     }
-    update.ask = learner->asks <= now;
-    update.count = learner->counts <= now;
+    update.ask = bootstrap->asks <= now;
+    update.count = bootstrap->counts <= now;
     if (update.ask)
-        learner->asks = now + ASK_MS;
+        bootstrap->asks = now + ASK_MS;
     if (update.count)
-        learner->counts = INT64_MAX;
+        bootstrap->counts = INT64_MAX;
     return update;
 }
 
-int64_t learner_deadline(const struct learner *learner)
+int64_t sync_bootstrap_deadline(const struct sync_bootstrap *bootstrap)
 {
-    int64_t next = learner->heard + ALONE_MS;
+    int64_t next = bootstrap->heard + ALONE_MS;
 
-    if (learner->knows)
+    if (bootstrap->knows)
         return INT64_MAX;
-    if (learner->since + GIVE_UP_MS < next)
-        next = learner->since + GIVE_UP_MS;
-    if (learner->asks < next)
-        next = learner->asks;
-    return learner->counts < next ? learner->counts : next;
+    if (bootstrap->since + GIVE_UP_MS < next)
+        next = bootstrap->since + GIVE_UP_MS;
+    if (bootstrap->asks < next)
+        next = bootstrap->asks;
+    return bootstrap->counts < next ? bootstrap->counts : next;
 }

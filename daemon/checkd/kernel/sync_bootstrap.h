@@ -19,7 +19,7 @@
 
 enum {
     NOTE_BYTES = 24,
-    LEARNER_TELLERS = 8,
+    SYNC_BOOTSTRAP_SENDERS = 8,
     HERE_MS = 1000,
 };
 
@@ -41,26 +41,26 @@ struct teller {
     uint32_t connections;
 };
 
-struct learner {
+struct sync_bootstrap {
     bool knows;
     bool late;                          /* ready by timeout, with connections missing */
     uint32_t known;                     /* connections at the last count */
     int64_t since, heard, asks, counts; /* ms: start, last note, next ASK, next count; INT64_MAX: never */
-    struct teller tellers[LEARNER_TELLERS];
+    struct teller tellers[SYNC_BOOTSTRAP_SENDERS];
     size_t teller_count;
 };
 
-struct learner_update {
+struct sync_bootstrap_update {
     bool ask, count; /* what is to be done now */
 };
 
 /* knows is true if the kernel was already receiving sync messages before this program started. */
-void learner_begin(struct learner *learner, bool knows, int64_t now);
-void learner_hear(struct learner *learner, const struct note *note, int64_t now);
-void learner_counted(struct learner *learner, uint32_t known, int64_t now);
-struct learner_update learner_step(struct learner *learner, int64_t now);
-int64_t learner_deadline(const struct learner *learner);
+void sync_bootstrap_begin(struct sync_bootstrap *bootstrap, bool knows, int64_t now);
+void sync_bootstrap_hear(struct sync_bootstrap *bootstrap, const struct note *note, int64_t now);
+void sync_bootstrap_counted(struct sync_bootstrap *bootstrap, uint32_t known, int64_t now);
+struct sync_bootstrap_update sync_bootstrap_step(struct sync_bootstrap *bootstrap, int64_t now);
+int64_t sync_bootstrap_deadline(const struct sync_bootstrap *bootstrap);
 /* Returns how many of the connections that the tellers reported are missing here. */
-uint32_t learner_lacks(const struct learner *learner);
+uint32_t sync_bootstrap_lacks(const struct sync_bootstrap *bootstrap);
 
 #endif

@@ -18,7 +18,7 @@ struct setting {
     char *wanted; /* NULL: saved by an earlier daemon and not requested since */
 };
 
-struct settings {
+struct sysctls {
     char *root, *memory;
     struct setting *at;
     size_t count, capacity;
@@ -27,7 +27,7 @@ struct settings {
 /* --- the kernel --- */
 
 /* Reads a setting, with single spaces between numbers.  On failure, returns false and sets errno. */
-static bool read_value(const struct settings *settings, const char *name, char value[VALUE_MOST])
+static bool read_value(const struct sysctls *settings, const char *name, char value[VALUE_MOST])
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", settings->root, name);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -44,7 +44,7 @@ static bool read_value(const struct settings *settings, const char *name, char v
     return true;
 }
 
-static struct hf_error *write_value(const struct settings *settings, const char *name, const char *value)
+static struct hf_error *write_value(const struct sysctls *settings, const char *name, const char *value)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", settings->root, name);
     int fd = open(path, O_WRONLY | O_CLOEXEC);
@@ -58,14 +58,14 @@ static struct hf_error *write_value(const struct settings *settings, const char 
 
 /* --- saved values --- */
 
-static struct setting *add(struct settings *settings, const char *name, const char *before)
+static struct setting *add(struct sysctls *settings, const char *name, const char *before)
 {
     hf_grow(&settings->at, &settings->capacity, settings->count + 1, sizeof(*settings->at));
     settings->at[settings->count] = (struct setting){hf_strdup(name), hf_strdup(before), NULL};
     return &settings->at[settings->count++];
 }
 
-static struct setting *find(const struct settings *settings, const char *name)
+static struct setting *find(const struct sysctls *settings, const char *name)
 {
     for (size_t i = 0; i < settings->count; i++)
         if (strcmp(settings->at[i].name, name) == 0)
@@ -80,7 +80,7 @@ static void clear(struct setting *setting)
     free(setting->wanted);
 }
 
-static void forget(struct settings *settings, struct setting *setting)
+static void forget(struct sysctls *settings, struct setting *setting)
 {
     struct setting gone = *setting;
 
@@ -88,7 +88,7 @@ static void forget(struct settings *settings, struct setting *setting)
     clear(&gone);
 }
 
-static void remember(const struct settings *settings)
+static void remember(const struct sysctls *settings)
 {
     HF_CLEANUP(hf_freep) char *new = hf_asprintf("%s.new", settings->memory);
     FILE *file = settings->count == 0 ? NULL : fopen(new, "we");
@@ -103,9 +103,9 @@ static void remember(const struct settings *settings)
         hf_warn("cannot write %s: %s", settings->memory, strerror(errno));
 }
 
-struct settings *settings_new(const char *root, const char *memory)
+struct sysctls *sysctls_new(const char *root, const char *memory)
 {
-    struct settings *settings = hf_calloc(1, sizeof(*settings));
+    struct sysctls *settings = hf_calloc(1, sizeof(*settings));
     FILE *file = fopen(memory, "re");
     char name[VALUE_MOST], value[VALUE_MOST];
 
@@ -118,7 +118,7 @@ struct settings *settings_new(const char *root, const char *memory)
     return settings;
 }
 
-void settings_free(struct settings *settings)
+void sysctls_free(struct sysctls *settings)
 {
     if (settings == NULL)
         return;
@@ -132,7 +132,7 @@ void settings_free(struct settings *settings)
 
 /* --- changing settings --- */
 
-struct hf_error *settings_want(struct settings *settings, const char *name, const char *value)
+struct hf_error *sysctls_want(struct sysctls *settings, const char *name, const char *value)
 {
     struct setting *setting = find(settings, name);
     char is[VALUE_MOST];
@@ -157,7 +157,7 @@ struct hf_error *settings_want(struct settings *settings, const char *name, cons
     return strcmp(is, value) == 0 ? NULL : write_value(settings, name, value);
 }
 
-void settings_compare(struct settings *settings, struct repairs *repairs, int64_t now)
+void sysctls_compare(struct sysctls *settings, struct repairs *repairs, int64_t now)
 {
     for (size_t i = 0; i < settings->count; i++) {
         const struct setting *setting = &settings->at[i];
@@ -171,7 +171,7 @@ void settings_compare(struct settings *settings, struct repairs *repairs, int64_
     }
 }
 
-void settings_restore(struct settings *settings)
+void sysctls_restore(struct sysctls *settings)
 {
     for (size_t i = 0; i < settings->count; i++) {
         struct setting *setting = &settings->at[i];

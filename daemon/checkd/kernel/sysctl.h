@@ -6,18 +6,18 @@
 
 #include "daemon/checkd/kernel/repairs.h"
 
-struct settings;
+struct sysctls;
 
 /* root is normally "/proc/sys".  memory is the file that stores the original values. */
-struct settings *settings_new(const char *root, const char *memory);
+struct sysctls *sysctls_new(const char *root, const char *memory);
 /* Leaves the kernel's settings unchanged.  Accepts NULL. */
-void settings_free(struct settings *settings);
+void sysctls_free(struct sysctls *settings);
 
 /* Changes a setting such as "net/ipv4/vs/conntrack".  A NULL value restores the original. */
-struct hf_error *settings_want(struct settings *settings, const char *name, const char *value) HF_MUST_CHECK;
+struct hf_error *sysctls_want(struct sysctls *settings, const char *name, const char *value) HF_MUST_CHECK;
 /* Undoes external changes and records them in repairs. */
-void settings_compare(struct settings *settings, struct repairs *repairs, int64_t now);
+void sysctls_compare(struct sysctls *settings, struct repairs *repairs, int64_t now);
 /* Restores all original values. */
-void settings_restore(struct settings *settings);
+void sysctls_restore(struct sysctls *settings);
 
 #endif

@@ -84,7 +84,7 @@ static struct hf_error *check_files_of(const struct check *check)
     if (check_runs_command(check))
         return check_script(check->argument, check->user);
     error = files_password(check, &password);
-    return error == NULL && check->tls ? secure_check_files(check) : error;
+    return error == NULL && check->tls ? check_tls_check_files(check) : error;
 }
 
 struct hf_error *files_check(const struct service *service)

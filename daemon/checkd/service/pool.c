@@ -59,34 +59,34 @@ static uint32_t scale_of(const struct service *service)
     return most > WEIGHT_MOST / STEPS ? WEIGHT_MOST / most : STEPS;
 }
 
-static void join(struct pool *pool, struct checks *checks, struct service *service, int64_t now, bool added)
+static void join(struct pool *pool, struct schedule *checks, struct service *service, int64_t now, bool added)
 {
     pool->service = service;
     pool->scale = scale_of(service);
     pool->members = hf_calloc(service->count, sizeof(*pool->members));
     for (size_t i = 0; i < service->count; i++) {
         const struct real_server *server = &service->servers[i];
-        struct detour detour = detour_of(service, server);
+        struct via_service via = via_service_of(service, server);
 
-        pool->members[i] = (struct member){
-            .server = server,
-            .job = checks_hold_through(checks, server->check, &server->at, &detour, pool, now),
-            .since = now,
-            .idle = now,
-            .grows = POOL_GROWN,
-            .added = added};
+        pool->members[i] =
+            (struct member){.server = server,
+                            .job = schedule_hold_through(checks, server->check, &server->at, &via, pool, now),
+                            .since = now,
+                            .idle = now,
+                            .grows = POOL_GROWN,
+                            .added = added};
     }
 }
 
-static void leave(struct member *members, struct service *service, struct checks *checks, void *user)
+static void leave(struct member *members, struct service *service, struct schedule *checks, void *user)
 {
     for (size_t i = 0; i < service->count; i++)
-        checks_release(checks, (struct check_job *)members[i].job, user);
+        schedule_release(checks, (struct check_job *)members[i].job, user);
     free(members);
     service_free(service);
 }
 
-struct pool *pool_new(struct checks *checks, struct service *service, int64_t now)
+struct pool *pool_new(struct schedule *checks, struct service *service, int64_t now)
 {
     struct pool *pool = hf_calloc(1, sizeof(*pool));
 
@@ -114,7 +114,7 @@ static void take_over(struct pool *pool, const struct pool *old)
     }
 }
 
-void pool_change(struct pool *pool, struct checks *checks, struct service *service, int64_t now)
+void pool_change(struct pool *pool, struct schedule *checks, struct service *service, int64_t now)
 {
     struct pool old = *pool;
 
@@ -123,7 +123,7 @@ void pool_change(struct pool *pool, struct checks *checks, struct service *servi
     leave(old.members, old.service, checks, pool);
 }
 
-void pool_free(struct pool *pool, struct checks *checks)
+void pool_free(struct pool *pool, struct schedule *checks)
 {
     if (pool == NULL)
         return;

@@ -50,11 +50,11 @@ struct pool {
     int64_t mode_since;
 };
 
-struct pool *pool_new(struct checks *checks, struct service *service, int64_t now);
+struct pool *pool_new(struct schedule *checks, struct service *service, int64_t now);
 /* Applies a new statement for the same service.  Unchanged servers keep their state and their checks. */
-void pool_change(struct pool *pool, struct checks *checks, struct service *service, int64_t now);
+void pool_change(struct pool *pool, struct schedule *checks, struct service *service, int64_t now);
 /* Accepts NULL. */
-void pool_free(struct pool *pool, struct checks *checks);
+void pool_free(struct pool *pool, struct schedule *checks);
 
 /* Fills wanted with the service as the kernel should have it.  wanted must be empty, and belongs to the
  * caller.  `is' is the kernel's current entry, or NULL. */

@@ -100,7 +100,7 @@ void service_save(const struct service *service, int64_t now, struct hf_buf *rul
     put_service(rules, service);
     for (size_t i = 0; i < service->count; i++)
         put_server(rules, service, &service->servers[i], now);
-    if (service->key.mark != 0 && service->reaches.count > 0)
+    if (service->key.mark != 0 && service->ranges.count > 0)
         hf_buf_printf(warnings,
                       "%s is saved as firewall mark %u; the rules that set the mark are not saved\n", name,
                       service->key.mark);

@@ -8,7 +8,7 @@
 
 char *service_text(const struct service *service)
 {
-    return service->reaches.count > 0 ? reaches_text(&service->reaches) : service_name(&service->key);
+    return service->ranges.count > 0 ? address_group_text(&service->ranges) : service_name(&service->key);
 }
 
 static int compare_with_server(const void *at, const void *server)
@@ -39,7 +39,7 @@ void service_free(struct service *service)
     }
     free_notifies(service->notify);
     free_notifies(service->quorum);
-    reaches_free(&service->reaches);
+    address_group_free(&service->ranges);
     free(service->attribute);
     free(service->servers);
     free(service);

@@ -60,7 +60,7 @@ struct real_server {
 
 struct service {
     struct service_key key;
-    struct reaches reaches; /* empty if the mark is set externally */
+    struct address_group ranges; /* empty if the mark is set externally */
     char scheduler[SCHEDULER_TEXT];
     char engine[SCHEDULER_TEXT]; /* persistence engine, such as "sip"; "": by client address */
     uint32_t flags;              /* IP_VS_SVC_F_*: scheduler flags and one-packet */

@@ -159,10 +159,10 @@ static struct hf_error *take_also(struct reader *reader)
 
     if (error != NULL)
         return error;
-    if (reader->service->reaches.count == 0)
+    if (reader->service->ranges.count == 0)
         return hf_error_new(HF_USAGE, "'also' behind a mark: whoever gives the mark says what has it");
-    error = reaches_add(&reader->service->reaches, text);
-    reader->service->key = service_key_of(&reader->service->reaches);
+    error = address_group_add(&reader->service->ranges, text);
+    reader->service->key = service_key_of(&reader->service->ranges);
     return error;
 }
 
@@ -571,7 +571,7 @@ static struct hf_error *server_fits(const struct service *service, const struct 
         return hf_error_new(HF_USAGE,
                             "server %s: with dr and tun packets keep their port, expected %u, or 'nat'", text,
                             service->key.at.port);
-    if (server->check->via && service->reaches.count == 0)
+    if (server->check->via && service->ranges.count == 0)
         return hf_error_new(HF_USAGE, "a check via service needs an address to go to, which a mark has not");
     if (server->at.port == 0 && check_needs_port(server->check))
         return hf_error_new(HF_USAGE,
@@ -650,17 +650,17 @@ static struct hf_error *check_whole(struct reader *reader)
 static void spread_check(struct reader *reader)
 {
     struct service *service = reader->service;
-    const struct reach *reach = service->reaches.count == 0 ? NULL : &service->reaches.at[0];
+    const struct address_range *range = service->ranges.count == 0 ? NULL : &service->ranges.at[0];
 
     if (reader->common == NULL)
-        reader->common = check_new(reach != NULL && reach->protocol == IPPROTO_TCP ? CHECK_TCP : CHECK_NONE);
+        reader->common = check_new(range != NULL && range->protocol == IPPROTO_TCP ? CHECK_TCP : CHECK_NONE);
     for (size_t i = 0; i < service->count; i++) {
         struct real_server *server = &service->servers[i];
 
         if (server->check == NULL)
             server->check = check_hold(reader->common);
-        if (reach != NULL && server->at.port == 0 && check_needs_port(server->check))
-            server->check->at.port = reach->first.port;
+        if (range != NULL && server->at.port == 0 && check_needs_port(server->check))
+            server->check->at.port = range->first.port;
     }
     check_release(reader->common);
 }
@@ -694,7 +694,7 @@ struct hf_error *service_parse_phrases(const char *statement, struct service **s
 
     *reader.service = (struct service){.scheduler = "wlc", .drain_ms = DRAIN_MS, .sync = SYNC_AUTO};
     reader.words.word = words_next(&reader.words);
-    error = service_key_take(&reader.words, &reader.service->reaches, &reader.service->key);
+    error = service_key_take(&reader.words, &reader.service->ranges, &reader.service->key);
     begin = (size_t)(reader.words.text - copy);
     if (error == NULL && listener != NULL)
         listener(context, PHRASE_KEY, "", statement, begin);
