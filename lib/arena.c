@@ -17,7 +17,6 @@ struct block {
 
 struct hf_arena {
     struct block *blocks; /* the first is the one in use */
-    size_t total;
 };
 
 struct hf_arena *hf_arena_new(void)
@@ -57,7 +56,6 @@ void *hf_arena_alloc(struct hf_arena *arena, size_t size)
         block->size = wanted;
         block->next = arena->blocks;
         arena->blocks = block;
-        arena->total += sizeof(*block) + wanted;
     }
 
     void *memory = block->payload + block->used;
@@ -110,9 +108,4 @@ char *hf_arena_printf(struct hf_arena *arena, const char *format, ...)
     va_end(again);
     va_end(arguments);
     return text;
-}
-
-size_t hf_arena_size(const struct hf_arena *arena)
-{
-    return arena->total;
 }

@@ -18,8 +18,6 @@ char *hf_arena_strndup(struct hf_arena *arena, const char *text, size_t length);
 /* The parts, one behind the other. */
 char *hf_arena_join(struct hf_arena *arena, const char *const *parts, size_t count);
 char *hf_arena_printf(struct hf_arena *arena, const char *format, ...) HF_PRINTF(2, 3);
-/* Bytes taken from the system. */
-size_t hf_arena_size(const struct hf_arena *arena);
 
 #define HF_ARENA_NEW(arena, type) ((type *)hf_arena_alloc((arena), sizeof(type)))
 

@@ -35,7 +35,6 @@ struct item {
 
 struct queue {
     struct item *first, **last;
-    size_t bytes;
 };
 
 struct corosync {
@@ -78,7 +77,6 @@ static void queue_add(struct queue *queue, struct item *item)
 {
     *queue->last = item;
     queue->last = &item->next;
-    queue->bytes += item->length;
 }
 
 static struct item *queue_take(struct queue *queue)
@@ -90,7 +88,6 @@ static struct item *queue_take(struct queue *queue)
     queue->first = item->next;
     if (queue->first == NULL)
         queue->last = &queue->first;
-    queue->bytes -= item->length;
     return item;
 }
 
