@@ -3,7 +3,10 @@
 
 #include <string.h>
 
+#include "lib/error_hint.h"
 #include "lib/error_position.h"
+
+#define HINT "hint: "
 
 struct hf_error {
     enum hf_error_kind kind;
@@ -30,6 +33,30 @@ static struct hf_error *make(enum hf_error_kind kind, char *text)
     return error;
 }
 
+/* Returns "context: cause", followed by the hints of the context. */
+static char *join(const char *context, const char *cause)
+{
+    const char *hints = strstr(context, "\n" HINT);
+
+    if (hints == NULL)
+        hints = context + strlen(context);
+    return hf_asprintf("%.*s: %s%s", (int)(hints - context), context, cause, hints);
+}
+
+char *hf_hints_inline(const char *text, char line_break)
+{
+    size_t length = strlen(text);
+    char *result = hf_calloc(length + length / strlen(HINT) + 1, 1), *out = result;
+
+    for (; *text != '\0'; text++) {
+        if (*text == line_break && strncmp(text + 1, HINT, strlen(HINT)) == 0)
+            out = stpcpy(out, "; ");
+        else
+            *out++ = *text;
+    }
+    return result;
+}
+
 struct hf_error *hf_error_new(enum hf_error_kind kind, const char *format, ...)
 {
     va_list arguments;
@@ -48,7 +75,7 @@ struct hf_error *hf_error_errno(int number, const char *format, ...)
     va_start(arguments, format);
     text = hf_vasprintf(format, arguments);
     va_end(arguments);
-    return make(HF_FAILED, hf_asprintf("%s: %s", text, strerror(number)));
+    return make(HF_FAILED, join(text, strerror(number)));
 }
 
 struct hf_error *hf_error_wrap(struct hf_error *error, const char *format, ...)
@@ -63,7 +90,7 @@ struct hf_error *hf_error_wrap(struct hf_error *error, const char *format, ...)
     text = hf_vasprintf(format, arguments);
     va_end(arguments);
     old = error->text;
-    error->text = hf_asprintf("%s: %s", text, old);
+    error->text = join(text, old);
     error->position_length = 0;
     return error;
 }

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "lib/clock.h"
+#include "lib/error_hint.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
 
@@ -107,7 +108,7 @@ static bool is_too_much(void)
 void hf_log(uint8_t priority, const char *format, ...)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
-    HF_CLEANUP(hf_freep) char *masked = NULL;
+    HF_CLEANUP(hf_freep) char *masked = NULL, *line = NULL;
     va_list arguments;
 
     if (priority > loudest || (priority == LOG_INFO && loudest == LOG_INFO && is_too_much()))
@@ -116,9 +117,10 @@ void hf_log(uint8_t priority, const char *format, ...)
     text = hf_vasprintf(format, arguments);
     va_end(arguments);
     masked = hf_secret_masked(text);
-    for (char *at = masked; (at = strchr(at, '\n')) != NULL;)
+    line = hf_hints_inline(masked, '\n');
+    for (char *at = line; (at = strchr(at, '\n')) != NULL;)
         *at = ' ';
-    write_line(priority, hf_utf8_clean(masked, HF_CHARS_LINE));
+    write_line(priority, hf_utf8_clean(line, HF_CHARS_LINE));
 }
 
 void hf_log_close(void)

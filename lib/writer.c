@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "lib/error_hint.h"
 #include "lib/json.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
@@ -66,8 +67,9 @@ static char *visible(const struct hf_writer *writer, const char *text)
 static void put_text(struct hf_writer *writer, const char *text, enum hf_charset charset)
 {
     HF_CLEANUP(hf_freep) char *shown = visible(writer, text);
+    HF_CLEANUP(hf_freep) char *joined = hf_hints_inline(shown, charset == HF_CHARS_LINE ? '\n' : '\r');
 
-    hf_buf_puts(&writer->text, hf_utf8_clean(shown, charset));
+    hf_buf_puts(&writer->text, hf_utf8_clean(joined, charset));
 }
 
 /* What stands before a JSON value: comma, line end, indent, key. */

@@ -55,7 +55,7 @@ static void serve(void *context, uint64_t client, const char *user, const char *
     if (strncmp(request, "<mute", 5) == 0)
         return;
     if (strncmp(request, "<refuse", 7) == 0)
-        hf_buf_puts(&reply, "<reply status='refused' message='expected tea'/>");
+        hf_buf_puts(&reply, "<reply status='refused' message='no tea&#10;hint: make some'/>");
     else if (sscanf(request, "<size n='%u'", &size) == 1) {
         hf_buf_printf(&reply, "<reply status='ok' got='%zu' user='%s' text='", length, user);
         for (unsigned i = 0; i < size; i++)
@@ -186,7 +186,7 @@ static void late_answers_and_refusals(void **state)
     xmlFreeDoc(reply);
     error = hf_control_call(control, "<refuse/>", 5000, &reply);
     assert_int_equal(hf_error_kind(error), HF_REFUSED);
-    assert_string_equal(hf_error_text(error), "expected tea");
+    assert_string_equal(hf_error_text(error), "no tea\nhint: make some");
     assert_null(reply);
     hf_error_free(error);
     error = hf_control_call(control, "<mute/>", 50, &reply);

@@ -27,6 +27,17 @@
 #include "lib/wire.h"
 #include "lib/xml.h"
 
+static void hints_come_last(void **state)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = hf_error_errno(ENOENT, "cannot read f\nhint: one");
+    HF_CLEANUP(hf_buf_free) struct hf_buf xml = {0};
+
+    assert_string_equal(hf_error_text(error), "cannot read f: No such file or directory\nhint: one");
+    error = hf_error_wrap(error, "n1\nhint: two");
+    hf_buf_xml(&xml, hf_error_text(error));
+    assert_string_equal(xml.data, "n1: cannot read f: No such file or directory&#10;hint: one&#10;hint: two");
+}
+
 static void error_keeps_kind_and_gains_context(void **state)
 {
     struct hf_error *error = hf_error_new(HF_REFUSED, "no resource '%s'", "web");
@@ -508,6 +519,7 @@ static void a_replaced_file_is_new_or_as_it_was(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(hints_come_last),
         cmocka_unit_test(error_keeps_kind_and_gains_context),
         cmocka_unit_test(buf_writes_numbers),
         cmocka_unit_test(buf_escapes_xml),

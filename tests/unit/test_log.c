@@ -55,6 +55,12 @@ static void test_routine_is_thinned_and_nothing_else(void **state)
     assert_int_equal(count_lines("a node left"), 1);
 }
 
+static void test_a_hint_stays_on_the_line(void **state)
+{
+    hf_warn("cannot start: %s", "the disk is full\nhint: free some space");
+    assert_int_equal(count_lines("cannot start: the disk is full; hint: free some space\n"), 1);
+}
+
 static void test_a_file_is_rotated(void **state)
 {
     struct stat file;
@@ -73,6 +79,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_routine_is_thinned_and_nothing_else),
+        cmocka_unit_test(test_a_hint_stays_on_the_line),
         cmocka_unit_test(test_a_file_is_rotated),
     };
 

@@ -45,6 +45,28 @@ static void expect(enum hf_writer_format format, const char *wanted)
     hf_writer_free(writer);
 }
 
+static void expect_hint(enum hf_writer_format format, const char *wanted)
+{
+    struct hf_writer *writer = hf_writer_new(format);
+    const char *message = "failed\nhint: retry";
+    char *text;
+
+    hf_write_string(writer, "message", "n1", message);
+    hf_write_line(writer, "n2: %s\nhint: wait", message);
+    hf_write_lines(writer, message);
+    text = hf_writer_finish(writer);
+    assert_string_equal(text, wanted);
+    free(text);
+    hf_writer_free(writer);
+}
+
+static void a_hint_in_a_value_stays_on_its_line(void **state)
+{
+    expect_hint(HF_WRITER_TEXT,
+                "n1: failed; hint: retry\nn2: failed; hint: retry\nhint: wait\nfailed\nhint: retry\n");
+    expect_hint(HF_WRITER_JSON, "{\n  \"message\": \"failed\\nhint: retry\"\n}\n");
+}
+
 static void as_text(void **state)
 {
     expect(HF_WRITER_TEXT, "Nodes: 2\nDC: n1\nup: yes\nup: no\n");
@@ -122,6 +144,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(as_text),
+        cmocka_unit_test(a_hint_in_a_value_stays_on_its_line),
         cmocka_unit_test(as_json),
         cmocka_unit_test(nothing_is_an_object),
         cmocka_unit_test(foreign_text_is_harmless),

@@ -1,0 +1,11 @@
+/* error_hint.h - the remedy that follows a message on a "hint: " line.  Implemented in error.c.
+ *
+ * hf_error_wrap() and hf_error_errno() keep hints at the end of an error's text. */
+#ifndef HF_ERROR_HINT_H
+#define HF_ERROR_HINT_H
+
+/* Returns a copy of text with "; " in place of the line_break before each hint, for destinations that take
+ * a single line.  The caller frees the result. */
+char *hf_hints_inline(const char *text, char line_break);
+
+#endif
