@@ -9,7 +9,13 @@
 #define NODE_TROUBLE_ATTRIBUTE "holdfast-trouble-"
 /* The name of the coordinator's problem with fencing a node; that node's name follows. */
 #define NODE_FENCE_TROUBLE "fencing-"
+/* The name of the coordinator's note that it has cleared a resource's failures to try it again; the resource
+ * id follows. */
+#define NODE_RETRY_TROUBLE "retry-"
 /* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum. */
 #define NODE_WATCHDOG "watchdog-ms"
+
+/* The lock whose holder's partition has quorum. */
+#define NODE_CLUSTER_LOCK "cluster"
 
 #endif

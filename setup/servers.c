@@ -7,7 +7,6 @@
 
 #include "lib/clock.h"
 #include "proto/lock/config.h"
-#include "status/render/locks.h"
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/buf.h"
@@ -18,6 +17,7 @@
 #include "setup/machine.h"
 #include "setup/members.h"
 #include "setup/succession.h"
+#include "proto/guard/report.h"
 
 #define NOBODY "127.0.0.1:1" /* placeholder for a retired server until it is replaced */
 
@@ -188,6 +188,30 @@ struct hf_error *servers_blank(void)
         error = blank_here(&guard);
     guard_config_free(&guard);
     return error;
+}
+
+enum { GUARD_ANSWERS_MS = 2000 };
+
+/* Describes why this node cannot get a lock, or returns NULL. The caller frees the result. */
+static char *locks_trouble(void)
+{
+    struct guard_status status = {0};
+    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
+    size_t up = 0;
+    char *said = NULL;
+
+    if (access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0)
+        return NULL;
+    error = guard_ask(NULL, GUARD_ANSWERS_MS, &status);
+    for (size_t i = 0; i < status.server_count; i++)
+        up += status.servers[i].up;
+    if (error != NULL)
+        said = hf_strdup(hf_error_text(error));
+    else if (status.server_count > 0 && up * 2 <= status.server_count)
+        said = hf_asprintf("%zu of %zu lock servers answer: not enough to hold or get a lock", up,
+                           status.server_count);
+    guard_status_clear(&status);
+    return said;
 }
 
 /* The restarted guard resumes its locks before their leases expire. */

@@ -56,6 +56,17 @@ struct finding *findings_add(struct findings *list, enum finding_code code, enum
     return &list->item[list->count++];
 }
 
+void finding_append(struct finding *finding, const char *format, ...)
+{
+    HF_CLEANUP(hf_freep) char *head = finding->message, *tail = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    tail = format_line(format, arguments);
+    va_end(arguments);
+    finding->message = hf_asprintf("%s%s", head, tail);
+}
+
 void finding_set_remedy(struct finding *finding, const char *format, ...)
 {
     char *old = finding->remedy;

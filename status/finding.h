@@ -15,9 +15,12 @@
 #define FINDING_CODES(X)                                                                                     \
     /* The cluster and its nodes */                                                                          \
     X(NO_QUORUM, "no-quorum")                                                                                \
+    X(QUORUM_ELSEWHERE, "quorum-elsewhere")                                                                  \
+    X(NO_FENCE_DEVICE, "no-fence-device")                                                                    \
     X(NODE_UNCLEAN, "node-unclean")                                                                          \
     X(NODE_OFFLINE, "node-offline")                                                                          \
     X(NODE_JOINING, "node-joining")                                                                          \
+    X(NODE_UNHEALTHY, "node-unhealthy")                                                                      \
     X(NODE_STANDBY, "node-standby")                                                                          \
     X(NODE_MAINTENANCE, "node-maintenance")                                                                  \
     X(CLUSTER_MAINTENANCE, "cluster-maintenance")                                                            \
@@ -26,10 +29,35 @@
     X(LOCK_SERVER_UNREACHABLE, "lock-server-unreachable")                                                    \
     /* Problems that holdfastd reports about itself */                                                       \
     X(NODE_PROBLEM, "node-problem")                                                                          \
+    X(DISK_ERROR, "disk-error")                                                                              \
+    X(GUARD_NOT_CONFIGURED, "guard-not-configured")                                                          \
+    X(TOO_FEW_DAEMONS, "too-few-daemons")                                                                    \
+    X(LOCK_SERVERS_NOT_READY, "lock-servers-not-ready")                                                      \
+    X(CONFIGURATION_NOT_COPIED, "configuration-not-copied")                                                  \
+    X(CHANGES_DISCARDED, "changes-discarded")                                                                \
+    X(FENCE_TEST_FAILED, "fence-test-failed")                                                                \
+    X(FENCING_FAILED, "fencing-failed")                                                                      \
     /* Resources */                                                                                          \
-    X(RESOURCE_STOPPED, "resource-stopped")                                                                  \
-    X(RESOURCE_DISABLED, "resource-disabled")                                                                \
+    X(VIP_FAULT, "vip-fault")                                                                                \
+    X(VIP_CONTESTED, "vip-contested")                                                                        \
     X(VIP_NOT_SERVED, "vip-not-served")                                                                      \
+    X(RESOURCE_STOPPED, "resource-stopped")                                                                  \
+    X(RESOURCE_WAITING, "resource-waiting")                                                                  \
+    X(RESOURCE_BLOCKED, "resource-blocked")                                                                  \
+    X(INSTANCE_STOPPED, "instance-stopped")                                                                  \
+    X(VIP_WITHOUT_SERVICE, "vip-without-service")                                                            \
+    X(RESOURCE_BARRED, "resource-barred")                                                                    \
+    X(RESOURCE_FLAPPING, "resource-flapping")                                                                \
+    X(RESOURCE_UNMANAGED, "resource-unmanaged")                                                              \
+    X(RESOURCE_DISABLED, "resource-disabled")                                                                \
+    X(RESOURCE_STARTING, "resource-starting")                                                                \
+    X(NOT_ON_PREFERRED_NODE, "not-on-preferred-node")                                                        \
+    X(OPERATION_FAILED, "operation-failed")                                                                  \
+    /* Redundancy */                                                                                         \
+    X(SINGLE_NODE, "single-node")                                                                            \
+    X(NO_SPARE_VOTE, "no-spare-vote")                                                                        \
+    X(NO_SPARE_NODE, "no-spare-node")                                                                        \
+    X(NO_FAILOVER, "no-failover")                                                                            \
     X(MIXED_VERSIONS, "mixed-versions")
 
 enum finding_code {
@@ -71,6 +99,8 @@ const char *verdict_name(enum verdict verdict);
 /* Appends a finding, with secrets masked in its message. The result is valid until the list changes. */
 struct finding *findings_add(struct findings *list, enum finding_code code, enum finding_severity severity,
                              const char *subject, const char *node, const char *format, ...) HF_PRINTF(6, 7);
+/* Extends the message. */
+void finding_append(struct finding *finding, const char *format, ...) HF_PRINTF(2, 3);
 void finding_set_remedy(struct finding *finding, const char *format, ...) HF_PRINTF(2, 3);
 /* Returns the first finding with this code, or NULL. A NULL subject or node matches any. */
 struct finding *findings_find(const struct findings *list, enum finding_code code, const char *subject,

@@ -7,23 +7,33 @@
 #include "lib/alloc.h"
 #include "lib/xml.h"
 #include "status/find/finders.h"
+#include "daemon/cib/query.h"
 
 /* A finder may refer to the findings of those before it. */
 static void (*const finders[])(const struct status_report *, struct findings *) = {
     find_node_problems,
     /* The remaining finders name earlier findings as their causes. */
+    find_quorum_problems,
+    find_fencing_problems,
+    find_vip_problems,
     find_resource_problems,
+    find_redundancy_problems,
 };
 
-static const char *cluster_name(const xmlDoc *cib)
+static void read_state(struct status_report *report)
 {
-    HF_XML_EACH (set, hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "crm_config"),
-                 "cluster_property_set") {
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), "cluster-name") == 0)
-                return hf_xml_get(pair, "value");
-    }
-    return NULL;
+    const xmlNode *root = xmlDocGetRootElement(report->input.cib);
+    const char *name = cib_property(root, "cluster-name");
+
+    report->root = root;
+    report->cluster = name != NULL && *name != '\0' ? name : NULL;
+    report->services = sched_services(report->plan, &report->n_services);
+    for (int i = 0; i < report->model->n_nodes; i++)
+        report->n_online += report->model->nodes[i].online && !report->model->nodes[i].unclean;
+    report->vips = status_vips_read(report->arena, root, report->model);
+    report->problems = status_problems_read(root);
+    report->protection = status_protection_read(root, report->model, &report->problems);
+    report->fencing = hf_xml_child(hf_xml_child(root, "status"), "fence-history");
 }
 
 struct hf_error *status_report_build(const struct status_input *input, struct status_report **result)
@@ -40,10 +50,11 @@ struct hf_error *status_report_build(const struct status_input *input, struct st
     report->input = *input;
     if (input->local_node == NULL)
         report->input.local_node = hf_xml_get(input->node, "name");
-    report->cluster = cluster_name(input->cib);
+    report->arena = hf_arena_new();
     report->plan = plan;
     report->model = sched_status(plan);
     report->troubles = sched_troubles(plan, &report->n_troubles);
+    read_state(report);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(finders); i++)
         finders[i](report, &report->findings);
     findings_sort(&report->findings);
@@ -58,6 +69,10 @@ void status_report_free(struct status_report *report)
         return;
     findings_clear(&report->findings);
     free(report->troubles);
+    free(report->vips.item);
+    free(report->problems.item);
+    free(report->protection.of_node);
+    hf_arena_free(report->arena);
     sched_output_free(report->plan);
     free(report);
 }

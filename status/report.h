@@ -12,6 +12,10 @@
 #include "daemon/sched/sched.h"
 #include "lib/error.h"
 #include "status/finding.h"
+#include "daemon/sched/services.h"
+#include "status/problems.h"
+#include "status/protection.h"
+#include "status/vips.h"
 
 struct guard_status;
 
@@ -24,16 +28,26 @@ struct status_input {
     const char *local_node;           /* this machine's node name; the default is taken from node */
     const struct guard_status *guard; /* the state of this machine's guard */
     const char *guard_problem;        /* why a configured guard did not answer */
+    const char *lock_holder;          /* without guard: another node that holds the cluster lock */
     int64_t boottime;                 /* CLOCK_BOOTTIME in ns, for the times in guard */
 };
 
 struct status_report {
     struct status_input input;
+    struct hf_arena *arena;
+    const xmlNode *root; /* <cib> */
     const char *cluster; /* the cluster's name, or NULL */
     struct sched_output *plan;
     const struct status_model *model; /* nodes, resources, failed operations, bans and tickets */
     struct sched_trouble *troubles;   /* why resources are stopped or not on their preferred node */
     int n_troubles;
+    const struct sched_service *services; /* whether each resource serves, and could fail over */
+    int n_services;
+    int n_online;
+    struct status_vips vips;
+    struct status_problems problems;
+    struct status_protection protection;
+    const xmlNode *fencing;   /* <fence-history>, or NULL */
     struct findings findings; /* sorted */
     enum verdict verdict;
 };

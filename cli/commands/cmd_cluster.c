@@ -10,11 +10,10 @@
 #include "cli/simulate/outage.h"
 #include "setup/machine.h"
 #include "setup/units.h"
-#include "status/render/status.h"
-#include "daemon/sched/sched.h"
 #include "lib/print.h"
 #include "lib/xml.h"
-#include "lib/zone.h"
+#include "cli/session/snapshot.h"
+#include "status/render/health.h"
 
 static bool is_true(const xmlNode *element, const char *attribute)
 {
@@ -65,140 +64,15 @@ static struct hf_error *run_settle(struct session *session, int argc, char **arg
 
 /* --- health --- */
 
-struct checks {
-    struct hf_writer *writer;
-    int bad;
-};
-
-static void write_check(struct checks *checks, bool good, const char *word, const char *what,
-                        const char *detail)
-{
-    hf_write_object(checks->writer, NULL);
-    hf_write_string(checks->writer, "check", NULL, what);
-    hf_write_bool(checks->writer, "good", NULL, good);
-    hf_write_string(checks->writer, "detail", NULL, detail);
-    hf_write_end(checks->writer);
-    hf_write_line(checks->writer, "%-4s %s%s%s", good ? "ok" : word, what, *detail != '\0' ? ": " : "",
-                  detail);
-}
-
-static void check(struct checks *checks, bool good, const char *what, const char *detail)
-{
-    write_check(checks, good, "BAD", what, detail);
-    checks->bad += !good;
-}
-
-/* What somebody may have chosen, and should know: no reason to wake them. */
-static void advise(struct checks *checks, bool good, const char *what, const char *detail)
-{
-    write_check(checks, good, "note", what, detail);
-}
-
-static void check_members(struct checks *checks, const struct status_model *model)
-{
-    struct hf_buf away = {0};
-
-    for (int i = 0; i < model->n_nodes; i++)
-        if (!model->nodes[i].online || model->nodes[i].unclean)
-            hf_buf_printf(&away, "%s%s is %s", away.length > 0 ? ", " : "", model->nodes[i].name,
-                          model->nodes[i].state);
-    check(checks, away.length == 0, "all nodes are online", hf_buf_text(&away));
-    hf_buf_free(&away);
-}
-
-static void list_trouble(void *context, const char *node, const char *text)
-{
-    struct hf_buf *list = context;
-
-    hf_buf_printf(list, "%s%s: %s", list->length > 0 ? "; " : "", node, text);
-}
-
-static void check_machines(struct checks *checks, const xmlDoc *cib)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf troubles = {0};
-
-    status_each_trouble(cib, list_trouble, &troubles);
-    check(checks, troubles.length == 0, "the nodes' machines are well", hf_buf_text(&troubles));
-}
-
-/* What somebody stopped, and what rather runs elsewhere, is as it was asked for. */
-static bool is_ill(const struct sched_trouble *trouble)
-{
-    bool runs = strncmp(trouble->what, "not ", 4) == 0;
-
-    return trouble->reason.rank != SCHED_RANK_WANTED &&
-           (!runs || trouble->reason.rank == SCHED_RANK_FAILURE || trouble->reason.rank == SCHED_RANK_FENCING);
-}
-
-static void list_stopped(struct sched_output *output, struct hf_buf *list)
-{
-    int count = 0;
-    struct sched_trouble *troubles = sched_troubles(output, &count);
-
-    for (int i = 0; i < count; i++)
-        if (is_ill(&troubles[i]))
-            hf_buf_printf(list, "%s%s is %s%s%s%s%s%s", list->length > 0 ? "; " : "", troubles[i].resource,
-                          troubles[i].what, troubles[i].reason.cause != NULL ? " (" : "",
-                          troubles[i].reason.node != NULL ? troubles[i].reason.node : "",
-                          troubles[i].reason.node != NULL ? ": " : "",
-                          troubles[i].reason.cause != NULL ? troubles[i].reason.cause : "",
-                          troubles[i].reason.cause != NULL ? ")" : "");
-    free(troubles);
-}
-
-static void check_resources(struct checks *checks, struct sched_output *output)
-{
-    const struct status_model *model = sched_status(output);
-    struct hf_buf failed = {0}, stopped = {0};
-
-    for (int i = 0; i < model->n_failures; i++)
-        hf_buf_printf(&failed, "%s%s of %s on %s", i > 0 ? ", " : "", model->failures[i].operation,
-                      model->failures[i].resource, model->failures[i].node);
-    check(checks, failed.length == 0, "no operation failed", hf_buf_text(&failed));
-    list_stopped(output, &stopped);
-    check(checks, stopped.length == 0, "everything that is to run does", hf_buf_text(&stopped));
-    check(checks, !model->maintenance_mode, "the cluster is not in maintenance", "");
-    advise(checks, model->fencing_enabled, "fencing is enabled",
-           model->fencing_enabled ? "" : "it is not, so a lost node that is only cut off goes on for a while");
-    hf_buf_free(&failed);
-    hf_buf_free(&stopped);
-}
-
-static void check_warnings(struct checks *checks, const struct sched_output *output)
-{
-    int count;
-    const char *const *warnings = sched_warnings(output, &count);
-    struct hf_buf text = {0};
-
-    for (int i = 0; i < count; i++)
-        hf_buf_printf(&text, "%s%s", i > 0 ? "; " : "", warnings[i]);
-    advise(checks, count == 0, "the scheduler doubts nothing", hf_buf_text(&text));
-    hf_buf_free(&text);
-}
-
 static struct hf_error *run_health(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct checks checks = {.writer = session->writer};
-    int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
-    struct sched_output *output;
-    struct hf_error *error = session_cib(session, &cib);
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+    struct hf_error *error = snapshot_take(session, &snapshot);
 
-    if (error == NULL)
-        error = sched_run(cib, &input, &output);
     if (error != NULL)
         return error;
-    hf_write_list(session->writer, "checks");
-    check(&checks, sched_status(output)->have_quorum, "the cluster has quorum", "");
-    check_members(&checks, sched_status(output));
-    check_machines(&checks, cib);
-    check_resources(&checks, output);
-    check_warnings(&checks, output);
-    hf_write_end(session->writer);
-    hf_write_bool(session->writer, "healthy", NULL, checks.bad == 0);
-    session->verdict = checks.bad > 0;
-    sched_output_free(output);
+    health_write(session->writer, snapshot.report);
+    session->verdict = snapshot.report->verdict != VERDICT_HEALTHY;
     return NULL;
 }
 
@@ -337,7 +211,7 @@ static const struct command commands[] = {
      COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"settle", "", "Wait until the cluster has no actions left", "--wait=60", run_settle, 0, 0,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"health", "", "Check quorum, nodes, resources and fencing; exit with status 1 if there is a problem", "",
+    {"health", "", "Print the health verdict and all findings; exit with status 1 unless healthy", "",
      run_health, 0, 0, 0, COMPLETE_NOTHING},
     {"accept-loss", "",
      "Discard the configuration changes that only a permanently lost node had, and continue", "",

@@ -9,7 +9,7 @@
 #include "cli/config/constraints.h"
 #include "cli/session/snapshot.h"
 #include "daemon/cib/query.h"
-#include "status/render/findings.h"
+#include "status/render/nagios.h"
 #include "status/render/locks.h"
 #include "cli/config/moves.h"
 #include "cli/import/nodes.h"
@@ -25,6 +25,7 @@
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
+#include "cli/session/why_locks.h"
 
 /* --- status --- */
 
@@ -52,39 +53,71 @@ static struct hf_error *status_part(const char *word, command_function **part)
         }
     return hf_error_new(
         HF_USAGE,
-        "found '%s', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, "
-        "protection (--json for programs, 'node show' and 'resource status' for parts)",
+        "unknown argument '%s'\n"
+        "hint: use --brief, --watch, --nagios, inactive, full, detail, ops, timing, failcounts, tickets or protection",
         word);
 }
 
 static struct hf_error *write_brief(struct session *session)
 {
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+    struct hf_error *error = snapshot_take(session, &snapshot);
     struct brief brief;
-    struct hf_error *error = watch_look(session, &brief);
 
-    if (error == NULL)
-        brief_write(session->writer, &brief, watch_has_colour());
+    if (error != NULL)
+        return error;
+    brief = brief_of(snapshot.report);
+    brief_write(session->writer, &brief, watch_has_colour());
     brief_free(&brief);
-    return error;
+    return NULL;
 }
 
-/* --brief or --watch[=SECONDS] in place of the words of crm_mon; *done: it was one of them. */
+/* Every error is UNKNOWN, because Nagios would read the usual exit codes 1 and 2 as verdicts. */
+static void write_nagios(struct session *session, int argc)
+{
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error =
+        argc > 2 ? hf_error_new(HF_USAGE, "--nagios cannot be combined with other arguments")
+                 : snapshot_take(session, &snapshot);
+
+    if (error == NULL && hf_xml_child(hf_xml_child(snapshot.report->root, "status"), "node_state") == NULL)
+        error = hf_error_new(HF_REFUSED, "the cluster has no status yet, or this user may not read it");
+    session->verdict = error != NULL ? nagios_write_unknown(session->writer, hf_error_text(error))
+                                     : nagios_write(session->writer, snapshot.report);
+}
+
+static void write_why(struct session *session, const struct status_report *report)
+{
+    HF_CLEANUP(why_locks_clear) struct why_locks locks = {0};
+
+    if (session->file == NULL && !report->model->have_quorum && report->n_troubles > 0)
+        locks = why_locks_ask();
+    why_write(session->writer, report, &locks);
+}
+
+/* --brief, --nagios or --watch[=SECONDS] in place of the words of crm_mon; *done: it was one of them. */
 static struct hf_error *status_option(struct session *session, int argc, char **argv, bool *done)
 {
     const char *word = argc > 1 ? argv[1] : "";
     bool brief = strcmp(word, "--brief") == 0, watch = strcmp(word, "--watch") == 0;
     int64_t interval_ms = 1000;
 
+    for (int i = 1; i < argc; i++)
+        if (strcmp(argv[i], "--nagios") == 0) {
+            write_nagios(session, argc);
+            *done = true;
+            return NULL;
+        }
     if (strncmp(word, "--watch=", 8) == 0) {
         if (!parse_duration(word + 8, &interval_ms) || interval_ms < 100 || interval_ms > 3600000)
-            return hf_error_new(HF_USAGE, "found '%s', expected --watch=SECONDS, from 0.1 s (100ms) to an hour", word);
+            return hf_error_new(HF_USAGE, "invalid interval '%s'\nhint: --watch accepts 100ms to 1h", word + 8);
         watch = true;
     }
     *done = brief || watch;
     /* The screen is brief anyway. */
     for (int i = 2; i < argc && *done; i++)
         if (strcmp(argv[i], "--brief") != 0 && strcmp(argv[i], "--watch") != 0)
-            return hf_error_new(HF_USAGE, "found '%s' behind %s, expected nothing", argv[i], word);
+            return hf_error_new(HF_USAGE, "'%s' cannot be combined with %s", argv[i], word);
         else
             watch = watch || strcmp(argv[i], "--watch") == 0;
     if (!*done)
@@ -95,7 +128,6 @@ static struct hf_error *status_option(struct session *session, int argc, char **
 static struct hf_error *run_status(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
-    const xmlDoc *cib;
     command_function *parts[3] = {NULL};
     enum protection_names names = session->file == NULL ? PROTECTION_FEW : PROTECTION_NO_TEXT;
     bool done = false;
@@ -112,17 +144,11 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
         error = snapshot_take(session, &snapshot);
     if (error != NULL)
         return error;
-    cib = snapshot.cib;
-    findings_write_json(session->writer, &snapshot.report->findings);
-    error = status_write(session->writer, cib, snapshot.report->input.node, names);
-    if (error == NULL)
-        error = why_write(session->writer, cib, session->file == NULL);
-    if (error == NULL) {
-        moves_write(session->writer, cib);
-        until_write(session->writer, cib, time(NULL));
-    }
-    if (error == NULL && session->file == NULL)
-        locks_write(session->writer);
+    status_write(session->writer, snapshot.report, names);
+    write_why(session, snapshot.report);
+    moves_write(session->writer, snapshot.cib);
+    until_write(session->writer, snapshot.cib, time(NULL));
+    locks_write(session->writer, snapshot.report);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parts) && error == NULL; i++)
         if (parts[i] != NULL) {
             hf_write_line(session->writer, "%s", "");
@@ -463,8 +489,8 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"status", "[--brief|--watch[=SECONDS]|full|inactive|ops|failcounts|tickets|protection ...]",
-     "Print the state of the cluster; --brief prints a summary, and --watch keeps it up to date", "--brief",
+    {"status", "[--brief|--watch[=SECONDS]|--nagios|full|inactive|ops|failcounts|tickets|protection ...]",
+     "Print the state of the cluster; --brief prints a summary, --watch keeps it up to date, and --nagios acts as a Nagios plugin", "--brief",
      run_status, 0, 3, 0, COMPLETE_NOTHING},
     {"check", "",
      "List the problems of this machine and its cluster, with fixes; exit with status 1 if not ready", "",

@@ -3,43 +3,35 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "cli/shell/command.h"
 #include "status/render/metrics.h"
 #include "cli/metrics/server.h"
 #include "daemon/cib/acl.h"
-#include "proto/guard/report.h"
 #include "lib/xml.h"
+#include "cli/session/snapshot.h"
+#include "lib/clock.h"
 
-enum { GUARD_MS = 2000 };
-
-/* Omits the metrics of a daemon that does not answer; see holdfast_up. */
-static struct hf_error *gather_with(struct session *session, const xmlDoc *cib, bool with_guard,
-                                    struct hf_buf *out)
+/* Takes over cib. Omits the metrics of a daemon that does not answer; see holdfast_up. */
+static struct hf_error *gather_with(struct session *session, xmlDoc *cib, bool with_guard, struct hf_buf *out)
 {
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {.cib = cib};
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    struct guard_status guard = {0};
-    struct metrics_input input = {.now = time(NULL)};
-    struct timespec now;
     struct hf_error *error;
-    bool guarded = false;
 
     if (session->file == NULL && cib != NULL)
         hf_error_free(session_call(session, "<query what=\"metrics\"/>", SESSION_CALL_MS, &reply));
-    if (with_guard && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) == 0) {
-        error = guard_ask(NULL, GUARD_MS, &guard);
-        guarded = error == NULL;
-        hf_error_free(error);
-    }
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    input.boottime = (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-    input.cib = cib;
-    input.measures = hf_xml_child(xmlDocGetRootElement(reply), "metrics");
-    input.guard = guarded ? &guard : NULL;
-    error = metrics_write(&input, out);
-    guard_status_clear(&guard);
+    if (with_guard && cib != NULL)
+        hf_error_free(snapshot_ask_members(session, &snapshot));
+    if (with_guard)
+        snapshot_ask_guard(&snapshot);
+    error = cib != NULL ? snapshot_build(&snapshot) : NULL;
+    metrics_write(&(struct metrics_input){.report = snapshot.report,
+                                          .measures = hf_xml_child(xmlDocGetRootElement(reply), "metrics"),
+                                          .guard = snapshot.guard_answered ? &snapshot.guard : NULL,
+                                          .boottime = hf_boottime_ns()},
+                  out);
     return error;
 }
 
@@ -51,7 +43,7 @@ static struct hf_error *gather(struct session *session, struct hf_buf *out)
     if (error != NULL && session->file != NULL)
         return error;
     hf_error_free(error);
-    return gather_with(session, cib, session->file == NULL, out);
+    return gather_with(session, HF_STEAL(cib), session->file == NULL, out);
 }
 
 /* --- a file --- */
@@ -114,7 +106,7 @@ static struct hf_error *scrape(void *context, const char *user, struct hf_buf *o
                             user, user);
     cib = xmlNewDoc((const xmlChar *)"1.0");
     xmlDocSetRootElement(cib, xmlDocCopyNode(root, cib, 1));
-    return gather_with(exporter->session, cib, view == NULL || strcmp(view, "whole") == 0, out);
+    return gather_with(exporter->session, HF_STEAL(cib), view == NULL || strcmp(view, "whole") == 0, out);
 }
 
 /* --- the command --- */

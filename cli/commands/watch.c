@@ -11,24 +11,13 @@
 #include <unistd.h>
 
 #include "lib/clock.h"
-#include "status/render/locks.h"
+#include "cli/session/snapshot.h"
 #include "cli/shell/screen.h"
-#include "lib/xml.h"
 
 #define SCREEN_BEGIN "\033[?1049h\033[?25l"
 #define SCREEN_END "\033[?25h\033[?1049l"
 
 enum { NEWS_KEPT = 10, SHARE = 10 }; /* polling takes at most 1/SHARE of the time */
-
-struct hf_error *watch_look(struct session *session, struct brief *brief)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    HF_CLEANUP(hf_freep) char *locks = session->file == NULL ? locks_trouble() : NULL;
-    struct hf_error *error = session_cib(session, &cib);
-
-    *brief = (struct brief){0};
-    return error != NULL ? error : brief_read(cib, time(NULL), locks, brief);
-}
 
 bool watch_has_colour(void)
 {
@@ -64,8 +53,9 @@ static void clock_text(char *text, size_t size)
 /* A failure to read the status is shown like any other state. */
 static char *look_as_text(struct session *session)
 {
-    struct brief brief;
-    struct hf_error *error = watch_look(session, &brief);
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+    struct hf_error *error = snapshot_take(session, &snapshot);
+    struct brief brief = error == NULL ? brief_of(snapshot.report) : (struct brief){0};
     char *text;
 
     if (error != NULL)
@@ -188,10 +178,10 @@ static void draw(const char *text, const struct news *news, const char *error)
     if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row == 0 || size.ws_col == 0)
         size = (struct winsize){.ws_row = 24, .ws_col = 80};
     clock_text(when, sizeof(when));
-    hf_buf_printf(&whole, "%s  (q ends)\n", when);
+    hf_buf_printf(&whole, "%s  (q to quit)\n", when);
     if (error != NULL)
         hf_buf_printf(&whole, "%s%s%s\n", watch_has_colour() ? "\033[1;31m" : "", error,
-                      text != NULL ? "; this was so before:" : "");
+                      text != NULL ? "; last known state:" : "");
     hf_buf_puts(&whole, text != NULL ? text : "");
     for (size_t i = 0; i < news->count; i++)
         hf_buf_printf(&whole, "%s%s\n", i == 0 ? "\n" : "", news->line[i]);
@@ -222,13 +212,15 @@ static void watch_screen(struct session *session, int64_t interval_ms)
 
     do {
         int64_t begun = hf_monotonic_ms();
-        struct brief brief;
-        struct hf_error *error = watch_look(session, &brief);
+        HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+        struct hf_error *error = snapshot_take(session, &snapshot);
         HF_CLEANUP(hf_freep) char *text = NULL;
 
         if (error == NULL) {
             HF_CLEANUP(hf_buf_free) struct hf_buf lines = {0};
+            struct brief brief = brief_of(snapshot.report);
 
+            brief.findings = NULL; /* the screen outlives the snapshot */
             if (last.summary != NULL)
                 brief_changes(&last, &brief, &lines);
             news_add(&news, hf_buf_text(&lines));

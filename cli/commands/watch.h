@@ -5,8 +5,6 @@
 #include "status/render/brief.h"
 #include "cli/session/session.h"
 
-/* Reads the current state, including that of the local guard. */
-struct hf_error *watch_look(struct session *session, struct brief *brief) HF_MUST_CHECK;
 /* Whether standard output is a colour terminal and NO_COLOR is not set. */
 bool watch_has_colour(void);
 /* On a terminal, refreshes one screen until q is typed. Otherwise prints the status whenever it changes. */

@@ -10,7 +10,6 @@
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
-#include "daemon/sched/sched.h"
 #include "lib/xml.h"
 
 enum { REASON_LENGTH = 200 };
@@ -117,11 +116,6 @@ void until_note(struct crm_edit *edit, const char *node, const char *subject, co
     }
 }
 
-static char *set_id(const char *node, const char *mode)
-{
-    return hf_asprintf("cli-%s-%s", mode, node);
-}
-
 /* Adds an attribute set that applies until the end time. */
 static void add_set(xmlNode *node, const char *id, const char *mode, const char *end)
 {
@@ -141,7 +135,7 @@ static void add_set(xmlNode *node, const char *id, const char *mode, const char 
 struct hf_error *until_set_mode(struct crm_edit *edit, const char *node, const char *mode,
                                 const struct until *until)
 {
-    HF_CLEANUP(hf_freep) char *id = set_id(node, mode), *subject = hf_asprintf("%s-%s", mode, node);
+    HF_CLEANUP(hf_freep) char *id = until_set_id(node, mode), *subject = hf_asprintf("%s-%s", mode, node);
     xmlNode *element = cib_node(edit->configuration, node), *old;
 
     if (element == NULL)
@@ -157,54 +151,7 @@ struct hf_error *until_set_mode(struct crm_edit *edit, const char *node, const c
     return NULL;
 }
 
-/* --- reading it --- */
-
-const char *until_noted(const xmlDoc *cib, const char *subject)
-{
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_NOTE "%s", subject);
-    const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
-
-    HF_XML_EACH (node, nodes_of(configuration), "node") {
-        const char *note = cib_node_attribute(node, name);
-
-        if (note != NULL)
-            return note;
-    }
-    return NULL;
-}
-
-bool until_is_over(const char *end, int64_t now)
-{
-    int64_t at;
-
-    return end != NULL && sched_parse_time(end, now, &at) && at <= now;
-}
-
-/* Returns the mode's end time, or "" if it does not expire. Returns NULL unless the timed set or a plain
- * attribute enables the mode. */
-static const char *mode_end(const xmlNode *node, const char *mode, int64_t now)
-{
-    HF_CLEANUP(hf_freep) char *id = set_id(hf_xml_get_or(node, "uname", ""), mode);
-    const xmlNode *set = hf_xml_child_by_id(node, "instance_attributes", id);
-    const char *end = hf_xml_get(hf_xml_child(hf_xml_child(set, "rule"), "date_expression"), "end"),
-               *plain = cib_node_attribute(node, mode);
-    bool on = false;
-
-    if (plain != NULL && hf_parse_bool(plain, &on) && on)
-        return "";
-    return until_is_over(end, now) ? NULL : end;
-}
-
-char *until_words(const xmlDoc *cib, const xmlNode *node, const char *mode, int64_t now)
-{
-    HF_CLEANUP(hf_freep) char *subject = hf_asprintf("%s-%s", mode, hf_xml_get_or(node, "uname", ""));
-    const char *end = mode_end(node, mode, now), *note = until_noted(cib, subject);
-
-    if (end == NULL || (*end == '\0' && note == NULL))
-        return NULL;
-    return hf_asprintf("%s%s%s%s", *end != '\0' ? "until " : "for ever", end, note != NULL ? ", by " : "",
-                       note != NULL ? note : "");
-}
+/* --- the status section --- */
 
 static void write_mode(struct hf_writer *writer, const xmlNode *node, const struct mode *mode,
                        const char *words, bool *headed)
@@ -212,15 +159,15 @@ static void write_mode(struct hf_writer *writer, const xmlNode *node, const stru
     const char *name = hf_xml_get_or(node, "uname", "");
 
     if (!*headed)
-        hf_write_line(writer, "\nNodes Put Aside:");
+        hf_write_line(writer, "\nNodes in Standby or Maintenance:");
     *headed = true;
     hf_write_object(writer, NULL);
     hf_write_string(writer, "node", NULL, name);
     hf_write_string(writer, "mode", NULL, mode->name);
     hf_write_string(writer, "says", NULL, words);
     hf_write_end(writer);
-    hf_write_line(writer, "  * %s is %s %s; end it: holdfast node %s %s", name, mode->words, words, mode->end,
-                  name);
+    hf_write_line(writer, "  * %s is %s %s", name, mode->words, words);
+    hf_write_line(writer, "    hint: holdfast node %s %s", mode->end, name);
 }
 
 void until_write(struct hf_writer *writer, const xmlDoc *cib, int64_t now)

@@ -14,6 +14,7 @@
 #include "cli/crm/edit.h"
 #include "lib/error.h"
 #include "lib/writer.h"
+#include "status/until.h"
 
 struct until {
     char end[32]; /* "2026-12-22 09:00:00Z", or "" for no end */
@@ -31,14 +32,6 @@ struct hf_error *until_set_mode(struct crm_edit *edit, const char *node, const c
 /* Records the user and reason for the constraint `subject' on the node. A NULL note removes the record from
  * any node. */
 void until_note(struct crm_edit *edit, const char *node, const char *subject, const char *note);
-/* The note, or NULL. */
-const char *until_noted(const xmlDoc *cib, const char *subject);
-/* Whether the end time has passed. Returns false if end is NULL. */
-bool until_is_over(const char *end, int64_t now);
-
-/* Describes an active mode that has an end time or a note: "in standby until ..., by anna: a new disk".
- * Otherwise returns NULL. The caller frees the result. */
-char *until_words(const xmlDoc *cib, const xmlNode *node, const char *mode, int64_t now);
 /* The section of the status about such modes. */
 void until_write(struct hf_writer *writer, const xmlDoc *cib, int64_t now);
 

@@ -36,7 +36,7 @@ struct session {
     bool help;          /* --help: what the command is for, instead of it */
     bool once;          /* the program ends with this command */
     bool interactive;   /* a person at a terminal: questions may be asked */
-    bool verdict;       /* the answer is complete, and it is no: HF_FAILED beside it */
+    int verdict;        /* the exit code of a command whose answer is complete; 1 if that answer is no */
     int64_t wait_ms;    /* how long to wait for the cluster to settle after a change; -1: not at all */
     const char *origin; /* what the change is for, for the history: the command's words */
 

@@ -2,24 +2,54 @@
 #include "cli/session/snapshot.h"
 
 #include <time.h>
+#include <unistd.h>
 
 #include "lib/xml.h"
 #include "lib/zone.h"
 #include "proto/guard/report.h"
+#include "lib/clock.h"
+#include "proto/conf/guard_conf.h"
+
+enum { GUARD_TIMEOUT_MS = 2000 };
+
+void snapshot_ask_guard(struct snapshot *snapshot)
+{
+    if (access(GUARD_CONFIG, F_OK) != 0)
+        return;
+    snapshot->guard_error = guard_ask(NULL, GUARD_TIMEOUT_MS, &snapshot->guard);
+    snapshot->guard_answered = snapshot->guard_error == NULL;
+}
+
+struct hf_error *snapshot_ask_members(struct session *session, struct snapshot *snapshot)
+{
+    return session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &snapshot->node_reply);
+}
+
+struct hf_error *snapshot_build(struct snapshot *snapshot)
+{
+    int64_t now = time(NULL);
+    struct status_input input = {
+        .cib = snapshot->cib,
+        .now = now,
+        .utc_offset = hf_utc_offset(now),
+        .node = hf_xml_child(xmlDocGetRootElement(snapshot->node_reply), "node"),
+        .guard = snapshot->guard_answered ? &snapshot->guard : NULL,
+        .guard_problem = snapshot->guard_error != NULL ? hf_error_text(snapshot->guard_error) : NULL,
+        .boottime = hf_boottime_ns(),
+    };
+
+    return status_report_build(&input, &snapshot->report);
+}
 
 struct hf_error *snapshot_take(struct session *session, struct snapshot *snapshot)
 {
-    struct status_input input = {.now = time(NULL)};
     struct hf_error *error = session_cib(session, &snapshot->cib);
 
-    if (error == NULL && session->file == NULL)
-        error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &snapshot->node_reply);
-    if (error != NULL)
-        return error;
-    input.cib = snapshot->cib;
-    input.utc_offset = hf_utc_offset(input.now);
-    input.node = hf_xml_child(xmlDocGetRootElement(snapshot->node_reply), "node");
-    return status_report_build(&input, &snapshot->report);
+    if (error == NULL && session->file == NULL) {
+        error = snapshot_ask_members(session, snapshot);
+        snapshot_ask_guard(snapshot);
+    }
+    return error != NULL ? error : snapshot_build(snapshot);
 }
 
 void snapshot_clear(struct snapshot *snapshot)

@@ -11,11 +11,16 @@ struct snapshot {
     struct status_report *report;
     xmlDoc *cib, *node_reply;
     struct guard_status guard;
+    bool guard_answered;
     struct hf_error *guard_error;
 };
 
 /* The caller clears the snapshot, even after an error. */
 struct hf_error *snapshot_take(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
+/* The steps of snapshot_take(), for a caller that sets cib itself and decides what its reader may see. */
+void snapshot_ask_guard(struct snapshot *snapshot);
+struct hf_error *snapshot_ask_members(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
+struct hf_error *snapshot_build(struct snapshot *snapshot) HF_MUST_CHECK;
 void snapshot_clear(struct snapshot *snapshot);
 
 #endif

@@ -401,9 +401,9 @@ int command_run(struct session *session, const struct command_area *level, int a
     } else if ((error = command_flush(session)) != NULL) {
         command_print_error(session, error);
     }
-    kind = error == NULL && session->verdict ? HF_FAILED : hf_error_kind(error);
+    kind = error == NULL ? (enum hf_error_kind)session->verdict : hf_error_kind(error);
     hf_error_free(error);
-    session->verdict = false;
+    session->verdict = 0;
     session->json = json;
     session->force = force;
     session->help = false;

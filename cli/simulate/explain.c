@@ -11,6 +11,7 @@
 #include "status/render/why.h"
 #include "daemon/sched/sched.h"
 #include "lib/zone.h"
+#include "cli/session/why_locks.h"
 
 enum { MUST = 1000000 };
 

@@ -7,7 +7,7 @@
 #include "lib/error.h"
 #include "lib/writer.h"
 
-/* what: RESOURCE or RESOURCE@NODE. HF_REFUSED if there is no such resource. live: as for why_write(). */
+/* what: RESOURCE or RESOURCE@NODE. HF_REFUSED if there is no such resource. live: the local guard may be asked. */
 struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, const char *what,
                                bool live) HF_MUST_CHECK;
 

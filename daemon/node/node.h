@@ -28,8 +28,6 @@ struct node;
 struct planner_job;
 struct planner_result;
 
-#define NODE_CLUSTER_LOCK "cluster"
-
 /* What a NODE_KEEP effect said last of a resource. */
 struct node_kept {
     const char *resource;

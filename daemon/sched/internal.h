@@ -269,6 +269,10 @@ void sc_schedule_probes(struct run *run);
 void sc_order_probes(struct run *run);
 void sc_order_removed(struct run *run);
 
+/* --- services.c --- */
+
+void sc_record_eligible(struct run *run, const struct resources *list);
+
 /* --- promotable.c --- */
 void sc_add_promotion_scores(struct run *run, struct resource *rsc);
 void sc_rank_instances(struct run *run, struct resource *rsc);

@@ -563,6 +563,7 @@ struct resource {
     struct bundle_data *bundle;
     bool group_ordered, group_colocated;
     int priority, promotion_priority, stickiness;
+    int promotion_wish; /* from the agent and the location constraints, without colocations */
     int ban_after_failures;
     int64_t failure_expiration_ms, remote_reconnect_ms;
     enum role orig_role, next_role;
@@ -575,6 +576,7 @@ struct resource {
     struct resource *launcher; /* the container that this runs in */
     struct resources launched;
     struct table allowed;
+    struct table eligible; /* allowed, before anything was assigned; only with show_scores */
     struct table probed; /* nodes where the state is known */
     struct nodes active;
     struct node *assigned;

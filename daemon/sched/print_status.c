@@ -144,7 +144,9 @@ static void add_flags(const struct printer *p, const struct status_resource *rsc
         add_flag(&flags, "target-role:");
         hf_buf_puts(&flags, rsc->target_role);
     }
-    if (rsc->blocked)
+    if (rsc->waiting)
+        add_flag(&flags, "waiting for takeover");
+    else if (rsc->blocked)
         add_flag(&flags, "blocked");
     else if (rsc->maintenance)
         add_flag(&flags, "maintenance");
@@ -247,7 +249,7 @@ static bool any_below(const struct status_resource *rsc, bool (*has)(const struc
 
 static bool is_peculiar(const struct status_resource *rsc)
 {
-    return rsc->removed || !rsc->managed || rsc->failed;
+    return rsc->removed || !rsc->managed || rsc->failed || rsc->waiting;
 }
 
 /* The one node that an instance is on, or NULL. */

@@ -205,6 +205,7 @@ static void set_priority(struct run *run, struct resource *instance, struct reso
     }
     apply_promoted_locations(run, instance, instance, chosen);
     apply_promoted_locations(run, instance, clone, chosen);
+    instance->promotion_wish = instance->priority;
     struct colocations list = sc_this_with(run, instance);
     for (int i = 0; i < list.n; i++) {
         int added = sc_apply_colocation(run, instance, list.at[i]->primary, list.at[i], true);

@@ -45,6 +45,8 @@ static void decide(struct run *run)
     for (int i = 0; i < run->resources.n; i++)
         sc_internal_constraints(run, run->resources.at[i]);
     sc_handle_config_changes(run);
+    if (run->input->show_scores)
+        sc_record_eligible(run, &run->resources);
     sc_assign_resources(run);
     sc_do_param_checks(run);
     if (run->probe_resources)

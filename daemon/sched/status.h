@@ -52,6 +52,7 @@ struct status_resource {
     bool active;
     bool failed;
     bool blocked;
+    bool waiting; /* for takeover from a lost node, where it may still run */
     bool managed;
     bool maintenance;
     bool removed; /* no longer in the configuration */

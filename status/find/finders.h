@@ -7,6 +7,10 @@
 #include "status/report.h"
 
 void find_node_problems(const struct status_report *report, struct findings *findings);
+void find_quorum_problems(const struct status_report *report, struct findings *findings);
+void find_fencing_problems(const struct status_report *report, struct findings *findings);
+void find_vip_problems(const struct status_report *report, struct findings *findings);
+void find_redundancy_problems(const struct status_report *report, struct findings *findings);
 void find_resource_problems(const struct status_report *report, struct findings *findings);
 
 #endif

@@ -1,15 +1,125 @@
-/* nodes.c - findings about quorum and the state of each node. */
+/* nodes.c - findings about the state of each node, and about the problems that its holdfastd reports. */
+#include <string.h>
+
+#include "lib/xml.h"
+#include "status/find/evidence.h"
 #include "status/find/finders.h"
+
+static struct finding *add(struct findings *findings, enum finding_code code, bool matters,
+                           const struct status_node *node, const char *state)
+{
+    return findings_add(findings, code, matters ? SEVERITY_DEGRADED : SEVERITY_INFO, node->name, node->name,
+                        "node %s %s", node->name, state);
+}
+
+/* Returns NULL if the node can take over resources. */
+static struct finding *find_state(const struct status_report *report, const struct status_node *node,
+                                  struct findings *findings)
+{
+    struct finding *found = NULL;
+
+    if (node->unclean) {
+        found = add(findings, FINDING_NODE_UNCLEAN, true, node, "has failed and must be fenced");
+        finding_set_remedy(found, "holdfast fence history %s", node->name);
+    } else if (evidence_daemon_is_gone(report, node)) {
+        found = findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd", node->name,
+                             "holdfastd is not running on %s", node->name);
+        finding_set_remedy(found, "run 'holdfast cluster start' on %s", node->name);
+    } else if (node->pending) {
+        found = add(findings, FINDING_NODE_JOINING, false, node, "is joining");
+        finding_set_remedy(found, "if this lasts, run 'holdfast check' on %s", node->name);
+    } else if (!node->online || node->shutdown) {
+        found =
+            add(findings, FINDING_NODE_OFFLINE, true, node, node->online ? "is shutting down" : "is offline");
+        finding_set_remedy(
+            found, "check the power and network of %s, then run 'holdfast cluster start' on it", node->name);
+    } else if (node->standby_onfail) {
+        found = add(findings, FINDING_NODE_STANDBY, true, node, "is in standby because an operation failed");
+        finding_set_remedy(found, "after fixing the cause, run 'holdfast resource cleanup'");
+    } else if (node->maintenance) {
+        found = add(findings, FINDING_NODE_MAINTENANCE, node->n_resources > 0, node, "is in maintenance");
+        finding_set_remedy(found, "holdfast node ready %s", node->name);
+    } else if (node->standby) {
+        found = add(findings, FINDING_NODE_STANDBY, false, node, "is in standby");
+        finding_set_remedy(found, "holdfast node online %s", node->name);
+    } else if (node->health < 0) {
+        found = add(findings, FINDING_NODE_UNHEALTHY, true, node, "has a red health attribute");
+        finding_set_remedy(found, "look for #health attributes in the output of 'crm_mon -1A'");
+    }
+    return found;
+}
+
+static bool serves_anything(const struct status_report *report)
+{
+    for (int i = 0; i < report->n_services; i++)
+        if (report->services[i].node != NULL && !report->services[i].is_fence_device)
+            return true;
+    return false;
+}
+
+static void find_states(const struct status_report *report, struct findings *findings)
+{
+    struct finding absence = {0}; /* a shallow copy, because the list may move */
+    const char *last = NULL;
+    int usable = 0;
+
+    for (int i = 0; i < report->model->n_nodes; i++) {
+        const struct finding *found = find_state(report, &report->model->nodes[i], findings);
+
+        if (found == NULL) {
+            usable++;
+            last = report->model->nodes[i].name;
+        } else if (found->severity == SEVERITY_INFO) {
+            absence = *found;
+        }
+    }
+    if (usable == 1 && absence.code != FINDING_NONE && serves_anything(report)) {
+        struct finding *finding = findings_add(findings, FINDING_NO_SPARE_NODE, SEVERITY_DEGRADED, "", NULL,
+                                               "no node can take over from %s: %s", last, absence.message);
+
+        finding->cause = absence.code;
+        finding_set_remedy(finding, "%s", absence.remedy);
+    }
+}
+
+static void find_mixed_versions(const struct status_report *report, struct findings *findings)
+{
+    const xmlNode *first = NULL;
+
+    HF_XML_EACH (member, report->input.node, "member") {
+        const char *version = hf_xml_get(member, "version");
+
+        if (version != NULL && first == NULL)
+            first = member;
+        if (version == NULL || strcmp(version, hf_xml_get(first, "version")) == 0)
+            continue;
+        finding_set_remedy(findings_add(findings, FINDING_MIXED_VERSIONS, SEVERITY_INFO, "", NULL,
+                                        "the nodes run different versions: %s on %s, %s on %s",
+                                        hf_xml_get(first, "version"), hf_xml_get_or(first, "name", "?"),
+                                        version, hf_xml_get_or(member, "name", "?")),
+                           "upgrade the remaining nodes");
+        return;
+    }
+}
 
 void find_node_problems(const struct status_report *report, struct findings *findings)
 {
-    if (!report->model->have_quorum)
-        findings_add(findings, FINDING_NO_QUORUM, SEVERITY_DOWN, "", NULL, "no quorum");
-    for (int i = 0; i < report->model->n_nodes; i++) {
-        const struct status_node *node = &report->model->nodes[i];
+    find_states(report, findings);
+    for (size_t i = 0; i < report->problems.count; i++) {
+        const struct status_problem *problem = &report->problems.item[i];
+        bool fencing = problem->code == FINDING_FENCE_TEST_FAILED;
+        struct finding *finding =
+            findings_add(findings, problem->code, SEVERITY_DEGRADED,
+                         problem->code == FINDING_NODE_PROBLEM ? problem->name : problem->node, problem->node,
+                         "%s%s %s", problem->node, fencing ? "" : ":", problem->text);
 
-        if (!node->online)
-            findings_add(findings, FINDING_NODE_OFFLINE, SEVERITY_DEGRADED, node->name, node->name,
-                         "node %s is offline", node->name);
+        if (fencing) /* the other texts include their remedies */
+            finding_set_remedy(finding, "after fixing the cause, run 'holdfast fence test'");
     }
+    if (report->model->maintenance_mode)
+        finding_set_remedy(
+            findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
+                         "the cluster is in maintenance: nothing is started, stopped or recovered"),
+            "holdfast configure property maintenance-mode=false");
+    find_mixed_versions(report, findings);
 }

@@ -1,13 +1,178 @@
-/* resources.c - findings about resources that do not run as configured. */
+/* resources.c - findings about resources and VIPs that do not serve. */
+#include <string.h>
+
+#include "proto/guard/client.h"
+#include "status/find/evidence.h"
 #include "status/find/finders.h"
+
+/* The scheduler's explanation of why the service does not serve, or NULL. */
+static const struct sched_trouble *trouble_of(const struct status_report *report, const char *id)
+{
+    for (int i = 0; i < report->n_troubles; i++) {
+        const struct sched_trouble *trouble = &report->troubles[i];
+
+        if (trouble->kind != SCHED_TROUBLE_NOT_PREFERRED && trouble->kind != SCHED_TROUBLE_NO_INSTANCE &&
+            strcmp(trouble->resource, id) == 0)
+            return trouble;
+    }
+    return NULL;
+}
+
+static bool has_failed_recently(const struct status_report *report, const struct sched_service *service)
+{
+    for (int i = 0; i < report->model->n_failures; i++) {
+        const struct status_failure *failure = &report->model->failures[i];
+        const char *id = sched_service_of(report->plan, failure->resource);
+
+        if (id != NULL && strcmp(id, service->id) == 0 && evidence_is_recent(report, failure->last_change))
+            return true;
+    }
+    return false;
+}
+
+/* A resource cannot be planned while it depends on a clone whose agent has not set a promotion score yet. */
+static bool awaits_promotion(const struct status_report *report, const struct sched_reason *reason)
+{
+    if (reason->rank != SCHED_RANK_FOLLOWS || reason->kind != SCHED_CAUSE_OTHER)
+        return false;
+    for (int i = 0; i < report->n_services; i++)
+        if (report->services[i].is_promotable && report->services[i].node == NULL &&
+            report->services[i].is_coming)
+            return true;
+    return false;
+}
+
+/* Returns the node whose guard holds the VIP's lock although the CIB has no current news from it, or NULL. */
+static const char *unreported_owner(const struct status_report *report, const struct status_vip *vip)
+{
+    const struct guard_status *guard = report->input.guard;
+
+    for (size_t i = 0; guard != NULL && i < guard->vip_count; i++)
+        if (strcmp(guard->vips[i].id, vip->id) == 0)
+            return evidence_lock_holder(report, guard->vips[i].lock);
+    return NULL;
+}
+
+/* For a VIP, the guards know better than the operation history. */
+static bool is_served(const struct status_report *report, const struct sched_service *service,
+                      const struct status_vip *vip)
+{
+    if (vip == NULL || vip->n_nodes == 0)
+        return service->node != NULL;
+    if (vip->owner != NULL)
+        return true;
+    /* With lock=none, a sound backup means that a router outside the cluster is the master. */
+    for (int i = 0; i < vip->n_nodes; i++)
+        if (vip->nodes[i].online && strcmp(vip->nodes[i].right, "none") == 0 &&
+            strcmp(vip->nodes[i].state, "BACKUP") == 0 && vip->nodes[i].priority > 0)
+            return true;
+
+    const struct status_node *holder = status_report_node(report, unreported_owner(report, vip));
+
+    return holder != NULL && (!holder->online || evidence_daemon_is_gone(report, holder));
+}
+
+static struct finding *add_outage(struct findings *findings, const struct sched_service *service,
+                                  const struct status_vip *vip, const struct sched_reason *reason)
+{
+    /* Without the ticket, another site is expected to serve. */
+    enum finding_severity severity =
+        service->is_fence_device || reason->kind == SCHED_CAUSE_TICKET ? SEVERITY_DEGRADED : SEVERITY_DOWN;
+
+    if (vip != NULL)
+        return findings_add(findings, FINDING_VIP_NOT_SERVED, severity, vip->id, NULL, "%s is not served",
+                            vip->name);
+    return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s is not %s",
+                        service->id, service->is_promotable ? "promoted on any node" : "running");
+}
+
+static void find_waiting(const struct sched_trouble *trouble, bool is_fence_device, struct findings *findings)
+{
+    /* A node that has only lost its holdfastd keeps running its resources. */
+    bool may_serve = trouble->reason.kind == SCHED_CAUSE_NODE_ABSENT &&
+                     findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", trouble->node) != NULL;
+    struct finding *finding = findings_add(
+        findings, FINDING_RESOURCE_WAITING, may_serve || is_fence_device ? SEVERITY_DEGRADED : SEVERITY_DOWN,
+        trouble->resource, trouble->node, "%s is waiting for %s %s", trouble->resource,
+        trouble->kind == SCHED_TROUBLE_AWAITS_FENCING ? "fencing of" : "takeover from", trouble->node);
+
+    evidence_explain(findings, finding, &trouble->reason);
+    if (trouble->reason.kind == SCHED_CAUSE_TAKEOVER)
+        finding_set_remedy(finding,
+                           "wait; only if %s is certainly powered off, run 'holdfast fence confirm %s'",
+                           trouble->node, trouble->node);
+}
+
+static bool is_waiting(const struct sched_trouble *trouble)
+{
+    return trouble != NULL &&
+           (trouble->kind == SCHED_TROUBLE_AWAITS_FENCING || trouble->kind == SCHED_TROUBLE_AWAITS_TAKEOVER ||
+            trouble->kind == SCHED_TROUBLE_UNMONITORED);
+}
+
+static struct sched_reason outage_reason(const struct sched_service *service,
+                                         const struct sched_trouble *trouble)
+{
+    if (trouble != NULL && trouble->reason.cause != NULL)
+        return trouble->reason;
+    return service->failed.cause != NULL ? service->failed : service->barred;
+}
+
+static void find_outage(const struct status_report *report, const struct sched_service *service,
+                        const struct status_vip *vip, struct findings *findings)
+{
+    const struct sched_trouble *own = trouble_of(report, service->id),
+                               *top = trouble_of(report, service->top);
+    struct sched_reason reason = outage_reason(service, own);
+    bool retried = evidence_is_retried(report, service->id);
+    struct finding *finding;
+
+    if (service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) {
+        finding = findings_add(findings, FINDING_RESOURCE_DISABLED, SEVERITY_INFO, service->id, NULL,
+                               "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
+        evidence_explain(findings, finding, &reason);
+    } else if (vip == NULL && is_waiting(top)) {
+        find_waiting(top, service->is_fence_device, findings);
+    } else if ((service->is_coming || awaits_promotion(report, &reason)) && !retried &&
+               service->failed.cause == NULL && !has_failed_recently(report, service)) {
+        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is starting",
+                     service->id);
+    } else {
+        if (reason.cause == NULL && service->is_coming)
+            reason.cause = "it failed, and the cluster is starting it again";
+        finding = add_outage(findings, service, vip, &reason);
+        if (report->model->have_quorum || reason.kind != SCHED_CAUSE_NO_QUORUM)
+            evidence_explain(findings, finding, &reason);
+        else
+            finding->cause = FINDING_NO_QUORUM;
+    }
+}
+
+static void find_blocked(const struct status_report *report, struct findings *findings)
+{
+    for (int i = 0; i < report->n_troubles; i++) {
+        const struct sched_trouble *trouble = &report->troubles[i];
+
+        if (trouble->kind == SCHED_TROUBLE_BLOCKED &&
+            findings_find(findings, FINDING_RESOURCE_STOPPED, trouble->resource, NULL) == NULL)
+            evidence_explain(findings,
+                             findings_add(findings, FINDING_RESOURCE_BLOCKED, SEVERITY_DEGRADED,
+                                          trouble->resource, trouble->node, "%s is blocked on %s",
+                                          trouble->resource, trouble->node),
+                             &trouble->reason);
+    }
+}
 
 void find_resource_problems(const struct status_report *report, struct findings *findings)
 {
-    for (int i = 0; i < report->model->n_resources; i++) {
-        const struct status_resource *resource = &report->model->resources[i];
+    if (evidence_quorum_is_elsewhere(report))
+        return;
+    for (int i = 0; i < report->n_services; i++) {
+        const struct sched_service *service = &report->services[i];
+        const struct status_vip *vip = status_vips_find(&report->vips, service->primitive);
 
-        if (!resource->active && !resource->partly_active && !resource->disabled && !resource->removed)
-            findings_add(findings, FINDING_RESOURCE_STOPPED, SEVERITY_DOWN, resource->id, NULL,
-                         "%s is stopped", resource->id);
+        if (!is_served(report, service, vip))
+            find_outage(report, service, vip, findings);
     }
+    find_blocked(report, findings);
 }

@@ -3,14 +3,11 @@
 
 #include <string.h>
 
-#include "status/render/status.h"
-#include "cli/config/until.h"
-#include "status/render/vips.h"
-#include "daemon/sched/sched.h"
+#include "daemon/cib/query.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
-#include "lib/xml.h"
-#include "lib/zone.h"
+#include "status/render/findings.h"
+#include "status/until.h"
 
 enum { NAME_WIDTH = 28 }; /* a longer name shifts its description to the right */
 
@@ -25,46 +22,41 @@ static struct brief_item *add(struct brief *brief, enum brief_kind kind, enum br
     item->says =
         hf_utf8_clean(hf_secret_masked(says), HF_CHARS_LINE); /* --watch also prints it without a writer */
     free(says);
-    if (level == BRIEF_BAD)
-        brief->well = false;
     return item;
 }
 
-/* --- nodes --- */
+/* --- findings --- */
 
-static int count_online(const struct status_model *model)
+static bool is_node_state(enum finding_code code)
 {
-    int online = 0;
-
-    for (int i = 0; i < model->n_nodes; i++)
-        online += model->nodes[i].online && !model->nodes[i].unclean;
-    return online;
+    return code == FINDING_NODE_UNCLEAN || code == FINDING_NODE_OFFLINE || code == FINDING_NODE_JOINING ||
+           code == FINDING_NODE_STANDBY || code == FINDING_NODE_MAINTENANCE;
 }
 
-/* Describes the end time, user and reason of a node's standby or maintenance, as far as they are known. */
-static char *node_words(const xmlDoc *cib, const struct status_node *node, int64_t now)
+/* Describes the state in crm_mon's words, with the end time, user and reason of a standby or maintenance. */
+static char *describe_node(const struct status_report *report, const struct status_node *node)
 {
-    const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
-    char *words = NULL;
+    HF_CLEANUP(hf_freep)
+    char *words = until_words(report->input.cib, cib_node(report->root, node->name),
+                              node->maintenance ? "maintenance" : "standby", report->input.now);
 
-    HF_XML_EACH (each, hf_xml_child(configuration, "nodes"), "node")
-        if (words == NULL && strcmp(hf_xml_get_or(each, "uname", ""), node->name) == 0)
-            words = until_words(cib, each, node->maintenance ? "maintenance" : "standby", now);
-    return words;
+    return hf_asprintf("%s%s%s", node->online && node->shutdown ? "shutting down" : node->state,
+                       words != NULL ? " " : "", words != NULL ? words : "");
 }
 
-static void add_nodes(struct brief *brief, const xmlDoc *cib, const struct status_model *model, int64_t now)
+static void add_finding(struct brief *brief, const struct status_report *report,
+                        const struct finding *finding)
 {
-    for (int i = 0; i < model->n_nodes; i++) {
-        const struct status_node *node = &model->nodes[i];
-        bool up = node->online && !node->unclean;
+    enum brief_level level = finding->severity == SEVERITY_INFO ? BRIEF_NOTE : BRIEF_BAD;
+    struct brief_item *item;
 
-        HF_CLEANUP(hf_freep) char *words = node_words(cib, node, now);
-
-        if (!up || strcmp(node->state, "online") != 0)
-            add(brief, BRIEF_NODE, up ? BRIEF_NOTE : BRIEF_BAD, node->name,
-                hf_asprintf("%s%s%s", node->state, words != NULL ? " " : "", words != NULL ? words : ""));
+    if (is_node_state(finding->code)) {
+        add(brief, BRIEF_NODE, level, finding->node,
+            describe_node(report, status_report_node(report, finding->node)));
+        return;
     }
+    item = add(brief, BRIEF_TROUBLE, level, finding->subject, hf_strdup(finding->message));
+    item->remedy = finding->remedy != NULL ? hf_strdup(finding->remedy) : NULL;
 }
 
 /* --- resources --- */
@@ -72,7 +64,7 @@ static void add_nodes(struct brief *brief, const xmlDoc *cib, const struct statu
 struct places {
     struct hf_buf promoted, other;
     const char *pending;
-    bool failed;
+    bool failed, waiting;
 };
 
 static void add_place(struct hf_buf *list, const char *node)
@@ -92,6 +84,7 @@ static void find_places(const struct status_resource *resource, struct places *p
     if (places->pending == NULL)
         places->pending = resource->pending;
     places->failed = places->failed || resource->failed || resource->blocked;
+    places->waiting = places->waiting || resource->waiting || resource->node_unclean;
     for (int i = 0; i < resource->n_nodes && resource->n_children == 0; i++)
         add_place(resource->role == STATUS_PROMOTED ? &places->promoted : &places->other, resource->nodes[i]);
     for (int i = 0; i < resource->n_children; i++)
@@ -102,7 +95,7 @@ static void add_resource(struct brief *brief, const struct status_resource *reso
 {
     struct places places = {0};
     struct hf_buf says = {0};
-    bool runs;
+    bool runs, settled;
 
     find_places(resource, &places);
     runs = places.promoted.length + places.other.length > 0;
@@ -114,101 +107,46 @@ static void add_resource(struct brief *brief, const struct status_resource *reso
     hf_buf_puts(&says, runs ? hf_buf_text(&places.other) : "stopped");
     if (places.failed)
         hf_buf_puts(&says, ", FAILED");
-    if (resource->maintenance)
+    if (places.waiting)
+        hf_buf_puts(&says, ", waiting");
+    else if (resource->maintenance)
         hf_buf_puts(&says, ", in maintenance");
     else if (!resource->managed)
         hf_buf_puts(&says, ", unmanaged");
     if (places.pending != NULL)
         hf_buf_printf(&says, " (%s)", places.pending);
+    settled = runs && resource->managed && !resource->maintenance && places.pending == NULL &&
+              !places.waiting && !places.failed;
     add(brief, BRIEF_RESOURCE,
-        places.failed                                                            ? BRIEF_BAD
-        : runs && resource->managed && !resource->maintenance && !places.pending ? BRIEF_GOOD
-                                                                                 : BRIEF_NOTE,
-        resource->id, hf_buf_take(&says));
+        settled                         ? BRIEF_GOOD
+        : places.failed && !brief->well ? BRIEF_BAD
+                                        : BRIEF_NOTE,
+        resource->id, hf_buf_take(&says))
+        ->idle = !runs || (places.waiting && resource->kind != STATUS_CLONE);
     hf_buf_free(&places.promoted);
     hf_buf_free(&places.other);
 }
 
-/* --- problems --- */
+/* --- the list --- */
 
-static void add_machine(void *context, const char *node, const char *text)
+struct brief brief_of(const struct status_report *report)
 {
-    add(context, BRIEF_TROUBLE, BRIEF_BAD, node, hf_strdup(text));
-}
+    const struct status_model *model = report->model;
+    struct brief brief = {.well = report->verdict == VERDICT_HEALTHY, .findings = &report->findings};
+    struct hf_buf summary = {0};
 
-static void add_vip_fault(void *context, const char *id, const char *text, bool serious)
-{
-    add(context, BRIEF_TROUBLE, serious ? BRIEF_BAD : BRIEF_NOTE, id, hf_strdup(text));
-}
-
-static void add_why(struct brief *brief, struct sched_output *output)
-{
-    int count = 0;
-    struct sched_trouble *troubles = sched_troubles(output, &count);
-
-    for (int i = 0; i < count; i++) {
-        const struct sched_reason *reason = &troubles[i].reason;
-        bool stopped = strcmp(troubles[i].what, "stopped") == 0,
-             chosen = reason->rank == SCHED_RANK_WANTED || !stopped;
-
-        add(brief, BRIEF_TROUBLE, chosen ? BRIEF_NOTE : BRIEF_BAD, troubles[i].resource,
-            hf_asprintf("%s: %s%s%s%s%s", troubles[i].what, reason->node != NULL ? reason->node : "",
-                        reason->node != NULL ? ": " : "",
-                        reason->cause != NULL ? reason->cause : "the scheduler has no reason",
-                        reason->remedy != NULL ? "; change it: " : "",
-                        reason->remedy != NULL ? reason->remedy : ""));
-    }
-    free(troubles);
-}
-
-static void add_failures(struct brief *brief, const struct status_model *model)
-{
-    for (int i = 0; i < model->n_failures; i++) {
-        const struct status_failure *failure = &model->failures[i];
-        const char *why = failure->exit_reason != NULL && *failure->exit_reason != '\0' ? failure->exit_reason
-                                                                                        : failure->rc_text;
-
-        add(brief, BRIEF_TROUBLE, BRIEF_NOTE, failure->resource,
-            hf_asprintf("%s failed on %s: %s; forget it: holdfast resource cleanup %s", failure->operation,
-                        failure->node, why, failure->resource));
-    }
-}
-
-/* --- reading the status --- */
-
-struct hf_error *brief_read(const xmlDoc *cib, int64_t now, const char *locks, struct brief *brief)
-{
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
-    struct sched_output *output;
-    const struct status_model *model;
-    struct hf_error *error = sched_run(cib, &input, &output);
-
-    *brief = (struct brief){.well = true};
-    if (error != NULL)
-        return error;
-    model = sched_status(output);
-    if (!model->have_quorum)
-        add(brief, BRIEF_TROUBLE, BRIEF_BAD, "",
-            hf_strdup("no quorum: this part of the cluster may not decide"));
-    if (locks != NULL)
-        add(brief, BRIEF_TROUBLE, BRIEF_BAD, "", hf_strdup(locks));
-    if (model->maintenance_mode)
-        add(brief, BRIEF_TROUBLE, BRIEF_NOTE, "",
-            hf_strdup("the cluster is in maintenance: nothing is started, stopped or recovered"));
-    add_nodes(brief, cib, model, now);
-    status_each_trouble(cib, add_machine, brief);
-    vip_status_each_fault(cib, add_vip_fault, brief);
-    add_why(brief, output);
-    add_failures(brief, model);
+    for (size_t i = 0; i < report->findings.count; i++)
+        add_finding(&brief, report, &report->findings.item[i]);
     for (int i = 0; i < model->n_resources; i++)
         if (!model->resources[i].implicit)
-            add_resource(brief, &model->resources[i]);
-    brief->summary =
-        hf_asprintf("%s: %s, coordinator %s, %d of %d nodes online", brief->well ? "Well" : "TROUBLE",
-                    model->have_quorum ? "quorum" : "NO quorum", model->dc != NULL ? model->dc : "none",
-                    count_online(model), model->n_nodes);
-    sched_output_free(output);
-    return NULL;
+            add_resource(&brief, &model->resources[i]);
+    hf_buf_printf(&summary, "%s: %s, coordinator %s, %d of %d nodes online", brief.well ? "Well" : "TROUBLE",
+                  model->have_quorum ? "quorum" : "NO quorum", model->dc != NULL ? model->dc : "none",
+                  report->n_online, model->n_nodes);
+    if (!brief.well)
+        hf_buf_printf(&summary, " (%s)", verdict_name(report->verdict));
+    brief.summary = hf_buf_take(&summary);
+    return brief;
 }
 
 void brief_free(struct brief *brief)
@@ -216,6 +154,7 @@ void brief_free(struct brief *brief)
     for (size_t i = 0; i < brief->count; i++) {
         free(brief->item[i].name);
         free(brief->item[i].says);
+        free(brief->item[i].remedy);
     }
     free(brief->item);
     free(brief->summary);
@@ -238,16 +177,16 @@ static int name_width(const struct brief *brief)
     for (size_t i = 0; i < brief->count; i++) {
         size_t length = strlen(brief->item[i].name);
 
-        if (length > width && length <= NAME_WIDTH)
+        if (brief->item[i].kind != BRIEF_TROUBLE && length > width && length <= NAME_WIDTH)
             width = length;
     }
     return (int)width;
 }
 
-/* Whether a problem item already explains why this resource is stopped. */
+/* Whether a problem item already explains why this resource is idle. */
 static bool is_told(const struct brief *brief, const struct brief_item *item)
 {
-    if (item->kind != BRIEF_RESOURCE || strcmp(item->says, "stopped") != 0)
+    if (!item->idle)
         return false;
     for (size_t i = 0; i < brief->count; i++)
         if (brief->item[i].kind == BRIEF_TROUBLE && strcmp(brief->item[i].name, item->name) == 0)
@@ -255,11 +194,23 @@ static bool is_told(const struct brief *brief, const struct brief_item *item)
     return false;
 }
 
+static void write_item_text(struct hf_writer *writer, const struct brief_item *item, int width, bool colour)
+{
+    static const char *const marks[] = {" ", "-", "!"};
+    HF_CLEANUP(hf_freep)
+    char *head = item->kind == BRIEF_TROUBLE ? hf_strdup(marks[item->level])
+                                             : hf_asprintf("%s %-*s", marks[item->level], width, item->name);
+
+    hf_write_coloured(writer, colour ? colour_of(item->level) : NULL, head);
+    hf_write_line(writer, " %s", item->says);
+    if (item->remedy != NULL)
+        hf_write_line(writer, "    hint: %s", item->remedy);
+}
+
 void brief_write(struct hf_writer *writer, const struct brief *brief, bool colour)
 {
-    static const char *const levels[] = {"good", "note", "bad"},
-                             *const kinds[] = {"trouble", "node", "resource"},
-                             *const marks[] = {" ", "-", "!"};
+    static const char *const levels[] = {"good", "note", "bad"}, *const kinds[] = {"trouble", "node",
+                                                                                   "resource"};
     int width = name_width(brief);
 
     hf_write_bool(writer, "well", NULL, brief->well);
@@ -277,15 +228,12 @@ void brief_write(struct hf_writer *writer, const struct brief *brief, bool colou
         hf_write_string(writer, "name", NULL, item->name);
         hf_write_string(writer, "says", NULL, item->says);
         hf_write_end(writer);
-        if (is_told(brief, item))
-            continue;
-        HF_CLEANUP(hf_freep)
-        char *head = hf_asprintf("%s %-*s", marks[item->level], *item->name == '\0' ? 0 : width, item->name);
-
-        hf_write_coloured(writer, colour ? colour_of(item->level) : NULL, head);
-        hf_write_line(writer, " %s", item->says);
+        if (!is_told(brief, item))
+            write_item_text(writer, item, width, colour);
     }
     hf_write_end(writer);
+    if (brief->findings != NULL && hf_writer_is_json(writer))
+        findings_write_json(writer, brief->findings);
 }
 
 /* --- comparing two states --- */
@@ -302,7 +250,7 @@ void brief_changes(const struct brief *before, const struct brief *after, struct
 {
     for (size_t i = 0; i < after->count; i++) {
         const struct brief_item *item = &after->item[i];
-        const char *old = said_of(before, item, item->kind == BRIEF_NODE ? "online" : "not there");
+        const char *old = said_of(before, item, item->kind == BRIEF_NODE ? "online" : "not configured");
 
         if (item->kind != BRIEF_TROUBLE && strcmp(old, item->says) != 0)
             hf_buf_printf(lines, "%s: %s -> %s\n", item->name, old, item->says);
@@ -312,6 +260,6 @@ void brief_changes(const struct brief *before, const struct brief *after, struct
 
         if (item->kind != BRIEF_TROUBLE && said_of(after, item, NULL) == NULL)
             hf_buf_printf(lines, "%s: %s -> %s\n", item->name, item->says,
-                          item->kind == BRIEF_NODE ? "online" : "gone");
+                          item->kind == BRIEF_NODE ? "online" : "deleted");
     }
 }

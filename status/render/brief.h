@@ -1,15 +1,13 @@
 /* brief.h - a short summary of the cluster's state, with problems first.
  *
- * The CIB is read once into a list of items. The text, the JSON, the watch screen and the list of changes are
+ * The report is turned into a list of items. The text, the JSON, the watch screen and the list of changes are
  * all produced from that list. */
 #ifndef HF_STATUS_BRIEF_H
 #define HF_STATUS_BRIEF_H
 
-#include <libxml/tree.h>
 #include <stdbool.h>
-#include <stdint.h>
 
-#include "lib/error.h"
+#include "status/report.h"
 #include "lib/writer.h"
 
 enum brief_level {
@@ -25,18 +23,19 @@ struct brief_item {
     enum brief_level level;
     char *name; /* the resource or node; "" for the cluster */
     char *says;
+    char *remedy; /* or NULL */
+    bool idle;    /* a resource that is stopped, or waits for a takeover */
 };
 
 struct brief {
     char *summary;
     bool well;
-    struct brief_item *item; /* in the order in which they are shown */
+    const struct findings *findings; /* borrowed from the report for JSON, or NULL */
+    struct brief_item *item;         /* in the order in which they are shown */
     size_t count, capacity;
 };
 
-/* now is in epoch seconds. locks describes this node's lock problem, or is NULL. */
-struct hf_error *brief_read(const xmlDoc *cib, int64_t now, const char *locks,
-                            struct brief *brief) HF_MUST_CHECK;
+struct brief brief_of(const struct status_report *report);
 void brief_free(struct brief *brief);
 
 void brief_write(struct hf_writer *writer, const struct brief *brief, bool colour);

@@ -1,6 +1,8 @@
 /* findings.c - see findings.h. */
 #include "status/render/findings.h"
 
+enum { SECTION_FINDINGS = 8 };
+
 void finding_write_members(struct hf_writer *writer, const struct finding *finding)
 {
     hf_write_string(writer, "code", NULL, finding_code_name(finding->code));
@@ -22,4 +24,23 @@ void findings_write_json(struct hf_writer *writer, const struct findings *findin
         hf_write_end(writer);
     }
     hf_write_end(writer);
+}
+
+void findings_write_section(struct hf_writer *writer, const struct findings *findings)
+{
+    size_t problems = 0;
+
+    hf_write_line(writer, "Health: %s", verdict_name(findings_verdict(findings)));
+    for (size_t i = 0; i < findings->count; i++) {
+        const struct finding *finding = &findings->item[i];
+
+        if (finding->severity == SEVERITY_INFO || ++problems > SECTION_FINDINGS)
+            continue;
+        hf_write_line(writer, "  ! %s", finding->message);
+        if (finding->remedy != NULL)
+            hf_write_line(writer, "    hint: %s", finding->remedy);
+    }
+    if (problems > SECTION_FINDINGS)
+        hf_write_line(writer, "  ... and %zu more (holdfast cluster health)", problems - SECTION_FINDINGS);
+    hf_write_line(writer, "%s", "");
 }

@@ -3,14 +3,12 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "proto/guard/report.h"
 
 #define MS INT64_C(1000000)
 
-enum { GUARD_ANSWERS_MS = 2000, CLOCK_SHOWN_S = 24 * 3600 };
+enum { CLOCK_SHOWN_S = 24 * 3600 };
 
 /* --- lock servers --- */
 
@@ -180,44 +178,19 @@ void locks_write_status(struct hf_writer *writer, const struct guard_status *sta
     write_clock(writer, &status->clock, now);
 }
 
-char *locks_trouble(void)
+void locks_write(struct hf_writer *writer, const struct status_report *report)
 {
-    struct guard_status status = {0};
-    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
-    size_t up = 0;
-    char *said = NULL;
+    const struct status_input *input = &report->input;
 
-    if (access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0)
-        return NULL;
-    error = guard_ask(NULL, GUARD_ANSWERS_MS, &status);
-    for (size_t i = 0; i < status.server_count; i++)
-        up += status.servers[i].up;
-    if (error != NULL)
-        said = hf_strdup(hf_error_text(error));
-    else if (status.server_count > 0 && up * 2 <= status.server_count)
-        said = hf_asprintf("%zu of %zu lock servers answer: not enough to hold or get a lock", up, status.server_count);
-    guard_status_clear(&status);
-    return said;
-}
-
-void locks_write(struct hf_writer *writer)
-{
-    struct guard_status status = {0};
-    struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;
-    struct timespec now;
-
-    if (access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0)
+    if (input->guard == NULL && input->guard_problem == NULL)
         return;
-    error = guard_ask(NULL, GUARD_ANSWERS_MS, &status);
     hf_write_line(writer, "\nLocks (as this machine's guard sees them):");
     hf_write_object(writer, "guard");
-    hf_write_bool(writer, "answers", NULL, error == NULL);
-    hf_write_string(writer, "problem", NULL, hf_error_text(error));
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    if (error != NULL)
-        hf_write_line(writer, "  * %s", hf_error_text(error));
+    hf_write_bool(writer, "answers", NULL, input->guard != NULL);
+    hf_write_string(writer, "problem", NULL, input->guard != NULL ? "" : input->guard_problem);
+    if (input->guard == NULL)
+        hf_write_line(writer, "  * %s", input->guard_problem);
     else
-        locks_write_status(writer, &status, (int64_t)now.tv_sec * 1000 * MS + now.tv_nsec);
+        locks_write_status(writer, input->guard, input->boottime);
     hf_write_end(writer);
-    guard_status_clear(&status);
 }

@@ -6,14 +6,11 @@
 
 #include "proto/guard/client.h"
 #include "lib/writer.h"
+#include "status/report.h"
 
 /* Where the guard is configured on this machine: writes the section (in JSON: the object "guard"), also when
  * the guard does not answer: then the section says so.  Elsewhere it writes nothing. */
-void locks_write(struct hf_writer *writer);
-
-/* In one line what is wrong with the locks here: no answer from the guard, or from too few lock servers; NULL if
- * nothing is, or no guard is configured.  The caller's. */
-char *locks_trouble(void);
+void locks_write(struct hf_writer *writer, const struct status_report *report);
 
 /* The section for what the guard said.  now: CLOCK_BOOTTIME, ns. */
 void locks_write_status(struct hf_writer *writer, const struct guard_status *status, int64_t now);

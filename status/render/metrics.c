@@ -9,7 +9,7 @@
 #include "daemon/sched/sched.h"
 #include "lib/histogram.h"
 #include "lib/xml.h"
-#include "lib/zone.h"
+#include "lib/secret.h"
 
 enum { INFINITE = 1000000 };
 
@@ -201,17 +201,11 @@ static void put_last_change(struct hf_buf *out, const xmlDoc *cib)
     number(out, "ha_cluster_pacemaker_config_last_change", NULL, 0, (int64_t)mktime(&parts));
 }
 
-static struct hf_error *put_cluster(const struct metrics_input *input, struct hf_buf *out)
+static void put_cluster(const struct status_report *report, struct hf_buf *out)
 {
-    struct sched_input what = {
-        .now = input->now, .utc_offset = hf_utc_offset(input->now), .status_only = true};
-    const struct status_model *model;
-    struct sched_output *output;
-    struct hf_error *error = sched_run(input->cib, &what, &output);
+    const struct status_model *model = report->model;
+    struct sched_output *output = report->plan;
 
-    if (error != NULL)
-        return error;
-    model = sched_status(output);
     head(out, "ha_cluster_pacemaker_nodes", "gauge",
          "The nodes in the cluster; one line per name, per status");
     for (int i = 0; i < model->n_nodes; i++)
@@ -228,13 +222,32 @@ static struct hf_error *put_cluster(const struct metrics_input *input, struct hf
     number(out, "ha_cluster_pacemaker_stonith_enabled", NULL, 0, model->fencing_enabled);
     head(out, "ha_cluster_corosync_quorate", "gauge", "Whether or not the cluster is quorate");
     number(out, "ha_cluster_corosync_quorate", NULL, 0, model->have_quorum);
-    put_constraints(out, input->cib);
-    put_last_change(out, input->cib);
-    sched_output_free(output);
-    return NULL;
+    put_constraints(out, report->input.cib);
+    put_last_change(out, report->input.cib);
 }
 
 /* --- Holdfast's own metrics --- */
+
+/* The message is not a label, because every change of it would start a new time series. */
+static void put_health(const struct status_report *report, struct hf_buf *out)
+{
+    head(out, "holdfast_health", "gauge", "The health verdict: 1 for the current one, 0 for the others");
+    for (enum verdict verdict = VERDICT_HEALTHY; verdict <= VERDICT_DOWN; verdict++)
+        number(out, "holdfast_health",
+               LABELS({"cluster", report->cluster}, {"verdict", verdict_name(verdict)}),
+               verdict == report->verdict);
+    head(out, "holdfast_finding", "gauge", "A current health finding; the series ends when it is resolved");
+    for (size_t i = 0; i < report->findings.count; i++) {
+        const struct finding *finding = &report->findings.item[i];
+        HF_CLEANUP(hf_freep) char *subject = hf_secret_masked(finding->subject);
+
+        number(out, "holdfast_finding",
+               LABELS({"cluster", report->cluster}, {"code", finding_code_name(finding->code)},
+                      {"node", finding->node}, {"severity", finding_severity_name(finding->severity)},
+                      {"subject", subject}),
+               1);
+    }
+}
 
 static void put_measures(const xmlNode *measures, struct hf_buf *out)
 {
@@ -243,10 +256,9 @@ static void put_measures(const xmlNode *measures, struct hf_buf *out)
               "acknowledged",
               hf_xml_get(measures, "change"));
     histogram(out, "holdfast_recovery_seconds",
-              "From when a member was lost until all was done about it, where this node coordinated",
+              "Time from the loss of a member to the end of recovery, while this node was coordinator",
               hf_xml_get(measures, "recovery"));
-    histogram(out, "holdfast_lease_margin_seconds",
-              "What was left of a lease of this node when it was extended",
+    histogram(out, "holdfast_lease_margin_seconds", "Time left on this node's lease when it was renewed",
               hf_xml_get(measures, "lease-margin"));
 }
 
@@ -270,20 +282,20 @@ static void put_guard(const struct guard_status *guard, int64_t now, struct hf_b
                LABELS({"address", address}, {"resource", guard->addresses[i].id}),
                guard->addresses[i].until > now);
     }
-    head(out, "holdfast_gate_kernel", "gauge",
-         "Whether the kernel itself silences an owner whose lease has run out");
+    head(out, "holdfast_gate_kernel", "gauge", "Whether the kernel blocks an address when its lease expires");
     number(out, "holdfast_gate_kernel", NULL, 0, guard->gate.kernel);
 }
 
-struct hf_error *metrics_write(const struct metrics_input *input, struct hf_buf *out)
+void metrics_write(const struct metrics_input *input, struct hf_buf *out)
 {
-    struct hf_error *error = input->cib != NULL ? put_cluster(input, out) : NULL;
-
+    if (input->report != NULL) {
+        put_cluster(input->report, out);
+        put_health(input->report, out);
+    }
     head(out, "holdfast_up", "gauge", "Whether holdfastd answers on this node");
-    number(out, "holdfast_up", NULL, 0, input->cib != NULL);
+    number(out, "holdfast_up", NULL, 0, input->report != NULL);
     if (input->measures != NULL)
         put_measures(input->measures, out);
     if (input->guard != NULL)
         put_guard(input->guard, input->boottime, out);
-    return error;
 }

@@ -10,17 +10,16 @@
 
 #include "proto/guard/client.h"
 #include "lib/buf.h"
-#include "lib/error.h"
+#include "status/report.h"
 
 /* A snapshot of the state. Any pointer may be NULL. */
 struct metrics_input {
-    const xmlDoc *cib;
+    const struct status_report *report;
     const xmlNode *measures;          /* holdfastd's <metrics> */
     const struct guard_status *guard; /* of this machine */
-    int64_t now;                      /* epoch seconds */
     int64_t boottime;                 /* ns */
 };
 
-struct hf_error *metrics_write(const struct metrics_input *input, struct hf_buf *out) HF_MUST_CHECK;
+void metrics_write(const struct metrics_input *input, struct hf_buf *out);
 
 #endif

@@ -7,9 +7,9 @@
 
 #include "status/render/versions.h"
 #include "status/render/vips.h"
-#include "proto/attributes.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
+#include "status/render/findings.h"
 
 static struct hf_error *read_status(const xmlDoc *cib, struct sched_output **output)
 {
@@ -58,6 +58,7 @@ static void write_resource(struct hf_writer *writer, const struct status_resourc
     hf_write_bool(writer, "active", NULL, resource->active);
     hf_write_bool(writer, "failed", NULL, resource->failed);
     hf_write_bool(writer, "blocked", NULL, resource->blocked);
+    hf_write_bool(writer, "waiting", NULL, resource->waiting);
     hf_write_bool(writer, "managed", NULL, resource->managed);
     hf_write_bool(writer, "maintenance", NULL, resource->maintenance);
     hf_write_bool(writer, "removed", NULL, resource->removed);
@@ -127,53 +128,28 @@ void status_write_model(struct hf_writer *writer, const struct status_model *mod
 
 /* --- what is wrong with machines --- */
 
-/* The node that a trouble is about: the coordinator has those with fencing any node. */
-static const char *troubled_node(const xmlNode *state, const xmlNode *pair)
-{
-    static const char prefix[] = NODE_TROUBLE_ATTRIBUTE NODE_FENCE_TROUBLE;
-    const char *name = hf_xml_get_or(pair, "name", "");
-
-    return strncmp(name, prefix, strlen(prefix)) == 0 ? name + strlen(prefix) : hf_xml_get_or(state, "uname", "?");
-}
-
 void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const char *node, const char *text),
                          void *context)
 {
-    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status"), "node_state") {
-        HF_XML_EACH (set, hf_xml_child(state, "transient_attributes"), "instance_attributes") {
-            HF_XML_EACH (pair, set, "nvpair")
-                if (strncmp(hf_xml_get_or(pair, "name", ""), NODE_TROUBLE_ATTRIBUTE,
-                            strlen(NODE_TROUBLE_ATTRIBUTE)) == 0)
-                    visit(context, troubled_node(state, pair), hf_xml_get_or(pair, "value", ""));
-        }
-    }
+    struct status_problems problems = status_problems_read(xmlDocGetRootElement(cib));
+
+    for (size_t i = 0; i < problems.count; i++)
+        visit(context, problems.item[i].node, problems.item[i].text);
+    free(problems.item);
 }
 
-struct trouble_lines {
-    struct hf_writer *writer;
-    bool headed;
-};
-
-static void write_trouble(void *context, const char *node, const char *text)
+static void write_troubles(struct hf_writer *writer, const struct status_problems *problems)
 {
-    struct trouble_lines *lines = context;
-
-    if (!lines->headed)
-        hf_write_line(lines->writer, "\nTroubles of Nodes:");
-    lines->headed = true;
-    hf_write_object(lines->writer, NULL);
-    hf_write_string(lines->writer, "node", NULL, node);
-    hf_write_string(lines->writer, "trouble", NULL, text);
-    hf_write_end(lines->writer);
-    hf_write_line(lines->writer, "  * %s: %s", node, text);
-}
-
-static void write_troubles(struct hf_writer *writer, const xmlDoc *cib)
-{
-    struct trouble_lines lines = {.writer = writer};
-
+    if (problems->count > 0)
+        hf_write_line(writer, "\nNode Problems:");
     hf_write_list(writer, "node-troubles");
-    status_each_trouble(cib, write_trouble, &lines);
+    for (size_t i = 0; i < problems->count; i++) {
+        hf_write_object(writer, NULL);
+        hf_write_string(writer, "node", NULL, problems->item[i].node);
+        hf_write_string(writer, "trouble", NULL, problems->item[i].text);
+        hf_write_end(writer);
+        hf_write_line(writer, "  * %s: %s", problems->item[i].node, problems->item[i].text);
+    }
     hf_write_end(writer);
 }
 
@@ -294,20 +270,6 @@ static void write_fencing(struct hf_writer *writer, const xmlNode *event, const 
                   hf_xml_get_or(event, "node", ""), reason != NULL ? ": " : "", reason != NULL ? reason : "");
 }
 
-/* What needs attention: pending, or failed and not made good since. */
-static bool is_open(const xmlNode *event)
-{
-    const char *state = hf_xml_get_or(event, "state", ""), *target = hf_xml_get_or(event, "target", "");
-
-    if (strcmp(state, "failed") != 0)
-        return strcmp(state, "pending") == 0;
-    for (const xmlNode *later = event->next; later != NULL; later = later->next)
-        if (hf_xml_is(later, "fence-event") && strcmp(hf_xml_get_or(later, "target", ""), target) == 0 &&
-            strcmp(hf_xml_get_or(later, "state", ""), "success") == 0)
-            return false;
-    return true;
-}
-
 /* In text only what needs attention. */
 static void write_fencing_section(struct hf_writer *writer, const xmlDoc *cib)
 {
@@ -316,7 +278,7 @@ static void write_fencing_section(struct hf_writer *writer, const xmlDoc *cib)
 
     hf_write_list(writer, "fencing");
     for (const xmlNode *event = history == NULL ? NULL : history->last; event != NULL; event = event->prev) {
-        if (!hf_xml_is(event, "fence-event") || (!hf_writer_is_json(writer) && !is_open(event)))
+        if (!hf_xml_is(event, "fence-event") || (!hf_writer_is_json(writer) && !status_fencing_is_open(event)))
             continue;
         if (!headed)
             hf_write_line(writer, "\nPending or Failed Fencing Actions:");
@@ -345,19 +307,17 @@ struct hf_error *status_write_fencing(struct hf_writer *writer, const xmlDoc *ci
     }
     hf_write_end(writer);
     return known ? NULL
-                 : hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", target);
+                 : hf_error_new(HF_REFUSED, "node '%s' does not exist", target);
 }
 
-struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, const xmlNode *node,
-                              enum protection_names names)
+void status_write(struct hf_writer *writer, const struct status_report *report, enum protection_names names)
 {
-    struct sched_output *output;
-    struct hf_error *error = read_status(cib, &output);
+    const struct sched_output *output = report->plan;
     struct hf_buf text = {0};
 
-    if (error != NULL)
-        return error;
-    write_summary(writer, cib, node, sched_status(output));
+    hf_write_string(writer, "cluster", NULL, report->cluster);
+    write_summary(writer, report->input.cib, report->input.node, report->model);
+    findings_write_section(writer, &report->findings);
     if (hf_writer_is_json(writer)) {
         status_write_model(writer, sched_status(output));
     } else {
@@ -365,14 +325,13 @@ struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, const
                            &text);
         write_sections(writer, hf_buf_text(&text));
     }
-    protection_write(writer, cib, sched_status(output), names);
-    versions_write(writer, node);
-    write_troubles(writer, cib);
-    write_fencing_section(writer, cib);
-    vip_status_write(writer, cib);
+    protection_write(writer, report, names);
+    versions_write(writer, report->input.node);
+    write_troubles(writer, &report->problems);
+    write_fencing_section(writer, report->input.cib);
+    vip_status_write(writer, &report->vips);
+    findings_write_json(writer, &report->findings);
     hf_buf_free(&text);
-    sched_output_free(output);
-    return NULL;
 }
 
 /* --- parts --- */
@@ -408,6 +367,8 @@ static void line_resource(struct hf_writer *writer, const struct status_resource
         hf_buf_printf(&line, " %s", resource->nodes[i]);
     if (resource->failed)
         hf_buf_puts(&line, " FAILED");
+    if (resource->waiting)
+        hf_buf_puts(&line, " (waiting for takeover)");
     if (resource->blocked)
         hf_buf_puts(&line, " (blocked)");
     if (resource->disabled)
@@ -435,7 +396,7 @@ struct hf_error *status_write_resources(struct hf_writer *writer, const xmlDoc *
         return error;
     model = sched_status(output);
     if (id != NULL && (one = find_resource(model->resources, model->n_resources, id)) == NULL)
-        error = hf_error_new(HF_REFUSED, "resource '%s' does not exist, expected the id of a resource", id);
+        error = hf_error_new(HF_REFUSED, "resource '%s' does not exist", id);
     hf_write_list(writer, "resources");
     for (int i = 0; error == NULL && i < (one != NULL ? 1 : model->n_resources); i++) {
         const struct status_resource *resource = one != NULL ? one : &model->resources[i];
@@ -471,7 +432,7 @@ struct hf_error *status_write_nodes(struct hf_writer *writer, const xmlDoc *cib,
     hf_write_end(writer);
     sched_output_free(output);
     return found ? NULL
-                 : hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", name);
+                 : hf_error_new(HF_REFUSED, "node '%s' does not exist", name);
 }
 
 struct located {
@@ -541,7 +502,7 @@ struct hf_error *status_locate(const xmlDoc *cib, const char *id, bool promoted,
         return error;
     located.model = sched_status(output);
     if (!add_located(located.model->resources, located.model->n_resources, id, &located))
-        error = hf_error_new(HF_REFUSED, "resource '%s' does not exist, expected the id of a resource", id);
+        error = hf_error_new(HF_REFUSED, "resource '%s' does not exist", id);
     *nodes = located.nodes;
     *count = located.count;
     sched_output_free(output);

@@ -15,9 +15,8 @@
 void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const char *node, const char *text),
                          void *context);
 
-/* Cluster summary, nodes, resources, failed actions.  node: as in versions.h. */
-struct hf_error *status_write(struct hf_writer *writer, const xmlDoc *cib, const xmlNode *node,
-                              enum protection_names names) HF_MUST_CHECK;
+/* Cluster summary, health, nodes, resources, failed actions. */
+void status_write(struct hf_writer *writer, const struct status_report *report, enum protection_names names);
 /* Only the resources; id: only that one and what is in it (HF_REFUSED if there is none), or NULL. */
 struct hf_error *status_write_resources(struct hf_writer *writer, const xmlDoc *cib,
                                         const char *id) HF_MUST_CHECK;

@@ -1,10 +1,7 @@
 /* why.c - see why.h. */
 #include "status/render/why.h"
 
-#include <string.h>
-#include <time.h>
-
-#include "lib/zone.h"
+#include "lib/alloc.h"
 
 char *why_cause(const struct sched_reason *reason, const struct why_locks *locks)
 {
@@ -40,32 +37,12 @@ static void write_trouble(struct hf_writer *writer, const struct sched_trouble *
                   remedy != NULL ? "; change it: " : "", remedy != NULL ? remedy : "");
 }
 
-struct hf_error *why_write(struct hf_writer *writer, const xmlDoc *cib, bool live)
+void why_write(struct hf_writer *writer, const struct status_report *report, const struct why_locks *locks)
 {
-    int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
-    struct sched_output *output = NULL;
-    struct hf_error *error = sched_run(cib, &input, &output);
-    HF_CLEANUP(hf_freep) struct sched_trouble *troubles = NULL;
-    struct why_locks locks = {0};
-    bool asked = !live;
-    int count = 0;
-
-    if (error != NULL)
-        return error;
-    troubles = sched_troubles(output, &count);
-    if (count > 0)
+    if (report->n_troubles > 0)
         hf_write_line(writer, "\nNot Running, or Not in Place:");
     hf_write_list(writer, "why");
-    for (int i = 0; i < count; i++) {
-        if (!asked && troubles[i].reason.rank == SCHED_RANK_QUORUM) {
-            locks = why_locks_ask();
-            asked = true;
-        }
-        write_trouble(writer, &troubles[i], &locks);
-    }
+    for (int i = 0; i < report->n_troubles; i++)
+        write_trouble(writer, &report->troubles[i], locks);
     hf_write_end(writer);
-    why_locks_clear(&locks);
-    sched_output_free(output);
-    return NULL;
 }

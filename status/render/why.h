@@ -2,15 +2,16 @@
 #ifndef HF_STATUS_WHY_H
 #define HF_STATUS_WHY_H
 
-#include <libxml/tree.h>
-
-#include "status/why_locks.h"
-#include "daemon/sched/sched.h"
 #include "lib/writer.h"
+#include "status/report.h"
 
-/* Writes the section, or the JSON list "why". The text is empty if there are no problems. live means that cib
- * is from this machine's cluster, so the local guard can explain a missing quorum. */
-struct hf_error *why_write(struct hf_writer *writer, const xmlDoc *cib, bool live) HF_MUST_CHECK;
+struct why_locks {
+    char *said;   /* the servers that do not grant the lock, each with its reason; NULL: enough of them do */
+    char *remedy; /* a command to run on this machine, or NULL */
+};
+
+/* Writes the section, or the JSON list "why". The text is empty if there are no problems. */
+void why_write(struct hf_writer *writer, const struct status_report *report, const struct why_locks *locks);
 /* Describes the cause. For a missing quorum, appends the lock servers' reasons. The caller frees the
  * result. */
 char *why_cause(const struct sched_reason *reason, const struct why_locks *locks);

@@ -92,7 +92,7 @@ $ holdfast fence history --json
   "fencing": []
 }
 $ holdfast fence history n9
-holdfast: node 'n9' does not exist, expected the name of a node
+holdfast: node 'n9' does not exist
 [3]
 $ holdfast fence node n1
 holdfast: 'fence node' needs a running cluster, but --file (or CIB_file) names cib.xml

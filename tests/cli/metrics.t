@@ -71,6 +71,15 @@ ha_cluster_pacemaker_location_constraints{constraint="m",node="n2",resource="a",
 # HELP ha_cluster_pacemaker_config_last_change The timestamp of the last change of the cluster configuration
 # TYPE ha_cluster_pacemaker_config_last_change counter
 ha_cluster_pacemaker_config_last_change 1795168800
+# HELP holdfast_health The health verdict: 1 for the current one, 0 for the others
+# TYPE holdfast_health gauge
+holdfast_health{cluster="",verdict="healthy"} 0
+holdfast_health{cluster="",verdict="degraded"} 1
+holdfast_health{cluster="",verdict="down"} 0
+# HELP holdfast_finding A current health finding; the series ends when it is resolved
+# TYPE holdfast_finding gauge
+holdfast_finding{cluster="",code="node-offline",node="n2",severity="degraded",subject="n2"} 1
+holdfast_finding{cluster="",code="resource-starting",node="",severity="info",subject="cs"} 1
 # HELP holdfast_up Whether holdfastd answers on this node
 # TYPE holdfast_up gauge
 holdfast_up 1

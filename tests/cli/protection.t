@@ -43,6 +43,6 @@ Protection:
   * none: [ db mail cache vip ]
   * lease: [ queue ]
   * Cannot be fenced: [ n1 n2 ]
-$ holdfast status | grep -A1 ^Troubles
-Troubles of Nodes:
+$ holdfast status | grep -A1 '^Node Problems'
+Node Problems:
   * n2: cannot be fenced: pdu: no route

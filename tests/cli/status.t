@@ -32,6 +32,14 @@ Cluster Summary:
   * 2 nodes configured
   * 3 resource instances configured (1 DISABLED)
 
+Health: down
+  ! c is not running: on n1, monitor failed: it went away (Not running)
+    hint: holdfast resource cleanup c
+  ! node n2 is offline
+    hint: check the power and network of n2, then run 'holdfast cluster start' on it
+  ! a cannot run on n1: an operation failed
+    hint: holdfast resource cleanup a
+
 Node List:
   * Online: [ n1 ]
   * OFFLINE: [ n2 ]
@@ -48,18 +56,7 @@ Not Running, or Not in Place:
   * why b is stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b
 $ holdfast status -1 --json | sed 's/"updated": .*,/"updated": 0,/' | head -40
 {
-  "verdict": "degraded",
-  "findings": [
-    {
-      "code": "node-offline",
-      "severity": "degraded",
-      "subject": "n2",
-      "node": "n2",
-      "message": "node n2 is offline",
-      "remedy": null,
-      "caused-by": null
-    }
-  ],
+  "cluster": null,
   "dc": "n1",
   "have-quorum": true,
   "maintenance-mode": false,
@@ -87,13 +84,25 @@ $ holdfast status -1 --json | sed 's/"updated": .*,/"updated": 0,/' | head -40
       "health": 1,
       "resources": 2
     },
+    {
+      "name": "n2",
+      "id": "2",
+      "type": "member",
+      "state": "OFFLINE",
+      "online": false,
+      "unclean": false,
+      "pending": false,
+      "standby": false,
+      "standby-onfail": false,
+      "maintenance": false,
 $ holdfast status -2
-holdfast: found '-2', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, protection (--json for programs, 'node show' and 'resource status' for parts)
+holdfast: unknown argument '-2'
+hint: use --brief, --watch, --nagios, inactive, full, detail, ops, timing, failcounts, tickets or protection
 [2]
 $ holdfast resource locate a; holdfast resource locate b; holdfast resource locate d
 n1
 'b' runs nowhere.
-holdfast: resource 'd' does not exist, expected the id of a resource
+holdfast: resource 'd' does not exist
 [3]
 $ holdfast resource locate a --json
 {
@@ -112,7 +121,7 @@ $ holdfast node show; holdfast node show n2; holdfast node show n3
 n1: online
 n2: OFFLINE
 n2: OFFLINE
-holdfast: node 'n3' does not exist, expected the name of a node
+holdfast: node 'n3' does not exist
 [3]
 $ holdfast resource failcount c; holdfast resource failcount a show n1; holdfast resource failcount c show n1 --json; holdfast resource failcount c show n3
 n1: 5
@@ -167,17 +176,37 @@ $ printf 'property stonith-enabled=true\n' | holdfast configure load update -; h
 warning: fencing is enabled but no fence device is configured, so no resource is started or stopped
 cib.xml is valid.
 $ holdfast status --brief
-TROUBLE: quorum, coordinator n1, 1 of 2 nodes online
+TROUBLE: quorum, coordinator n1, 1 of 2 nodes online (down)
+! c is not running: on n1, monitor failed: it went away (Not running)
+    hint: holdfast resource cleanup c
+! fencing is enabled without a fence device, so no resource is started or recovered
+    hint: configure a fence device, or run 'holdfast configure property stonith-enabled=false'
 ! n2 OFFLINE
-- b  stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b
-- c  monitor failed on n1: it went away; forget it: holdfast resource cleanup c
+! a cannot run on n1: an operation failed
+    hint: holdfast resource cleanup a
+- b is stopped: resource b is set to be stopped (target-role=Stopped)
+    hint: holdfast resource start b
+- c: monitor failed on n1: it went away
+    hint: after fixing the cause, run 'holdfast resource cleanup c'
   a  n1
 ! c  n1, FAILED
 $ holdfast status --brief --json
 {
   "well": false,
-  "summary": "TROUBLE: quorum, coordinator n1, 1 of 2 nodes online",
+  "summary": "TROUBLE: quorum, coordinator n1, 1 of 2 nodes online (down)",
   "items": [
+    {
+      "kind": "trouble",
+      "level": "bad",
+      "name": "c",
+      "says": "c is not running: on n1, monitor failed: it went away (Not running)"
+    },
+    {
+      "kind": "trouble",
+      "level": "bad",
+      "name": "",
+      "says": "fencing is enabled without a fence device, so no resource is started or recovered"
+    },
     {
       "kind": "node",
       "level": "bad",
@@ -186,15 +215,21 @@ $ holdfast status --brief --json
     },
     {
       "kind": "trouble",
+      "level": "bad",
+      "name": "a",
+      "says": "a cannot run on n1: an operation failed"
+    },
+    {
+      "kind": "trouble",
       "level": "note",
       "name": "b",
-      "says": "stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b"
+      "says": "b is stopped: resource b is set to be stopped (target-role=Stopped)"
     },
     {
       "kind": "trouble",
       "level": "note",
       "name": "c",
-      "says": "monitor failed on n1: it went away; forget it: holdfast resource cleanup c"
+      "says": "c: monitor failed on n1: it went away"
     },
     {
       "kind": "resource",
@@ -214,29 +249,89 @@ $ holdfast status --brief --json
       "name": "c",
       "says": "n1, FAILED"
     }
+  ],
+  "verdict": "down",
+  "findings": [
+    {
+      "code": "resource-stopped",
+      "severity": "down",
+      "subject": "c",
+      "node": null,
+      "message": "c is not running: on n1, monitor failed: it went away (Not running)",
+      "remedy": "holdfast resource cleanup c",
+      "caused-by": null
+    },
+    {
+      "code": "no-fence-device",
+      "severity": "degraded",
+      "subject": "",
+      "node": null,
+      "message": "fencing is enabled without a fence device, so no resource is started or recovered",
+      "remedy": "configure a fence device, or run 'holdfast configure property stonith-enabled=false'",
+      "caused-by": null
+    },
+    {
+      "code": "node-offline",
+      "severity": "degraded",
+      "subject": "n2",
+      "node": "n2",
+      "message": "node n2 is offline",
+      "remedy": "check the power and network of n2, then run 'holdfast cluster start' on it",
+      "caused-by": null
+    },
+    {
+      "code": "resource-barred",
+      "severity": "degraded",
+      "subject": "a",
+      "node": "n1",
+      "message": "a cannot run on n1: an operation failed",
+      "remedy": "holdfast resource cleanup a",
+      "caused-by": null
+    },
+    {
+      "code": "resource-disabled",
+      "severity": "info",
+      "subject": "b",
+      "node": null,
+      "message": "b is stopped: resource b is set to be stopped (target-role=Stopped)",
+      "remedy": "holdfast resource start b",
+      "caused-by": null
+    },
+    {
+      "code": "operation-failed",
+      "severity": "info",
+      "subject": "c",
+      "node": "n1",
+      "message": "c: monitor failed on n1: it went away",
+      "remedy": "after fixing the cause, run 'holdfast resource cleanup c'",
+      "caused-by": null
+    }
   ]
 }
 $ holdfast status --watch=never
-holdfast: found '--watch=never', expected --watch=SECONDS, from 0.1 s (100ms) to an hour
+holdfast: invalid interval 'never'
+hint: --watch accepts 100ms to 1h
 [2]
 $ holdfast status --brief full
-holdfast: found 'full' behind --brief, expected nothing
+holdfast: 'full' cannot be combined with --brief
 [2]
 $ "$program" status --watch=100ms | { head -n 3; exec <&-; holdfast resource start b; } | sed 's/^--- .*/--- TIME/'
 --- TIME
-TROUBLE: quorum, coordinator n1, 1 of 2 nodes online
-! n2 OFFLINE
+TROUBLE: quorum, coordinator n1, 1 of 2 nodes online (down)
+! c is not running: on n1, monitor failed: it went away (Not running)
 $ holdfast --complete 'status --'
 --brief
 --watch
+--nagios
 $ holdfast --complete 'cluster stop --a'
 --all
-$ holdfast node standby n1 --for 2h --reason 'a new disk'; holdfast status | sed -n '/Aside/,$p' | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
-Nodes Put Aside:
-  * n1 is in standby until WHEN, by WHO: a new disk; end it: holdfast node online n1
+$ holdfast node standby n1 --for 2h --reason 'a new disk'; holdfast status | sed -n '/^Nodes in/,$p' | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
+Nodes in Standby or Maintenance:
+  * n1 is in standby until WHEN, by WHO: a new disk
+    hint: holdfast node online n1
 $ holdfast status --brief | grep standby | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
 - n1 standby (with active resources) until WHEN, by WHO: a new disk
-$ sed 's/end="[^"]*"/end="2020-01-01 00:00:00Z"/' cib.xml >over.xml; holdfast --file over.xml status | grep -c Aside; holdfast --file over.xml node show n1
+$ sed 's/end="[^"]*"/end="2020-01-01 00:00:00Z"/' cib.xml >over.xml; holdfast --file over.xml status | grep -c '^Nodes in'; holdfast --file over.xml node show n1
 0
 n1: online
 $ holdfast node online n1; holdfast configure show type:node

@@ -54,7 +54,7 @@ grep -q ' epoch="4"' cib.xml || { echo "expected three changes:"; head -1 cib.xm
 TERM=xterm program="$program status --watch" session <<'END'
 q
 END
-expect '(q ends)'
+expect '(q to quit)'
 expect 'coordinator none'
 expect "$(printf '\033[?1049l')"
 printf 'vrrp_instance V {\n virtual_ipaddress { 192.0.2.1 }\n}\n' >keepalived.conf

@@ -92,7 +92,7 @@ $ sed "s|<status/>|<status>$(state 1 yes MASTER none 250 0 '')$(state 2 no FAULT
 $ holdfast --file lock.xml status | sed -n '/^VIPs/,$p'
 VIPs:
   * vip (10.0.0.10/24): n1
-    * VRID 51, right: lock
+    * VRID 51, ownership by lock
     * n1: MASTER on eth0, priority 250
     * n2: BACKUP on eth0, priority 240
 
@@ -110,9 +110,9 @@ $ holdfast --file took.xml --json status | grep -oE '"(failover|lease)-ms": [0-9
 $ holdfast --file none.xml status | sed -n '/^VIPs/,$p'
 VIPs:
   * vip (10.0.0.10/24): n1
-    * VRID 51, lock=none: a foreign router may own it, too
-    * n1: MASTER on eth0, priority 250, CONTESTED: another router advertises it, too
-    * n2: FAULT on eth0, priority 0 (does not take it by itself), FAULT: eth0 has no carrier
+    * VRID 51, lock=none: a router outside the cluster may also own it
+    * n1: MASTER on eth0, priority 250, CONTESTED: another router also advertises this address
+    * n2: FAULT on eth0, priority 0 (no automatic takeover), FAULT: eth0 has no carrier
 
 Not Running, or Not in Place:
   * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false

@@ -54,7 +54,8 @@ holdfast: the CIB is always checked against pacemaker-3.9; older ones are taken 
 [3]
 $ holdfast status full --json | grep -c '"operations"'; holdfast status html
 1
-holdfast: found 'html', expected one of --brief, --watch, inactive, full, detail, ops, timing, failcounts, tickets, protection (--json for programs, 'node show' and 'resource status' for parts)
+holdfast: unknown argument 'html'
+hint: use --brief, --watch, --nagios, inactive, full, detail, ops, timing, failcounts, tickets or protection
 [2]
 $ holdfast help | grep -A1 'Exit codes'
 Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/lock/words.h"
-#include "status/why_locks.h"
+#include "cli/session/why_locks.h"
 
 #define KEY "/etc/holdfast/lock-keys/web.key"
 #define COPY(FROM)                                                                                           \

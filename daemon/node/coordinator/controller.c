@@ -18,6 +18,7 @@ void controller_activate(struct node *node)
 {
     if (!node->is_dc || !cib_replica_in_sync(node->replica)) {
         controller_free(HF_STEAL(node->controller));
+        troubles_end_all(node, NODE_RETRY_TROUBLE);
     } else if (node->controller == NULL) {
         node->controller = hf_calloc(1, sizeof(*node->controller));
         node->controller->recovery = recovery_new();
@@ -142,7 +143,8 @@ void controller_run(struct node *node)
     if (controller->wanted && !controller->planning && controller->walk == NULL && !members_awaited(node) &&
         next_run(controller) <= node->now)
         planning_run(node);
-    if (recovery_deadline(controller->recovery) != INT64_MAX && controller_idle(node)) {
+    if ((recovery_deadline(controller->recovery) != INT64_MAX || recovery_any_recovered(controller->recovery)) &&
+        controller_idle(node)) {
         recovery_idle(controller->recovery, node->now);
         planning_forget_failures(node);
     }

@@ -60,16 +60,32 @@ static void note_failures(struct node *node)
     recovery_planned(controller->recovery, barred, count, node->now, node->wall);
 }
 
+/* A retry erases the failures from the CIB.  This note keeps it from looking like an ordinary start. */
+static void note_retry(struct node *node, const char *resource, bool active)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_RETRY_TROUBLE "%s", resource);
+    HF_CLEANUP(hf_freep)
+    char *text = active ? hf_asprintf("%s has failed and is being retried", resource) : NULL;
+
+    troubles_set(node, name, text);
+    troubles_publish(node);
+}
+
 void planning_forget_failures(struct node *node)
 {
     struct recovery_due due;
+    const char *recovered;
 
-    while (recovery_next(node->controller->recovery, node->now, &due))
+    while ((recovered = recovery_next_recovered(node->controller->recovery)) != NULL)
+        note_retry(node, recovered, false);
+    while (recovery_next(node->controller->recovery, node->now, &due)) {
+        note_retry(node, due.resource, true);
         node_send(node, &(struct node_message){
                             .kind = NODE_MESSAGE_CLEANUP,
                             .to = due.node == NULL ? 0 : node_id_by_name(node, due.node),
                             .text = (char *)due.resource,
                         });
+    }
 }
 
 /* Takes a plan over and begins to walk it. */

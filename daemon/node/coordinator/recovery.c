@@ -30,6 +30,7 @@ struct trouble {
     bool standing; /* the current plan reports it */
     bool stood;    /* the previous plan reported it */
     bool urgent;   /* it lost its last node, or the configuration changed */
+    bool retried;  /* its failures were cleared, and it is not known to have recovered */
     enum attempt attempt;
 };
 
@@ -140,7 +141,7 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
         trouble->due = INT64_MAX;
         if (trouble->attempt == ORDERED)
             trouble->attempt = TRYING;
-        if (now - trouble->seen >= FORGOTTEN_MS) {
+        if (now - trouble->seen >= FORGOTTEN_MS && !trouble->retried) {
             trouble_clear(trouble);
             *trouble = recovery->troubles[--recovery->count];
         }
@@ -169,12 +170,36 @@ bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *
             continue;
         trouble->due = INT64_MAX;
         trouble->tried = now;
+        trouble->retried = true;
         if (trouble->node == NULL)
             trouble->attempt = ORDERED;
         *due = (struct recovery_due){trouble->resource, trouble->node};
         return true;
     }
     return false;
+}
+
+static struct trouble *recovery_recovered(const struct recovery *recovery)
+{
+    for (size_t i = 0; i < recovery->count; i++)
+        if (recovery->troubles[i].retried && !recovery->troubles[i].standing)
+            return &recovery->troubles[i];
+    return NULL;
+}
+
+bool recovery_any_recovered(const struct recovery *recovery)
+{
+    return recovery_recovered(recovery) != NULL;
+}
+
+const char *recovery_next_recovered(struct recovery *recovery)
+{
+    struct trouble *trouble = recovery_recovered(recovery);
+
+    if (trouble == NULL)
+        return NULL;
+    trouble->retried = false;
+    return trouble->resource;
 }
 
 void recovery_changed(struct recovery *recovery, int64_t now)

@@ -34,6 +34,11 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
 void recovery_idle(struct recovery *recovery, int64_t now);
 /* Gets the next failure to clear.  Call repeatedly until it returns false. */
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due);
+/* Whether a resource has been retried, and no plan reports its failures any more. */
+bool recovery_any_recovered(const struct recovery *recovery);
+/* Returns such a resource once, or NULL.  Call it only when the cluster is idle, so that the retry has ended.
+ */
+const char *recovery_next_recovered(struct recovery *recovery);
 /* The configuration changed. */
 void recovery_changed(struct recovery *recovery, int64_t now);
 /* Whether an attempt is in progress.  Running resources must not move during that time. */

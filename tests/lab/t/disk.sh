@@ -101,12 +101,12 @@ nothing_lost() { # NODE: what until_refused did is there, all of it or (the last
     check "change $last, which was not, is there as a whole or not at all ($got)" test "$got" = 0 -o "$got" = 3000
 }
 
-troubled() { hf "$1" status | grep -A9 '^Troubles of Nodes:' | grep -F "$2: its disk cannot be written"; } # ASKED NODE
+troubled() { hf "$1" status | grep -A9 '^Node Problems:' | grep -F "$2: its disk cannot be written"; } # ASKED NODE
 well() { ! troubled "$1" "$2"; }
 
 check "n3's disk is full" lab disk n3 full
 within 60 "status on n1 says so before anybody changes anything" troubled n1 n3
-check "health, too" sh -c "lab exec n1 holdfast cluster health | grep -E 'BAD +the nodes. machines are well: n3: .*No space'"
+check "health, too" sh -c "lab exec n1 holdfast cluster health | grep -E 'DEGRADED +n3: .*No space'"
 # The change under way when n3 finds out may be left unknown; the others are a majority, and go on without its disk.
 if until_refused n1 a; then
     check "a change may be left unknown, and says so: $answer" grep -qi 'unknown' <<<"$answer"

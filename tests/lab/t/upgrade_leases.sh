@@ -12,7 +12,7 @@
 choose_released "${1:-0.2.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
 coordinator=${2:-last}
 
-right_is() { hf n1 status | grep -E "VRID [0-9]+, right: $1"; } # WORD
+right_is() { hf n1 status | grep -E "VRID [0-9]+, (right:|ownership by) $1"; } # WORD
 all_answer() { [ "$(guard_says "$1" | grep -c '^server .*: answers')" = 3 ]; }
 upgraded() { # NODE, as README says it
     check "$1 is emptied" hf "$1" --wait=60 node standby "$1"

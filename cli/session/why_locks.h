@@ -1,13 +1,9 @@
 /* why_locks.h - explains why this machine cannot get the quorum lock, and how to fix that. */
-#ifndef HF_STATUS_WHY_LOCKS_H
-#define HF_STATUS_WHY_LOCKS_H
+#ifndef HF_CLI_SESSION_WHY_LOCKS_H
+#define HF_CLI_SESSION_WHY_LOCKS_H
 
 #include "proto/guard/report.h"
-
-struct why_locks {
-    char *said;   /* the servers that do not grant the lock, each with its reason; NULL: enough of them do */
-    char *remedy; /* a command to run on this machine, or NULL */
-};
+#include "status/render/why.h"
 
 /* Derives the explanation from the guard's status. key is the path of this machine's lock key, or NULL. */
 struct why_locks why_locks_read(const struct guard_status *status, const char *key);

@@ -1,13 +1,13 @@
 /* why_locks.c - see why_locks.h. */
-#include "status/why_locks.h"
+#include "cli/session/why_locks.h"
 
 #include <string.h>
 #include <unistd.h>
 
 #include "proto/lock/config.h"
-#include "proto/lock/words.h"
 #include "cli/config/hosts.h"
 #include "proto/conf/guard_conf.h"
+#include "status/legacy.h"
 
 /* Characters that need no quoting in a shell. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@%"
@@ -60,8 +60,8 @@ static char *find_remedy(const struct guard_status *status, const char *key)
 
     for (size_t i = 0; i < status->server_count; i++) {
         const struct guard_server *server = &status->servers[i];
-        bool is_down = strstr(server->reason, LOCK_START_SERVER) != NULL;
-        bool refuses = strstr(server->reason, LOCK_KEY_REFUSED) != NULL;
+        bool is_down = legacy_code_of(server->reason) == LEGACY_LOCK_SERVER_STOPPED;
+        bool refuses = legacy_code_of(server->reason) == LEGACY_LOCK_KEY_REFUSED;
 
         if ((!is_down && !refuses) || !find_host(server, host))
             continue;

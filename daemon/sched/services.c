@@ -1,0 +1,306 @@
+/* services.c - see services.h.
+ *
+ * Whether a node could take over is derived from the scores before assignment and from the colocations. That
+ * avoids one more scheduler run for every node. */
+#include "daemon/sched/services.h"
+
+#include "daemon/sched/explain.h"
+
+enum { COLOCATIONS_MAX = 100 }; /* how many colocations are followed; they may form a cycle */
+
+struct services {
+    struct sched_service *at;
+    int n, capacity;
+};
+
+void sc_record_eligible(struct run *run, const struct resources *list)
+{
+    for (int i = 0; i < list->n; i++) {
+        list->at[i]->eligible = sc_table_copy(run, &list->at[i]->allowed);
+        sc_record_eligible(run, &list->at[i]->children);
+    }
+}
+
+static const struct resource *first_primitive(const struct resource *rsc)
+{
+    while (rsc->children.n > 0)
+        rsc = rsc->children.at[0];
+    return rsc;
+}
+
+static bool is_address(const struct resource *rsc)
+{
+    const struct resource *primitive = first_primitive(rsc);
+
+    return rsc->kind != KIND_GROUP &&
+           (sc_is_vip(primitive) || sc_eq(primitive->type, "IPaddr2") || sc_eq(primitive->type, "IPaddr"));
+}
+
+/* --- the present --- */
+
+static bool serves_on(const struct resource *rsc, const struct node *node, bool promoted)
+{
+    int serving = 0, disabled = 0;
+
+    if (rsc->kind == KIND_PRIMITIVE)
+        return node->online && sc_nodes_have(&rsc->active, node) && !(rsc->flags & RSC_FAILED) &&
+               !sc_eq(rsc->pending_task, "start") && (!promoted || rsc->orig_role == ROLE_PROMOTED);
+    for (int i = 0; i < rsc->children.n; i++) {
+        if (serves_on(rsc->children.at[i], node, promoted))
+            serving++;
+        else if (rsc->kind == KIND_GROUP)
+            disabled += disabled > 0 || sc_is_disabled(rsc->children.at[i]);
+    }
+    return serving > 0 && (rsc->kind != KIND_GROUP || serving + disabled == rsc->children.n);
+}
+
+static bool is_planned(const struct resource *rsc, enum task task, const struct node *node)
+{
+    for (const struct action *action = rsc->actions_of[task]; action != NULL; action = action->next_of_key)
+        if (action->task == task && (action->flags & (ACT_OPTIONAL | ACT_RUNNABLE)) == ACT_RUNNABLE &&
+            (node == NULL || action->node == node))
+            return true;
+    return false;
+}
+
+/* A NULL node stands for any node. */
+static bool is_coming(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (is_coming(rsc->children.at[i], node))
+            return true;
+    if (rsc->kind != KIND_PRIMITIVE)
+        return false;
+    if (sc_eq(rsc->pending_task, "start") || sc_eq(rsc->pending_task, "promote"))
+        return node == NULL || sc_nodes_have(&rsc->active, node);
+    return is_planned(rsc, TASK_START, node) || is_planned(rsc, TASK_PROMOTE, node);
+}
+
+static struct sched_reason failure_reason(struct run *run, const struct resource *rsc,
+                                          const struct node *node)
+{
+    const char *text = sc_failure_text(run, rsc, node);
+
+    return (struct sched_reason){.node = node->name,
+                                 .kind = SCHED_CAUSE_FAILED,
+                                 .root_resource = rsc->xml_id,
+                                 .root_node = node->name,
+                                 .cause = text != NULL ? text : "an operation failed",
+                                 .remedy = sc_failure_remedy(run, rsc, node)};
+}
+
+static void inspect_instances(struct run *run, struct resource *rsc, struct sched_service *service)
+{
+    const struct node *node = rsc->active.n > 0 ? rsc->active.at[0] : NULL;
+
+    for (int i = 0; i < rsc->children.n; i++)
+        inspect_instances(run, rsc->children.at[i], service);
+    if (rsc->kind != KIND_PRIMITIVE)
+        return;
+    for (int i = 0; run->failed.n > 0 && service->barred.cause == NULL && i < run->by_name.n; i++)
+        if (run->by_name.at[i]->online && sc_threshold_reached(run, rsc, run->by_name.at[i], NULL))
+            service->barred = failure_reason(run, rsc, run->by_name.at[i]);
+    if (node == NULL || !node->online)
+        return;
+    if (rsc->flags & RSC_FAILED) {
+        service->failed = failure_reason(run, rsc, node);
+    } else if (!(rsc->flags & (RSC_MANAGED | RSC_BLOCKED)) && !node->maintenance && !run->maintenance_mode &&
+               !sc_lacks_device(run, rsc)) {
+        service->unmanaged = sc_main_reason(run, rsc, node->name);
+    }
+}
+
+/* An address is useless without the service that it prefers to be with, however low the score is. */
+static bool is_companion(const struct resource *rsc, const struct colocation *with)
+{
+    return with->score > 0 && (with->flags & COLOC_EXPLICIT) && with->attribute == NULL && is_address(rsc) &&
+           !is_address(with->primary) && sc_top(with->primary)->kind != KIND_BUNDLE;
+}
+
+static struct sched_reason missing_companion(struct run *run, struct resource *rsc, const struct node *node)
+{
+    for (const struct resource *owner = rsc; owner != NULL; owner = owner->parent) {
+        for (int i = 0; i < owner->this_with.n; i++) {
+            const struct colocation *with = owner->this_with.at[i];
+            struct sched_reason reason;
+
+            if (!is_companion(rsc, with) ||
+                serves_on(with->primary, node, with->primary_role == ROLE_PROMOTED) ||
+                is_coming(with->primary, node) || is_coming(rsc, NULL))
+                continue;
+            reason = sc_main_reason(run, with->primary, node->name);
+            reason.on = with->primary->id;
+            if (reason.cause == NULL)
+                reason.cause = "its scores place it on another node";
+            return reason;
+        }
+    }
+    return (struct sched_reason){0};
+}
+
+/* --- after the loss of its node --- */
+
+static bool is_usable(const struct node *node)
+{
+    return node->online && !node->unclean && !node->standby && !node->maintenance && !node->shutdown;
+}
+
+static bool is_eligible(const struct resource *rsc, const struct node *node)
+{
+    const struct placement *placement = sc_placement(&rsc->eligible, node);
+
+    return placement != NULL && placement->score >= 0;
+}
+
+static bool can_promote(const struct resource *clone, const struct node *node)
+{
+    for (int i = 0; i < clone->children.n; i++) {
+        const struct resource *instance = clone->children.at[i];
+
+        if (sc_will_be_on(instance, node))
+            return instance->fitness != VIP_UNFIT &&
+                   (instance->promotion_wish >= 0 || (instance->unscored && is_coming(instance, node)));
+    }
+    return false;
+}
+
+static bool can_host(const struct resource *rsc, const struct node *node, bool promoted)
+{
+    const struct resource *top = sc_top(rsc);
+
+    if (top->kind == KIND_CLONE && promoted)
+        return can_promote(top, node);
+    if (top->kind == KIND_CLONE && sc_will_be_on(top, node))
+        return true;
+    if (top->kind == KIND_CLONE)
+        return is_eligible(top, node) && is_eligible(first_primitive(top), node);
+    for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
+        if (!sc_is_disabled(rsc->children.at[i]) && !is_eligible(rsc->children.at[i], node))
+            return false;
+    /* A group's location constraints are applied to its first member. */
+    return rsc->kind != KIND_PRIMITIVE ||
+           (is_eligible(rsc, node) &&
+            (top->kind != KIND_GROUP || !top->group_colocated || is_eligible(first_primitive(top), node)));
+}
+
+/* Returns the resource that keeps rsc from serving on the node, which may be rsc itself, or NULL. */
+static struct resource *obstacle(struct resource *rsc, const struct node *node, bool promoted, int *budget)
+{
+    if (!can_host(rsc, node, promoted))
+        return rsc;
+    for (const struct resource *owner = rsc; owner != NULL; owner = owner->parent) {
+        for (int i = 0; i < owner->this_with.n; i++) {
+            const struct colocation *with = owner->this_with.at[i];
+            bool needs_promoted = with->primary_role == ROLE_PROMOTED;
+            struct resource *found = NULL;
+
+            if (with->attribute != NULL || (with->dependent_role == ROLE_PROMOTED && !promoted))
+                continue;
+            if (with->score <= -SC_INFINITY && serves_on(with->primary, node, needs_promoted))
+                return rsc;
+            if ((with->score >= SC_INFINITY || is_companion(rsc, with)) && --*budget > 0)
+                found = obstacle(with->primary, node, needs_promoted, budget);
+            if (found != NULL)
+                return found;
+        }
+    }
+    return NULL;
+}
+
+static struct sched_reason missing_spare(struct run *run, struct resource *rsc, const struct node *current)
+{
+    bool promoted = rsc->flags & RSC_PROMOTABLE;
+    struct sched_reason reason = {0};
+    const struct node *candidate = NULL;
+    struct resource *culprit = NULL;
+
+    for (int i = run->by_name.n - 1; i >= 0; i--) {
+        const struct node *node = run->by_name.at[i];
+
+        if (node == current || !is_usable(node))
+            continue;
+        candidate = node;
+        culprit = obstacle(rsc, node, promoted, &(int){COLOCATIONS_MAX});
+        if (culprit == NULL || serves_on(rsc, node, promoted))
+            return reason;
+    }
+    if (candidate == NULL)
+        return reason;
+    reason = sc_main_reason(run, culprit, candidate->name);
+    reason.node = candidate->name;
+    reason.on = culprit != rsc ? culprit->id : NULL;
+    if (reason.cause == NULL)
+        reason.cause = "its score on that node is negative";
+    return reason;
+}
+
+/* --- the list --- */
+
+static void add_service(struct run *run, struct resource *rsc, struct services *list)
+{
+    const struct resource *primitive = first_primitive(rsc);
+    const struct node *node = NULL;
+    struct sched_service service = {.id = rsc->id,
+                                    .top = sc_top(rsc)->id,
+                                    .primitive = primitive->xml_id,
+                                    .is_clone = rsc->kind == KIND_CLONE,
+                                    .is_promotable = rsc->flags & RSC_PROMOTABLE,
+                                    .is_fence_device = primitive->flags & RSC_FENCE_DEVICE,
+                                    .is_critical = primitive->flags & RSC_CRITICAL,
+                                    .is_disabled = run->stop_all || sc_is_disabled(primitive),
+                                    .is_coming = is_coming(rsc, NULL)};
+
+    for (int i = 0; node == NULL && i < run->by_name.n; i++)
+        if (serves_on(rsc, run->by_name.at[i], service.is_promotable))
+            node = run->by_name.at[i];
+    for (int i = 0; service.is_coming && service.coming_to == NULL && i < run->by_name.n; i++)
+        if (is_coming(rsc, run->by_name.at[i]))
+            service.coming_to = run->by_name.at[i]->name;
+    inspect_instances(run, rsc, &service);
+    service.node = node != NULL ? node->name : NULL;
+    if (node != NULL && sc_will_run(rsc, service.is_promotable)) {
+        service.alone = missing_companion(run, rsc, node);
+        service.no_spare = missing_spare(run, rsc, node);
+    }
+    SC_PUSH(run, list, service);
+}
+
+static void add_services(struct run *run, const struct resources *resources, struct services *list)
+{
+    for (int i = 0; i < resources->n; i++) {
+        struct resource *rsc = resources->at[i];
+
+        for (int k = 0; rsc->kind == KIND_BUNDLE && k < rsc->bundle->replicas.n; k++)
+            add_service(run, rsc->bundle->replicas.at[k]->container, list);
+        if (rsc->kind == KIND_GROUP)
+            add_services(run, &rsc->children, list);
+        else if (rsc->kind != KIND_BUNDLE && !(rsc->flags & RSC_REMOVED))
+            add_service(run, rsc, list);
+    }
+}
+
+const struct sched_service *sched_services(struct sched_output *output, int *count)
+{
+    struct services list = {0};
+
+    add_services(&output->run, &output->run.resources, &list);
+    *count = list.n;
+    return list.at;
+}
+
+const char *sched_service_of(const struct sched_output *output, const char *resource)
+{
+    const struct resource *rsc = sc_names_get(&output->run.rsc_by_id, resource);
+    HF_CLEANUP(hf_freep) char *instance = hf_asprintf("%s:0", resource);
+
+    if (rsc == NULL)
+        rsc = sc_names_get(&output->run.rsc_by_id, instance);
+    if (rsc == NULL)
+        return NULL;
+    return sc_top(rsc)->kind == KIND_CLONE ? sc_top(rsc)->id : rsc->id;
+}
+
+bool sched_lacks_fence_device(const struct sched_output *output)
+{
+    return output->run.fencing_enabled && !output->run.have_fencing;
+}

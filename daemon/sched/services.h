@@ -1,0 +1,39 @@
+/* services.h - tells whether each resource serves now, and whether it would survive the loss of its node.
+ *
+ * A service is a clone, a primitive outside any clone, or a bundle's container. The health verdict is based
+ * on this view. */
+#ifndef HF_SCHED_SERVICES_H
+#define HF_SCHED_SERVICES_H
+
+#include <stdbool.h>
+
+#include "daemon/sched/sched.h"
+
+struct sched_service {
+    const char *id;
+    const char *top;       /* its group, or else the same as id */
+    const char *primitive; /* a clone's first primitive, or else the same as id */
+    bool is_clone, is_promotable, is_fence_device;
+    bool is_critical; /* the meta attribute */
+    bool is_disabled; /* target-role or stop-all-resources tells it not to serve */
+    /* An online node where it has started, has not failed, and is promoted if it is promotable; or NULL. */
+    const char *node;
+    bool is_coming;        /* a start or promotion is planned or in progress */
+    const char *coming_to; /* a node where that happens, or NULL */
+    /* Each reason has a cause only if its condition holds. */
+    struct sched_reason failed;    /* an instance has failed and has not been recovered yet */
+    struct sched_reason barred;    /* earlier failures keep it off an online node */
+    struct sched_reason unmanaged; /* it runs, but would not be recovered */
+    struct sched_reason no_spare;  /* other nodes are usable, but none of them could take over */
+    /* It is an address, and the resource that it is colocated with (`on`) does not run on its node. */
+    struct sched_reason alone;
+};
+
+/* Needs input->show_scores. The array belongs to the output. */
+const struct sched_service *sched_services(struct sched_output *output, int *count);
+/* The id of the service that contains this resource or instance, or NULL. */
+const char *sched_service_of(const struct sched_output *output, const char *resource);
+/* Whether fencing is enabled although nothing can fence. */
+bool sched_lacks_fence_device(const struct sched_output *output);
+
+#endif

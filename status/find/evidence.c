@@ -1,0 +1,118 @@
+/* evidence.c - see evidence.h. */
+#include "status/find/evidence.h"
+
+#include <string.h>
+
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
+#include "lib/alloc.h"
+#include "proto/attributes.h"
+#include "proto/guard/client.h"
+
+enum { RECENT_S = 10 * 60 };
+
+bool evidence_daemon_is_gone(const struct status_report *report, const struct status_node *node)
+{
+    const xmlNode *state = cib_node_state(report->root, node->name);
+    const char *lost = cib_transient(state, HISTORY_LOST);
+
+    if (!node->online)
+        return lost != NULL && strstr(lost, HISTORY_LOST_HEARD) != NULL;
+    if (cib_transient(state, HISTORY_LEFT_ALONE) != NULL)
+        return true;
+    /* The CIB keeps a node online for a while, in case its daemon is only restarting. */
+    return node->type == STATUS_NODE_CLUSTER && hf_xml_child(report->input.node, "member") != NULL &&
+           hf_xml_child_by_id(report->input.node, "member", node->id) == NULL;
+}
+
+const char *evidence_lock_holder(const struct status_report *report, const char *lock)
+{
+    const struct guard_status *guard = report->input.guard;
+    const char *self = report->input.local_node;
+    size_t up = 0;
+
+    if (guard == NULL)
+        return NULL;
+    for (size_t i = 0; i < guard->server_count; i++)
+        up += guard->servers[i].up;
+    for (size_t i = 0; up * 2 > guard->server_count && i < guard->lock_count; i++) {
+        const char *holder = guard->locks[i].holder;
+
+        if (strcmp(guard->locks[i].want.lock, lock) == 0 && *holder != '\0' &&
+            (self == NULL || strcmp(holder, self) != 0))
+            return holder;
+    }
+    return NULL;
+}
+
+bool evidence_quorum_is_elsewhere(const struct status_report *report)
+{
+    return findings_find(&report->findings, FINDING_QUORUM_ELSEWHERE, NULL, NULL) != NULL;
+}
+
+bool evidence_is_retried(const struct status_report *report, const char *service)
+{
+    HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state") {
+        CIB_EACH_TRANSIENT (pair, state, NODE_TROUBLE_ATTRIBUTE NODE_RETRY_TROUBLE) {
+            const char *retried = sched_service_of(report->plan, pair.suffix);
+
+            if (retried != NULL && strcmp(retried, service) == 0)
+                return true;
+        }
+    }
+    return false;
+}
+
+bool evidence_is_recent(const struct status_report *report, int64_t time)
+{
+    return time > report->input.now - RECENT_S;
+}
+
+static enum finding_code cause_of(const struct findings *findings, const struct sched_reason *reason)
+{
+    static const struct {
+        enum sched_cause kind;
+        enum finding_code code;
+    } causes[] = {
+        {SCHED_CAUSE_NO_QUORUM, FINDING_NO_QUORUM},
+        {SCHED_CAUSE_NO_DEVICE, FINDING_NO_FENCE_DEVICE},
+        {SCHED_CAUSE_FENCING, FINDING_NODE_UNCLEAN},
+        {SCHED_CAUSE_TAKEOVER, FINDING_NODE_OFFLINE},
+        {SCHED_CAUSE_NODE_ABSENT, FINDING_DAEMON_NOT_RUNNING},
+        {SCHED_CAUSE_NODE_OFFLINE, FINDING_NODE_OFFLINE},
+        {SCHED_CAUSE_NODE_STANDBY, FINDING_NODE_STANDBY},
+        {SCHED_CAUSE_NODE_MAINTENANCE, FINDING_NODE_MAINTENANCE},
+        {SCHED_CAUSE_VIP_FAULT, FINDING_VIP_FAULT},
+        {SCHED_CAUSE_FAILED, FINDING_RESOURCE_STOPPED},
+        {SCHED_CAUSE_FAILED, FINDING_INSTANCE_STOPPED},
+    };
+
+    /* A resource's own failure is the root cause. */
+    if (reason->kind == SCHED_CAUSE_FAILED && reason->rank != SCHED_RANK_FOLLOWS && reason->on == NULL)
+        return FINDING_NONE;
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(causes); i++)
+        if (causes[i].kind == reason->kind &&
+            findings_find(
+                findings, causes[i].code,
+                reason->kind == SCHED_CAUSE_FAILED && reason->rank != SCHED_RANK_FOLLOWS ? reason->on : NULL,
+                NULL) != NULL)
+            return causes[i].code;
+    return FINDING_NONE;
+}
+
+void evidence_explain(const struct findings *findings, struct finding *finding,
+                      const struct sched_reason *reason)
+{
+    bool other_node =
+        reason->node != NULL && (finding->node == NULL || strcmp(finding->node, reason->node) != 0);
+
+    if (reason->cause != NULL && other_node)
+        finding_append(finding, ": on %s, %s", reason->node, reason->cause);
+    else if (reason->cause != NULL)
+        finding_append(finding, ": %s", reason->cause);
+    if (reason->remedy != NULL)
+        finding_set_remedy(finding, "%s", reason->remedy);
+    else
+        finding_set_remedy(finding, "holdfast explain %s", finding->subject);
+    finding->cause = cause_of(findings, reason);
+}

@@ -1,0 +1,23 @@
+/* evidence.h - questions about a report that several finders ask. */
+#ifndef HF_STATUS_FIND_EVIDENCE_H
+#define HF_STATUS_FIND_EVIDENCE_H
+
+#include <stdbool.h>
+
+#include "status/report.h"
+
+/* Whether the node's machine is reachable while its holdfastd is not running. */
+bool evidence_daemon_is_gone(const struct status_report *report, const struct status_node *node);
+/* The other node that holds the lock according to a majority of the lock servers, or NULL. */
+const char *evidence_lock_holder(const struct status_report *report, const char *lock);
+/* Whether this node has no quorum because another node has it, so that the CIB here is incomplete. */
+bool evidence_quorum_is_elsewhere(const struct status_report *report);
+/* Whether the coordinator has cleared the service's failures in order to try it again. */
+bool evidence_is_retried(const struct status_report *report, const char *service);
+/* Whether the time, in epoch seconds, is recent enough for a failure to say something about the present. */
+bool evidence_is_recent(const struct status_report *report, int64_t time);
+/* Appends the scheduler's reason to the finding's message, and sets its remedy and its cause. */
+void evidence_explain(const struct findings *findings, struct finding *finding,
+                      const struct sched_reason *reason);
+
+#endif

@@ -1,0 +1,48 @@
+/* fencing.c - findings about fencing that is impossible or has failed. */
+#include <string.h>
+
+#include "lib/xml.h"
+#include "status/find/finders.h"
+
+static void find_failed_attempt(const struct status_report *report, const xmlNode *event,
+                                struct findings *findings)
+{
+    const struct status_node *node = status_report_node(report, hf_xml_get(event, "target"));
+    bool failed = strcmp(hf_xml_get_or(event, "state", ""), "failed") == 0;
+    const char *reason =
+        failed ? hf_xml_get_or(event, "reason", "unknown error") : hf_xml_get(event, "last-reason");
+
+    if (node == NULL || reason == NULL || !status_fencing_is_open(event))
+        return;
+    /* Once the node is back, the periodic fence test tells whether the device works. */
+    finding_set_remedy(findings_add(findings, FINDING_FENCING_FAILED,
+                                    node->unclean ? SEVERITY_DEGRADED : SEVERITY_INFO, node->name, node->name,
+                                    "fencing of %s failed: %s", node->name, reason),
+                       "holdfast fence test");
+}
+
+void find_fencing_problems(const struct status_report *report, struct findings *findings)
+{
+    if (report->n_services > 0 && sched_lacks_fence_device(report->plan))
+        finding_set_remedy(
+            findings_add(findings, FINDING_NO_FENCE_DEVICE, SEVERITY_DEGRADED, "", NULL,
+                         "fencing is enabled without a fence device, so no resource is started or recovered"),
+            "configure a fence device, or run 'holdfast configure property stonith-enabled=false'");
+    for (size_t i = 0; i < report->protection.count; i++) {
+        const char *name = report->model->nodes[i].name;
+
+        if (report->model->fencing_enabled && !sched_lacks_fence_device(report->plan) &&
+            report->protection.count > 1 && report->model->nodes[i].type == STATUS_NODE_CLUSTER &&
+            report->protection.of_node[i] == 0 &&
+            findings_find(findings, FINDING_FENCE_TEST_FAILED, name, NULL) == NULL)
+            finding_set_remedy(
+                findings_add(findings, FINDING_NO_FENCE_DEVICE, SEVERITY_DEGRADED, name, name,
+                             "no fence device can fence %s, so its resources would not be recovered", name),
+                "configure a fence device for %s", name);
+    }
+    /* The newest attempt comes first, so that it is the one that is kept. */
+    for (const xmlNode *event = report->fencing != NULL ? report->fencing->last : NULL; event != NULL;
+         event = event->prev)
+        if (hf_xml_is(event, "fence-event"))
+            find_failed_attempt(report, event, findings);
+}

@@ -1,0 +1,61 @@
+/* quorum.c - findings about quorum, and about how many more nodes the cluster can lose. */
+#include <string.h>
+
+#include "proto/attributes.h"
+#include "status/find/evidence.h"
+#include "status/find/finders.h"
+
+/* A guard keeps the cluster lock and its VIPs for some seconds after its holdfastd has ended. */
+static const char *quorum_holder(const struct status_report *report)
+{
+    if (report->input.lock_holder != NULL)
+        return report->input.lock_holder;
+    return evidence_lock_holder(report, NODE_CLUSTER_LOCK);
+}
+
+static void find_no_quorum(const struct status_report *report, struct findings *findings)
+{
+    const char *holder = quorum_holder(report);
+    struct finding *finding;
+
+    if (holder != NULL) {
+        finding = findings_add(findings, FINDING_QUORUM_ELSEWHERE, SEVERITY_DEGRADED, "", NULL,
+                               "this node has no quorum, but %s holds the cluster lock", holder);
+        finding_set_remedy(finding, "run 'holdfast status' on %s, and check the network between the nodes",
+                           holder);
+        return;
+    }
+    finding = findings_add(findings, FINDING_NO_QUORUM,
+                           strcmp(report->model->no_quorum_policy, "ignore") == 0 ? SEVERITY_DEGRADED
+                                                                                  : SEVERITY_DOWN,
+                           "", NULL, "no quorum");
+    finding_set_remedy(finding, "start the missing nodes or lock servers, or repair the network to them");
+}
+
+void find_quorum_problems(const struct status_report *report, struct findings *findings)
+{
+    int members = 0, online = 0;
+
+    for (int i = 0; i < report->model->n_nodes; i++) {
+        const struct status_node *node = &report->model->nodes[i];
+
+        members += node->type == STATUS_NODE_CLUSTER;
+        online += node->type == STATUS_NODE_CLUSTER && (node->online || node->pending);
+    }
+    if (!report->model->have_quorum) {
+        find_no_quorum(report, findings);
+    } else if (members == 1) {
+        finding_set_remedy(findings_add(findings, FINDING_SINGLE_NODE,
+                                        report->n_services > 0 ? SEVERITY_DEGRADED : SEVERITY_INFO, "", NULL,
+                                        "the cluster has only one node, so nothing can fail over"),
+                           "add a node with 'holdfast join'");
+    } else if (members > 2 && online == members / 2 + 1) {
+        struct finding *finding = findings_add(
+            findings, FINDING_NO_SPARE_VOTE, SEVERITY_DEGRADED, "", NULL,
+            "only %d of %d nodes are online; quorum is lost if another one fails", online, members);
+
+        if (findings_find(findings, FINDING_NODE_OFFLINE, NULL, NULL) != NULL)
+            finding->cause = FINDING_NODE_OFFLINE;
+        finding_set_remedy(finding, "start the missing nodes");
+    }
+}

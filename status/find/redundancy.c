@@ -1,0 +1,139 @@
+/* redundancy.c - findings about resources that run, but incompletely or without a node to fail over to. */
+#include <string.h>
+
+#include "status/find/evidence.h"
+#include "status/find/finders.h"
+
+enum { FLAPPING_FAILURES = 3, FAILCOUNT_INFINITY = 1000000 };
+
+static void find_misplaced(const struct sched_trouble *trouble, struct findings *findings)
+{
+    const struct sched_reason *reason = &trouble->reason;
+    struct finding *finding;
+
+    /* The node has a finding of its own. */
+    if (reason->rank == SCHED_RANK_NODE || reason->rank == SCHED_RANK_AWAY ||
+        reason->rank == SCHED_RANK_QUORUM)
+        return;
+    if (trouble->kind == SCHED_TROUBLE_NO_INSTANCE)
+        finding = findings_add(findings, FINDING_INSTANCE_STOPPED,
+                               reason->kind == SCHED_CAUSE_FAILED ? SEVERITY_DEGRADED : SEVERITY_INFO,
+                               trouble->resource, trouble->node, "%s is not running on %s", trouble->resource,
+                               trouble->node);
+    else if (trouble->kind == SCHED_TROUBLE_NOT_PREFERRED)
+        finding = findings_add(findings, FINDING_NOT_ON_PREFERRED_NODE, SEVERITY_INFO, trouble->resource,
+                               trouble->node, "%s is not on its preferred node %s", trouble->resource,
+                               trouble->node);
+    else
+        return;
+    evidence_explain(findings, finding, reason);
+}
+
+static void find_failed_instance(const struct status_report *report, const struct sched_service *service,
+                                 struct findings *findings)
+{
+    const struct sched_reason *reason = service->failed.cause != NULL ? &service->failed : &service->barred;
+    enum finding_code code = service->is_clone ? FINDING_INSTANCE_STOPPED : FINDING_RESOURCE_BARRED;
+
+    if (reason->cause != NULL) {
+        evidence_explain(findings,
+                         findings_add(findings, code, SEVERITY_DEGRADED, service->id, reason->node,
+                                      "%s cannot run on %s", service->id, reason->node),
+                         reason);
+    } else if (service->coming_to != NULL && evidence_is_retried(report, service->id)) {
+        finding_set_remedy(findings_add(findings, code, SEVERITY_DEGRADED, service->id, service->coming_to,
+                                        "%s failed on %s, and the cluster is starting it again", service->id,
+                                        service->coming_to),
+                           "holdfast history story");
+    }
+}
+
+static void find_no_spare(const struct sched_service *service, const char *subject, const char *name,
+                          struct findings *findings)
+{
+    const struct sched_reason *reason = &service->no_spare;
+    struct finding *finding;
+
+    /* Any node can use a fence device, wherever it is monitored. */
+    if (reason->cause == NULL || service->is_fence_device || reason->kind == SCHED_CAUSE_NO_DEVICE ||
+        reason->kind == SCHED_CAUSE_UNMANAGED)
+        return;
+    if (reason->kind == SCHED_CAUSE_FAILED &&
+        (findings_find(findings, FINDING_INSTANCE_STOPPED, service->id, NULL) != NULL ||
+         findings_find(findings, FINDING_RESOURCE_BARRED, service->id, NULL) != NULL))
+        return;
+    finding =
+        findings_add(findings, FINDING_NO_FAILOVER, service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO,
+                     subject, NULL, "%s has no node to fail over to", name);
+    if (reason->on != NULL)
+        finding_append(finding, ", because it needs %s", reason->on);
+    evidence_explain(findings, finding, reason);
+}
+
+static void find_for_service(const struct status_report *report, const struct sched_service *service,
+                             struct findings *findings)
+{
+    const struct status_vip *vip = status_vips_find(&report->vips, service->primitive);
+    const char *subject = vip != NULL ? vip->id : service->id, *name = vip != NULL ? vip->name : service->id;
+
+    find_failed_instance(report, service, findings);
+    if (service->alone.cause != NULL)
+        evidence_explain(findings,
+                         findings_add(findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, subject,
+                                      service->node, "%s is on %s, where %s is not running", name,
+                                      service->node, service->alone.on),
+                         &service->alone);
+    else if (service->unmanaged.cause != NULL)
+        evidence_explain(findings,
+                         findings_add(findings, FINDING_RESOURCE_UNMANAGED,
+                                      service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO, service->id,
+                                      NULL, "%s would not be recovered after a failure", service->id),
+                         &service->unmanaged);
+    else
+        find_no_spare(service, subject, name, findings);
+}
+
+static int recent_failcount(const struct status_report *report, const struct status_failure *failure)
+{
+    int count = 0;
+    const struct sched_failcount *list = sched_failcounts(report->plan, failure->node, &count);
+
+    for (int i = 0; i < count; i++)
+        if (strcmp(list[i].resource, failure->resource) == 0 && evidence_is_recent(report, list[i].last))
+            return list[i].count;
+    return 0;
+}
+
+/* A failure that the cluster has recovered from affects the verdict only while it keeps recurring. */
+static void find_past_failure(const struct status_report *report, const struct status_failure *failure,
+                              struct findings *findings)
+{
+    int count = recent_failcount(report, failure);
+    bool flapping = count >= FLAPPING_FAILURES && count < FAILCOUNT_INFINITY;
+    bool has_reason = failure->exit_reason != NULL && *failure->exit_reason != '\0';
+    struct finding *finding =
+        findings_add(findings, flapping ? FINDING_RESOURCE_FLAPPING : FINDING_OPERATION_FAILED,
+                     flapping ? SEVERITY_DEGRADED : SEVERITY_INFO, failure->resource, failure->node,
+                     "%s: %s failed on %s: %s", failure->resource, failure->operation, failure->node,
+                     has_reason            ? failure->exit_reason
+                     : failure->status > 0 ? failure->status_text
+                                           : failure->rc_text);
+
+    if (flapping)
+        finding_append(finding, " (%d failures)", count);
+    finding_set_remedy(finding, "after fixing the cause, run 'holdfast resource cleanup %s'",
+                       failure->resource);
+}
+
+void find_redundancy_problems(const struct status_report *report, struct findings *findings)
+{
+    if (evidence_quorum_is_elsewhere(report))
+        return;
+    for (int i = 0; i < report->n_troubles; i++)
+        find_misplaced(&report->troubles[i], findings);
+    for (int i = 0; i < report->n_services; i++)
+        if (report->services[i].node != NULL)
+            find_for_service(report, &report->services[i], findings);
+    for (int i = 0; i < report->model->n_failures; i++)
+        find_past_failure(report, &report->model->failures[i], findings);
+}

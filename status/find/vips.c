@@ -1,0 +1,42 @@
+/* vips.c - findings about the faults that guards report for VIPs. resources.c tells whether a VIP is served.
+ */
+#include "status/find/finders.h"
+
+static bool has_sound_node(const struct status_vip *vip)
+{
+    for (int i = 0; i < vip->n_nodes; i++)
+        if (vip->nodes[i].online && !vip->nodes[i].unfit)
+            return true;
+    return false;
+}
+
+static void find_on_node(const struct status_vip *vip, const struct status_vip_node *node,
+                         struct findings *findings)
+{
+    /* An owner keeps the VIP despite a fault if no node is better, but something that clients need is
+     * missing. */
+    bool stuck = node == vip->owner && !has_sound_node(vip);
+
+    if (node->unfit)
+        finding_set_remedy(
+            findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED, vip->id,
+                         node->node, "%s: %s %s has a fault: %s", vip->name,
+                         node == vip->owner ? "its owner" : "backup node", node->node, node->fault),
+            "holdfast explain %s", vip->id);
+    if (node->contested)
+        finding_set_remedy(findings_add(findings, FINDING_VIP_CONTESTED, SEVERITY_DEGRADED, vip->id,
+                                        node->node, "%s is also advertised by a router outside the cluster",
+                                        vip->name),
+                           "stop the other router, or give one of the two another VRID");
+}
+
+void find_vip_problems(const struct status_report *report, struct findings *findings)
+{
+    for (size_t i = 0; i < report->vips.count; i++) {
+        const struct status_vip *vip = &report->vips.item[i];
+
+        for (int n = 0; n < vip->n_nodes; n++)
+            if (vip->nodes[n].online)
+                find_on_node(vip, &vip->nodes[n], findings);
+    }
+}

@@ -1,0 +1,62 @@
+/* problems.c - see problems.h. */
+#include "status/problems.h"
+
+#include <string.h>
+
+#include "daemon/cib/query.h"
+#include "lib/alloc.h"
+#include "proto/attributes.h"
+
+static struct status_problem classify(const xmlNode *state, const struct cib_pair *pair)
+{
+    static const struct {
+        const char *name;
+        enum finding_code code;
+    } codes[] = {
+        {"copy", FINDING_CONFIGURATION_NOT_COPIED},
+        {"daemons", FINDING_TOO_FEW_DAEMONS},
+        {"disk", FINDING_DISK_ERROR},
+        {"given-up", FINDING_CHANGES_DISCARDED},
+        {"guard", FINDING_GUARD_NOT_CONFIGURED},
+        {"lock-servers", FINDING_LOCK_SERVERS_NOT_READY},
+    };
+    struct status_problem problem = {FINDING_NODE_PROBLEM, pair->suffix, hf_xml_get_or(state, "uname", "?"),
+                                     pair->value};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
+        if (strcmp(codes[i].name, problem.name) == 0)
+            problem.code = codes[i].code;
+    if (strncmp(problem.name, NODE_FENCE_TROUBLE, strlen(NODE_FENCE_TROUBLE)) == 0) {
+        problem.code = FINDING_FENCE_TEST_FAILED;
+        problem.node = problem.name + strlen(NODE_FENCE_TROUBLE);
+    }
+    return problem;
+}
+
+struct status_problems status_problems_read(const xmlNode *cib)
+{
+    struct status_problems list = {0};
+
+    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state") {
+        CIB_EACH_TRANSIENT (pair, state, NODE_TROUBLE_ATTRIBUTE) {
+            if (strncmp(pair.suffix, NODE_RETRY_TROUBLE, strlen(NODE_RETRY_TROUBLE)) == 0)
+                continue; /* this is a resource's problem */
+            hf_grow(&list.item, &list.capacity, list.count + 1, sizeof(*list.item));
+            list.item[list.count++] = classify(state, &pair);
+        }
+    }
+    return list;
+}
+
+bool status_fencing_is_open(const xmlNode *event)
+{
+    const char *state = hf_xml_get_or(event, "state", ""), *target = hf_xml_get_or(event, "target", "");
+
+    if (strcmp(state, "failed") != 0)
+        return strcmp(state, "pending") == 0;
+    for (const xmlNode *later = event->next; later != NULL; later = later->next)
+        if (hf_xml_is(later, "fence-event") && strcmp(hf_xml_get_or(later, "target", ""), target) == 0 &&
+            strcmp(hf_xml_get_or(later, "state", ""), "success") == 0)
+            return false;
+    return true;
+}

@@ -1,0 +1,28 @@
+/* problems.h - reads the problems that holdfastd records in the CIB: its own, and those with fencing. */
+#ifndef HF_STATUS_PROBLEMS_H
+#define HF_STATUS_PROBLEMS_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+#include "status/finding.h"
+
+/* A NODE_TROUBLE_ATTRIBUTE. The strings belong to the CIB. */
+struct status_problem {
+    enum finding_code code;
+    const char *name; /* the attribute's name without the prefix */
+    const char *node; /* the node that has the problem, which need not be the one that reports it */
+    const char *text;
+};
+
+struct status_problems {
+    struct status_problem *item;
+    size_t count, capacity;
+};
+
+/* The caller frees the array `item`. */
+struct status_problems status_problems_read(const xmlNode *cib);
+/* Whether a <fence-event> is pending, or has failed without a later success for the same node. */
+bool status_fencing_is_open(const xmlNode *event);
+
+#endif

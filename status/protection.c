@@ -1,0 +1,58 @@
+/* protection.c - see protection.h. */
+#include "status/protection.h"
+
+#include <string.h>
+
+#include "fence/test.h"
+#include "lib/xml.h"
+#include "proto/attributes.h"
+#include "status/legacy.h"
+
+static unsigned configured_means(const struct status_model *model, const struct fence_config *config,
+                                 const struct status_node *node, const xmlNode *state)
+{
+    unsigned watchdog = hf_xml_get(state, NODE_WATCHDOG) != NULL ? PROTECTED_BY_WATCHDOG : 0;
+
+    if (!model->fencing_enabled)
+        return strcmp(model->no_quorum_policy, "ignore") != 0 ? watchdog : 0;
+    if (config->watchdog_timeout_ms == 0)
+        watchdog = 0;
+    for (size_t i = 0; i < config->n_devices; i++)
+        if (fence_config_tries(config, config->devices[i], node->host != NULL ? node->host : node->name))
+            return PROTECTED_BY_DEVICE | watchdog;
+    return watchdog;
+}
+
+/* Returns the means that the last fence test has not ruled out. */
+static unsigned working_means(const struct status_problems *problems, const char *node)
+{
+    for (size_t i = 0; i < problems->count; i++) {
+        const struct status_problem *problem = &problems->item[i];
+
+        if (problem->code != FINDING_FENCE_TEST_FAILED || strcmp(problem->node, node) != 0)
+            continue;
+        if (legacy_code_of(problem->text) == LEGACY_UNFENCEABLE)
+            return 0;
+        if (legacy_code_of(problem->text) == LEGACY_WATCHDOG_ONLY)
+            return PROTECTED_BY_WATCHDOG;
+    }
+    return PROTECTED_BY_DEVICE | PROTECTED_BY_WATCHDOG;
+}
+
+struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,
+                                                const struct status_problems *problems)
+{
+    struct fence_config *config = fence_config_read(hf_xml_child(cib, "configuration"), NULL, NULL, NULL);
+    struct status_protection protection = {hf_calloc((size_t)model->n_nodes + 1, sizeof(unsigned)),
+                                           (size_t)model->n_nodes};
+
+    for (int i = 0; i < model->n_nodes; i++) {
+        const struct status_node *node = &model->nodes[i];
+        const xmlNode *state = hf_xml_child_by_id(hf_xml_child(cib, "status"), "node_state", node->id);
+
+        protection.of_node[i] =
+            configured_means(model, config, node, state) & working_means(problems, node->name);
+    }
+    fence_config_free(config);
+    return protection;
+}

@@ -1,0 +1,27 @@
+/* protection.h - tells what keeps a resource from running twice when its node hangs or is cut off. */
+#ifndef HF_STATUS_PROTECTION_H
+#define HF_STATUS_PROTECTION_H
+
+#include <libxml/tree.h>
+
+#include "daemon/sched/status.h"
+#include "status/problems.h"
+
+/* A protection is a set of these. */
+enum {
+    PROTECTED_BY_GATE = 1,
+    PROTECTED_BY_LEASE = 2,
+    PROTECTED_BY_DEVICE = 4,
+    PROTECTED_BY_WATCHDOG = 8,
+    N_PROTECTIONS = 16
+};
+
+struct status_protection {
+    unsigned *of_node; /* what can stop each of the model's nodes; the caller frees it */
+    size_t count;
+};
+
+struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,
+                                                const struct status_problems *problems);
+
+#endif

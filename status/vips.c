@@ -1,0 +1,137 @@
+/* vips.c - see vips.h. */
+#include "status/vips.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
+#include "lib/alloc.h"
+#include "proto/attributes.h"
+
+/* Returns the rest of the line after "NAME=", or "". */
+static const char *after(const char *line, const char *name)
+{
+    size_t length = strlen(name);
+
+    for (const char *at = line; at != NULL; at = strchr(at, ' ')) {
+        at += *at == ' ';
+        if (strncmp(at, name, length) == 0 && at[length] == '=')
+            return at + length + 1;
+    }
+    return "";
+}
+
+static char *word(struct hf_arena *arena, const char *line, const char *name)
+{
+    const char *value = after(line, name);
+
+    return hf_arena_strndup(arena, value, strcspn(value, " "));
+}
+
+static int64_t number(const char *line, const char *name)
+{
+    return strtoll(after(line, name), NULL, 10);
+}
+
+static struct status_vip_node parse_line(struct hf_arena *arena, const char *line)
+{
+    char *right = word(arena, line, "right"), *missing = strchr(right, '-'); /* as in "lock-missing" */
+    const char *state = word(arena, line, "state");
+
+    if (missing != NULL)
+        *missing = '\0';
+    return (struct status_vip_node){.state = state,
+                                    .right = right,
+                                    .vrid = word(arena, line, "vrid"),
+                                    .interface = word(arena, line, "interface"),
+                                    .fault = after(line, "fault"),
+                                    .master = strcmp(state, "MASTER") == 0,
+                                    .has_right = missing == NULL,
+                                    .contested = strcmp(word(arena, line, "contested"), "yes") == 0,
+                                    .priority = number(line, "priority"),
+                                    .term = number(line, "term"),
+                                    .overlap_ms = number(line, "overlap"),
+                                    .failover_ms = number(line, "failover"),
+                                    .lease_ms = number(line, "lease")};
+}
+
+static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
+                       struct status_vip *vip)
+{
+    struct status_vip_node *nodes = hf_arena_alloc(arena, ((size_t)model->n_nodes + 1) * sizeof(*nodes));
+    const char *attribute = hf_arena_printf(arena, NODE_VIP_ATTRIBUTE "%s", vip->id);
+    const char *unfit = hf_arena_printf(arena, HISTORY_UNFIT "%s", vip->id);
+
+    vip->nodes = nodes;
+    for (int i = 0; i < model->n_nodes; i++) {
+        const xmlNode *state = cib_node_state(cib, model->nodes[i].name);
+        const char *line = cib_transient(state, attribute);
+        struct status_vip_node *node;
+
+        if (line == NULL)
+            continue;
+        node = &nodes[vip->n_nodes++];
+        *node = parse_line(arena, line);
+        node->node = model->nodes[i].name;
+        node->online = model->nodes[i].online;
+        node->unfit = cib_transient(state, unfit) != NULL;
+        if (node->online && node->master && node->has_right &&
+            (vip->owner == NULL || node->term > vip->owner->term))
+            vip->owner = node;
+    }
+}
+
+static bool is_vip(const xmlNode *primitive)
+{
+    const xmlNode *template = cib_template(primitive), *agent = template != NULL ? template : primitive;
+
+    return strcmp(hf_xml_get_or(agent, "provider", ""), "holdfast") == 0 &&
+           strcmp(hf_xml_get_or(agent, "type", ""), "VIP") == 0;
+}
+
+static void collect(const xmlNode *parent, struct status_vips *vips)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (!hf_xml_is(child, "primitive")) {
+            collect(child, vips);
+        } else if (is_vip(child)) {
+            hf_grow(&vips->item, &vips->capacity, vips->count + 1, sizeof(*vips->item));
+            vips->item[vips->count++] = (struct status_vip){.id = hf_xml_get_or(child, "id", ""),
+                                                            .ip = cib_parameter(child, "ip"),
+                                                            .netmask = cib_parameter(child, "cidr_netmask")};
+        }
+    }
+}
+
+struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
+                                    const struct status_model *model)
+{
+    struct status_vips vips = {0};
+
+    collect(cib_section(cib, "resources"), &vips);
+    for (size_t i = 0; i < vips.count; i++) {
+        struct status_vip *vip = &vips.item[i];
+        size_t length = vip->ip != NULL ? strcspn(vip->ip, "/, ") : 0;
+
+        vip->name = length > 0 ? hf_arena_strndup(arena, vip->ip, length) : vip->id;
+        read_nodes(arena, cib, model, vip);
+    }
+    return vips;
+}
+
+const struct status_vip *status_vips_find(const struct status_vips *vips, const char *id)
+{
+    for (size_t i = 0; i < vips->count; i++)
+        if (strcmp(vips->item[i].id, id) == 0)
+            return &vips->item[i];
+    return NULL;
+}
+
+const struct status_vip_node *status_vip_on(const struct status_vip *vip, const char *node)
+{
+    for (int i = 0; vip != NULL && i < vip->n_nodes; i++)
+        if (strcmp(vip->nodes[i].node, node) == 0)
+            return &vip->nodes[i];
+    return NULL;
+}

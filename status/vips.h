@@ -1,0 +1,45 @@
+/* vips.h - the configured VIPs, with the state that each node's guard has published in the CIB. */
+#ifndef HF_STATUS_VIPS_H
+#define HF_STATUS_VIPS_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "daemon/sched/status.h"
+#include "lib/arena.h"
+
+/* A text that the guard did not report is "". */
+struct status_vip_node {
+    const char *node;
+    bool online;       /* otherwise the rest is out of date */
+    const char *state; /* the VRRP state */
+    const char *right; /* what decides ownership: "lock", "quorum" or "none" */
+    const char *vrid, *interface, *fault;
+    bool master, has_right, contested;
+    bool unfit; /* the fault makes the node a worse owner, or none at all */
+    int64_t priority, term, overlap_ms, failover_ms, lease_ms;
+};
+
+struct status_vip {
+    const char *id;
+    const char *ip, *netmask; /* the parameters, or NULL */
+    const char *name;         /* for messages: the first address, or else the id */
+    const struct status_vip_node *nodes;
+    int n_nodes;
+    const struct status_vip_node *owner; /* the online node that answers for it, or NULL */
+};
+
+struct status_vips {
+    struct status_vip *item;
+    size_t count, capacity;
+};
+
+/* The caller frees the array `item`. Everything else belongs to the arena or the CIB. */
+struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
+                                    const struct status_model *model);
+/* These return NULL if there is no match, and accept a NULL vip. */
+const struct status_vip *status_vips_find(const struct status_vips *vips, const char *id);
+const struct status_vip_node *status_vip_on(const struct status_vip *vip, const char *node);
+
+#endif
