@@ -45,6 +45,16 @@ char *hf_secret_masked(const char *text)
     return hf_buf_take(&out);
 }
 
+char *hf_secret_masked_url(const char *url)
+{
+    struct hf_buf out = {0};
+    struct masker masker = {url, &out};
+
+    hf_secret_scan_url(url, strlen(url), put_mask, &masker);
+    hf_buf_puts(&out, masker.copied);
+    return hf_buf_take(&out);
+}
+
 bool hf_secret_occurs(const char *text)
 {
     HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(text);
@@ -61,6 +71,17 @@ static bool is_join_token(int i, char *const *words)
     return strchr(words[i], '@') != NULL && strchr(words[i], '/') != NULL &&
            ((i > 0 && strcmp(words[i - 1], "join") == 0) || strcasestr(words[i], "node@") == words[i] ||
             strcasestr(words[i], "arbiter@") == words[i]);
+}
+
+/* A URL in an alert statement, even if it stands in the wrong place. */
+static bool is_alert_url(int i, char *const *words)
+{
+    if (strncasecmp(words[i], "http", 4) != 0 || strstr(words[i], "://") == NULL)
+        return false;
+    for (int k = 0; k < i; k++)
+        if (strcmp(words[k], "alert") == 0 || strcasecmp(words[k], "webhook") == 0)
+            return true;
+    return false;
 }
 
 /* The secret in words[i], or NULL. */
@@ -86,6 +107,12 @@ void hf_secret_put_words(struct hf_buf *out, int count, char *const *words)
 
         if (i > 0)
             hf_buf_putc(out, ' ');
+        if (is_alert_url(i, words)) {
+            HF_CLEANUP(hf_freep) char *url = hf_secret_masked_url(words[i]);
+
+            hf_buf_puts(out, url);
+            continue;
+        }
         if (secret == NULL || *secret == '\0') {
             put_masked(out, i > 0 ? words[i - 1] : NULL, words[i]);
             continue;
@@ -103,7 +130,7 @@ static char *value_in(int i, char *const *words)
         "-v", "-U", "-X", "--update", "--attr-value", "--attribute-value", "--parameter-value", "--xml-text"};
     char *equals = strchr(words[i], '=');
 
-    if (words[i][0] == '<' || (i > 1 && strcmp(words[i - 2], "set") == 0))
+    if (words[i][0] == '<' || is_alert_url(i, words) || (i > 1 && strcmp(words[i - 2], "set") == 0))
         return words[i];
     for (size_t k = 0; k < HF_ARRAY_LENGTH(options); k++) {
         size_t length = strlen(options[k]);

@@ -22,6 +22,8 @@ bool hf_secret_name(const char *name);
  * VALUE" in a load balancer's database check.  hf_log(), hf_print_message() and every hf_writer call this
  * function. */
 char *hf_secret_masked(const char *text);
+/* Returns a webhook's URL with only its scheme, host and port visible.  The caller frees it. */
+char *hf_secret_masked_url(const char *url);
 /* Whether hf_secret_masked() would change the text. */
 bool hf_secret_occurs(const char *text);
 /* Appends a command's words, masked and separated by spaces.  A value may contain spaces. */

@@ -25,6 +25,7 @@ struct scanner {
     struct span previous;  /* the last word */
     struct quote opening;  /* directly before the current word */
     const char *check_end; /* of a database check, in which a blank separates a keyword from its value */
+    bool in_webhook;       /* the word "webhook" has occurred, so recipients are secret URLs */
     hf_secret_found *found;
     void *context;
 };
@@ -281,6 +282,32 @@ static const char *check_end(const struct scanner *scanner, struct span word)
     return at;
 }
 
+void hf_secret_scan_url(const char *url, size_t length, hf_secret_found *found, void *context)
+{
+    const char *end = url + length, *scheme = memmem(url, length, "://", 3);
+    const char *start = scheme == NULL ? url : scheme + 3, *path = start, *at;
+
+    while (path < end && strchr("/?#", *path) == NULL)
+        path++;
+    /* A password with an unencoded slash makes it impossible to tell where the host is. */
+    if (memchr(path, '@', (size_t)(end - path)) != NULL &&
+        memchr(start, ':', (size_t)(path - start)) != NULL) {
+        found(context, start, (size_t)(end - start));
+        return;
+    }
+    at = memrchr(start, '@', (size_t)(path - start));
+    if (at != NULL && at > start)
+        found(context, start, (size_t)(at - start));
+    if (end - path > 1)
+        found(context, path + 1, (size_t)(end - path - 1));
+}
+
+static void scan_recipient(struct scanner *scanner, const char *url)
+{
+    scanner->at = unquoted_end(url);
+    hf_secret_scan_url(url, (size_t)(scanner->at - url), scanner->found, scanner->context);
+}
+
 static void scan_word(struct scanner *scanner)
 {
     struct span word = {scanner->at, 0};
@@ -293,12 +320,16 @@ static void scan_word(struct scanner *scanner)
     value = value_of(scanner, word);
     if (end != NULL)
         scanner->check_end = end;
+    else if (scanner->in_webhook && strncmp(scanner->at, "://", 3) == 0 &&
+             is_one_of(scanner->previous, WORDS("to", "value", "webhook")))
+        scan_recipient(scanner, word.start);
     else if (is_secret_header(scanner, word))
         scan_header(scanner);
     else if (value != NULL && hf_secret_scan_name(word.start, word.length))
         scan_value(scanner, word, value);
     else if (*scanner->at == ':' && is_one_of(scanner->previous, WORDS("-u", "--user", "--proxy-user")))
         scan_login(scanner);
+    scanner->in_webhook |= is_one_of(word, WORDS("webhook"));
     scanner->previous = word;
 }
 

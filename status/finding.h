@@ -58,6 +58,7 @@
     X(NO_SPARE_VOTE, "no-spare-vote")                                                                        \
     X(NO_SPARE_NODE, "no-spare-node")                                                                        \
     X(NO_FAILOVER, "no-failover")                                                                            \
+    X(ALERT_UNDELIVERED, "alert-undelivered")                                                                \
     X(MIXED_VERSIONS, "mixed-versions")
 
 enum finding_code {

@@ -12,6 +12,7 @@
 /* A finder may refer to the findings of those before it. */
 static void (*const finders[])(const struct status_report *, struct findings *) = {
     find_node_problems,
+    find_failed_deliveries,
     /* The remaining finders name earlier findings as their causes. */
     find_quorum_problems,
     find_fencing_problems,

@@ -8,30 +8,18 @@
 #include "daemon/sched/history.h"
 #include "lib/alloc.h"
 #include "proto/attributes.h"
-
-/* Returns the rest of the line after "NAME=", or "". */
-static const char *after(const char *line, const char *name)
-{
-    size_t length = strlen(name);
-
-    for (const char *at = line; at != NULL; at = strchr(at, ' ')) {
-        at += *at == ' ';
-        if (strncmp(at, name, length) == 0 && at[length] == '=')
-            return at + length + 1;
-    }
-    return "";
-}
+#include "proto/vip_attribute.h"
 
 static char *word(struct hf_arena *arena, const char *line, const char *name)
 {
-    const char *value = after(line, name);
+    const char *value = vip_attribute_after(line, name);
 
     return hf_arena_strndup(arena, value, strcspn(value, " "));
 }
 
 static int64_t number(const char *line, const char *name)
 {
-    return strtoll(after(line, name), NULL, 10);
+    return strtoll(vip_attribute_after(line, name), NULL, 10);
 }
 
 static struct status_vip_node parse_line(struct hf_arena *arena, const char *line)
@@ -45,7 +33,7 @@ static struct status_vip_node parse_line(struct hf_arena *arena, const char *lin
                                     .right = right,
                                     .vrid = word(arena, line, "vrid"),
                                     .interface = word(arena, line, "interface"),
-                                    .fault = after(line, "fault"),
+                                    .fault = vip_attribute_after(line, "fault"),
                                     .master = strcmp(state, "MASTER") == 0,
                                     .has_right = missing == NULL,
                                     .contested = strcmp(word(arena, line, "contested"), "yes") == 0,

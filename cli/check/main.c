@@ -42,7 +42,7 @@ int main(int argc, char **argv)
     hf_xml_init();
     session_init(&session);
     if (strcmp(what, "chronicle") == 0)
-        machine_chronicle(&text);
+        machine_event_log(&text);
     else if (strcmp(what, "settings") == 0)
         machine_settings(&text, wants_encoded());
     else if (strcmp(what, "report") == 0)

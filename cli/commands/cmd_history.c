@@ -39,8 +39,8 @@ static struct hf_error *take_period(int *argc, char **argv, struct events *event
         }
         if (!log_time_parse(argv[i] + 6, now, hf_utc_offset(now), since ? &events->since : &events->until))
             return hf_error_new(HF_USAGE,
-                                "found '%s', expected a time: 10m, 2h or 1d ago, 16:40, 2026-11-20, "
-                                "'2026-11-20 16:40', @SECONDS",
+                                "invalid time in '%s'\n"
+                                "hint: use an age (10m, 2h, 1d), 16:40, 2026-11-20, '2026-11-20 16:40' or @SECONDS",
                                 argv[i]);
     }
     *argc = kept;
@@ -142,7 +142,7 @@ static struct hf_error *run_info(struct session *session, int argc, char **argv)
         first[events.event[i - 1].source] = events.event[i - 1].time_ms;
     }
     hf_write_string(session->writer, "log", "Log",
-                    where != NULL ? where : "none found (HOLDFAST_LOG names files)");
+                    where != NULL ? where : "none found (set HOLDFAST_LOG to the log files)");
     hf_write_list(session->writer, "sources");
     for (size_t i = 0; i < HF_ARRAY_LENGTH(counts); i++) {
         time_t seconds = (time_t)(first[i] / 1000);
@@ -193,7 +193,7 @@ static struct hf_error *run_log(struct session *session, int argc, char **argv)
         if (strchr(argv[i], '=') == NULL && strcmp(argv[i], here) != 0)
             return hf_error_new(
                 HF_REFUSED,
-                "this is %s, and only its own log can be read here: run 'holdfast history log' on %s", here,
+                "only the log of this node (%s) can be read here\nhint: run 'holdfast history log' on %s", here,
                 argv[i]);
     return write_events(session, argc, argv, is_log, NULL);
 }
@@ -260,12 +260,12 @@ static struct hf_error *run_resource(struct session *session, int argc, char **a
             add_resources(&list, hf_xml_child(configuration, "resources"), argv[i], false))
             continue;
         if (strpbrk(argv[i], "*?[") != NULL)
-            error = hf_error_new(HF_REFUSED, "no resource is called like '%s'", argv[i]);
+            error = hf_error_new(HF_REFUSED, "no resource matches '%s'", argv[i]);
         else
             add_name(&list, argv[i]); /* it may have been deleted: the log and the revisions know */
     }
     if (error == NULL && list.count == 0)
-        error = hf_error_new(HF_USAGE, "no resource is named, expected: history resource RESOURCE...");
+        error = hf_error_new(HF_USAGE, "no resource was specified");
     if (error == NULL)
         error = write_events(session, argc, argv, concerns_resources, &list);
     free_names(&list);
@@ -295,7 +295,7 @@ static struct hf_error *run_node(struct session *session, int argc, char **argv)
         if (strncmp(argv[i], "since=", 6) != 0 && strncmp(argv[i], "until=", 6) != 0)
             add_name(&list, argv[i]);
     error = list.count > 0 ? write_events(session, argc, argv, concerns_nodes, &list)
-                           : hf_error_new(HF_USAGE, "no node is named, expected: history node NODE...");
+                           : hf_error_new(HF_USAGE, "no node was specified");
     free_names(&list);
     return error;
 }
@@ -362,8 +362,7 @@ static struct hf_error *run_transition(struct session *session, int argc, char *
     }
     if (error == NULL && argc > 1 && (!hf_parse_int64(argv[1], &wanted) || wanted < 0 || wanted > INT32_MAX))
         error = hf_error_new(HF_USAGE,
-                             "found '%s', expected the number of a transition ('history transitions' "
-                             "lists them)",
+                             "'%s' is not a transition number\nhint: run 'holdfast history transitions'",
                              argv[1]);
     if (error == NULL)
         error = gather(session, &events, &cib, &where);
@@ -371,8 +370,8 @@ static struct hf_error *run_transition(struct session *session, int argc, char *
     if (error == NULL && from == events.count)
         error = hf_error_new(
             HF_REFUSED,
-            "the log here (%s) has no such transition: they are in the log of the node that was the "
-            "coordinator then",
+            "this node's log (%s) does not contain that transition\n"
+            "hint: run the command on the node that was the coordinator at the time",
             where != NULL ? where : "none found");
     hf_write_list(session->writer, "events");
     for (size_t i = from; i <= to && i < events.count && error == NULL; i++)
@@ -382,37 +381,37 @@ static struct hf_error *run_transition(struct session *session, int argc, char *
     return error;
 }
 
-/* --- the story --- */
+/* --- the timeline --- */
 
 /* This machine alone: what its daemon, which may not run, has left. */
-static void tell_alone(struct session *session, struct story_input *input)
+static void tell_alone(struct session *session, struct timeline_input *input)
 {
     HF_CLEANUP(hf_freep) char *here = this_machine();
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
-    const struct story_teller teller = {here, (machine_chronicle(&text), hf_buf_text(&text))};
+    const struct node_log log = {here, (machine_event_log(&text), hf_buf_text(&text))};
 
-    input->teller = &teller;
+    input->logs = &log;
     input->count = 1;
-    story_write(session->writer, input);
+    timeline_write(session->writer, input);
 }
 
-static void tell_all(struct session *session, struct story_input *input, const xmlNode *reply)
+static void tell_all(struct session *session, struct timeline_input *input, const xmlNode *reply)
 {
-    HF_CLEANUP(hf_freep) struct story_teller *tellers = NULL;
+    HF_CLEANUP(hf_freep) struct node_log *logs = NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf silent = {0};
 
     HF_XML_EACH (node, reply, "node") {
         const char *name = hf_xml_get_or(node, "name", "?"), *answer = machine_answer(node);
 
-        tellers = hf_realloc(tellers, input->count + 1, sizeof(*tellers));
-        tellers[input->count++] = (struct story_teller){name, answer};
+        logs = hf_realloc(logs, input->count + 1, sizeof(*logs));
+        logs[input->count++] = (struct node_log){name, answer};
         if (answer == NULL)
             hf_buf_printf(&silent, " %s", name);
     }
-    input->teller = tellers;
-    story_write(session->writer, input);
+    input->logs = logs;
+    timeline_write(session->writer, input);
     if (silent.length > 0)
-        hf_write_line(session->writer, "\nWithout what these nodes would tell, which do not answer:%s",
+        hf_write_line(session->writer, "\nThe events of these nodes are missing because they did not answer:%s",
                       hf_buf_text(&silent));
 }
 
@@ -420,11 +419,11 @@ static struct hf_error *run_story(struct session *session, int argc, char **argv
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *revisions = NULL, *reply = NULL;
     struct events period = {0};
-    struct story_input input = {0};
+    struct timeline_input input = {0};
     struct hf_error *error = take_period(&argc, argv, &period);
 
     if (error == NULL && argc > 1)
-        error = hf_error_new(HF_USAGE, "found '%s', expected since=TIME or until=TIME", argv[1]);
+        error = hf_error_new(HF_USAGE, "unknown argument '%s'\nhint: use since=TIME or until=TIME", argv[1]);
     if (error != NULL)
         return error;
     error = machine_ask(session, "chronicle", &reply);
@@ -433,7 +432,7 @@ static struct hf_error *run_story(struct session *session, int argc, char **argv
     if (error == NULL)
         error = session_call(session, "<query what=\"revisions\"/>", SESSION_CALL_MS, &revisions);
     if (error != NULL)
-        hf_print_message("holdfast: warning: only this machine tells: %s\n", hf_error_text(error));
+        hf_print_message("holdfast: warning: only this node's events are shown: %s\n", hf_error_text(error));
     input.since = period.since != 0 ? period.since : time(NULL) - 24 * 3600;
     input.until = period.until;
     input.cib = cib;

@@ -8,6 +8,7 @@
 #include "daemon/cib/query.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
+#include "proto/alert.h"
 
 #define SCHEMA "pacemaker-3.9"
 
@@ -280,7 +281,7 @@ static void export_alerts(const struct export *export)
 
     for (xmlNode *alert = hf_xml_child(alerts, "alert"), *after; alert != NULL; alert = after) {
         after = hf_xml_next(alert, "alert");
-        if (!is(hf_xml_get(alert, "path"), "smtp"))
+        if (!alert_is_builtin(hf_xml_get_or(alert, "path", "")))
             continue;
         tell(export, alert,
              export->plain ? "is left out: Pacemaker sends no mails itself"

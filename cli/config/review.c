@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemon/cib/query.h"
 #include "proto/checkd/words.h"
@@ -11,8 +12,11 @@
 #include "proto/runner/protocol.h"
 #include "lib/balancer.h"
 #include "lib/xml.h"
+#include "proto/alert.h"
 
 enum { CALL_OVERHEAD = 1024 /* bytes of an agent call besides the resource's parameters */ };
+
+#define WEBHOOK_HINT "to post to a URL, run 'holdfast configure alert ID webhook to URL'"
 
 typedef struct hf_error *reviewer(const xmlNode *before, const xmlNode *primitive);
 
@@ -144,6 +148,64 @@ static struct hf_error *warn(const xmlNode *before, const xmlNode *primitive)
     return NULL;
 }
 
+/* --- alerts --- */
+
+static void warn_alert(const xmlNode *alert, const char *problem, const char *hint)
+{
+    fprintf(stderr, "holdfast: warning: alert %s: %s\nhint: %s\n", hf_xml_get_or(alert, "id", ""), problem,
+            hint);
+}
+
+static void review_template(const xmlNode *alert, const xmlNode *owner)
+{
+    const char *template = cib_any_value(owner, CIB_PARAMETERS, "template");
+
+    if (template != NULL && strcasecmp(template, "json") != 0 && strcasecmp(template, "slack") != 0 &&
+        !alert_is_document(template))
+        warn_alert(alert, "the template is unknown", "use json, slack, or a JSON document with {{text}}");
+}
+
+static void review_builtin(const xmlNode *alert, bool webhook)
+{
+    if (hf_xml_child(alert, "recipient") == NULL)
+        warn_alert(alert, "it has no recipient", webhook ? "add 'to URL'" : "add 'to ADDRESS'");
+    review_template(alert, alert);
+    HF_XML_EACH (recipient, alert, "recipient") {
+        review_template(alert, recipient);
+        if (alert_is_url(hf_xml_get_or(recipient, "value", "")) != webhook)
+            warn_alert(alert, webhook ? "a recipient is not a URL" : "a recipient is not a mail address",
+                       webhook ? "begin it with https:// or http://" : WEBHOOK_HINT);
+    }
+}
+
+static void review_alert(const xmlNode *before, const xmlNode *alert)
+{
+    const xmlNode *old =
+        hf_xml_child_by_id(hf_xml_child(before, "alerts"), "alert", hf_xml_get_or(alert, "id", ""));
+    HF_CLEANUP(hf_freep) char *was = old == NULL ? NULL : hf_xml_text(old, false);
+    HF_CLEANUP(hf_freep) char *is = hf_xml_text(alert, false);
+    const char *path = hf_xml_get_or(alert, "path", "");
+
+    if (was != NULL && strcmp(was, is) == 0)
+        return;
+    if (alert_is_builtin(path)) {
+        review_builtin(alert, strcmp(path, ALERT_WEBHOOK_PATH) == 0);
+    } else if (alert_is_url(path)) {
+        warn_alert(alert, "a URL is not a program, so the alert cannot run", WEBHOOK_HINT);
+    } else if (*path != '/' || access(path, X_OK) != 0) {
+        HF_CLEANUP(hf_freep)
+        char *problem = hf_asprintf("%s %s", path,
+                                    *path != '/'              ? "is not smtp, webhook or an absolute path"
+                                    : access(path, F_OK) != 0 ? "does not exist on this node"
+                                                              : "is not executable");
+
+        warn_alert(alert, problem,
+                   alert_is_url(hf_xml_get_or(hf_xml_child(alert, "recipient"), "value", ""))
+                       ? WEBHOOK_HINT
+                       : "install the program on every node, then run 'holdfast alert test'");
+    }
+}
+
 void review_warn(const xmlNode *before, const xmlNode *after)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf warnings = {0};
@@ -151,4 +213,6 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     crm_acl_rules_warn(before, after, &warnings);
     fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));
+    HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
+        review_alert(before, alert);
 }

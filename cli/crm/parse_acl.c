@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "lib/buf.h"
+#include "proto/alert.h"
 
 /* --- alert --- */
 
@@ -60,6 +61,17 @@ static bool alert_select(struct crm_parser *parser, xmlNode *alert)
     return hf_xml_child(select, NULL) != NULL || crm_unexpected(parser);
 }
 
+/* The '=' in a URL's query does not make it a NAME=VALUE pair. */
+static const struct crm_word *word_or_url(struct crm_parser *parser, const char *description)
+{
+    const struct crm_word *word = crm_peek(parser);
+
+    if (word == NULL || !alert_is_url(word->text))
+        return crm_any(parser, description);
+    parser->at++;
+    return word;
+}
+
 static bool alert_recipient(struct crm_parser *parser, xmlNode *alert)
 {
     bool braces = crm_keyword(parser, "{");
@@ -68,7 +80,7 @@ static bool alert_recipient(struct crm_parser *parser, xmlNode *alert)
     const struct crm_word *value;
 
     hf_xml_set(recipient, "id", id);
-    if ((value = crm_any(parser, "a recipient")) == NULL)
+    if ((value = word_or_url(parser, "a recipient")) == NULL)
         return false;
     hf_xml_set(recipient, "value", value->text);
     if ((text = crm_pair(parser, "description")) != NULL)
@@ -81,7 +93,7 @@ static bool alert_recipient(struct crm_parser *parser, xmlNode *alert)
 bool crm_parse_alert(struct crm_parser *parser, struct crm_statement *statement)
 {
     const char *id = crm_id(parser, "the new alert's id"), *text;
-    const struct crm_word *path = id != NULL ? crm_any(parser, "the path of a program") : NULL;
+    const struct crm_word *path = id != NULL ? word_or_url(parser, "the path of a program") : NULL;
     size_t before;
 
     if (path == NULL)

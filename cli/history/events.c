@@ -100,9 +100,9 @@ static void add_operation(struct events *events, const char *node, const char *r
     if (interval > 0)
         hf_buf_printf(&text, ", every %" PRId64 " ms", interval);
     if (status < 0)
-        hf_buf_puts(&text, ": begun");
+        hf_buf_puts(&text, ": pending");
     else
-        hf_buf_printf(&text, ": exit code %" PRId64 "%s, %" PRId64 " ms", rc, status > 1 ? ", not done" : "",
+        hf_buf_printf(&text, ": exit code %" PRId64 "%s, %" PRId64 " ms", rc, status > 1 ? ", did not complete" : "",
                       number_of(op, "exec-time"));
     hf_buf_printf(&text, "%s%s", *reason != '\0' ? ": " : "", reason);
     add(events, EVENT_OPERATION, number_of(op, "last-rc-change") * 1000, node, resource, NULL,
@@ -124,7 +124,7 @@ void events_add_fencing(struct events *events, const xmlDoc *cib)
                  hf_xml_child(hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status"), "fence-history"),
                  "fence-event")
         add(events, EVENT_FENCING, number_of(event, "time") * 1000, hf_xml_get(event, "target"), NULL, NULL,
-            hf_asprintf("%s of %s: %s, asked for by %s%s%s", hf_xml_get_or(event, "action", "?"),
+            hf_asprintf("%s of %s: %s, requested by %s%s%s", hf_xml_get_or(event, "action", "?"),
                         hf_xml_get_or(event, "target", "?"), hf_xml_get_or(event, "state", "?"),
                         hf_xml_get_or(event, "origin", "?"), hf_xml_get(event, "reason") != NULL ? ": " : "",
                         hf_xml_get_or(event, "reason", "")));

@@ -49,7 +49,7 @@ static const char *tail(const char *text, size_t limit)
     return line != NULL ? line + 1 : "";
 }
 
-void machine_chronicle(struct hf_buf *out)
+void machine_event_log(struct hf_buf *out)
 {
     static const char *const files[] = {HF_STATEDIR "/chronicle.old", HF_STATEDIR "/chronicle"};
     HF_CLEANUP(hf_buf_free) struct hf_buf whole = {0};

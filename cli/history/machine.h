@@ -6,7 +6,7 @@
 #include "lib/buf.h"
 
 /* Appends the end of this node's event log (daemon/holdfastd/event_log.h). */
-void machine_chronicle(struct hf_buf *out);
+void machine_event_log(struct hf_buf *out);
 /* Version, files and log of this machine, each under a line "==> NAME <=="; secrets are removed. */
 void machine_report(struct session *session, struct hf_buf *out);
 

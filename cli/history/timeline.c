@@ -2,384 +2,499 @@
 #include "cli/history/timeline.h"
 
 #include <inttypes.h>
-#include <stdio.h>
+#include <libxml/hash.h>
+#include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 #include <time.h>
 
 #include "cli/config/resources.h"
-#include "lib/xml.h"
+#include "daemon/cib/query.h"
+#include "proto/vip_attribute.h"
 
-enum { REST_MS = 60000, PLACES = 4 };
-
-/* --- reading --- */
-
-/* generation, admin_epoch, epoch, num_updates */
-struct place {
-    uint64_t at[PLACES];
+enum {
+    QUIET_MS = 60000,
+    BRIEF_LOSS_MS = 3000, /* a shorter loss of quorum is a normal part of a failover */
+    SUBJECTS_SHOWN = 5,
 };
 
-struct line {
-    struct place place;
+struct entry {
+    size_t chapter;
     int64_t ms;
-    size_t teller;
-    char *text;
+    const char *node;
+    const char *subjects[SUBJECTS_SHOWN];
+    size_t n_subjects;
+    const char *text; /* what follows the subjects; NULL if the entry was withdrawn */
 };
 
-struct lines {
-    struct line *line;
+/* The node that wrote a log. */
+struct witness {
+    int64_t last; /* the time of its previous line */
+    size_t chapter;
+    bool quorate;
+    const struct logged *no_quorum; /* when it lost quorum, unless it has regained it */
+    size_t no_quorum_entry;
+    const struct logged *loss; /* when it last lost another machine */
+};
+
+/* What was last said about something. */
+struct statement {
+    const char *text;
+    size_t chapter;
+};
+
+/* An interruption is timed with two records of the coordinator, so that only one clock is involved. */
+struct service {
+    const xmlNode *element;
+    const char *node;           /* where it last ran, or NULL */
+    const struct logged *end;   /* the order to stop it, or the loss of its node */
+    const struct logged *start; /* the order to start it again */
+    bool failed;
+};
+
+struct timeline {
+    const struct timeline_input *input;
+    struct hf_arena *arena;
+    struct witness *witnesses;
+    xmlHashTable *known; /* statements and services, by topic and name */
+    struct entry *entries;
     size_t count, capacity;
+    size_t chapter;
+    uint64_t revision; /* the last one that has an entry */
 };
 
-static int place_compare(const struct place *one, const struct place *other)
+/* --- entries --- */
+
+static bool in_period(const struct timeline_input *input, int64_t ms)
 {
-    for (int i = 0; i < PLACES; i++)
-        if (one->at[i] != other->at[i])
-            return one->at[i] < other->at[i] ? -1 : 1;
-    return 0;
+    return ms / 1000 >= input->since && (input->until == 0 || ms / 1000 <= input->until);
 }
 
-/* Consumes a number and the following space. */
-static bool take_number(const char **text, uint64_t *number)
+static const char *writer_of(const struct timeline *timeline, const struct logged *line)
 {
-    char *end;
+    return timeline->input->logs[line->writer].node;
+}
 
-    *number = strtoull(*text, &end, 10);
-    if (end == *text || *end != ' ')
+static struct entry *add_entry(struct timeline *timeline, int64_t ms, const char *node, const char *text)
+{
+    hf_grow(&timeline->entries, &timeline->capacity, timeline->count + 1, sizeof(*timeline->entries));
+    timeline->entries[timeline->count] = (struct entry){.chapter = timeline->chapter,
+                                                        .ms = ms,
+                                                        .node = node,
+                                                        .text = in_period(timeline->input, ms) ? text : NULL};
+    return &timeline->entries[timeline->count++];
+}
+
+/* Adds "SUBJECT TEXT", or only the subject if the previous entry has the same text. */
+static void say(struct timeline *timeline, const struct logged *line, const char *subject, const char *text)
+{
+    struct entry *entry = timeline->count == 0 ? NULL : &timeline->entries[timeline->count - 1];
+    const char *node = writer_of(timeline, line);
+
+    if (entry == NULL || entry->text == NULL || entry->node != node || entry->chapter != timeline->chapter ||
+        entry->n_subjects == 0 || strcmp(entry->subjects[0], subject) == 0 || strcmp(entry->text, text) != 0)
+        entry = add_entry(timeline, line->ms, node, text);
+    if (entry->n_subjects < SUBJECTS_SHOWN)
+        entry->subjects[entry->n_subjects] = subject;
+    entry->n_subjects++;
+}
+
+/* Returns the state that is kept under this topic and name. It is zeroed at first. */
+static void *state_of(struct timeline *timeline, const char *topic, const char *name, size_t size)
+{
+    void *state = xmlHashLookup2(timeline->known, (const xmlChar *)name, (const xmlChar *)topic);
+
+    if (state == NULL) {
+        state = hf_arena_alloc(timeline->arena, size);
+        xmlHashAddEntry2(timeline->known, (const xmlChar *)name, (const xmlChar *)topic, state);
+    }
+    return state;
+}
+
+enum memory { THIS_CHAPTER, ALL_CHAPTERS };
+
+/* Notes a statement, and returns whether it differs from the previous one about the same thing. */
+static bool is_news(struct timeline *timeline, const char *topic, const char *name, const char *text,
+                    enum memory memory)
+{
+    struct statement *last = state_of(timeline, topic, name, sizeof(*last));
+
+    if (last->text != NULL && strcmp(last->text, text) == 0 &&
+        (memory == ALL_CHAPTERS || last->chapter == timeline->chapter))
         return false;
-    *text = end + 1;
+    *last = (struct statement){text, timeline->chapter};
     return true;
 }
 
-static void read_line(struct lines *lines, size_t teller, const char *text, size_t length)
+static void quote(struct timeline *timeline, const struct logged *line, const char *topic, const char *name)
 {
-    HF_CLEANUP(hf_freep) char *copy = hf_strndup(text, length);
-    struct line line = {.teller = teller};
-    const char *rest = copy;
-    uint64_t ms, priority;
+    if (is_news(timeline, topic, name, line->text, THIS_CHAPTER))
+        add_entry(timeline, line->ms, writer_of(timeline, line), line->text);
+}
 
-    for (int i = 0; i < PLACES; i++)
-        if (!take_number(&rest, &line.place.at[i]))
-            return;
-    if (!take_number(&rest, &ms) || !take_number(&rest, &priority) || *rest == '\0')
+/* --- configuration changes --- */
+
+static int64_t number_of(const xmlNode *element, const char *name)
+{
+    int64_t number = 0;
+
+    hf_parse_int64(hf_xml_get(element, name), &number);
+    return number;
+}
+
+/* Adds who changed what, before the first line that was logged under the new configuration. */
+static void describe_changes(struct timeline *timeline, uint64_t epoch)
+{
+    while (timeline->revision < epoch) {
+        const xmlNode *next = NULL;
+        uint64_t lowest = epoch;
+
+        HF_XML_EACH (revision, timeline->input->revisions, "revision") {
+            uint64_t number = (uint64_t)number_of(revision, "number");
+
+            if (number > timeline->revision && number <= lowest) {
+                lowest = number;
+                next = revision;
+            }
+        }
+        timeline->revision = lowest;
+        if (next != NULL)
+            add_entry(timeline, number_of(next, "time") * 1000, NULL,
+                      hf_arena_printf(timeline->arena, "%s changed the configuration: %s",
+                                      hf_xml_get_or(next, "user", "?"), hf_xml_get_or(next, "origin", "?")));
+    }
+}
+
+/* --- nodes --- */
+
+static void describe_membership(struct timeline *timeline, const struct logged *line)
+{
+    const char *name = cib_property(xmlDocGetRootElement(timeline->input->cib), "cluster-name");
+    const char *cluster = name == NULL ? "the cluster" : hf_arena_printf(timeline->arena, "cluster %s", name);
+    bool own = *line->record.node == '\0', joined = line->record.kind == RECORD_JOINED;
+    const char *node = own ? writer_of(timeline, line) : line->record.node, *text, *state;
+    struct witness *witness = &timeline->witnesses[line->writer];
+
+    if (line->record.kind == RECORD_LOST) {
+        witness->loss = line;
+        state = text = "stopped responding";
+    } else {
+        state = joined ? "joined" : "left";
+        text = hf_arena_printf(timeline->arena, "%s %s%s", state, cluster,
+                               joined                             ? ""
+                               : line->record.kind == RECORD_LEFT ? " (clean shutdown)"
+                                                                  : " (holdfastd exited)");
+    }
+    if (own)
+        witness->quorate = false; /* a node has no quorum to lose while it starts or stops */
+    /* After the whole cluster was down, no node has recorded a departure. */
+    if (is_news(timeline, "node", node, state, own ? THIS_CHAPTER : ALL_CHAPTERS))
+        say(timeline, line, node, text);
+}
+
+static void describe_quorum(struct timeline *timeline, const struct logged *line)
+{
+    struct witness *witness = &timeline->witnesses[line->writer];
+    bool quorate = line->record.kind == RECORD_QUORUM;
+
+    if (!quorate && witness->quorate) {
+        say(timeline, line, writer_of(timeline, line), "lost quorum");
+        witness->no_quorum = line;
+        witness->no_quorum_entry = timeline->count - 1;
+    } else if (quorate && witness->no_quorum != NULL) {
+        if (line->ms - witness->no_quorum->ms < BRIEF_LOSS_MS)
+            timeline->entries[witness->no_quorum_entry].text = NULL;
+        else
+            say(timeline, line, writer_of(timeline, line), "regained quorum");
+        witness->no_quorum = NULL;
+    }
+    witness->quorate = quorate;
+}
+
+/* --- resources --- */
+
+static struct service *service_of(struct timeline *timeline, const char *resource)
+{
+    return state_of(timeline, "service", resource, sizeof(struct service));
+}
+
+static void index_resources(struct timeline *timeline, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "primitive"))
+            service_of(timeline, hf_xml_get_or(child, "id", ""))->element = child;
+        else
+            index_resources(timeline, child);
+    }
+}
+
+/* Whether the record's task is the one that begins or ends the service. The instances of a plain clone
+ * provide it together, so none of their tasks does. */
+static bool decides(const struct service *service, const struct logged *line, const char *task,
+                    const char *promotable_task)
+{
+    for (const xmlNode *above = service->element; above != NULL; above = above->parent)
+        if (hf_xml_is(above, "clone"))
+            return cib_is_promotable(above) && strcmp(line->record.task, promotable_task) == 0;
+    return strcmp(line->record.task, task) == 0;
+}
+
+/* The lost node's log may be unavailable. A start under an unchanged configuration is then a takeover. */
+static bool ran_on_lost_node(const struct service *service, const struct logged *loss,
+                             const struct logged *line)
+{
+    return service->node != NULL ? strcmp(service->node, loss->record.node) == 0
+                                 : loss->place[PLACE_EPOCH] == line->place[PLACE_EPOCH];
+}
+
+static void note_order(struct timeline *timeline, const struct logged *line)
+{
+    struct service *service = service_of(timeline, line->record.subject);
+    const struct logged *loss = timeline->witnesses[line->writer].loss;
+
+    if (decides(service, line, "stop", "demote") && service->end == NULL)
+        service->end = line;
+    if (!decides(service, line, "start", "promote"))
         return;
-    line.ms = (int64_t)ms;
-    line.text = hf_strdup(rest);
-    hf_grow(&lines->line, &lines->capacity, lines->count + 1, sizeof(*lines->line));
-    lines->line[lines->count++] = line;
-}
-
-static void read_chronicle(struct lines *lines, size_t teller, const char *text)
-{
-    while (text != NULL && *text != '\0') {
-        size_t length = strcspn(text, "\n");
-
-        read_line(lines, teller, text, length);
-        text += length + (text[length] == '\n');
+    service->start = line;
+    if (service->end == NULL && loss != NULL && ran_on_lost_node(service, loss, line)) {
+        service->end = loss;
+        service->node = loss->record.node;
     }
 }
 
-/* Merges the nodes' lines in cluster order. The lines of each node keep their own order. */
-static struct lines merge(const struct story_input *input)
+/* A failure is noticed after it happens, so its outage is a lower bound. */
+static const char *outage_of(struct timeline *timeline, const struct service *service, int64_t start_ms)
 {
-    struct lines *of = hf_calloc(input->count + 1, sizeof(*of)), all = {0};
-    size_t *next = hf_calloc(input->count + 1, sizeof(*next));
+    const struct logged *end = service->end, *start = service->start;
+    int64_t ms;
+    bool lost;
 
-    for (size_t i = 0; i < input->count; i++)
-        read_chronicle(&of[i], i, input->teller[i].chronicle);
-    for (;;) {
-        const struct line *best = NULL;
+    if (end == NULL || start == NULL || end->writer != start->writer || start->ms < end->ms)
+        return "";
+    ms = start->ms - end->ms + start_ms;
+    lost = end->record.kind == RECORD_LOST;
+    return hf_arena_printf(timeline->arena, " (%s%soutage %s %" PRId64 ".%d s)", lost ? end->record.node : "",
+                           lost ? " stopped responding; " : "",
+                           lost || service->failed ? "at least" : "about", ms / 1000, (int)(ms % 1000 / 100));
+}
 
-        for (size_t i = 0; i < input->count; i++)
-            if (next[i] < of[i].count &&
-                (best == NULL || place_compare(&of[i].line[next[i]].place, &best->place) < 0))
-                best = &of[i].line[next[i]];
-        if (best == NULL)
-            break;
-        hf_grow(&all.line, &all.capacity, all.count + 1, sizeof(*all.line));
-        all.line[all.count++] = *best;
-        next[best->teller]++;
+static const char *verb_for(const char *task)
+{
+    static const char *const verbs[][2] = {{"start", "started"},       {"stop", "stopped"},
+                                           {"promote", "promoted"},    {"demote", "demoted"},
+                                           {"reload", "reloaded"},     {"reload-agent", "reloaded"},
+                                           {"migrate_from", "resumed"}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(verbs); i++)
+        if (strcmp(verbs[i][0], task) == 0)
+            return verbs[i][1];
+    return NULL;
+}
+
+/* Every member records a move, but they need not agree on its reason. */
+static void describe_move(struct timeline *timeline, const struct logged *line,
+                          const struct event_record *move)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    event_record_describe_move(&text, move);
+    if (is_news(timeline, "owner", move->subject, move->node, THIS_CHAPTER))
+        say(timeline, line, move->subject, hf_arena_strdup(timeline->arena, hf_buf_text(&text)));
+}
+
+static void describe_vip_result(struct timeline *timeline, const struct logged *line, const xmlNode *element)
+{
+    HF_CLEANUP(hf_freep) char *name = vip_display_name(line->record.subject, cib_parameter(element, "ip"));
+    const char *address = hf_arena_strdup(timeline->arena, name), *node = writer_of(timeline, line);
+    struct statement *owner = state_of(timeline, "owner", address, sizeof(*owner));
+    bool owns = owner->text != NULL && strcmp(owner->text, node) == 0;
+
+    if (line->legacy && strcmp(line->record.task, "promote") == 0) {
+        describe_move(
+            timeline, line,
+            &(struct event_record){.subject = address, .node = node, .from = owns ? NULL : owner->text});
+    } else if (owns && strcmp(line->record.task, "stop") == 0) {
+        owner->text = NULL;
+        say(timeline, line, address, hf_arena_printf(timeline->arena, "stopped on %s", node));
     }
-    for (size_t i = 0; i < input->count; i++)
-        free(of[i].line);
-    free(of);
-    free(next);
-    return all;
+}
+
+static void describe_result(struct timeline *timeline, const struct logged *line)
+{
+    const struct event_record *record = &line->record;
+    struct service *service = service_of(timeline, record->subject);
+    const char *node = writer_of(timeline, line), *verb = verb_for(record->task), *text;
+
+    if (verb == NULL || (service->failed && strcmp(record->task, "stop") == 0))
+        return; /* that stop is only a consequence of the failure */
+    text = hf_arena_printf(timeline->arena, "%s on %s", verb, node);
+    if (decides(service, line, "start", "promote")) {
+        if (service->node != NULL && service->end != NULL && strcmp(service->node, node) != 0)
+            text = hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node);
+        text = hf_arena_printf(timeline->arena, "%s%s", text, outage_of(timeline, service, record->ms));
+        *service = (struct service){.element = service->element, .node = node};
+    } else if (decides(service, line, "stop", "demote") || strcmp(record->task, "migrate_from") == 0) {
+        service->node = node;
+    }
+    if (strcmp(record->task, "start") == 0) {
+        service->failed = false;
+        is_news(timeline, "failure", record->subject, "", THIS_CHAPTER);
+    }
+    if (service->element != NULL && resource_is_vip(service->element))
+        describe_vip_result(timeline, line, service->element);
+    else
+        say(timeline, line, record->subject, text);
+}
+
+static void describe_failure(struct timeline *timeline, const struct logged *line)
+{
+    const struct event_record *record = &line->record;
+    bool monitor = strcmp(record->task, "monitor") == 0;
+    const char *text =
+        hf_arena_printf(timeline->arena, "failed%s%s on %s (%s)", monitor ? "" : " to ",
+                        monitor ? "" : record->task, writer_of(timeline, line), record->reason);
+
+    service_of(timeline, record->subject)->failed = true;
+    if (is_news(timeline, "failure", record->subject, text, THIS_CHAPTER))
+        say(timeline, line, record->subject, text);
+}
+
+/* --- records --- */
+
+static void describe(struct timeline *timeline, const struct logged *line)
+{
+    switch (line->record.kind) {
+    case RECORD_JOINED:
+    case RECORD_LOST:
+    case RECORD_CRASHED:
+    case RECORD_LEFT:
+        describe_membership(timeline, line);
+        break;
+    case RECORD_QUORUM:
+    case RECORD_NO_QUORUM:
+        describe_quorum(timeline, line);
+        break;
+    case RECORD_ORDERED:
+        note_order(timeline, line);
+        break;
+    case RECORD_DONE:
+        describe_result(timeline, line);
+        break;
+    case RECORD_FAILED:
+        describe_failure(timeline, line);
+        break;
+    case RECORD_MOVED:
+        describe_move(timeline, line, &line->record);
+        break;
+    case RECORD_VERDICT:
+        quote(timeline, line, "verdict", "");
+        break;
+    case RECORD_FINDING:
+    case RECORD_RESOLVED:
+    case RECORD_NOTICE:
+        add_entry(timeline, line->ms, writer_of(timeline, line), line->text);
+        break;
+    case RECORD_LOG:
+        if (line->priority <= LOG_WARNING)
+            quote(timeline, line, "warning", line->text);
+        break;
+    case RECORD_DETAIL:
+        break;
+    }
+}
+
+static void follow_chapters(struct timeline *timeline, const struct logged *line)
+{
+    struct witness *witness = &timeline->witnesses[line->writer];
+
+    if (timeline->chapter == 0 ||
+        (witness->chapter == timeline->chapter && line->ms - witness->last > QUIET_MS))
+        timeline->chapter++;
+    witness->chapter = timeline->chapter;
+    witness->last = line->ms;
 }
 
 /* --- output --- */
 
-/* An outage of a resource, timed by the clock of the node that observed it. */
-struct outage {
-    char *resource;
-    size_t teller;
-    int64_t since, start; /* start is when that node ordered a start elsewhere, or 0 */
-};
-
-struct told {
-    int64_t last; /* time of the node's previous line in ms, or 0 */
-    size_t chapter;
-    int64_t loss; /* time in ms when it saw a member leave in this chapter, or 0 */
-};
-
-struct story {
-    struct hf_writer *writer;
-    const struct story_input *input;
-    struct told *told; /* indexed by teller */
-    size_t chapter;
-    struct outage *outage;
-    size_t n_outages, outages_capacity;
-    char *last; /* the last event printed, to skip other nodes' duplicates */
-    bool heading;
-    uint64_t revision; /* the last revision printed */
-};
-
-static void put(struct story *story, int64_t ms, const char *node, const char *text)
+static char *text_of(const struct entry *entry)
 {
-    time_t seconds = (time_t)(ms / 1000);
+    struct hf_buf text = {0};
+
+    for (size_t i = 0; i < entry->n_subjects && i < SUBJECTS_SHOWN; i++)
+        hf_buf_printf(&text, "%s%s",
+                      i == 0                       ? ""
+                      : i + 1 == entry->n_subjects ? " and "
+                                                   : ", ",
+                      entry->subjects[i]);
+    if (entry->n_subjects > SUBJECTS_SHOWN)
+        hf_buf_printf(&text, " and %zu more", entry->n_subjects - SUBJECTS_SHOWN);
+    hf_buf_printf(&text, "%s%s", entry->n_subjects > 0 ? " " : "", entry->text);
+    return hf_buf_take(&text);
+}
+
+static void write_entry(struct hf_writer *writer, const struct entry *entry, int64_t chapter, bool heading)
+{
+    HF_CLEANUP(hf_freep) char *text = text_of(entry);
+    const char *node = entry->node == NULL ? "" : entry->node;
+    time_t seconds = (time_t)(entry->ms / 1000);
     char when[64] = "?";
     struct tm parts;
 
     if (localtime_r(&seconds, &parts) != NULL)
-        strftime(when, sizeof(when), story->heading ? "%F %T" : "%T", &parts);
-    hf_write_object(story->writer, NULL);
-    hf_write_int(story->writer, "chapter", NULL, (int64_t)story->chapter);
-    hf_write_int(story->writer, "time-ms", NULL, ms);
-    hf_write_string(story->writer, "node", NULL, node);
-    hf_write_string(story->writer, "text", NULL, text);
-    hf_write_end(story->writer);
-    if (story->heading)
-        hf_write_line(story->writer, story->chapter > 1 ? "\n%s  %s%s%s" : "%s  %s%s%s", when,
-                      node != NULL ? node : "", node != NULL ? ": " : "", text);
-    else
-        hf_write_line(story->writer, "  %s  %-10s %s", when, node != NULL ? node : "", text);
-    story->heading = false;
-}
-
-static void begin_if_rested(struct story *story, const struct line *line)
-{
-    struct told *told = &story->told[line->teller];
-
-    if (story->chapter == 0 || (told->chapter == story->chapter && line->ms - told->last > REST_MS)) {
-        story->chapter++;
-        story->heading = true;
-        free(story->last);
-        story->last = NULL;
-    }
-    if (told->chapter != story->chapter)
-        told->loss = 0;
-    told->chapter = story->chapter;
-    told->last = line->ms;
-}
-
-/* Prints who changed what, before the first line that was logged under the new configuration. */
-static void tell_changes(struct story *story, const struct line *line)
-{
-    const xmlNode *best;
-
-    do {
-        uint64_t lowest = line->place.at[2] + 1;
-
-        best = NULL;
-        HF_XML_EACH (revision, story->input->revisions, "revision") {
-            int64_t number = 0;
-
-            if (hf_parse_int64(hf_xml_get(revision, "number"), &number) &&
-                (uint64_t)number > story->revision && (uint64_t)number < lowest) {
-                lowest = (uint64_t)number;
-                best = revision;
-            }
-        }
-        if (best != NULL) {
-            int64_t seconds = 0;
-            HF_CLEANUP(hf_freep)
-            char *text = hf_asprintf("%s changed the configuration: %s", hf_xml_get_or(best, "user", "?"),
-                                     hf_xml_get_or(best, "origin", "?"));
-
-            hf_parse_int64(hf_xml_get(best, "time"), &seconds);
-            put(story, seconds * 1000, NULL, text);
-            story->revision = lowest;
-        }
-    } while (best != NULL);
-}
-
-/* --- outage durations --- */
-
-static struct outage *find_outage(struct story *story, const char *resource, size_t teller)
-{
-    for (size_t i = 0; i < story->n_outages; i++)
-        if (story->outage[i].teller == teller && strcmp(story->outage[i].resource, resource) == 0)
-            return &story->outage[i];
-    return NULL;
-}
-
-/* Whether the task starts or ends an outage. For a clone only promotion and demotion do, because other
- * instances keep running. */
-static bool is_service(const struct story *story, const char *resource, const char *task)
-{
-    const xmlNode *element = story->input->cib == NULL ? NULL : resource_in(story->input->cib, resource);
-    bool promotable = element != NULL && resource_promotable(element) != NULL,
-         promotion = strcmp(task, "promote") == 0 || strcmp(task, "demote") == 0;
-
-    for (const xmlNode *above = element; above != NULL; above = above->parent)
-        if (hf_xml_is(above, "clone") && !promotable)
-            return false;
-    return promotable == promotion;
-}
-
-static void note_task(struct story *story, const struct line *line, const char *resource, const char *task)
-{
-    struct outage *outage = find_outage(story, resource, line->teller);
-    bool ends = strcmp(task, "stop") == 0 || strcmp(task, "demote") == 0,
-         begins = strcmp(task, "start") == 0 || strcmp(task, "promote") == 0;
-
-    if ((!ends && !begins) || !is_service(story, resource, task))
-        return;
-    if (outage == NULL) {
-        if (begins && story->told[line->teller].loss == 0)
-            return; /* a first start, not a recovery */
-        hf_grow(&story->outage, &story->outages_capacity, story->n_outages + 1, sizeof(*story->outage));
-        outage = &story->outage[story->n_outages++];
-        *outage = (struct outage){.resource = hf_strdup(resource), .teller = line->teller, .since = line->ms};
-        if (begins)
-            outage->since = story->told[line->teller].loss;
-    }
-    if (begins)
-        outage->start = line->ms;
-}
-
-static void tell_outage(struct story *story, const struct line *line, const char *resource, int64_t took)
-{
-    int64_t away = -1;
-
-    for (size_t i = 0; i < story->n_outages;) {
-        struct outage *outage = &story->outage[i];
-
-        if (strcmp(outage->resource, resource) != 0) {
-            i++;
-            continue;
-        }
-        if (outage->start != 0)
-            away = outage->start - outage->since + took;
-        free(outage->resource);
-        *outage = story->outage[--story->n_outages];
-    }
-    if (away >= 0) {
-        HF_CLEANUP(hf_freep)
-        char *text = hf_asprintf("%s gave no service for %" PRId64 ".%01d s", resource, away / 1000,
-                                 (int)(away % 1000 / 100));
-
-        put(story, line->ms, story->input->teller[line->teller].node, text);
-    }
-}
-
-/* --- the lines of the log --- */
-
-/* Recognizes a coordinator's order, such as "web_start_0 on n1". Only its result is printed. */
-static bool is_order(struct story *story, const struct line *line)
-{
-    const char *on = strstr(line->text, " on ");
-    HF_CLEANUP(hf_freep) char *key = on == NULL ? NULL : hf_strndup(line->text, (size_t)(on - line->text));
-    char *interval = key == NULL ? NULL : strrchr(key, '_'), *task;
-
-    if (interval == NULL || interval[1] == '\0' || interval[1 + strspn(interval + 1, "0123456789")] != '\0' ||
-        strchr(key, ' ') != NULL)
-        return false;
-    *interval = '\0';
-    task = strrchr(key, '_');
-    if (task == NULL)
-        return false;
-    *task++ = '\0';
-    note_task(story, line, key, task);
-    return true;
-}
-
-/* "start of web: done, exit code 0 (ok), 28 ms" */
-static bool is_result(struct story *story, const struct line *line)
-{
-    static const char exit_code[] = ", exit code ";
-    char task[32], resource[256], status[32];
-    const char *last = strrchr(line->text, ','), *code = strstr(line->text, exit_code);
-    int64_t took = last != NULL ? strtoll(last + 1, NULL, 10) : 0;
-    long rc;
-    bool good;
-
-    if (code == NULL || sscanf(line->text, "%31s of %255[^:]: %31[^,]", task, resource, status) != 3)
-        return false;
-    rc = strtol(code + strlen(exit_code), NULL, 10);
-    good = strcmp(status, "done") == 0 && rc == 0;
-    if (strcmp(task, "monitor") == 0 && strcmp(status, "done") == 0 && (rc == 0 || rc == 7 || rc == 8))
-        return true; /* usually a probe; a failure appears as the reason for the next transition */
-    put(story, line->ms, story->input->teller[line->teller].node, line->text);
-    if (good && (strcmp(task, "start") == 0 || strcmp(task, "promote") == 0) &&
-        is_service(story, resource, task))
-        tell_outage(story, line, resource, took);
-    return true;
-}
-
-static bool is_routine(const char *text)
-{
-    static const char *const parts[] = {" is in sync",
-                                        ": 0 actions",
-                                        ": 0 of 0 actions",
-                                        "configuration: ",
-                                        "the agent runner is there",
-                                        "looking again at",
-                                        " is marked as lost"};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
-        if (strstr(text, parts[i]) != NULL)
-            return true;
-    return false;
-}
-
-static void tell(struct story *story, const struct line *line)
-{
-    begin_if_rested(story, line);
-    tell_changes(story, line);
-    if (strstr(line->text, " left: ") != NULL && story->told[line->teller].loss == 0)
-        story->told[line->teller].loss = line->ms;
-    if (is_routine(line->text) || is_order(story, line) || is_result(story, line) ||
-        (story->last != NULL && strcmp(story->last, line->text) == 0))
-        return;
-    put(story, line->ms, story->input->teller[line->teller].node, line->text);
-    free(story->last);
-    story->last = hf_strdup(line->text);
-}
-
-/* Returns the last revision before the period. Only later ones are printed. */
-static uint64_t first_revision(const struct story_input *input)
-{
-    uint64_t before = 0;
-
-    HF_XML_EACH (revision, input->revisions, "revision") {
-        int64_t number = 0, seconds = 0;
-
-        hf_parse_int64(hf_xml_get(revision, "number"), &number);
-        hf_parse_int64(hf_xml_get(revision, "time"), &seconds);
-        if (seconds < input->since && (uint64_t)number > before)
-            before = (uint64_t)number;
-    }
-    return before;
-}
-
-void story_write(struct hf_writer *writer, const struct story_input *input)
-{
-    struct lines all = merge(input);
-    struct story story = {.writer = writer, .input = input, .revision = first_revision(input)};
-
-    story.told = hf_calloc(input->count + 1, sizeof(*story.told));
-    hf_write_list(writer, "story");
-    for (size_t i = 0; i < all.count; i++)
-        if (all.line[i].ms >= input->since * 1000 &&
-            (input->until == 0 || all.line[i].ms <= input->until * 1000))
-            tell(&story, &all.line[i]);
+        strftime(when, sizeof(when), heading ? "%F %T" : "%T", &parts);
+    hf_write_object(writer, NULL);
+    hf_write_int(writer, "chapter", NULL, chapter);
+    hf_write_int(writer, "time-ms", NULL, entry->ms);
+    hf_write_string(writer, "node", NULL, entry->node);
+    hf_write_string(writer, "text", NULL, text);
     hf_write_end(writer);
-    for (size_t i = 0; i < all.count; i++)
-        free(all.line[i].text);
-    for (size_t i = 0; i < story.n_outages; i++)
-        free(story.outage[i].resource);
-    free(all.line);
-    free(story.told);
-    free(story.outage);
-    free(story.last);
+    if (heading)
+        hf_write_line(writer, chapter > 1 ? "\n%s  %s%s%s" : "%s  %s%s%s", when, node,
+                      *node == '\0' ? "" : ": ", text);
+    else
+        hf_write_line(writer, "  %s  %-10s %s", when, node, text);
+}
+
+static void write_entries(struct hf_writer *writer, const struct timeline *timeline)
+{
+    size_t previous = 0;
+    int64_t number = 0;
+
+    hf_write_list(writer, "story");
+    for (size_t i = 0; i < timeline->count; i++) {
+        const struct entry *entry = &timeline->entries[i];
+
+        if (entry->text == NULL)
+            continue;
+        number += entry->chapter != previous;
+        write_entry(writer, entry, number, entry->chapter != previous);
+        previous = entry->chapter;
+    }
+    hf_write_end(writer);
+}
+
+/* Records before the period are read too, because they tell where the resources ran. */
+void timeline_write(struct hf_writer *writer, const struct timeline_input *input)
+{
+    struct timeline timeline = {.input = input,
+                                .arena = hf_arena_new(),
+                                .known = xmlHashCreate(256),
+                                .witnesses = hf_calloc(input->count + 1, sizeof(struct witness))};
+    struct records records = records_merge(timeline.arena, input->logs, input->count);
+
+    for (size_t i = 0; i < input->count; i++)
+        timeline.witnesses[i].quorate = true; /* a log may begin in the middle of a daemon's life */
+    index_resources(&timeline, cib_section(xmlDocGetRootElement(input->cib), "resources"));
+    for (size_t i = 0; i < records.count; i++) {
+        follow_chapters(&timeline, &records.item[i]);
+        describe_changes(&timeline, records.item[i].place[PLACE_EPOCH]);
+        describe(&timeline, &records.item[i]);
+    }
+    write_entries(writer, &timeline);
+    free(records.item);
+    free(timeline.entries);
+    free(timeline.witnesses);
+    xmlHashFree(timeline.known, NULL);
+    hf_arena_free(timeline.arena);
 }

@@ -47,7 +47,7 @@ static void put_recipients(struct import *import, struct import_item *list, stru
     }
 }
 
-/* The alert reports every event, whereas keepalived sends VRRP mails only on request. */
+/* The alert reports every failover, whereas keepalived sends VRRP mails only on request. */
 static void look_at_switches(struct import *import, const struct import_item *list,
                              const struct import_item *server)
 {
@@ -58,14 +58,15 @@ static void look_at_switches(struct import *import, const struct import_item *li
             continue;
         any = true;
         if (!import_is_on(item))
-            import_is(import, item, IMPORT_MISSING, "the alert sends a mail for every event");
+            import_is(import, item, IMPORT_MISSING, "the alert sends a mail for every problem and failover");
     }
     if (server == NULL)
         import_look(import, list, "without smtp_server keepalived sent no mail; here mail is sent");
     else if (!any)
-        import_look(import, list,
-                    "without smtp_alert keepalived sent no mail when an address moved; here every event is "
-                    "mailed");
+        import_look(
+            import, list,
+            "without smtp_alert keepalived sent no mail when an address moved; here every failover is "
+            "mailed");
 }
 
 static void write_mails(struct import *import, struct import_item *global)

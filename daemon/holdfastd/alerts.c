@@ -14,9 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "daemon/node/alert/mailbox.h"
 #include "lib/child.h"
-#include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/secret.h"
 
@@ -25,21 +23,23 @@ enum {
     RUN_AT_ONCE = 16,     /* agents in total */
     RUN_AT_ONCE_EACH = 4, /* for each alert, so that a slow one cannot block the others */
     KILL_AFTER_MS = 2000,
-    MAIL_TIMEOUT_MS = 60000,
+    BUILTIN_TIMEOUT_MS = 60000,
     OUTPUT_MAX = 1024,
     GROUPS_MAX = 64,
 };
 
 #define ALERT_USER "hacluster"
 #define MAIL_PROGRAM HF_LIBEXECDIR "/holdfast-mail"
+#define WEBHOOK_PROGRAM HF_LIBEXECDIR "/holdfast-webhook"
 
 struct job {
     struct job *next;
     struct alerter *alerter;
     char *alert, *path;
     char **environment;
-    char *input;   /* a mail */
-    uint64_t mail; /* its number in the mailbox; 0: an agent */
+    char *input;     /* NULL for an agent */
+    uint64_t ticket; /* 0 if the node does not want the result */
+    char *failure;   /* why the program could not be started */
     uint32_t timeout_ms;
     struct hf_child child;
     bool late;
@@ -50,14 +50,11 @@ struct job {
 
 struct alerter {
     qb_loop_t *loop;
-    alerter_coordinates *coordinates;
+    void (*step)(void *context, struct node_event *event);
     void *context;
-    char *cluster;
     struct job *waiting, **waiting_end, *running;
     size_t n_waiting, n_running, dropped;
     uint64_t sequence;
-    struct mailbox *mailbox;
-    qb_loop_timer_handle mail_timer;
 };
 
 /* --- the time --- */
@@ -108,11 +105,11 @@ static void free_job(struct job *job)
     free(job->alert);
     free(job->path);
     free(job->input);
+    free(job->failure);
     free(job);
 }
 
 static void run_next(struct alerter *alerter);
-static void arm_mail(struct alerter *alerter);
 
 static void close_fd(struct alerter *alerter, int *fd)
 {
@@ -161,36 +158,40 @@ static char *last_words(struct job *job)
     return hf_secret_masked(line);
 }
 
-static void mail_ended(struct job *job, int status)
+static char *failure_of(struct job *job, int status)
 {
-    enum mailbox_result result = status == 0                                  ? MAILBOX_SENT
-                                 : status == HF_REFUSED || status == HF_USAGE ? MAILBOX_REFUSED
-                                                                              : MAILBOX_AGAIN;
     HF_CLEANUP(hf_freep) char *words = last_words(job);
-    bool kept = mailbox_result(job->alerter->mailbox, job->mail, result, hf_boottime_ms());
 
-    if (result != MAILBOX_SENT)
-        hf_warn("alert %s: the mail is not sent%s: %s", job->alert, kept ? " yet" : ", and given up", words);
-    arm_mail(job->alerter);
+    if (job->failure != NULL)
+        return HF_STEAL(job->failure);
+    if (job->late)
+        return hf_asprintf("%s took longer than %u ms and was killed", job->path, job->timeout_ms);
+    if (job->input != NULL && *words != '\0')
+        return HF_STEAL(words);
+    return hf_asprintf("%s exited with status %d%s%s", job->path, status, *words == '\0' ? "" : ": ", words);
 }
 
 static void ended(struct job *job, int status)
 {
     struct alerter *alerter = job->alerter;
-    int code = WIFEXITED(status) ? WEXITSTATUS(status) : HF_FAILED;
+    HF_CLEANUP(hf_freep) char *reason = status == 0 ? NULL : failure_of(job, status);
+    struct node_event event = {.type = NODE_ALERTED, .alerted = {job->ticket, status, reason}};
 
     forget_child(job);
-    if (job->mail != 0) {
-        mail_ended(job, code);
-    } else if (job->late) {
-        hf_warn("alert %s: %s took longer than %u ms, and was ended", job->alert, job->path, job->timeout_ms);
-    } else if (code != 0) {
-        HF_CLEANUP(hf_freep) char *words = last_words(job);
-
-        hf_warn("alert %s: %s ended with exit status %d: %s", job->alert, job->path, code, words);
-    }
+    if (job->ticket != 0)
+        alerter->step(alerter->context, &event);
+    else if (reason != NULL)
+        hf_warn("alert %s: %s", job->alert, reason);
     free_job(job);
     run_next(alerter);
+}
+
+static void on_not_started(void *data)
+{
+    struct job *job = data;
+
+    job->timer = 0;
+    ended(job, HF_FAILED);
 }
 
 /* Reads available output and keeps its tail.  Returns false at end of file. */
@@ -234,7 +235,7 @@ static int32_t on_end(int32_t fd, int32_t revents, void *data)
         drain(job, job->child.output);
     if (job->child.errors >= 0)
         drain(job, job->child.errors);
-    ended(job, status);
+    ended(job, WIFEXITED(status) && !job->late ? WEXITSTATUS(status) : HF_FAILED);
     return 0;
 }
 
@@ -272,7 +273,8 @@ static bool find_user(struct hf_child_user *found)
     return true;
 }
 
-static bool start(struct job *job)
+/* Returns NULL, or the reason why the program cannot run. */
+static char *start(struct job *job)
 {
     struct hf_child_user user;
     char *argv[] = {job->path, NULL};
@@ -281,21 +283,16 @@ static bool start(struct job *job)
     int error;
 
     if (geteuid() == 0) {
-        if (!find_user(&user)) {
-            hf_error_log("alert %s: there is no user " ALERT_USER " to run %s as: run systemd-sysusers",
-                         job->alert, job->path);
-            return false;
-        }
+        if (!find_user(&user))
+            return hf_strdup("the user " ALERT_USER " does not exist; run systemd-sysusers to create it");
         spec.user = &user;
     }
     error = hf_child_start(&spec, &job->child);
-    if (error != 0)
-        hf_error_log("alert %s: cannot run %s as user " ALERT_USER ": %s", job->alert, job->path,
-                     strerror(error));
-    return error == 0;
+    return error == 0 ? NULL
+                      : hf_asprintf("cannot run %s as user " ALERT_USER ": %s", job->path, strerror(error));
 }
 
-static void watch(struct job *job)
+static void run(struct job *job)
 {
     struct alerter *alerter = job->alerter;
     qb_loop_t *loop = alerter->loop;
@@ -303,6 +300,12 @@ static void watch(struct job *job)
     job->next = alerter->running;
     alerter->running = job;
     alerter->n_running++;
+    job->failure = start(job);
+    if (job->failure != NULL) {
+        job->child = (struct hf_child){.output = -1, .errors = -1, .pidfd = -1};
+        qb_loop_timer_add(loop, QB_LOOP_LOW, 0, job, on_not_started, &job->timer);
+        return;
+    }
     qb_loop_poll_add(loop, QB_LOOP_LOW, job->child.output, POLLIN, job, on_output);
     qb_loop_poll_add(loop, QB_LOOP_LOW, job->child.errors, POLLIN, job, on_output);
     qb_loop_poll_add(loop, QB_LOOP_LOW, job->child.pidfd, POLLIN, job, on_end);
@@ -339,17 +342,10 @@ static void run_next(struct alerter *alerter)
 {
     struct job *job;
 
-    while (alerter->n_running < RUN_AT_ONCE && (job = take_next(alerter)) != NULL) {
-        if (start(job)) {
-            watch(job);
-            continue;
-        }
-        if (job->mail != 0)
-            mailbox_result(alerter->mailbox, job->mail, MAILBOX_AGAIN, hf_boottime_ms());
-        free_job(job);
-    }
+    while (alerter->n_running < RUN_AT_ONCE && (job = take_next(alerter)) != NULL)
+        run(job);
     if (alerter->waiting == NULL && alerter->dropped > 0) {
-        hf_warn("alerts: %zu were left out, for too many came at a time", alerter->dropped);
+        hf_warn("%zu runs of alert agents were dropped because the queue was full", alerter->dropped);
         alerter->dropped = 0;
     }
 }
@@ -357,6 +353,10 @@ static void run_next(struct alerter *alerter)
 static void add_job(struct alerter *alerter, struct job *job)
 {
     job->alerter = alerter;
+    if (job->input != NULL) {
+        run(job); /* a backlog of agents must not delay it; the node sends one at a time to each recipient */
+        return;
+    }
     *alerter->waiting_end = job;
     alerter->waiting_end = &job->next;
     alerter->n_waiting++;
@@ -401,97 +401,39 @@ static char **make_environment(const struct alert_call *call, uint64_t sequence)
     return environment;
 }
 
-static void run_agent(struct alerter *alerter, struct alert_call *call)
+/* --- the interface --- */
+
+void alerter_call(struct alerter *alerter, struct alert_call *call)
 {
-    uint64_t sequence = ++alerter->sequence;
     struct job *job;
 
-    if (alerter->n_waiting >= QUEUE_LIMIT) {
+    alerter->sequence += call->input == NULL;
+    if (alerter->n_waiting >= QUEUE_LIMIT && call->ticket == 0) {
         alerter->dropped++;
         return;
     }
     job = hf_calloc(1, sizeof(*job));
     job->alert = hf_strdup(call->alert);
-    job->path = hf_strdup(call->path);
-    job->timeout_ms = call->timeout_ms;
-    job->environment = make_environment(call, sequence);
+    job->ticket = call->ticket;
+    if (call->input != NULL) {
+        job->path = hf_strdup(strcmp(call->path, ALERT_MAIL_PATH) == 0 ? MAIL_PROGRAM : WEBHOOK_PROGRAM);
+        job->timeout_ms = BUILTIN_TIMEOUT_MS;
+        job->input = hf_strdup(call->input);
+    } else {
+        job->path = hf_strdup(call->path);
+        job->timeout_ms = call->timeout_ms;
+        job->environment = make_environment(call, alerter->sequence);
+    }
     add_job(alerter, job);
 }
 
-/* --- mails --- */
-
-static void on_mail(void *data)
-{
-    struct alerter *alerter = data;
-    uint64_t number;
-    char *text;
-
-    alerter->mail_timer = 0;
-    while ((text = mailbox_due(alerter->mailbox, hf_boottime_ms(), alerter->coordinates(alerter->context),
-                               &number)) != NULL) {
-        struct job *job = hf_calloc(1, sizeof(*job));
-
-        job->alert = hf_strdup(mailbox_alert(alerter->mailbox, number));
-        job->path = hf_strdup(MAIL_PROGRAM);
-        job->input = text;
-        job->mail = number;
-        job->timeout_ms = MAIL_TIMEOUT_MS;
-        add_job(alerter, job);
-    }
-    arm_mail(alerter);
-}
-
-static void arm_mail(struct alerter *alerter)
-{
-    int64_t deadline = mailbox_deadline(alerter->mailbox), left = deadline - hf_boottime_ms();
-
-    if (alerter->mail_timer != 0)
-        qb_loop_timer_del(alerter->loop, alerter->mail_timer);
-    alerter->mail_timer = 0;
-    if (deadline < INT64_MAX)
-        qb_loop_timer_add(alerter->loop, QB_LOOP_LOW, left > 0 ? (uint64_t)left * 1000000 : 0, alerter,
-                          on_mail, &alerter->mail_timer);
-}
-
-static void add_to_mail(struct alerter *alerter, const struct alert_call *call)
-{
-    struct timespec now;
-
-    clock_gettime(CLOCK_REALTIME, &now);
-
-    HF_CLEANUP(hf_freep)
-    char *when = alerter_time("%F %T.%3N", now.tv_sec, (unsigned)(now.tv_nsec / 1000));
-
-    mailbox_add(alerter->mailbox, call, when, alerter->cluster == NULL ? "" : alerter->cluster,
-                hf_boottime_ms());
-    arm_mail(alerter);
-}
-
-/* --- the interface --- */
-
-void alerter_call(struct alerter *alerter, struct alert_call *call)
-{
-    if (strcmp(call->path, ALERT_MAIL_PATH) == 0)
-        add_to_mail(alerter, call);
-    else
-        run_agent(alerter, call);
-}
-
-void alerter_cluster(struct alerter *alerter, const char *name)
-{
-    free(alerter->cluster);
-    alerter->cluster = hf_strdup(name);
-}
-
-struct alerter *alerter_new(qb_loop_t *loop, alerter_coordinates *coordinates, void *context)
+struct alerter *alerter_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
+                            void *context)
 {
     struct alerter *alerter = hf_calloc(1, sizeof(*alerter));
 
-    alerter->loop = loop;
-    alerter->coordinates = coordinates;
-    alerter->context = context;
-    alerter->waiting_end = &alerter->waiting;
-    alerter->mailbox = mailbox_new();
+    *alerter =
+        (struct alerter){.loop = loop, .step = step, .context = context, .waiting_end = &alerter->waiting};
     return alerter;
 }
 
@@ -510,9 +452,5 @@ void alerter_free(struct alerter *alerter)
         alerter->waiting = job->next;
         free_job(job);
     }
-    if (alerter->mail_timer != 0)
-        qb_loop_timer_del(alerter->loop, alerter->mail_timer);
-    mailbox_free(alerter->mailbox);
-    free(alerter->cluster);
     free(alerter);
 }

@@ -1,4 +1,4 @@
-/* alerts.h - runs alert agents and sends mails in the background.
+/* alerts.h - runs alert agents and the programs of built-in alerts in the background.
  *
  * NODE_ALERT effects wait in a bounded queue.  A few agents run at a time, as user hacluster, and are killed
  * when they time out.  Nothing waits for them. */
@@ -8,15 +8,13 @@
 #include <qb/qbloop.h>
 
 #include "daemon/node/alert/alert.h"
+#include "daemon/node/node.h"
 
 struct alerter;
 
-/* Whether this node is the coordinator, which sends the mails. */
-typedef bool alerter_coordinates(void *context);
-
-struct alerter *alerter_new(qb_loop_t *loop, alerter_coordinates *coordinates, void *context);
-/* The name that mails have in their subject. */
-void alerter_cluster(struct alerter *alerter, const char *name);
+/* step gets the NODE_ALERTED events, but never during alerter_call(). */
+struct alerter *alerter_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
+                            void *context);
 /* Takes what it needs from call, which stays the caller's. */
 void alerter_call(struct alerter *alerter, struct alert_call *call);
 /* Running agents are not killed.  NULL is fine. */

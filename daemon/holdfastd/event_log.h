@@ -5,7 +5,9 @@
  *
  *     GENERATION ADMIN_EPOCH EPOCH NUM_UPDATES MS-SINCE-1970 PRIORITY TEXT
  *
- * A thread writes the log, and rotates between two files at CHRONICLE_SIZE bytes.  A power cut may lose the
+ * A typed record (proto/event_record.h) precedes each such line.
+ *
+ * A thread writes the log, and rotates between two files at EVENT_LOG_SIZE bytes.  A power cut may lose the
  * last lines. */
 #ifndef HF_HOLDFASTD_EVENT_LOG_H
 #define HF_HOLDFASTD_EVENT_LOG_H
@@ -14,16 +16,17 @@
 
 #include "daemon/node/node.h"
 
-#define CHRONICLE_FILE "chronicle"
-#define CHRONICLE_OLD "chronicle.old"
+#define EVENT_LOG_FILE "chronicle"
+#define EVENT_LOG_OLD "chronicle.old"
 
-enum { CHRONICLE_SIZE = 1024 * 1024 };
+enum { EVENT_LOG_SIZE = 1024 * 1024 };
 
-struct chronicle;
+struct event_log;
 
-struct chronicle *chronicle_open(qb_loop_t *loop, const char *directory);
+struct event_log *event_log_open(qb_loop_t *loop, const char *directory);
 /* NULL is fine, here and below. */
-void chronicle_close(struct chronicle *chronicle);
-void chronicle_add(struct chronicle *chronicle, const struct node *node, int priority, const char *text);
+void event_log_close(struct event_log *log);
+/* Writes a NODE_LOG effect. */
+void event_log_add(struct event_log *log, const struct node *node, const struct node_effect *effect);
 
 #endif

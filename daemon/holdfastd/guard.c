@@ -424,6 +424,11 @@ void guard_side_start(struct guard_side *side)
     tell_cluster_lock(side);
 }
 
+const struct guard_status *guard_side_status(const struct guard_side *side)
+{
+    return side == NULL || side->client == NULL ? NULL : guard_client_status(side->client);
+}
+
 const char *guard_side_node(const struct guard_side *side)
 {
     return side->node;

@@ -24,6 +24,8 @@ void guard_side_start(struct guard_side *side);
 /* What the guard's file calls this node, and the cluster; NULL if there is none. */
 const char *guard_side_node(const struct guard_side *side);
 const char *guard_side_cluster(const struct guard_side *side);
+/* What the guard has reported; NULL if there is no guard. */
+const struct guard_status *guard_side_status(const struct guard_side *side);
 /* The lock server beside the nodes, and the file with the key that it has; NULL if there is none. */
 const char *guard_side_arbiter(const struct guard_side *side);
 const char *guard_side_arbiter_key(const struct guard_side *side);

@@ -55,7 +55,7 @@ static struct hf_error *take(struct mail *mail, const char *name, const char *va
                  {"password_file", &mail->password_file}};
 
     if ((strcmp(name, "to") == 0 || strcmp(name, "from") == 0) && !is_address(value))
-        return hf_error_new(HF_REFUSED, "%s '%s', expected the address of a mailbox", name, value);
+        return hf_error_new(HF_REFUSED, "'%s' is not a valid mail address", value);
     if (strcmp(name, "to") == 0) {
         mail->to = curl_slist_append(mail->to, value);
         return NULL;
@@ -66,7 +66,7 @@ static struct hf_error *take(struct mail *mail, const char *name, const char *va
             return NULL;
         }
     }
-    return hf_error_new(HF_USAGE, "'%s' is not known, expected server, tls, from, to, subject, ...", name);
+    return hf_error_new(HF_USAGE, "unknown setting '%s'", name);
 }
 
 /* Splits input in place. */
@@ -82,12 +82,12 @@ static struct hf_error *read_mail(char *input, struct mail *mail)
             *value++ = '\0';
             error = take(mail, line, value);
         } else {
-            error = hf_error_new(HF_USAGE, "'%s', expected NAME VALUE", line);
+            error = hf_error_new(HF_USAGE, "the setting '%s' has no value", line);
         }
     }
     mail->text = rest == NULL ? "" : rest;
     if (error == NULL && mail->to == NULL)
-        error = hf_error_new(HF_REFUSED, "nobody to send it to");
+        error = hf_error_new(HF_REFUSED, "the mail has no recipient");
     return error;
 }
 
@@ -215,7 +215,7 @@ static struct hf_error *set_login(CURL *curl, const struct mail *mail)
     if (mail->user == NULL)
         return NULL;
     if (mail->password_file == NULL)
-        return hf_error_new(HF_REFUSED, "user is set, expected password_file beside it");
+        return hf_error_new(HF_REFUSED, "the attribute 'user' requires 'password_file'");
     error = hf_ini_read(mail->password_file, SECRET_MAX, &password);
     if (error != NULL)
         return error;
@@ -235,9 +235,9 @@ static struct hf_error *set_server(CURL *curl, const struct mail *mail, const ch
 
     for (const char *c = server; *c != '\0'; c++)
         if (!isalnum((unsigned char)*c) && strchr(".-_:[]", *c) == NULL)
-            return hf_error_new(HF_REFUSED, "server '%s', expected HOST or HOST:PORT", server);
+            return hf_error_new(HF_REFUSED, "server must be HOST or HOST:PORT, not '%s'", server);
     if (!whole && strcmp(tls, "no") != 0 && strcmp(tls, "starttls") != 0)
-        return hf_error_new(HF_REFUSED, "tls '%s', expected no, starttls or tls", tls);
+        return hf_error_new(HF_REFUSED, "tls must be no, starttls or tls, not '%s'", tls);
 
     HF_CLEANUP(hf_freep) char *url = hf_asprintf("%s://%s/%s", whole ? "smtps" : "smtp", server, host);
 
@@ -304,7 +304,6 @@ static struct hf_error *send_mail(CURL *curl, struct mail *mail)
     curl_easy_setopt(curl, CURLOPT_READDATA, &upload);
     curl_easy_setopt(curl, CURLOPT_MAIL_FROM, mail->from);
     curl_easy_setopt(curl, CURLOPT_MAIL_RCPT, mail->to);
-    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L); /* skip a bad address, deliver to the rest */
     error = set_server(curl, mail, host);
     if (error == NULL)
         error = set_login(curl, mail);
@@ -333,7 +332,7 @@ int main(void)
 
     error = read_mail(text, &mail);
     if (error == NULL)
-        error = curl == NULL ? hf_error_new(HF_FAILED, "libcurl cannot be used") : send_mail(curl, &mail);
+        error = curl == NULL ? hf_error_new(HF_FAILED, "cannot initialize libcurl") : send_mail(curl, &mail);
     if (error != NULL)
         fprintf(stderr, "%s\n", hf_error_text(error));
     status = (int)hf_error_kind(error);

@@ -29,6 +29,7 @@
 #include "daemon/holdfastd/networks.h"
 #include "daemon/holdfastd/plans.h"
 #include "daemon/holdfastd/client_access.h"
+#include "daemon/holdfastd/reports.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
 #include "lib/clock.h"
@@ -73,8 +74,9 @@ struct daemon {
     struct start_store *kept;
     struct plans *plans;
     struct alerter *alerter;
+    struct reports *reports;
     struct inquiries *asked;
-    struct chronicle *chronicle;
+    struct event_log *event_log;
     struct client_access *readers;
     struct node *node; /* NULL until corosync said who we are */
     qb_loop_timer_handle timer;
@@ -222,10 +224,14 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         break;
     case NODE_LOG:
         hf_log((uint8_t)effect->level, "%s", effect->bytes);
-        chronicle_add(daemon->chronicle, daemon->node, effect->level, effect->bytes);
+        event_log_add(daemon->event_log, daemon->node, effect);
         break;
     case NODE_ALERT:
         alerter_call(daemon->alerter, effect->alert);
+        break;
+    case NODE_REPORT:
+        reports_order(daemon->reports, effect, cib_document_root(cib_replica_document(node_replica(daemon->node))),
+                      guard_side_status(daemon->guard));
         break;
     case NODE_TELL:
         inquiries_perform(daemon->asked, effect);
@@ -299,13 +305,6 @@ static void on_guard(void *context, struct node_event *event)
     lock_setup_guard(daemon->arrange);
 }
 
-static bool coordinates(void *context)
-{
-    const struct daemon *daemon = context;
-
-    return daemon->node != NULL && node_coordinates(daemon->node);
-}
-
 static bool runs_something(void *context)
 {
     const struct daemon *daemon = context;
@@ -327,6 +326,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
         if (nodes[i].id == config.self)
             config.name = nodes[i].name;
     make_uuid(config.uuid);
+    config.logs_health = true;
     config.attributes = attributes_load();
     config.kept = start_store_list(daemon->kept, &config.n_kept);
     config.copy_keys = copy_keys = copykeys_load(daemon->options.state_directory);
@@ -383,7 +383,6 @@ static void on_nodes(void *context, const struct corosync_node *nodes, int count
     event.names.names = names;
     event.names.count = count;
     event.names.cluster = cluster;
-    alerter_cluster(daemon->alerter, cluster);
     shutdown_request_attach(daemon->consent);
     step(daemon, &event);
     networks_set(daemon->networks, nodes, count);
@@ -738,7 +737,8 @@ static struct hf_error *start(struct daemon *daemon)
     daemon->schema = cib_schema_new();
     daemon->fences = fence_runner_new(daemon->loop, NULL, on_fenced, daemon);
     daemon->readers = client_access_new();
-    daemon->alerter = alerter_new(daemon->loop, coordinates, daemon);
+    daemon->alerter = alerter_new(daemon->loop, on_event, daemon);
+    daemon->reports = reports_start(daemon->loop, on_event, daemon);
     daemon->asked = inquiries_new(daemon->loop, on_event, daemon);
     daemon->plans = plans_start(daemon->loop, on_planned, daemon);
     error = hf_control_listen(daemon->loop, HF_CONTROL_NAME, on_request, daemon, &daemon->control);
@@ -746,7 +746,7 @@ static struct hf_error *start(struct daemon *daemon)
         error = open_store(daemon);
     if (error != NULL)
         return error;
-    daemon->chronicle = chronicle_open(daemon->loop, daemon->options.state_directory);
+    daemon->event_log = event_log_open(daemon->loop, daemon->options.state_directory);
     daemon->kept = start_store_open(daemon->loop, daemon->options.state_directory, send_call, daemon);
     qb_loop_signal_add(daemon->loop, QB_LOOP_HIGH, SIGTERM, daemon, on_signal, &handle);
     qb_loop_signal_add(daemon->loop, QB_LOOP_HIGH, SIGINT, daemon, on_signal, &handle);
@@ -768,9 +768,10 @@ static void finish(struct daemon *daemon)
     vote_close(daemon->vote);
     fence_runner_free(daemon->fences);
     plans_stop(daemon->plans);
+    reports_stop(daemon->reports);
     alerter_free(daemon->alerter);
     inquiries_free(daemon->asked);
-    chronicle_close(daemon->chronicle);
+    event_log_close(daemon->event_log);
     client_access_free(daemon->readers);
     disk_stop(daemon->disk);
     hf_control_unlisten(daemon->control);

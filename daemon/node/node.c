@@ -133,6 +133,7 @@ static void node_farewell(struct node *node)
         cib_status_set_attribute(&update, id, NODE_LEFT_ALONE, "true");
     } else {
         node_log(node, LOG_NOTICE, "everything here is stopped: leaving");
+        node_record(node, (struct event_record){.kind = RECORD_LEFT});
         cib_status_set_node(&update, id, "crmd", "offline");
         cib_status_set_node(&update, id, "join", "down");
     }
@@ -405,6 +406,9 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_TROUBLE:
         troubles_take(node, event->trouble.name, event->trouble.text);
         break;
+    case NODE_REPORTED:
+    case NODE_ALERTED:
+        break; /* see alerts_settle() */
     case NODE_SHUTDOWN:
         begin_to_leave(node);
         break;
@@ -435,6 +439,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
         troubles_publish(node);
     request_catch_up(node);
     controller_run(node);
+    alerts_settle(node, event);
     if (node->measures.lost_at != 0)
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);
     if (node->now >= node->bundle_at)
@@ -459,6 +464,7 @@ int64_t node_deadline(const struct node *node)
                         servers_deadline(node),
                         givenup_deadline(node),
                         ask_deadline(node),
+                        alerts_deadline(node),
                         witness_deadline(node),
                         node->bundle.length > 0 ? node->bundle_at : INT64_MAX,
                         node->leaving ? node->leave_by : INT64_MAX};
@@ -489,7 +495,7 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
     coordinator_init(node, config);
     request_init(node);
     node->config.kept = NULL;
-    node->alerts = alerts_new();
+    node->alerts = alerts_new(config);
     return node;
 }
 
@@ -501,11 +507,6 @@ const struct cib_replica *node_replica(const struct node *node)
 void node_lease_extended(struct node *node, int64_t left_ms)
 {
     hf_histogram_add(&node->measures.margin, left_ms);
-}
-
-bool node_coordinates(const struct node *node)
-{
-    return node->is_dc;
 }
 
 void node_free(struct node *node)

@@ -24,6 +24,7 @@
 #include "proto/attributes.h"
 
 struct alert_call;
+struct findings;
 struct node;
 struct planner_job;
 struct planner_result;
@@ -42,6 +43,7 @@ struct node_config {
     xmlDoc *attributes; /* what an earlier one said last with NODE_REMEMBER, or NULL; taken over */
     const struct node_kept *kept; /* what is left of earlier ones' NODE_KEEP; only read by node_new() */
     size_t n_kept;
+    bool logs_health; /* verdicts and moves are logged even if no alert reports them */
     const char *copy_keys; /* what NODE_COPY_KEYS said last, or what the shell made; NULL: none.  Only read by node_new() */
 };
 
@@ -83,6 +85,8 @@ enum node_input {
     NODE_COPY,           /* what the lock servers say of the copy of the configuration that they keep */
     NODE_TOLD,           /* what a NODE_TELL effect asked for */
     NODE_TROUBLE,        /* the machine has a trouble that is nobody's fault here, or has it no more */
+    NODE_REPORTED,       /* a NODE_REPORT effect was carried out */
+    NODE_ALERTED,        /* the program of a NODE_ALERT effect with a ticket has ended */
     NODE_SHUTDOWN,       /* this node shall leave in good order */
     NODE_TICK,           /* node_deadline() was reached */
 };
@@ -201,6 +205,12 @@ struct node_event {
             uint64_t ticket; /* and its ticket */
             const char *text;
         } told;
+        struct {
+            uint64_t ticket;
+            int status;         /* the exit status */
+            const char *reason; /* of a failure, without secrets */
+        } alerted;
+        const struct findings *findings; /* NULL if no report could be built */
         const struct operation_result *result;
         const struct node_copy *copy;
         const struct node_servers *servers;
@@ -258,10 +268,12 @@ enum node_effect_type {
     NODE_FENCE,        /* run fence agent resource with bytes as its input, for at most interval_ms */
     NODE_FENCE_FORGET, /* the run called ticket is not wanted any more */
     NODE_PLAN,         /* planner_run() job beside the node; answer with NODE_PLANNED */
-    NODE_ALERT,        /* run the agent of alert, or put its text into a mail (daemon/node/alert/alert.h) */
+    NODE_ALERT,        /* run the program of alert (daemon/node/alert/alert.h) */
+    NODE_REPORT,       /* build the report of status/ with bytes as its <node>; answer with NODE_REPORTED */
     NODE_TELL,         /* a member asks what bytes say, about this machine; answer with NODE_TOLD */
     NODE_REMEMBER,     /* bytes, <transient_attributes> or "", are for the next incarnation of the daemon */
-    NODE_LOG,          /* bytes are a line for the log, of syslog priority level */
+    NODE_LOG,          /* bytes are a line for the log, of syslog priority level; resource is its typed
+                          record (proto/event_record.h), or NULL */
     NODE_EXIT,         /* leave the group and end; level is the exit status */
 };
 
@@ -296,8 +308,6 @@ bool node_lock_among(const struct node *node, const uint32_t *ids, size_t count)
 void node_lease_extended(struct node *node, int64_t left_ms);
 /* Whether resources run here, or may. */
 bool node_runs_something(const struct node *node);
-/* Whether this node coordinates. */
-bool node_coordinates(const struct node *node);
 /* For tests and the shell's own questions. */
 const struct cib_replica *node_replica(const struct node *node);
 /* Nothing is left to do: as far as this node, if it coordinates, knows. */

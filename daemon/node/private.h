@@ -2,7 +2,7 @@
 #ifndef HF_NODE_PRIVATE_H
 #define HF_NODE_PRIVATE_H
 
-#include "daemon/node/alert/alert_watch.h"
+#include "daemon/node/alert/alerts.h"
 #include "daemon/node/coordinator/coordinator.h"
 #include "daemon/node/local/local.h"
 #include "daemon/node/quorum/quorum.h"

@@ -118,6 +118,7 @@ static void in_sync(struct node *node, struct cib_update *update)
 {
     node_log(node, LOG_NOTICE, "in sync with the group%s",
              update->replaced ? ": took over another member's state" : "");
+    node_record(node, (struct event_record){.kind = RECORD_JOINED});
     show_coordinator(node);
     if (update->replaced) {
         controller_replaced(node);
@@ -158,6 +159,7 @@ static void quorum_agreed(struct node *node, bool quorate)
         return;
     node->quorum_said = said;
     node_log(node, LOG_NOTICE, "this partition has %squorum", quorate ? "" : "no ");
+    node_record(node, (struct event_record){.kind = quorate ? RECORD_QUORUM : RECORD_NO_QUORUM});
     controller_want(node, quorate ? "quorum was gained" : "quorum was lost");
 }
 
@@ -232,6 +234,7 @@ void replication_update(struct node *node, struct cib_update *update)
         break;
     case CIB_UPDATE_MEMBER:
         node_log(node, LOG_INFO, "%s is in sync", who);
+        node_record(node, (struct event_record){.kind = RECORD_JOINED, .node = who});
         givenup_member(node);
         executor_publish(node); /* results that arrived during the membership change */
         break;

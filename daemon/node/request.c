@@ -4,6 +4,7 @@
  * when every member has it; `settle` is a question to the coordinator. */
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
+#include "daemon/node/alert/alerts.h"
 #include "daemon/node/private.h"
 #include "lib/secret.h"
 
@@ -756,7 +757,14 @@ static void handle_ask(struct node *node, uint64_t client, const xmlNode *reques
     ask_all(node, client, hf_xml_get_or(request, "what", ""));
 }
 
+static void handle_alert_test(struct node *node, uint64_t client, const xmlNode *request, const char *text,
+                              size_t length)
+{
+    alerts_test(node, client, hf_xml_get(request, "id"));
+}
+
 static const struct request requests[] = {
+    {"alert-test", "id", false, handle_alert_test},
     {"ask", "what", false, handle_ask},
     {"query", "what user", false, handle_query},
     {"change", "expect origin", true, handle_change},

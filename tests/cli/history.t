@@ -5,30 +5,32 @@ $ cat >cib.xml <<'X'
 $ holdfast history events
 2026-11-20 16:40:16.000 operation     n1       start of a on n1: exit code 0, 17 ms
 2026-11-20 16:40:50.000 operation     n1       stop of ab on n1: exit code 0, 1 ms
-2026-11-20 16:41:00.000 fencing       n2       reboot of n2: success, asked for by scheduler
+2026-11-20 16:41:00.000 fencing       n2       reboot of n2: success, requested by scheduler
 2026-11-20 16:41:40.000 operation     n1       monitor of a on n1, every 10000 ms: exit code 7, 5 ms: it is gone
 $ holdfast history resource a; holdfast history resource g --json | grep -c '"text"'
 2026-11-20 16:40:16.000 operation     n1       start of a on n1: exit code 0, 17 ms
 2026-11-20 16:41:40.000 operation     n1       monitor of a on n1, every 10000 ms: exit code 7, 5 ms: it is gone
 2
 $ holdfast history node n2
-2026-11-20 16:41:00.000 fencing       n2       reboot of n2: success, asked for by scheduler
+2026-11-20 16:41:00.000 fencing       n2       reboot of n2: success, requested by scheduler
 $ holdfast history events since=@1795192855 until=@1795192870
-2026-11-20 16:41:00.000 fencing       n2       reboot of n2: success, asked for by scheduler
+2026-11-20 16:41:00.000 fencing       n2       reboot of n2: success, requested by scheduler
 $ holdfast history events since=yesterday
-holdfast: found 'since=yesterday', expected a time: 10m, 2h or 1d ago, 16:40, 2026-11-20, '2026-11-20 16:40', @SECONDS
+holdfast: invalid time in 'since=yesterday'
+hint: use an age (10m, 2h, 1d), 16:40, 2026-11-20, '2026-11-20 16:40' or @SECONDS
 [2]
 $ holdfast history info
-Log: none found (HOLDFAST_LOG names files)
+Log: none found (set HOLDFAST_LOG to the log files)
 configuration       0 since -
 operation           3 since 2026-11-20 16:40:16
 fencing             1 since 2026-11-20 16:41:00
 log                 0 since -
 $ holdfast history resource 'x*'
-holdfast: no resource is called like 'x*'
+holdfast: no resource matches 'x*'
 [3]
 $ holdfast history transition 3
-holdfast: the log here (none found) has no such transition: they are in the log of the node that was the coordinator then
+holdfast: this node's log (none found) does not contain that transition
+hint: run the command on the node that was the coordinator at the time
 [3]
 $ holdfast history
 holdfast: 'history revisions' needs a running cluster, but --file (or CIB_file) names cib.xml

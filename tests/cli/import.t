@@ -22,7 +22,7 @@ $ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a
 # --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   line 1: without smtp_alert keepalived sent no mail when an address moved; here every event is mailed
+#   line 1: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
 #   line 4: there is no /no/such/check here: it has to be on every node, and executable
 #   line 7: 'rise' is in one line with 'fall': keepalived ignores it there
 #   line 9: both files say MASTER: under keepalived both machines began with the address
@@ -48,7 +48,7 @@ property stonith-enabled=false
 $ holdfast import pair.conf --id b --explain
    1  global_defs {                                 
    1    notification_email {                        -> recipients of the alert
-                                                       look: without smtp_alert keepalived sent no mail when an address moved; here every event is mailed
+                                                       look: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
    1      admin@example.org                         -> a recipient of the alert
    1    smtp_server 10.0.0.5 25                     -> server of the alert
    2    router_id A                                    not needed: a node has its name from corosync.conf
@@ -85,7 +85,7 @@ alert mail smtp \
 	to { admin@example.org }
 $ holdfast import pair.conf --id a --apply
 # Needs a look:
-#   line 1: without smtp_alert keepalived sent no mail when an address moved; here every event is mailed
+#   line 1: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
 #   line 4: there is no /no/such/check here: it has to be on every node, and executable
 #   line 7: 'rise' is in one line with 'fall': keepalived ignores it there
 #   line 12: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference

@@ -26,6 +26,7 @@ table() {
 2 json history
 2 json history revisions
 2 json history story
+2 json alert test
 0 json metrics
 2 json backup web.backup
 2 json restore web.backup

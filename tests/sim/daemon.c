@@ -12,6 +12,7 @@
 #include "proto/runner/client.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
+#include "status/report.h"
 #include "tests/sim/judge.h"
 
 enum {
@@ -143,6 +144,27 @@ static void daemon_write_file(char **file, const char *text)
     *file = hf_strdup(text);
 }
 
+static void daemon_alerted(void *context, const void *bytes, size_t length)
+{
+    struct node_event event = {.type = NODE_ALERTED};
+
+    memcpy(&event.alerted.ticket, bytes, length);
+    daemon_step(context, &event);
+}
+
+static void daemon_report(void *context, const void *bytes, size_t length)
+{
+    struct machine *machine = context;
+    const struct node *node = machine->daemon->node;
+    const struct status_input input = {
+        .cib = node_cib(node)->doc, .now = node->wall, .local_node = machine->name};
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+
+    hf_error_free(status_report_build(&input, &report));
+    daemon_step(machine, &(struct node_event){.type = NODE_REPORTED,
+                                              .findings = report == NULL ? NULL : &report->findings});
+}
+
 static void daemon_told(void *context, const void *bytes, size_t length)
 {
     const struct node_effect *effect = bytes;
@@ -272,6 +294,12 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         break;
     case NODE_ALERT:
         hf_buf_printf(&cluster->alerted, "%s: %s\n", machine->name, effect->alert->text);
+        if (effect->alert->ticket != 0)
+            process_post(daemon->process, SIM_MS, daemon_alerted, machine, &effect->alert->ticket,
+                         sizeof(uint64_t));
+        break;
+    case NODE_REPORT:
+        process_post(daemon->process, SIM_MS, daemon_report, machine, "", 1);
         break;
     case NODE_TELL:
         process_post(daemon->process, SIM_MS, daemon_told, machine, effect, sizeof(*effect));

@@ -11,7 +11,7 @@
 #include "cli/history/timeline.h"
 #include "lib/xml.h"
 
-/* generation, version, the node's own ms, priority, text */
+/* The logs of version 0.2.0: generation, version, the node's own ms, priority, text */
 static const char n1[] = "5 0 3 10 7200000000 5 n3 left: its machine is not heard any more\n"
                          "5 0 3 11 7200000100 6 transition 7: 2 actions, because a member was lost\n"
                          "5 0 3 11 7200000100 6 web_start_0 on n2\n"
@@ -24,13 +24,13 @@ static const char n2[] = "clock\t3600000000\n"
                          "5 0 3 12 3600000800 6 start of web: done, exit code 0 (ok), 700 ms\n"
                          "5 0 4 17 3600900900 6 start of db: done, exit code 0 (ok), 600 ms\n";
 
-static char *tell(const struct story_teller *teller, size_t count, const xmlNode *revisions)
+static char *tell(const struct node_log *log, size_t count, const xmlNode *revisions)
 {
-    const struct story_input input = {.teller = teller, .count = count, .revisions = revisions, .since = 1};
+    const struct timeline_input input = {.logs = log, .count = count, .revisions = revisions, .since = 1};
     struct hf_writer *writer = hf_writer_new(HF_WRITER_TEXT);
     char *text;
 
-    story_write(writer, &input);
+    timeline_write(writer, &input);
     text = hf_writer_finish(writer);
     hf_writer_free(writer);
     return text;
@@ -38,7 +38,7 @@ static char *tell(const struct story_teller *teller, size_t count, const xmlNode
 
 static void test_the_order_is_the_clusters(void **state)
 {
-    const struct story_teller tellers[] = {{"n2", n2}, {"n1", n1}, {"n3", NULL}};
+    const struct node_log logs[] = {{"n2", n2}, {"n1", n1}, {"n3", NULL}};
     const char changes[] =
         "<reply><revision number=\"4\" time=\"7200899\" user=\"anna\" origin=\"resource move db n2\"/>"
         "</reply>";
@@ -47,22 +47,46 @@ static void test_the_order_is_the_clusters(void **state)
 
     (void)state;
     assert_null(hf_xml_parse(changes, strlen(changes), "test", &revisions));
-    text = tell(tellers, 3, xmlDocGetRootElement(revisions));
-    assert_string_equal(text, "1970-02-11 16:00:00  n2: n3 left: its machine is not heard any more\n"
-                              "  08:00:00  n1         transition 7: 2 actions, because a member was lost\n"
-                              "  16:00:00  n2         start of web: done, exit code 0 (ok), 700 ms\n"
-                              "  16:00:00  n2         web gave no service for 0.8 s\n"
-                              "  08:00:00  n1         transition 7: 2 of 2 actions done, 0 failed\n"
-                              "\n1970-03-25 08:14:59  anna changed the configuration: resource move db n2\n"
-                              "  08:15:00  n1         stop of db: done, exit code 0 (ok), 180 ms\n"
-                              "  16:15:00  n2         start of db: done, exit code 0 (ok), 600 ms\n"
-                              "  16:15:00  n2         db gave no service for 0.8 s\n");
+    text = tell(logs, 3, xmlDocGetRootElement(revisions));
+    assert_string_equal(
+        text,
+        "1970-02-11 16:00:00  n2: n3 stopped responding\n"
+        "  16:00:00  n2         web moved from n3 to n2 (n3 stopped responding; outage at least 0.8 s)\n"
+        "\n1970-03-25 08:14:59  anna changed the configuration: resource move db n2\n"
+        "  08:15:00  n1         db stopped on n1\n"
+        "  16:15:00  n2         db moved from n1 to n2 (outage about 0.8 s)\n");
+}
+
+/* The stored format of version 0.3.0. The texts that the timeline must not depend on are replaced by "-". */
+static void test_a_cause_appears_once(void **state)
+{
+#define FAILOVER                                                                                             \
+    "@lost\t\t\ta\n5 0 3 10 9000 5 -\n"                                                                      \
+    "@no-quorum\n5 0 3 10 9000 5 -\n@quorum\n5 0 3 10 9100 5 -\n"                                            \
+    "@moved\t192.0.2.10\t\tb\ta\ta stopped responding\t291\n5 0 3 11 9200 5 -\n"                             \
+    "@moved\t192.0.2.11\t\tb\ta\ta stopped responding\t292\n5 0 3 11 9200 5 -\n"
+    const struct node_log logs[] = {{"b", FAILOVER
+                                     "@log\n5 0 3 12 9300 5 c left: its daemon ended\n"
+                                     "@failed\tdb\tstart\t\t\tdisk full\t20\n5 0 3 12 9400 4 -\n"
+                                     "@detail\n5 0 3 12 9400 4 -\n@done\tdb\tstop\n5 0 3 13 9500 6 -\n"
+                                     "@failed\tdb\tstart\t\t\tdisk full\t21\n5 0 3 14 9600 4 -\n"
+                                     "@verdict\tdown\n5 0 3 15 12000 5 cluster web is DOWN: db is stopped\n"
+                                     "@future\tx\n5 0 3 15 12000 3 an error of a later version\n"},
+                                    {"c", FAILOVER}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:09  b: a stopped responding\n"
+                              "  00:00:09  b          192.0.2.10 and 192.0.2.11 moved from a to b (a stopped "
+                              "responding; outage 0.3 s)\n"
+                              "  00:00:09  b          db failed to start on b (disk full)\n"
+                              "  00:00:12  b          cluster web is DOWN: db is stopped\n"
+                              "  00:00:12  b          an error of a later version\n");
 }
 
 static void test_nobody_tells_anything(void **state)
 {
-    const struct story_teller tellers[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
-    HF_CLEANUP(hf_freep) char *text = tell(tellers, 2, NULL);
+    const struct node_log logs[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
 
     (void)state;
     assert_string_equal(text, "");
@@ -72,6 +96,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_order_is_the_clusters),
+        cmocka_unit_test(test_a_cause_appears_once),
         cmocka_unit_test(test_nobody_tells_anything),
     };
 

@@ -6,6 +6,7 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
+#include "lib/secret.h"
 #include "lib/xml.h"
 
 enum { TIMEOUT_MS = 30000, TIMEOUT_MAX_MS = 3600000 };
@@ -59,7 +60,7 @@ static const char *result_text(const struct alert_event *event)
     return event->desc != NULL ? event->desc : alert_result_text(event->status, event->rc);
 }
 
-static char *event_text(const struct alert_event *event)
+char *alert_event_text(const struct alert_event *event)
 {
     switch (event->kind) {
     case ALERT_NODE:
@@ -75,6 +76,19 @@ static char *event_text(const struct alert_event *event)
                    : hf_asprintf("Attribute %s of %s is now %s", event->name, event->node, event->value);
     }
     return hf_strdup("");
+}
+
+bool alert_event_is_bad(const struct alert_event *event)
+{
+    if (event->kind == ALERT_NODE)
+        return strcmp(event->desc, "lost") == 0;
+    return event->kind == ALERT_FENCING || event->status != 0 || event->rc != event->target_rc;
+}
+
+char *alert_shown_recipient(const char *path, const char *recipient)
+{
+    return strcmp(path, ALERT_WEBHOOK_PATH) == 0 || alert_is_url(recipient) ? hf_secret_masked_url(recipient)
+                                                                            : hf_secret_masked(recipient);
 }
 
 /* --- what an alert wants --- */
@@ -98,6 +112,21 @@ static bool wants(const xmlNode *alert, enum alert_kind kind, const char *name)
     if (hf_xml_child(select, NULL) == NULL)
         return kind != ALERT_ATTRIBUTE;
     return chosen != NULL && (kind != ALERT_ATTRIBUTE || names_attribute(chosen, name));
+}
+
+static bool is_builtin(const xmlNode *alert)
+{
+    return alert_is_builtin(hf_xml_get_or(alert, "path", ""));
+}
+
+bool alert_reports_health(const xmlNode *alert)
+{
+    return is_builtin(alert) && hf_xml_child(hf_xml_child(alert, "select"), NULL) == NULL;
+}
+
+bool alert_collects(const xmlNode *alert, const struct alert_event *event)
+{
+    return is_builtin(alert) && !alert_reports_health(alert) && wants(alert, event->kind, event->name);
 }
 
 bool alert_wanted(const xmlNode *alerts, enum alert_kind kind, const char *name)
@@ -126,7 +155,7 @@ static const char *setting(const struct alert_reader *reader, const xmlNode *ale
     return meta(reader, recipient, name, meta(reader, alert, name, missing));
 }
 
-static bool enabled(const struct alert_reader *reader, const xmlNode *element)
+bool alert_enabled(const struct alert_reader *reader, const xmlNode *element)
 {
     bool value = true;
 
@@ -197,6 +226,8 @@ static void put_event(struct alert_call *call, const struct alert_event *event)
     put_fact(call, "version", HF_VERSION);
     put_fact(call, "recipient", call->recipient);
     put_fact(call, "node", event->node);
+    if (event->test)
+        put(call, "HOLDFAST_ALERT_TEST", "1");
     switch (event->kind) {
     case ALERT_NODE:
         put_fact(call, "nodeid", event->node_id);
@@ -239,8 +270,9 @@ static void put_settings(const struct alert_reader *reader, struct alert_call *c
 /* --- calls --- */
 
 /* recipient is the <recipient> element, or NULL.  to is the recipient value for the call. */
-static void make_call(const struct alert_reader *reader, const struct alert_event *event,
-                      const xmlNode *alert, const xmlNode *recipient, const char *to)
+static void add_call(struct alert_list *list, const struct alert_reader *reader,
+                     const struct alert_event *event, const xmlNode *alert, const xmlNode *recipient,
+                     const char *to)
 {
     struct alert_call *call = hf_calloc(1, sizeof(*call));
 
@@ -250,53 +282,62 @@ static void make_call(const struct alert_reader *reader, const struct alert_even
     call->timestamp_format =
         hf_strdup(setting(reader, alert, recipient, "timestamp-format", TIMESTAMP_FORMAT));
     call->timeout_ms = timeout_of(reader, alert, recipient);
-    call->text = event_text(event);
-    put_event(call, event);
+    if (!is_builtin(alert)) {
+        call->text = alert_event_text(event);
+        put_event(call, event);
+    }
     put_settings(reader, call, alert);
     put_settings(reader, call, recipient);
-    reader->take(reader->context, call);
+    hf_grow(&list->call, &list->capacity, list->count + 1, sizeof(struct alert_call *));
+    list->call[list->count++] = call;
 }
 
-/* Successful monitors are not worth a mail. */
-static bool is_routine(const struct alert_event *event)
+/* The recipient of a mail may list several addresses. */
+static void add_addresses(struct alert_list *list, const struct alert_reader *reader,
+                          const struct alert_event *event, const xmlNode *alert, const xmlNode *recipient)
 {
-    return event->kind == ALERT_RESOURCE && strcmp(event->task, "monitor") == 0 && event->status == 0 &&
-           event->rc == event->target_rc;
+    HF_CLEANUP(hf_freep) char *addresses = hf_strdup(hf_xml_get_or(recipient, "value", ""));
+
+    for (char *rest = addresses, *to; (to = strsep(&rest, " ,")) != NULL;)
+        if (*to != '\0')
+            add_call(list, reader, event, alert, recipient, to);
 }
 
-static void make_mail(const struct alert_reader *reader, const struct alert_event *event,
-                      const xmlNode *alert)
+void alert_list_add(struct alert_list *list, const struct alert_reader *reader, const xmlNode *alert,
+                    const struct alert_event *event)
 {
-    struct hf_buf to = {0};
-
-    HF_XML_EACH (recipient, alert, "recipient")
-        if (enabled(reader, recipient))
-            hf_buf_printf(&to, "%s%s", to.length > 0 ? " " : "", hf_xml_get_or(recipient, "value", ""));
-    if (to.length > 0 && !is_routine(event))
-        make_call(reader, event, alert, NULL, hf_buf_text(&to));
-    hf_buf_free(&to);
-}
-
-static void make_runs(const struct alert_reader *reader, const struct alert_event *event,
-                      const xmlNode *alert)
-{
-    if (hf_xml_child(alert, "recipient") == NULL)
-        make_call(reader, event, alert, NULL, "");
-    HF_XML_EACH (recipient, alert, "recipient")
-        if (enabled(reader, recipient))
-            make_call(reader, event, alert, recipient, hf_xml_get_or(recipient, "value", ""));
-}
-
-void alert_calls(const struct alert_reader *reader, const struct alert_event *event, bool here)
-{
-    HF_XML_EACH (alert, reader->alerts, "alert") {
-        if (!wants(alert, event->kind, event->name) || !enabled(reader, alert))
+    if (!alert_enabled(reader, alert))
+        return;
+    if (hf_xml_child(alert, "recipient") == NULL && !is_builtin(alert))
+        add_call(list, reader, event, alert, NULL, "");
+    HF_XML_EACH (recipient, alert, "recipient") {
+        if (!alert_enabled(reader, recipient))
             continue;
         if (strcmp(hf_xml_get_or(alert, "path", ""), ALERT_MAIL_PATH) == 0)
-            make_mail(reader, event, alert);
-        else if (here)
-            make_runs(reader, event, alert);
+            add_addresses(list, reader, event, alert, recipient);
+        else
+            add_call(list, reader, event, alert, recipient, hf_xml_get_or(recipient, "value", ""));
     }
+}
+
+void alert_list_clear(struct alert_list *list)
+{
+    for (size_t i = 0; i < list->count; i++)
+        alert_call_free(list->call[i]);
+    free(list->call);
+    *list = (struct alert_list){0};
+}
+
+void alert_calls(const struct alert_reader *reader, const struct alert_event *event)
+{
+    struct alert_list list = {0};
+
+    HF_XML_EACH (alert, reader->alerts, "alert")
+        if (!is_builtin(alert) && wants(alert, event->kind, event->name))
+            alert_list_add(&list, reader, alert, event);
+    for (size_t i = 0; i < list.count; i++)
+        reader->take(reader->context, list.call[i]);
+    free(list.call);
 }
 
 void alert_call_free(struct alert_call *call)
@@ -308,6 +349,7 @@ void alert_call_free(struct alert_call *call)
     free(call->recipient);
     free(call->timestamp_format);
     free(call->text);
+    free(call->input);
     for (uint32_t i = 0; i < call->n_env; i++) {
         free(call->env[i].name);
         free(call->env[i].value);

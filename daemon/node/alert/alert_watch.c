@@ -8,9 +8,8 @@
  * remembers the reported events.  At worst, a collision causes a duplicate alert. */
 #include "daemon/cib/query.h"
 #include "daemon/node/alert/alert.h"
-#include "daemon/node/alert/alert_watch.h"
+#include "daemon/node/alert/private.h"
 #include "daemon/node/local/local.h"
-#include "daemon/sched/sched.h"
 #include "daemon/sched/history.h"
 #include "lib/balancer.h"
 #include "lib/fnv.h"
@@ -31,7 +30,7 @@ struct lasting {
     bool still_there;
 };
 
-struct alerts {
+struct alert_watch {
     int64_t began; /* epoch seconds: older results are not reported */
     uint64_t told[REMEMBERED];
     struct node_seen *nodes;
@@ -39,7 +38,6 @@ struct alerts {
     struct lasting *lasting;
     size_t n_lasting, lasting_capacity;
     bool lasting_known;
-    struct sched_output *run; /* for rules; NULL: not needed so far in this step */
 };
 
 /* --- suppressing duplicates --- */
@@ -59,9 +57,9 @@ static uint64_t hash_of(const char *const *words, size_t count)
 }
 
 /* Whether the subject's state differs from the last one reported. */
-static bool is_news(struct alerts *alerts, uint64_t subject, uint64_t state)
+static bool is_news(struct alert_watch *watch, uint64_t subject, uint64_t state)
 {
-    uint64_t *told = &alerts->told[subject % REMEMBERED], now = hash_add(subject, NULL) ^ state;
+    uint64_t *told = &watch->told[subject % REMEMBERED], now = hash_add(subject, NULL) ^ state;
     bool news = *told != now;
 
     *told = now;
@@ -70,47 +68,30 @@ static bool is_news(struct alerts *alerts, uint64_t subject, uint64_t state)
 
 /* --- reporting --- */
 
-static bool set_applies(void *context, const xmlNode *set)
-{
-    struct node *node = context;
-    const struct sched_input input = {.now = node->wall, .utc_offset = node->utc_offset, .status_only = true};
-
-    if (node->alerts->run == NULL)
-        hf_error_free(sched_run(node_cib(node)->doc, &input, &node->alerts->run));
-    return node->alerts->run != NULL &&
-           sched_set_applies(node->alerts->run, set, node_name(node, node->self));
-}
-
-static void take_call(void *context, struct alert_call *call)
-{
-    node_effect_add(context, NODE_ALERT)->alert = call;
-}
-
-static const xmlNode *configured(const struct node *node)
-{
-    return hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "alerts");
-}
-
+/* here: whether this node runs the agents for the event. */
 static void tell(struct node *node, const struct alert_event *event, bool here)
 {
-    const struct alert_reader reader = {
-        .alerts = configured(node), .applies = set_applies, .take = take_call, .context = node};
+    const struct alert_reader reader = delivery_reader(node);
 
-    alert_calls(&reader, event, here);
-    sched_output_free(node->alerts->run);
-    node->alerts->run = NULL;
+    if (here)
+        alert_calls(&reader, event);
+    HF_XML_EACH (alert, reader.alerts, "alert")
+        if (alert_collects(alert, event))
+            batches_add(&node->alerts->batches, hf_xml_get_or(alert, "id", ""), event, node->now,
+                        node->wall + node->utc_offset);
+    delivery_forget_rules(node);
 }
 
 /* --- nodes --- */
 
-static struct node_seen *find_seen(struct alerts *alerts, const char *id)
+static struct node_seen *find_seen(struct alert_watch *watch, const char *id)
 {
-    for (size_t i = 0; i < alerts->n_nodes; i++)
-        if (strcmp(alerts->nodes[i].id, id) == 0)
-            return &alerts->nodes[i];
-    hf_grow(&alerts->nodes, &alerts->nodes_capacity, alerts->n_nodes + 1, sizeof(*alerts->nodes));
-    alerts->nodes[alerts->n_nodes] = (struct node_seen){.id = hf_strdup(id)};
-    return &alerts->nodes[alerts->n_nodes++];
+    for (size_t i = 0; i < watch->n_nodes; i++)
+        if (strcmp(watch->nodes[i].id, id) == 0)
+            return &watch->nodes[i];
+    hf_grow(&watch->nodes, &watch->nodes_capacity, watch->n_nodes + 1, sizeof(*watch->nodes));
+    watch->nodes[watch->n_nodes] = (struct node_seen){.id = hf_strdup(id)};
+    return &watch->nodes[watch->n_nodes++];
 }
 
 /* The name of a node whose id is in the CIB. */
@@ -128,7 +109,7 @@ static void look_at_nodes(struct node *node)
         bool member = strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0 &&
                       strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") == 0;
         const char *id = hf_xml_get_or(state, "id", "");
-        struct node_seen *seen = find_seen(node->alerts, id);
+        struct node_seen *seen = find_seen(node->alerts->watch, id);
         const struct alert_event event = {.kind = ALERT_NODE,
                                           .node = hf_xml_get_or(state, "uname", id),
                                           .node_id = id,
@@ -149,6 +130,20 @@ static int64_t number(const xmlNode *element, const char *name)
 
     hf_parse_int64(hf_xml_get(element, name), &value);
     return value;
+}
+
+/* A resource that is restarted at once changes no finding, but its failure is still worth one alert an hour.
+ */
+static void note_failure(struct node *node, const struct alert_event *event)
+{
+    const char *subject[] = {"failure", event->resource, event->node};
+    HF_CLEANUP(hf_freep)
+    char *text = hf_asprintf("%s failed on %s (%s)", event->resource, event->node,
+                             alert_result_text(event->status, event->rc));
+
+    verdicts_note(node, text,
+                  is_news(node->alerts->watch, hash_of(subject, HF_ARRAY_LENGTH(subject)),
+                          (uint64_t)(node->wall * 1000 / BATCH_REPEAT_MS)));
 }
 
 static void look_at_operation(struct node *node, const char *node_id, const char *resource, const xmlNode *op)
@@ -173,11 +168,14 @@ static void look_at_operation(struct node *node, const char *node_id, const char
                                 .interval_ms = number(op, "interval"),
                                 .exec_time_ms = number(op, "exec-time")};
 
-    if (event.status < 0 || number(op, "last-rc-change") < node->alerts->began ||
-        !is_news(node->alerts, result, 0))
+    if (event.status < 0 || number(op, "last-rc-change") < node->alerts->watch->began ||
+        !is_news(node->alerts->watch, result, 0))
         return;
     if (node_key_parse(hf_xml_get_or(op, "transition-key", ""), &key))
         event.target_rc = key.target_rc;
+    moves_operation(node, node_id, &event);
+    if (node->alerts->wants_health && event.interval_ms > 0 && alert_event_is_bad(&event))
+        note_failure(node, &event);
     /* A probe that found what was expected is no event. */
     if (event.interval_ms == 0 && strcmp(event.task, "monitor") == 0 && event.status == 0 &&
         event.rc == event.target_rc)
@@ -212,8 +210,15 @@ static void look_at_fencing(struct node *node, const xmlNode *entry)
     const struct alert_event event = {
         .kind = ALERT_FENCING, .node = target, .task = action, .desc = desc, .rc = failed ? 1 : 0};
 
-    if (strcmp(state, "pending") != 0 && is_news(node->alerts, hash_of(facts, HF_ARRAY_LENGTH(facts)), 0))
-        tell(node, &event, true);
+    if (strcmp(state, "pending") == 0 ||
+        !is_news(node->alerts->watch, hash_of(facts, HF_ARRAY_LENGTH(facts)), 0))
+        return;
+    tell(node, &event, true);
+    if (!failed) {
+        HF_CLEANUP(hf_freep) char *text = hf_asprintf("%s was fenced (%s)", target, action);
+
+        verdicts_note(node, text, true);
+    }
 }
 
 /* --- attributes --- */
@@ -239,8 +244,8 @@ static void look_at_news(struct node *node, const char *node_id, const char *res
     char self[12];
     int64_t time = 0;
 
-    if (record == NULL || !hf_parse_int64(when, &time) || time < node->alerts->began ||
-        !is_news(node->alerts, hash_of(subject, HF_ARRAY_LENGTH(subject)), hash_of(&state, 1)))
+    if (record == NULL || !hf_parse_int64(when, &time) || time < node->alerts->watch->began ||
+        !is_news(node->alerts->watch, hash_of(subject, HF_ARRAY_LENGTH(subject)), hash_of(&state, 1)))
         return;
     desc = hf_asprintf(*record == '\0' ? "%s" : "%s (%s)", state, record);
     tell(node,
@@ -269,11 +274,15 @@ static void look_at_attribute(struct node *node, const char *node_id, const char
     const char *value = cib_document_attribute(cib_replica_document(node->replica), node_id, name);
     const char *subject[] = {"attribute", node_id, name};
 
+    if (strcmp(name, ALERT_REPORTED_ATTRIBUTE) == 0)
+        verdicts_adopt(node, value);
+    if (strncmp(name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0)
+        moves_vip(node, node_id, name + strlen(NODE_VIP_ATTRIBUTE));
     if (strncmp(name, BALANCER_NEWS, strlen(BALANCER_NEWS)) == 0 && value != NULL)
         look_at_balancer(node, node_id, name + strlen(BALANCER_NEWS), value);
     if (!withheld_is(name) && strcmp(name, HISTORY_LOST) != 0 &&
         strncmp(name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) != 0 &&
-        is_news(node->alerts, hash_of(subject, HF_ARRAY_LENGTH(subject)), hash_of(&value, 1)))
+        is_news(node->alerts->watch, hash_of(subject, HF_ARRAY_LENGTH(subject)), hash_of(&value, 1)))
         tell_attribute(node, name_of(node, node_id), node_id, name, value);
 }
 
@@ -284,63 +293,63 @@ static void free_lasting(struct lasting *lasting)
     free(lasting->value);
 }
 
-static struct lasting *find_lasting(struct alerts *alerts, const char *node_id, const char *name)
+static struct lasting *find_lasting(struct alert_watch *watch, const char *node_id, const char *name)
 {
-    for (size_t i = 0; i < alerts->n_lasting; i++)
-        if (strcmp(alerts->lasting[i].node, node_id) == 0 && strcmp(alerts->lasting[i].name, name) == 0)
-            return &alerts->lasting[i];
+    for (size_t i = 0; i < watch->n_lasting; i++)
+        if (strcmp(watch->lasting[i].node, node_id) == 0 && strcmp(watch->lasting[i].name, name) == 0)
+            return &watch->lasting[i];
     return NULL;
 }
 
 static void note_lasting(struct node *node, const xmlNode *element, const char *name, const char *value)
 {
-    struct alerts *alerts = node->alerts;
+    struct alert_watch *watch = node->alerts->watch;
     const char *id = hf_xml_get_or(element, "id", "");
-    struct lasting *known = find_lasting(alerts, id, name);
+    struct lasting *known = find_lasting(watch, id, name);
 
     if (known != NULL && strcmp(known->value, value) == 0) {
         known->still_there = true;
         return;
     }
     if (known == NULL) {
-        hf_grow(&alerts->lasting, &alerts->lasting_capacity, alerts->n_lasting + 1, sizeof(*alerts->lasting));
-        known = &alerts->lasting[alerts->n_lasting++];
+        hf_grow(&watch->lasting, &watch->lasting_capacity, watch->n_lasting + 1, sizeof(*watch->lasting));
+        known = &watch->lasting[watch->n_lasting++];
         *known = (struct lasting){.node = hf_strdup(id), .name = hf_strdup(name)};
     }
     free(known->value);
     known->value = hf_strdup(value);
     known->still_there = true;
-    if (alerts->lasting_known)
+    if (watch->lasting_known)
         tell_attribute(node, hf_xml_get_or(element, "uname", id), id, name, value);
 }
 
 /* Permanent attributes are tracked only while an alert selects attribute events. */
 static void look_at_configuration(struct node *node)
 {
-    struct alerts *alerts = node->alerts;
+    struct alert_watch *watch = node->alerts->watch;
     const xmlNode *nodes =
         hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "nodes");
 
-    if (!alert_wanted(configured(node), ALERT_ATTRIBUTE, NULL)) {
-        alerts->lasting_known = false;
+    if (!alert_wanted(delivery_alerts(node), ALERT_ATTRIBUTE, NULL)) {
+        watch->lasting_known = false;
         return;
     }
-    for (size_t i = 0; i < alerts->n_lasting; i++)
-        alerts->lasting[i].still_there = false;
+    for (size_t i = 0; i < watch->n_lasting; i++)
+        watch->lasting[i].still_there = false;
     HF_XML_EACH (element, nodes, "node")
         CIB_EACH_PAIR (pair, element, CIB_ATTRIBUTES)
             note_lasting(node, element, pair.name, pair.value);
-    for (size_t i = alerts->n_lasting; i-- > 0;) {
-        struct lasting gone = alerts->lasting[i];
+    for (size_t i = watch->n_lasting; i-- > 0;) {
+        struct lasting gone = watch->lasting[i];
 
         if (gone.still_there)
             continue;
-        alerts->lasting[i] = alerts->lasting[--alerts->n_lasting];
-        if (alerts->lasting_known)
+        watch->lasting[i] = watch->lasting[--watch->n_lasting];
+        if (watch->lasting_known)
             tell_attribute(node, name_of(node, gone.node), gone.node, gone.name, NULL);
         free_lasting(&gone);
     }
-    alerts->lasting_known = true;
+    watch->lasting_known = true;
 }
 
 /* --- the interface --- */
@@ -351,6 +360,7 @@ static void look(void *context, const struct cib_status_seen *seen)
 
     switch (seen->kind) {
     case CIB_STATUS_NODE:
+        node->alerts->publish = true; /* the update may have removed attributes */
         look_at_nodes(node);
         if (seen->name == NULL)
             look_at_history(node, seen->node_id);
@@ -371,7 +381,7 @@ static void look(void *context, const struct cib_status_seen *seen)
     }
 }
 
-void alerts_applied(struct node *node, const struct cib_update *update)
+void watch_applied(struct node *node, const struct cib_update *update)
 {
     if (update->configuration)
         look_at_configuration(node);
@@ -379,34 +389,34 @@ void alerts_applied(struct node *node, const struct cib_update *update)
         cib_status_update_each(update->bytes.data, update->bytes.length, look, node);
 }
 
-void alerts_results(struct node *node, const struct cib_update *update)
+void watch_results(struct node *node, const struct cib_update *update)
 {
-    if (alert_wanted(configured(node), ALERT_RESOURCE, NULL))
-        alerts_applied(node, update);
+    if (alert_wanted(delivery_alerts(node), ALERT_RESOURCE, NULL))
+        watch_applied(node, update);
     else
-        node->alerts->began = node->wall;
+        node->alerts->watch->began = node->wall;
 }
 
-void alerts_in_sync(struct node *node)
+void watch_in_sync(struct node *node)
 {
-    if (node->alerts->began == 0)
-        node->alerts->began = node->wall;
+    if (node->alerts->watch->began == 0)
+        node->alerts->watch->began = node->wall;
     look_at_nodes(node);
     look_at_configuration(node);
 }
 
-struct alerts *alerts_new(void)
+struct alert_watch *watch_new(void)
 {
-    return hf_calloc(1, sizeof(struct alerts));
+    return hf_calloc(1, sizeof(struct alert_watch));
 }
 
-void alerts_free(struct alerts *alerts)
+void watch_free(struct alert_watch *watch)
 {
-    for (size_t i = 0; i < alerts->n_nodes; i++)
-        free(alerts->nodes[i].id);
-    for (size_t i = 0; i < alerts->n_lasting; i++)
-        free_lasting(&alerts->lasting[i]);
-    free(alerts->nodes);
-    free(alerts->lasting);
-    free(alerts);
+    for (size_t i = 0; i < watch->n_nodes; i++)
+        free(watch->nodes[i].id);
+    for (size_t i = 0; i < watch->n_lasting; i++)
+        free_lasting(&watch->lasting[i]);
+    free(watch->nodes);
+    free(watch->lasting);
+    free(watch);
 }

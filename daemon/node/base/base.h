@@ -19,6 +19,7 @@
 #include "daemon/sched/history.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
+#include "proto/event_record.h"
 
 /* Handles that the replica returns in its answers.  Clients of the control socket have lower numbers. */
 enum { TICKET_BIT_RESULT = 62, TICKET_BIT_OWN = 63 };
@@ -118,6 +119,8 @@ struct node_effect *node_effect_add(struct node *node, enum node_effect_type typ
 /* The effect gets the bytes; buf is left empty. */
 void node_effect_take(struct node_effect *effect, struct hf_buf *buf);
 void node_log(struct node *node, int level, const char *format, ...) HF_PRINTF(3, 4);
+/* Gives the line that node_log() has just added its meaning for the timeline. */
+void node_record(struct node *node, struct event_record record);
 /* Sends the orders that node_send() has collected. */
 void node_send_bundle(struct node *node);
 /* A message that is encoded already; takes the bytes. */

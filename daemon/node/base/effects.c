@@ -29,6 +29,11 @@ void node_log(struct node *node, int level, const char *format, ...)
     effect->level = level;
 }
 
+void node_record(struct node *node, struct event_record record)
+{
+    node->effects[node->n_effects - 1].resource = event_record_encode(&record);
+}
+
 void node_send_bundle(struct node *node)
 {
     if (node->bundle.length == 0)

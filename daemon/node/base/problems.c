@@ -53,10 +53,12 @@ void troubles_take(struct node *node, const char *name, const char *text)
 {
     const struct trouble *trouble = trouble_named(node, name);
 
-    if (text != NULL)
+    if (text != NULL) {
         node_log(node, LOG_ERR, "this node has a trouble: %s", text);
-    else if (trouble->text != NULL)
+        node_record(node, (struct event_record){.kind = RECORD_DETAIL});
+    } else if (trouble->text != NULL) {
         node_log(node, LOG_NOTICE, "this trouble is over: %s", trouble->text);
+    }
     troubles_set(node, name, text);
 }
 

@@ -25,6 +25,10 @@ static void send_action(struct node *node, const struct graph_action *action, ui
                                                   action->op.target_rc, node->config.uuid);
     handover_complete(node, action, &message.action);
     node_log(node, LOG_INFO, "%s on %s", action->op.key, action->node_name);
+    node_record(node, (struct event_record){.kind = RECORD_ORDERED,
+                                            .subject = action->op.resource,
+                                            .task = action->op.task,
+                                            .node = action->node_name});
     if (to == node->self)
         executor_perform(node, &message.action);
     else
@@ -118,6 +122,7 @@ void dispatch_action(struct node *node, const struct graph_action *action)
     if (!node_is_member(node, (uint32_t)to)) {
         node_log(node, LOG_WARNING, "%s cannot be done: %s is not a member", action->op.key,
                  action->node_name);
+        node_record(node, (struct event_record){.kind = RECORD_DETAIL});
         finish(node, action, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED);
         return;
     }

@@ -591,6 +591,7 @@ static void log_record(struct node *node, const struct fence_record *record)
         node_log(node, record->outcome == FENCE_SUCCESS ? LOG_NOTICE : LOG_ERR, "fencing %s (%s): %s%s%s",
                  record->target, action, record->outcome == FENCE_SUCCESS ? "done" : "failed",
                  *reason == '\0' ? "" : ": ", reason);
+    node_record(node, (struct event_record){.kind = RECORD_NOTICE});
 }
 
 static void put_record(struct node *node, const struct fence_record *record)

@@ -33,6 +33,13 @@ static void forget_away(struct node *node, uint32_t id)
             absences->away[i--] = absences->away[--absences->n_away];
 }
 
+static enum record_type departure_kind(const struct node *node, const struct node_member *left)
+{
+    if (node_left_cleanly(node, left->id))
+        return RECORD_LEFT;
+    return left->machine_lost ? RECORD_LOST : RECORD_CRASHED;
+}
+
 /* Every member records departures.  The new coordinator acts on them in members_mark_lost(). */
 void controller_view(struct node *node, const struct node_event *event)
 {
@@ -45,6 +52,8 @@ void controller_view(struct node *node, const struct node_event *event)
             measures_lost(&node->measures, node->now);
         node_log(node, LOG_NOTICE, "%s left: %s", node_name(node, left->id),
                  left->machine_lost ? "its machine is not heard any more" : "its daemon ended");
+        node_record(node, (struct event_record){.kind = departure_kind(node, left),
+                                                .node = node_name(node, left->id)});
         if (left->machine_lost) {
             vip_hint(node, node_name(node, left->id), false);
             lost_note(node, left->id);
@@ -77,6 +86,7 @@ void controller_machines(struct node *node)
         if (node_is_heard(node, id))
             continue;
         node_log(node, LOG_NOTICE, "%s: its machine is not heard any more", node_name(node, id));
+        node_record(node, (struct event_record){.kind = RECORD_LOST, .node = node_name(node, id)});
         vip_hint(node, node_name(node, id), false);
         lost_note(node, id);
         drain_machine_lost(node, id);

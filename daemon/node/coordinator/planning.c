@@ -31,8 +31,10 @@ static void log_warnings(struct node *node)
     for (int i = 0; i < count; i++)
         hf_buf_printf(&all, "%s\n", warnings[i]);
     if (controller->warned == NULL || strcmp(controller->warned, hf_buf_text(&all)) != 0)
-        for (int i = 0; i < count; i++)
+        for (int i = 0; i < count; i++) {
             node_log(node, LOG_WARNING, "configuration: %s", warnings[i]);
+            node_record(node, (struct event_record){.kind = RECORD_DETAIL});
+        }
     free(controller->warned);
     controller->warned = hf_buf_take(&all);
 }

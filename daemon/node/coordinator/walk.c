@@ -63,9 +63,11 @@ void controller_walk(struct node *node, const struct transition_event *event)
     const struct graph_action **dispatch =
         hf_memdup(update.dispatch, (size_t)count * sizeof(*update.dispatch));
 
-    for (int i = 0; i < update.n_failed; i++)
+    for (int i = 0; i < update.n_failed; i++) {
         node_log(node, LOG_WARNING, "%s on %s failed", update.failed[i]->op.key,
                  update.failed[i]->node_name == NULL ? "no node" : update.failed[i]->node_name);
+        node_record(node, (struct event_record){.kind = RECORD_DETAIL});
+    }
     controller->depth++;
     for (int i = 0; i < count; i++)
         dispatch_action(node, dispatch[i]);

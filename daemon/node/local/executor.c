@@ -270,6 +270,22 @@ static void cancelled(struct node *node, const struct operation_result *result)
     }
 }
 
+/* normal: the agent reported a state, and not an error.  That is all that a probe is asked for. */
+static struct event_record record_of(const struct operation_result *result, bool normal)
+{
+    struct event_record record = {
+        .kind = RECORD_DONE, .subject = result->op.resource, .task = result->op.task, .ms = result->exec_ms};
+    bool probe = result->op.interval_ms == 0 && strcmp(result->op.task, "monitor") == 0;
+
+    if (normal && (probe || result->rc == result->op.target_rc))
+        return record;
+    record.kind = RECORD_FAILED;
+    record.reason = result->reason[0] != '\0'       ? result->reason
+                    : result->status != RUNNER_DONE ? runner_status_text(result->status)
+                                                    : runner_ocf_text(result->rc);
+    return record;
+}
+
 static void log_result(struct node *node, const struct operation_result *result)
 {
     int level = result->status == RUNNER_DONE && (result->rc == 0 || result->rc == 7 || result->rc == 8)
@@ -279,6 +295,7 @@ static void log_result(struct node *node, const struct operation_result *result)
     node_log(node, level, "%s of %s: %s, exit code %d (%s)%s%s, %" PRIu32 " ms", result->op.task,
              result->op.resource, runner_status_text(result->status), result->rc, runner_ocf_text(result->rc),
              result->reason[0] != '\0' ? ": " : "", result->reason, result->exec_ms);
+    node_record(node, record_of(result, level == LOG_INFO));
 }
 
 /* What was carried out, and leaves no result in the CIB. */

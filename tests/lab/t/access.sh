@@ -77,6 +77,11 @@ property enable-acl=true
 CRM
 [ "$failed" = 0 ] || finish
 
+story "testing an alert requires permission to write it"
+refute "a reader may not" hfas op alert test trap
+refute "nor a user from whom it is hidden" hfas ann alert test
+check "a writer may" hfas most alert test trap
+
 # --- secrets ---
 
 story "secrets on every way in"

@@ -1,6 +1,6 @@
 #!/bin/bash
-# alerts.sh - tests mail alerts and Debian's copies of Pacemaker's alert agents while a VIP's owner freezes and is
-# fenced.
+# alerts.sh - tests mail, webhooks and Debian's copies of Pacemaker's alert agents while a VIP's owner is fenced,
+# and while the cluster loses quorum.
 . "$(dirname "$0")/../stories.sh"
 samples=/usr/share/pacemaker/alerts
 [ -e $samples/alert_file.sh.sample ] || { fail "$samples is there (tests/packages)"; finish; }
@@ -33,19 +33,24 @@ X
 SH
 }
 told() { on "$1" grep -qE -- "$3" "/var/log/alerts/$2"; } # NODE FILE PATTERN
-mailed() { on "$1" sh -c "cat /var/mails/*" | grep -qE -- "$2"; } # NODE PATTERN
-mail_server() { # NODE [REFUSALS]
-    on "$1" sh -c "setsid python3 /root/smtpd.py 2525 /var/mails ${2:-0} </dev/null >/dev/null 2>&1 &"
-}
+prints() { "${@:2}" >"$scratch/output"; grep -E -- "$1" "$scratch/output" || ! cat "$scratch/output"; } # PATTERN COMMAND...
+received() { on client cat "/root/inbox/$1"; } # NAME
+mailed() { prints "$2" received "$1"; } # NAME PATTERN
+answer() { on client sh -c "echo $2 >/root/inbox/$1.status"; } # NAME STATUS; 0 accepts again
+posted() { received hook | jq -se "$1" || { received hook | jq -r .text; false; }; } # FILTER
+undelivered() { hf n1 --json status | jq -e "[.findings[] | select(.code == \"alert-undelivered\").subject] | unique == $1"; }
+hides_url() { ! "$@" 2>&1 | grep -a ZqX; }
 coordinator() { hf "$1" cluster status | awk '/^Coordinator:/ { print $2 }'; }
 
 story "two nodes with a power switch and a VIP"
-check "the lab is up" lab up --nodes 2 --arbiter --fence --lease 1000 --token 1000
+check "the lab is up" lab up --nodes 2 --arbiter --fence --lease 1000 --token 3000
 [ "$failed" = 0 ] || finish
 for n in n1 n2; do
     check "the agents are on $n" agents $n
-    put $n /root/smtpd.py <"$top/tests/lab/smtpd.py"
 done
+put client /root/receivers.py <"$top/tests/lab/receivers.py"
+on client sh -c 'setsid python3 /root/receivers.py 10.77.0.250 /root/inbox </dev/null >/dev/null 2>&1 &'
+within 20 "the receivers listen" on client test -d /root/inbox
 check "a configuration with alerts" hf n1 --force --wait=60 configure load update - <<'CRM'
 primitive power stonith:fence_lab params socket=/mnt/power.sock password=open-sesame
 primitive d1 ocf:pacemaker:Dummy op monitor interval=10s
@@ -56,8 +61,11 @@ alert trap /var/lib/alerts/snmp attributes trap_binary=/var/lib/alerts/trap to 1
 alert rack /var/lib/alerts/env select attributes { rack } attributes colour=red to { /var/log/alerts/rack } \
     to { /var/log/alerts/blue attributes colour=blue } to { /var/log/alerts/off meta enabled=false }
 alert slow /var/lib/alerts/slow select resources meta timeout=1s
-alert mail smtp attributes server=127.0.0.1:2525 from=ha@example.org to night@example.org
+alert mail smtp attributes server=10.77.0.250 from=ha@example.org to "night@example.org, day@example.org"
+alert events smtp attributes server=10.77.0.250 select nodes fencing to events@example.org
+alert chat webhook attributes template=slack authorization="Bearer ZqXbearer" to http://10.77.0.250:8080/chat/ZqXchat
 CRM
+check "a webhook" hf n1 configure alert hook webhook to 'http://ZqXuser:ZqXword@10.77.0.250:8080/hook/ZqXpath?a=ZqXquery'
 check "a VIP" hf n1 --wait=60 configure vip $vip/24
 [ "$failed" = 0 ] || finish
 
@@ -78,7 +86,24 @@ within 20 "the second recipient has others" told "$dc" blue '^hacluster attribut
 equal "once, and nothing else" 1 "$(for n in n1 n2; do on $n cat /var/log/alerts/rack 2>/dev/null; done | wc -l)"
 refute "nothing goes to the third" on "$dc" test -e /var/log/alerts/off
 
-story "there is no mail server; the owner of the VIP freezes"
+story "alert test"
+results=$(hf n2 --json alert test 2>/dev/null)
+equal "it fails if one alert does" 1 $?
+equal "and names that alert" slow "$(jq -r '.deliveries[] | select(.result == "failed").alert' <<<"$results")"
+check "the mail arrived" mailed day '^Subject: \[lab\] TEST'
+check "from the configured sender" mailed night '^From: ha@example.org'
+check "the request arrived" posted 'any(.kind == "test" and .cluster == "lab" and .node == "n2")'
+check "Slack's form arrived" mailed chat '^\{"text":"\[lab\] TEST'
+check "with its credentials" mailed chat.headers '^Authorization: Bearer ZqXbearer'
+check "the agent ran" told n2 rack '^hacluster node'
+check "the results hide the URLs" hides_url echo "$results"
+check "one alert can be tested" hf n1 alert test mail
+refute "an unknown one cannot" hf n1 alert test nothing
+check "the slow agent is deleted" hf n1 configure delete slow
+
+story "the owner of the VIP freezes while two recipients are refused temporarily"
+answer night 450
+answer hook 429
 within 30 "the arbiter has a copy" arbiter_has_copy
 owner=$(if has_vip n1; then echo n1; else echo n2; fi)
 other=$([ "$owner" = n1 ] && echo n2 || echo n1)
@@ -90,22 +115,32 @@ within 60 "that it was fenced" told "$other" log "Fencing Operation .* of $owner
 within 60 "the node is back" online "$other" n1 n2
 within 30 "and that is told" told "$other" log "Node '$owner' is now 'member'"
 
-story "the mail server comes, refuses, and takes"
-mail_server "$other" 1
-within 90 "a mail tells of the loss" mailed "$other" "Node $owner is now lost"
-within 60 "the fencing is told, too, in it or in the next" mailed "$other" "Fencing: Operation .* of $owner"
-check "it comes from whom it should" mailed "$other" '^MAIL FROM:<ha@example.org>'
-check "the log says which alert had to wait" sh -c "lab log $other holdfastd | grep -q 'alert mail: the mail is not sent yet'"
+moved="$vip moved from $owner to $other \(.*outage [0-9.]+ s\)"
+within 60 "a mail reports the failover" mailed day "$moved"
+within 60 "and the fencing" mailed day "$owner was fenced"
+within 30 "a selection still gets its events" mailed events "Node $owner is now lost"
+within 60 "the failing deliveries are findings" undelivered '["hook", "mail"]'
+answer night 0
+answer hook 0
+check "a test on the sender succeeds" hf "$other" alert test
+within 30 "the refused mail is delivered" mailed night "$moved"
+within 30 "so is the refused request" mailed hook "$moved"
+equal "the other recipient got no duplicate" "" "$(received day | grep -E "^[-0-9]+ [0-9:]+  $moved" | sort | uniq -d)"
+within 60 "the findings are gone" undelivered '[]'
+within 60 "the recovery is reported" posted 'map(select(.kind == "health")) | last.verdict == "healthy"'
+refute "routine successes are not mailed" mailed day ': OK'
+check "the timeline has the failover" prints "$moved" hf "$other" history story
 
-story "a mail server that says nothing holds nothing up"
-on "$other" pkill -f smtpd.py
-on "$other" sh -c 'setsid python3 -c "
-import socket, time
-s = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-s.bind((\"127.0.0.1\", 2525)); s.listen(9); time.sleep(600)" </dev/null >/dev/null 2>&1 &'
-check "a resource is stopped" hf "$other" --wait=60 resource stop d1
-sending() { on n1 pgrep -x holdfast-mail || on n2 pgrep -x holdfast-mail; }
-within 30 "a mail is on its way" sending
-check "the cluster works meanwhile" hf "$other" --wait=60 resource start d1
-check "the mail still is" sending
+story "the URLs stay secret"
+check "in the log" hides_url lab log "$other"
+check "in the timeline" hides_url hf "$other" history story
+check "a report is written" hf "$other" report /root/report.tar.gz
+check "in the report" hides_url on "$other" tar xzOf /root/report.tar.gz
+
+story "the sender and the arbiter fail"
+lab off arb >/dev/null
+lab off "$other" >/dev/null
+within 60 "the last node mails the outage" mailed day "^Subject: \[lab\] DOWN: no quorum, $vip is not served"
+within 30 "and posts it" posted 'last | .verdict == "down" and any(.findings[]; .code == "no-quorum" and .remedy != null)'
+check "the timeline has the verdict" prints 'cluster lab is DOWN: no quorum' hf "$owner" history story
 finish

@@ -38,7 +38,7 @@ has_history() {
     hf n1 --json configure history | jq -e '[range(14)] - [.revisions[].number | tonumber] == []' &&
         hf n1 configure diff 9 10 | grep cli-ban-db-on-n1
 }
-has_old_events() { hf n1 --json history story | jq -e '.story[0]."time-ms" == 1798265779857'; }
+has_old_events() { hf n1 --json history story since=@1 | jq -e '.story[0]."time-ms" == 1798265779857'; }
 # A lock that the servers had forgotten would have term 1 again.
 terms_continue() {
     { hf n1 --json status; hf n2 --json status; } | jq -se '[.[].guard.locks[] | select(.owned).term] | length > 0 and min > 1'

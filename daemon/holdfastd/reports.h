@@ -1,0 +1,20 @@
+/* reports.h - builds the health report in a thread, from copies of the CIB and the guard's state. */
+#ifndef HF_HOLDFASTD_REPORTS_H
+#define HF_HOLDFASTD_REPORTS_H
+
+#include <qb/qbloop.h>
+
+#include "daemon/node/node.h"
+
+struct guard_status;
+struct reports;
+
+struct reports *reports_start(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
+                              void *context);
+/* Carries out a NODE_REPORT effect. */
+void reports_order(struct reports *reports, const struct node_effect *effect, const xmlNode *cib,
+                   const struct guard_status *guard);
+/* Accepts NULL. */
+void reports_stop(struct reports *reports);
+
+#endif

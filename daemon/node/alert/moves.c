@@ -1,0 +1,353 @@
+/* moves.c - notices that a VIP or another resource has moved, and finds out why.
+ *
+ * Every member follows the owners, because the node that a failover leaves may have been the sender. */
+#include <libxml/hash.h>
+
+#include "daemon/cib/query.h"
+#include "daemon/node/alert/private.h"
+#include "proto/attributes.h"
+#include "proto/vip_attribute.h"
+
+enum {
+    DESCRIBE_MS = 100,     /* the new owner's guard reports the outage separately */
+    EXPLAIN_MS = 1000,     /* how long to wait for the previous owner's state */
+    RECENT_FAILURE_S = 60, /* a failure this recent is taken as the reason for a move */
+};
+
+struct owner {
+    uint32_t id;
+    bool released;
+    uint64_t joins; /* the count in struct alerts when it released the resource */
+};
+
+/* A VIP's move that has not been reported yet. */
+struct move {
+    struct move *next;
+    char *resource;
+    uint32_t to;
+    int64_t due;
+    bool waited;
+};
+
+struct moves {
+    xmlHashTable *owners; /* by resource */
+    struct move *pending;
+    int64_t due;
+};
+
+static struct owner *owner_of(const struct node *node, const char *resource)
+{
+    struct owner *owner = xmlHashLookup(node->alerts->moves->owners, (const xmlChar *)resource);
+
+    if (owner == NULL) {
+        owner = hf_calloc(1, sizeof(*owner));
+        xmlHashAddEntry(node->alerts->moves->owners, (const xmlChar *)resource, owner);
+    }
+    return owner;
+}
+
+static int64_t number_in(const char *text)
+{
+    int64_t value = 0;
+
+    hf_parse_int64(text, &value);
+    return value;
+}
+
+static const xmlNode *state_of(const struct node *node, uint32_t id)
+{
+    char text[12];
+
+    return cib_document_node_state(cib_replica_document(node->replica), node_id_text(id, text));
+}
+
+static const char *vip_value(const struct node *node, uint32_t id, const char *resource, const char *key)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_VIP_ATTRIBUTE "%s", resource);
+    char text[12];
+
+    return vip_attribute_after(
+        cib_document_attribute(cib_replica_document(node->replica), node_id_text(id, text), name), key);
+}
+
+static int64_t vip_number(const struct node *node, uint32_t id, const char *resource, const char *key)
+{
+    return strtoll(vip_value(node, id, resource, key), NULL, 10);
+}
+
+static bool is_master(const struct node *node, uint32_t id, const char *resource)
+{
+    const char *master = vip_state_name(VRRP_MASTER);
+
+    return strncmp(vip_value(node, id, resource, "state"), master, strlen(master)) == 0;
+}
+
+/* --- reasons --- */
+
+/* Whether an operation, and not the guard, ended the VIP's promotion on the node. */
+static bool was_ordered(const struct node *node, uint32_t id, const char *resource)
+{
+    char text[12];
+    const xmlNode *history =
+        cib_document_history(cib_replica_document(node->replica), node_id_text(id, text), resource);
+
+    HF_XML_EACH (op, history, "lrm_rsc_op") {
+        const char *task = hf_xml_get_or(op, "operation", "");
+
+        if ((strcmp(task, "demote") == 0 || strcmp(task, "stop") == 0) &&
+            hf_xml_get(op, HISTORY_MOVED) == NULL)
+            return true;
+    }
+    return false;
+}
+
+/* Returns the failure that made the resource leave the node, or NULL. */
+static char *failure_on(struct node *node, uint32_t id, const char *resource, bool ordered)
+{
+    const char *name = node_name(node, id);
+    const char *fault = vip_value(node, id, resource, "fault");
+
+    if (!ordered && !node_is_heard(node, id))
+        return hf_asprintf("%s stopped responding", name);
+    if (*fault != '\0')
+        return hf_asprintf("on %s, %s", name, fault);
+    CIB_EACH_TRANSIENT (pair, state_of(node, id), "last-failure-")
+        if (node->wall - number_in(pair.value) < RECENT_FAILURE_S)
+            return hf_asprintf("%.*s failed on %s", (int)strcspn(pair.suffix, "#"), pair.suffix, name);
+    return NULL;
+}
+
+static char *plan_for(struct node *node, uint32_t id)
+{
+    const char *name = node_name(node, id);
+    bool standby = false;
+
+    if (node_left_cleanly(node, id) || cib_transient(state_of(node, id), "shutdown") != NULL)
+        return hf_asprintf("%s was shut down", name);
+    hf_parse_bool(cib_node_attribute(cib_node(node_cib(node), name), "standby"), &standby);
+    return standby ? hf_asprintf("%s is in standby", name) : NULL;
+}
+
+/* Returns the reason for a move, or NULL if it is unknown. */
+static char *explain(struct node *node, uint32_t from, const char *resource, bool ordered, bool *failover)
+{
+    char *reason = ordered ? plan_for(node, from) : NULL;
+
+    *failover = false;
+    if (reason != NULL)
+        return reason;
+    reason = failure_on(node, from, resource, ordered);
+    *failover = reason != NULL || !ordered;
+    return reason;
+}
+
+static char *describe(const struct event_record *record)
+{
+    struct hf_buf text = {0};
+
+    hf_buf_printf(&text, "%s ", record->subject);
+    event_record_describe_move(&text, record);
+    return hf_buf_take(&text);
+}
+
+/* --- VIPs --- */
+
+static char *address_of(const struct node *node, const char *resource)
+{
+    const char *ip = cib_parameter(cib_document_find(cib_replica_document(node->replica), resource), "ip");
+
+    return vip_display_name(resource, ip);
+}
+
+static void report_vip(struct node *node, const struct move *move, uint32_t from, bool ordered)
+{
+    bool failover = false;
+    HF_CLEANUP(hf_freep)
+    char *reason = from == 0 ? NULL : explain(node, from, move->resource, ordered, &failover);
+    HF_CLEANUP(hf_freep) char *address = address_of(node, move->resource);
+    const struct event_record record = {.kind = RECORD_MOVED,
+                                        .subject = address,
+                                        .node = node_name(node, move->to),
+                                        .from = from == 0 ? NULL : node_name(node, from),
+                                        .reason = reason,
+                                        .ms = vip_number(node, move->to, move->resource, "failover")};
+    HF_CLEANUP(hf_freep) char *text = describe(&record);
+
+    node_log(node, LOG_NOTICE, "%s", text);
+    node_record(node, record);
+    if (from != 0)
+        verdicts_note(node, text, failover);
+}
+
+/* Returns false if the move has to wait. */
+static bool finish_move(struct node *node, const struct move *move)
+{
+    struct owner *owner = owner_of(node, move->resource);
+    uint32_t from = owner->id == move->to ? 0 : owner->id;
+    bool ordered = from != 0 && was_ordered(node, from, move->resource);
+
+    if (!is_master(node, move->to, move->resource) || (owner->id == move->to && !owner->released))
+        return true;
+    /* A returning node may first publish the state that it had before it was cut off. */
+    if (from != 0 && !owner->released &&
+        vip_number(node, move->to, move->resource, "term") < vip_number(node, from, move->resource, "term"))
+        return true;
+    if (from != 0 && !ordered && !move->waited && node_is_heard(node, from))
+        return false;
+    /* After a merge, the other partition has already reported what moved there. */
+    if (move->to == node->self || !owner->released || owner->joins == node->alerts->joins)
+        report_vip(node, move, from, ordered);
+    *owner = (struct owner){.id = move->to};
+    return true;
+}
+
+void moves_vip(struct node *node, const char *node_id, const char *resource)
+{
+    struct moves *moves = node->alerts->moves;
+    uint32_t id = (uint32_t)number_in(node_id);
+    struct owner *owner;
+    struct move *move;
+
+    if (!alerts_follow_health(node))
+        return;
+    owner = owner_of(node, resource);
+    if (!is_master(node, id, resource)) {
+        if (owner->id == id && !owner->released)
+            *owner = (struct owner){.id = id, .released = true, .joins = node->alerts->joins};
+        return;
+    }
+    if (owner->id == id && !owner->released)
+        return;
+    move = hf_calloc(1, sizeof(*move));
+    *move = (struct move){moves->pending, hf_strdup(resource), id, node->now + DESCRIBE_MS, false};
+    moves->pending = move;
+    moves->due = earlier(moves->due, move->due);
+}
+
+static void remove_move(struct move **at)
+{
+    struct move *move = *at;
+
+    *at = move->next;
+    free(move->resource);
+    free(move);
+}
+
+void moves_settle(struct node *node)
+{
+    struct moves *moves = node->alerts->moves;
+
+    if (moves->due > node->now)
+        return;
+    moves->due = INT64_MAX;
+    for (struct move **at = &moves->pending, *move; (move = *at) != NULL;) {
+        if (move->due <= node->now) {
+            if (finish_move(node, move)) {
+                remove_move(at);
+                continue;
+            }
+            move->waited = true;
+            move->due = node->now + EXPLAIN_MS;
+        }
+        moves->due = earlier(moves->due, move->due);
+        at = &move->next;
+    }
+}
+
+int64_t moves_deadline(const struct moves *moves)
+{
+    return moves->due;
+}
+
+/* --- other resources --- */
+
+static bool has_one_instance(const struct node *node, const char *resource)
+{
+    const xmlNode *element = cib_document_find(cib_replica_document(node->replica), resource);
+
+    for (const xmlNode *above = element; above != NULL; above = above->parent)
+        if (hf_xml_is(above, "clone"))
+            return false;
+    return element != NULL;
+}
+
+/* These moves are not logged, because the timeline derives them from the operations. */
+static void report_resource(struct node *node, const struct alert_event *event, const struct owner *owner)
+{
+    bool failover;
+    HF_CLEANUP(hf_freep) char *reason = explain(node, owner->id, event->resource, owner->released, &failover);
+    HF_CLEANUP(hf_freep)
+    char *text = describe(&(struct event_record){.subject = event->resource,
+                                                 .node = event->node,
+                                                 .from = node_name(node, owner->id),
+                                                 .reason = reason});
+
+    verdicts_note(node, text, failover);
+}
+
+void moves_operation(struct node *node, const char *node_id, const struct alert_event *event)
+{
+    uint32_t id = (uint32_t)number_in(node_id);
+    struct owner *owner;
+
+    if (!node->alerts->wants_health || event->status != 0 || event->rc != 0 ||
+        !has_one_instance(node, event->resource))
+        return;
+    owner = owner_of(node, event->resource);
+    if (strcmp(event->task, "stop") == 0) {
+        owner->released |= owner->id == id;
+        return;
+    }
+    if (strcmp(event->task, "start") == 0 && owner->id != 0 && owner->id != id)
+        report_resource(node, event, owner);
+    *owner = (struct owner){.id = id};
+}
+
+/* --- the owners --- */
+
+static void scan_history(struct node *node, const xmlNode *state, uint32_t id)
+{
+    HF_XML_EACH (history, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource") {
+        const char *resource = hf_xml_get_or(history, "id", "");
+        const xmlNode *op = history_last(history);
+
+        if (strcmp(hf_xml_get_or(op, "rc-code", ""), "0") == 0 &&
+            strcmp(hf_xml_get_or(op, "operation", ""), "stop") != 0 && has_one_instance(node, resource))
+            *owner_of(node, resource) = (struct owner){.id = id};
+    }
+}
+
+void moves_scan(struct node *node)
+{
+    for (size_t i = 0; i < node->n_members && alerts_follow_health(node); i++) {
+        uint32_t id = node->members[i].id;
+
+        CIB_EACH_TRANSIENT (pair, state_of(node, id), NODE_VIP_ATTRIBUTE)
+            if (is_master(node, id, pair.suffix))
+                *owner_of(node, pair.suffix) = (struct owner){.id = id};
+        if (node->alerts->wants_health)
+            scan_history(node, state_of(node, id), id);
+    }
+}
+
+struct moves *moves_new(void)
+{
+    struct moves *moves = hf_calloc(1, sizeof(*moves));
+
+    moves->owners = xmlHashCreate(32);
+    moves->due = INT64_MAX;
+    return moves;
+}
+
+static void free_owner(void *owner, const xmlChar *name)
+{
+    free(owner);
+}
+
+void moves_free(struct moves *moves)
+{
+    while (moves->pending != NULL)
+        remove_move(&moves->pending);
+    xmlHashFree(moves->owners, free_owner);
+    free(moves);
+}

@@ -1,0 +1,109 @@
+/* alerts.c - tests which node reports the cluster's health, and that restarts neither lose nor repeat alerts.
+ */
+#include <stddef.h>
+
+#include "tests/sim/story.h"
+
+enum { REPORTED_MS = 20000 };
+
+static const char configuration[] = STORY_BEGIN("false") STORY_VIP
+    "<create into='resources'><primitive id='db' class='ocf' provider='heartbeat' type='Dummy'>"
+    "<operations><op id='db-m' name='monitor' interval='5s' timeout='20s'/></operations></primitive></create>"
+    "<create into='alerts'><alert id='m' path='smtp'><recipient id='r' "
+    "value='ops'/></alert></create></change>";
+
+static struct cluster *make(struct report *report, uint64_t seed)
+{
+    static const char *const resources[] = {"db", NULL}, *const vips[] = {"vip", NULL};
+    const struct cluster_options options = {.nodes = 3,
+                                            .seed = seed,
+                                            .configuration = configuration,
+                                            .resources = resources,
+                                            .vips = vips,
+                                            .locks = true,
+                                            .lease_ms = 1000,
+                                            .print = report->print};
+    struct cluster *cluster = cluster_new(&options);
+
+    expect_settled(report, cluster);
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] ") == 0, "a new cluster sends nothing");
+    return cluster;
+}
+
+static void a_failover_and_its_recovery_are_reported_once(struct report *report)
+{
+    struct cluster *cluster = make(report, 1);
+    unsigned owner = (unsigned)cluster_promoted(cluster, "vip"), sent;
+
+    cluster_power_off(cluster, owner);
+    cluster_elapse(cluster, 3 * REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] DEGRADED") >= 1, "the loss is reported");
+    sent = cluster_alerts(cluster, "] ");
+    for (unsigned i = 1; i < 3; i++) {
+        cluster_crash(cluster, (owner + i) % 3, 200);
+        cluster_elapse(cluster, REPORTED_MS);
+    }
+    expect(report, cluster_alerts(cluster, "] ") == sent, "restarted daemons and new senders repeat nothing");
+    cluster_power_on(cluster, owner);
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] HEALTHY") == 1, "the recovery is reported");
+    cluster_free(cluster);
+}
+
+static void a_recovery_is_reported_after_all_nodes_were_off(struct report *report)
+{
+    struct cluster *cluster = make(report, 2);
+
+    cluster_power_off(cluster, 0);
+    cluster_power_off(cluster, 1);
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] DOWN: no quorum") == 1, "the last node reports the outage");
+    cluster_power_off(cluster, 2);
+    for (unsigned node = 0; node < 3; node++) {
+        cluster_power_on(cluster, node);
+        cluster_elapse(cluster, 500);
+    }
+    cluster_elapse(cluster, 2 * REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] HEALTHY") == 1, "another node reports the recovery");
+    cluster_free(cluster);
+}
+
+static void each_partition_has_one_sender(struct report *report)
+{
+    static const unsigned side[] = {0, 1, 1};
+    struct cluster *cluster = make(report, 3);
+
+    cluster_cut(cluster, side);
+    cluster_elapse(cluster, 3 * REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "n1: [") == 1, "the minority reports");
+    expect(report, (cluster_alerts(cluster, "n2: [") > 0) != (cluster_alerts(cluster, "n3: [") > 0),
+           "one node of the majority reports");
+    cluster_heal(cluster);
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] HEALTHY") == 1, "the merge is reported once");
+    cluster_free(cluster);
+}
+
+static void a_crash_is_reported_even_if_the_restart_is_quick(struct report *report)
+{
+    struct cluster *cluster = make(report, 4);
+
+    cluster_break(cluster, (unsigned)cluster_where(cluster, "db"), "db");
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_alerts(cluster, "] HEALTHY: db failed on n") == 1, "one alert names the resource");
+    cluster_free(cluster);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct story stories[] = {
+        STORY(a_failover_and_its_recovery_are_reported_once),
+        STORY(a_recovery_is_reported_after_all_nodes_were_off),
+        STORY(each_partition_has_one_sender),
+        STORY(a_crash_is_reported_even_if_the_restart_is_quick),
+        {NULL, NULL},
+    };
+
+    return story_main(stories, argc, argv);
+}
