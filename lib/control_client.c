@@ -28,7 +28,7 @@ static struct hf_error *check_server(qb_ipcc_connection_t *connection)
     gid_t group = 0;
     int32_t rc = qb_ipcc_auth_get(connection, &pid, &user, &group);
 
-    return rc < 0 ? hf_error_errno(-rc, "cannot see who serves holdfastd's socket")
+    return rc < 0 ? hf_error_errno(-rc, "cannot identify the process that listens on holdfastd's socket")
                   : hf_socket_check_server("holdfastd's socket", pid, user);
 }
 
@@ -37,11 +37,11 @@ static struct hf_error *open_connection(const char *name, struct hf_control **co
     qb_ipcc_connection_t *connection = qb_ipcc_connect(name, HF_CONTROL_FRAME);
 
     if (connection == NULL && (errno == EACCES || errno == EPERM))
-        return hf_error_new(HF_REFUSED,
-                            "not allowed to speak to holdfastd: be root or a member of group haclient");
+        return hf_error_new(HF_REFUSED, "not allowed to connect to holdfastd\n"
+                                        "hint: run the command as root or as a member of group haclient");
     if (connection == NULL && (errno == ECONNREFUSED || errno == ENOENT || errno == ENOTCONN))
-        return hf_error_new(HF_FAILED, "holdfastd is not running on this machine: start it with "
-                                       "'systemctl start holdfastd'");
+        return hf_error_new(HF_FAILED, "holdfastd is not running on this machine\n"
+                                       "hint: start it with 'systemctl start holdfastd'");
     if (connection == NULL)
         return hf_error_errno(errno, "cannot reach holdfastd on this machine");
 
@@ -85,9 +85,9 @@ void hf_control_closep(struct hf_control **control)
 
 static struct hf_error *unknown_outcome(int timeout_ms)
 {
-    return hf_error_new(
-        HF_TIMED_OUT, "no answer from holdfastd within %d ms: whether the request was carried out is unknown",
-        timeout_ms);
+    return hf_error_new(HF_TIMED_OUT,
+                        "no answer from holdfastd within %d ms: the outcome of the request is unknown",
+                        timeout_ms);
 }
 
 static struct hf_error *send_request(struct hf_control *control, const char *request, int64_t deadline,
@@ -96,7 +96,7 @@ static struct hf_error *send_request(struct hf_control *control, const char *req
     size_t total = strlen(request);
 
     if (total == 0 || total > HF_CONTROL_LIMIT)
-        return hf_error_new(HF_REFUSED, "a request of %zu bytes, expected 1 to %d bytes", total,
+        return hf_error_new(HF_REFUSED, "invalid request size of %zu bytes (must be 1 to %d)", total,
                             HF_CONTROL_LIMIT);
     control->calls++;
     for (size_t offset = 0; offset < total;) {
@@ -115,7 +115,7 @@ static struct hf_error *send_request(struct hf_control *control, const char *req
         if (sent != -EAGAIN)
             return hf_error_errno((int)-sent, "cannot send to holdfastd");
         if (hf_monotonic_ms() >= deadline)
-            return offset == 0 ? hf_error_new(HF_TIMED_OUT, "holdfastd takes no requests")
+            return offset == 0 ? hf_error_new(HF_TIMED_OUT, "holdfastd is not accepting requests")
                                : unknown_outcome(timeout_ms);
         nanosleep(&(struct timespec){.tv_nsec = 200000}, NULL);
     }
@@ -145,10 +145,10 @@ static struct hf_error *receive_reply(struct hf_control *control, int64_t deadli
         if (got == -EAGAIN || got == -ETIMEDOUT)
             continue;
         if (got < 0)
-            return hf_error_new(HF_TIMED_OUT,
-                                "holdfastd went away before it answered (%s): whether the "
-                                "request was carried out is unknown",
-                                strerror((int)-got));
+            return hf_error_new(
+                HF_TIMED_OUT,
+                "holdfastd disconnected before it answered (%s): the outcome of the request is unknown",
+                strerror((int)-got));
         if ((size_t)got < sizeof(*reply) || reply->part.length > (size_t)got - sizeof(*reply))
             return hf_error_new(HF_FAILED, "holdfastd sent a malformed reply");
         if (reply->part.call != control->calls)

@@ -156,19 +156,19 @@ static const char *part_fault(const struct client *client, const struct control_
     const struct control_part *part = &request->part;
 
     if (size < sizeof(*request) || size > HF_CONTROL_FRAME)
-        return "a message of impossible size";
+        return "a message with an invalid size";
     if (request->qb.id != CONTROL_PART)
         return "a message of unknown type";
     if (part->length == 0 || part->length != size - sizeof(*request))
-        return "a part whose length is wrong";
+        return "a fragment with an invalid length";
     if (part->total == 0 || part->total > HF_CONTROL_LIMIT)
-        return "a request above the limit";
+        return "a request that exceeds the size limit";
     if (client->handle != 0)
         return "a request before the last one was answered";
     if (part->offset != client->request.length || part->length > part->total - part->offset)
-        return "a part out of order";
+        return "a fragment out of order";
     if (part->offset > 0 && (part->call != client->part.call || part->total != client->part.total))
-        return "a part of another request";
+        return "a fragment of another request";
     return NULL;
 }
 
@@ -224,7 +224,7 @@ static void send_some(void *data)
             return;
         }
         if (sent < 0) {
-            hf_info("control: a client went away before it had its answer: %s", strerror((int)-sent));
+            hf_info("control: a client disconnected before it received its reply: %s", strerror((int)-sent));
             drop_client(client);
             return;
         }

@@ -107,7 +107,7 @@ struct hf_error *hf_ini_read(const char *path, size_t limit, char **text)
     if (error != NULL)
         return error;
     if (memchr(hf_buf_text(&whole), '\0', whole.length) != NULL)
-        return hf_error_new(HF_REFUSED, "%s is no text file", path);
+        return hf_error_new(HF_REFUSED, "%s is not a text file", path);
     *text = hf_buf_take(&whole);
     return NULL;
 }

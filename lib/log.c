@@ -100,7 +100,7 @@ static bool is_too_much(void)
     }
     if (say_at <= now) {
         say_at = now + SAY_EVERY_S;
-        write_line(LOG_NOTICE, "so much is logged that most lines of the level info are left out");
+        write_line(LOG_NOTICE, "log rate limit reached: most info messages are left out");
     }
     return true;
 }

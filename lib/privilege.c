@@ -34,7 +34,7 @@ static struct hf_error *privilege_keep(uint64_t keep)
     }
     if (syscall(SYS_capset, &header, sets) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1UL, 0UL, 0UL, 0UL) != 0 ||
         prctl(PR_SET_DUMPABLE, 0UL, 0UL, 0UL, 0UL) != 0)
-        return hf_error_errno(errno, "cannot give up capabilities");
+        return hf_error_errno(errno, "cannot drop capabilities");
     return NULL;
 }
 

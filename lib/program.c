@@ -75,7 +75,7 @@ int hf_program_options(const struct hf_program *program, int argc, char **argv)
     }
     if (program->words != HF_WORDS_NONE || optind == argc)
         return -1;
-    fprintf(stderr, "%s: '%s' was not expected\n%s", program->name, argv[optind], program->usage);
+    fprintf(stderr, "%s: unexpected argument '%s'\n%s", program->name, argv[optind], program->usage);
     return HF_USAGE;
 }
 

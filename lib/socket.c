@@ -25,7 +25,7 @@ static struct hf_error *address_of(const char *path, struct sockaddr_un *address
 {
     *address = (struct sockaddr_un){.sun_family = AF_UNIX};
     if (strlen(path) >= sizeof(address->sun_path))
-        return hf_error_new(HF_USAGE, "the socket's path %s is longer than %zu bytes", path,
+        return hf_error_new(HF_USAGE, "socket path %s is longer than %zu bytes", path,
                             sizeof(address->sun_path) - 1);
     strcpy(address->sun_path, path);
     return NULL;
@@ -75,7 +75,7 @@ struct hf_error *hf_socket_listen(const char *path, int type, mode_t mode, int b
     bool bound = *fd >= 0 && bind(*fd, (struct sockaddr *)&address, sizeof(address)) == 0;
 
     umask(before);
-    return bound && listen(*fd, backlog) == 0 ? NULL : give_up(fd, "listen at", path);
+    return bound && listen(*fd, backlog) == 0 ? NULL : give_up(fd, "listen on", path);
 }
 
 void hf_socket_send_buffer(int fd, int bytes)
@@ -89,8 +89,8 @@ struct hf_error *hf_socket_check_server(const char *socket, pid_t server, uid_t 
     if (user == 0 || user == geteuid())
         return NULL;
     return hf_error_new(HF_REFUSED,
-                        "%s is served by process %d of user %u, not by root: nothing was sent to it; end that "
-                        "process",
+                        "%s is served by process %d of user %u, not by root; nothing was sent\n"
+                        "hint: stop that process",
                         socket, (int)server, (unsigned)user);
 }
 
@@ -100,7 +100,7 @@ struct hf_error *hf_socket_check_peer(const char *socket, int fd)
     socklen_t length = sizeof(peer);
 
     if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0)
-        return hf_error_errno(errno, "cannot see who serves %s", socket);
+        return hf_error_errno(errno, "cannot identify the process that listens on %s", socket);
     return hf_socket_check_server(socket, peer.pid, peer.uid);
 }
 

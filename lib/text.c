@@ -144,10 +144,16 @@ struct hf_error *hf_text_make_plain(struct hf_buf *text, const char *source)
     if (text->length == 0)
         return NULL;
     if (encoding == UTF_32)
-        return hf_error_new(HF_REFUSED, "%s is UTF-32, expected UTF-8: save it as that", source);
+        return hf_error_new(HF_REFUSED,
+                            "%s is UTF-32, which is not supported\n"
+                            "hint: save it as UTF-8",
+                            source);
     if (encoding != UTF_8) {
         if (!convert(text, mark, encoding == UTF_16_BIG))
-            return hf_error_new(HF_REFUSED, "%s begins as UTF-16, but is not: save it as UTF-8", source);
+            return hf_error_new(HF_REFUSED,
+                                "%s starts like UTF-16 but is not valid UTF-16\n"
+                                "hint: save it as UTF-8",
+                                source);
         forget_declared_encoding(text);
     } else if (mark > 0) {
         text->length -= mark;

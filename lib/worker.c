@@ -142,7 +142,7 @@ struct hf_worker *hf_worker_start(qb_loop_t *loop, enum qb_loop_priority priorit
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &old);
     if (worker->wake < 0 || pthread_create(&worker->thread, NULL, work, worker) != 0) {
-        hf_error_log("cannot make a thread");
+        hf_error_log("cannot create a thread");
         abort();
     }
     pthread_sigmask(SIG_SETMASK, &old, NULL);

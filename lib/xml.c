@@ -118,12 +118,11 @@ static struct hf_error *judge(const xmlParserCtxt *parser, const xmlDoc *parsed,
     if (input->bytes == NULL && input->length > input->limit)
         return hf_error_new(HF_REFUSED, "%s: larger than the limit of %zu bytes", input->name, input->limit);
     if (input->length == 0)
-        return hf_error_new(HF_REFUSED, "%s: empty, expected an XML document", input->name);
+        return hf_error_new(HF_REFUSED, "%s: empty XML document", input->name);
     if (parsed == NULL || !parser->wellFormed || xmlDocGetRootElement(parsed) == NULL)
         return refuse(parser->_private, input->name);
     if (!doctype && parsed->intSubset != NULL)
-        return hf_error_new(HF_REFUSED, "%s: has a document type declaration, expected plain elements",
-                            input->name);
+        return hf_error_new(HF_REFUSED, "%s: a document type declaration is not allowed", input->name);
     return NULL;
 }
 
@@ -138,7 +137,7 @@ static struct hf_error *parse(struct input *input, bool doctype, xmlDoc **docume
         return hf_error_new(HF_REFUSED, "%s: larger than 2 GiB", input->name);
     parser = xmlNewParserCtxt();
     if (parser == NULL)
-        return hf_error_new(HF_FAILED, "%s: cannot make an XML parser", input->name);
+        return hf_error_new(HF_FAILED, "%s: cannot create an XML parser", input->name);
     parser->_private = &first;
     parser->sax->serror = note_error;
     parser->sax->error = parser->sax->fatalError = NULL;

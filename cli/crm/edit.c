@@ -141,7 +141,7 @@ static struct hf_error *check_new_ids(const struct crm_edit *edit, const xmlNode
     if (other != NULL) {
         HF_CLEANUP(hf_freep) char *owner = describe(crm_object_of((xmlNode *)other));
 
-        return hf_error_new(HF_REFUSED, "id '%s' is already used by %s, expected a new id", id, owner);
+        return hf_error_new(HF_REFUSED, "id '%s' is already used by %s", id, owner);
     }
     HF_XML_EACH_ANY (child, element) {
         struct hf_error *error = check_new_ids(edit, child);
@@ -189,17 +189,16 @@ static struct hf_error *check_member(const struct crm_edit *edit, const xmlNode 
     const xmlNode *resource = lookup(edit->index, id);
 
     if (strcmp(id, hf_xml_get_or(container, "id", "")) == 0)
-        return member_error(container, "'%s' would contain itself, expected another id", id);
+        return member_error(container, "'%s' cannot contain itself", id);
     if (resource == NULL || !crm_is_resource(resource))
-        return member_error(container, "resource '%s' does not exist, expected the id of a primitive", id);
+        return member_error(container, "resource '%s' does not exist", id);
     if (!may_contain(container, resource))
-        return member_error(container, "'%s' is a %s, expected the id of a %s", id,
-                            (const char *)resource->name,
+        return member_error(container, "'%s' is a %s, not a %s", id, (const char *)resource->name,
                             hf_xml_is(container, "clone") ? "primitive or group" : "primitive");
     for (const xmlNode *other = hf_xml_next(member, "member"); other != NULL;
          other = hf_xml_next(other, "member"))
         if (strcmp(hf_xml_get_or(other, "id", ""), id) == 0)
-            return member_error(container, "'%s' is named twice", id);
+            return member_error(container, "'%s' is listed twice", id);
     if (crm_is_resource(resource->parent) && resource->parent != old) {
         HF_CLEANUP(hf_freep) char *owner = describe(resource->parent);
 
@@ -294,15 +293,16 @@ static struct hf_error *check_place(const struct crm_statement *statement, const
     if (old == NULL)
         return NULL;
     if (mode == CRM_CREATE)
-        return hf_error_new(HF_REFUSED,
-                            "%s exists already, expected a new id ('configure load update' or 'configure "
-                            "edit' replace objects)",
-                            name);
+        return hf_error_new(
+            HF_REFUSED,
+            "%s already exists\n"
+            "hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'",
+            name);
     if (crm_object_of((xmlNode *)old) != old || strcmp(hf_xml_get_or(old, "id", ""), "") == 0 ||
         crm_section_of((const char *)old->name) == NULL ||
         strcmp(crm_section_of((const char *)old->name), statement->section) != 0)
-        return hf_error_new(HF_REFUSED, "id '%s' is already used by a %s, expected another id",
-                            hf_xml_get_or(old, "id", ""), (const char *)old->name);
+        return hf_error_new(HF_REFUSED, "id '%s' is already used by a %s", hf_xml_get_or(old, "id", ""),
+                            (const char *)old->name);
     return NULL;
 }
 
@@ -389,11 +389,11 @@ static struct hf_error *join_node(xmlNode *element, const xmlNode *old)
     const char *id = hf_xml_get(element, "id"), *known = hf_xml_get_or(old, "id", "");
 
     if (id != NULL && strcmp(id, known) != 0)
-        return hf_error_new(HF_REFUSED, "node %s has the id '%s', expected that or none",
+        return hf_error_new(HF_REFUSED, "node %s has the id '%s', which cannot be changed",
                             hf_xml_get_or(old, "uname", ""), known);
     if (hf_xml_get(element, "type") != NULL &&
         strcmp(hf_xml_get(element, "type"), hf_xml_get_or(old, "type", "member")) != 0)
-        return hf_error_new(HF_REFUSED, "node %s is of type %s, expected that or none",
+        return hf_error_new(HF_REFUSED, "node %s is of type %s, which cannot be changed",
                             hf_xml_get_or(old, "uname", ""), hf_xml_get_or(old, "type", "member"));
     for (const xmlAttr *attribute = old->properties; attribute != NULL; attribute = attribute->next)
         if (hf_xml_get(element, (const char *)attribute->name) == NULL)
@@ -529,7 +529,9 @@ static struct hf_error *apply_op(struct crm_edit *edit, struct crm_statement *st
     xmlNode *resource = lookup(edit->index, statement->target), *operations, *op = statement->element;
 
     if (resource == NULL || (!hf_xml_is(resource, "primitive") && !hf_xml_is(resource, "template")))
-        return hf_error_new(HF_REFUSED, "monitor: '%s' %s%s, expected the id of a primitive",
+        return hf_error_new(HF_REFUSED,
+                            "monitor: '%s' %s%s\n"
+                            "hint: specify the id of a primitive",
                             statement->target, resource == NULL ? "does not exist" : "is a ",
                             resource == NULL ? "" : (const char *)resource->name);
     operations = hf_xml_ensure(resource, "operations");
@@ -537,9 +539,7 @@ static struct hf_error *apply_op(struct crm_edit *edit, struct crm_statement *st
         if (strcmp(hf_xml_get_or(other, "name", ""), "monitor") == 0 &&
             strcmp(hf_xml_get_or(other, "interval", ""), hf_xml_get_or(op, "interval", "")) == 0 &&
             strcmp(hf_xml_get_or(other, "role", ""), hf_xml_get_or(op, "role", "")) == 0)
-            return hf_error_new(HF_REFUSED,
-                                "monitor: '%s' has a monitor with interval %s already, expected another "
-                                "interval",
+            return hf_error_new(HF_REFUSED, "monitor: '%s' already has a monitor with interval %s",
                                 statement->target, hf_xml_get_or(op, "interval", ""));
     statement->element = NULL;
     xmlAddChild(operations, op);
@@ -676,8 +676,7 @@ static struct hf_error *dangling(const xmlNode *element, const char *attribute, 
 {
     HF_CLEANUP(hf_freep) char *owner = describe(crm_object_of((xmlNode *)element));
 
-    return hf_error_new(HF_REFUSED, "%s: %s '%s' does not exist, expected the id of something that does",
-                        owner, attribute, id);
+    return hf_error_new(HF_REFUSED, "%s: %s '%s' does not exist", owner, attribute, id);
 }
 
 /* Whether id, which is not there, was not there before the edit either. */
@@ -719,7 +718,8 @@ static struct hf_error *resolve_id_ref(struct crm_edit *edit, xmlNode *element)
         index_add(edit->index, set);
     }
     if (set == NULL || hf_xml_get(set, "id") == NULL)
-        return hf_error_new(HF_REFUSED, "id-ref '%s' names a %s, expected a %s or an object that has one", id,
+        return hf_error_new(HF_REFUSED,
+                            "id-ref '%s' refers to a %s, expected a %s or an object that contains one", id,
                             (const char *)target->name, (const char *)element->name);
     hf_xml_set(element, "id-ref", hf_xml_get(set, "id"));
     return NULL;
@@ -856,10 +856,11 @@ static struct hf_error *clear_references(struct crm_edit *edit, xmlNode *object,
         else if (edit->force && !hf_xml_is(owner, "primitive"))
             drop_reference(edit, found);
         else
-            return hf_error_new(HF_REFUSED,
-                                "%s is referred to by %s, expected that to be deleted with it (--force "
-                                "does)",
-                                name, who);
+            return hf_error_new(
+                HF_REFUSED,
+                "%s is referred to by %s\n"
+                "hint: delete them together, or use --force, which also deletes the references",
+                name, who);
     }
     return NULL;
 }
@@ -881,8 +882,8 @@ static struct hf_error *delete_one(struct crm_edit *edit, xmlNode *object, char 
 
         if (!edit->force && !listed(ids, count, hf_xml_get(parent, "id")))
             return hf_error_new(HF_REFUSED,
-                                "%s is the only member of %s, expected that to be deleted with it (--force "
-                                "does)",
+                                "%s is the only member of %s\n"
+                                "hint: delete both, or use --force, which also deletes the container",
                                 name, owner);
         drop(edit, object);
         return delete_one(edit, parent, ids, count);
@@ -897,9 +898,11 @@ struct hf_error *crm_edit_delete(struct crm_edit *edit, char *const *ids, size_t
         xmlNode *found = crm_edit_find(edit, ids[i]);
 
         if (found == NULL)
-            return hf_error_new(HF_REFUSED, "'%s' does not exist, expected the id of an object", ids[i]);
+            return hf_error_new(HF_REFUSED, "'%s' does not exist", ids[i]);
         if (crm_object_of(found) != found)
-            return hf_error_new(HF_REFUSED, "'%s' is a part (%s) of '%s', expected the id of an object",
+            return hf_error_new(HF_REFUSED,
+                                "'%s' is a part (%s) of '%s' and cannot be deleted separately\n"
+                                "hint: use 'holdfast configure edit'",
                                 ids[i], (const char *)found->name,
                                 hf_xml_get_or(crm_object_of(found), "id", ""));
     }
@@ -973,17 +976,17 @@ struct hf_error *crm_edit_rename(struct crm_edit *edit, const char *from, const 
     xmlNode *object = lookup(edit->index, from);
 
     if (object == NULL || crm_object_of(object) != object)
-        return hf_error_new(HF_REFUSED, "'%s' does not exist, expected the id of an object", from);
+        return hf_error_new(HF_REFUSED, "'%s' does not exist", from);
     if (hf_xml_is(object, "node"))
-        return hf_error_new(
-            HF_REFUSED, "'%s' is a node, which the cluster names, expected the id of another object", from);
+        return hf_error_new(HF_REFUSED, "'%s' is a node and cannot be renamed with this command", from);
     if (!crm_is_id(to))
-        return hf_error_new(HF_USAGE,
-                            "'%s' cannot be an id: expected a letter or '_', then letters, digits, '.', "
-                            "'-' and '_'",
-                            to);
+        return hf_error_new(
+            HF_USAGE,
+            "'%s' is not a valid id\n"
+            "hint: an id starts with a letter or '_', followed by letters, digits, '.', '-' or '_'",
+            to);
     if (lookup(edit->index, to) != NULL)
-        return hf_error_new(HF_REFUSED, "id '%s' exists already, expected a new one", to);
+        return hf_error_new(HF_REFUSED, "id '%s' already exists", to);
     rename_object(edit, object, from, to);
     rename_move(edit, from, to);
     return NULL;

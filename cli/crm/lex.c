@@ -119,9 +119,7 @@ static struct hf_error *lex_quoted(struct crm_lexer *lexer, struct hf_buf *text)
         hf_buf_putc(text, take(lexer));
     }
     if (at_end(lexer))
-        return hf_error_at(
-            line, column,
-            hf_error_new(HF_USAGE, "this %c quote is not closed, expected another %c", quote, quote));
+        return hf_error_at(line, column, hf_error_new(HF_USAGE, "the %c quote is not closed", quote));
     take(lexer);
     return NULL;
 }
@@ -185,7 +183,9 @@ static struct hf_error *check_bytes(const struct crm_lexer *lexer)
         if (length == 0)
             return hf_error_at(
                 at.line, at.column,
-                hf_error_new(HF_USAGE, "found byte 0x%02x, expected text in UTF-8", (unsigned char)*at.at));
+                hf_error_new(HF_USAGE,
+                             "invalid byte 0x%02x: the text must be UTF-8 without control characters",
+                             (unsigned char)*at.at));
         skip(&at, length);
     }
     return NULL;

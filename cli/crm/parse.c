@@ -185,7 +185,7 @@ bool crm_unexpected(struct crm_parser *parser)
     else if (word != NULL && word->equals != SIZE_MAX && expects(parser, "meta"))
         hf_buf_printf(&text, "; did you mean 'meta %.60s'?", word->text);
     if (word != NULL && strstr(word->text, "\xc2\xa0") != NULL)
-        hf_buf_puts(&text, " (there is a no-break space in it, which is no blank)");
+        hf_buf_puts(&text, " (the word contains a no-break space, which does not separate words)");
     crm_wrong(parser, NULL, "%s", hf_buf_text(&text));
     hf_buf_free(&text);
     return false;
@@ -213,8 +213,8 @@ const char *crm_id(struct crm_parser *parser, const char *description)
     if (crm_is_id(word->text))
         return word->text;
     crm_wrong(parser, word,
-              "found '%.60s', expected %s: an id begins with a letter or '_' and goes on with "
-              "letters, digits, '.', '-' and '_'",
+              "found '%.60s', expected %s\n"
+              "hint: an id starts with a letter or '_', followed by letters, digits, '.', '-' or '_'",
               word->text, description);
     return NULL;
 }

@@ -218,7 +218,7 @@ static bool permission_part(struct crm_parser *parser, xmlNode *permission)
 static bool has_no_quote(struct crm_parser *parser, const char *text)
 {
     return strchr(text, '\'') == NULL ||
-           crm_wrong(parser, NULL, "'%s' cannot stand beside another part, expected a name without a quote",
+           crm_wrong(parser, NULL, "'%s' contains a quote, so it cannot be combined with another selector",
                      text);
 }
 
@@ -234,8 +234,7 @@ static bool join_parts(struct crm_parser *parser, xmlNode *permission)
     if ((xpath != NULL) + (reference != NULL) + (type != NULL) + (type == NULL && attribute != NULL) < 2)
         return true;
     if (xpath != NULL && (reference != NULL || type != NULL))
-        return crm_wrong(parser, NULL,
-                         "an XPath (or shortcut) stands beside ref: or tag:, expected only one of them");
+        return crm_wrong(parser, NULL, "an XPath or shortcut cannot be combined with ref: or tag:");
     if (reference != NULL && !has_no_quote(parser, reference))
         return false;
     if (attribute != NULL && !has_no_quote(parser, attribute))

@@ -93,7 +93,7 @@ static bool id_spec(struct crm_parser *parser, xmlNode *element, bool *is_refere
         return true;
     }
     if (!crm_is_id(id != NULL ? id : reference))
-        return crm_wrong(parser, word, "found '%.60s', expected an id behind the '='", word->text);
+        return crm_wrong(parser, word, "found '%.60s', expected an id after '='", word->text);
     hf_xml_set(element, id != NULL ? "id" : "id-ref", id != NULL ? id : reference);
     return true;
 }
@@ -226,8 +226,8 @@ static bool date_range(struct crm_parser *parser, xmlNode *date)
         hf_xml_remove(duration);
     if (bounds == 0)
         return crm_wrong(parser, NULL,
-                         "'date in' has neither start= nor end=, expected start=TIME and one of "
-                         "end=TIME or a duration (hours=, days=, ...)");
+                         "'date in' has neither start= nor end=\n"
+                         "hint: specify start=TIME, and either end=TIME or a duration (hours=, days=, ...)");
     return true;
 }
 
@@ -380,9 +380,7 @@ static bool rule_expressions(struct crm_parser *parser, xmlNode *rule)
         if (!crm_keyword(parser, "and") && !crm_keyword(parser, "or"))
             return true;
         if (joined != NULL && strcasecmp(joined, word->text) != 0)
-            return crm_wrong(parser, word,
-                             "found '%s' after '%s': one rule joins its expressions by 'and' or by "
-                             "'or', not both",
+            return crm_wrong(parser, word, "found '%s' after '%s': a rule cannot mix 'and' and 'or'",
                              word->text, joined);
         joined = word->text;
         hf_xml_set(rule, "boolean-op", strcasecmp(joined, "or") == 0 ? "or" : NULL);
@@ -451,7 +449,7 @@ static bool op_pairs(struct crm_parser *parser, xmlNode *op)
         const char *known = word->quoted ? NULL : crm_canonical(dashed, op_attributes), *near;
 
         if (known != NULL && hf_xml_get(op, known) != NULL)
-            return crm_wrong(parser, word, "'%s' is said twice, expected one value", known);
+            return crm_wrong(parser, word, "'%s' is specified twice", known);
         if (known != NULL) {
             hf_xml_set(op, known, word->text + word->equals + 1);
             parser->at++;
@@ -460,8 +458,8 @@ static bool op_pairs(struct crm_parser *parser, xmlNode *op)
         near = crm_near_miss(name, op_attributes, HF_ARRAY_LENGTH(op_attributes) - 1);
         if (near != NULL && !word->quoted)
             return crm_wrong(parser, word,
-                             "found '%.60s', did you mean '%s='? (a parameter of that name goes behind "
-                             "'op_params')",
+                             "found '%.60s'; did you mean '%s='?\n"
+                             "hint: to pass an agent parameter with this name, put it after 'op_params'",
                              word->text, near);
         if (parameters == NULL)
             parameters = hf_xml_add(op, "instance_attributes");

@@ -233,7 +233,7 @@ bool crm_parse_topology(struct crm_parser *parser, struct crm_statement *stateme
             done = true;
         } else if (!devices_are_ids(word->text)) {
             done = true;
-            crm_wrong(parser, word, "found '%.60s', expected DEVICE[,DEVICE...] without blanks", word->text);
+            crm_wrong(parser, word, "found '%.60s', expected DEVICE[,DEVICE...] without spaces", word->text);
         } else {
             add_level(statement->element, &target, word->text);
             has_devices = true;
@@ -267,12 +267,12 @@ bool crm_parse_xml(struct crm_parser *parser, struct crm_statement *statement)
     root = xmlDocGetRootElement(document);
     statement->section = crm_section_of((const char *)root->name);
     if (statement->section == NULL)
-        return crm_wrong(
-            parser, word,
-            "found element <%s>, expected one of primitive, group, clone, bundle, template, "
-            "rsc_location, rsc_colocation, rsc_order, rsc_ticket, node, cluster_property_set, "
-            "rsc_defaults, op_defaults, tag, fencing-topology, alert, acl_role, acl_target, acl_group",
-            (const char *)root->name);
+        return crm_wrong(parser, word,
+                         "element <%s> is not a configuration object\n"
+                         "hint: use primitive, group, clone, bundle, template, rsc_location, rsc_colocation, "
+                         "rsc_order, rsc_ticket, node, cluster_property_set, rsc_defaults, op_defaults, tag, "
+                         "fencing-topology, alert, acl_role, acl_target or acl_group",
+                         (const char *)root->name);
     if (strcmp((const char *)root->name, statement->section) == 0)
         statement->merge = CRM_WHOLE;
     else if (hf_xml_get(root, "id") == NULL)

@@ -40,7 +40,7 @@ static bool agent(struct crm_parser *parser, xmlNode *resource)
         provider = provider != NULL ? provider : "heartbeat";
     }
     if (*type == '\0' || (provider != NULL && *provider == '\0'))
-        return crm_wrong(parser, word, "found '%.60s', expected class:provider:type with no part empty",
+        return crm_wrong(parser, word, "found '%.60s', expected class:provider:type without empty parts",
                          word->text);
     hf_xml_set(resource, "class", class);
     hf_xml_set(resource, "provider", provider);

@@ -92,13 +92,15 @@ static const char *take_address_words(struct import *import, struct import_item 
         enum import_fate fate;
         const char *note;
     } words[] = {
-        {"label", 2, IMPORT_MISSING, "the address has no label: 'ip address' shows it, ifconfig does not"},
-        {"peer", 2, IMPORT_MISSING, "the address has no peer: virtual_routes can lead there"},
+        {"label", 2, IMPORT_MISSING,
+         "labels are not supported: 'ip address' shows the address, but ifconfig does not"},
+        {"peer", 2, IMPORT_MISSING,
+         "peer addresses are not supported: add a route to the peer in virtual_routes"},
         {"brd", 2, IMPORT_MISSING, BROADCAST},
         {"broadcast", 2, IMPORT_MISSING, BROADCAST},
         {"scope", 2, IMPORT_MISSING, "the scope cannot be set: it is global, or link for an fe80:: address"},
         {"preferred_lft", 2, IMPORT_MISSING, "the preferred lifetime of an address cannot be set"},
-        {"no_track", 1, IMPORT_NEEDLESS, "an address that somebody takes away is put back"},
+        {"no_track", 1, IMPORT_NEEDLESS, "a deleted address is restored automatically"},
     };
     const char *nic = "";
 
@@ -118,7 +120,7 @@ static const char *take_address_words(struct import *import, struct import_item 
                       words[n].note);
             i += words[n].count;
         } else {
-            import_look(import, item, "'%s' behind the address is left out", item->words[i++]);
+            import_look(import, item, "'%s' after the address is left out", item->words[i++]);
         }
     }
     return nic;
@@ -147,33 +149,33 @@ static void take_address(struct vip *vip, struct import_item *item)
         long prefix = strtol(slash + 1, &end, 10);
 
         if (end == slash + 1 || *end != '\0' || prefix < 0 || prefix > (family == AF_INET ? 32 : 128)) {
-            import_look(vip->import, item, "'%s' is no length of a prefix: the address is taken without it",
-                        slash + 1);
+            import_look(vip->import, item,
+                        "'%s' is not a valid prefix length: the address is imported without it", slash + 1);
             text = hf_arena_strndup(vip->import->arena, text, (size_t)(slash - text));
         }
     }
     if (!read_address(text, bytes, &family)) {
-        import_is(vip->import, item, IMPORT_IGNORED, "'%s' is no address", text);
-        import_look(vip->import, item, "'%s' is no address: keepalived leaves it out, and so does this",
-                    text);
+        import_is(vip->import, item, IMPORT_IGNORED, "'%s' is not a valid address", text);
+        import_look(vip->import, item,
+                    "'%s' is not a valid address: keepalived ignores it, and so does the import", text);
         return;
     }
     if (has_address(vip, text)) {
-        import_is(vip->import, item, IMPORT_IGNORED, "the address is there already");
+        import_is(vip->import, item, IMPORT_IGNORED, "duplicate address");
         return;
     }
     owner = earlier_owner(vip, text);
     if (owner != NULL) {
-        import_is(vip->import, item, IMPORT_IGNORED, "%s has the address already, in line %d",
+        import_is(vip->import, item, IMPORT_IGNORED, "%s already has the address, in line %d",
                   import_item_word(owner, 1), owner->line);
         import_look(vip->import, item, "%s: it is left out here", item->note);
         return;
     }
     if (vip->count > 0 && read_address(vip->addresses[0].text, bytes, &first) && first != family &&
         strcmp(item->parent->known->name, address_blocks[0]) == 0)
-        import_look(
-            vip->import, item,
-            "keepalived leaves out an address of another family than the first one's; here it moves with it");
+        import_look(vip->import, item,
+                    "keepalived ignores an address whose family differs from that of the first address; "
+                    "Holdfast moves them together");
     if (strchr(text, '/') == NULL) /* keepalived's default; ours is the prefix of the interface's network */
         text = hf_arena_printf(vip->import->arena, "%s/%d", text, family == AF_INET ? 32 : 128);
     hf_grow(&vip->addresses, &vip->capacity, vip->count + 1, sizeof(*vip->addresses));
@@ -186,7 +188,7 @@ static void take_address(struct vip *vip, struct import_item *item)
                     "advert_nic: check that advert_nic is the interface by which clients reach it");
     if (vip->twin != NULL && !import_has_address(vip->twin, text))
         import_look(vip->import, item,
-                    "%s is only in this file, not in %s: under keepalived it vanished with this machine",
+                    "%s is only in this file, not in %s: under keepalived it did not fail over",
                     import_item_word(item, 0), vip->import->input->peer.file);
 }
 
@@ -270,7 +272,7 @@ static void put_peers(struct vip *vip, struct hf_buf *parameters)
         for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL; item = item->next) {
             any = add_peer(vip, item, import_item_word(item, 0), &peers) || any;
             if (item->count > 1)
-                import_look(import, item, "'%s' behind the address is left out", item->words[1]);
+                import_look(import, item, "'%s' after the address is left out", item->words[1]);
         }
         import_is(import, list, IMPORT_DONE, "unicast_peer");
     }
@@ -329,7 +331,7 @@ static void put_interval(struct vip *vip, struct hf_buf *parameters)
     }
     if (seconds <= 1)
         import_is(import, item, IMPORT_NEEDLESS,
-                  "adverts come every 0.1 s, so a dead owner is noticed sooner");
+                  "adverts are sent every 0.1 s, so a failed owner is detected sooner");
     else
         import_is(import, item, IMPORT_MISSING,
                   "keepalived tolerated %g s of silence before a failover; here the lease decides, and a "
@@ -363,16 +365,16 @@ static void put_vrid(struct vip *vip, struct hf_buf *parameters)
     if (item == NULL)
         import_look(
             import, vip->instance,
-            "there is no virtual_router_id: keepalived leaves the instance out; here a number is chosen");
+            "there is no virtual_router_id: keepalived ignores the instance; Holdfast chooses a VRID");
     if (item == NULL || !import_number(import, item, 1, 255, &vrid)) {
-        import_is(import, vmac, IMPORT_MISSING, "a virtual MAC address is made of virtual_router_id");
+        import_is(import, vmac, IMPORT_MISSING, "the virtual MAC address is derived from virtual_router_id");
         return;
     }
     if (is_taken(import, vip->instance, vip->advert_nic, import_item_word(item, 1))) {
-        import_is(import, item, IMPORT_IGNORED, "another instance on %s has %ld: here a number is chosen",
+        import_is(import, item, IMPORT_IGNORED, "another instance on %s uses %ld, so Holdfast chooses a VRID",
                   vip->advert_nic, vrid);
         import_look(import, item, "%s", item->note);
-        import_is(import, vmac, IMPORT_MISSING, "a virtual MAC address is made of virtual_router_id");
+        import_is(import, vmac, IMPORT_MISSING, "the virtual MAC address is derived from virtual_router_id");
         return;
     }
     hf_buf_printf(parameters, " vrid=%ld", vrid);
@@ -439,8 +441,9 @@ static void write_vip(struct vip *vip)
     HF_CLEANUP(hf_buf_free) struct hf_buf parameters = {0};
     struct import *import = vip->import;
 
-    compare(vip, "virtual_router_id", "neither machine heard the other, and both had the address");
-    compare(vip, "advert_int", "the machines disagreed about when the other is dead");
+    compare(vip, "virtual_router_id",
+            "the machines ignored each other's adverts, and both had the address (split-brain)");
+    compare(vip, "advert_int", "the machines used different failure timeouts");
     put_vrid(vip, &parameters);
     put_interval(vip, &parameters);
     put_peers(vip, &parameters);
@@ -538,17 +541,16 @@ static const char *common_nic(struct vip *vip)
         return "";
     nic = import_item_word(own, 1);
     if (!is_nic(nic)) {
-        import_is(import, own, IMPORT_IGNORED, "'%s' cannot be the name of an interface", nic);
-        import_look(import, own, "%s: a placeholder that was never filled in?", own->note);
+        import_is(import, own, IMPORT_IGNORED, "'%s' is not a valid interface name", nic);
+        import_look(import, own, "%s: it may be a placeholder that was not filled in", own->note);
         return "";
     }
     if (other == NULL || strcmp(nic, import_item_word(other, 1)) == 0) {
         import_is(import, own, IMPORT_DONE, "nic=%s", nic);
         return nic;
     }
-    import_is(import, own, IMPORT_NEEDLESS,
-              "%s here, %s in %s: each node takes the interface that has the network", nic,
-              import_item_word(other, 1), import->input->peer.file);
+    import_is(import, own, IMPORT_NEEDLESS, "%s here, %s in %s: each node uses its interface on that network",
+              nic, import_item_word(other, 1), import->input->peer.file);
     return "";
 }
 
@@ -582,11 +584,10 @@ static void name_own_nic(struct vip *vip)
         return;
     vip->nic = import_item_word(own, 1);
     import_is(vip->import, own, IMPORT_DONE, "nic=%s", vip->nic);
-    import_look(
-        vip->import, own,
-        "the other machine has another interface, but a VIP without an address uses %s on every node: "
-        "set nic for the other node with a rule on #uname",
-        vip->nic);
+    import_look(vip->import, own,
+                "the other machine uses a different interface, but a VIP without an address uses %s on every "
+                "node: set nic for the other node with a rule on #uname",
+                vip->nic);
 }
 
 /* Returns an earlier instance with the same name, or NULL. */
@@ -620,7 +621,7 @@ static void take_instance(struct import *import, struct import_item *instance)
     if (*vip.name == '\0') {
         vip.name = instance->id == NULL ? "vip" : instance->id;
         import_look(import, instance,
-                    "the instance has no name: keepalived leaves it out; here it is called %s", vip.name);
+                    "the instance has no name, so keepalived ignores it; it is imported as %s", vip.name);
     }
     vip.nic = vip.advert_nic = common_nic(&vip);
     take_addresses(&vip);
@@ -665,14 +666,14 @@ static void tell_group(struct import *import, struct import_item *group)
 
             members += member != NULL;
             if (member != NULL) {
-                import_is(import, item, IMPORT_DONE, "it moves with the others of the group");
+                import_is(import, item, IMPORT_DONE, "it moves with the other members of the group");
                 continue;
             }
             import_is(import, item, IMPORT_IGNORED, "there is no vrrp_instance %s", item->words[i]);
             import_look(import, item, "%s", item->note);
         }
     import_is(import, list, members > 1 ? IMPORT_DONE : IMPORT_NEEDLESS, "%s",
-              members > 1 ? "sync_group of its addresses" : "one address alone needs no group");
+              members > 1 ? "sync_group of its addresses" : "a single address needs no group");
     import_is(import, group, list == NULL ? IMPORT_IGNORED : list->fate, "%s",
               list == NULL ? "it has no members" : list->note);
 }
@@ -700,7 +701,7 @@ void import_addresses(struct import *import)
             leave_out(import, item,
                       hf_arena_printf(
                           import->arena,
-                          "there is a vrrp_instance %s in line %d already, and keepalived ignores this one",
+                          "vrrp_instance %s is already defined in line %d, so keepalived ignores this one",
                           import_item_word(item, 1), earlier->line));
         else if (has_any_address(import, item) || import_works_without_address(item))
             item->id =
@@ -714,7 +715,7 @@ void import_addresses(struct import *import)
         tell_group(import, item);
     for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_script", item)) != NULL;)
         if (item->fate == IMPORT_OPEN) {
-            import_is(import, item, IMPORT_IGNORED, "nothing tracks it, or another one of its name");
+            import_is(import, item, IMPORT_IGNORED, "nothing tracks it, or its name is a duplicate");
             import_look(import, item, "no instance tracks this %s: it has no effect",
                         import_item_word(item, 1));
         }

@@ -47,7 +47,7 @@ static long time_of(struct writer *writer, struct import_item *item, long otherw
     if (!import_seconds(writer->import, item, &seconds))
         return otherwise;
     if (item->fate != IMPORT_DONE)
-        import_is(writer->import, item, IMPORT_DONE, "a time of the check");
+        import_is(writer->import, item, IMPORT_DONE, "timing of the check");
     return seconds == 0 ? otherwise : (long)(seconds * 1000 + 0.5);
 }
 
@@ -94,7 +94,7 @@ static void put_network(struct writer *writer)
             continue;
         if (*value == '\0') {
             import_is(writer->import, item, IMPORT_IGNORED, "it has no value");
-            import_look(writer->import, item, "%s has no value: left out", names[i].name);
+            import_look(writer->import, item, "%s has no value and is left out", names[i].name);
             continue;
         }
         if ((i == 1 || i == 4) &&
@@ -122,16 +122,17 @@ static void put_port(struct writer *writer, size_t at)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(usual); i++)
         if (strncmp(text, usual[i].kind, strlen(usual[i].kind)) == 0) {
             put_pair(writer, "port", usual[i].port);
-            import_look(
-                writer->import, writer->check,
-                "neither server nor check has a port: keepalived never finds it up; here port %s is asked",
-                usual[i].port);
+            import_look(writer->import, writer->check,
+                        "neither the server nor the check has a port, so the check always fails in "
+                        "keepalived; Holdfast checks port %s",
+                        usual[i].port);
             return;
         }
     writer->text->length = at;
     hf_buf_puts(writer->text, "ping");
     import_look(writer->import, writer->check,
-                "neither server nor check has a port: keepalived never finds it up; here it is pinged");
+                "neither the server nor the check has a port, so the check always fails in keepalived; "
+                "Holdfast pings the server");
 }
 
 static void put_times(struct writer *writer, const struct kind *kind)
@@ -178,7 +179,8 @@ static void put_status(struct writer *writer, struct import_item *url)
         const char *codes = import_item_rest(writer->import->arena, item, 1);
 
         if (*codes == '\0' || codes[strspn(codes, "0123456789- ")] != '\0') {
-            import_is(writer->import, item, IMPORT_IGNORED, "'%s' are no status codes", codes);
+            import_is(writer->import, item, IMPORT_IGNORED, "'%s' is not a valid list of status codes",
+                      codes);
             import_look(writer->import, item, "%s: left out", item->note);
             continue;
         }
@@ -197,9 +199,9 @@ static void put_digest(struct writer *writer, struct import_item *url)
     if (item == NULL)
         return;
     if (strlen(text) != 32 || text[strspn(text, "0123456789abcdefABCDEF")] != '\0') {
-        import_is(writer->import, item, IMPORT_IGNORED, "'%s' is no MD5 digest of 32 figures", text);
-        import_look(writer->import, item, "%s: keepalived does not compare it, and neither does this",
-                    item->note);
+        import_is(writer->import, item, IMPORT_IGNORED, "'%s' is not an MD5 digest of 32 hexadecimal digits",
+                  text);
+        import_look(writer->import, item, "%s: keepalived ignores it, and so does the import", item->note);
         return;
     }
     put_pair(writer, "digest", text);
@@ -221,7 +223,7 @@ static void put_tls(struct writer *writer)
     put_one(writer, writer->check, "sni_name", "sni");
     put_one(writer, settings, "certificate", "certificate");
     put_one(writer, settings, "key", "key");
-    import_is(writer->import, settings, IMPORT_DONE, "words of the checks by SSL_GET");
+    import_is(writer->import, settings, IMPORT_DONE, "options of the SSL_GET checks");
 }
 
 /* Translates the first url of HTTP_GET or SSL_GET. Returns false if there is none. */
@@ -254,10 +256,10 @@ static bool write_http(struct writer *writer)
     import_is(import, none, IMPORT_DONE, "no-match of the check");
     if (tls)
         put_tls(writer);
-    import_is(import, url, IMPORT_DONE, "the question of the check");
+    import_is(import, url, IMPORT_DONE, "the request of the check");
     while ((url = import_each(writer->check, "url", url)) != NULL) {
-        import_is(import, url, IMPORT_MISSING, "a check asks one question here");
-        import_look(import, url, "a check asks one question here: this one is left out");
+        import_is(import, url, IMPORT_MISSING, "a check sends only one request");
+        import_look(import, url, "a check sends only one request, so this one is left out");
     }
     return true;
 }
@@ -280,7 +282,7 @@ static bool write_script(struct writer *writer)
     put_pair(writer, "user", user);
     import_is(import, path, IMPORT_DONE, "the command of the check, which runs as %s", user);
     import_is(import, named, IMPORT_DONE, "the user of the check");
-    import_is(import, dynamic, IMPORT_DONE, "the script's status is a weight");
+    import_is(import, dynamic, IMPORT_DONE, "the script's exit status sets the weight");
     return true;
 }
 
@@ -312,7 +314,7 @@ static bool write_file(struct writer *writer)
     if (weight == NULL)
         weight = import_find(import, file, "weight");
     if (import_number(import, weight, -65535, 65535, &factor))
-        import_is(import, weight, IMPORT_DONE, "the weight of the file's number");
+        import_is(import, weight, IMPORT_DONE, "multiplier for the value in the file");
     else
         factor = 1;
     reverse = weight != NULL && strcmp(import_item_word(weight, 2), "reverse") == 0;
@@ -378,7 +380,7 @@ static bool write_dns(struct writer *writer)
              name == NULL || *import_item_word(name, 1) == '\0' ? "." : import_item_word(name, 1));
     put_pair(writer, "type",
              type == NULL || *import_item_word(type, 1) == '\0' ? "SOA" : import_item_word(type, 1));
-    import_is(writer->import, name, IMPORT_DONE, "the question of the check");
+    import_is(writer->import, name, IMPORT_DONE, "the request of the check");
     import_is(writer->import, type, IMPORT_DONE, "type of the check");
     return true;
 }
@@ -389,9 +391,9 @@ static bool write_smtp(struct writer *writer)
     struct import_item *host = import_each(writer->check, "host", NULL);
 
     writer->target = host != NULL ? host : writer->check;
-    import_is(writer->import, host, IMPORT_DONE, "where the check connects to");
+    import_is(writer->import, host, IMPORT_DONE, "target of the check");
     while (host != NULL && (host = import_each(writer->check, "host", host)) != NULL)
-        import_is(writer->import, host, IMPORT_MISSING, "a check asks one question here");
+        import_is(writer->import, host, IMPORT_MISSING, "a check sends only one request");
     import_put_word(writer->text, "smtp");
     put_one(writer, writer->check, "helo_name", "helo");
     return true;
@@ -431,7 +433,7 @@ static bool has_question(struct import *import, struct import_item *check, size_
 
 static void leave_out(struct import *import, struct import_item *check, size_t kind)
 {
-    import_is(import, check, IMPORT_IGNORED, "%s: keepalived leaves it out", kinds[kind].lacks);
+    import_is(import, check, IMPORT_IGNORED, "%s, so keepalived ignores it", kinds[kind].lacks);
     import_all_is(check, IMPORT_IGNORED, "its check has no effect");
 }
 
@@ -493,9 +495,10 @@ void import_check(struct import_service *service, struct import_item *server, st
                 (strcmp(item->known->name, "TCP_CHECK") == 0 || strcmp(item->known->name, "PING_CHECK") == 0);
 
             import_is(import, item, covered ? IMPORT_NEEDLESS : IMPORT_MISSING, "%s",
-                      covered ? "the server's other check shows that, too" : "a server has one check here");
+                      covered ? "the server's other check covers this" : "a server can have only one check");
             if (!covered)
-                import_look(import, item, "a server has one check here, %s: this one is left out", used);
+                import_look(import, item, "a server can have only one check (%s), so this one is left out",
+                            used);
             import_all_is(item, item->fate, item->note);
         }
 }

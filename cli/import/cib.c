@@ -137,7 +137,7 @@ static struct hf_error *refuse_missed(const struct fitting *fitting, const char 
         hf_buf_printf(&members, "%s%s", members.length > 0 ? ", " : "", name_of(node));
     return hf_error_new(HF_REFUSED,
                         "%s has settings for nodes that are not in this cluster (%s)\n"
-                        "hint: say which is which with --map-node %s; --force leaves those nodes out",
+                        "hint: map the nodes with --map-node %s, or use --force to leave them out",
                         fitting->import->root->file, hf_buf_text(&members), missed);
 }
 

@@ -47,7 +47,7 @@ static void take_command(void *context, struct script *script, const struct scri
     program = replay_next(replay);
     if (command->followed) {
         replay->left = 0;
-        import_is(replay->import, replay->item, IMPORT_DONE, "followed as a shell would");
+        import_is(replay->import, replay->item, IMPORT_DONE, "interpreted as shell syntax");
         if (unknown != NULL && *unknown == '<')
             import_look(replay->import, replay->item, "the placeholder %s is not filled in", unknown);
         replay_end(replay, NULL);
@@ -55,7 +55,7 @@ static void take_command(void *context, struct script *script, const struct scri
         replay_end(replay, replay_unknown(unknown));
     } else if (replay_is(program, PROGRAMS) &&
                !crm_is_text(import_item_rest(replay->import->arena, replay->item, 0))) {
-        replay_end(replay, hf_error_new(HF_REFUSED, "it has bytes that are no UTF-8"));
+        replay_end(replay, hf_error_new(HF_REFUSED, "the command is not valid UTF-8"));
     } else if (replay_is(program, "crm")) {
         crmsh_command(replay, script, command);
     } else if (replay_is(program, "pcs")) {
@@ -63,12 +63,14 @@ static void take_command(void *context, struct script *script, const struct scri
     } else if (replay_is(program, TOOLS)) {
         replay_end(replay,
                    hf_error_new(HF_REFUSED,
-                                "%s is not read here: it works as it is after 'holdfast tools on'", program));
+                                "%s is not imported; it works unchanged after 'holdfast tools on'", program));
     } else if (hides_program(command)) {
-        replay_end(replay, hf_error_new(HF_REFUSED,
-                                        "what '%s' leads to is not read: write those commands out", program));
+        replay_end(replay, hf_error_new(
+                               HF_REFUSED,
+                               "the commands that '%s' runs cannot be imported; write them out in the script",
+                               program));
     } else {
-        import_is(replay->import, replay->item, IMPORT_IGNORED, "it is no command of crm or pcs");
+        import_is(replay->import, replay->item, IMPORT_IGNORED, "it is not a crm or pcs command");
     }
 }
 

@@ -60,7 +60,8 @@ static const struct replay_command commands[] = {
     {"configure rename", rename_object, ""},
     {"configure show|verify|save|ptest|simulate|graph", NULL, REPLAY_LOOKS},
     {"configure commit|cib|refresh", NULL, REPLAY_AT_ONCE},
-    {"configure erase", NULL, "an import deletes nothing: 'holdfast configure erase' does"},
+    {"configure erase", NULL,
+     "an import deletes nothing; 'holdfast configure erase' deletes the configuration"},
     {"resource start", replay_mark, "target-role="},
     {"resource stop", replay_mark, "target-role=Stopped"},
     {"resource manage", replay_mark, "is-managed="},
@@ -76,7 +77,7 @@ static const struct replay_command commands[] = {
     {"node attribute", change_node, "attributes"},
     {"node utilization", change_node, "utilization"},
     {"node standby|online|maintenance|ready", NULL,
-     "the nodes stay as they are: 'holdfast node' changes that"},
+     "an import does not change node states; use 'holdfast node'"},
     {"cluster|corosync", NULL, REPLAY_SETS_UP},
     {"cib", NULL, REPLAY_AT_ONCE},
     {"status|ra|options|history|report|help", NULL, REPLAY_LOOKS},
@@ -92,12 +93,13 @@ static void load(struct replay *replay, struct script *script, const struct scri
                  const char *level)
 {
     if (text->at == NULL || replay->loads == IMPORT_INCLUDES_LIMIT) {
-        replay_end(replay,
-                   hf_error_new(HF_REFUSED, "what it loads cannot be read here: import that by itself"));
+        replay_end(
+            replay,
+            hf_error_new(HF_REFUSED, "the file that it loads cannot be read; import that file separately"));
     } else if (text->at[strspn(text->at, " \t\n")] == '<') {
-        replay_end(replay, hf_error_new(HF_REFUSED, "it loads XML: import that by itself"));
+        replay_end(replay, hf_error_new(HF_REFUSED, "it loads XML; import that file separately"));
     } else {
-        import_is(replay->import, replay->item, IMPORT_DONE, "what it reads is read here");
+        import_is(replay->import, replay->item, IMPORT_DONE, "its input is imported");
         read_text(replay, script, *text, level);
     }
 }
@@ -136,7 +138,7 @@ static void run(struct replay *replay, struct script *script, const struct crm_w
         load(replay, script, input, level);
     } else if (level == NULL || (replay->left == 0 && replay_is(level, LEVELS))) {
         replay->level = level == NULL ? "configure" : level;
-        import_is(replay->import, replay->item, IMPORT_NEEDLESS, "it leads to a level of the crm shell");
+        import_is(replay->import, replay->item, IMPORT_NEEDLESS, "it changes the level of the crm shell");
     } else if (replay_is(level, "configure") && replay_take(replay, "load")) {
         const char *path = replay->left > 0 ? replay->words[replay->left - 1] : "";
         struct script_text text = replay_is(path, "-|/dev/stdin") ? *input : script_file(script, path);

@@ -30,8 +30,8 @@ struct line {
 
 /* --- ha.cf --- */
 
-#define LINKS "corosync.conf says by which networks the nodes speak"
-#define TIMES "corosync.conf's token and guard.conf's lease say when a node is dead"
+#define LINKS "corosync.conf defines the cluster networks"
+#define TIMES "the token in corosync.conf and the lease in guard.conf set the failure timeouts"
 #define LOGS "the daemons log to the journal"
 
 static const struct {
@@ -58,7 +58,7 @@ static const struct {
     {"compression_threshold", LINKS, IMPORT_NEEDLESS},
     {"traditional_compression", LINKS, IMPORT_NEEDLESS},
     {"msgfmt", LINKS, IMPORT_NEEDLESS},
-    {"node", "a node has its name from corosync.conf", IMPORT_NEEDLESS},
+    {"node", "node names come from corosync.conf", IMPORT_NEEDLESS},
     {"logfacility", LOGS, IMPORT_NEEDLESS},
     {"logfile", LOGS, IMPORT_NEEDLESS},
     {"debugfile", LOGS, IMPORT_NEEDLESS},
@@ -67,17 +67,19 @@ static const struct {
     {"conn_logd_time", LOGS, IMPORT_NEEDLESS},
     {"coredumps", LOGS, IMPORT_NEEDLESS},
     {"syslogmsgfmt", LOGS, IMPORT_NEEDLESS},
-    {"realtime", "Holdfast's own programs look after their priority", IMPORT_NEEDLESS},
-    {"rtprio", "Holdfast's own programs look after their priority", IMPORT_NEEDLESS},
-    {"nice_failback", "auto_failback is its newer word", IMPORT_NEEDLESS},
-    {"watchdog", "the guard keeps the watchdog: holdfast-guard(8)", IMPORT_NEEDLESS},
-    {"apiauth", "who may do what: doc/access.md", IMPORT_NEEDLESS},
-    {"crm", "haresources says what runs", IMPORT_NEEDLESS},
-    {"pacemaker", "haresources says what runs", IMPORT_NEEDLESS},
+    {"realtime", "Holdfast sets the priority of its own processes", IMPORT_NEEDLESS},
+    {"rtprio", "Holdfast sets the priority of its own processes", IMPORT_NEEDLESS},
+    {"nice_failback", "it was replaced by auto_failback", IMPORT_NEEDLESS},
+    {"watchdog", "the guard manages the watchdog; see holdfast-guard(8)", IMPORT_NEEDLESS},
+    {"apiauth", "see doc/access.md for access control", IMPORT_NEEDLESS},
+    {"crm", "haresources defines the resources", IMPORT_NEEDLESS},
+    {"pacemaker", "haresources defines the resources", IMPORT_NEEDLESS},
     {"udp", LINKS, IMPORT_NEEDLESS},
-    {"respawn", "a unit of systemd's, or a resource, keeps a program running", IMPORT_MISSING},
-    {"stonith", "'holdfast configure primitive ... stonith:fence_...': doc/fencing.md", IMPORT_MISSING},
-    {"stonith_host", "'holdfast configure primitive ... stonith:fence_...': doc/fencing.md", IMPORT_MISSING},
+    {"respawn", "use a systemd unit or a resource to keep a program running", IMPORT_MISSING},
+    {"stonith", "use 'holdfast configure primitive ... stonith:fence_...'; see doc/fencing.md",
+     IMPORT_MISSING},
+    {"stonith_host", "use 'holdfast configure primitive ... stonith:fence_...'; see doc/fencing.md",
+     IMPORT_MISSING},
     {"auto_failback", "", IMPORT_OPEN},
     {"ping", "", IMPORT_OPEN},
     {"ping_group", "", IMPORT_OPEN},
@@ -86,7 +88,7 @@ static const struct {
 static void name_setting(struct import *import, struct import_item *item)
 {
     if (strcmp(import_item_word(item, 0), "respawn") == 0 && strstr(item->text, "/ipfail") != NULL) {
-        import_is(import, item, IMPORT_NEEDLESS, "the address tracks the hosts of 'ping' itself");
+        import_is(import, item, IMPORT_NEEDLESS, "the VIP tracks the 'ping' hosts itself");
         return;
     }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(settings); i++)
@@ -95,7 +97,7 @@ static void name_setting(struct import *import, struct import_item *item)
             item->note = settings[i].note;
             return;
         }
-    import_is(import, item, IMPORT_IGNORED, "'%s' is no word of heartbeat's", import_item_word(item, 0));
+    import_is(import, item, IMPORT_IGNORED, "'%s' is not a heartbeat keyword", import_item_word(item, 0));
     import_look(import, item, "%s", item->note);
 }
 
@@ -118,8 +120,8 @@ static bool goes_back(struct import *import)
     bool on, stays = item != NULL && hf_parse_bool(import_item_word(item, 1), &on) && on != (item == newer);
 
     import_is(import, item, IMPORT_DONE, "%s",
-              stays ? "resource-stickiness: what runs stays where it is"
-                    : "what runs goes back to the node of its line");
+              stays ? "resource-stickiness: resources do not fail back"
+                    : "resources fail back to their preferred node");
     return !stays;
 }
 
@@ -374,7 +376,8 @@ static bool write_proxy(struct line *line, struct import_item *item, const char 
     if (*line->vip != '\0')
         hf_buf_printf(&import->constraints, "colocation %s-with-%s 1000: %s-clone:Promoted %s-clone\n",
                       line->vip, id, line->vip, id);
-    import_is(import, item, IMPORT_DONE, "%s on all nodes; the address prefers one where it serves", id);
+    import_is(import, item, IMPORT_DONE, "%s on all nodes; the address prefers a node where it is running",
+              id);
     return true;
 }
 
@@ -452,7 +455,7 @@ static void write_service(struct line *line, struct import_item *item, const cha
          has_script = exists(import, "/etc/init.d/", name);
 
     if (strcmp(import_name(import, name), name) != 0) {
-        import_is(import, item, IMPORT_IGNORED, "'%s' cannot be the name of a service", name);
+        import_is(import, item, IMPORT_IGNORED, "'%s' is not a valid service name", name);
         import_look(import, item, "%s", item->note);
         return;
     }
@@ -465,7 +468,7 @@ static void write_service(struct line *line, struct import_item *item, const cha
                   !has_unit && has_script ? "lsb" : "systemd", name);
     add_member(line, item, id);
     if (!has_unit && !has_script)
-        import_look(import, item, "there is no service %s here: it has to be on every node", name);
+        import_look(import, item, "there is no service %s on this machine: install it on every node", name);
 }
 
 static void take_resource(struct line *line, struct import_item *item)
@@ -477,14 +480,15 @@ static void take_resource(struct line *line, struct import_item *item)
     if (strcmp(parts[0], "MailTo") == 0 && strchr(parts[1], '@') != NULL &&
         strpbrk(parts[1], "\"\\") == NULL) {
         hf_buf_printf(&import->others, "alert %s smtp to \"%s\"\n", import_id(import, "mail"), parts[1]);
-        import_is(import, item, IMPORT_DONE, "an alert by mail");
+        import_is(import, item, IMPORT_DONE, "an email alert");
     } else if (strcmp(parts[0], "drbddisk") == 0) {
         if (*parts[1] == '\0')
             import_look(import, item,
-                        "drbddisk alone means all of DRBD's resources: r0 is taken, name others");
+                        "drbddisk without an argument means all DRBD resources: only r0 is imported, so add "
+                        "any others");
         write_drbd(line, item, *parts[1] == '\0' ? "r0" : parts[1]);
     } else if (strcmp(parts[0], "SendArp") == 0) {
-        import_is(import, item, IMPORT_NEEDLESS, "the address is announced by itself");
+        import_is(import, item, IMPORT_NEEDLESS, "the address is announced automatically");
     } else if (!write_proxy(line, item, parts[0]) && !write_agent(line, item, parts)) {
         write_service(line, item, parts, count);
     }
@@ -564,10 +568,10 @@ static void take_line(struct import *import, struct import_item *item, bool back
             take_resource(&line, each);
     if (line.n_members > 0)
         write_group(&line, node, back);
-    import_is(import, item, IMPORT_DONE, "what is preferred on node %s", node);
+    import_is(import, item, IMPORT_DONE, "resources that prefer node %s", node);
     look_at_node(import, item);
     if (item->count == 1) {
-        import_is(import, item, IMPORT_IGNORED, "nothing is behind the node's name");
+        import_is(import, item, IMPORT_IGNORED, "no resources follow the node name");
         import_look(import, item, "%s", item->note);
     }
     hf_buf_free(&line.members);
@@ -622,7 +626,8 @@ struct hf_error *import_haresources(const struct import_input *input, struct imp
     *import = NULL;
     if (strlen(input->own.text) + (ha_cf == NULL ? 0 : strlen(ha_cf)) > IMPORT_TEXT_LIMIT) {
         import_free(work);
-        return hf_error_new(HF_REFUSED, "%s: more than %d bytes", input->own.file, IMPORT_TEXT_LIMIT);
+        return hf_error_new(HF_REFUSED, "%s: larger than the limit of %d bytes", input->own.file,
+                            IMPORT_TEXT_LIMIT);
     }
     read_lines(work, hf_arena_strdup(work->arena, input->own.file), input->own.text, work->root);
     if (ha_cf != NULL) {

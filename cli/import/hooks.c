@@ -142,8 +142,8 @@ static const char *value_of(struct import *import, const struct block *block, en
     if (item->count > USER_WORD && !import_has_account(import, item->words[USER_WORD]))
         import_look(
             import, item,
-            "keepalived takes '%s' for a user, not for an argument, and /etc/passwd has no such user: "
-            "the command runs only where that user exists. To pass arguments, quote the whole command",
+            "keepalived treats '%s' as a user, not as an argument, and /etc/passwd has no such user: the "
+            "command runs only where that user exists. To pass arguments, quote the whole command",
             item->words[USER_WORD]);
     if (strcmp(user, "root") != 0)
         hf_buf_printf(&value, "user=%s ", import_quoted(import, user));

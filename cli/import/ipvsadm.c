@@ -247,7 +247,7 @@ static void change_server(struct table *table, const struct rule *rule, struct e
     if ((known == NULL) != (rule->command == ADD_SERVER)) {
         import_leave_out(import, rule->item,
                          known == NULL ? "no earlier line adds this server"
-                                       : "an earlier line adds this server");
+                                       : "an earlier line already adds this server");
     } else if (known == NULL) {
         xmlHashAddEntry2(table->servers, key, id, virtual_add_server(import, &entry->service, &server));
     } else if (rule->command == EDIT_SERVER) {
@@ -276,7 +276,7 @@ static void change_table(struct table *table, const struct rule *rule)
     if ((entry == NULL) != (rule->command == ADD_SERVICE))
         import_leave_out(import, rule->item,
                          entry == NULL ? "no earlier line adds this service"
-                                       : "an earlier line adds this service");
+                                       : "an earlier line already adds this service");
     else if (rule->command == ADD_SERVICE || rule->command == EDIT_SERVICE)
         set_service(table, rule, &service, entry);
     else if (rule->command == DELETE_SERVICE)
@@ -341,7 +341,7 @@ static void run_rule(struct table *table, const struct rule *rule, bool conditio
     struct import *import = table->import;
     int command = rule->command;
 
-    import_is(import, rule->item, IMPORT_DONE, "a change of the table");
+    import_is(import, rule->item, IMPORT_DONE, "a change to the IPVS table");
     if (rule->rest.bad != NULL)
         import_leave_out(import, rule->item, "'%s' is not an option of ipvsadm, or lacks its value",
                          rule->rest.bad);
@@ -403,7 +403,7 @@ static void take_command(void *context, struct script *script, const struct scri
     struct rule rule = read_rule(item, 1);
 
     if (command->followed)
-        import_is(import, item, IMPORT_DONE, "followed as a shell would");
+        import_is(import, item, IMPORT_DONE, "interpreted as shell syntax");
     else if (command->place.unknown != NULL && may_be_rule)
         import_leave_out(import, item,
                          "the value of %s is unknown: write it out, or set it in the environment",

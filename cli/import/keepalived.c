@@ -22,22 +22,21 @@ static void explain_unknown(struct import *import, struct import_item *item, enu
         home++;
     if (strcmp(name, "nb_get_retry") == 0 && import_word_in(block, "retry") != NULL)
         import_is(import, item, IMPORT_IGNORED,
-                  "keepalived ignores nb_get_retry here, where the word is 'retry': a server is tried once "
-                  "more, not %s times",
+                  "keepalived ignores nb_get_retry here (the keyword is 'retry'): a check is retried once, "
+                  "not %s times",
                   import_item_word(item, 1));
     else if (elsewhere != NULL)
         import_is(import, item, IMPORT_IGNORED, "keepalived ignores '%s' here: it belongs in %s", name,
                   import_block_name(home));
     else if (near != NULL)
-        import_is(import, item, IMPORT_IGNORED, "keepalived ignores '%s': is '%s' meant?", name, near);
+        import_is(import, item, IMPORT_IGNORED, "keepalived ignores '%s'; did you mean '%s'?", name, near);
     else
-        import_is(import, item, IMPORT_IGNORED, "'%s' is no word of keepalived's, which ignores it", name);
+        import_is(import, item, IMPORT_IGNORED, "keepalived ignores the unknown keyword '%s'", name);
     import_look(import, item, "%s", item->note);
     if (item->has_block && block != BLOCK_TOP)
-        import_look(
-            import, item,
-            "keepalived takes the '}' of this block for the end of %s, and ignores what follows in it",
-            import_block_name(block));
+        import_look(import, item,
+                    "keepalived treats the '}' of this block as the end of %s, and ignores the rest of it",
+                    import_block_name(block));
     import_all_is(item, IMPORT_IGNORED, "in a block that keepalived ignores");
 }
 
@@ -46,7 +45,7 @@ static void look_at_rest(struct import *import, const struct import_item *item, 
 {
     for (size_t i = 2; i < item->count; i++)
         if (import_word_in(block, item->words[i]) != NULL) {
-            import_look(import, item, "'%s' is in one line with '%s': keepalived ignores it there",
+            import_look(import, item, "'%s' is on the same line as '%s', so keepalived ignores it",
                         item->words[i], item->words[0]);
             return;
         }
@@ -78,7 +77,7 @@ static void name_words(struct import *import, struct import_item *parent, enum i
         if (item->known->opens != BLOCK_NONE)
             name_words(import, item, item->known->opens);
         else if (item->has_block)
-            import_all_is(item, IMPORT_IGNORED, "its name opens no block");
+            import_all_is(item, IMPORT_IGNORED, "its keyword does not take a block");
     }
 }
 

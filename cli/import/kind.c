@@ -134,9 +134,8 @@ static const char *hint_for(const char *text)
         return "this is a listing of 'ipvsadm -L'; import the output of 'ipvsadm -Sn'";
     if (has_line(text, has_ucarp_setting))
         return "this looks like ucarp's vip-common.conf; import a vip-NNN.conf next to it, which reads both";
-    return "import reads keepalived.conf, haresources, ldirectord.cf, a CIB, commands of crm and pcs, rules "
-           "of "
-           "ipvsadm, and settings of ucarp";
+    return "the supported formats are keepalived.conf, haresources, ldirectord.cf, a CIB, crm and pcs "
+           "commands, ipvsadm rules and ucarp settings";
 }
 
 static bool recognise(const char *file, const char *text, enum import_kind *kind)
@@ -177,7 +176,10 @@ struct hf_error *import_kind_of(const struct import_source *source, enum import_
                             text[strspn(text, BLANKS "\n")] == '\0' ? "" : " except for comments");
     if (recognise(source->file, text, kind))
         return NULL;
-    return hf_error_new(HF_REFUSED, "%s is of an unknown kind\nhint: %s", source->file, hint_for(text));
+    return hf_error_new(HF_REFUSED,
+                        "%s has an unknown format\n"
+                        "hint: %s",
+                        source->file, hint_for(text));
 }
 
 struct hf_error *import_read(enum import_kind kind, const struct import_input *input, struct import **import)

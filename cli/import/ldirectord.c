@@ -17,7 +17,7 @@ enum scope { GLOBAL = 1, VIRTUAL = 2, BOTH = 3 };
 enum form { TEXT, NUMBER, SECRET };
 
 #define LOGS "holdfast-checkd logs to the journal"
-#define CLUSTER_WIDE "a change of the configuration takes effect on all nodes at once"
+#define CLUSTER_WIDE "a configuration change takes effect on all nodes immediately"
 #define MAILS "an alert mails each change once"
 
 /* A setting without a note is translated. */
@@ -63,7 +63,7 @@ static const struct keyword {
     {.name = "smtp", .scope = BOTH},
     {"emailalertfreq", BOTH, TEXT, MAILS, IMPORT_MISSING},
     {"emailalertstatus", BOTH, TEXT, MAILS, IMPORT_MISSING},
-    {"maintenancedir", GLOBAL, TEXT, "files do not take a server out; run 'holdfast ipvs maintenance'",
+    {"maintenancedir", GLOBAL, TEXT, "maintenance files are not supported; run 'holdfast ipvs maintenance'",
      IMPORT_MISSING},
     {"execute", GLOBAL, TEXT, "import the other configuration separately", IMPORT_MISSING},
     {"callback", GLOBAL, TEXT, "no command runs after a change; " CLUSTER_WIDE, IMPORT_MISSING},
@@ -463,7 +463,7 @@ static void write_alert(const struct ldirectord_section *section, xmlHashTable *
          (word = strsep(&rest, ", \t<>\"\\")) != NULL;)
         if (strchr(word, '@') != NULL && xmlHashAddEntry(served, (const xmlChar *)word, item) == 0)
             hf_buf_printf(&recipients, " to \"%s\"", word);
-    import_is(import, item, IMPORT_DONE, "an alert by mail");
+    import_is(import, item, IMPORT_DONE, "an email alert");
     if (strchr(item->words[1], '@') == NULL)
         import_leave_out(import, item, "a recipient needs a domain");
     if (recipients.length == 0)

@@ -304,7 +304,9 @@ const char *ldirectord_check(const struct ldirectord_section *section, const str
     else
         return unchecked(&check, type);
     if (combines)
-        look(&check, "checktype", "every check is now a full one; ldirectord only connected in between");
+        look(&check, "checktype",
+             "every check now sends the full request; ldirectord only tested the connection between full "
+             "checks");
     if (check.port != 0)
         hf_buf_printf(&check.text, " port %ld", check.port);
     put_timing(&check, negotiates, pings);

@@ -37,8 +37,8 @@ static struct hf_error *count_bytes(struct reader *reader, size_t bytes)
     reader->bytes += bytes;
     if (reader->bytes <= IMPORT_TEXT_LIMIT)
         return NULL;
-    return hf_error_new(HF_REFUSED, "%s: line %d: more than %d bytes, with all that is included",
-                        reader->file, reader->number, IMPORT_TEXT_LIMIT);
+    return hf_error_new(HF_REFUSED, "%s: line %d: more than %d bytes, counting included files", reader->file,
+                        reader->number, IMPORT_TEXT_LIMIT);
 }
 
 static void put_line(struct reader *reader, const char *text, enum import_fate fate, const char *note)
@@ -179,7 +179,8 @@ static struct hf_error *replace(struct reader *reader, const char *line, const c
         if (value == NULL)
             continue;
         if (++count > REPLACEMENTS_LIMIT || text.length + strlen(value) > IMPORT_LINE_LIMIT)
-            return refuse(reader, "definitions make this line too long: one that names itself?");
+            return refuse(reader, "the line is too long after expansion\n"
+                                  "hint: check for a recursive definition");
         hf_buf_add(&next, text.data, at);
         hf_buf_puts(&next, value);
         hf_buf_puts(&next, end);
@@ -225,7 +226,7 @@ static bool take_definition(struct reader *reader, const char *line)
     more = size > 0 && value[size - 1] == '\\';
     reader->open = more ? definition : NULL;
     definition->value = hf_arena_strndup(reader->arena, value, more ? size - 1 : size);
-    put_line(reader, line, IMPORT_DONE, "a definition: it is where it is named");
+    put_line(reader, line, IMPORT_DONE, "a definition, expanded where it is used");
     return true;
 }
 
@@ -240,7 +241,7 @@ static struct hf_error *go_on_with_definition(struct reader *reader, const char 
     if (!more)
         reader->open = NULL;
     definition->value = hf_arena_join(reader->arena, parts, HF_ARRAY_LENGTH(parts));
-    put_line(reader, line, IMPORT_DONE, "a definition: it is where it is named");
+    put_line(reader, line, IMPORT_DONE, "a definition, expanded where it is used");
     return count_bytes(reader, strlen(definition->value));
 }
 
@@ -256,12 +257,11 @@ static void take_condition(struct reader *reader, const char *line, const char *
     *rest = id + length + strspn(id + length, " \t");
     if (**rest == '\0')
         put_line(reader, line, IMPORT_IGNORED,
-                 "a line that begins with '@' is a condition, and this one is for nothing: a placeholder "
-                 "that was never "
-                 "filled in?");
+                 "a line that begins with '@' is a condition, but this one has no statement: it may be a "
+                 "placeholder that was not filled in");
     else if (same == others)
         put_line(reader, line, IMPORT_NEEDLESS,
-                 hf_arena_printf(reader->arena, "not for this machine, which is '%s' (--id says another)",
+                 hf_arena_printf(reader->arena, "not for this machine, whose id is '%s' (set it with --id)",
                                  reader->id));
     else
         return;
@@ -306,14 +306,15 @@ static struct hf_error *include(struct reader *reader, const char *line, const c
     struct hf_error *error = NULL;
 
     if (reader->depth == IMPORT_INCLUDES_LIMIT)
-        return refuse(reader, "files include each other more than 16 deep: one that includes itself?");
+        return refuse(reader, "includes are nested more than 16 deep\n"
+                              "hint: check for a file that includes itself");
     files = reader->host->match(reader->host->context, path);
     put_line(reader, line, *files != NULL ? IMPORT_DONE : IMPORT_IGNORED,
              *files != NULL
-                 ? "what it names is read here"
+                 ? "the included files are imported"
                  : import_one_line(reader->arena,
                                    hf_arena_printf(reader->arena,
-                                                   "there is no file '%s'; keepalived says nothing of that",
+                                                   "there is no file '%s'; keepalived silently ignores this",
                                                    path)));
     for (char **each = files; *each != NULL; each++) {
         if (error == NULL)
@@ -332,7 +333,8 @@ static struct hf_error *take_expanded(struct reader *reader, const char *text)
     struct hf_error *error = count_bytes(reader, strlen(text) + 1);
 
     if (++reader->expansions > IMPORT_INCLUDES_LIMIT && error == NULL)
-        error = refuse(reader, "definitions are more than 16 deep: one that names itself?");
+        error = refuse(reader, "definitions are nested more than 16 deep\n"
+                               "hint: check for a recursive definition");
     while (error == NULL && *(text += strspn(text, " \t\n")) != '\0') {
         size_t length = strcspn(text, "\n");
         HF_CLEANUP(hf_freep) char *line = hf_strndup(text, length);
@@ -357,9 +359,8 @@ static struct hf_error *take_repetition(struct reader *reader, const char *line)
     if (error != NULL)
         return error;
     if (!import_repeat_read(reader->arena, head, &repeat))
-        return refuse(
-            reader,
-            "expected ~SEQ(NAME, [FIRST, [STEP,]] LAST) or ~LST(NAME, VALUE...), of at most 4096 rounds");
+        return refuse(reader, "expected ~SEQ(NAME, [FIRST, [STEP,]] LAST) or ~LST(NAME, VALUE...), with at "
+                              "most 4096 iterations");
     for (size_t i = 0; i < repeat.values.count && error == NULL; i += repeat.names.count) {
         for (size_t n = 0; n < repeat.names.count; n++)
             define(reader, repeat.names.word[n])->value = repeat.values.word[i + n];
@@ -389,7 +390,7 @@ static struct hf_error *take_line(struct reader *reader, const char *line)
         return include(reader, line, included(line));
     if (strncmp(line, "{%", 2) == 0 || (strncmp(line, "<%", 2) == 0 && line[2] != '='))
         put_line(reader, line, IMPORT_MISSING,
-                 "this is a template, and all its branches are read: import the file that is made of it");
+                 "this is a template, and all its branches are read: import the generated file instead");
     else
         put_line(reader, line, IMPORT_OPEN, "");
     return NULL;
@@ -416,7 +417,7 @@ static struct hf_error *read_text(struct reader *reader, const char *file, const
         import_undo_typography(line);
         plain = strip(line);
         if (length > IMPORT_LINE_LIMIT)
-            error = refuse(reader, "more than 65536 bytes");
+            error = refuse(reader, "the line has more than 65536 bytes");
         else if (*plain != '\0')
             error = take_line(reader, plain);
         text += length + (text[length] == '\n');

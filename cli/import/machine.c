@@ -36,11 +36,11 @@ static void put_recipients(struct import *import, struct import_item *list, stru
         if (*address == '\0' || strpbrk(address, " \"\\") != NULL ||
             is_repeated(import, list, item, address)) {
             import_is(import, item, IMPORT_IGNORED, "%s",
-                      *address == '\0' ? "it is no mail address" : "it is there already");
+                      *address == '\0' ? "it is not an email address" : "duplicate recipient");
             continue;
         }
         if (strstr(address, "@firewall.loc") != NULL)
-            import_look(import, item, "%s comes from keepalived's sample: nobody reads it", address);
+            import_look(import, item, "%s is a placeholder from keepalived's sample configuration", address);
         hf_buf_puts(recipients, " to ");
         hf_buf_printf(recipients, "\"%s\"", address);
         import_is(import, item, IMPORT_DONE, "a recipient of the alert");
@@ -82,7 +82,7 @@ static void write_mails(struct import *import, struct import_item *global)
         struct import_item *unused[] = {list, from, server};
 
         for (size_t i = 0; i < HF_ARRAY_LENGTH(unused); i++)
-            import_is(import, unused[i], IMPORT_IGNORED, "there is nobody whom a mail could go to");
+            import_is(import, unused[i], IMPORT_IGNORED, "there are no mail recipients");
         hf_buf_free(&recipients);
         return;
     }
@@ -97,7 +97,7 @@ static void write_mails(struct import *import, struct import_item *global)
     }
     if (from != NULL && *import_item_word(from, 1) != '\0') {
         import_pair(&attributes, "from", import_item_word(from, 1));
-        import_is(import, from, IMPORT_DONE, "from of the alert");
+        import_is(import, from, IMPORT_DONE, "sender of the alert");
     }
     hf_buf_printf(&import->others, "alert %s smtp", import_id(import, "mail"));
     if (attributes.length > 0)

@@ -34,8 +34,9 @@ static struct hf_error *set_options(struct replay *replay, const char *statement
     const char *node = replay_option(replay, "--node");
 
     if (replay_take(replay, "set"))
-        return hf_error_new(
-            HF_REFUSED, "named sets are not read here: 'holdfast configure %s ID: ...' makes one", statement);
+        return hf_error_new(HF_REFUSED,
+                            "named sets are not imported; create one with 'holdfast configure %s ID: ...'",
+                            statement);
     replay_take(replay, "update");
     for (const char *name, *value; replay_pair(replay, &name, &value);)
         if (*value == '\0')
@@ -144,7 +145,7 @@ static struct hf_error *refuse(struct replay *replay, const char *why)
 static struct hf_error *push_cib(struct replay *replay, const char *detail)
 {
     if (!replay->has_draft)
-        return refuse(replay, "it loads a CIB that the script has not made: import that file separately");
+        return refuse(replay, "it loads a CIB that the script did not create: import that file separately");
     import_is(replay->import, replay->item, IMPORT_NEEDLESS, REPLAY_AT_ONCE);
     return NULL;
 }
@@ -164,7 +165,7 @@ static const struct replay_command commands[] = {
     {"status|config|", NULL, REPLAY_LOOKS},
     {"cluster cib|cib-upgrade|verify", NULL, REPLAY_AT_ONCE},
     {"node|cluster standby|unstandby|maintenance|unmaintenance", NULL,
-     "the nodes stay as they are: 'holdfast node' changes that"},
+     "an import does not change node states; use 'holdfast node'"},
     {"cluster|host|quorum|qdevice|pcsd|client", NULL, REPLAY_SETS_UP},
     {"property set", set_options, "property"},
     {"property unset", unset_options, "property"},
@@ -199,8 +200,7 @@ static void look_at_options(struct replay *replay)
         HF_CLEANUP(hf_freep) char *name = hf_strndup(word, strcspn(word, "="));
 
         if (strncmp(name, "--", 2) == 0 && !replay_is(name, OPTIONS))
-            import_look(replay->import, replay->item, "the option %s is not known here and is left out",
-                        name);
+            import_look(replay->import, replay->item, "the unknown option %s is left out", name);
     }
 }
 

@@ -50,7 +50,7 @@ static void take_options(struct replay *replay, xmlNode *element, const char *na
 {
     for (const char *name, *value; replay_pair(replay, &name, &value);) {
         if (!replay_is(name, names))
-            import_look(replay->import, replay->item, "'%s' is not known here: left out", name);
+            import_look(replay->import, replay->item, "the unknown option '%s' is left out", name);
         else if (strcmp(name, "kind") == 0 && replay_is(value, "optional|mandatory|serialize"))
             hf_xml_set(element, name,
                        replay_is(value, "optional")    ? "Optional"
@@ -348,7 +348,8 @@ static struct hf_error *take_rule(struct replay *replay, xmlNode *location)
     split_expression(replay);
     return take_expression(replay, rule, 0) && replay->left == 0
                ? NULL
-               : expected(replay, "an expression (to the shell #uname is a comment: \\#uname)");
+               : expected(replay,
+                          "an expression (write \\#uname, because the shell treats #uname as a comment)");
 }
 
 /* --- locations --- */

@@ -72,7 +72,7 @@ static struct hf_error *change_tagged(struct replay *replay, const xmlNode *tag,
         xmlNode *resource = crm_edit_find(&replay->edit, id);
 
         if (resource == NULL || !crm_is_resource(resource))
-            return hf_error_new(HF_REFUSED, "the script has made no '%s' before", id);
+            return hf_error_new(HF_REFUSED, "the script has not created '%s'", id);
         change(replay, resource);
     }
     return NULL;

@@ -182,8 +182,8 @@ static struct hf_error *join_group(struct replay *replay, const char *id, xmlNod
 
     if ((beside != NULL && place == NULL) || place == member ||
         (group != NULL && !hf_xml_is(group, "group")) || hf_xml_is(member->parent, "clone"))
-        return hf_error_new(HF_REFUSED, "the script has made no group '%s' with such a place for '%s'", id,
-                            hf_xml_get(member, "id"));
+        return hf_error_new(HF_REFUSED, "the script has not created a group '%s' with that position for '%s'",
+                            id, hf_xml_get(member, "id"));
     error = member->parent == group ? NULL : leave_group(replay, member);
     if (error != NULL || group == NULL)
         return error != NULL ? error
@@ -271,7 +271,7 @@ static struct hf_error *unclone(struct replay *replay, const char *detail)
     while (error == NULL && resource != NULL && !hf_xml_is(resource, "clone"))
         resource = crm_is_resource(resource) ? resource->parent : NULL;
     if (error != NULL || resource == NULL)
-        return error != NULL ? error : hf_error_new(HF_REFUSED, "'%s' is in no clone", replay->item->id);
+        return error != NULL ? error : hf_error_new(HF_REFUSED, "'%s' is not in a clone", replay->item->id);
     id = hf_arena_strdup(replay->import->arena, hf_xml_get_or(resource, "id", ""));
     replay->edit.force = true;
     return crm_edit_delete(&replay->edit, &id, 1);
@@ -347,9 +347,10 @@ struct hf_error *pcs_create(struct replay *replay, const char *class)
     if (error != NULL || primitive == NULL)
         return error;
     if (metadata == NULL && strcmp(hf_xml_get_or(primitive, "class", ""), "ocf") == 0)
-        import_look(replay->import, replay->item,
-                    "the agent %s is not installed here: the operations that pcs takes from it are missing",
-                    agent);
+        import_look(
+            replay->import, replay->item,
+            "the agent %s is not installed here, so the default operations that pcs would add are missing",
+            agent);
     error = take_body(replay, primitive, false);
     add_usual_operations(replay, primitive, xmlDocGetRootElement(metadata));
     return error != NULL ? error : contain(replay, primitive);
@@ -409,7 +410,7 @@ static const struct replay_command commands[] = {
     {"move-with-constraint", replay_move, "prefer"},
     {"ban", replay_move, "ban"},
     {"clear", replay_clear, ""},
-    {"move|relocate", NULL, "it is about the running cluster: 'holdfast resource move' does it there"},
+    {"move|relocate", NULL, "it acts on the running cluster; use 'holdfast resource move'"},
     {"cleanup|refresh|restart|failcount|debug-start|debug-stop|debug-promote|debug-demote|debug-monitor|"
      "fence|confirm",
      NULL, REPLAY_PASSES},

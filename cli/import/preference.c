@@ -46,7 +46,7 @@ static bool read_state(struct import *import, struct import_item *instance)
 
     import_is(import, state, IMPORT_NEEDLESS, "the cluster decides which node has the address first");
     if (strcmp(value, "MASTER") != 0 && strcmp(value, "BACKUP") != 0)
-        import_look(import, state, "'%s' is neither MASTER nor BACKUP: keepalived begins as BACKUP", value);
+        import_look(import, state, "'%s' is neither MASTER nor BACKUP: keepalived starts as BACKUP", value);
     return strcmp(value, "MASTER") == 0;
 }
 
@@ -135,12 +135,13 @@ static struct import_preference read_pair(struct import *import, struct import_i
     import_is(import, priority, IMPORT_DONE, "%ld here, %ld in %s: %s", own.priority, other.priority, file,
               own.priority == other.priority ? "no node is preferred" : "a location constraint");
     if (own.priority == other.priority && !high->stays)
-        import_look(import, priority == NULL ? instance : priority,
-                    "both machines have the priority %ld: under keepalived the higher address decided",
-                    own.priority);
+        import_look(
+            import, priority == NULL ? instance : priority,
+            "both machines have priority %ld: under keepalived the machine with the higher IP address won",
+            own.priority);
     if (own.master && other.master)
         import_look(import, import_find(import, instance, "state"),
-                    "both files say MASTER: under keepalived both machines began with the address");
+                    "both files have state MASTER: under keepalived both machines started with the address");
     if (*low->delay != '\0' && strcmp(low->delay, high->delay) != 0)
         import_look(import, instance,
                     "preempt_delay is %s on one machine and %s on the other: all nodes get that of the "

@@ -109,7 +109,7 @@ const char *import_script_line(struct import *import, struct import_item *item)
         hf_buf_printf(&line, "%s%s", line.length > 0 ? " " : "", import_quoted(import, word));
     }
     if (open)
-        import_look(import, item, "a quote in the command does not end: keepalived does not run the command");
+        import_look(import, item, "the command has an unclosed quote, so keepalived does not run it");
     return import_one_line(import->arena, hf_buf_text(&line));
 }
 
@@ -137,7 +137,7 @@ static const char *default_user(struct import *import)
     struct import_item *item = import_global(import, "script_user");
 
     if (item != NULL && item->count > 1) {
-        import_is(import, item, IMPORT_DONE, "the user of commands that name none");
+        import_is(import, item, IMPORT_DONE, "the default user for commands");
         return user_of(import, item, 1);
     }
     if (import_has_account(import, "keepalived_script"))

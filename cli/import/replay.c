@@ -125,13 +125,12 @@ void replay_end(struct replay *replay, struct hf_error *error)
         hf_error_free(error);
     }
     if (item->fate == IMPORT_OPEN)
-        import_is(import, item, IMPORT_DONE, "%s",
-                  item->id != NULL ? item->id : "a change of the configuration");
+        import_is(import, item, IMPORT_DONE, "%s", item->id != NULL ? item->id : "a configuration change");
     if (item->fate == IMPORT_DONE && replay->left > 0)
-        import_look(import, item, "'%s' is not known here: it is left out, with what follows",
+        import_look(import, item, "'%s' is not recognized: it and the rest of the command are left out",
                     *replay->words);
     if (item->fate == IMPORT_DONE && replay->conditional)
-        import_look(import, item, "the script does this under a condition: it is taken as if that held");
+        import_look(import, item, "the script does this under a condition, which is assumed to be true");
 }
 
 struct hf_error *replay_unknown(const char *what)
@@ -140,9 +139,7 @@ struct hf_error *replay_unknown(const char *what)
         return hf_error_new(HF_REFUSED, "the placeholder %.*s is not filled in",
                             (int)expand_placeholder_length(what), what);
     return hf_error_new(
-        HF_REFUSED,
-        "only the running script knows %s: write it out, or give a variable its value in the environment",
-        what);
+        HF_REFUSED, "the value of %s is unknown: write it out, or set the variable in the environment", what);
 }
 
 struct hf_error *replay_run(struct replay *replay, const struct replay_command *table)
@@ -164,8 +161,9 @@ struct hf_error *replay_run(struct replay *replay, const struct replay_command *
         replay->words = words;
         replay->left = left;
     }
-    return hf_error_new(HF_REFUSED, "'%s%s%s' is not read here: 'holdfast help' has the commands", words[0],
-                        left > 1 ? " " : "", left > 1 ? words[1] : "");
+    return hf_error_new(HF_REFUSED,
+                        "'%s%s%s' cannot be imported; see 'holdfast help' for an equivalent command",
+                        words[0], left > 1 ? " " : "", left > 1 ? words[1] : "");
 }
 
 /* --- the configuration --- */
@@ -222,7 +220,7 @@ struct hf_error *replay_state(struct replay *replay, enum crm_mode mode, const c
     va_end(arguments);
     error = crm_parse(text, strlen(text), &statements);
     if (error == NULL && statements.count != 1)
-        error = hf_error_new(HF_REFUSED, "a name has a line end in it");
+        error = hf_error_new(HF_REFUSED, "a name contains a line break");
     if (error == NULL)
         error = replay_apply(replay, &statements.statement[--statements.count], mode);
     crm_statements_free(&statements);
@@ -237,7 +235,7 @@ struct hf_error *replay_object(struct replay *replay, xmlNode **object)
     *object = crm_edit_find(&replay->edit, id);
     if (*object != NULL && crm_object_of(*object) == *object)
         return NULL;
-    return hf_error_new(HF_REFUSED, "the script has made no '%s' before", id);
+    return hf_error_new(HF_REFUSED, "the script has not created '%s'", id);
 }
 
 const char *replay_free_id(struct replay *replay, const char *wanted)
@@ -280,7 +278,7 @@ struct hf_error *replay_delete(struct replay *replay, const char *detail)
             error = crm_edit_delete(&replay->edit, &id, 1);
         else
             import_is(replay->import, replay->item, IMPORT_NEEDLESS,
-                      "the script has made no '%s' before, and an import deletes nothing in the cluster", id);
+                      "the script has not created '%s', and an import deletes nothing in the cluster", id);
     }
     return error;
 }
@@ -293,7 +291,7 @@ struct hf_error *replay_mark(struct replay *replay, const char *detail)
 
     for (xmlNode *object; replay->left > 0 && (error = replay_object(replay, &object)) == NULL;) {
         if (!crm_is_resource(object))
-            return hf_error_new(HF_REFUSED, "'%s' is no resource", replay->item->id);
+            return hf_error_new(HF_REFUSED, "'%s' is not a resource", replay->item->id);
         crm_edit_set_attribute(&replay->edit, object, "meta_attributes", name, *value == '\0' ? NULL : value);
         if (*value != '\0')
             continue;
@@ -313,8 +311,7 @@ struct hf_error *replay_move(struct replay *replay, const char *detail)
     bool bans = strcmp(detail, "ban") == 0;
 
     if (*node == '\0' || replay->left > 0)
-        return hf_error_new(HF_REFUSED,
-                            "it is about the running cluster: 'holdfast resource %s' does it there",
+        return hf_error_new(HF_REFUSED, "it acts on the running cluster; use 'holdfast resource %s'",
                             bans ? "ban" : "move");
     return replay_state(replay, CRM_UPDATE, "location cli-%s-%s%s%s %s role=%s %s: %s", detail, id,
                         bans ? "-on-" : "", bans ? node : "", replay_quote(replay, id),

@@ -39,10 +39,10 @@ struct replay_command {
     const char *detail;
 };
 
-#define REPLAY_LOOKS "it only looks"
-#define REPLAY_PASSES "it changes no configuration"
-#define REPLAY_SETS_UP "'holdfast setup' makes the cluster"
-#define REPLAY_AT_ONCE "all of the script is one change"
+#define REPLAY_LOOKS "it is a read-only command"
+#define REPLAY_PASSES "it does not change the configuration"
+#define REPLAY_SETS_UP "'holdfast setup' creates the cluster"
+#define REPLAY_AT_ONCE "the whole script is applied as one change"
 
 /* --- the current command --- */
 

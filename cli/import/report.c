@@ -35,7 +35,7 @@ static struct remark *remark_of(struct remarks *remarks, enum import_fate fate, 
     if (remarks->count == REMARKS_MOST)
         return &remarks->remark[REMARKS_MOST - 1];
     if (remarks->count == REMARKS_MOST - 1)
-        text = "and more: --explain has every line";
+        text = "and more; use --explain to see every line";
     hf_grow(&remarks->remark, &remarks->capacity, remarks->count + 1, sizeof(*remarks->remark));
     remarks->remark[remarks->count] = (struct remark){.text = text, .fate = fate, .file = file};
     return &remarks->remark[remarks->count++];
@@ -218,9 +218,8 @@ void import_write(struct hf_writer *writer, const struct import *import)
     if (*import_statements(import) == '\0')
         hf_write_line(writer, "# There is nothing to configure.\n#");
     else
-        hf_write_line(writer,
-                      "# --apply puts this into the cluster; or edit it, and 'holdfast configure load update "
-                      "FILE'.\n#");
+        hf_write_line(writer, "# --apply loads this into the cluster. Or edit it and run 'holdfast "
+                              "configure load update FILE'.\n#");
     import_write_comments(writer, import);
     hf_write_raw(writer, import_statements(import));
 }

@@ -213,7 +213,7 @@ static void read_word(struct script *script, struct cursor *cursor, bool whole, 
     const char *end = expand_word(&script->scope, cursor->text.at, whole, words);
 
     if (end == NULL)
-        refuse(script, cursor, "the quote does not end");
+        refuse(script, cursor, "the quote is not closed");
     move(cursor, end == NULL ? strchrnul(cursor->text.at, '\0') : end);
 }
 
@@ -576,7 +576,7 @@ static void run_list(struct script *script, struct cursor *cursor, const char *c
     const char *counted = cursor->text.at;
 
     if (++script->depth > DEPTH_LIMIT)
-        refuse(script, cursor, "more than 32 blocks, calls and files within each other");
+        refuse(script, cursor, "more than 32 nested blocks, calls and files");
     while (script->error == NULL) {
         bool more = next_command(cursor);
         size_t taken;
@@ -584,7 +584,7 @@ static void run_list(struct script *script, struct cursor *cursor, const char *c
         script->scope.bytes += COMMAND_BYTES + (size_t)(cursor->text.at - counted);
         counted = cursor->text.at;
         if (script->scope.bytes > IMPORT_TEXT_LIMIT)
-            refuse(script, cursor, "more than 4 MiB, with all that loops and variables make of it");
+            refuse(script, cursor, "more than 4 MiB after expanding loops and variables");
         if (!more || take_keyword(cursor, closer))
             break;
         if (run_keyword(script, cursor) || read_assignment(script, cursor) || read_function(script, cursor))

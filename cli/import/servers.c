@@ -26,13 +26,13 @@ static void collect(struct import_service *service, struct import_item *block, v
         const char *address = import_item_word(item, 1), *port = import_item_word(item, 2);
 
         if (!import_is_address(address) || !import_is_port(port)) {
-            import_is(import, item, IMPORT_IGNORED, "'%s %s' is no address and port", address, port);
-            import_look(import, item, "%s: keepalived leaves it out, and so does this", item->note);
+            import_is(import, item, IMPORT_IGNORED, "'%s %s' is not a valid address and port", address, port);
+            import_look(import, item, "%s: keepalived ignores it, and so does the import", item->note);
             import_all_is(item, IMPORT_IGNORED, "its server is left out");
         } else if (tfind(item, seen, compare_servers) != NULL) {
-            import_is(import, item, IMPORT_IGNORED, "the server is there already");
+            import_is(import, item, IMPORT_IGNORED, "duplicate server");
             import_look(import, item, "%s", item->note);
-            import_all_is(item, IMPORT_IGNORED, "its server is there already");
+            import_all_is(item, IMPORT_IGNORED, "its server is a duplicate");
         } else {
             tsearch(item, seen, compare_servers);
             hf_grow(&service->servers, &service->capacity, service->count + 1, sizeof(struct import_item *));
@@ -56,9 +56,10 @@ void import_collect_servers(struct import_service *service)
             continue;
         collect(service, item, &seen);
         import_is(import, item, IMPORT_DONE, "its servers are in the service of line %d", first->line);
-        import_look(import, item,
-                    "the service is in line %d already: only this one's servers are added to it",
-                    first->line);
+        import_look(
+            import, item,
+            "the service is already defined in line %d: only the servers of this block are added to it",
+            first->line);
     }
     tdestroy(seen, keep);
 }
@@ -85,7 +86,7 @@ static const char *port_of(struct import_service *service, struct import_item *s
         strcmp(port, service->port) == 0)
         return port;
     import_look(service->import, server,
-                "a packet keeps its port on the way to a server by %s: the server gets it at %s, not at %s",
+                "forwarding method %s cannot change the port: the server receives packets on port %s, not %s",
                 method, service->port, port);
     return service->port;
 }
@@ -126,12 +127,11 @@ static bool find_checks(struct import_service *service, const char **checks)
     }
     if (n_unchecked == 1)
         import_look(service->import, unchecked,
-                    "the server is not checked: a dead one keeps its share of the clients ('check tcp' would "
-                    "see it)");
+                    "the server is not checked, so it still gets clients if it fails; consider 'check tcp'");
     else if (n_unchecked > 1)
         import_look(service->import, unchecked,
-                    "this server and %zu more are not checked: a dead one keeps its share of the clients "
-                    "('check tcp' would see it)",
+                    "this server and %zu more are not checked, so they still get clients if they fail; "
+                    "consider 'check tcp'",
                     n_unchecked - 1);
     return same;
 }
@@ -143,7 +143,7 @@ static const char *sorry_server(struct import_service *service)
                        *method = import_find(import, service->item, "sorry_server_lvs_method");
 
     if (method != NULL && strcmp(import_method(import, method), service->method) != 0)
-        import_is(import, method, IMPORT_MISSING, "the sorry server is reached by the service's method, %s",
+        import_is(import, method, IMPORT_MISSING, "the sorry server uses the service's forwarding method, %s",
                   service->method);
     if (item == NULL)
         return "";

@@ -68,7 +68,9 @@ const char *import_method(struct import *import, struct import_item *item)
     import_is(import, item, IMPORT_DONE, "method");
     if (strcmp(name, "dr") == 0 || strcmp(name, "tun") == 0)
         import_look(import, item,
-                    "keepalived does not know '%s' in small letters, and takes NAT; here it is meant", name);
+                    "keepalived does not recognize '%s' in lower case and uses NAT; the import uses the "
+                    "method as written",
+                    name);
     if (strcasecmp(name, "DR") == 0)
         return "dr";
     if (strcasecmp(name, "TUN") == 0)
@@ -76,7 +78,7 @@ const char *import_method(struct import *import, struct import_item *item)
     if (strcasecmp(name, "FNAT") == 0 || strcasecmp(name, "FULLNAT") == 0)
         return "fullnat";
     if (strcasecmp(name, "NAT") != 0)
-        import_look(import, item, "'%s' is none of NAT, DR and TUN: NAT is taken", name);
+        import_look(import, item, "'%s' is not NAT, DR or TUN: NAT is used", name);
     return "nat";
 }
 

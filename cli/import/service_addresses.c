@@ -30,13 +30,13 @@ const char *import_protocol(struct import *import, struct import_item *service)
     if (strcmp(import_item_word(service, 1), "fwmark") == 0)
         return "";
     if (is_asked_by_tcp(service)) {
-        import_look(import, item == NULL ? service : item,
-                    "there is no protocol: keepalived balances UDP then; here it is TCP, by which the "
-                    "servers are checked");
+        import_look(
+            import, item == NULL ? service : item,
+            "no protocol is set, so keepalived balances UDP; the import uses TCP because the checks do");
         return "";
     }
     import_look(import, item == NULL ? service : item,
-                "there is no protocol: it is UDP, as with keepalived; 'protocol TCP' is more usual");
+                "no protocol is set, so the service uses UDP, as in keepalived; you may want 'protocol TCP'");
     return "/udp";
 }
 
@@ -128,7 +128,7 @@ static bool is_member(struct import *import, struct import_item *item)
     if (import_is_address(first) && import_is_port(port) && strchr(address, '/') == NULL)
         return true;
     import_is(import, item, strchr(address, '/') != NULL ? IMPORT_MISSING : IMPORT_IGNORED,
-              "'%s %s' is no address or range with a port", address, port);
+              "'%s %s' is not a valid address or range with a port", address, port);
     import_look(import, item, "%s: left out", item->note);
     return false;
 }
@@ -153,7 +153,7 @@ static void add_group(struct import_service *service, const char *name)
         const char *address = import_item_word(item, 0), *port = import_item_word(item, 1);
 
         if (strcmp(address, "fwmark") == 0 && add_mark(service, port)) {
-            import_is(import, item, IMPORT_DONE, "a service of its own");
+            import_is(import, item, IMPORT_DONE, "a separate service");
         } else if (item->count > 0 && is_member(import, item)) {
             import_is(import, item, IMPORT_DONE, "an address of the service");
             service->all_ports |= strtol(port, NULL, 10) == 0;

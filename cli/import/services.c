@@ -21,12 +21,13 @@ static const char *scheduler_of(struct import_service *service)
             import_is(service->import, item, IMPORT_DONE, "scheduler");
             if (strcmp(import_item_word(item, 1), names[i]) != 0)
                 import_look(service->import, item,
-                            "keepalived does not know '%s' in capitals, and takes wlc; here it is meant",
+                            "keepalived does not recognize '%s' in upper case and uses wlc; the import uses "
+                            "the scheduler as written",
                             import_item_word(item, 1));
             return names[i];
         }
     if (item != NULL) {
-        import_is(service->import, item, IMPORT_IGNORED, "there is no scheduler '%s': wlc is taken",
+        import_is(service->import, item, IMPORT_IGNORED, "there is no scheduler '%s': wlc is used",
                   import_item_word(item, 1));
         import_look(service->import, item, "%s", item->note);
     }
@@ -48,7 +49,7 @@ static void put_persistence(struct import_service *service, struct hf_buf *optio
     } else if (engine != NULL || service->all_ports) {
         import_put_pair(options, "persist", "360s");
         import_look(import, service->item,
-                    "such a service needs persistence, and has no persistence_timeout: it is 360 s");
+                    "this service needs persistence but has no persistence_timeout: 360 s is used");
     }
     if (mask != NULL && strstr(hf_buf_text(options), "persist") == NULL) {
         import_is(import, mask, IMPORT_IGNORED, "it has no effect without persistence_timeout");
@@ -88,12 +89,12 @@ static void put_flags(struct import_service *service, struct hf_buf *options, co
         if (item == NULL || item->fate == IMPORT_DONE)
             continue;
         if (flags[i].scheduler != NULL && strcmp(flags[i].scheduler, scheduler) != 0) {
-            import_is(service->import, item, IMPORT_IGNORED, "it is for another scheduler");
+            import_is(service->import, item, IMPORT_IGNORED, "it applies to a different scheduler");
             continue;
         }
         if (flags[i].scheduler == NULL && strcmp(service->protocol, "/udp") != 0 &&
             *service->address != '\0') {
-            import_is(service->import, item, IMPORT_IGNORED, "it is only for UDP");
+            import_is(service->import, item, IMPORT_IGNORED, "it applies only to UDP");
             continue;
         }
         import_put_word(options, flags[i].option);
@@ -127,7 +128,8 @@ static void put_quorum(struct import_service *service, struct hf_buf *options)
         if (quorum > total && total > 0) {
             quorum = total;
             import_look(import, item,
-                        "all servers together weigh %ld, so that is the quorum, as with keepalived", total);
+                        "the quorum is reduced to the total weight of the servers, %ld, as in keepalived",
+                        total);
         }
         import_put_pair(options, "quorum", hf_arena_printf(import->arena, "%ld", quorum));
         import_is(import, item, IMPORT_DONE, "quorum");
@@ -145,8 +147,8 @@ static void put_quorum(struct import_service *service, struct hf_buf *options)
         if (quorum + hysteresis > total && total >= quorum) {
             hysteresis = total - quorum;
             import_look(import, item,
-                        "under keepalived a lost quorum never came back, because the servers weigh too "
-                        "little for this hysteresis; here it is %ld",
+                        "under keepalived a lost quorum was never regained, because the total weight is too "
+                        "low for this hysteresis; it is reduced to %ld",
                         hysteresis);
         }
         import_put_pair(options, "hysteresis", hf_arena_printf(import->arena, "%ld", hysteresis));
@@ -181,7 +183,7 @@ static bool any_server_has(struct import_service *service, const char *name)
             if (import_each(check, name, NULL) != NULL)
                 item = import_find(service->import, check, name);
         if (item != NULL && item->fate == IMPORT_OPEN)
-            import_is(service->import, item, IMPORT_DONE, "decides the options of the service");
+            import_is(service->import, item, IMPORT_DONE, "sets the options of the service");
         all = all && is_on(item);
         on = on == NULL && is_on(item) ? item : on;
     }
@@ -248,7 +250,7 @@ static void look_for_address(struct import_service *service)
         found = found || import_has_address(each, service->address);
     if (!found)
         import_look(import, service->item,
-                    "no vrrp_instance in this file has the address: import the file that has it, too, or "
+                    "no vrrp_instance in this file has the address: also import the file that has it, or run "
                     "'holdfast configure vip %s'",
                     service->address);
 }
@@ -348,7 +350,7 @@ static void try_definition(struct import_service *service, const char *reached,
     else if (host->try_service != NULL)
         error = host->try_service(host->context, statement);
     if (hf_error_kind(error) == HF_USAGE)
-        import_look(service->import, service->item, "the service will not start like this: %s",
+        import_look(service->import, service->item, "the service will not start as configured: %s",
                     hf_error_text(error));
     hf_error_free(error);
 }
@@ -433,7 +435,7 @@ static const char *read_service(struct import *import, struct import_item *item,
         service->method = "nat";
     import_collect_servers(service);
     if (!import_find_entrances(service))
-        return hf_arena_printf(import->arena, "'%s' is no address, mark or group",
+        return hf_arena_printf(import->arena, "'%s' is not a valid address, mark or group",
                                import_item_rest(import->arena, item, 1));
     return service->count == 0 ? "it has no real_server" : NULL;
 }
@@ -504,14 +506,14 @@ void import_services(struct import *import)
     for (struct import_item *item = NULL;
          (item = import_each(import->root, "virtual_server_group", item)) != NULL;)
         if (item->fate == IMPORT_OPEN)
-            import_is(import, item, IMPORT_IGNORED, "no virtual_server names it");
+            import_is(import, item, IMPORT_IGNORED, "no virtual_server refers to it");
     for (struct import_item *item = NULL;
          (item = import_each(import->root, "vrrp_instance", item)) != NULL;) {
         struct import_item *sync = import_find(import, item, "lvs_sync_daemon_interface");
 
         if (sync != NULL && sync->fate == IMPORT_OPEN)
             import_is(import, sync, IMPORT_NEEDLESS,
-                      "no virtual_server here has its address; services tell each other of their connections "
-                      "by themselves");
+                      "no virtual_server in this file uses its address; services synchronize their "
+                      "connections automatically");
     }
 }

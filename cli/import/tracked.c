@@ -79,11 +79,12 @@ static void look_at_file(struct import *import, const struct import_item *item, 
         return;
     error = import->input->host->read(import->input->host->context, path, SCRIPT_LIMIT, &text);
     if (hf_error_kind(error) == HF_FAILED)
-        import_look(import, item, "there is no %s here: it has to be on every node, and executable", path);
+        import_look(import, item,
+                    "there is no %s on this machine: it must exist and be executable on every node", path);
     else if (error == NULL && ends_keepalived(hf_buf_text(&text)))
         import_look(import, item,
-                    "%s ends keepalived when its check fails: here its exit status counts, so let it end "
-                    "with 'exit 1'",
+                    "%s stops keepalived when its check fails: Holdfast uses the exit status, so make the "
+                    "script run 'exit 1' instead",
                     path);
     hf_error_free(error);
 }
@@ -140,7 +141,7 @@ static void put_quorum(struct import *import, struct hf_buf *options, struct imp
 
     if (most != NULL && strcmp(import_item_word(most, 1), "0") == 0) {
         hf_buf_puts(options, " min=0");
-        import_is(import, least, IMPORT_IGNORED, "quorum_max 0 asks for no process at all");
+        import_is(import, least, IMPORT_IGNORED, "quorum_max 0 requires that no such process runs");
     } else {
         put_count(import, options, least, "min", 1, QUORUM_MAX);
     }

@@ -167,11 +167,11 @@ static void add(struct tracker *tracker, const struct tracked *tracked)
             known->reversed = tracked->reversed;
         }
         known->repeats += tracked->item->parent->parent == tracker->team->group ? tracker->team->count : 1;
-        import_is(tracker->import, tracked->item, IMPORT_DONE, "it is tracked already");
+        import_is(tracker->import, tracked->item, IMPORT_DONE, "it is already tracked");
         return;
     }
     if (tracker->count == VIP_TRACKS_MAX)
-        leave_out(tracker->import, tracked, IMPORT_MISSING, "a VIP tracks at most 16 things");
+        leave_out(tracker->import, tracked, IMPORT_MISSING, "a VIP tracks at most 16 items");
     else
         tracker->all[tracker->count++] = *tracked;
 }
@@ -227,8 +227,8 @@ static void look_at_weight(const struct tracker *tracker, const struct tracked *
                     tracked->weight, tracked->name, size);
     else if (size <= preference->gap && tracked->kind != FILES)
         import_look(tracker->import, tracked->item,
-                    "the weight %ld of %s does not exceed the gap of the priorities, %ld, so its failure "
-                    "alone does not move the address",
+                    "the weight %ld of %s does not exceed the priority difference, %ld, so its failure alone "
+                    "does not move the address",
                     tracked->weight, tracked->name, preference->gap);
 }
 
@@ -276,7 +276,7 @@ static bool write_interface(struct tracker *tracker, const struct tracked *track
     const char *name = tracked->name;
 
     if (strlen(name) > GUARD_INTERFACE_MAX || strpbrk(name, ":/ ,{$<") != NULL) {
-        leave_out(import, tracked, IMPORT_IGNORED, "that cannot be the name of an interface");
+        leave_out(import, tracked, IMPORT_IGNORED, "it is not a valid interface name");
         return false;
     }
     if (is_own_interface(tracker, tracked)) {

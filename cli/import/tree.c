@@ -94,11 +94,10 @@ static void take_words(struct builder *builder, const struct import_line *line, 
     builder->latest = import_item_add(builder->arena, builder->parent, &item);
     if (line->typographic)
         say(builder, builder->latest,
-            "a blank, quote or dash is one of a web page or word processor: keepalived takes it for a "
-            "letter, here it is "
-            "the plain one");
+            "a space, quote or dash comes from a web page or word processor: keepalived treats it as a "
+            "letter; the import uses its ASCII equivalent");
     if (open)
-        say(builder, builder->latest, "the quote does not end in this line");
+        say(builder, builder->latest, "the quote is not closed on this line");
 }
 
 static struct import_item *add_brace(struct builder *builder, const struct import_line *line,
@@ -143,8 +142,8 @@ static struct hf_error *open_block(struct builder *builder, const struct import_
     else if (builder->parent != builder->root && builder->is_outer(import_item_word(builder->latest, 0)))
         close_forgotten(builder, builder->latest);
     if (++builder->depth > IMPORT_NESTING_LIMIT)
-        return hf_error_new(HF_REFUSED, "%s: line %d: more than %d blocks within each other", line->file,
-                            line->number, IMPORT_NESTING_LIMIT);
+        return hf_error_new(HF_REFUSED, "%s: line %d: more than %d nested blocks", line->file, line->number,
+                            IMPORT_NESTING_LIMIT);
     builder->latest->has_block = true;
     builder->parent = builder->latest;
     builder->latest = NULL;
@@ -155,7 +154,7 @@ static void close_block(struct builder *builder, const struct import_line *line)
 {
     builder->latest = NULL;
     if (builder->parent == builder->root) {
-        say(builder, add_brace(builder, line, "there is no block that it could end"), "a '}' too many");
+        say(builder, add_brace(builder, line, "there is no open block to close"), "unmatched '}'");
         return;
     }
     builder->parent = builder->parent->parent;

@@ -177,7 +177,8 @@ static void write_vip(struct import *import, const struct ucarp *ucarp, const st
                          strcmp(twin->down, ucarp->down) != 0 || strcmp(twin->extra, ucarp->extra) != 0 ||
                          strcmp(twin->ifup, ucarp->ifup) != 0 || strcmp(twin->ifdown, ucarp->ifdown) != 0))
         import_look(import, ucarp->item,
-                    "the other machine has another interface or other scripts; all nodes now use these");
+                    "the other machine has a different interface or different scripts; all nodes now use "
+                    "those in this file");
 }
 
 static void write_vips(struct import *import, const struct ucarp *own, const struct ucarp *others)

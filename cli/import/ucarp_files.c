@@ -181,7 +181,7 @@ static void take_command(void *context, struct script *script, const struct scri
     if (strcmp(words->word[0], "VIP_ADDRESS=") == 0 && strcmp(place.file, reader->root->file) == 0)
         reader->address_line = place.line;
     if (command->followed)
-        import_is(reader->import, item, IMPORT_DONE, "followed as a shell would");
+        import_is(reader->import, item, IMPORT_DONE, "interpreted as shell syntax");
     else if (strcmp(words->word[0], ".") == 0 || strcmp(words->word[0], "source") == 0)
         import_leave_out(reader->import, item, "%s cannot be read, so its settings are missing",
                          words->word[1]);

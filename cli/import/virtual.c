@@ -216,7 +216,8 @@ static void try_service(struct import *import, const struct virtual_service *ser
     HF_CLEANUP(hf_error_freep) struct hf_error *error = host->try_service(host->context, statement);
 
     if (hf_error_kind(error) == HF_USAGE)
-        import_look(import, service->item, "the service will not start like this: %s", hf_error_text(error));
+        import_look(import, service->item, "the service will not start as configured: %s",
+                    hf_error_text(error));
 }
 
 static const char *make_id(struct import *import, const struct virtual_service *service)

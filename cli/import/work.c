@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/crm/print.h"
+#include "lib/error_hint.h"
 #include "proto/guard/vip_options.h"
 
 /* --- finding --- */
@@ -33,8 +34,7 @@ struct import_item *import_find(struct import *import, struct import_item *paren
         return NULL;
     for (struct import_item *item = NULL; (item = import_each(parent, name, item)) != NULL; found = item)
         if (found != NULL && found->fate == IMPORT_OPEN)
-            import_is(import, found, IMPORT_IGNORED, "said again in line %d, and the last one counts",
-                      item->line);
+            import_is(import, found, IMPORT_IGNORED, "overridden by line %d", item->line);
     return found;
 }
 
@@ -79,8 +79,8 @@ bool import_number(struct import *import, struct import_item *item, long least, 
     *number = strtol(text, &end, 10);
     if (end != text && *end == '\0' && errno == 0 && *number >= least && *number <= most)
         return true;
-    import_is(import, item, IMPORT_IGNORED, "'%s' is no number from %ld to %ld", text, least, most);
-    import_look(import, item, "'%s' is no number from %ld to %ld: left out", text, least, most);
+    import_is(import, item, IMPORT_IGNORED, "'%s' is not a number from %ld to %ld", text, least, most);
+    import_look(import, item, "'%s' is not a number from %ld to %ld: left out", text, least, most);
     return false;
 }
 
@@ -95,8 +95,8 @@ bool import_seconds(struct import *import, struct import_item *item, double *sec
     *seconds = strtod(text, &end);
     if (isdigit((unsigned char)*text) && *end == '\0' && *seconds >= 0 && *seconds <= 86400)
         return true;
-    import_is(import, item, IMPORT_IGNORED, "'%s' is no number of seconds", text);
-    import_look(import, item, "'%s' is no number of seconds: left out", text);
+    import_is(import, item, IMPORT_IGNORED, "'%s' is not a number of seconds", text);
+    import_look(import, item, "'%s' is not a number of seconds: left out", text);
     return false;
 }
 
@@ -117,8 +117,9 @@ static __attribute__((format(printf, 2, 0))) const char *format_text(struct impo
                                                                      const char *format, va_list arguments)
 {
     HF_CLEANUP(hf_freep) char *text = hf_vasprintf(format, arguments);
+    HF_CLEANUP(hf_freep) char *joined = hf_hints_inline(text, '\n');
 
-    return import_one_line(import->arena, text);
+    return import_one_line(import->arena, joined);
 }
 
 void import_is(struct import *import, struct import_item *item, enum import_fate fate, const char *format,

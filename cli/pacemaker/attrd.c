@@ -200,7 +200,7 @@ int compat_run_attrd(struct compat *compat, int argc, char **argv)
 
     while ((option = getopt_long(argc, argv, "n:U:B:v:YQDRd:s:N:Al:pqS:V", known, NULL)) != -1)
         if (!take_option(&request, option))
-            return compat_fail(compat, COMPAT_USAGE, "expected the options of Pacemaker's attrd_updater");
+            return compat_fail(compat, COMPAT_USAGE, "invalid or unsupported option");
     if (request.command == 'R')
         return COMPAT_OK;
     if (request.name == NULL)

@@ -316,7 +316,8 @@ static int complete(struct compat *compat, struct options *options)
 
     if (options->promotion) {
         if (resource == NULL)
-            return compat_fail(compat, COMPAT_USAGE, "no resource: expected one, or OCF_RESOURCE_INSTANCE");
+            return compat_fail(compat, COMPAT_USAGE,
+                               "no resource specified, and OCF_RESOURCE_INSTANCE is not set");
         free(request->name);
         request->name = hf_asprintf("master-%s", resource);
         if (!options->placed)
@@ -326,7 +327,9 @@ static int complete(struct compat *compat, struct options *options)
         request->place = request->node == NULL && !request->utilization ? PLACE_CRM_CONFIG : PLACE_NODES;
     }
     if (request->name == NULL)
-        return compat_fail(compat, COMPAT_USAGE, "no attribute: expected --name NAME");
+        return compat_fail(compat, COMPAT_USAGE,
+                           "no attribute specified\n"
+                           "hint: use --name NAME");
     if (request->place == PLACE_CRM_CONFIG || request->node != NULL)
         return 0;
 

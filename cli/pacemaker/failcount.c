@@ -95,7 +95,7 @@ int compat_run_failcount(struct compat *compat, int argc, char **argv)
         quiet = quiet || option == 'q' || option == 'Q';
     }
     if (command == 0 || resource == NULL)
-        return compat_fail(compat, COMPAT_USAGE, "expected --query or --delete, and --resource");
+        return compat_fail(compat, COMPAT_USAGE, "--resource and either --query or --delete are required");
     if (node == NULL)
         error = compat_local_name(compat, &node);
     if (error != NULL)

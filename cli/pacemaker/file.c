@@ -67,7 +67,7 @@ struct hf_error *compat_change_file(struct compat *compat, const char *path, con
     const xmlNode *root = xmlDocGetRootElement(request);
 
     if (error == NULL && !hf_xml_is(root, "change") && !hf_xml_is(root, "attribute"))
-        error = hf_error_new(HF_USAGE, "%s is a file: no cluster is there for '%s'", path,
+        error = hf_error_new(HF_USAGE, "%s is a file, but '%s' requires a running cluster", path,
                              (const char *)root->name);
     if (error == NULL)
         error = hf_xml_parse_file(path, FILE_LIMIT, &cib);

@@ -90,7 +90,7 @@ struct hf_error *compat_cib(struct compat *compat, xmlNode **root)
     if (error != NULL)
         return error;
     *root = hf_xml_child(xmlDocGetRootElement(compat->cib), "cib");
-    return *root == NULL ? hf_error_new(HF_FAILED, "there is no <cib> in it") : NULL;
+    return *root == NULL ? hf_error_new(HF_FAILED, "no <cib> element found") : NULL;
 }
 
 struct hf_error *compat_node(struct compat *compat, xmlDoc **reply, xmlNode **node)
@@ -100,7 +100,7 @@ struct hf_error *compat_node(struct compat *compat, xmlDoc **reply, xmlNode **no
     if (error != NULL)
         return error;
     *node = hf_xml_child(xmlDocGetRootElement(*reply), "node");
-    return *node == NULL ? hf_error_new(HF_FAILED, "the daemon's answer has no <node>") : NULL;
+    return *node == NULL ? hf_error_new(HF_FAILED, "holdfastd's reply has no <node> element") : NULL;
 }
 
 struct hf_error *compat_local_name(struct compat *compat, char **name)
@@ -163,7 +163,7 @@ int compat_run_tools(const struct compat *compat, char **argv)
 
     slash = length > 0 ? strrchr(self, '/') : NULL;
     if (slash == NULL)
-        return compat_fail(compat, COMPAT_ERROR, "cannot find the program's own folder");
+        return compat_fail(compat, COMPAT_ERROR, "cannot find the directory of this program");
 
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%.*s/holdfast-tools", (int)(slash - self), self);
 
@@ -183,7 +183,9 @@ static int run_pacemakerd(struct compat *compat, int argc, char **argv)
 {
     if (argc == 2 && (strcmp(argv[1], "-$") == 0 || strcmp(argv[1], "--version") == 0))
         return compat_print_version();
-    return compat_fail(compat, COMPAT_USAGE, "expected --version: the cluster manager is holdfastd");
+    return compat_fail(compat, COMPAT_USAGE,
+                       "only --version is supported\n"
+                       "hint: the cluster manager is holdfastd");
 }
 
 /* A value that XML cannot represent would be stored with question marks. */
@@ -225,8 +227,7 @@ int main(int argc, char **argv)
         compat_forget(&compat);
         return code;
     }
-    fprintf(stderr,
-            "%s: expected to be called as one of Pacemaker's commands, such as crm_node or crm_mon\n",
+    fprintf(stderr, "%s: must be invoked as one of Pacemaker's commands, such as crm_node or crm_mon\n",
             compat.name);
     return COMPAT_USAGE;
 }

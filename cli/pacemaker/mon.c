@@ -170,7 +170,9 @@ static int take_option(struct compat *compat, struct options *options, int optio
     case 'I':
     case 'U':
         if (!choose(view, optarg, option == 'I'))
-            return compat_fail(compat, COMPAT_USAGE, "'%s': expected sections, as in none,nodes,resources",
+            return compat_fail(compat, COMPAT_USAGE,
+                               "invalid section list '%s'\n"
+                               "hint: use a list such as none,nodes,resources",
                                optarg);
         break;
     case OPT_OUTPUT_AS:
@@ -200,7 +202,7 @@ static int take_option(struct compat *compat, struct options *options, int optio
         break;
     case 'i':
         if (!sched_parse_interval(optarg, &options->interval_ms) || options->interval_ms <= 0)
-            return compat_fail(compat, COMPAT_USAGE, "'%s' is no interval", optarg);
+            return compat_fail(compat, COMPAT_USAGE, "invalid interval '%s'", optarg);
         break;
     case 'd':
         options->daemon = true;
@@ -303,7 +305,7 @@ int compat_run_mon(struct compat *compat, int argc, char **argv)
     if (options.once && !options.daemon)
         return show(compat, &options);
     if (options.daemon && daemon(0, 0) != 0)
-        return compat_fail(compat, COMPAT_ERROR, "cannot become a daemon: %s", strerror(errno));
+        return compat_fail(compat, COMPAT_ERROR, "cannot run in the background: %s", strerror(errno));
     if (options.pid_file != NULL)
         code = write_pid(compat, options.pid_file);
     if (code != COMPAT_OK)

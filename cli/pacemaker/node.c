@@ -101,7 +101,7 @@ int compat_run_node(struct compat *compat, int argc, char **argv)
             command = option;
     }
     if (command == 0)
-        return compat_fail(compat, COMPAT_USAGE, "expected one of -n, -i, -l, -p, -q, -N ID");
+        return compat_fail(compat, COMPAT_USAGE, "one of -n, -i, -l, -p, -q or -N ID is required");
 
     struct hf_error *error = compat_node(compat, &reply, &self);
 
@@ -130,7 +130,7 @@ static int print_xpath(const struct compat *compat, const char *path)
         printf("</xpath-query>\n");
     xmlXPathFreeObject(found);
     xmlXPathFreeContext(context);
-    return count > 0 ? COMPAT_OK : compat_fail(compat, COMPAT_NO_SUCH, "nothing is at %s", path);
+    return count > 0 ? COMPAT_OK : compat_fail(compat, COMPAT_NO_SUCH, "no element matches %s", path);
 }
 
 static int print_section(const struct compat *compat, xmlNode *root, const char *section)

@@ -351,7 +351,9 @@ int compat_run_resource(struct compat *compat, int argc, char **argv)
             return compat_run_tools(compat, argv);
     while ((option = getopt_long(argc, argv, "r:LlOoWqwg:p:d:v:BMUu:mzs:CRN:H:QVf", known, NULL)) != -1) {
         if (option == '?')
-            return compat_fail(compat, COMPAT_USAGE, "`holdfast resource` does what is not done here");
+            return compat_fail(compat, COMPAT_USAGE,
+                               "invalid or unsupported option\n"
+                               "hint: see 'holdfast help resource' for other operations");
         take_option(&options, option);
     }
     return perform(compat, &options);

@@ -188,7 +188,9 @@ int resource_move(struct compat *compat, const struct resource_options *options)
     if (node != NULL && !knows_node(output, node))
         return compat_fail(compat, COMPAT_NO_SUCH, "Node '%s' not found", node);
     if (options->lifetime != NULL && !end_of(options->lifetime, until))
-        return compat_fail(compat, COMPAT_USAGE, "'%s' is no duration, expected one such as PT1H",
+        return compat_fail(compat, COMPAT_USAGE,
+                           "invalid duration '%s'\n"
+                           "hint: use an ISO 8601 duration, such as PT1H",
                            options->lifetime);
     if (node == NULL && (code = find_place(compat, options, &node)) != COMPAT_OK)
         return code;

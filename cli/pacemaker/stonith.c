@@ -178,10 +178,12 @@ int compat_run_stonith(struct compat *compat, int argc, char **argv)
         hf_buf_printf(&request, "%s%s", i > 0 ? " " : "", i == 0 ? compat->name : argv[i]);
     while ((option = getopt_long(argc, argv, "H:B:F:U:C:t:T:y:bqV", known, NULL)) != -1)
         if (!take_option(&options, option))
-            return compat_fail(compat, COMPAT_USAGE, "`holdfast fence` does what is not done here");
+            return compat_fail(compat, COMPAT_USAGE,
+                               "invalid or unsupported option\n"
+                               "hint: see 'holdfast help fence' for other operations");
     if (options.command == 0)
         return compat_fail(compat, COMPAT_USAGE,
-                           "expected --reboot, --fence, --unfence, --confirm NODE, or --history NODE");
+                           "one of --reboot, --fence, --unfence, --confirm or --history is required");
     return options.command == 'H' ? history(compat, &options, hf_buf_text(&request))
                                   : fence(compat, &options);
 }

@@ -16,9 +16,9 @@ struct check {
 static void refuse_hidden(struct check *check, const char *verb)
 {
     if (check->error == NULL)
-        check->error =
-            hf_error_new(HF_REFUSED, "user %s may not do that: it would %s what this user may not see",
-                         check->acl->user, verb);
+        check->error = hf_error_new(
+            HF_REFUSED, "user %s may not make this change: it would %s an element that the user may not see",
+            check->acl->user, verb);
 }
 
 /* The message names the element, so the user must be able to read it or must have supplied it. */
@@ -181,7 +181,7 @@ static void check_rename(struct check *check, const xmlNode *gone, const xmlNode
         return;
     HF_XML_EACH (other, parent, (const char *)gone->name)
         if (acl_find(check->before, other, "id") == NULL && same_attributes(gone, other))
-            refuse(check, "rename", gone, "an ACL rule names it");
+            refuse(check, "rename", gone, "an ACL rule refers to it");
 }
 
 /* The first element from here on that has the same name and id, and no counterpart yet. */
@@ -206,7 +206,8 @@ static void check_kept(struct check *check, const xmlNode *before, const xmlNode
     /* A rule can depend on values that the user may write. */
     if ((new_rights & ~old_rights) != 0 && check->error == NULL)
         check->error = hf_error_new(
-            HF_REFUSED, "user %s may not do that: it would extend this user's permissions", check->acl->user);
+            HF_REFUSED, "user %s may not make this change: it would extend this user's permissions",
+            check->acl->user);
 }
 
 /* An element that changes its place among those that stay is changed itself: order matters in a group. */

@@ -200,8 +200,8 @@ void cib_apply_request(struct cib_replica *replica, cib_member sender, const str
     struct hf_error *error = NULL;
 
     if (request->sequence <= *last) {
-        error =
-            hf_error_new(HF_TIMED_OUT, "the group changed while this was on its way: the outcome is unknown");
+        error = hf_error_new(HF_TIMED_OUT,
+                             "the cluster membership changed during the request: the outcome is unknown");
     } else if (request->kind == CIB_REQUEST_CHANGE && replica->quorate && !replica->open) {
         /* A new generation is not on disk everywhere yet: not now, and the same for everybody. */
         if (own)
@@ -281,7 +281,7 @@ void cib_apply_quorum(struct cib_replica *replica, cib_member sender, const stru
     char text[16];
 
     if (sender != cib_dc(replica)) {
-        cib_protocol_error(replica, sender, "speaks of quorum without being the coordinator");
+        cib_protocol_error(replica, sender, "quorum announcement from a node that is not the coordinator");
         return;
     }
     replica->agreed = true;
@@ -342,7 +342,7 @@ void cib_apply_ack(struct cib_replica *replica, cib_member sender, const struct 
     struct peer *peer = cib_peer(replica, sender);
 
     if (message->index > replica->index) {
-        cib_protocol_error(replica, sender, "acknowledges what was not sent");
+        cib_protocol_error(replica, sender, "acknowledgement of an entry that was not sent");
         return;
     }
     if (sender == replica->self)

@@ -65,7 +65,7 @@ static struct hf_error *check_place(const xmlNode *parent, const xmlNode *elemen
     }
     if (section == NULL)
         return NULL; /* the schema knows */
-    return hf_error_new(HF_REFUSED, "line %ld: %s does not belong into %s; expected one of: %s",
+    return hf_error_new(HF_REFUSED, "line %ld: %s is not allowed in %s; expected one of: %s",
                         xmlGetLineNo(element), (const char *)element->name, section->name,
                         hf_buf_text(&expected));
 }
@@ -90,7 +90,7 @@ static struct hf_error *only_child(const xmlNode *operation, xmlNode **child)
 {
     *child = hf_xml_child(operation, NULL);
     if (*child == NULL || hf_xml_next(*child, NULL) != NULL)
-        return hf_error_new(HF_USAGE, "line %ld: <%s> expects exactly one element inside",
+        return hf_error_new(HF_USAGE, "line %ld: <%s> must contain exactly one element",
                             xmlGetLineNo(operation), (const char *)operation->name);
     return NULL;
 }
@@ -101,7 +101,7 @@ static struct hf_error *find_by(const struct making *making, const xmlNode *oper
     const char *id = hf_xml_get(operation, attribute);
 
     if (id == NULL)
-        return hf_error_new(HF_USAGE, "line %ld: <%s> expects an attribute \"%s\"", xmlGetLineNo(operation),
+        return hf_error_new(HF_USAGE, "line %ld: <%s> requires the attribute \"%s\"", xmlGetLineNo(operation),
                             (const char *)operation->name, attribute);
     *found = cib_index_find(making->document->index, id);
     if (*found == NULL)
@@ -123,7 +123,8 @@ static struct hf_error *find_parent(struct making *making, const xmlNode *operat
     if (*parent != NULL)
         return NULL;
     return hf_error_new(HF_REFUSED,
-                        "line %ld: create: into=\"%s\" does not exist; expected the id of an element, or %s",
+                        "line %ld: create: into=\"%s\" does not exist\n"
+                        "hint: use the id of an element, or %s",
                         xmlGetLineNo(operation), into, section_names);
 }
 
@@ -139,7 +140,7 @@ static struct hf_error *find_place(struct making *making, const xmlNode *operati
     if (hf_xml_get(operation, attribute) == NULL)
         return NULL;
     if (hf_xml_get(operation, "before") != NULL && hf_xml_get(operation, "after") != NULL)
-        return hf_error_new(HF_USAGE, "line %ld: create: expected before or after, not both",
+        return hf_error_new(HF_USAGE, "line %ld: create: 'before' and 'after' cannot be used together",
                             xmlGetLineNo(operation));
     error = find_by(making, operation, attribute, &sibling);
     if (error != NULL)
@@ -228,7 +229,7 @@ static struct hf_error *do_set(struct making *making, const xmlNode *operation)
             return error;
         if (xmlValidateNCName((const xmlChar *)name, 0) != 0)
             return hf_error_new(HF_USAGE,
-                                "line %ld: <attr> has name=\"%s\", expected the name of an attribute",
+                                "line %ld: <attr> has name=\"%s\", which is not a valid attribute name",
                                 xmlGetLineNo(attr), name);
         error = cib_tree_set(making->document, element, name, hf_xml_get(attr, "value"));
         if (error != NULL)
@@ -257,7 +258,9 @@ static struct hf_error *check_sections(const xmlNode *configuration)
 {
     HF_XML_EACH_ANY (section, configuration) {
         if (find_section((const char *)section->name) == NULL)
-            return hf_error_new(HF_REFUSED, "line %ld: configuration contains %s, expected %s",
+            return hf_error_new(HF_REFUSED,
+                                "line %ld: configuration contains the unknown section %s\n"
+                                "hint: the sections are %s",
                                 xmlGetLineNo(section), (const char *)section->name, section_names);
         HF_XML_EACH_ANY (child, section) {
             struct hf_error *error = check_place(section, child);
@@ -375,7 +378,8 @@ static struct hf_error *check_size(const struct cib_document *document)
 {
     if (cib_document_size(document) <= CIB_CONFIGURATION_LIMIT)
         return NULL;
-    return hf_error_new(HF_REFUSED, "the configuration would have %zu bytes, expected at most %d",
+    return hf_error_new(HF_REFUSED,
+                        "the configuration would be too large (%zu bytes; at most %d are allowed)",
                         cib_document_size(document), CIB_CONFIGURATION_LIMIT);
 }
 
@@ -387,7 +391,7 @@ static struct hf_error *check_expected(const struct cib_document *document, cons
     struct hf_error *error;
 
     if (!hf_xml_is(change, "change"))
-        return hf_error_new(HF_USAGE, "<%s>, expected <change>", (const char *)change->name);
+        return hf_error_new(HF_USAGE, "found <%s>, expected <change>", (const char *)change->name);
     error = check_attributes(change, known);
     if (error != NULL || expected == NULL)
         return error;
@@ -396,8 +400,9 @@ static struct hf_error *check_expected(const struct cib_document *document, cons
     if (strcmp(expected, found) == 0)
         return NULL;
     return hf_error_new(HF_CONFLICT,
-                        "the configuration has version %s, expected %s: somebody changed it first", found,
-                        expected);
+                        "the configuration was changed concurrently (it has version %s, expected %s)\n"
+                        "hint: review the current configuration and try again",
+                        found, expected);
 }
 
 static struct hf_error *apply(struct cib_document *document, const xmlNode *change, bool checked)

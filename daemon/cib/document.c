@@ -130,15 +130,15 @@ static struct hf_error *check_plain(const xmlNode *element)
     const char *name = (const char *)element->name;
 
     if (element->ns != NULL || element->nsDef != NULL)
-        return hf_error_new(HF_REFUSED, "line %ld: %s has an XML namespace, expected none",
-                            xmlGetLineNo(element), name);
+        return hf_error_new(HF_REFUSED, "line %ld: %s must not have an XML namespace", xmlGetLineNo(element),
+                            name);
     for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
         if (attribute->ns != NULL)
-            return hf_error_new(HF_REFUSED, "line %ld: %s: attribute %s has an XML namespace, expected none",
+            return hf_error_new(HF_REFUSED, "line %ld: %s: attribute %s must not have an XML namespace",
                                 xmlGetLineNo(element), name, (const char *)attribute->name);
         if (attribute->children != NULL &&
             (attribute->children->next != NULL || attribute->children->type != XML_TEXT_NODE))
-            return hf_error_new(HF_REFUSED, "line %ld: %s: attribute %s has an entity, expected plain text",
+            return hf_error_new(HF_REFUSED, "line %ld: %s: attribute %s must not contain an entity reference",
                                 xmlGetLineNo(element), name, (const char *)attribute->name);
     }
     return NULL;
@@ -157,7 +157,7 @@ static struct hf_error *adopt(xmlNode *element)
             continue;
         }
         if (child->type != XML_COMMENT_NODE && !is_blank(child))
-            return hf_error_new(HF_REFUSED, "line %ld: %s contains text, expected only elements",
+            return hf_error_new(HF_REFUSED, "line %ld: %s contains text, but only elements are allowed",
                                 xmlGetLineNo(element), (const char *)element->name);
         xmlUnlinkNode(child);
         xmlFreeNode(child);
@@ -557,7 +557,8 @@ static struct hf_error *parse_part(struct cib_document *document, const xmlNode 
 static struct hf_error *check_limits(const struct cib_document *document, const char *source)
 {
     if (cib_document_size(document) > CIB_CONFIGURATION_LIMIT)
-        return hf_error_new(HF_REFUSED, "%s: the configuration has %zu bytes, expected at most %d", source,
+        return hf_error_new(HF_REFUSED,
+                            "%s: the configuration is too large (%zu bytes; at most %d are allowed)", source,
                             cib_document_size(document), CIB_CONFIGURATION_LIMIT);
     return NULL;
 }
@@ -573,7 +574,7 @@ static struct hf_error *parse_document(struct cib_document *document, const xmlN
         configuration = hf_xml_child(root, "configuration");
         status = hf_xml_child(root, "status");
     } else if (!hf_xml_is(root, "configuration")) {
-        return hf_error_new(HF_REFUSED, "%s:%ld: <%s>, expected <cib> or <configuration>", source,
+        return hf_error_new(HF_REFUSED, "%s:%ld: found <%s>, expected <cib> or <configuration>", source,
                             xmlGetLineNo(root), (const char *)root->name);
     }
     if (error == NULL)
@@ -793,9 +794,9 @@ static bool verify_part(const xmlNode *part, struct hf_buf *said)
     bool size = tree_size(part) == cib_mark(part)->bytes;
 
     if (said != NULL && !digest)
-        hf_buf_printf(said, "%s: maintained digest is not the tree's\n", (const char *)part->name);
+        hf_buf_printf(said, "%s: the cached digest does not match the tree\n", (const char *)part->name);
     if (said != NULL && !size)
-        hf_buf_printf(said, "%s: maintained size is not the tree's\n", (const char *)part->name);
+        hf_buf_printf(said, "%s: the cached size does not match the tree\n", (const char *)part->name);
     return digest && size;
 }
 

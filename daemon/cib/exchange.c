@@ -373,7 +373,7 @@ static struct hf_error *get_state(struct cib_replica *replica, const void *bytes
                                "state from the coordinator", false, &document);
     if (error == NULL && !cib_digest_equal(digest, cib_apply_digest(document))) {
         cib_document_free(document);
-        error = hf_error_new(HF_FAILED, "the state from the coordinator has another digest than it says");
+        error = hf_error_new(HF_FAILED, "the state from the coordinator does not match its digest");
     }
     if (error != NULL)
         return error;
@@ -577,7 +577,7 @@ static void take_over(struct cib_replica *replica, struct cib_saved *saved)
         hf_error_free(error);
         return;
     }
-    cib_request_lost(replica, "a newer configuration was taken over", true);
+    cib_request_lost(replica, "this node adopted a newer configuration", true);
     replica->document = document;
     replica->generation = saved->generation;
     cib_apply_entry(replica, true);
@@ -636,7 +636,7 @@ static void decide(struct cib_replica *replica)
     if (cib_peer(replica, replica->self)->in_sync)
         win(replica);
     else
-        lose(replica, "another partition's state was taken over");
+        lose(replica, "this node adopted the state of another partition");
     replica->told_dc = cib_dc(replica);
     cib_tell(replica, CIB_UPDATE_DC)->member = replica->told_dc;
     for (size_t i = 0; i < replica->n_peers; i++)

@@ -240,7 +240,7 @@ static void for_uses(void *context, const xmlNode *element, each_use *call)
 
 static struct hf_error *refuse_duplicate(const xmlNode *element, const char *id, const xmlNode *other)
 {
-    return hf_error_new(HF_REFUSED, "line %ld: %s has id=\"%s\", which a %s has already; expected a new id",
+    return hf_error_new(HF_REFUSED, "line %ld: %s has id=\"%s\", which is already used by a %s",
                         xmlGetLineNo(element), (const char *)element->name, id, (const char *)other->name);
 }
 
@@ -374,8 +374,8 @@ static struct hf_error *refuse_use(const struct use *use, const struct touched *
                             want_text[use->reference->want]);
     if (touched->lost)
         return hf_error_new(HF_REFUSED,
-                            "\"%s\" cannot be removed: %s \"%s\" refers to it (%s); expected that to be "
-                            "removed first or in the same change",
+                            "\"%s\" cannot be removed: %s \"%s\" refers to it (%s)\n"
+                            "hint: remove the reference first, or in the same change",
                             touched->name, named == NULL ? who : (const char *)named->name, id,
                             use->reference->attribute);
     return hf_error_new(HF_REFUSED, "line %ld: %s (in \"%s\"): %s=\"%s\" does not exist, expected %s",

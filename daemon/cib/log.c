@@ -133,14 +133,14 @@ static struct hf_error *read_head(const char *bytes, size_t length, const char *
     struct cib_digest check;
 
     if (length < word || memcmp(bytes, snapshot_word, word) != 0)
-        return damaged(source, "expected a first line that begins with \"holdfast-cib 1\"");
+        return damaged(source, "the first line does not begin with \"holdfast-cib 1\"");
     if (length < word + CIB_DIGEST_TEXT)
-        return damaged(source, "cut off in the first line");
+        return damaged(source, "the first line is truncated");
     memcpy(digest, bytes + word, CIB_DIGEST_TEXT - 1);
     rest = bytes + word + CIB_DIGEST_TEXT;
     if (!cib_digest_parse(digest, &check) || rest[-1] != ' ' ||
         !cib_digest_equal(check, cib_digest_bytes(rest, length - (size_t)(rest - bytes))))
-        return damaged(source, "the check sum does not fit");
+        return damaged(source, "checksum mismatch");
     line = memchr(rest, '\n', length - (size_t)(rest - bytes));
     if (line != NULL)
         first = hf_strndup(rest, (size_t)(line - rest));
@@ -148,7 +148,7 @@ static struct hf_error *read_head(const char *bytes, size_t length, const char *
         sscanf(first, "%" SCNu64 " %" SCNu64 " %zu %32s", &head->generation, &head->epoch, &head->length,
                digest) != 4 ||
         !cib_digest_parse(digest, &head->digest) || head->length != length - (size_t)(line + 1 - bytes))
-        return damaged(source, "the first line is not of this format");
+        return damaged(source, "the first line is malformed");
     head->xml = line + 1;
     return NULL;
 }
@@ -166,7 +166,7 @@ struct hf_error *cib_log_get_snapshot(const struct cib_schema *schema, const cha
         return error;
     if (!cib_digest_equal(head.digest, cib_document_configuration_digest(saved->document))) {
         cib_saved_free(saved);
-        return damaged(source, "the configuration's digest does not fit");
+        return damaged(source, "the configuration does not match its digest");
     }
     saved->generation = head.generation;
     return NULL;
@@ -218,13 +218,13 @@ static struct hf_error *check_header(struct hf_reader *reader, uint64_t serial, 
     (void)hf_get_u64(reader);
     base = cib_get_digest(reader);
     if (!cib_digest_equal(check, cib_get_digest(reader)) || reader->failed || magic != HEADER_MAGIC)
-        return damaged(replay->source, "expected the header of a log");
+        return damaged(replay->source, "the log header is missing or invalid");
     if (format != LOG_FORMAT)
         return hf_error_new(HF_REFUSED, "%s: format %" PRIu32 ", expected %d", replay->source, format,
                             LOG_FORMAT);
     if (number != serial ||
         !cib_digest_equal(base, cib_document_configuration_digest(replay->saved->document)))
-        return damaged(replay->source, "it does not continue the state before it");
+        return damaged(replay->source, "the log does not match the preceding state");
     return NULL;
 }
 
@@ -249,14 +249,14 @@ static struct hf_error *replay_record(struct replay *replay, const struct cib_re
     if (record->type == CIB_RECORD_CHANGE)
         error = replay_change(replay, record);
     else if (record->type != CIB_RECORD_GENERATION)
-        error = damaged(replay->source, "a record of unknown type");
+        error = damaged(replay->source, "unknown record type");
     if (error != NULL)
         return error;
     version = cib_document_version(document);
     version.num_updates = 0;
     if (cib_version_compare(version, record->lineage.version) != 0 ||
         !cib_digest_equal(record->digest, cib_document_configuration_digest(document)))
-        return damaged(replay->source, "a change does not lead to the version and digest that were recorded");
+        return damaged(replay->source, "a change does not produce the recorded version and digest");
     replay->saved->generation = record->lineage.generation;
     if (record->type == CIB_RECORD_CHANGE)
         cib_past_add(&replay->saved->past, record);
@@ -281,7 +281,7 @@ static struct hf_error *replay_batch(struct replay *replay, struct hf_reader *re
         record.user = user = hf_get_string(reader);
         record.change = hf_get_bytes(reader, &record.length);
         if (reader->failed)
-            return damaged(replay->source, "a record is cut off");
+            return damaged(replay->source, "a record is truncated");
         error = replay_record(replay, &record);
         if (error != NULL)
             return error;
@@ -349,7 +349,7 @@ struct cib_log_result cib_log_replay(uint64_t serial, const char *bytes, size_t 
         return result;
     result.end = good_batch_behind(serial, bytes, length, result.good) ? CIB_LOG_DAMAGED : CIB_LOG_TORN;
     result.why = result.end == CIB_LOG_DAMAGED
-                     ? damaged(source, "a batch in the middle does not fit its check sum")
-                     : hf_error_new(HF_REFUSED, "%s: the last write was cut off", source);
+                     ? damaged(source, "checksum mismatch in the middle of the log")
+                     : hf_error_new(HF_REFUSED, "%s: the last write was interrupted", source);
     return result;
 }

@@ -159,7 +159,7 @@ struct hf_error *cib_get_message(const void *bytes, size_t length, struct cib_me
     message->type = hf_get_u8(&reader);
     message->tag = hf_get_u64(&reader);
     if (reader.failed || magic != MAGIC)
-        return hf_error_new(HF_USAGE, "not a message of Holdfast's");
+        return hf_error_new(HF_USAGE, "not a Holdfast message");
     if (version != CIB_PROTOCOL)
         return hf_error_new(HF_USAGE, "protocol version %u, expected %d", version, CIB_PROTOCOL);
     get_body(&reader, message);

@@ -98,7 +98,7 @@ void cib_request_answer(struct cib_replica *replica, struct request *request, st
 
 static struct hf_error *unknown(const char *why)
 {
-    return hf_error_new(HF_TIMED_OUT, "%s: whether this was done is unknown", why);
+    return hf_error_new(HF_TIMED_OUT, "%s: the outcome is unknown", why);
 }
 
 void cib_request_wait(struct cib_replica *replica, struct request *request)
@@ -178,8 +178,8 @@ static struct hf_error *check_change(const struct cib_replica *replica, size_t l
               (replica->phase == PHASE_ACTIVE && replica->agreed && !replica->quorate);
 
     if (length > CHANGE_LIMIT)
-        return hf_error_new(HF_REFUSED, "the request has %zu bytes, expected at most %d", length,
-                            CHANGE_LIMIT);
+        return hf_error_new(HF_REFUSED, "the request is too large (%zu bytes; at most %d are allowed)",
+                            length, CHANGE_LIMIT);
     if (no && (replica->broken & CIB_BROKEN_MINORITY) == 0)
         return hf_error_new(HF_NO_QUORUM,
                             "this partition has no quorum: the configuration cannot be changed");
@@ -201,7 +201,7 @@ void cib_request_submit(struct cib_replica *replica, const struct cib_event *eve
     else if (request.kind == CIB_REQUEST_CHANGE)
         error = check_change(replica, event->length);
     else if (event->length > CHANGE_LIMIT)
-        error = hf_error_new(HF_REFUSED, "the status update has %zu bytes, expected at most %d",
+        error = hf_error_new(HF_REFUSED, "the status update is too large (%zu bytes; at most %d are allowed)",
                              event->length, CHANGE_LIMIT);
     if (error != NULL) {
         cib_request_answer(replica, &request, error);
@@ -388,13 +388,14 @@ static bool is_stale(const struct cib_replica *replica, const struct request *re
     if (request->client == 0 || !is_late(replica, request))
         return false; /* the node's own status: as soon as it can be */
     if (request->sequence != 0)
-        *error = unknown("the group changed while this was on its way");
+        *error = unknown("the cluster membership changed during the request");
     else if (full != NULL)
         *error = hf_error_new(HF_REFUSED, "the disk of node %" PRIu32 " is full: nothing was changed",
                               cib_member_node(full->member));
     else
-        *error = hf_error_new(HF_FAILED, "the group was not ready within %" PRId64 " ms: nothing was changed",
-                              patience(replica, request));
+        *error =
+            hf_error_new(HF_FAILED, "the cluster was not ready within %" PRId64 " ms: nothing was changed",
+                         patience(replica, request));
     return true;
 }
 
@@ -433,7 +434,7 @@ static bool is_overdue(const struct cib_replica *replica, const struct request *
     if (request->lasting || replica->now < overdue_at(replica, request) || joiner_on_its_way(replica))
         return false;
     if (request->client != 0)
-        *error = unknown("not every member confirmed in time");
+        *error = unknown("not every node confirmed the request in time");
     return true;
 }
 
@@ -450,7 +451,7 @@ void cib_request_tick(struct cib_replica *replica)
                 /* It stays until it lands; only nobody waits for it any more. */
                 flying->list[i].client = 0;
                 copy.body = (struct hf_buf){0};
-                cib_request_answer(replica, &copy, unknown("the group did not deliver it in time"));
+                cib_request_answer(replica, &copy, unknown("corosync did not deliver the request in time"));
             }
     }
     judge(replica, &replica->waiting, is_overdue, NULL);

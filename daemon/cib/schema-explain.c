@@ -471,7 +471,7 @@ static struct hf_error *refuse_leftover(const struct place *place, size_t i)
     const xmlNode *at = slot->attribute ? place->element : slot->last;
 
     if (rival == NULL && !slot->attribute) {
-        hf_buf_printf(&found, "more <%s> than the one allowed in", slot->name);
+        hf_buf_printf(&found, "more than one <%s> in", slot->name);
         return refuse(place, at, hf_buf_text(&found), NULL);
     }
     put_slot(&found, slot);
@@ -482,7 +482,7 @@ static struct hf_error *refuse_leftover(const struct place *place, size_t i)
     } else if (rival != NULL) {
         hf_buf_printf(&found, " not allowed together with <%s> in", rival->name);
     } else {
-        hf_buf_puts(&found, " not allowed beside the others of");
+        hf_buf_puts(&found, " not allowed together with the other content of");
     }
     return refuse(place, at, hf_buf_text(&found), NULL);
 }
@@ -548,10 +548,8 @@ static struct hf_error *refuse_presence(const struct cib_schema_table *table, co
     if (element->parent != NULL && element->parent->type == XML_ELEMENT_NODE)
         above = cib_schema_candidates(table, element->parent);
     if (above.count == 0)
-        return hf_error_new(HF_REFUSED,
-                            "%s:%ld: element <%s> is not part of a CIB: expected cib, "
-                            "configuration or an element of the configuration",
-                            source, xmlGetLineNo(element), (const char *)element->name);
+        return hf_error_new(HF_REFUSED, "%s:%ld: element <%s> is not part of a CIB", source,
+                            xmlGetLineNo(element), (const char *)element->name);
     place.pattern = above.item[0];
     add_slots(&place, place.pattern);
     return check_child(&place, &bag, element);

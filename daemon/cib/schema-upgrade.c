@@ -207,7 +207,7 @@ static void add_pair(struct upgrade *upgrade, xmlNode *parent, const xmlNode *fr
 
 static void drop_pair(struct upgrade *upgrade, xmlNode *pair, const char *what)
 {
-    note(upgrade, "%s '%s' means nothing any more: left out", what, hf_xml_get_or(pair, "name", ""));
+    note(upgrade, "%s '%s' is obsolete and is left out", what, hf_xml_get_or(pair, "name", ""));
     hf_xml_remove(pair);
 }
 
@@ -291,11 +291,11 @@ static void move_requires(struct upgrade *upgrade, xmlNode *resource, const xmlN
     const char *name = hf_xml_get_or(op, "name", "");
 
     if (strcmp(name, "start") == 0 || strcmp(name, "promote") == 0) {
-        note(upgrade, "%s %s: what the operation %s requires, the resource does",
+        note(upgrade, "%s %s: 'requires' of operation %s is now a meta attribute of the resource",
              (const char *)resource->name, hf_xml_get_or(resource, "id", ""), name);
         add_pair(upgrade, resource, from, "requires", value);
     } else {
-        note(upgrade, "%s %s: what the operation %s requires means nothing any more: left out",
+        note(upgrade, "%s %s: 'requires' of operation %s is obsolete and is left out",
              (const char *)resource->name, hf_xml_get_or(resource, "id", ""), name);
     }
 }
@@ -312,7 +312,7 @@ static void upgrade_op_set(struct upgrade *upgrade, xmlNode *resource, xmlNode *
         if (is_text(name, "requires") && (!own || upgrade->old))
             move_requires(upgrade, resource, op, set, value);
         else if (own && upgrade->old && !upgrade->typed && is_op_option(name)) {
-            note(upgrade, "%s %s: '%s' of the operation %s is one of its options, and no parameter",
+            note(upgrade, "%s %s: '%s' of operation %s is now an operation option, not a parameter",
                  (const char *)resource->name, hf_xml_get_or(resource, "id", ""), name,
                  hf_xml_get_or(op, "name", ""));
             add_pair(upgrade, op, set, name, value);
@@ -393,7 +393,7 @@ static void upgrade_constraints(struct upgrade *upgrade)
         for (size_t i = 0; i < HF_ARRAY_LENGTH(never); i++) {
             if (hf_xml_get(constraint, never[i]) == NULL)
                 continue;
-            note(upgrade, "rsc_colocation %s: %s never had an effect: left out",
+            note(upgrade, "rsc_colocation %s: %s never had an effect and is left out",
                  hf_xml_get_or(constraint, "id", ""), never[i]);
             hf_xml_set(constraint, never[i], NULL);
         }

@@ -295,7 +295,7 @@ struct hf_error *cib_schema_check(const struct cib_schema *schema, const xmlNode
     error = cib_schema_explain(schema->table, &candidates, element, source);
     if (error != NULL)
         return error;
-    return hf_error_new(HF_REFUSED, "%s:%ld: <%s> is not as the schema wants it: %s", source,
+    return hf_error_new(HF_REFUSED, "%s:%ld: <%s> does not match the schema: %s", source,
                         xmlGetLineNo(element), (const char *)element->name,
                         message != NULL ? message : "no reason given");
 }

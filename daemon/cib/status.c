@@ -149,9 +149,9 @@ static struct hf_error *malformed(const char *what)
 static struct hf_error *check_name_value(const char *name, const char *value)
 {
     if (xmlValidateNCName((const xmlChar *)name, 0) != 0)
-        return malformed("not the name of an attribute");
+        return malformed("invalid attribute name");
     if (value != NULL && !cib_is_value(value))
-        return malformed("a value that XML cannot hold");
+        return malformed("a value cannot be represented in XML");
     return NULL;
 }
 
@@ -163,7 +163,7 @@ static xmlNode *find_state(const struct cib_document *document, const char *node
 static struct hf_error *ensure_state(struct cib_document *document, const char *node_id, xmlNode **state)
 {
     if (*node_id == '\0' || !cib_is_value(node_id))
-        return malformed("not a node id");
+        return malformed("invalid node id");
     *state = cib_tree_ensure(document, document->status, "node_state", node_id);
     return NULL;
 }
@@ -188,13 +188,13 @@ static struct hf_error *replace_node(struct cib_document *document, struct hf_re
     struct hf_error *error;
 
     if (reader->failed)
-        return malformed("cut off");
+        return malformed("truncated");
     error = hf_xml_parse(text, length, "status update", &xml);
     if (error != NULL)
         return error;
     element = xmlDocGetRootElement(xml);
     if (!hf_xml_is(element, "node_state") || strcmp(hf_xml_get_or(element, "id", ""), node_id) != 0)
-        return malformed("not the node_state that it says");
+        return malformed("the node_state does not match its id");
     error = cib_tree_copy(document, element, &element);
     if (error != NULL)
         return error;
@@ -223,7 +223,7 @@ static struct hf_error *set_node(struct cib_document *document, struct hf_reader
     xmlNode *state;
 
     if (reader->failed)
-        return malformed("cut off");
+        return malformed("truncated");
     if (strcmp(name, "id") == 0)
         return malformed("the id of a node_state cannot be set");
     error = check_name_value(name, value);
@@ -248,13 +248,13 @@ static struct hf_error *read_element(struct cib_document *document, struct hf_re
         HF_CLEANUP(hf_freep) char *value = hf_get_string(reader);
 
         if (reader->failed)
-            return malformed("cut off");
+            return malformed("truncated");
         error = check_name_value(name, value);
         if (error == NULL)
             hf_xml_set(made, name, value);
     }
     if (error == NULL && hf_xml_get(made, "id") == NULL)
-        error = malformed("an element without id");
+        error = malformed("an element has no id");
     if (error == NULL)
         *element = cib_tree_mark(HF_STEAL(made));
     return error;
@@ -269,7 +269,7 @@ static struct hf_error *ensure_resource(struct cib_document *document, xmlNode *
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
         if (fields[i] != NULL && !cib_is_value(fields[i]))
-            return malformed("a value that XML cannot hold");
+            return malformed("a value cannot be represented in XML");
     *resource = xmlHashLookup2(document->history, BAD_CAST node_id, BAD_CAST fields[0]);
     if (*resource == NULL) {
         xmlNode *lrm = cib_tree_ensure(document, state, "lrm", NULL);
@@ -296,9 +296,9 @@ static struct hf_error *put_history(struct cib_document *document, struct hf_rea
     struct hf_error *error;
 
     if (reader->failed)
-        return malformed("cut off");
+        return malformed("truncated");
     if (*id == '\0')
-        return malformed("a resource without id");
+        return malformed("a resource has no id");
     error = ensure_state(document, node_id, &state);
     if (error == NULL)
         error = read_element(document, reader, "lrm_rsc_op", &element);
@@ -325,7 +325,7 @@ static struct hf_error *remove_history(struct cib_document *document, struct hf_
     xmlNode *found;
 
     if (reader->failed)
-        return malformed("cut off");
+        return malformed("truncated");
     if (resource == NULL) {
         xmlNode *state = find_state(document, node_id);
 
@@ -365,9 +365,9 @@ static struct hf_error *set_attribute(struct cib_document *document, struct hf_r
     struct hf_error *error;
 
     if (reader->failed)
-        return malformed("cut off");
+        return malformed("truncated");
     if (*name == '\0' || !cib_is_value(name) || (value != NULL && !cib_is_value(value)))
-        return malformed("a value that XML cannot hold");
+        return malformed("a value cannot be represented in XML");
     error = ensure_state(document, node_id, &state);
     if (error != NULL)
         return error;
@@ -399,9 +399,9 @@ static struct hf_error *set_ticket(struct cib_document *document, struct hf_read
     struct hf_error *error;
 
     if (reader->failed)
-        return malformed("cut off");
+        return malformed("truncated");
     if (*ticket == '\0' || !cib_is_value(ticket) || strcmp(name, "id") == 0)
-        return malformed("not a ticket");
+        return malformed("invalid ticket");
     error = check_name_value(name, value);
     if (error != NULL)
         return error;
@@ -444,7 +444,7 @@ static struct hf_error *put_fencing(struct cib_document *document, struct hf_rea
         return error;
     if (*id == '\0' || strcmp(hf_xml_get(element, "id"), id) != 0) {
         cib_tree_free(element);
-        return malformed("not the fence-event that it says");
+        return malformed("the fence-event does not match its id");
     }
     history = cib_tree_ensure(document, document->status, "fence-history", NULL);
     old = hf_xml_child_by_id(history, "fence-event", id);
@@ -497,7 +497,7 @@ static struct hf_error *run(struct cib_document *document, struct hf_reader *rea
         struct hf_error *error;
 
         if (reader->failed)
-            return malformed("cut off");
+            return malformed("truncated");
         if (operation >= HF_ARRAY_LENGTH(doers) || doers[operation] == NULL)
             return malformed("unknown operation");
         error = doers[operation](document, reader, id);
@@ -505,7 +505,7 @@ static struct hf_error *run(struct cib_document *document, struct hf_reader *rea
             return error;
     }
     if (cib_mark(document->status)->bytes > CIB_STATUS_LIMIT)
-        return hf_error_new(HF_REFUSED, "the status would have %zu bytes, expected at most %d",
+        return hf_error_new(HF_REFUSED, "the status would be too large (%zu bytes; at most %d are allowed)",
                             cib_mark(document->status)->bytes, CIB_STATUS_LIMIT);
     return NULL;
 }

@@ -72,8 +72,8 @@ static struct hf_error *read_file(const struct cib_store *store, const char *nam
     if (number != 0 && number != EFBIG)
         error = failed(store, number, "read", name);
     else if (number == EFBIG)
-        error = hf_error_new(HF_REFUSED, "%s/%s: damaged: larger than any file of this kind",
-                             store->directory, name);
+        error = hf_error_new(HF_REFUSED, "%s/%s: damaged: the file exceeds the size limit", store->directory,
+                             name);
     close(fd);
     return error;
 }
@@ -310,14 +310,14 @@ static struct hf_error *load_logs(struct loading *loading)
 
         loading->good = result.good;
         if (result.end == CIB_LOG_TORN)
-            hf_buf_printf(loading->said, "%s: that part was acknowledged to nobody and is cut\n",
+            hf_buf_printf(loading->said, "%s; the incomplete data was never acknowledged and is discarded\n",
                           hf_error_text(result.why));
         if (result.end == CIB_LOG_DAMAGED) {
             loading->clean = false;
             error = load_again(loading, serial);
             set_aside(store, name_of(name, "log", serial), "log", hf_error_text(result.why), loading->said);
-            hf_buf_printf(loading->said, "what followed %zu bytes of %s/%s is lost here\n", result.good,
-                          store->directory, name);
+            hf_buf_printf(loading->said, "the data after byte %zu of %s/%s is lost on this node\n",
+                          result.good, store->directory, name);
             loading->last = serial;
         }
         hf_error_free(result.why);
@@ -375,7 +375,8 @@ struct hf_error *cib_store_append(struct cib_store *store, const void *bytes, si
     name_of(name, "log", current(store));
     *low = false;
     if (store->gap)
-        return hf_error_new(HF_FAILED, "%s/%s takes nothing until the next snapshot, after a failed write",
+        return hf_error_new(HF_FAILED,
+                            "cannot append to %s/%s until the next snapshot, because an earlier write failed",
                             store->directory, name);
     if (length > 0) {
         cib_log_put_batch(&batch, current(store), store->log_end, bytes, length);
@@ -516,7 +517,7 @@ static struct hf_error *open_directory(struct cib_store *store)
 {
     make_parents(store->directory);
     if (mkdir(store->directory, 0750) != 0 && errno != EEXIST)
-        return hf_error_errno(errno, "cannot make %s", store->directory);
+        return hf_error_errno(errno, "cannot create %s", store->directory);
     store->directory_fd = open(store->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (store->directory_fd < 0)
         return hf_error_errno(errno, "cannot open %s", store->directory);
@@ -543,7 +544,7 @@ static struct hf_error *load(struct loading *loading)
     if (loading->base == 0)
         loading->saved->document = cib_document_new(store->schema);
     if (loading->base == 0 && highest > 0)
-        hf_buf_printf(loading->said, "%s: nothing readable is left, beginning with an empty configuration\n",
+        hf_buf_printf(loading->said, "%s: nothing readable is left; starting with an empty configuration\n",
                       store->directory);
     if (loading->base > 0 && loading->clean)
         return continue_log(store, loading->good);
@@ -703,10 +704,11 @@ static struct hf_error *no_revision(struct cib_store *store, uint64_t number)
     if (error != NULL)
         return error;
     if (count == 0)
-        error = hf_error_new(HF_REFUSED, "there is no revision %" PRIu64 ", nor any other", number);
+        error = hf_error_new(HF_REFUSED, "there is no revision %" PRIu64 ": the history is empty", number);
     else
-        error = hf_error_new(HF_REFUSED, "there is no revision %" PRIu64 ", expected %" PRIu64 " to %" PRIu64,
-                             number, revisions[count - 1].number, revisions[0].number);
+        error = hf_error_new(
+            HF_REFUSED, "there is no revision %" PRIu64 "\nhint: the revisions are %" PRIu64 " to %" PRIu64,
+            number, revisions[count - 1].number, revisions[0].number);
     cib_revisions_free(revisions, count);
     return error;
 }

@@ -45,7 +45,8 @@ $ holdfast configure show nobody
 holdfast: 'nobody' does not exist, expected the id of an object
 [3]
 $ holdfast configure primitive web Dummy
-holdfast: primitive web exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: primitive web already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 [3]
 $ holdfast configure primitve x Dummy
 holdfast: 'primitve' is not a command of configure; did you mean 'primitive'?
@@ -54,22 +55,24 @@ $ holdfast configure primitive x Dummy parms a=b
 holdfast: line 1, column 19: found 'parms', expected one of description=, params, meta, utilization, operations, op; did you mean 'params'?
 [2]
 $ holdfast configure primitive x Dummy op monitor intreval=10s
-holdfast: line 1, column 30: found 'intreval=10s', did you mean 'interval='? (a parameter of that name goes behind 'op_params')
+holdfast: line 1, column 30: found 'intreval=10s'; did you mean 'interval='?
+hint: to pass an agent parameter with this name, put it after 'op_params'
 [2]
 $ holdfast configure group h nobody
-holdfast: group h: resource 'nobody' does not exist, expected the id of a primitive
+holdfast: group h: resource 'nobody' does not exist
 [3]
 $ holdfast configure location k nobody 1: n1
-holdfast: rsc_location k: rsc 'nobody' does not exist, expected the id of something that does
+holdfast: rsc_location k: rsc 'nobody' does not exist
 [3]
 $ holdfast configure location k db 1: nowhere
 holdfast: warning: location k: there is no node 'nowhere': it has no effect until there is one
 $ holdfast configure delete k
 $ holdfast configure delete db
-holdfast: primitive db is referred to by rsc_order o, expected that to be deleted with it (--force does)
+holdfast: primitive db is referred to by rsc_order o
+hint: delete them together, or use --force, which also deletes the references
 [3]
 $ holdfast configure delete nobody
-holdfast: 'nobody' does not exist, expected the id of an object
+holdfast: 'nobody' does not exist
 [3]
 $ holdfast configure rename db database
 $ holdfast configure show o database
@@ -105,18 +108,21 @@ node 1: m1 \
 	attributes standby=on rack=a door=2 \
 	utilization cpu=4
 $ holdfast configure node m1; holdfast configure node 7: m1 attributes rack=b
-holdfast: node m1 exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
-holdfast: node m1 has the id '1', expected that or none
+holdfast: node m1 already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+holdfast: node m1 has the id '1', which cannot be changed
 [3]
 $ holdfast configure node m1:remote attributes rack=b
-holdfast: node m1 is of type member, expected that or none
+holdfast: node m1 is of type member, which cannot be changed
 [3]
 $ holdfast configure node m3: attributes rack=c; holdfast configure show m3
 node m3 \
 	attributes rack=c
 $ holdfast configure monitor kc 10s; holdfast configure monitor nobody 10s
-holdfast: monitor: 'kc' is a clone, expected the id of a primitive
-holdfast: monitor: 'nobody' does not exist, expected the id of a primitive
+holdfast: monitor: 'kc' is a clone
+hint: specify the id of a primitive
+holdfast: monitor: 'nobody' does not exist
+hint: specify the id of a primitive
 [3]
 $ holdfast configure order k1-k2 kind=optional [ k1 k2 ] kc; holdfast configure order k2-k1 k2 k1 symmetrical=false kind=Serialize
 $ holdfast configure show k1-k2 k2-k1

@@ -30,22 +30,22 @@ $ cat >old.xml <<'XML'
 > </cib>
 > XML
 $ holdfast verify old.xml
-upgraded: cluster option 'expected-quorum-votes' means nothing any more: left out
+upgraded: cluster option 'expected-quorum-votes' is obsolete and is left out
 upgraded: cluster option 'default-resource-stickiness' is now 'resource-stickiness' in rsc_defaults
 upgraded: node alice: type 'normal' is now 'member'
 upgraded: node bob: type 'normal' is now 'member'
-upgraded: primitive db: what the operation start requires, the resource does
+upgraded: primitive db: 'requires' of operation start is now a meta attribute of the resource
 upgraded: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 upgraded: acl_user ann is now an acl_target
 upgraded: acl_user ben is now an acl_target
 warning: location web-not-on-carol: there is no node 'carol': it has no effect until there is one
 old.xml is valid.
 $ holdfast configure load xml replace old.xml
-holdfast: warning: cluster option 'expected-quorum-votes' means nothing any more: left out
+holdfast: warning: cluster option 'expected-quorum-votes' is obsolete and is left out
 holdfast: warning: cluster option 'default-resource-stickiness' is now 'resource-stickiness' in rsc_defaults
 holdfast: warning: node alice: type 'normal' is now 'member'
 holdfast: warning: node bob: type 'normal' is now 'member'
-holdfast: warning: primitive db: what the operation start requires, the resource does
+holdfast: warning: primitive db: 'requires' of operation start is now a meta attribute of the resource
 holdfast: warning: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 holdfast: warning: acl_user ann is now an acl_target
 holdfast: warning: acl_user ben is now an acl_target
@@ -80,11 +80,11 @@ $ holdfast verify
 warning: location web-not-on-carol: there is no node 'carol': it has no effect until there is one
 cib.xml is valid.
 $ cp old.xml copy.xml; CIB_file=copy.xml holdfast configure upgrade; CIB_file=copy.xml holdfast configure upgrade
-upgraded: cluster option 'expected-quorum-votes' means nothing any more: left out
+upgraded: cluster option 'expected-quorum-votes' is obsolete and is left out
 upgraded: cluster option 'default-resource-stickiness' is now 'resource-stickiness' in rsc_defaults
 upgraded: node alice: type 'normal' is now 'member'
 upgraded: node bob: type 'normal' is now 'member'
-upgraded: primitive db: what the operation start requires, the resource does
+upgraded: primitive db: 'requires' of operation start is now a meta attribute of the resource
 upgraded: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 upgraded: acl_user ann is now an acl_target
 upgraded: acl_user ben is now an acl_target
@@ -125,11 +125,11 @@ $ cat >dump.crm <<'CRM'
 > 	timeout="60s"
 > CRM
 $ holdfast configure load replace dump.crm
-holdfast: warning: primitive ip: what the operation start requires, the resource does
+holdfast: warning: primitive ip: 'requires' of operation start is now a meta attribute of the resource
 holdfast: warning: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 holdfast: warning: location ip-on-bob: there is no node 'bob': it has no effect until there is one
 holdfast: warning: fencing_topology: there is no fence device 'later': this level of alice does not work until there is one
-holdfast: warning: cluster option 'expected-quorum-votes' means nothing any more: left out
+holdfast: warning: cluster option 'expected-quorum-votes' is obsolete and is left out
 holdfast: warning: cluster option 'default-resource-stickiness' is now 'resource-stickiness' in rsc_defaults
 $ holdfast configure show
 node 1084752129: alice \

@@ -17,9 +17,9 @@ $ service 'delay_loop 10\n connect_timeout 2\n retry 4' 'delay_before_retry 0.5\
 $ service 'alpha\n inhibit_on_failure' 'TCP_CHECK { }' | grep options=
     params service=192.0.2.10:80 scheduler=wlc method=nat options="attribute ipvs-192.0.2.10-80-quorum" \
 $ service 'quorum 5\n hysteresis 5' 'weight 3\n TCP_CHECK { }' | grep -v check=
-#   line 7: all servers together weigh 3, so that is the quorum, as with keepalived
+#   line 7: the quorum is reduced to the total weight of the servers, 3, as in keepalived
 #   line 8: the hysteresis must be below the quorum, so it is 2, as with keepalived
-#   line 8: under keepalived a lost quorum never came back, because the servers weigh too little for this hysteresis; here it is 0
+#   line 8: under keepalived a lost quorum was never regained, because the total weight is too low for this hysteresis; it is reduced to 0
     params service=192.0.2.10:80 scheduler=wlc method=nat options="quorum 3 hysteresis 0 initial up on-down cut attribute ipvs-192.0.2.10-80-quorum" \
     real_servers="10.0.0.1:80 weight 3" \
 $ # Commands keep their user and their words, and only misc_dynamic makes the exit status a weight.
@@ -43,7 +43,7 @@ $ service '' 'UDP_CHECK {\n payload 6869 0a\n require_reply 6fXX\n }' | grep che
     check="udp send %68%69%0a match \"(?s)^\\\\x6f.\" every 60s timeout 5s retries 1 retry-after 1s" \
 $ # A check of the port is only redundant beside another check that connects to it.
 $ service '' 'TCP_CHECK { }\n MISC_CHECK { misc_path /bin/true }' | grep '^#'
-#   line 9: a server has one check here, MISC_CHECK: this one is left out
+#   line 9: a server can have only one check (MISC_CHECK), so this one is left out
 $ service '' 'TCP_CHECK { }\n HTTP_GET { url { path / } }' | grep -c '^#'
 0
 [1]
@@ -94,4 +94,4 @@ $ { printf 'real_server %s 80 { TCP_CHECK { } }\n' 10.1.{1..160}.{1..250}; echo 
 $ (ulimit -t 15; holdfast import many.conf) | grep -o ' 10\.1\.[0-9.]*:80\|"10\.1\.1\.1:80' | wc -l
 40000
 $ HOLDFAST_CHECKD=/nonexistent holdfast import many.conf | grep 'not start'
-#   line 1: the service will not start like this: the service has too many servers: its parameters take 635844 bytes, and the limit is 122880
+#   line 1: the service will not start as configured: the service has too many servers: its parameters take 635844 bytes, and the limit is 122880

@@ -23,7 +23,7 @@ line 2: enable_script_security: Holdfast does not check who can write a script: 
 track_script="user=postgres interval=1 timeout=1 a; user=mon:staff interval=1 timeout=1 b; interval=1 timeout=1 c" garp_master_refresh=0
 $ # Weights, and reverse.
 $ pair 'vrrp_script s { script a, weight 20 reverse, fall 2 }, vrrp_script t { script b, weight 5 }' 'track_script { s, t weight -254 }, track_interface { eth1 weight -30 reverse, eth2 weight 10 }'
-line 15: the weight 10 of eth2 does not exceed the gap of the priorities, 10, so its failure alone does not move the address
+line 15: the weight 10 of eth2 does not exceed the priority difference, 10, so its failure alone does not move the address
 track_interface=eth2:10 track_script="weight=30 interval=1 ! grep -qx 1 /sys/class/net/eth1/carrier; weight=-20 fall=2 interval=1 timeout=1 ! a; weight=-253 interval=1 timeout=1 b" garp_master_refresh=0
 resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
@@ -107,9 +107,9 @@ $ # What cannot be kept needs a look.
 $ show 'global_defs { vrrp_strict, vrrp_startup_delay 5, enable_snmp_vrrp, router_id A }' 'dont_track_primary, no_accept, strict_mode off, advert_int 3, priority 90, use_vmac vm0'
 line 1: vrrp_strict: the owner accepts packets for the address; in strict mode keepalived dropped them
 line 2: vrrp_startup_delay: a node takes part as soon as it starts; preempt_delay postpones the failback
-line 3: enable_snmp_vrrp: there is no SNMP agent; 'holdfast status --json' has the figures
+line 3: enable_snmp_vrrp: there is no SNMP agent; 'holdfast status --json' shows the statistics
 line 9: dont_track_primary: a node whose interface is down offers the address to the others
-line 10: no_accept: whoever has the address answers: a rule of your firewall can keep clients from it
+line 10: no_accept: the owner always accepts packets for the address; use a firewall rule to block them
 line 12: advert_int: keepalived tolerated 9 s of silence before a failover; here the lease decides, and a shorter outage can move the address
 line 13: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
 line 14: 'vm0' is not kept: Holdfast names the interface itself and uses the standard MAC address; check firewall rules that use them

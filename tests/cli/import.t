@@ -19,20 +19,20 @@ $ cat >pair.conf <<'X'
 > }
 > X
 $ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
 #   line 1: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
-#   line 4: there is no /no/such/check here: it has to be on every node, and executable
-#   line 7: 'rise' is in one line with 'fall': keepalived ignores it there
-#   line 9: both files say MASTER: under keepalived both machines began with the address
-#   line 15: the weight 5 of chk does not exceed the gap of the priorities, 11, so its failure alone does not move the address
-#   line 16: keepalived ignores 'intreface': is 'interface' meant?
+#   line 4: there is no /no/such/check on this machine: it must exist and be executable on every node
+#   line 7: 'rise' is on the same line as 'fall', so keepalived ignores it
+#   line 9: both files have state MASTER: under keepalived both machines started with the address
+#   line 15: the weight 5 of chk does not exceed the priority difference, 11, so its failure alone does not move the address
+#   line 16: keepalived ignores 'intreface'; did you mean 'interface'?
 #
 # Not needed:
-#   line 2 router_id: a node has its name from corosync.conf
+#   line 2 router_id: node names come from corosync.conf
 #   line 9 state: the cluster decides which node has the address first
-#   line 13: not for this machine, which is 'a' (--id says another)
+#   line 13: not for this machine, whose id is 'a' (set it with --id)
 #
 primitive VI_1 ocf:holdfast:VIP \
     params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 interval=3 timeout=3 /no/such/check" garp_master_refresh=0 \
@@ -51,26 +51,26 @@ $ holdfast import pair.conf --id b --explain
                                                        look: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
    1      admin@example.org                         -> a recipient of the alert
    1    smtp_server 10.0.0.5 25                     -> server of the alert
-   2    router_id A                                    not needed: a node has its name from corosync.conf
+   2    router_id A                                    not needed: node names come from corosync.conf
    3  vrrp_script chk {                             -> track_script of the address
    4    script "/no/such/check"                     -> track_script of the address
-                                                       look: there is no /no/such/check here: it has to be on every node, and executable
+                                                       look: there is no /no/such/check on this machine: it must exist and be executable on every node
    5    interval 3                                  -> interval=3 in track_script
    6    weight 5                                    -> the weight in track_script
    7    fall 2 rise 2                               -> fall=2 in track_script
-                                                       look: 'rise' is in one line with 'fall': keepalived ignores it there
+                                                       look: 'rise' is on the same line as 'fall', so keepalived ignores it
    8  vrrp_instance VI_1 {                          -> VI_1 and its clone VI_1-clone
    9    state MASTER                                   not needed: the cluster decides which node has the address first
   10    interface eth0                              -> nic=eth0
   11    virtual_router_id 51                        -> vrid=51
-  12    @a priority 101                                not needed: not for this machine, which is 'b' (--id says another)
+  12    @a priority 101                                not needed: not for this machine, whose id is 'b' (set it with --id)
   13    priority 90                                    not here: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
   14    virtual_ipaddress {                         -> ip of VI_1
   14      192.0.2.10/24                             -> an address of VI_1
   15    track_script {                              
   15      chk                                       -> track_script
                                                        look: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
-  16    intreface eth1                                 without effect: keepalived ignores 'intreface': is 'interface' meant?
+  16    intreface eth1                                 without effect: keepalived ignores 'intreface'; did you mean 'interface'?
 $ holdfast --force import pair.conf --id a --apply >/dev/null; holdfast configure show VI_1 mail
 primitive VI_1 ocf:holdfast:VIP \
 	params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 interval=3 timeout=3 /no/such/check" garp_master_refresh=0 \
@@ -86,27 +86,28 @@ alert mail smtp \
 $ holdfast import pair.conf --id a --apply
 # Needs a look:
 #   line 1: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
-#   line 4: there is no /no/such/check here: it has to be on every node, and executable
-#   line 7: 'rise' is in one line with 'fall': keepalived ignores it there
+#   line 4: there is no /no/such/check on this machine: it must exist and be executable on every node
+#   line 7: 'rise' is on the same line as 'fall', so keepalived ignores it
 #   line 12: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
 #   line 15: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
-#   line 16: keepalived ignores 'intreface': is 'interface' meant?
+#   line 16: keepalived ignores 'intreface'; did you mean 'interface'?
 #
 # Not needed:
-#   line 2 router_id: a node has its name from corosync.conf
+#   line 2 router_id: node names come from corosync.conf
 #   line 9 state: the cluster decides which node has the address first
-#   line 13: not for this machine, which is 'a' (--id says another)
+#   line 13: not for this machine, whose id is 'a' (set it with --id)
 #
-holdfast: line 1: primitive VI_1 exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: line 1: primitive VI_1 already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 [3]
 $ printf 'virtual_server 192.0.2.10 80 {\n lb_kind DR\n real_server 10.0.0.1 8080 {\n TCP_CHECK { nb_get_retry 3\n connect_timeout 3 } }\n real_server 10.0.0.2 80 { HTTP_GET { url { path / } } } }\n' | holdfast import -
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   line 1: no vrrp_instance in this file has the address: import the file that has it, too, or 'holdfast configure vip 192.0.2.10'
-#   line 1: there is no protocol: keepalived balances UDP then; here it is TCP, by which the servers are checked
-#   line 3: a packet keeps its port on the way to a server by dr: the server gets it at 80, not at 8080
-#   line 4: keepalived ignores nb_get_retry here, where the word is 'retry': a server is tried once more, not 3 times
+#   line 1: no protocol is set, so keepalived balances UDP; the import uses TCP because the checks do
+#   line 1: no vrrp_instance in this file has the address: also import the file that has it, or run 'holdfast configure vip 192.0.2.10'
+#   line 3: forwarding method dr cannot change the port: the server receives packets on port 80, not 8080
+#   line 4: keepalived ignores nb_get_retry here (the keyword is 'retry'): a check is retried once, not 3 times
 #
 primitive ipvs-192.0.2.10-80 ocf:holdfast:IPVS \
     params service=192.0.2.10:80 scheduler=wlc method=dr options="initial up on-down cut attribute ipvs-192.0.2.10-80-quorum" \
@@ -125,7 +126,7 @@ $ holdfast import pair.conf --pear x
 holdfast: found '--pear', expected one file, --peer FILE, --explain or --apply
 [2]
 $ printf 'vrrp_instance crm {\n virtual_ipaddress { 192.0.2.1 label eth0:1 scope global } }\n' | holdfast import - | grep 'line 2'
-#   line 2: label: the address has no label: 'ip address' shows it, ifconfig does not
+#   line 2: label: labels are not supported: 'ip address' shows the address, but ifconfig does not
 $ cat >resources <<'X'
 > # {of the shop}
 > a 192.0.2.10/eth0 IPv6addr::2001:db8::10/64/eth0 \
@@ -134,15 +135,15 @@ $ cat >resources <<'X'
 > X
 $ printf 'node b c\nauto_failback No\nrespawn hacluster /usr/lib/heartbeat/ipfail\n' >ha.cf
 $ holdfast import resources | grep -v '^ *op '
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
 #   line 2: ha.cf has no node a
 #   line 2: /etc/ha.d/resource.d/own-script must be on every node.  As under heartbeat, a failed start or stop counts, but there is no monitor
 #
 # Not needed:
-#   ha.cf line 1 node: a node has its name from corosync.conf
-#   ha.cf line 3 respawn: the address tracks the hosts of 'ping' itself
+#   ha.cf line 1 node: node names come from corosync.conf
+#   ha.cf line 3 respawn: the VIP tracks the 'ping' hosts itself
 #
 primitive vip ocf:holdfast:VIP \
     params ip="192.0.2.10 2001:db8::10/64" nic=eth0 sync_group=vip \

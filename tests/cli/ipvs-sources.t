@@ -2,7 +2,7 @@ import: rules of ipvsadm and ldirectord.cf; and ipvs save.
 $ cp cib.xml fresh.xml; unset RS
 $ short() { holdfast import "$@" | grep -v '^#$\|^# --apply\|op start\|^clone\|^property\|does not create\|no health checks'; }
 $ printf -- '-A -t 192.0.2.10:80 -s wlc\r\n-a -t 192.0.2.10:80 -r 192.0.2.21:80 -g -w 1\r\n' | holdfast import -
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
 #   line 1: ipvsadm has no health checks, so a dead server keeps its clients: consider check=tcp
@@ -90,7 +90,7 @@ $ cat >director.sh <<'X'
 > X
 $ short director.sh
 # Needs a look:
-#   line 11: left out: an earlier line adds this server
+#   line 11: left out: an earlier line already adds this server
 #   line 12: left out: the value of $RS is unknown: write it out, or set it in the environment
 #   line 13: left out: no earlier line adds this service
 #   line 14: left out: '--colour' is not an option of ipvsadm, or lacks its value
@@ -111,7 +111,7 @@ primitive ipvs-web.example.org-443 ocf:holdfast:IPVS \
     real_servers=10.0.0.1:443 \
     check=none \
 $ printf 'IP Virtual Server version 1.2.1\nProt LocalAddress:Port Scheduler Flags\nTCP  192.0.2.10:80 wlc\n' | holdfast import -
-holdfast: standard input is of an unknown kind
+holdfast: standard input has an unknown format
 hint: this is a listing of 'ipvsadm -L'; import the output of 'ipvsadm -Sn'
 [3]
 $ cat >web.cf <<'X'
@@ -137,7 +137,7 @@ $ cat >web.cf <<'X'
 > X
 $ short web.cf
 # Needs a look:
-#   line 5: left out: files do not take a server out; run 'holdfast ipvs maintenance'
+#   line 5: left out: maintenance files are not supported; run 'holdfast ipvs maintenance'
 #   line 6: the recipients now get mail about all services and the whole cluster
 #   line 11: left out: expected ADDRESS[:PORT] gate|masq|ipip [WEIGHT] ["REQUEST", "RECEIVE"]
 #   line 14: the check does not follow redirects: the request must name the final page
@@ -145,7 +145,7 @@ $ short web.cf
 # Without effect:
 #   line 16 checkinterval: ldirectord uses the global interval unless fork=yes
 # Not needed:
-#   line 4 autoreload: a change of the configuration takes effect on all nodes at once
+#   line 4 autoreload: a configuration change takes effect on all nodes immediately
 primitive ipvs-192.0.2.10-80 ocf:holdfast:IPVS \
     params service=192.0.2.10:80 scheduler=wrr method=dr options="persist 600s netmask 24 attribute ipvs-192.0.2.10-80-quorum" \
     real_servers="192.0.2.21:80 weight 2 own-check http /alive.html host www.example.org status 200-299 match \"fine, thanks\" every 2s timeout 4s retries 0, 192.0.2.22:80 own-check http /alive.html host www.example.org status 200-299 match \"fine, thanks\" port 8080 every 2s timeout 4s retries 0, 192.0.2.23:80 own-check http /alive.html host www.example.org status 200-299 match \"fine, thanks\" port 8080 every 2s timeout 4s retries 0, 192.0.2.24:81 most 10 least 5 nat own-check http /other.html host www.example.org status 200-299 match ^ok$ port 81 every 2s timeout 4s retries 0" sorry_server=127.0.0.1:80 \
@@ -204,7 +204,7 @@ $ one virtual=192.0.2.10:80 ' real=10.0.0.1 gate' ' checktype=off'
     check=none \
 $ one virtual=192.0.2.10:80 ' real=10.0.0.1:80 gate 1 "http://10.0.0.9:81/up", "yes"' ' checktype=5'
 #   line 1: the check does not follow redirects: the request must name the final page
-#   line 3: every check is now a full one; ldirectord only connected in between
+#   line 3: every check now sends the full request; ldirectord only tested the connection between full checks
     params service=192.0.2.10:80 scheduler=wrr method=dr options="on-down cut attribute ipvs-192.0.2.10-80-quorum" \
     real_servers=10.0.0.1:80 \
     check="http /up at 10.0.0.9:81 status 200-299 match yes every 10s timeout 30s retries 0" \

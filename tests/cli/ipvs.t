@@ -88,7 +88,7 @@ $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute=mx 'quorum-up=logger up
 uplink:-20 mx
 	params service=10.0.0.20:25 real_servers=10.0.0.21 options="attribute=mx quorum-up=\"logger up\"" check=smtp
 $ printf 'virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 { }\n real_server 10.0.0.1 { } }\n' | holdfast import - | grep 'not start'
-#   line 1: the service will not start like this: server 10.0.0.1:80 is there twice
+#   line 1: the service will not start as configured: server 10.0.0.1:80 is there twice
 $ holdfast configure ipvs id=db 10.0.0.40:3306 quorum-up /bin/true user root to 10.0.0.41 notify-down /bin/true user bob:staff check mysql user shop password "a word" primary proxy v2 >/dev/null; holdfast configure show db | tail -1
 	params service=10.0.0.40:3306 real_servers="10.0.0.41 notify-down /bin/true user bob:staff" check="mysql user shop password \"a word\" primary proxy v2" options="quorum-up /bin/true user root attribute db-quorum"
 $ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 check command "curl -f x" >/dev/null

@@ -47,7 +47,7 @@ holdfast: wrong.crm: line 2, column 23: found 'parms', expected one of descripti
 holdfast: 'ok' does not exist, expected the id of an object
 [3]
 $ printf 'primitive ok Dummy\ngroup g ok nobody\n' >wrong.crm; holdfast configure load update wrong.crm; holdfast configure show ok
-holdfast: wrong.crm: line 2: group g: resource 'nobody' does not exist, expected the id of a primitive
+holdfast: wrong.crm: line 2: group g: resource 'nobody' does not exist
 holdfast: 'ok' does not exist, expected the id of an object
 [3]
 $ holdfast configure load replace no-such-file
@@ -75,7 +75,8 @@ $ printf 'primitive p1 Dummy\nprimitive p2 Dummy\ngroup pair p1 p2\n' | holdfast
 $ holdfast configure show pair
 group pair p1 p2
 $ printf 'configure\nprimitive q1 Dummy\ncommit\nprimitive q2 Dummy\nprimitive q2 Dummy\n' | holdfast
-holdfast: primitive q2 exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: primitive q2 already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 holdfast: stopped at line 5; changes collected before it were not made
 [3]
 $ holdfast configure show q1 q2
@@ -90,7 +91,7 @@ $ printf 'configure\nprimitive s1 Dummy\nrefresh\n' | holdfast; holdfast configu
 holdfast: 's1' does not exist, expected the id of an object
 [3]
 $ printf 'primitive t1 "Dum' | holdfast configure
-holdfast: line 1, column 14: this " quote is not closed, expected another "
+holdfast: line 1, column 14: the " quote is not closed
 [2]
 $ EDITOR='sed -i s/priority=5/priority=7/' holdfast configure edit web2; holdfast configure show web2
 primitive web2 ocf:heartbeat:Dummy \
@@ -151,7 +152,8 @@ $ printf 'user joe deny status\n' | holdfast configure load -; holdfast configur
 role joe-rules \
 	deny $id=joe-rules-read xpath:/cib/status
 acl_target joe joe-rules
-holdfast: acl_role joe-rules exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: acl_role joe-rules already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 holdfast: line 1, column 9: found the end of the statement, expected one of role:ROLE, read, write, deny
 holdfast: line 1, column 10: found 'rol:x', expected one of role:ROLE, read, write, deny; did you mean 'role:ROLE'?
 [2]
@@ -168,12 +170,13 @@ holdfast: 'tw1' does not exist, expected the id of an object
 $ printf 'primitive tw1 Dummy\nprimitive tw2 Dummy meta priority=1 priority=2\n' | holdfast configure load -; holdfast configure primitive tw2 Dummy op monitor interval=10s op monitor interval=10s timeout=5s; holdfast configure primitive tw2 Dummy op monitor interval=10s timeout=1s timeout=2s; holdfast configure property batch-limit=1 batch-limit=2
 holdfast: standard input: refused (--force overrides): line 2: primitive tw2: 'priority' is said twice, expected one value
 holdfast: refused (--force overrides): primitive tw2: 'monitor' is said twice, expected one operation of that name and interval
-holdfast: line 1, column 56: 'timeout' is said twice, expected one value
+holdfast: line 1, column 56: 'timeout' is specified twice
 holdfast: refused (--force overrides): 'batch-limit' is said twice, expected one value
 [3]
 $ holdfast configure show tw1 2>&1; holdfast configure primitive tw3 Dummy; holdfast configure group tw3 tw3
 holdfast: 'tw1' does not exist, expected the id of an object
-holdfast: primitive tw3 exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: primitive tw3 already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 [3]
 $ holdfast configure filter true; EDITOR='truncate -s 0' holdfast configure edit; holdfast configure show tw3
 holdfast: what the filter printed: the text has no statement, which would delete all, expected at least one, or --force
@@ -194,8 +197,8 @@ $ printf 'clone fg-clone fg\ngroup fg f1 f2\nprimitive f1 Dummy\nprimitive f2 Du
 clone fg-clone fg
 group fg f1 f2
 $ printf 'group fx fy\ngroup fy fx\n' | holdfast configure load update -; printf 'group fx nobody\nprimitive fz Dummy\n' | holdfast configure load update -
-holdfast: standard input: line 1: group fx: resource 'fy' does not exist, expected the id of a primitive
-holdfast: standard input: line 1: group fx: resource 'nobody' does not exist, expected the id of a primitive
+holdfast: standard input: line 1: group fx: resource 'fy' does not exist
+holdfast: standard input: line 1: group fx: resource 'nobody' does not exist
 [3]
 $ empty_cib >cib.xml; holdfast configure node n1; holdfast configure primitive d Dummy
 $ seq 30000 | sed 's/.*/location l& d &: n1/' >many.crm

@@ -29,11 +29,11 @@ $ wrap >tied.xml <<'X'
 > X
 $ holdfast import tied.xml --apply
 holdfast: tied.xml has settings for nodes that are not in this cluster (n1, n2)
-hint: say which is which with --map-node old-a=NODE,old-b=NODE; --force leaves those nodes out
+hint: map the nodes with --map-node old-a=NODE,old-b=NODE, or use --force to leave them out
 [3]
 $ holdfast import tied.xml --map-node old-a=n2 --apply
 holdfast: tied.xml has settings for nodes that are not in this cluster (n1, n2)
-hint: say which is which with --map-node old-b=NODE; --force leaves those nodes out
+hint: map the nodes with --map-node old-b=NODE, or use --force to leave them out
 [3]
 $ holdfast import tied.xml --map-node old-a=n3
 holdfast: --map-node: this cluster has no node n3
@@ -106,14 +106,14 @@ $ printf '\xef\xbb\xbf\r\n# nothing\r\n' | holdfast import - --apply
 holdfast: standard input is empty except for comments
 [3]
 $ printf 'global\n  daemon\nfrontend web\n  bind 192.0.2.10:80\n' | holdfast import - 2>&1 | head -1
-holdfast: standard input is of an unknown kind
+holdfast: standard input has an unknown format
 $ printf 'include /etc/nginx/mime.types;\nhttp {\n}\n' | holdfast import - 2>&1 | head -1
-holdfast: standard input is of an unknown kind
+holdfast: standard input has an unknown format
 $ printf '127.0.0.1 localhost\n::1 localhost\n' | holdfast import - 2>&1 | head -1
-holdfast: standard input is of an unknown kind
+holdfast: standard input has an unknown format
 $ printf 'search example.org\nnameserver 192.0.2.53\n' | holdfast import - 2>&1 | head -1
-holdfast: standard input is of an unknown kind
+holdfast: standard input has an unknown format
 $ printf 'totem {\n  version: 2\n}\n' | holdfast import - 2>&1 | head -1
-holdfast: standard input is of an unknown kind
+holdfast: standard input has an unknown format
 $ printf 'east 192.0.2.10 nginx\nwest nfs\n' | holdfast import - | grep -c ^primitive
 3

@@ -44,13 +44,13 @@ $ cat >changes.sh <<'X'
 > X
 $ short changes.sh
 # Needs a look:
-#   line 16: the option --new-option is not known here and is left out
+#   line 16: the unknown option --new-option is left out
 #   lines 17, 18: left out: Holdfast does not support Pacemaker Remote, so it has no remote or guest nodes
 #   line 19: far2 is a remote node and will fail to start: Holdfast does not support Pacemaker Remote
-#   line 20: left out: it loads a CIB that the script has not made: import that file separately
+#   line 20: left out: it loads a CIB that the script did not create: import that file separately
 #   line 21: left out: it restores a saved configuration: import that CIB separately
 # Not needed:
-#   lines 8, 12 pcs: it changes no configuration
+#   lines 8, 12 pcs: it does not change the configuration
 node n1 \
 	attributes row=2
 primitive c systemd:c \
@@ -93,12 +93,12 @@ $ cat >copied.sh <<'X'
 $ short copied.sh
 # Needs a look:
 #   line 13: the placeholder <address of the share> is not filled in
-#   line 14: left out: only the running script knows ${SHARE_IP}: write it out, or give a variable its value in the environment
+#   line 14: left out: the value of ${SHARE_IP} is unknown: write it out, or set the variable in the environment
 #   line 15: left out: the placeholder <your ip> is not filled in
 #   line 16: left out: the placeholder <name> is not filled in
 #   lines 17, 18: left out: the placeholder <ip> is not filled in
 # Without effect:
-#   line 10 echo: it is no command of crm or pcs
+#   line 10 echo: it is not a crm or pcs command
 property cib-bootstrap-options: \
 	a=1 \
 	b=1 \

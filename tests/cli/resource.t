@@ -112,5 +112,5 @@ $ holdfast configure 'primitive "meta" Dummy params a="x y"'; holdfast configure
 primitive "meta" ocf:heartbeat:Dummy \
 	params a="x y"
 $ holdfast configure 'primitive z Dummy params a="x y'
-holdfast: line 1, column 28: this " quote is not closed, expected another "
+holdfast: line 1, column 28: the " quote is not closed
 [2]

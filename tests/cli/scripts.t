@@ -47,14 +47,14 @@ $ cat >pcs.sh <<'X'
 > $P tag create t d1 d2
 > X
 $ holdfast import pcs.sh
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   line 8: the agent IPaddr2 is not installed here: the operations that pcs takes from it are missing
-#   line 14: the agent ping is not installed here: the operations that pcs takes from it are missing
+#   line 8: the agent IPaddr2 is not installed here, so the default operations that pcs would add are missing
+#   line 14: the agent ping is not installed here, so the default operations that pcs would add are missing
 #
 # Without effect:
-#   lines 2, 4, 7, 11 set, :, shift, echo: it is no command of crm or pcs
+#   lines 2, 4, 7, 11 set, :, shift, echo: it is not a crm or pcs command
 #
 node n1 \
 	attributes rack=1
@@ -175,21 +175,21 @@ $ cat >crm.sh <<'X'
 > pcs status
 > X
 $ holdfast import crm.sh
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   lines 9, 37: left out: only the running script knows $H: write it out, or give a variable its value in the environment
+#   lines 9, 37: left out: the value of $H is unknown: write it out, or set the variable in the environment
 #   line 18: left out: found the end of the statement, expected one of @TEMPLATE, an agent ([class:[provider:]]type)
-#   line 27: the script does this under a condition: it is taken as if that held
-#   line 38: left out: 'bundle create' is not read here: 'holdfast help' has the commands
+#   line 27: the script does this under a condition, which is assumed to be true
+#   line 38: left out: 'bundle create' cannot be imported; see 'holdfast help' for an equivalent command
 #
 # Without effect:
-#   lines 3, 24 cat, echo: it is no command of crm or pcs
+#   lines 3, 24 cat, echo: it is not a crm or pcs command
 #
 # Not needed:
-#   lines 15, 19, 33 cib, commit: all of the script is one change
-#   lines 16, 20, 31 configure, up, crm: it leads to a level of the crm shell
-#   lines 27, 39 crm, pcs: it only looks
+#   lines 15, 19, 33 cib, commit: the whole script is applied as one change
+#   lines 16, 20, 31 configure, up, crm: it changes the level of the crm shell
+#   lines 27, 39 crm, pcs: it is a read-only command
 #
 node n1 \
 	attributes a=b
@@ -227,32 +227,32 @@ $ H=n2 holdfast import crm.sh | grep n2
 location m g 10: n2
 location location-old2-n2-INFINITY old2 inf: n2
 $ printf 'node 1: n1\nprimitive a Dummy\ncommit\n' >dump; echo 'crm -f dump' | holdfast import - --explain
-   1  crm -f dump                                   -> what it reads is read here
+   1  crm -f dump                                   -> its input is imported
 dump:
    1  node 1: n1                                    -> 1
    2  primitive a Dummy                             -> a
-   3  commit                                           not needed: all of the script is one change
+   3  commit                                           not needed: the whole script is applied as one change
 $ holdfast import dump | tail -1
 primitive a ocf:heartbeat:Dummy
 $ echo 'pcs constraint location a rule score=5 #uname eq n1' | holdfast import -
 # There is nothing to configure.
 #
 # Needs a look:
-#   line 1: left out: found '', expected an expression (to the shell #uname is a comment: \#uname)
+#   line 1: left out: found '', expected an expression (write \#uname, because the shell treats #uname as a comment)
 #
 $ printf 'pcs status\npcs property set a="b\n' | holdfast import -
-holdfast: standard input: line 2: the quote does not end
+holdfast: standard input: line 2: the quote is not closed
 [3]
 $ echo 'pcs status; . ./self' >self; holdfast import self
-holdfast: ./self: line 1: more than 32 blocks, calls and files within each other
+holdfast: ./self: line 1: more than 32 nested blocks, calls and files
 [3]
 $ echo 'pcs status; for a in {1..999}; do for b in {1..999}; do :; done; done' | holdfast import -
-holdfast: standard input: line 1: more than 4 MiB, with all that loops and variables make of it
+holdfast: standard input: line 1: more than 4 MiB after expanding loops and variables
 [3]
 $ printf 'primitive a Dummy\n# gr\xfcn\nprimitive b Dummy params state=gr\xfcn\n' | holdfast import -
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   line 3: left out: found byte 0xfc, expected text in UTF-8
+#   line 3: left out: invalid byte 0xfc: the text must be UTF-8 without control characters
 #
 primitive a ocf:heartbeat:Dummy

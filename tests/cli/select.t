@@ -78,7 +78,8 @@ no-quorum-policy
 symmetric-cluster
 maintenance-mode
 $ printf 'tag t web db\n' | holdfast configure; holdfast resource stop t; holdfast configure show type:primitive | grep -c target-role=Stopped
-holdfast: tag t exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: tag t already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 holdfast: stopped at line 1; later lines were not run
 2
 $ printf 'primitive pm Dummy\nms pms pm\n' | holdfast configure; holdfast configure show type:ms

@@ -243,7 +243,7 @@ simulate: expected only options, found 'more'
 holdfast: simulate failed
 [2]
 $ printf 'location l nothing inf: n1\n' >bad; holdfast simulate -x up.xml -Q --change bad
-simulate: bad: rsc_location l: rsc 'nothing' does not exist, expected the id of something that does
+simulate: bad: rsc_location l: rsc 'nothing' does not exist
 holdfast: simulate failed
 [3]
 $ holdfast simulate -x none.xml

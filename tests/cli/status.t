@@ -157,11 +157,11 @@ $ sed 's/<nodes>/<nodez>/' cib.xml >bad.xml; holdfast verify bad.xml
 holdfast: bad.xml:11: not well-formed XML: Opening and ending tag mismatch: nodez line 8 and nodes
 [3]
 $ sed 's/<primitive id="a"/<primitive id="b"/' cib.xml >bad.xml; holdfast verify bad.xml
-holdfast: bad.xml: line 14: primitive has id="b", which a primitive has already; expected a new id
+holdfast: bad.xml: line 14: primitive has id="b", which is already used by a primitive
 [3]
 $ : >bad.xml; holdfast verify bad.xml; holdfast --file bad.xml resource stop a
-holdfast: bad.xml: empty, expected an XML document
-holdfast: bad.xml: empty, expected an XML document
+holdfast: bad.xml: empty XML document
+holdfast: bad.xml: empty XML document
 [3]
 $ holdfast simulate -x cib.xml -S | head -8
 1 of 3 resource instances DISABLED and 0 BLOCKED from further action due to failure

@@ -7,7 +7,7 @@ $ cat >start.sh <<'X'
 >     --upscript=up.sh --downscript=down.sh
 > X
 $ holdfast import start.sh
-# --apply puts this into the cluster; or edit it, and 'holdfast configure load update FILE'.
+# --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
 #   line 2: down.sh cannot be read here and becomes a hook: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
@@ -80,7 +80,7 @@ $ short vip-001.conf
     params ip=192.0.2.20/26 nic=bond0 \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true
 $ holdfast import vip-common.conf
-holdfast: vip-common.conf is of an unknown kind
+holdfast: vip-common.conf has an unknown format
 hint: this looks like ucarp's vip-common.conf; import a vip-NNN.conf next to it, which reads both
 [3]
 $ cat >interfaces <<'X'

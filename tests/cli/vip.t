@@ -71,7 +71,8 @@ $ holdfast --force configure vip 10.0.0.3 ip=10.0.0.4
 holdfast: found 'ip=10.0.0.4', but the addresses are given without a name
 [2]
 $ holdfast --force configure vip 10.0.0.3 id=vip
-holdfast: line 1: primitive vip exists already, expected a new id ('configure load update' or 'configure edit' replace objects)
+holdfast: line 1: primitive vip already exists
+hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 [3]
 $ holdfast configure vip
 holdfast: 'configure vip' has 0 arguments, expected: configure vip ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]
@@ -155,6 +156,45 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
           "lease-ms": 0
         }
       ]
+    }
+  ],
+  "verdict": "down",
+  "findings": [
+    {
+      "code": "no-quorum",
+      "severity": "down",
+      "subject": "",
+      "node": null,
+      "message": "no quorum",
+      "remedy": "start the missing nodes or lock servers, or repair the network to them",
+      "caused-by": null
+    },
+    {
+      "code": "resource-stopped",
+      "severity": "down",
+      "subject": "haproxy",
+      "node": null,
+      "message": "haproxy is not running: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
+      "remedy": "holdfast configure property stonith-enabled=false",
+      "caused-by": "no-fence-device"
+    },
+    {
+      "code": "no-fence-device",
+      "severity": "degraded",
+      "subject": "",
+      "node": null,
+      "message": "fencing is enabled without a fence device, so no resource is started or recovered",
+      "remedy": "configure a fence device, or run 'holdfast configure property stonith-enabled=false'",
+      "caused-by": null
+    },
+    {
+      "code": "vip-contested",
+      "severity": "degraded",
+      "subject": "vip",
+      "node": "n1",
+      "message": "10.0.0.10 is also advertised by a router outside the cluster",
+      "remedy": "stop the other router, or give one of the two another VRID",
+      "caused-by": null
     }
   ],
   "why": [

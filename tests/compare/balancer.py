@@ -217,7 +217,7 @@ def compare(path):
         shutil.rmtree("/run/compare/" + side, ignore_errors=True)
         prepare(path, "/run/compare/" + side)
     report = subprocess.run(["holdfast", "import", path], capture_output=True, text=True, errors="replace").stdout
-    if "broken-check" in INTENDED and "keepalived never finds it up" in report:
+    if "broken-check" in INTENDED and "the check always fails in keepalived" in report:
         print("ok", name + ": the import reports a check that cannot succeed under keepalived (broken-check)", sep="\t", flush=True)
         return
     resources = imported("/run/compare/holdfast")

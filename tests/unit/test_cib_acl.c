@@ -201,14 +201,14 @@ static void only_what_a_role_permits_is_changed(void **state)
     judge("carol", NULL, stopped, "");
     judge("carol", NULL, first, ""); /* with the set around it */
     judge("carol", NULL, renamed, "user carol may not change <nvpair id=\"db-role\">");
-    judge("carol", NULL, password, "what this user may not see");
+    judge("carol", NULL, password, "an element that the user may not see");
     judge("carol", NULL, swapped, "may not change <resources>");
     judge("carol", NULL, web, "may not remove <primitive id=\"db\">");
     judge("bob", NULL, stopped, "user bob may not change");
     judge("dave", NULL, password, "");
     judge("dave", NULL, web, "");
     judge("mallory", "webbers", db, "");
-    judge("mallory", "webbers", web, "what this user may not see");
+    judge("mallory", "webbers", web, "an element that the user may not see");
     judge("mallory", NULL, db, "may not");
 }
 

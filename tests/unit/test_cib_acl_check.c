@@ -116,7 +116,7 @@ static void a_hidden_value_cannot_be_read_indirectly(void **state)
 static void a_rename_does_not_escape_a_rule(void **state)
 {
     judge("/cib", "//*[@id='db']/*", SET("db", "id", "other-db"), "may not see");
-    judge("//resources", NULL, SET("spare", "id", "free"), "an ACL rule names it");
+    judge("//resources", NULL, SET("spare", "id", "free"), "an ACL rule refers to it");
     judge("//resources", NULL, SET("db", "id", "other-db"), NULL);
 }
 

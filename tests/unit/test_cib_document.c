@@ -92,16 +92,16 @@ static void test_refusals(void **state)
         {"<change/>", HF_USAGE, "empty"},
         {"<chance/>", HF_USAGE, "expected <change>"},
         {"<change><destroy id='vip'/></change>", HF_USAGE, "<destroy>, expected create"},
-        {"<change><delete/></change>", HF_USAGE, "expects an attribute \"id\""},
+        {"<change><delete/></change>", HF_USAGE, "requires the attribute \"id\""},
         {"<change><delete id='vip' force='1'/></change>", HF_USAGE, "no attribute \"force\""},
         {"<change><delete id='none'/></change>", HF_REFUSED, "no element with this id"},
         {"<change><delete id='vip'/></change>", HF_REFUSED, "\"vip\" cannot be removed: rsc_order \"o\""},
         {"<change><create into='resources'/></change>", HF_USAGE, "exactly one element"},
         {"<change><create into='nowhere'><primitive id='x'/></create></change>", HF_REFUSED, "nowhere"},
         {"<change><create into='resources'><rsc_order id='x'/></create></change>", HF_REFUSED,
-         "rsc_order does not belong into resources"},
+         "rsc_order is not allowed in resources"},
         {"<change><create into='resources'><primitive id='vip'/></create></change>", HF_REFUSED,
-         "id=\"vip\", which a primitive has already"},
+         "id=\"vip\", which is already used by a primitive"},
         {"<change><create into='resources'><group id='g'><primitive id='p'/><primitive id='p'/></group>"
          "</create></change>",
          HF_REFUSED, "id=\"p\""},
@@ -125,7 +125,7 @@ static void test_refusals(void **state)
         {"<change><create into='resources'><primitive id='x' xmlns='urn:x'/></create></change>", HF_REFUSED,
          "namespace"},
         {"<change><set id='vip'><attr name='a b' value='x'/></set></change>", HF_USAGE,
-         "name of an attribute"},
+         "not a valid attribute name"},
         {"<change><set id='vip'><attr name='id' value='web'/></set></change>", HF_REFUSED, "id=\"web\""},
         {"<change><set id='vip'><attr name='id' value='vap'/></set></change>", HF_REFUSED,
          "cannot be removed"},
@@ -237,7 +237,7 @@ static void test_size_limit(void **state)
                       "type='Dummy' description='a resource that is one of very many'/></create>",
                       i);
     hf_buf_puts(&big, "</change>");
-    refused(document, big.data, HF_REFUSED, "expected at most 8388608");
+    refused(document, big.data, HF_REFUSED, "at most 8388608");
     cib_document_free(document);
 }
 

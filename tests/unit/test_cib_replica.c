@@ -824,7 +824,7 @@ static void test_request_limits(void **state)
     cib_replica_step(replica, &event, &updates);
     assert_int_equal(updates.list[0].type, CIB_UPDATE_ANSWER);
     assert_int_equal(hf_error_kind(updates.list[0].error), HF_REFUSED);
-    assert_non_null(strstr(hf_error_text(updates.list[0].error), "expected at most"));
+    assert_non_null(strstr(hf_error_text(updates.list[0].error), "too large"));
     cib_updates_clear(&updates);
     /* No working group in time: nothing was tried, and that is what is said. */
     event.length = 10;

@@ -255,7 +255,7 @@ static void test_torn_tail(void **state)
         assert_int_equal(truncate(path, log_end(fixture, "log.1") - less), 0);
         reopen(fixture);
         expect_epoch(fixture, epoch);
-        expect_said(fixture, "cut off");
+        expect_said(fixture, "last write was interrupted");
         change(fixture, (unsigned)epoch + 1);
         reopen(fixture);
         expect_epoch(fixture, epoch + 1);
@@ -273,7 +273,7 @@ static void test_garbled_tail(void **state)
     spoil_file(fixture, "log.1", log_end(fixture, "log.1") - 20);
     reopen(fixture);
     expect_epoch(fixture, 1);
-    expect_said(fixture, "cut off");
+    expect_said(fixture, "last write was interrupted");
     assert_false(exists(fixture, "log.damaged.1"));
 }
 
@@ -372,7 +372,7 @@ static void test_nothing_readable(void **state)
     spoil_file(fixture, "cib.1", 3);
     reopen(fixture);
     expect_epoch(fixture, 0);
-    expect_said(fixture, "beginning with an empty configuration");
+    expect_said(fixture, "starting with an empty configuration");
     change(fixture, 1);
     reopen(fixture);
     expect_epoch(fixture, 1);
@@ -539,7 +539,7 @@ static void test_revisions(void **state)
     }
     error = cib_store_revision(fixture->store, 77, &document);
     assert_int_equal(hf_error_kind(error), HF_REFUSED);
-    assert_non_null(strstr(hf_error_text(error), "expected 0 to 30"));
+    assert_non_null(strstr(hf_error_text(error), "the revisions are 0 to 30"));
     hf_error_free(error);
 }
 

@@ -229,7 +229,7 @@ static const struct {
     {"primitve p Dummy", "line 1, column 1: found 'primitve', expected one of primitive, group, "},
     {"primitive", "line 1, column 10: found the end of the statement, expected the new resource's id"},
     {"primitive 1p Dummy",
-     "line 1, column 11: found '1p', expected the new resource's id: an id begins with"},
+     "line 1, column 11: found '1p', expected the new resource's id\nhint: an id starts with"},
     {"primitive p", "line 1, column 12: found the end of the statement, expected one of @TEMPLATE, an agent"},
     {"primitive p ofc:heartbeat:Dummy",
      "line 1, column 13: found class 'ofc', expected one of ocf, stonith, systemd, "
@@ -240,8 +240,8 @@ static const struct {
     {"primitive p Dummy params x",
      "line 1, column 26: found 'x', expected one of $id=, $id-ref=, SCORE:, rule, NAME=VALUE, "},
     {"primitive p Dummy \\\n\tparams a=b \\\n\top monitor intervl=10s",
-     "line 3, column 13: found 'intervl=10s', did you mean 'interval='? (a parameter of that name goes "
-     "behind"},
+     "line 3, column 13: found 'intervl=10s'; did you mean 'interval='?\nhint: to pass an agent "
+     "parameter"},
     {"primitive p Dummy \\\n  op", "line 2, column 5: found the end of the statement, expected an operation"},
     {"primitive \xc3\xa4p Dummy parms", "line 1, column 20: found 'parms'"},
     {"group g", "line 1, column 8: found the end of the statement, expected a primitive's id"},
@@ -255,7 +255,7 @@ static const struct {
     {"location l r rule 5: #uname equals n1",
      "line 1, column 29: found 'equals', expected one of lt, gt, lte, gte, eq, ne"},
     {"location l r rule 5: a eq 1 and b eq 2 or c eq 3",
-     "line 1, column 40: found 'or' after 'and': one rule joins"},
+     "line 1, column 40: found 'or' after 'and': a rule cannot mix"},
     {"location l r rule 5: date spec huors=9",
      "line 1, column 32: found 'huors=9', expected one of hours, monthdays, "},
     {"location l { } 5: n", "line 1, column 14: found '}', expected at least one resource in the set"},
@@ -284,17 +284,18 @@ static const struct {
     {"tag t:", "line 1, column 7: found the end of the statement, expected a resource's id"},
     {"fencing_topology n1:", "line 1, column 21: found the end of the statement, expected "},
     {"fencing_topology n1: a , b",
-     "line 1, column 24: found ',', expected DEVICE[,DEVICE...] without blanks"},
+     "line 1, column 24: found ',', expected DEVICE[,DEVICE...] without spaces"},
     {"role r allow x", "line 1, column 8: found 'allow', expected one of read, write, deny"},
     {"xml <primitive", "line 1, column 5: xml:1: not well-formed XML: "},
-    {"xml <nvpair id=\"x\"/>", "line 1, column 5: found element <nvpair>, expected one of primitive, "},
+    {"xml <nvpair id=\"x\"/>",
+     "line 1, column 5: element <nvpair> is not a configuration object\nhint: use primitive, "},
     {"xml <primitive class=\"ocf\"/>", "line 1, column 5: element <primitive> has no id"},
-    {"primitive p Dummy params a=\"b", "line 1, column 28: this \" quote is not closed, expected another \""},
+    {"primitive p Dummy params a=\"b", "line 1, column 28: the \" quote is not closed"},
     {"primitive p Dummy\nfoo", "line 2, column 1: found 'foo', expected one of primitive"},
     {"# nothing\n\nprimitive p Dummy \\\n  # x=1",
      "line 4, column 3: found '#', expected one of description="},
-    {"primitive p Dummy params a=\x01", "line 1, column 28: found byte 0x01, expected text in UTF-8"},
-    {"primitive p Dummy params a=\xff", "line 1, column 28: found byte 0xff, expected text in UTF-8"},
+    {"primitive p Dummy params a=\x01", "line 1, column 28: invalid byte 0x01: the text must be UTF-8"},
+    {"primitive p Dummy params a=\xff", "line 1, column 28: invalid byte 0xff: the text must be UTF-8"},
 };
 
 static void mistakes_are_placed(void **state)
@@ -433,27 +434,18 @@ static void refusals(void **state)
     static const struct {
         const char *text, *error;
     } table[] = {
-        {"primitive a Dummy",
-         "line 1: primitive a exists already, expected a new id ('configure load update' or "
-         "'configure edit' replace objects)"},
-        {"\ngroup h nobody",
-         "line 2: group h: resource 'nobody' does not exist, expected the id of a primitive"},
-        {"group h c c", "line 1: group h: 'c' is named twice"},
-        {"group h g", "line 1: group h: 'g' is a group, expected the id of a primitive"},
-        {"location l nobody 1: n",
-         "rsc_location l: rsc 'nobody' does not exist, expected the id of something that does"},
-        {"order o a nobody",
-         "rsc_order o: then 'nobody' does not exist, expected the id of something that does"},
-        {"primitive d @t",
-         "primitive d: template 't' does not exist, expected the id of something that does"},
-        {"primitive d Dummy meta $id-ref=zz",
-         "primitive d: id-ref 'zz' does not exist, expected the id of something "
-         "that does"},
-        {"primitive d Dummy meta $id=c", "line 1: id 'c' is already used by primitive c, expected a new id"},
-        {"monitor c 10s\nmonitor c 10s:3s",
-         "line 2: monitor: 'c' has a monitor with interval 10s already, expected "
-         "another interval"},
-        {"monitor g 10s", "line 1: monitor: 'g' is a group, expected the id of a primitive"},
+        {"primitive a Dummy", "line 1: primitive a already exists\nhint: to replace it, use 'holdfast "
+                              "configure edit' or 'holdfast configure load update'"},
+        {"\ngroup h nobody", "line 2: group h: resource 'nobody' does not exist"},
+        {"group h c c", "line 1: group h: 'c' is listed twice"},
+        {"group h g", "line 1: group h: 'g' is a group, not a primitive"},
+        {"location l nobody 1: n", "rsc_location l: rsc 'nobody' does not exist"},
+        {"order o a nobody", "rsc_order o: then 'nobody' does not exist"},
+        {"primitive d @t", "primitive d: template 't' does not exist"},
+        {"primitive d Dummy meta $id-ref=zz", "primitive d: id-ref 'zz' does not exist"},
+        {"primitive d Dummy meta $id=c", "line 1: id 'c' is already used by primitive c"},
+        {"monitor c 10s\nmonitor c 10s:3s", "line 2: monitor: 'c' already has a monitor with interval 10s"},
+        {"monitor g 10s", "line 1: monitor: 'g' is a group\nhint: specify the id of a primitive"},
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(table); i++) {
@@ -477,7 +469,7 @@ static void what_was_absent_before_is_in_nobodys_way(void **state)
                            "score=\"1\"/></constraints></configuration>");
     assert_null(apply(&fixture, "primitive d Dummy", CRM_CREATE));
     expect_refusal(apply(&fixture, "order o a nobody", CRM_CREATE),
-                   "rsc_order o: then 'nobody' does not exist, expected the id of something that does");
+                   "rsc_order o: then 'nobody' does not exist");
     close_fixture(&fixture);
 }
 
@@ -516,13 +508,12 @@ static void deletion(void **state)
     open_fixture(&fixture, EMPTY);
     assert_null(apply(&fixture, THREE "group g a\nlocation l c 1: n\ntag t: b c\n", CRM_CREATE));
     expect_refusal(crm_edit_delete(&fixture.edit, c, 1),
-                   "primitive c is referred to by rsc_location l, expected that to "
-                   "be deleted with it (--force does)");
-    expect_refusal(crm_edit_delete(&fixture.edit, nobody, 1),
-                   "'nobody' does not exist, expected the id of an object");
+                   "primitive c is referred to by rsc_location l\nhint: delete them together, or use "
+                   "--force, which also deletes the references");
+    expect_refusal(crm_edit_delete(&fixture.edit, nobody, 1), "'nobody' does not exist");
     expect_refusal(crm_edit_delete(&fixture.edit, a, 1),
-                   "primitive a is the only member of group g, expected that to be "
-                   "deleted with it (--force does)");
+                   "primitive a is the only member of group g\nhint: delete both, or use --force, which also "
+                   "deletes the container");
     fixture.edit.force = true;
     assert_null(crm_edit_delete(&fixture.edit, loc_and_c, 2));
     expect_text(&fixture, B A "group g a\ntag t: b\n");
@@ -530,8 +521,8 @@ static void deletion(void **state)
     expect_text(&fixture, B A "tag t: b\n");
     assert_null(apply(&fixture, "group g a\nprimitive c Dummy meta x=1", CRM_CREATE));
     expect_refusal(crm_edit_delete(&fixture.edit, part, 1),
-                   "'c-meta_attributes' is a part (meta_attributes) of 'c', "
-                   "expected the id of an object");
+                   "'c-meta_attributes' is a part (meta_attributes) of 'c' and cannot be deleted "
+                   "separately\nhint: use 'holdfast configure edit'");
     assert_null(crm_edit_delete(&fixture.edit, a, 1));
     expect_text(&fixture, B "primitive c ocf:heartbeat:Dummy \\\n\tmeta x=1\ntag t: b\n");
     close_fixture(&fixture);
@@ -548,7 +539,7 @@ static void renaming(void **state)
     expect_text(&fixture, "primitive z ocf:heartbeat:Dummy\n" B C
                           "primitive ab ocf:heartbeat:Dummy\norder o z ( b c )\n"
                           "fencing_topology \\\n\tn: z,ab z\n");
-    expect_refusal(crm_edit_rename(&fixture.edit, "z", "b"), "id 'b' exists already, expected a new one");
+    expect_refusal(crm_edit_rename(&fixture.edit, "z", "b"), "id 'b' already exists");
     close_fixture(&fixture);
 }
 

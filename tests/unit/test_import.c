@@ -178,13 +178,13 @@ static const struct {
     {"vrrp_script s {\n script /bin/good\n weight 5\n}\nvrrp_instance A {\n priority 100\n track_script "
      "{\n s\n }\n" VIP "}\n",
      "vrrp_instance A {\n priority 90\n" VIP "}\n", "weight=5 interval=1 timeout=1 /bin/good", NULL,
-     "does not exceed the gap of the priorities, 10"},
+     "does not exceed the priority difference, 10"},
     {"vrrp_script s {\n script /bin/stops\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n", NULL,
-     "timeout=1 /bin/stops", NULL, "let it end with 'exit 1'"},
+     "timeout=1 /bin/stops", NULL, "make the script run 'exit 1'"},
     {"vrrp_instance A {\n track_script {\n s\n }\n" VIP "}\nvrrp_script s {\n script /bin/good\n}\n", NULL,
      "ip=", "track_script", "keepalived does not find it"},
     {"vvrp_script s {\n script /bin/good\n}\nvrrp_instance A {\n track_script {\n s\n }\n" VIP "}\n", NULL,
-     "ip=", "track_script", "is 'vrrp_script' meant?"},
+     "ip=", "track_script", "did you mean 'vrrp_script'?"},
     {"vrrp_instance A {\n state MASTER\n nopreempt\n" VIP "}\n", NULL, "ip=", NULL,
      "ignores nopreempt with 'state MASTER'"},
     {"vrrp_instance A {\n authentication {\n auth_type PASS\n" VIP "}\nvrrp_instance B {\n" VIP "}\n", NULL,
@@ -256,7 +256,7 @@ static const struct {
      "virtual_ipaddress {\n192.0.2.1 dev eth1 label eth1:0\n}\n}\n",
      NULL, "ip=192.0.2.1/32 nic=eth1 advert_nic=eth0 vrid=4 unicast_peer=10.0.0.2", NULL, NULL},
     {"vrrp_instance A {\n interface eth0\n \n virtual_ipaddress {\n192.0.2.1 192.0.2.2\n}\n}\n", NULL,
-     "ip=192.0.2.1/32 ", NULL, "'192.0.2.2' behind the address"},
+     "ip=192.0.2.1/32 ", NULL, "'192.0.2.2' after the address"},
     {"vrrp_instance A {\n interface eth0\n interface {{ nic }}\n priority ${P}\n virtual_ipaddress "
      "{\n192.0.2.1\n}\n}\n",
      NULL, "ip=192.0.2.1/32 ", "nic=", "placeholder"},
@@ -288,7 +288,7 @@ static const struct {
      NULL, "unicast_peer=192.0.2.3 ", NULL, "family"},
     {"vrrp_instance A {\n interface eth0\n notify_master /bin/x master\n virtual_ipaddress "
      "{\n192.0.2.1\n}\n}\n",
-     NULL, "notify_master=\"user=master /bin/x\"", NULL, "for a user"},
+     NULL, "notify_master=\"user=master /bin/x\"", NULL, "as a user"},
     {"vrrp_script s {\n script 'pidof x'\n weight 20 reverse\n fall 3\n timeout 60\n}\nvrrp_instance A "
      "{\n interface eth0\n track_script { s }\n virtual_ipaddress {\n192.0.2.1\n}\n}\n",
      NULL, "weight=-20 fall=3 interval=1 timeout=60 ! pidof x", NULL, NULL},
@@ -314,17 +314,17 @@ static const struct {
      NULL, "ip=192.0.3.1/32 nic=eth1 sync_group=G track_script=\"interval=1 timeout=1 /bin/good", NULL, NULL},
     {"vrrp_sync_group G {\n group {\n B\n A\n }\n}\nvrrp_instance A {\n" VIP "}\nvrrp_instance B {\n" VIP
      "}\n",
-     NULL, "primitive A ", "B", "A has the address already"},
+     NULL, "primitive A ", "B", "A already has the address"},
     {"vrrp_instance A {\n interface\xc2\xa0"
      "eth0\n" VIP "}\n",
-     NULL, "nic=eth0 ", NULL, "of a web page"},
+     NULL, "nic=eth0 ", NULL, "from a web page"},
     {"vrrp_instance A {\n interface eth0 # \xd6\xf7\xbb\xfa\n" VIP "}\n", NULL, "nic=eth0 ", NULL, NULL},
-    {"}}}{{{ \"", NULL, "", "primitive", "too many"},
+    {"}}}{{{ \"", NULL, "", "primitive", "unmatched '}'"},
     {"vrrp_instance {\n" VIP "}\nvrrp_instance A b {\n virtual_ipaddress {\n }\n}\n", NULL, "primitive vip ",
      NULL, "has no name"},
     {"vrrp_instance \"\xe4\xb8\xbb 1\" {\n" VIP
      "}\nvrrp_instance A {\n virtual_ipaddress {\n 300.1.1.1\n }\n}\n",
-     NULL, "primitive ", "primitive A", "'300.1.1.1' is no address"},
+     NULL, "primitive ", "primitive A", "'300.1.1.1' is not a valid address"},
 };
 
 static void words_and_what_becomes_of_them(void **state)
@@ -368,8 +368,8 @@ static void heartbeats_two_files(void **state)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(expected); i++)
         if (strstr(import_statements(import), expected[i]) == NULL)
             fail_msg("%s\nexpected %s", import_statements(import), expected[i]);
-    assert_true(is_doubted(import, "'what' is no word of heartbeat's"));
-    assert_true(is_doubted(import, "'odd%name' cannot be the name of a service"));
+    assert_true(is_doubted(import, "'what' is not a heartbeat keyword"));
+    assert_true(is_doubted(import, "'odd%name' is not a valid service name"));
     import_free(import);
 }
 
@@ -394,16 +394,16 @@ static void what_is_too_much(void **state)
 
     for (int i = 0; i < 40; i++)
         hf_buf_puts(&text, "a {\n");
-    refused(hf_buf_text(&text), "line 33: more than 32 blocks");
+    refused(hf_buf_text(&text), "line 33: more than 32 nested blocks");
     hf_buf_reset(&text);
     while (text.length <= IMPORT_TEXT_LIMIT)
         hf_buf_puts(&text, "# nothing\n");
     refused(hf_buf_text(&text), "more than 4194304 bytes");
-    refused("include again.conf\n", "includes itself?");
+    refused("include again.conf\n", "includes itself");
     refused("~SEQ(A, 1, 0, 5) x\n", "line 1: expected ~SEQ(");
     refused("~SEQ(A, 4000) ~SEQ(B, 4000) ~SEQ(C, 4000) @other a line of some length\n",
             "more than 4194304 bytes");
-    refused("$A=$A $A\n$A\n", "one that names itself?");
+    refused("$A=$A $A\n$A\n", "recursive definition");
     hf_buf_free(&text);
 }
 

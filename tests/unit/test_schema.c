@@ -475,7 +475,7 @@ static const struct {
     {"<group id='g'/>", "test:1: <primitive> missing in <group id='g'>"},
     {"<clone id='c'><primitive id='a' class='lsb' type='a'/>\n<primitive id='b' class='lsb' "
      "type='b'/></clone>",
-     "test:2: more <primitive> than the one allowed in <clone id='c'>"},
+     "test:2: more than one <primitive> in <clone id='c'>"},
     {"<clone id='c'><primitive id='a' class='lsb' type='a'/>\n<group id='g'><primitive id='b' class='lsb' "
      "type='b'/></group></clone>",
      "test:2: element <group> not allowed together with <primitive> in <clone id='c'>"},
@@ -504,8 +504,7 @@ static const struct {
      "none"},
     {"<configuration/>", "test:1: <crm_config> missing in <configuration>"},
     {"<select_nodes>x</select_nodes>", "test:1: text 'x' not allowed in <select_nodes>"},
-    {"<web/>", "test:1: element <web> is not part of a CIB: expected cib, configuration or an element of the "
-               "configuration"},
+    {"<web/>", "test:1: element <web> is not part of a CIB"},
     {"<x:primitive xmlns:x='urn:x' id='a'/>", ""},
     {"<resources xmlns:x='urn:x'><x:primitive id='a' class='lsb' type='a'/></resources>", ""},
     {"<op id='x' name='monitor' xmlns:x='urn:x' x:interval='1'/>", ""},
@@ -621,7 +620,7 @@ static void wide_elements_are_checked_whole(void **state)
         if (i == 1)
             assert_accepted(set, "one rule");
         else
-            assert_refused(set, "more rules", "more <rule> than the one allowed in <meta_attributes", NULL);
+            assert_refused(set, "more rules", "more than one <rule> in <meta_attributes", NULL);
     }
     while ((rule = hf_xml_child(set, "rule")) != NULL)
         hf_xml_remove(rule);
@@ -745,7 +744,7 @@ static void damage_case(const char *name, xmlDoc *document)
             accepted++;
         } else {
             refused++;
-            assert_null(strstr(message, "is not as the schema wants it"));
+            assert_null(strstr(message, "does not match the schema"));
         }
         free(message);
         xmlFreeNode(configuration);

@@ -170,7 +170,7 @@ static struct hf_error *delete_path(const struct cibadmin *admin, xmlDoc *cib)
             hf_xml_remove(found->nodesetval->nodeTab[i]);
     xmlXPathFreeObject(found);
     xmlXPathFreeContext(context);
-    return count > 0 ? NULL : hf_error_new(HF_REFUSED, "nothing is at %s", admin->path);
+    return count > 0 ? NULL : hf_error_new(HF_REFUSED, "no element matches %s", admin->path);
 }
 
 static struct hf_error *erase(xmlNode *configuration)

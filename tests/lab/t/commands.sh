@@ -146,7 +146,7 @@ echo 'casey:x:12345:' >>/etc/group
 SH
 as_casey() { on n1 setpriv --reuid=12345 --regid=12345 --init-groups holdfast "$@"; }
 on n1 sh /root/users out
-check "a stranger is told whom the socket is for" says 'be root or a member of group haclient' as_casey status
+check "a stranger is told whom the socket is for" says 'a member of group haclient' as_casey status
 on n1 sh /root/users in
 check "a member of haclient changes the configuration" as_casey configure property no-quorum-policy=freeze
 check "and the history says who it was" grep -q 'casey .*no-quorum-policy=freeze' <<<"$(hf n1 configure history)"
