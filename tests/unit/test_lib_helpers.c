@@ -41,10 +41,12 @@ static void clocks_agree_with_the_system(void **state)
 
 static void a_file_is_read_up_to_its_limit(void **state)
 {
-    static const char content[100000] = {[0] = 'a', [99999] = 'z'};
+    static char content[100000];
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
     int fd = memfd_create("file", MFD_CLOEXEC);
 
+    for (size_t i = 0; i < sizeof(content); i++)
+        content[i] = (char)(i % 127);
     assert_int_equal(hf_write_all(fd, content, sizeof(content)), 0);
     lseek(fd, 0, SEEK_SET);
     assert_int_equal(hf_read_all(fd, sizeof(content), &bytes), 0);
