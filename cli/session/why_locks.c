@@ -8,6 +8,7 @@
 #include "cli/config/hosts.h"
 #include "proto/conf/guard_conf.h"
 #include "status/legacy.h"
+#include "proto/lock/fault.h"
 
 /* Characters that need no quoting in a shell. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@%"
@@ -52,6 +53,20 @@ static char *copy_key(const char *host, const char *key)
                        ipv6 ? "[" : "", host, ipv6 ? "]" : "", key, key);
 }
 
+static enum lock_fault fault_of(const struct guard_status *status, size_t server)
+{
+    if (status->link_faults[server] != LOCK_FAULT_UNREPORTED)
+        return status->link_faults[server];
+    switch (legacy_code_of(status->servers[server].reason)) {
+    case LEGACY_LOCK_SERVER_STOPPED:
+        return LOCK_FAULT_NOT_LISTENING;
+    case LEGACY_LOCK_KEY_REFUSED:
+        return LOCK_FAULT_KEY_REFUSED;
+    default:
+        return LOCK_FAULT_OTHER;
+    }
+}
+
 /* A rejected key takes priority, because newly started servers would reject it too. */
 static char *find_remedy(const struct guard_status *status, const char *key)
 {
@@ -60,8 +75,8 @@ static char *find_remedy(const struct guard_status *status, const char *key)
 
     for (size_t i = 0; i < status->server_count; i++) {
         const struct guard_server *server = &status->servers[i];
-        bool is_down = legacy_code_of(server->reason) == LEGACY_LOCK_SERVER_STOPPED;
-        bool refuses = legacy_code_of(server->reason) == LEGACY_LOCK_KEY_REFUSED;
+        bool is_down = fault_of(status, i) == LOCK_FAULT_NOT_LISTENING;
+        bool refuses = fault_of(status, i) == LOCK_FAULT_KEY_REFUSED;
 
         if ((!is_down && !refuses) || !find_host(server, host))
             continue;

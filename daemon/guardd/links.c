@@ -290,11 +290,26 @@ static void links_follow_networks(struct links *links, int64_t now)
         hf_error_free(links_set_paths(&links->servers[i]));
 }
 
+/* Like links_explain(), this uses the first path. */
+static void links_describe_fault(const struct server *server, struct control *control, uint64_t client)
+{
+    struct guard_frame frame = {.type = GUARD_LINK_FAULT, .link_fault.server = (uint8_t)server->index};
+
+    for (int i = 0; i < PATHS_MAX && server->choice.active == PATHS_NONE; i++) {
+        if (server->paths[i].link == NULL)
+            continue;
+        frame.link_fault.fault = (uint8_t)link_fault(server->paths[i].link);
+        control_reply(control, client, &frame);
+        return;
+    }
+}
+
 void links_describe(const struct links *links, struct control *control, uint64_t client)
 {
     for (unsigned i = 0; i < links->config->server_count; i++) {
         const struct server *server = &links->servers[i];
 
+        links_describe_fault(server, control, client);
         for (int k = 0; k < PATHS_MAX && paths_count(&server->choice) > 1; k++) {
             struct guard_frame frame = {.type = GUARD_PATH,
                                         .path = {.server = (uint8_t)i,

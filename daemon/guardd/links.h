@@ -27,7 +27,8 @@ void links_reconnect(struct links *links, unsigned server);
 /* Reloads the keys or certificates for future connections. */
 void links_reload_keys(struct links *links);
 
-/* Sends a client one GUARD_PATH for each path of the servers that have several. */
+/* Sends a client one GUARD_PATH for each path of the servers that have several, and a
+ * GUARD_LINK_FAULT for each server without a connection. */
 void links_describe(const struct links *links, struct control *control, uint64_t client);
 
 /* CLOCK_BOOTTIME, ns */

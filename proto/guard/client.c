@@ -564,6 +564,9 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
     case GUARD_SERVER:
         status_set_server(status, &frame->server);
         return true;
+    case GUARD_LINK_FAULT:
+        status->link_faults[frame->link_fault.server] = frame->link_fault.fault;
+        return true;
     case GUARD_PATH:
         status->paths = hf_realloc(status->paths, status->path_count + 1, sizeof(*status->paths));
         status->paths[status->path_count++] = frame->path;
@@ -665,7 +668,8 @@ static bool try_to_connect(struct guard_client *client)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
                                       .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
-                                                  GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS,
+                                                  GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
+                                                  GUARD_HEARS_LINK_FAULTS,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;

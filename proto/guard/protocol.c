@@ -76,6 +76,8 @@ static const char *state_fault(const struct guard_frame *frame)
         return gated_fault(&frame->address);
     case GUARD_SERVER:
         return frame->server.index < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
+    case GUARD_LINK_FAULT:
+        return frame->link_fault.server < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
     case GUARD_PATH:
         return frame->path.server < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
     case GUARD_WATCHDOG:
@@ -219,6 +221,10 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
         break;
     case GUARD_SERVER:
         put_server(buf, &frame->server);
+        break;
+    case GUARD_LINK_FAULT:
+        hf_put_u8(buf, frame->link_fault.server);
+        hf_put_u8(buf, frame->link_fault.fault);
         break;
     case GUARD_PATH:
         hf_put_u8(buf, frame->path.server);
@@ -440,6 +446,10 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
         return true;
     case GUARD_SERVER:
         get_server(reader, &frame->server);
+        return true;
+    case GUARD_LINK_FAULT:
+        frame->link_fault.server = hf_get_u8(reader);
+        frame->link_fault.fault = hf_get_u8(reader);
         return true;
     case GUARD_PATH:
         frame->path.server = hf_get_u8(reader);

@@ -73,6 +73,7 @@ enum guard_frame_type {
     GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
     GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
     GUARD_PATH = 96,      /* path: only before SYNCED, and only with GUARD_HEARS_PATHS */
+    GUARD_LINK_FAULT = 97, /* link_fault: only before SYNCED, and only with GUARD_HEARS_LINK_FAULTS */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
@@ -86,6 +87,7 @@ enum guard_hears {
     /* SYNCED again whenever the news of VIPs is complete and consistent, and as a heartbeat. */
     GUARD_HEARS_ROUNDS = 64,
     GUARD_HEARS_PATHS = 1 << 12,
+    GUARD_HEARS_LINK_FAULTS = 1 << 13,
 };
 
 /* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */
@@ -162,6 +164,12 @@ struct guard_path {
     bool active; /* it carries the lock traffic */
     char address[GUARD_TEXT_MAX + 1];
     char reason[GUARD_TEXT_MAX + 1]; /* why it is not up */
+};
+
+/* Why there is no connection to a lock server. */
+struct guard_link_fault {
+    uint8_t server; /* guard_server.index */
+    uint8_t fault;  /* enum lock_fault */
 };
 
 /* The last time that this machine's wall clock was set. */
@@ -256,6 +264,7 @@ struct guard_frame {
         struct guard_address address;
         struct guard_server server;
         struct guard_path path;
+        struct guard_link_fault link_fault;
         struct guard_gate gate;
         struct guard_watchdog watchdog;
         struct guard_clock clock;

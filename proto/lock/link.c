@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "proto/lock/config.h"
-#include "proto/lock/words.h"
 
 #define NS_PER_MS INT64_C(1000000)
 
@@ -47,6 +46,7 @@ struct link {
     uint8_t *output;
     size_t output_length;
     char *why;
+    enum lock_fault fault;
     uint64_t generation; /* of the socket: a handler may have replaced it */
 };
 
@@ -81,6 +81,7 @@ struct hf_error *link_new(struct tls_client *tls, const struct link_config *conf
     link->server_name = hf_strdup(config->server_name != NULL ? config->server_name : host);
     link->random = config->seed;
     link->fd = -1;
+    link->fault = LOCK_FAULT_OTHER;
     link->why = hf_asprintf("lock server %s has not been tried yet", config->server);
     *result = link;
     return NULL;
@@ -118,13 +119,14 @@ void link_free(struct link *link)
 
 /* The connection is gone; the next attempt comes after a pause, so that a server which restarts is not
  * asked by everyone at once.  why is taken over. */
-static void fail(struct link *link, int64_t now, char *why)
+static void fail_with(struct link *link, int64_t now, enum lock_fault fault, char *why)
 {
     bool was_up = link->state == UP;
 
     close_socket(link);
     free(link->why);
     link->why = why;
+    link->fault = fault;
     link->pause = (was_up && link->heard) || link->pause == 0 ? PAUSE_FIRST_MS * NS_PER_MS : link->pause * 2;
     if (link->pause > PAUSE_LAST_MS * NS_PER_MS)
         link->pause = PAUSE_LAST_MS * NS_PER_MS;
@@ -135,12 +137,25 @@ static void fail(struct link *link, int64_t now, char *why)
         link->handler.failed(link->context, link->why);
 }
 
+static void fail(struct link *link, int64_t now, char *why)
+{
+    fail_with(link, now, LOCK_FAULT_OTHER, why);
+}
+
 static void fail_errno(struct link *link, int64_t now, int number)
 {
-    fail(
-        link, now,
-        hf_asprintf("lock server %s cannot be reached: %s: %s", link->server, strerror(number),
-                    number == ECONNREFUSED ? LOCK_START_SERVER : "check that machine and the network to it"));
+    bool refused = number == ECONNREFUSED;
+
+    fail_with(link, now, refused ? LOCK_FAULT_NOT_LISTENING : LOCK_FAULT_OTHER,
+              hf_asprintf("lock server %s cannot be reached: %s: %s", link->server, strerror(number),
+                          refused ? "start holdfast-arbiterd there" : "check that machine and the network to it"));
+}
+
+static void fail_tls(struct link *link, int64_t now)
+{
+    enum lock_fault fault = tls_client_key_refused(link->tls) ? LOCK_FAULT_KEY_REFUSED : LOCK_FAULT_OTHER;
+
+    fail_with(link, now, fault, tls_client_explain(link->tls, link->ssl, link->server));
 }
 
 /* --- connecting --- */
@@ -162,7 +177,7 @@ static void handshake(struct link *link, int64_t now)
     why = SSL_get_error(link->ssl, result);
     link->want_write = why == SSL_ERROR_WANT_WRITE;
     if (why != SSL_ERROR_WANT_READ && why != SSL_ERROR_WANT_WRITE)
-        fail(link, now, tls_client_explain(link->tls, link->ssl, link->server));
+        fail_tls(link, now);
 }
 
 static void start_handshake(struct link *link, int64_t now)
@@ -318,7 +333,7 @@ static void read_frames(struct link *link, int64_t now)
     if (why == SSL_ERROR_WANT_READ || why == SSL_ERROR_WANT_WRITE)
         return;
     if (why == SSL_ERROR_SSL) /* a server that does not accept us says so after our handshake */
-        fail(link, now, tls_client_explain(link->tls, link->ssl, link->server));
+        fail_tls(link, now);
     else
         fail(link, now, hf_asprintf("lock server %s closed the connection", link->server));
 }
@@ -343,6 +358,11 @@ int64_t link_deadline(const struct link *link)
 bool link_is_up(const struct link *link)
 {
     return link->state == UP;
+}
+
+enum lock_fault link_fault(const struct link *link)
+{
+    return link->fault;
 }
 
 const char *link_why(const struct link *link)

@@ -7,6 +7,7 @@
 #define HF_PROTO_LOCK_LINK_H
 
 #include "proto/lock/tls.h"
+#include "proto/lock/fault.h"
 
 struct link;
 
@@ -62,6 +63,8 @@ bool link_is_up(const struct link *link);
 /* Why nothing comes from the server, in words that say what to do; "" once it has spoken.  Borrowed until the
  * next step. */
 const char *link_why(const struct link *link);
+/* The kind of the last failure. */
+enum lock_fault link_fault(const struct link *link);
 
 /* New keys or certificates for the connections that are made from now on. */
 void link_set_tls(struct link *link, struct tls_client *tls);

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "proto/lock/words.h"
 
 static const unsigned char context_id[] = {'h', 'o', 'l', 'd'};
 static const unsigned char copies_protocol[] = "\x0dholdfast-copy"; /* for ALPN: its length, and it */
@@ -409,8 +408,19 @@ SSL *tls_client_connect(struct tls_client *client, int fd, const char *server_na
     return ssl;
 }
 
+bool tls_client_key_refused(const struct tls_client *client)
+{
+    int reason = ERR_GET_REASON(ERR_peek_error());
+
+    return client->by_key &&
+           (reason == SSL_R_CERTIFICATE_VERIFY_FAILED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
+            reason == SSL_R_SSLV3_ALERT_ILLEGAL_PARAMETER || reason == SSL_R_TLSV1_ALERT_DECRYPT_ERROR ||
+            reason == SSL_R_TLSV1_ALERT_INTERNAL_ERROR);
+}
+
 char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *server)
 {
+    bool key_refused = tls_client_key_refused(client);
     unsigned long code = ERR_peek_error();
     int reason = ERR_GET_REASON(code);
     long verdict = SSL_get_verify_result(ssl);
@@ -421,8 +431,9 @@ char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *
     if (verdict == X509_V_ERR_CERT_NOT_YET_VALID && !client->by_key)
         return hf_asprintf(
             "the certificate of lock server %s is not valid yet: check the clocks of both machines", server);
-    if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED && client->by_key)
-        return hf_asprintf("lock server %s " LOCK_KEY_REFUSED ": compare the key files on both", server);
+    if (key_refused)
+        return hf_asprintf("lock server %s does not accept this cluster's lock key: compare the key files on both",
+                           server);
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED)
         return hf_asprintf("lock server %s has a certificate that is not good for that name: %s", server,
                            X509_verify_cert_error_string(verdict));
@@ -434,10 +445,6 @@ char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *
     if (reason == SSL_R_WRONG_VERSION_NUMBER)
         return hf_asprintf("what listens at %s speaks no TLS: check address and port of the lock server",
                            server);
-    if (client->by_key &&
-        (reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE || reason == SSL_R_SSLV3_ALERT_ILLEGAL_PARAMETER ||
-         reason == SSL_R_TLSV1_ALERT_DECRYPT_ERROR || reason == SSL_R_TLSV1_ALERT_INTERNAL_ERROR))
-        return hf_asprintf("lock server %s " LOCK_KEY_REFUSED ": compare the key files on both", server);
     if (code != 0)
         return hf_asprintf("TLS with lock server %s failed: %s", server, ERR_reason_error_string(code));
     return hf_asprintf("lock server %s closed the connection during the handshake", server);

@@ -100,5 +100,7 @@ SSL *tls_client_connect(struct tls_client *client, int fd, const char *server_na
 void tls_client_ask_for_copies(SSL *ssl);
 /* What the failed handshake or connection means, in words that say what to do; the caller's. */
 char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *server);
+/* Whether the server has just refused the key.  Call it before tls_client_explain(), which clears the error. */
+bool tls_client_key_refused(const struct tls_client *client);
 
 #endif

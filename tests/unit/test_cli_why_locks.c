@@ -6,8 +6,12 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "proto/lock/words.h"
+#include "proto/lock/fault.h"
 #include "cli/session/why_locks.h"
+
+/* What the guards of version 0.2.0 send instead of a code. */
+#define LOCK_KEY_REFUSED "does not accept this cluster's lock key"
+#define LOCK_START_SERVER "start holdfast-arbiterd there"
 
 #define KEY "/etc/holdfast/lock-keys/web.key"
 #define COPY(FROM)                                                                                           \
@@ -91,9 +95,21 @@ static void test_a_key_file_with_another_name(void **state)
     why_locks_clear(&locks);
 }
 
+static void test_the_code_decides_whatever_the_text_is(void **state)
+{
+    struct guard_status status = servers((const char *const[][2]){{"192.0.2.1", LOCK_KEY_REFUSED}}, 1);
+    struct why_locks locks;
+
+    status.link_faults[0] = LOCK_FAULT_NOT_LISTENING;
+    locks = why_locks_read(&status, KEY);
+    assert_text("ssh root@192.0.2.1 systemctl start holdfast-arbiterd", locks.remedy);
+    why_locks_clear(&locks);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_code_decides_whatever_the_text_is),
         cmocka_unit_test(test_enough_grant),
         cmocka_unit_test(test_servers_that_are_not_started),
         cmocka_unit_test(test_a_key_that_is_refused),

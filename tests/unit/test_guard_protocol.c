@@ -237,6 +237,18 @@ static void test_path_bytes(void **state)
     assert_memory_equal(&read.path, &frame.path, sizeof(read.path));
 }
 
+static void test_link_fault_bytes(void **state)
+{
+    struct guard_frame frame = {.type = GUARD_LINK_FAULT, .link_fault = {2, 3}}, read;
+    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
+
+    encode(&frame, &bytes);
+    assert_int_equal(bytes.length, 4);
+    assert_memory_equal(bytes.data, "\1\141\2\3", 4);
+    assert_null(guard_decode(bytes.data, bytes.length, &read));
+    assert_memory_equal(&read.link_fault, &frame.link_fault, sizeof(read.link_fault));
+}
+
 static void test_cut_and_long(void **state)
 {
     struct guard_frame frames[32];
@@ -468,6 +480,7 @@ int main(void)
         cmocka_unit_test(test_round_trip),
         cmocka_unit_test(test_members_arrive),
         cmocka_unit_test(test_cut_and_long), cmocka_unit_test(test_path_bytes),
+        cmocka_unit_test(test_link_fault_bytes),
         cmocka_unit_test(test_malformed),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_addresses),
