@@ -55,6 +55,7 @@
     X(OPERATION_FAILED, "operation-failed")                                                                  \
     /* Redundancy */                                                                                         \
     X(SINGLE_NODE, "single-node")                                                                            \
+    X(NO_ARBITER, "no-arbiter")                                                                              \
     X(NO_SPARE_VOTE, "no-spare-vote")                                                                        \
     X(NO_SPARE_NODE, "no-spare-node")                                                                        \
     X(NO_FAILOVER, "no-failover")                                                                            \

@@ -54,6 +54,6 @@ char *until_words(const xmlDoc *cib, const xmlNode *node, const char *mode, int6
 
     if (end == NULL || (*end == '\0' && note == NULL))
         return NULL;
-    return hf_asprintf("%s%s%s%s", *end != '\0' ? "until " : "for ever", end, note != NULL ? ", by " : "",
+    return hf_asprintf("%s%s%s%s", *end != '\0' ? "until " : "indefinitely", end, note != NULL ? ", by " : "",
                        note != NULL ? note : "");
 }

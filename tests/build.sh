@@ -48,6 +48,8 @@ install_packages() {
         give_up "the packages could not be installed:" "$log_dir/packages.log"
     # sbd ties itself to corosync, and could reset this machine after its next boot.
     [[ " $missing " != *" sbd "* ]] || systemctl disable sbd sbd_remote >>"$log_dir/packages.log" 2>&1
+    # Only promtool is needed of this package.
+    [[ " $missing " != *" prometheus "* ]] || systemctl disable prometheus >>"$log_dir/packages.log" 2>&1
     if [ "$(trap -p EXIT)" = "trap -- 'rm -f /usr/sbin/policy-rc.d' EXIT" ]; then
         rm -f $policy
         trap - EXIT

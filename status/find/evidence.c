@@ -110,7 +110,9 @@ void evidence_explain(const struct findings *findings, struct finding *finding,
         finding_append(finding, ": on %s, %s", reason->node, reason->cause);
     else if (reason->cause != NULL)
         finding_append(finding, ": %s", reason->cause);
-    if (reason->remedy != NULL)
+    if (reason->remedy != NULL && reason->kind == SCHED_CAUSE_FAILED)
+        finding_set_remedy(finding, "after fixing the cause, run '%s'", reason->remedy);
+    else if (reason->remedy != NULL)
         finding_set_remedy(finding, "%s", reason->remedy);
     else
         finding_set_remedy(finding, "holdfast explain %s", finding->subject);

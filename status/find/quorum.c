@@ -5,7 +5,6 @@
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 
-/* A guard keeps the cluster lock and its VIPs for some seconds after its holdfastd has ended. */
 static const char *quorum_holder(const struct status_report *report)
 {
     if (report->input.lock_holder != NULL)
@@ -32,6 +31,14 @@ static void find_no_quorum(const struct status_report *report, struct findings *
     finding_set_remedy(finding, "start the missing nodes or lock servers, or repair the network to them");
 }
 
+static bool lacks_lock_servers(const struct status_report *report)
+{
+    for (size_t i = 0; i < report->vips.count; i++)
+        if (report->vips.item[i].owner != NULL && strcmp(report->vips.item[i].owner->right, "quorum") == 0)
+            return true;
+    return false;
+}
+
 void find_quorum_problems(const struct status_report *report, struct findings *findings)
 {
     int members = 0, online = 0;
@@ -49,6 +56,12 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
                                         report->n_services > 0 ? SEVERITY_DEGRADED : SEVERITY_INFO, "", NULL,
                                         "the cluster has only one node, so nothing can fail over"),
                            "add a node with 'holdfast join'");
+    } else if (members == 2 && !report->model->fencing_enabled && lacks_lock_servers(report)) {
+        finding_set_remedy(
+            findings_add(
+                findings, FINDING_NO_ARBITER, SEVERITY_DEGRADED, "", NULL,
+                "the two nodes have neither an arbiter nor fencing, so a partition causes split-brain"),
+            "add an arbiter; see setup.md in the manual");
     } else if (members > 2 && online == members / 2 + 1) {
         struct finding *finding = findings_add(
             findings, FINDING_NO_SPARE_VOTE, SEVERITY_DEGRADED, "", NULL,

@@ -6,13 +6,15 @@
 
 enum { FLAPPING_FAILURES = 3, FAILCOUNT_INFINITY = 1000000 };
 
-static void find_misplaced(const struct sched_trouble *trouble, struct findings *findings)
+static void find_misplaced(const struct status_report *report, const struct sched_trouble *trouble,
+                           struct findings *findings)
 {
     const struct sched_reason *reason = &trouble->reason;
+    const struct status_node *node = status_report_node(report, trouble->node);
     struct finding *finding;
 
     /* The node has a finding of its own. */
-    if (reason->rank == SCHED_RANK_NODE || reason->rank == SCHED_RANK_AWAY ||
+    if (node == NULL || !node->online || reason->rank == SCHED_RANK_NODE || reason->rank == SCHED_RANK_AWAY ||
         reason->rank == SCHED_RANK_QUORUM)
         return;
     if (trouble->kind == SCHED_TROUBLE_NO_INSTANCE)
@@ -77,6 +79,8 @@ static void find_for_service(const struct status_report *report, const struct sc
     const char *subject = vip != NULL ? vip->id : service->id, *name = vip != NULL ? vip->name : service->id;
 
     find_failed_instance(report, service, findings);
+    if (vip != NULL && findings_find(findings, FINDING_VIP_NOT_SERVED, vip->id, NULL) != NULL)
+        return;
     if (service->alone.cause != NULL)
         evidence_explain(findings,
                          findings_add(findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, subject,
@@ -130,7 +134,7 @@ void find_redundancy_problems(const struct status_report *report, struct finding
     if (evidence_quorum_is_elsewhere(report))
         return;
     for (int i = 0; i < report->n_troubles; i++)
-        find_misplaced(&report->troubles[i], findings);
+        find_misplaced(report, &report->troubles[i], findings);
     for (int i = 0; i < report->n_services; i++)
         if (report->services[i].node != NULL)
             find_for_service(report, &report->services[i], findings);

@@ -118,13 +118,25 @@ static struct sched_reason outage_reason(const struct sched_service *service,
     return service->failed.cause != NULL ? service->failed : service->barred;
 }
 
+/* Tells why a planned start is not an ordinary transition, or returns NULL if it is one. */
+static const char *start_obstacle(const struct status_report *report, const struct sched_service *service)
+{
+    if (findings_find(&report->findings, FINDING_TOO_FEW_DAEMONS, NULL, NULL) != NULL)
+        return "too few nodes run holdfastd";
+    if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL, service->coming_to) != NULL)
+        return "its start waits for a daemon that is not running";
+    if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
+        has_failed_recently(report, service))
+        return "it failed, and the cluster is starting it again";
+    return NULL;
+}
+
 static void find_outage(const struct status_report *report, const struct sched_service *service,
                         const struct status_vip *vip, struct findings *findings)
 {
     const struct sched_trouble *own = trouble_of(report, service->id),
                                *top = trouble_of(report, service->top);
     struct sched_reason reason = outage_reason(service, own);
-    bool retried = evidence_is_retried(report, service->id);
     struct finding *finding;
 
     if (service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) {
@@ -133,13 +145,15 @@ static void find_outage(const struct status_report *report, const struct sched_s
         evidence_explain(findings, finding, &reason);
     } else if (vip == NULL && is_waiting(top)) {
         find_waiting(top, service->is_fence_device, findings);
-    } else if ((service->is_coming || awaits_promotion(report, &reason)) && !retried &&
-               service->failed.cause == NULL && !has_failed_recently(report, service)) {
+    } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
+               start_obstacle(report, service) == NULL) {
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is starting",
                      service->id);
     } else {
         if (reason.cause == NULL && service->is_coming)
-            reason.cause = "it failed, and the cluster is starting it again";
+            reason.cause = start_obstacle(report, service);
+        else if (reason.cause == NULL && vip != NULL)
+            reason.cause = "no node's guard owns the address";
         finding = add_outage(findings, service, vip, &reason);
         if (report->model->have_quorum || reason.kind != SCHED_CAUSE_NO_QUORUM)
             evidence_explain(findings, finding, &reason);

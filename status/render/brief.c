@@ -116,7 +116,7 @@ static void add_resource(struct brief *brief, const struct status_resource *reso
     if (places.pending != NULL)
         hf_buf_printf(&says, " (%s)", places.pending);
     settled = runs && resource->managed && !resource->maintenance && places.pending == NULL &&
-              !places.waiting && !places.failed;
+              !places.waiting && (!resource->promotable || places.promoted.length > 0) && !places.failed;
     add(brief, BRIEF_RESOURCE,
         settled                         ? BRIEF_GOOD
         : places.failed && !brief->well ? BRIEF_BAD

@@ -39,6 +39,7 @@ static enum check check_of(const struct finding *finding)
     case FINDING_NO_FAILOVER:
     case FINDING_NO_SPARE_NODE:
     case FINDING_NO_SPARE_VOTE:
+    case FINDING_NO_ARBITER:
     case FINDING_SINGLE_NODE:
     case FINDING_RESOURCE_BARRED:
     case FINDING_RESOURCE_UNMANAGED:

@@ -38,14 +38,11 @@ static void write_overlap(struct hf_writer *writer, const struct guard_status *s
     hf_write_int(writer, "overlap-ms", NULL, right->quorum ? right->notice_ms : 0);
     if (!right->quorum)
         return;
-    hf_write_line(writer,
-                  "  * Overlap: when a node or a cable fails, two nodes may answer for an address until corosync has noticed, "
-                  "for %.1f s or, where only some cables are cut, some times that. %s",
-                  right->notice_ms / 1000.0,
-                  right->by_name ? "Without 'right = quorum' in guard.conf, on all nodes, the right is a lease, which "
-                                   "one node has"
-                                 : "With lock servers the right is a lease, which one node has; three and more nodes are "
-                                   "that for each other once all are there and run holdfast-arbiterd");
+    hf_write_line(writer, "  * A partition can cause split-brain for %.1f s, or longer if it is partial.",
+                  right->notice_ms / 1000.0);
+    hf_write_line(writer, "    hint: %s",
+                  right->by_name ? "remove 'right = quorum' from guard.conf on all nodes"
+                                 : "add an arbiter, or run holdfast-arbiterd on three or more nodes");
 }
 
 static void write_servers(struct hf_writer *writer, const struct guard_status *status, int64_t now)
@@ -62,7 +59,7 @@ static void write_servers(struct hf_writer *writer, const struct guard_status *s
         hf_buf_printf(&up, " %s", server->name);
     }
     if (status->server_count == 0)
-        hf_write_line(writer, "  * Lock servers: none are configured; quorum is the right to an address");
+        hf_write_line(writer, "  * No lock servers: VIP ownership follows corosync quorum.");
     else
         hf_write_line(writer, "  * Lock servers: %zu of %zu answer: [%s ]%s", count, status->server_count,
                       hf_buf_text(&up),
@@ -119,7 +116,7 @@ static void write_gated(struct hf_writer *writer, const struct guard_address *ga
     hf_write_string(writer, "problem", NULL, gated->fault);
     hf_write_end(writer);
     hf_write_line(writer, "  * Address %s on %s (%s): %s%s%s%s", address, gated->interface, gated->id,
-                  gated->until > now ? "open" : "shut", gated->protected ? "" : ", NOT protected by the kernel",
+                  gated->until > now ? "open" : "closed", gated->protected ? "" : ", NOT protected by the kernel",
                   gated->fault[0] != '\0' ? ": " : "", gated->fault);
 }
 
@@ -154,13 +151,11 @@ static void write_clock(struct hf_writer *writer, const struct guard_clock *cloc
     hf_write_int(writer, "clock-set-seconds-ago", NULL, clock->at == 0 ? -1 : ago);
     if (clock->at == 0 || ago > CLOCK_SHOWN_S)
         return;
-    hf_write_line(
-        writer,
-        "  * Clock: it was set %s by %" PRId64 " ms, %" PRId64
-        " s ago. Leases do not depend on it; certificates, "
-        "rules with dates and the order of the nodes' logs do: see that the time service (chronyc tracking, "
-        "timedatectl) is synchronized on all nodes",
-        step > 0 ? "forward" : "back", step > 0 ? step : -step, ago);
+    hf_write_line(writer,
+                  "  * The clock was set %s by %" PRId64 " ms, %" PRId64
+                  " s ago. This affects certificates, date rules and logs, but not leases.",
+                  step > 0 ? "forward" : "back", step > 0 ? step : -step, ago);
+    hf_write_line(writer, "    hint: check time synchronization on all nodes with 'timedatectl'");
 }
 
 void locks_write_status(struct hf_writer *writer, const struct guard_status *status, int64_t now)

@@ -261,7 +261,7 @@ static void write_fencing(struct hf_writer *writer, const xmlNode *event, const 
         if (hf_xml_get(event, names[i]) != NULL)
             hf_write_string(writer, names[i], NULL, hf_xml_get(event, names[i]));
     hf_write_end(writer);
-    hf_write_line(writer, "%s%s %s of %s %s%s%s%s: asked for by %s%s%s%s%s%s%s", before, when,
+    hf_write_line(writer, "%s%s %s of %s %s%s%s%s: requested by %s%s%s%s%s%s%s", before, when,
                   hf_xml_get_or(event, "action", "?"), hf_xml_get_or(event, "target", "?"),
                   hf_xml_get_or(event, "state", "?"), attempts != NULL ? " (attempt " : "",
                   attempts != NULL ? attempts : "", attempts != NULL ? ")" : "",

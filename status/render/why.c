@@ -31,16 +31,17 @@ static void write_trouble(struct hf_writer *writer, const struct sched_trouble *
     hf_write_string(writer, "cause", NULL, cause);
     hf_write_string(writer, "remedy", NULL, remedy);
     hf_write_end(writer);
-    hf_write_line(writer, "  * why %s is %s: %s%s%s%s%s", trouble->resource, trouble->what,
+    hf_write_line(writer, "  * why %s is %s: %s%s%s", trouble->resource, trouble->what,
                   reason->node != NULL ? reason->node : "", reason->node != NULL ? ": " : "",
-                  cause != NULL ? cause : "the scheduler has no reason",
-                  remedy != NULL ? "; change it: " : "", remedy != NULL ? remedy : "");
+                  cause != NULL ? cause : "the cause is unknown");
+    if (remedy != NULL)
+        hf_write_line(writer, "    hint: %s", remedy);
 }
 
 void why_write(struct hf_writer *writer, const struct status_report *report, const struct why_locks *locks)
 {
     if (report->n_troubles > 0)
-        hf_write_line(writer, "\nNot Running, or Not in Place:");
+        hf_write_line(writer, "\nStopped or Displaced Resources:");
     hf_write_list(writer, "why");
     for (int i = 0; i < report->n_troubles; i++)
         write_trouble(writer, &report->troubles[i], locks);

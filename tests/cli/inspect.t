@@ -121,8 +121,8 @@ a on n1: start interval=0ms rc=1 exec=12ms since 2023-11-14 22:13:20: no disk
   ]
 }
 $ holdfast fence history; holdfast fence history n1; holdfast fence history n2 --json
-2023-11-14 22:15:00 off of n2 failed (attempt 3): asked for by operator on n1: no answer
-2023-11-14 22:13:20 reboot of n2 success: asked for by n1, done by power on n1
+2023-11-14 22:15:00 off of n2 failed (attempt 3): requested by operator on n1: no answer
+2023-11-14 22:13:20 reboot of n2 success: requested by n1, done by power on n1
 {
   "fencing": [
     {
@@ -147,11 +147,13 @@ $ holdfast fence history; holdfast fence history n1; holdfast fence history n2 -
 }
 $ holdfast status | sed -n '/Fencing/,$p'
 Pending or Failed Fencing Actions:
-  * 2023-11-14 22:15:00 off of n2 failed (attempt 3): asked for by operator on n1: no answer
+  * 2023-11-14 22:15:00 off of n2 failed (attempt 3): requested by operator on n1: no answer
 
-Not Running, or Not in Place:
-  * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
-  * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
+Stopped or Displaced Resources:
+  * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+    hint: holdfast configure property stonith-enabled=false
+  * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+    hint: holdfast configure property stonith-enabled=false
 $ holdfast resource scores c; holdfast resource scores c --json | head -8
 c on n1: -INFINITY (pcmk__primitive_assign)
 c on n2: -INFINITY (pcmk__primitive_assign)

@@ -34,11 +34,11 @@ Cluster Summary:
 
 Health: down
   ! c is not running: on n1, monitor failed: it went away (Not running)
-    hint: holdfast resource cleanup c
+    hint: after fixing the cause, run 'holdfast resource cleanup c'
   ! node n2 is offline
     hint: check the power and network of n2, then run 'holdfast cluster start' on it
   ! a cannot run on n1: an operation failed
-    hint: holdfast resource cleanup a
+    hint: after fixing the cause, run 'holdfast resource cleanup a'
 
 Node List:
   * Online: [ n1 ]
@@ -52,8 +52,9 @@ Full List of Resources:
 Failed Resource Actions:
   * c 10s-interval monitor on n1 returned 'Not running' (it went away) at 2023-11-14 22:13:20Z after 0.25s
 
-Not Running, or Not in Place:
-  * why b is stopped: resource b is set to be stopped (target-role=Stopped); change it: holdfast resource start b
+Stopped or Displaced Resources:
+  * why b is stopped: resource b is set to be stopped (target-role=Stopped)
+    hint: holdfast resource start b
 $ holdfast status -1 --json | sed 's/"updated": .*,/"updated": 0,/' | head -40
 {
   "cluster": null,
@@ -178,12 +179,12 @@ cib.xml is valid.
 $ holdfast status --brief
 TROUBLE: quorum, coordinator n1, 1 of 2 nodes online (down)
 ! c is not running: on n1, monitor failed: it went away (Not running)
-    hint: holdfast resource cleanup c
+    hint: after fixing the cause, run 'holdfast resource cleanup c'
 ! fencing is enabled without a fence device, so no resource is started or recovered
     hint: configure a fence device, or run 'holdfast configure property stonith-enabled=false'
 ! n2 OFFLINE
 ! a cannot run on n1: an operation failed
-    hint: holdfast resource cleanup a
+    hint: after fixing the cause, run 'holdfast resource cleanup a'
 - b is stopped: resource b is set to be stopped (target-role=Stopped)
     hint: holdfast resource start b
 - c: monitor failed on n1: it went away
@@ -258,7 +259,7 @@ $ holdfast status --brief --json
       "subject": "c",
       "node": null,
       "message": "c is not running: on n1, monitor failed: it went away (Not running)",
-      "remedy": "holdfast resource cleanup c",
+      "remedy": "after fixing the cause, run 'holdfast resource cleanup c'",
       "caused-by": null
     },
     {
@@ -285,7 +286,7 @@ $ holdfast status --brief --json
       "subject": "a",
       "node": "n1",
       "message": "a cannot run on n1: an operation failed",
-      "remedy": "holdfast resource cleanup a",
+      "remedy": "after fixing the cause, run 'holdfast resource cleanup a'",
       "caused-by": null
     },
     {

@@ -97,9 +97,11 @@ VIPs:
     * n1: MASTER on eth0, priority 250
     * n2: BACKUP on eth0, priority 240
 
-Not Running, or Not in Place:
-  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
-  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
+Stopped or Displaced Resources:
+  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+    hint: holdfast configure property stonith-enabled=false
+  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+    hint: holdfast configure property stonith-enabled=false
 $ sed 's/term=7/& lease=300 failover=262/' lock.xml >took.xml; holdfast --file took.xml status | grep -A1 MASTER
     * n1: MASTER on eth0, priority 250
       * took over 262 ms after the former master's last advert (lease 300 ms)
@@ -115,9 +117,11 @@ VIPs:
     * n1: MASTER on eth0, priority 250, CONTESTED: another router also advertises this address
     * n2: FAULT on eth0, priority 0 (no automatic takeover), FAULT: eth0 has no carrier
 
-Not Running, or Not in Place:
-  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
-  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing; change it: holdfast configure property stonith-enabled=false
+Stopped or Displaced Resources:
+  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+    hint: holdfast configure property stonith-enabled=false
+  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
+    hint: holdfast configure property stonith-enabled=false
 $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
   "vips": [
     {

@@ -18,7 +18,7 @@ fail() {
     failed=$((failed + 1))
     printf 'FAILED  %s: %s\n' "$name" "$1"
     holdfast explain "$resource" | head -12 | sed 's/^/        | /'
-    holdfast status | sed -n '/^Not Running/,/^$/p' | sed 's/^/        | /'
+    holdfast status | sed -n '/^Stopped or/,/^$/p' | sed 's/^/        | /'
 }
 
 # Simulates transitions until the cluster has settled.

@@ -77,7 +77,7 @@ static void test_servers_and_locks(void **state)
     assert_says(&status, "  * Lock server 10.0.0.9 DOWN: did not answer within 1000 ms: check that machine");
     assert_says(&status, "  * Lock cluster: owned here, term 7, 123 ms left\n");
     assert_says(&status, "  * Lock vip/web: held by n2\n");
-    assert_says(&status, "on eth0 (web): shut\n");
+    assert_says(&status, "on eth0 (web): closed\n");
     assert_says(&status, "  * Gate: kernel\n  * Watchdog: off\n");
 }
 
@@ -95,12 +95,12 @@ static void test_no_servers(void **state)
     struct guard_status status = usual();
 
     status.server_count = 0;
-    assert_says(&status, "  * Lock servers: none are configured; quorum is the right to an address\n");
+    assert_says(&status, "  * No lock servers: VIP ownership follows corosync quorum.\n");
     status.right = (struct guard_right){.quorum = true, .notice_ms = 2200};
-    assert_says(&status, "two nodes may answer for an address until corosync has noticed, for 2.2 s or");
-    assert_says(&status, "With lock servers the right is a lease");
+    assert_says(&status, "A partition can cause split-brain for 2.2 s");
+    assert_says(&status, "hint: add an arbiter");
     status.right.by_name = true;
-    assert_says(&status, "Without 'right = quorum' in guard.conf, on all nodes, the right is a lease");
+    assert_says(&status, "hint: remove 'right = quorum' from guard.conf");
 }
 
 static void test_a_server_that_does_not_grant(void **state)
@@ -125,13 +125,13 @@ static void test_a_clock_that_was_set(void **state)
     struct guard_status status = usual();
     HF_CLEANUP(hf_freep) char *text = written(&status, HF_WRITER_TEXT);
 
-    assert_null(strstr(text, "Clock"));
+    assert_null(strstr(text, "clock"));
     status.clock = (struct guard_clock){.at = NOW - 3000 * MS, .step = -3600000 * MS};
     assert_says(
         &status,
-        "  * Clock: it was set back by 3600000 ms, 3 s ago. Leases do not depend on it; certificates");
+        "  * The clock was set back by 3600000 ms, 3 s ago. This affects certificates");
     assert_says(&status,
-                "see that the time service (chronyc tracking, timedatectl) is synchronized on all nodes\n");
+                "hint: check time synchronization");
 }
 
 static void test_no_protection(void **state)

@@ -38,7 +38,7 @@ settled n1 60 >/dev/null
 was=$(booted n3)
 check "an operator fences n3" hf n2 --force node fence n3
 within 60 "its machine was reset" booted_since n3 "$was"
-within 30 "that is told, and who it was" fenced n1 n3 'asked for by operator on n2'
+within 30 "that is told, and who it was" fenced n1 n3 'requested by operator on n2'
 within 60 "it is a member again" online n1 n1 n2 n3
 check "a node that does not exist" exits 3 hf n1 --force fence node n9
 check "an action that does not exist" exits 2 hf n1 --force fence node n3 explode
@@ -54,7 +54,7 @@ dc=$(coordinator n1)
 other=$([ "$dc" = n1 ] && echo n2 || echo n1)
 lab off $dc >/dev/null
 within 30 "$dc was fenced" fenced $other $dc 'of '$dc' success'
-check "what it had fenced is known still" fenced $other n3 'asked for by operator on n2'
+check "what it had fenced is known still" fenced $other n3 'requested by operator on n2'
 within 60 "its machine was switched on again" online $other n1 n2 n3
 check "the history can be forgotten" hf $other fence clear
 check "it is" sh -c "$(declare -f hf); [ -z \"\$(hf $other fence history)\" ]"

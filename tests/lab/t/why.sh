@@ -90,8 +90,9 @@ primitive missing ocf:heartbeat:Nonesuch
 primitive nic ocf:heartbeat:IPaddr2 params ip=10.99.0.1 cidr_netmask=24 nic=eth9
 CRM
 check "what should run and does not is a failure with --wait" exits 1 hf n1 --force --wait=60 configure load update /root/why.crm
-# Each automatic retry clears the failures for a moment.
-within 30 "a script sees it, too" exits 1 hf n1 cluster health
+check "a script sees it, too" exits 1 hf n1 cluster health
+is_retried() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep holdfast-trouble-retry-; }
+within 60 "an automatic retry is noted, because it clears the failures" is_retried
 within 30 "a wrong line: the file, and the line in it" because bad 'nonsense.*/etc/nginx/bad.conf:3'
 within 30 "a port that is taken" because port '8082.*Address already in use'
 within 30 "a timeout that is too short" because slow 'start.*(Timed out|did not (end|complete))'
@@ -122,7 +123,8 @@ check "it is there" on n2 test -e /run/resource-agents/Dummy-d.state
 equal "status has it" 1 "$(hf n1 status | grep -c 'cli-prefer-d')"
 check "it is cleared" hf n1 --wait=60 resource clear d
 equal "nothing is left" 0 "$(hf n1 configure show | grep -c cli-prefer)"
-check "all is well for a script" hf n1 cluster health
+within 30 "the notes are gone" eval '! is_retried'
+within 30 "all is well for a script" hf n1 cluster health
 
 story "a cleanup of a clone"
 hf n1 --wait=60 configure primitive web ocf:heartbeat:nginx params configfile=/etc/nginx/missing.conf >"$scratch/out" 2>&1

@@ -1,0 +1,143 @@
+#!/bin/bash
+# verdicts.sh - `make check`: each situation gets the right verdict and findings, and all formats agree on them.
+#
+# Every case starts from cluster.xml after it has settled: the VIP is on n1, the group shop is on n2, and a proxy
+# runs on both nodes.
+# shellcheck disable=SC2016,SC2317 # the steps are run by eval
+program=$(readlink -f ./holdfast)
+top=$(cd "$(dirname "$0")/../.." && pwd)
+export OCF_ROOT=$top/tests/cli/ocf LC_ALL=C TZ=UTC CIB_file=cib.xml
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 1
+passed=0 failed=0
+
+holdfast() { "$program" "$@"; }
+same() { # WHAT EXPECTED ACTUAL
+    if [ "$2" = "$3" ]; then passed=$((passed + 1)); return; fi
+    failed=$((failed + 1))
+    printf 'FAILED  %s: %s\n  expected: %s\n  actual:   %s\n' "$name" "$1" "$2" "$3"
+}
+
+# --- steps ---
+
+simulate() { holdfast simulate -x cib.xml -S -O next.xml "$@" && mv next.xml cib.xml; }
+settle() { simulate "$@" && simulate; }
+attribute() { sed -i "/<instance_attributes id=\"status-${1#n}\">/a <nvpair id=\"$1-${2//#/-}\" name=\"$2\" value=\"$3\"/>" cib.xml; }
+guard() { sed -i "/id=\"$1-guard\"/s/value=\"[^\"]*\"/value=\"state=$2 right=$3 vrid=1 priority=100 fault=${4:-}\"/" cib.xml; }
+fault() { guard "$1" FAULT lock-missing 'eth0 is down' && attribute "$1" holdfast-unfit-vip 'no eth0 is down'; }
+offline() { sed -i "/<node_state id=\"${1#n}\"/s/in_ccm=.*join=\"member\"/in_ccm=\"false\" crmd=\"offline\" join=\"down\"/" cib.xml; }
+constraint() { sed -i "s|</constraints>|<$1 id=\"extra\"/>&|" cib.xml; }
+forget() { sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/<lrm_resource id=\"$2\"/,/<\/lrm_resource>/d}" cib.xml; }
+fail_start() { forget "$1" "$2" && settle --op-fail "$2_start_0@$1=1"; }
+crash() { settle --op-inject app_monitor_10000@n2=7; }
+third_node() { sed -i 's|</nodes>|<node id="3" uname="n3"/>&|' cib.xml; }
+device() { # HOSTS
+    holdfast --force configure primitive pdu stonith:fence_pdu params pcmk_host_list="$1" &&
+        holdfast configure property stonith-enabled=true && settle
+}
+
+# --- the comparison ---
+
+# Prints the verdict and the codes. The codes of informational findings are in parentheses.
+from_json() {
+    holdfast --json "$@" | awk -F'"' '$2 == "verdict" { printf "%s", $4 } $2 == "code" { code = $4 }
+        $2 == "severity" { printf $4 == "info" ? " (%s)" : " %s", code }'
+}
+from_metrics() {
+    holdfast metrics | awk -F'"' '/^holdfast_health.* 1$/ { printf "%s", $4 }
+        /^holdfast_finding/ { printf $8 == "info" ? " (%s)" : " %s", $4 }'
+}
+
+situation() { # NAME 'VERDICT CODE...' STEPS
+    local verdict=${2%% *} actual health nagios health_exit nagios_exit
+    local -A expected=([healthy]='Well 0 OK 0' [degraded]='TROUBLE 1 WARNING 1' [down]='TROUBLE 1 CRITICAL 2')
+    name=$1
+    cp settled.xml cib.xml
+    eval "$3" >steps.log 2>&1 || same "the steps" "no error" "$(cat steps.log)"
+    actual=$(from_json status)
+    same "the findings" "$2" "$actual"
+    same "the other lists" "$actual|$actual|$actual" "$(from_json status --brief)|$(from_json cluster health)|$(from_metrics)"
+    brief=$(holdfast status --brief)
+    health=$(holdfast cluster health); health_exit=$?
+    nagios=$(holdfast status --nagios); nagios_exit=$?
+    same "first words and exit codes" "${expected[$verdict]}" "${brief%%:*} $health_exit $(cut -d' ' -f2 <<<"$nagios") $nagios_exit"
+    same "the texts" "Health: $verdict|Health: $verdict" "${health%%$'\n'*}|$(holdfast status | grep ^Health)"
+    printf '== %s\n%s\n' "$name" "$brief"
+}
+says() { [[ $brief == *"$1"* ]]; same "the brief status contains '$1'" 0 $?; }
+
+cat "$top/tests/status/cluster.xml" >cib.xml
+settle >/dev/null && cp cib.xml settled.xml || exit 1
+
+situation "nothing is wrong" healthy true
+same "the Nagios line" "HOLDFAST OK - web is healthy | nodes_online=2;;;0;2 problems=0;;;0" "$(holdfast status --nagios)"
+situation "a new cluster" 'healthy (resource-starting) (resource-starting) (resource-starting) (resource-starting)' \
+    'grep -v "n[12]-guard\|n[12]-score" "$top/tests/status/cluster.xml" >cib.xml'
+situation "a planned move" 'healthy (not-on-preferred-node)' 'holdfast resource move shop n1 && settle'
+situation "a group is stopped on purpose" 'healthy (resource-disabled) (resource-disabled)' 'holdfast resource stop shop && settle'
+says "app is stopped: group shop"
+
+situation "a node is offline" 'degraded node-offline' 'offline n2 && settle'
+situation "one of three is offline" 'degraded node-offline no-spare-vote' third_node
+situation "standby removes the redundancy" 'degraded no-spare-node (node-standby)' 'holdfast node standby n2 && settle'
+situation "standby leaves two nodes" 'healthy (node-standby)' 'third_node && holdfast node standby n3 && settle --node-up n3'
+situation "a node is in maintenance" 'degraded node-maintenance' 'holdfast node maintenance n2'
+situation "the cluster is in maintenance" 'degraded cluster-maintenance' 'holdfast configure property maintenance-mode=true'
+situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
+    'offline n1 && settle --quorum false'
+situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
+situation "the owner has only its guard" 'degraded daemon-not-running' 'attribute n1 maintenance true && attribute n1 left-alone true'
+situation "a disk is full" 'degraded disk-error' 'attribute n2 holdfast-trouble-disk "a|b\&#10;c"'
+same "Nagios gets one line with one bar" "1 |" "$(holdfast status --nagios | wc -l) $(holdfast status --nagios | tr -cd '|')"
+
+situation "the backup has a fault" 'degraded vip-fault no-failover' 'fault n2'
+situation "all nodes have a fault" 'down vip-not-served vip-fault vip-fault' 'fault n1 && fault n2 && settle'
+situation "the VIP is promoted nowhere" 'down vip-not-served' \
+    'sed -i "/n[12]-score/s/100/-1000000/" cib.xml && guard n1 BACKUP lock-missing && settle'
+situation "the owner has lost the lock" 'down vip-not-served' 'guard n1 MASTER lock-missing'
+situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
+situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
+says "192.0.2.10 has no node to fail over to, because it needs proxies"
+situation "the proxy is stopped" 'down vip-without-service (resource-disabled)' 'holdfast resource stop proxies && settle'
+
+situation "a group is banned" 'degraded no-failover no-failover' 'holdfast resource ban shop n1'
+situation "the group is not critical" 'healthy (no-failover) (no-failover)' \
+    'holdfast resource ban shop n1 && holdfast resource meta shop set critical false'
+situation "a mandatory colocation" 'healthy (not-on-preferred-node)' \
+    'constraint "rsc_colocation rsc=\"shop\" with-rsc=\"vip-clone\" with-rsc-role=\"Promoted\" score=\"INFINITY\"" &&
+     holdfast configure set vip-on-n1.score 500 && settle'
+situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
+situation "a recovered failure" 'healthy (operation-failed)' crash
+situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
+situation "a failure bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' 'fail_start n2 app'
+situation "it starts nowhere" 'down resource-stopped resource-stopped (operation-failed) (operation-failed)' \
+    'fail_start n2 db && fail_start n1 db'
+situation "a retry has cleared the failures" 'down resource-stopped' 'forget n2 app && attribute n1 holdfast-trouble-retry-app retried'
+situation "a retry on the backup" 'degraded instance-stopped' 'forget n2 proxy && attribute n1 holdfast-trouble-retry-proxy retried'
+situation "a takeover waits" 'down resource-waiting node-offline' 'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0"'
+same "nothing is called failed, blocked or unmanaged" "" "$({ echo "$brief"; holdfast status; holdfast resource status
+    holdfast --json status; holdfast metrics; } | grep -E 'FAILED|unmanaged|\(blocked|"blocked": true|"managed": false|managed="false"')"
+
+situation "fencing without a device" 'degraded no-fence-device' 'holdfast --force configure property stonith-enabled=true'
+situation "fencing works" healthy 'device "n1 n2"'
+situation "no device covers a node" 'degraded no-fence-device' 'device n1'
+situation "the fence test failed" 'degraded fence-test-failed' \
+    'device "n1 n2" && attribute n1 holdfast-trouble-fencing-n2 "cannot be fenced: pdu: no route"'
+situation "fencing fails" 'down resource-waiting node-unclean fencing-failed' 'device "n1 n2" && offline n2 &&
+    sed -i "s|</status>|<fence-history><fence-event target=\"n2\" state=\"failed\" reason=\"pdu: no route\"/></fence-history>&|" cib.xml'
+
+name="Nagios"
+unknown() { local line; line=$(holdfast "$@" 2>&1); echo "$? ${line:0:16} $(wc -l <<<"$line")"; }
+same "an unreadable CIB" "3 HOLDFAST UNKNOWN 1" "$(unknown --file missing.xml status --nagios)"
+same "a usage error" "3 HOLDFAST UNKNOWN 1" "$(unknown status --brief --nagios)"
+sed -i '/<node_state/,/<\/node_state>/d' cib.xml
+same "a view without the status" "3 HOLDFAST UNKNOWN 1" "$(unknown status --nagios)"
+
+name="doc/health.md"
+same "codes that are only in the manual or only in the program" "" "$({
+    sed -n 's/^ *X([A-Z0-9_]*, "\(.*\)").*/\1/p' "$top/status/finding.h"
+    sed -nE 's/^\| `([a-z0-9-]+)` \| (info|degraded|down).*/\1/p' "$top/doc/health.md"; } | sort | uniq -u | xargs)"
+
+echo "$passed passed, $failed failed"
+[ "$failed" = 0 ]
