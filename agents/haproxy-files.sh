@@ -68,10 +68,17 @@ referenced() {
         }
         function refer(word, base) {
             word = expanded(word)
-            print word ~ /^\// || base == "" ? word : base "/" word
+            if (word !~ /^\// && base != "") word = base "/" word
+            print word
+            return word
+        }
+        function refer_list(list,    line, entry) {
+            while ((getline line <list) > 0)
+                if (split(line, entry) > 0 && entry[1] !~ /^#/) refer(entry[1], certificates)
+            close(list)
         }
         BEGIN {
-            split("crt crt-list ca-verify-file ca-sign-file ca-file crl-file", n)
+            split("crt ca-verify-file ca-sign-file ca-file crl-file", n)
             for (i in n) based[n[i]] = 1
             split("-f lua-load lua-load-per-thread ssl-dh-param-file file lf-file config", n)
             for (i in n) plain[n[i]] = 1
@@ -82,7 +89,9 @@ referenced() {
         $1 == "errorfile" { refer($3, "") }
         {
             for (i = 1; i < NF; i++)
-                if ($i in based)
+                if ($i == "crt-list") {
+                    refer_list(refer($(i + 1), certificates))
+                } else if ($i in based)
                     refer($(i + 1), $i ~ /^crt/ ? certificates : authorities)
                 else if ($i in plain)
                     refer($(i + 1), "")
@@ -95,7 +104,7 @@ referenced() {
         }'
 }
 
-# Adds the files that accompany a certificate, such as its key, and the files that a certificate list names.
+# Adds the files that accompany a certificate, such as its key.
 with_companions() {
     while IFS= read -r name; do
         printf '%s\n' "$name"
@@ -103,10 +112,6 @@ with_companions() {
         for companion in "$name".key "$name".ocsp "$name".issuer "$name".sctl "$name".rsa "$name".ecdsa "$name".dsa; do
             [ ! -e "$companion" ] || printf '%s\n' "$companion"
         done
-        case $name in
-        *.pem | *.crt | *.map | *.lua | *.http) ;;
-        *) awk '$1 ~ /^\// { print $1 }' "$name" ;;
-        esac
     done
 }
 
@@ -117,6 +122,15 @@ watched() {
         case $name in /*) [ ! -e "$name" ] || printf '%s\n' "$name" ;; esac
     done
     # Word splitting and globbing are intended.
+    for name in $OCF_RESKEY_watch; do printf '%s\n' "$name"; done
+}
+
+# HAProxy reads only the *.cfg files of a configuration directory, so an editor's backup there does not count.
+used() {
+    configurations | while IFS= read -r name; do
+        if [ -d "$name" ]; then printf '%s\n' "${name%/}"/*.cfg | grep -vF '/*.cfg'; else printf '%s\n' "$name"; fi
+    done
+    referenced | with_companions
     for name in $OCF_RESKEY_watch; do printf '%s\n' "$name"; done
 }
 

@@ -5,6 +5,7 @@ configurations() { printf '%s\n' "$OCF_RESKEY_config"; }
 
 # Prints `file NAME` for the configuration and its includes, `read NAME` for other files that nginx loads, such as
 # certificates and keys, and `pid VALUE` and `daemon VALUE`.  Relative names start at the main file's directory.
+# `consult NAME` is a file that nginx reads for each request, and `directory NAME` is where a wildcard looks.
 survey() {
     awk -v main="$OCF_RESKEY_config" '
         function absolute(name) {
@@ -17,6 +18,9 @@ survey() {
                 take(pattern, depth)
                 return
             }
+            found = pattern
+            sub(/[^\/]*[*?[].*/, "", found)
+            print "directory " found
             gsub(/[^A-Za-z0-9_.\/*?\[\]-]/, "\\\\&", pattern)
             command = "ls -d " pattern " 2>/dev/null"
             while ((command | getline found) > 0) names[++count] = found
@@ -36,6 +40,8 @@ survey() {
                 n = split(directive[i], word)
                 if (word[1] == "include" && depth < 10)
                     include(absolute(word[2]), depth + 1)
+                else if (word[1] == "auth_basic_user_file")
+                    print "consult " absolute(word[2])
                 else if (word[1] == "pid" || word[1] == "daemon")
                     print word[1] " " word[2]
                 else if (word[1] ~ /(certificate|certificate_key|_crl|_dhparam|_password_file|_ticket_key|_stapling_file)$/ ||
@@ -54,6 +60,11 @@ survey() {
 watched() {
     survey | sed -n 's/^file //p; s/^read //p'
     # Word splitting and globbing are intended.
+    for name in $OCF_RESKEY_watch; do printf '%s\n' "$name"; done
+}
+
+used() {
+    survey | sed -n 's/^file //p; s/^read //p; s/^consult //p'
     for name in $OCF_RESKEY_watch; do printf '%s\n' "$name"; done
 }
 

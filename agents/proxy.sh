@@ -6,6 +6,7 @@
 #    title, graceful_signal     the program's name, and the signal that lets open connections finish
 #    prepare                    creates anything else that the configuration needs
 #    configurations, watched    list the required files, and the files whose changes trigger a reload
+#    used                       lists all files and directories that the proxy reads, including missing ones
 #    check_config               sets refusal if the program rejects the configuration
 #    run_program                replaces the shell with the program
 #    answers                    succeeds if the program is serving
@@ -374,6 +375,62 @@ reload() {
     status=$?
     [ $status != $OCF_DEGRADED ] || status=$OCF_ERR_GENERIC
     return $status
+}
+
+# --- inspection ---
+
+# Prints a `file` line for each file that the proxy uses, even if it is missing, and a `watch` line for each directory.
+list_files() {
+    used | while IFS= read -r name; do
+        case $name in
+        "$dir"/* | [!/]* | '') ;;
+        *) if [ -d "$name" ]; then
+            find -L "${name%/}/" -maxdepth 4 -type d -printf 'watch\t%p\n' -o -type f -printf 'file\t%p\n'
+        else
+            printf 'file\t%s\n' "$name"
+        fi ;;
+        esac
+    done | sort -u
+}
+
+has_program() { # NAME: sets found to its path, or reports that it is missing
+    if found=$(command -v "$1") && [ -x "$found" ]; then
+        printf 'watch\t%s\n' "$found"
+        return
+    fi
+    printf 'program-missing\t%s\n' "$1"
+    printf 'watch\t%s\n' "/usr/sbin/${1##*/}" "/usr/bin/${1##*/}" "/${1#/}"
+    return 1
+}
+
+# Tests the configuration that the next start would use, in a directory of its own.  Sets reason if it is refused.
+test_next_start() {
+    scratch=$(mktemp -d) || exit $OCF_ERR_GENERIC
+    trap 'rm -rf "$scratch"' EXIT
+    case $OCF_RESKEY_config in "$dir"/*) OCF_RESKEY_config=$scratch/${OCF_RESKEY_config##*/} ;; esac
+    dir=$scratch
+    # Under its own name, the test would look like a running proxy to whatever tracks processes.
+    if [ "$(head -c 2 "$found")" != '#!' ] && ln -s "$found" "$dir/config-test"; then
+        OCF_RESKEY_binary=$dir/config-test
+    fi
+    take_config && return
+    # nginx binds its addresses as the last step of the test, and a start would allow that.
+    case $reason in
+    *"Cannot assign requested address"*)
+        if [ "$OCF_RESKEY_ip_nonlocal_bind" = auto ] || is_true "$OCF_RESKEY_ip_nonlocal_bind"; then reason=; fi ;;
+    esac
+    reason=$(printf %s "${reason#*" refuses $OCF_RESKEY_config: "}" | sed "s|$scratch/||g")
+}
+
+# Prints facts for holdfast-facts (doc/cib.md).  It may run during any other action, so it changes nothing.
+inspect() {
+    shown=${OCF_RESKEY_config#"$dir"/} reason='' unloaded=
+    list_files
+    printf 'watch\t%s\n' "$dir/refused"
+    if [ -s "$dir/refused" ] && [ "$(head -1 "$dir/refused")" = "$(digest)" ]; then unloaded=$(tail -1 "$dir/refused"); fi
+    ! has_program "$OCF_RESKEY_binary" || test_next_start
+    [ -z "$reason$unloaded" ] || printf 'haproxy\t%s\t%s\n' "$shown" "$(printf %s "${reason:-$unloaded}" | tr '\n\t' '  ')"
+    return $OCF_SUCCESS
 }
 
 # --- actions ---

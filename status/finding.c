@@ -114,6 +114,7 @@ static void finding_clear(struct finding *finding)
 {
     free(finding->subject);
     free(finding->node);
+    free(finding->nodes);
     free(finding->message);
     free(finding->remedy);
 }

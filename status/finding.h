@@ -26,7 +26,36 @@
     X(CLUSTER_MAINTENANCE, "cluster-maintenance")                                                            \
     /* Daemons, lock servers, networks and files */                                                          \
     X(DAEMON_NOT_RUNNING, "daemon-not-running")                                                              \
+    X(GUARD_CONFIG_INVALID, "guard-config-invalid")                                                          \
+    X(COROSYNC_CONFIG_INVALID, "corosync-config-invalid")                                                    \
+    X(HOST_UNKNOWN, "host-unknown")                                                                          \
+    X(PORT_BLOCKED, "port-blocked")                                                                          \
+    X(LINK_DOWN, "link-down")                                                                                \
     X(LOCK_SERVER_UNREACHABLE, "lock-server-unreachable")                                                    \
+    X(LOCK_PATH_DOWN, "lock-path-down")                                                                      \
+    X(FENCING_DISABLED, "fencing-disabled")                                                                  \
+    X(NO_WATCHDOG, "no-watchdog")                                                                            \
+    X(STARTED_BY_SYSTEMD, "started-by-systemd")                                                              \
+    X(UNIT_ALSO_ENABLED, "unit-also-enabled")                                                                \
+    X(UNIT_NOT_ENABLED, "unit-not-enabled")                                                                  \
+    X(AGENT_MISSING, "agent-missing")                                                                        \
+    X(PROGRAM_MISSING, "program-missing")                                                                    \
+    X(FILE_MISSING, "file-missing")                                                                          \
+    X(PROXY_CONFIG_REFUSED, "proxy-config-refused")                                                          \
+    X(FILE_DIFFERS, "file-differs")                                                                          \
+    X(ALL_BACKENDS_DOWN, "all-backends-down")                                                                \
+    X(BACKEND_DOWN, "backend-down")                                                                          \
+    X(BACKEND_DRAINED, "backend-drained")                                                                    \
+    X(CERTIFICATE_EXPIRED, "certificate-expired")                                                            \
+    X(CERTIFICATE_EXPIRING, "certificate-expiring")                                                          \
+    X(HOOK_CANNOT_RUN, "hook-cannot-run")                                                                    \
+    X(COMMAND_FOLLOWS_VIP, "command-follows-vip")                                                            \
+    X(ALERT_CANNOT_RUN, "alert-cannot-run")                                                                  \
+    X(MULTICAST_DISABLED, "multicast-disabled")                                                              \
+    X(MTU_MISMATCH, "mtu-mismatch")                                                                          \
+    X(CLOCK_SKEW, "clock-skew")                                                                              \
+    X(CLOCK_UNSYNCHRONIZED, "clock-unsynchronized")                                                          \
+    X(OBSERVATION_FAILED, "observation-failed")                                                              \
     /* Problems that holdfastd reports about itself */                                                       \
     X(NODE_PROBLEM, "node-problem")                                                                          \
     X(DISK_ERROR, "disk-error")                                                                              \
@@ -84,6 +113,7 @@ struct finding {
     enum finding_severity severity;
     char *subject;           /* a resource, node, daemon, lock server or file; "" for the cluster */
     char *node;              /* where the problem is, or NULL */
+    char *nodes;             /* if node is NULL: the nodes that have the problem, with commas, or NULL */
     char *message;           /* one line that can stand alone, without a full stop */
     char *remedy;            /* a command or a short instruction, or NULL */
     enum finding_code cause; /* another finding in the list that explains this one, or FINDING_NONE */

@@ -13,12 +13,14 @@
 static void (*const finders[])(const struct status_report *, struct findings *) = {
     find_node_problems,
     find_failed_deliveries,
+    find_observed_problems,
     /* The remaining finders name earlier findings as their causes. */
     find_quorum_problems,
     find_fencing_problems,
     find_vip_problems,
     find_resource_problems,
     find_redundancy_problems,
+    find_observed_causes,
 };
 
 static void read_state(struct status_report *report)

@@ -19,6 +19,12 @@
 
 struct guard_status;
 
+/* The facts (proto/facts/facts.h) that a node has just sent for `holdfast check'. */
+struct status_fresh_facts {
+    const char *node;
+    const char *text; /* NULL if the node did not answer */
+};
+
 /* Only cib and now are required. The report borrows everything, so it must be freed first. */
 struct status_input {
     const xmlDoc *cib;
@@ -30,6 +36,9 @@ struct status_input {
     const char *guard_problem;        /* why a configured guard did not answer */
     const char *lock_holder;          /* without guard: another node that holds the cluster lock */
     int64_t boottime;                 /* CLOCK_BOOTTIME in ns, for the times in guard */
+
+    const struct status_fresh_facts *fresh;
+    size_t fresh_count;
 };
 
 struct status_report {

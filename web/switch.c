@@ -19,7 +19,6 @@
 #include "lib/hex.h"
 #include "web/certificate.h"
 
-#define LOCK WEB_RUNDIR "/lock"
 #define UNIT "holdfast-webd.service"
 
 enum { LOOK_MS = 20, PATIENCE_MS = 5000 };
@@ -88,10 +87,10 @@ struct hf_error *switch_claim(void)
 
     umask(022);
     hf_make_folder_of(WEB_RUNDIR);
-    hf_make_folder_of(LOCK);
-    fd = open(LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    hf_make_folder_of(WEB_LOCK);
+    fd = open(WEB_LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0 || fcntl(fd, F_SETLK, &(struct flock){.l_type = F_WRLCK}) != 0)
-        return hf_error_errno(errno, "cannot lock " LOCK " (is holdfast-webd already running?)");
+        return hf_error_errno(errno, "cannot lock " WEB_LOCK " (is holdfast-webd already running?)");
     return NULL;
 }
 
@@ -99,7 +98,7 @@ struct hf_error *switch_claim(void)
 static pid_t switch_find(void)
 {
     struct flock lock = {.l_type = F_WRLCK};
-    int fd = open(LOCK, O_RDWR | O_CLOEXEC);
+    int fd = open(WEB_LOCK, O_RDWR | O_CLOEXEC);
     bool held = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 
     close(fd);

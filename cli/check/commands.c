@@ -107,26 +107,28 @@ static char *text_for(const struct pair *pair)
     const char *command = hf_xml_get_or(pair->command, "id", ""), *vip = hf_xml_get_or(pair->vip, "id", "");
 
     if (has_hooks(pair->vip, scope_of(pair)))
-        return hf_asprintf("%s runs commands where the VIP %s is, although the VIP has hooks. If the hooks "
-                           "replace those commands, delete the resource; otherwise move its commands into "
-                           "the hooks first",
+        return hf_asprintf("%s runs commands where the VIP %s is, although the VIP has hooks; delete it once "
+                           "the hooks cover its commands",
                            command, vip);
-    return hf_asprintf(
-        "%s runs commands where the VIP %s is. After a node fails they may run more than a minute "
-        "late, and none runs for a fault or on a node that starts as backup. When all nodes "
-        "have this version of Holdfast, convert the commands to hooks of the VIP",
-        command, vip);
+    return hf_asprintf("%s runs commands where the VIP %s is, and they can be a minute late; convert them to "
+                       "hooks once all nodes are upgraded",
+                       command, vip);
 }
 
-void check_commands_beside_vips(const xmlDoc *cib, void (*found)(void *context, char *text, char *remedy),
-                                void *context)
+void check_commands_beside_vips(const xmlDoc *cib, struct findings *findings)
 {
     const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
 
     HF_XML_EACH (colocation, hf_xml_child(configuration, "constraints"), "rsc_colocation") {
+        HF_CLEANUP(hf_freep) char *text = NULL;
+        struct finding *finding;
         struct pair pair;
 
-        if (read_pair(cib, colocation, &pair))
-            found(context, text_for(&pair), remedy_for(&pair));
+        if (!read_pair(cib, colocation, &pair))
+            continue;
+        text = text_for(&pair);
+        finding = findings_add(findings, FINDING_COMMAND_FOLLOWS_VIP, SEVERITY_INFO,
+                               hf_xml_get_or(pair.command, "id", ""), NULL, "%s", text);
+        finding->remedy = remedy_for(&pair);
     }
 }

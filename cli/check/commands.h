@@ -5,8 +5,9 @@
 
 #include <libxml/tree.h>
 
-/* Calls found() for each such resource.  It takes over text and remedy, the commands that convert it. */
-void check_commands_beside_vips(const xmlDoc *cib, void (*found)(void *context, char *text, char *remedy),
-                                void *context);
+#include "status/finding.h"
+
+/* Appends an informational finding for each such resource, with the commands that convert it. */
+void check_commands_beside_vips(const xmlDoc *cib, struct findings *findings);
 
 #endif

@@ -1,236 +1,122 @@
-/* facts.c - see facts.h: this machine's versions, guard, watchdog and clock. */
+/* facts.c - see facts.h: what the collectors share. */
 #include "cli/check/facts.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <glob.h>
-#include <inttypes.h>
-#include <stdio.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/timex.h>
 #include <unistd.h>
 
-#include "proto/lock/config.h"
-#include "lib/process/program.h"
-#include "proto/conf/guard_conf.h"
-#include "proto/guard/report.h"
-#include "lib/distribution.h"
-#include "lib/hash.h"
-#include "lib/ini.h"
-#include "lib/text.h"
+#include "cli/config/resources.h"
+#include "daemon/cib/query.h"
+#include "lib/clock.h"
+#include "lib/utf8.h"
+#include "proto/facts/watch.h"
 
-enum { PROGRAM_MS = 5000, GUARD_MS = 2000, CONFIG_MAX = 65536 };
+enum { TIMESTAMP_LAG_NS = 20 * 1000 * 1000 }; /* File systems use a coarse clock. */
 
-void check_fact(struct hf_buf *facts, const char *word, const char *const *fields, size_t count)
+struct survey survey_begin(const xmlDoc *cib, bool published)
 {
-    hf_buf_puts(facts, word);
-    for (size_t i = 0; i < count; i++) {
-        hf_buf_putc(facts, '\t');
-        for (const char *c = fields[i]; *c != '\0'; c++)
-            hf_buf_putc(facts, (unsigned char)*c < ' ' ? ' ' : *c);
-    }
-    hf_buf_putc(facts, '\n');
+    struct survey survey = {.cib = xmlDocGetRootElement(cib),
+                            .published = published,
+                            .began_ns = hf_realtime_ns() - TIMESTAMP_LAG_NS,
+                            .netlink = -1};
+
+    if (published && survey_digest(COROSYNC_KEY, survey.key) != 0)
+        survey.key[0] = '\0';
+    return survey;
 }
 
-static void put_digest(struct hf_buf *facts, const char *path, const char digest[HF_SHA256_TEXT],
-                       const char *resource)
+void survey_clear(struct survey *survey)
 {
-    HF_CLEANUP(hf_freep) char *changed = NULL;
-    struct stat status = {0};
-
-    stat(path, &status);
-    changed = hf_asprintf("%" PRId64, (int64_t)status.st_mtime);
-    CHECK_FACT(facts, "file", path, digest, changed, resource);
+    hf_buf_free(&survey->facts);
+    if (survey->netlink >= 0)
+        close(survey->netlink);
 }
 
-/* A file that does not exist leaves the digest as it is.  False if the file cannot be read. */
-static bool digest_file(const char *path, char digest[HF_SHA256_TEXT])
+static bool survey_saw_change(const struct survey *survey, const char *path)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    struct hf_sha256 *hash;
-    char bytes[8192];
-    ssize_t got;
+    struct stat status;
+    int64_t changed;
 
-    if (fd < 0)
-        return errno == ENOENT;
-    hash = hf_sha256_begin();
-    while ((got = read(fd, bytes, sizeof(bytes))) > 0)
-        hf_sha256_add(hash, bytes, (size_t)got);
-    hf_sha256_end_text(hash, digest);
-    close(fd);
-    return got == 0;
+    if (*path != '/' || stat(path, &status) != 0)
+        return false;
+    changed = (int64_t)status.st_ctim.tv_sec * 1000000000 + status.st_ctim.tv_nsec;
+    return changed >= survey->began_ns && changed <= hf_realtime_ns();
 }
 
-void check_fact_file(struct hf_buf *facts, const char *path, const char *resource)
+/* A file that changed during the survey gets a signature that never matches, which repeats the survey. */
+void survey_watch(struct survey *survey, const char *target)
 {
-    char digest[HF_SHA256_TEXT] = "-";
+    HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
+    int64_t signature;
 
-    if (!digest_file(path, digest))
-        return; /* the user may lack permission to read it */
-    put_digest(facts, path, digest, resource);
-}
-
-/* --- the guard --- */
-
-/* Collects guard.conf without the parts that may differ between nodes: the node name, comments and
- * whitespace. */
-static struct hf_error *keep_line(void *context, const struct hf_ini_line *line)
-{
-    if (line->name != NULL && strcmp(line->name, "node") != 0)
-        hf_buf_printf(context, "%s=%s\n", line->name, line->value);
-    return NULL;
-}
-
-static void add_guard_file(struct hf_buf *facts)
-{
-    HF_CLEANUP(hf_freep) char *text = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf same = {0};
-    struct hf_error *error = hf_ini_read(GUARD_CONFIG, CONFIG_MAX, &text);
-    char digest[HF_SHA256_TEXT];
-
-    if (error == NULL)
-        error = hf_ini_parse(text, GUARD_CONFIG, "", keep_line, &same);
-    if (error == NULL) {
-        hf_sha256_text(hf_buf_text(&same), same.length, digest);
-        put_digest(facts, GUARD_CONFIG, digest, "");
-    }
-    hf_error_free(error);
-}
-
-/* The guard resolves host names at startup, and does not start if one is unknown. */
-static void add_servers(struct hf_buf *facts, struct guard_config *config)
-{
-    HF_CLEANUP(hf_freep) char *count = hf_asprintf("servers %u", config->server_count);
-    struct hf_error *error = guard_config_resolve(config, 0);
-
-    CHECK_FACT(facts, "guard",
-               error != NULL              ? hf_error_text(error)
-               : config->server_count > 0 ? count
-                                          : "quorum");
-    hf_error_free(error);
-}
-
-/* Adds the status that the guard reports, if it is running. */
-static void add_status(struct hf_buf *facts, const struct guard_config *config)
-{
-    struct guard_status status = {0};
-    struct hf_error *error = guard_ask(NULL, GUARD_MS, &status);
-    bool has = error == NULL ? status.watchdog.mode != GUARD_WATCHDOG_OFF &&
-                                   status.watchdog.mode != GUARD_WATCHDOG_MISSING
-                             : config->watchdog != NULL;
-    glob_t found = {0};
-
-    for (size_t i = 0; error == NULL && i < status.server_count; i++)
-        if (!status.servers[i].up || status.servers[i].reason[0] != '\0')
-            CHECK_FACT(facts, "lock-server", status.servers[i].name,
-                       status.servers[i].reason[0] != '\0' ? status.servers[i].reason : "it does not answer");
-    for (size_t i = 0; error == NULL && i < status.path_count; i++)
-        if (!status.paths[i].up && status.servers[status.paths[i].server].up)
-            CHECK_FACT(facts, "lock-path", status.servers[status.paths[i].server].name,
-                       status.paths[i].address, status.paths[i].reason);
-    CHECK_FACT(facts, "watchdog", has ? "yes" : "no");
-    CHECK_FACT(facts, "watchdog-device", glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");
-    globfree(&found);
-    hf_error_free(error);
-    guard_status_clear(&status);
-}
-
-static void add_guard(const xmlDoc *cib, struct hf_buf *facts)
-{
-    struct guard_config config;
-    struct hf_error *error = NULL;
-
-    guard_config_init(&config);
-    if (access(GUARD_CONFIG, F_OK) != 0)
-        CHECK_FACT(facts, "guard", "absent");
-    else if ((error = guard_config_read(GUARD_CONFIG, &config)) != NULL)
-        CHECK_FACT(facts, "guard", hf_error_text(error));
-    else
-        add_servers(facts, &config);
-    if (error == NULL)
-        add_guard_file(facts);
-    if (error == NULL && config.key != NULL && !config.is_arranged)
-        check_fact_file(facts, config.key, "");
-    add_status(facts, &config);
-    hf_error_free(error);
-    guard_config_free(&config);
-}
-
-/* --- the clock --- */
-
-static bool runs_any(const char *const *programs, size_t count)
-{
-    glob_t found = {0};
-    bool runs = false;
-
-    glob("/proc/[0-9]*/comm", GLOB_NOSORT, NULL, &found);
-    for (size_t i = 0; i < found.gl_pathc && !runs; i++) {
-        char name[32] = "";
-        FILE *file = fopen(found.gl_pathv[i], "re");
-
-        if (file == NULL)
-            continue;
-        if (fgets(name, sizeof(name), file) != NULL)
-            name[strcspn(name, "\n")] = '\0';
-        fclose(file);
-        for (size_t p = 0; p < count; p++)
-            runs = runs || strcmp(name, programs[p]) == 0;
-    }
-    globfree(&found);
-    return runs;
-}
-
-/* Some time services do not tell the kernel that the clock is synchronized. A container uses the host's
- * clock. */
-static void add_timekeeper(struct hf_buf *facts)
-{
-    static const char *const services[] = {"chronyd", "ntpd",    "systemd-timesyn",
-                                           "ptp4l",   "phc2sys", "timemaster"};
-    struct timex state = {0};
-    bool kept = adjtimex(&state) >= 0 && (state.status & STA_UNSYNC) == 0;
-
-    if (access("/run/systemd/container", F_OK) == 0)
+    if (!survey->published || !hf_utf8_is_valid(target, HF_CHARS_LINE) || strchr(target, '\t') != NULL)
         return;
-    CHECK_FACT(facts, "timekeeper", kept || runs_any(services, HF_ARRAY_LENGTH(services)) ? "yes" : "no");
+    signature = watch_signature(target, &survey->netlink);
+    FACT_WRITE(&line, FACT_WATCH, target, FACT_NUMBER(survey_saw_change(survey, target) ? 0 : signature));
+    if (strstr(hf_buf_text(&survey->facts), line.data) == NULL)
+        hf_buf_puts(&survey->facts, line.data);
 }
 
-/* --- all facts --- */
-
-/* Parses "Corosync Cluster Engine, version '3.1.7'". */
-static void add_corosync_version(struct hf_buf *facts)
+/* The resource inside a bundle runs in a container, and needs nothing from this machine. */
+static void survey_walk(struct survey *survey, const xmlNode *parent,
+                        void (*visit)(struct survey *survey, const xmlNode *primitive))
 {
-    char *argv[] = {(char *)"corosync", (char *)"-v", NULL};
-    HF_CLEANUP(hf_buf_free) struct hf_buf output = {0};
-    struct hf_error *error = program_call(argv, NULL, PROGRAM_MS, &output);
-    const char *version = error == NULL ? strchr(hf_buf_text(&output), '\'') : NULL;
-
-    if (version != NULL) {
-        HF_CLEANUP(hf_freep) char *number = hf_strndup(version + 1, strcspn(version + 1, "'"));
-
-        CHECK_FACT(facts, "corosync", number);
+    HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "primitive"))
+            visit(survey, child);
+        else if (!hf_xml_is(child, "bundle"))
+            survey_walk(survey, child, visit);
     }
-    hf_error_free(error);
 }
 
-static void add_machine(const xmlDoc *cib, struct hf_buf *facts)
+void survey_each_primitive(struct survey *survey,
+                           void (*visit)(struct survey *survey, const xmlNode *primitive))
 {
-    CHECK_FACT(facts, "version", HF_VERSION);
-    CHECK_FACT(facts, "package-manager", hf_package_manager());
-    add_corosync_version(facts);
-    add_timekeeper(facts);
+    survey_walk(survey, cib_section(survey->cib, "resources"), visit);
 }
 
-/* The parts that resolve host names come last, because an unknown name can take long. */
-void check_facts(const xmlDoc *cib, struct hf_buf *facts, void (*said)(struct hf_buf *facts))
+static bool survey_mounts(const xmlNode *element, const char *path)
 {
-    static void (*const parts[])(const xmlDoc *cib, struct hf_buf *facts) = {
-        add_machine, check_facts_services, add_guard, check_facts_network};
+    if (hf_xml_is(element, "primitive")) {
+        bool mounts = strcmp(hf_xml_get_or(resource_agent(element), "type", ""), "Filesystem") == 0;
+        const char *directory = mounts ? cib_parameter(element, "directory") : NULL;
+        size_t length = directory == NULL ? 0 : strlen(directory);
+
+        return length > 0 && strncmp(path, directory, length) == 0 &&
+               (path[length] == '/' || path[length] == '\0' || directory[length - 1] == '/');
+    }
+    HF_XML_EACH_ANY (child, element)
+        if (survey_mounts(child, path))
+            return true;
+    return false;
+}
+
+/* A link to the shared storage dangles on a standby node, so realpath() is not enough. */
+bool survey_is_on_shared_storage(const struct survey *survey, const char *path)
+{
+    const xmlNode *resources = cib_section(survey->cib, "resources");
+    HF_CLEANUP(hf_freep) char *prefix = hf_strdup(path);
+
+    for (char *slash; (slash = strrchr(prefix, '/')) != NULL; *slash = '\0') {
+        char target[PATH_MAX] = "";
+
+        if (readlink(prefix, target, sizeof(target) - 1) > 0 && survey_mounts(resources, target))
+            return true;
+    }
+    return survey_mounts(resources, path);
+}
+
+void survey_machine(struct survey *survey, void (*flush)(struct hf_buf *facts))
+{
+    static void (*const parts[])(struct survey * survey) = {survey_software, survey_services, survey_guard,
+                                                            survey_units, survey_network};
 
     setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++) {
-        parts[i](cib, facts);
-        if (said != NULL)
-            said(facts);
+        parts[i](survey);
+        if (flush != NULL)
+            flush(&survey->facts);
     }
 }

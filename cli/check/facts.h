@@ -1,27 +1,75 @@
-/* facts.h - collects facts about this machine, in the line format of judge.h. */
+/* facts.h - collects facts about this machine (proto/facts/facts.h). */
 #ifndef HF_CLI_CHECK_FACTS_H
 #define HF_CLI_CHECK_FACTS_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdint.h>
 
 #include "lib/buf.h"
+#include "lib/hash.h"
+#include "proto/facts/facts.h"
 
-/* Runs other programs, so it takes a second or two. cib is NULL if it is unavailable. said, if not NULL, is
- * called after each batch of facts and may empty the buffer. */
-void check_facts(const xmlDoc *cib, struct hf_buf *facts, void (*said)(struct hf_buf *facts));
+#define COROSYNC_CONF "/etc/corosync/corosync.conf"
+#define COROSYNC_KEY "/etc/corosync/authkey"
 
-/* Appends one line: the keyword and its fields, separated by tabs. No field contains a tab. */
-void check_fact(struct hf_buf *facts, const char *word, const char *const *fields, size_t count);
-#define CHECK_FACT(facts, word, ...)                                                                         \
-    check_fact((facts), (word), (const char *const[]){__VA_ARGS__},                                          \
-               HF_ARRAY_LENGTH(((const char *const[]){__VA_ARGS__})))
-/* Appends the digest and modification time of a file that must be equal on all nodes. resource is the
- * resource that needs the file, or "". */
-void check_fact_file(struct hf_buf *facts, const char *path, const char *resource);
+/* One run of the collectors below. */
+struct survey {
+    struct hf_buf facts;
+    const xmlNode *cib; /* NULL if it is unavailable */
+    bool published;     /* the facts are for the CIB, which more users can read than `check' */
+    bool serves_locks;  /* set by survey_guard() */
+    int64_t began_ns;
+    int netlink;
+    char key[HF_SHA256_TEXT]; /* a secret that all nodes share, or "" */
+};
 
-/* facts_services.c: what the resources of cib need here. */
-void check_facts_services(const xmlDoc *cib, struct hf_buf *facts);
-/* facts_network.c: corosync.conf, its links, and what the firewall does to them. */
-void check_facts_network(const xmlDoc *cib, struct hf_buf *facts);
+#define SURVEY_FACT(survey, kind, ...) FACT_WRITE(&(survey)->facts, (kind), __VA_ARGS__)
+
+/* cib may be NULL. */
+struct survey survey_begin(const xmlDoc *cib, bool published);
+void survey_clear(struct survey *survey);
+/* Makes holdfastd repeat the survey when the target (proto/facts/watch.h) changes. */
+void survey_watch(struct survey *survey, const char *target);
+/* Calls visit for each primitive resource. */
+void survey_each_primitive(struct survey *survey,
+                           void (*visit)(struct survey *survey, const xmlNode *primitive));
+/* Whether the path is on a file system that the cluster mounts, and therefore absent on a standby node. */
+bool survey_is_on_shared_storage(const struct survey *survey, const char *path);
+
+/* facts_files.c: files that must be equal on all nodes. primitive is the resource that needs them, or NULL.
+ */
+void survey_file(struct survey *survey, const char *path, const xmlNode *primitive);
+/* Describes several files in one fact, under the name of their directory. */
+void survey_file_set(struct survey *survey, const char *directory, char *const *paths, size_t count,
+                     const xmlNode *primitive);
+/* Describes a file by the part of its content that matters, which must not be secret. */
+void survey_file_text(struct survey *survey, const char *path, const char *text);
+/* Stores the digest of a regular file's content. Returns 0 or an errno value. */
+int survey_digest(const char *path, char digest[HF_SHA256_TEXT]);
+
+/* Each of these is in the file facts_NAME.c. */
+void survey_software(struct survey *survey);
+void survey_services(struct survey *survey);
+void survey_units(struct survey *survey);
+void survey_guard(struct survey *survey);
+void survey_network(struct survey *survey);
+/* Runs all of the above. flush, if not NULL, is called after each and may empty the buffer. */
+void survey_machine(struct survey *survey, void (*flush)(struct hf_buf *facts));
+
+/* facts_services.c: returns the distribution's unit for the program that an OCF resource runs, or NULL.
+ * `index' counts from 0, because distributions differ. *same_file is whether both use the same configuration.
+ */
+const char *survey_distribution_unit(const xmlNode *primitive, size_t index, bool *same_file);
+
+/* facts_units.c: whether a generator has made the unit, for example from /etc/fstab. */
+bool survey_unit_is_generated(const char *name);
+
+/* Only holdfast-facts has the following, because they need libcrypto. */
+void survey_proxies(struct survey *survey);
+/* Reports the certificate in a file if it has expired or expires soon. primitive may be NULL. */
+void survey_certificate(struct survey *survey, const char *path, const xmlNode *primitive);
+/* The same for the certificates of the guard and the web page. */
+void survey_own_certificates(struct survey *survey);
 
 #endif

@@ -14,9 +14,11 @@
 #include "cli/config/hosts.h"
 #include "lib/process/program.h"
 #include "cli/session/session.h"
+#include "cli/config/resources.h"
+#include "daemon/cib/query.h"
+#include "proto/facts/watch.h"
 
-#define COROSYNC_CONF "/etc/corosync/corosync.conf"
-#define SETUP "'holdfast setup NAME' makes a cluster of this machine, 'holdfast join TOKEN' a node of one"
+#define SETUP "Run 'holdfast setup NAME' to create a cluster, or 'holdfast join TOKEN' to join one"
 
 enum { LINKS = 8, NODES = 64, NFT_MS = 10000, COROSYNC_PORT = 5405, PROTOCOL_VRRP = 112, LEAST_SERVERS = 3 };
 
@@ -52,28 +54,24 @@ static bool is_loopback(const char *address)
 
 /* --- corosync.conf --- */
 
-static void add_node(struct hf_buf *facts, const char *host, struct link *link)
+static void add_node(struct survey *survey, const char *host, struct link *link)
 {
     HF_CLEANUP(hf_freep) char *address = look_up(host);
     char interface[IFNAMSIZ];
 
     link->nodes++;
     if (address == NULL) {
-        CHECK_FACT(facts, "unknown-host", COROSYNC_CONF, host);
+        SURVEY_FACT(survey, FACT_UNKNOWN_HOST, COROSYNC_CONF, host);
     } else if (is_loopback(address)) {
         HF_CLEANUP(hf_freep)
         char *text =
             strcmp(host, address) == 0
-                ? hf_asprintf(COROSYNC_CONF
-                              " has %s as a node's address, which no other machine reaches: it is an "
-                              "example. " SETUP,
-                              host)
-                : hf_asprintf(COROSYNC_CONF
-                              " names %s, which is %s here, and no other machine reaches that: write "
-                              "its real address in its place, there or in /etc/hosts",
+                ? hf_asprintf(COROSYNC_CONF " is an example file with the loopback address %s. " SETUP, host)
+                : hf_asprintf(COROSYNC_CONF " names %s, which resolves to the loopback address %s. Correct "
+                                            "/etc/hosts, or use the real address",
                               host, address);
 
-        CHECK_FACT(facts, "corosync.conf", text);
+        SURVEY_FACT(survey, FACT_COROSYNC_CONF, text);
     } else if (hosts_interface(address, interface)) {
         memcpy(link->interface, interface, sizeof(interface));
     } else if (link->peer == NULL) {
@@ -81,7 +79,7 @@ static void add_node(struct hf_buf *facts, const char *host, struct link *link)
     }
 }
 
-static void read_links(struct hf_buf *facts, const char *text, struct link links[LINKS])
+static void read_links(struct survey *survey, const char *text, struct link links[LINKS])
 {
     for (int l = 0; l < LINKS; l++) {
         HF_CLEANUP(hf_freep) char *path = hf_asprintf("nodelist.node.ring%d_addr", l);
@@ -91,28 +89,28 @@ static void read_links(struct hf_buf *facts, const char *text, struct link links
 
             if (host == NULL)
                 break;
-            add_node(facts, host, &links[l]);
+            add_node(survey, host, &links[l]);
         }
-        if (links[l].peer != NULL && *links[l].interface == '\0')
-            CHECK_FACT(facts, "corosync.conf",
-                       COROSYNC_CONF
-                       " has no address of this machine: it is another cluster's, or an example");
+        /* A running node that loses one of its addresses reports a link that is down. */
+        if (links[l].peer != NULL && *links[l].interface == '\0' && !survey->published)
+            SURVEY_FACT(survey, FACT_COROSYNC_CONF, COROSYNC_CONF " has no address of this machine");
     }
 }
 
 /* Adds the interface's MTU and whether it supports multicast. */
-static void add_link(struct hf_buf *facts, int number, const char interface[IFNAMSIZ])
+static void add_link(struct survey *survey, int number, const char interface[IFNAMSIZ])
 {
     HF_CLEANUP(hf_freep) char *mtu = NULL, *which = hf_asprintf("%d", number);
     struct ifreq request = {0};
     int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
+    survey_watch(survey, interface);
     memcpy(request.ifr_name, interface, sizeof(request.ifr_name));
     if (fd >= 0 && ioctl(fd, SIOCGIFMTU, &request) == 0) {
         mtu = hf_asprintf("%d", request.ifr_mtu);
         if (ioctl(fd, SIOCGIFFLAGS, &request) == 0)
-            CHECK_FACT(facts, "link", which, interface, mtu,
-                       (request.ifr_flags & IFF_MULTICAST) != 0 ? "yes" : "no");
+            SURVEY_FACT(survey, FACT_LINK, which, interface, mtu,
+                        (request.ifr_flags & IFF_MULTICAST) != 0 ? "yes" : "no");
     }
     if (fd >= 0)
         close(fd);
@@ -126,8 +124,8 @@ static bool is_arbiter(void)
     return access(ARBITER_CONFIG, F_OK) == 0 && access(HF_SYSCONFDIR "/holdfast/guard.conf", F_OK) != 0;
 }
 
-static void try_packet(struct hf_buf *facts, const char *rules, const struct link *link, const char *protocol,
-                       unsigned port, const char *what)
+static void try_packet(struct survey *survey, const char *rules, const struct link *link,
+                       const char *protocol, unsigned port, const char *what)
 {
     const struct firewall_packet packet = {.protocol = protocol,
                                            .port = port,
@@ -137,39 +135,68 @@ static void try_packet(struct hf_buf *facts, const char *rules, const struct lin
     HF_CLEANUP(hf_freep) char *cure = firewall_cure(rules, &packet);
 
     if (cure != NULL)
-        CHECK_FACT(facts, "firewall", what, cure);
+        SURVEY_FACT(survey, FACT_FIREWALL, what, cure, protocol, FACT_NUMBER(port));
 }
 
-static void add_firewall(struct hf_buf *facts, const struct link *links)
+/* Tests the ports of the HAProxy configurations that Holdfast generates. */
+static void try_proxy_ports(struct survey *survey, const char *rules, const xmlNode *element)
 {
-    char *argv[] = {(char *)"nft", (char *)"list", (char *)"ruleset", NULL};
+    const char *bind = NULL;
+
+    HF_XML_EACH_ANY (child, element)
+        try_proxy_ports(survey, rules, child);
+    if (!hf_xml_is(element, "primitive") ||
+        strcmp(hf_xml_get_or(resource_agent(element), "type", ""), "haproxy") != 0 ||
+        cib_parameter(element, "servers") == NULL)
+        return;
+    bind = cib_parameter(element, "bind");
+
+    HF_CLEANUP(hf_freep) char *listeners = hf_strdup(bind != NULL ? bind : "*:80");
+
+    for (char *rest = listeners, *listener; (listener = strsep(&rest, " ")) != NULL;) {
+        const char *colon = strrchr(listener, ':');
+        HF_CLEANUP(hf_freep) char *cure = NULL, *what = NULL;
+        int64_t port;
+
+        if (colon == NULL || is_loopback(listener) || !hf_parse_int64(colon + 1, &port))
+            continue;
+        cure = firewall_cure(rules, &(struct firewall_packet){.protocol = "tcp", .port = (unsigned)port});
+        what = hf_asprintf("TCP %s (clients of %s)", colon + 1, hf_xml_get_or(element, "id", ""));
+        if (cure != NULL)
+            SURVEY_FACT(survey, FACT_FIREWALL, what, cure, "tcp", colon + 1,
+                        hf_xml_get_or(element, "id", ""));
+    }
+}
+
+static void add_firewall(struct survey *survey, const struct link *links)
+{
+    char *argv[] = {(char *)"nft", (char *)"--terse", (char *)"list", (char *)"ruleset", NULL};
     HF_CLEANUP(hf_freep) char *nft = program_find("nft");
     HF_CLEANUP(hf_buf_free) struct hf_buf rules = {0};
     struct hf_error *error;
 
     if (nft == NULL)
         return;
+    survey_watch(survey, WATCH_FIREWALL);
     error = geteuid() == 0 ? program_call(argv, NULL, NFT_MS, &rules)
-                           : hf_error_new(HF_REFUSED, "only root may read it");
+                           : hf_error_new(HF_REFUSED, "only root can read them");
     if (error != NULL) {
-        HF_CLEANUP(hf_freep) char *text = hf_asprintf("what the firewall drops: %s", hf_error_text(error));
+        HF_CLEANUP(hf_freep) char *text = hf_asprintf("the firewall rules: %s", hf_error_text(error));
 
-        CHECK_FACT(facts, "unread", text);
+        SURVEY_FACT(survey, FACT_UNREAD, text);
     } else {
         if (!is_arbiter())
-            try_packet(facts, hf_buf_text(&rules), &links[0], "udp", COROSYNC_PORT,
-                       "UDP 5405, by which the nodes hear each other");
-        if (access(ARBITER_CONFIG, F_OK) == 0 || links[0].nodes >= LEAST_SERVERS)
-            try_packet(facts, hf_buf_text(&rules), &links[0], "tcp", ARBITER_PORT,
-                       "TCP 7433, where the lock server is asked");
+            try_packet(survey, hf_buf_text(&rules), &links[0], "udp", COROSYNC_PORT, "UDP 5405 (corosync)");
+        if (survey->serves_locks || access(ARBITER_CONFIG, F_OK) == 0 || links[0].nodes >= LEAST_SERVERS)
+            try_packet(survey, hf_buf_text(&rules), &links[0], "tcp", ARBITER_PORT, "TCP 7433 (lock server)");
         if (!is_arbiter())
-            try_packet(facts, hf_buf_text(&rules), &links[0], "vrrp", 0,
-                       "VRRP (IP protocol 112), by which nodes tell each other who has an address");
+            try_packet(survey, hf_buf_text(&rules), &links[0], "vrrp", 0, "VRRP (IP protocol 112)");
+        try_proxy_ports(survey, hf_buf_text(&rules), cib_section(survey->cib, "resources"));
     }
     hf_error_free(error);
 }
 
-void check_facts_network(const xmlDoc *cib, struct hf_buf *facts)
+void survey_network(struct survey *survey)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct link links[LINKS] = {0};
@@ -181,20 +208,22 @@ void check_facts_network(const xmlDoc *cib, struct hf_buf *facts)
     if (text == NULL && is_arbiter())
         hf_error_free(HF_STEAL(error));
     else if (access(COROSYNC_CONF, F_OK) != 0)
-        CHECK_FACT(facts, "corosync.conf", "there is no " COROSYNC_CONF ". " SETUP);
+        SURVEY_FACT(survey, FACT_COROSYNC_CONF, COROSYNC_CONF " does not exist. " SETUP);
     else if (error != NULL)
-        CHECK_FACT(facts, "corosync.conf", hf_error_text(error));
+        SURVEY_FACT(survey, FACT_COROSYNC_CONF, hf_error_text(error));
     else
-        read_links(facts, text, links);
+        read_links(survey, text, links);
     if (error == NULL && text != NULL)
-        check_fact_file(facts, COROSYNC_CONF, "");
-    if (access("/etc/corosync/authkey", F_OK) == 0)
-        check_fact_file(facts, "/etc/corosync/authkey", "");
+        survey_file(survey, COROSYNC_CONF, NULL);
+    else
+        survey_watch(survey, COROSYNC_CONF);
+    survey_file(survey, COROSYNC_KEY, NULL);
+    survey_watch(survey, "/etc/hosts");
     hf_error_free(error);
     for (int l = 0; l < LINKS; l++)
         if (*links[l].interface != '\0')
-            add_link(facts, l, links[l].interface);
-    add_firewall(facts, links);
+            add_link(survey, l, links[l].interface);
+    add_firewall(survey, links);
     for (int l = 0; l < LINKS; l++)
         free(links[l].peer);
 }

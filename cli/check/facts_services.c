@@ -1,22 +1,17 @@
-/* facts_services.c - see facts.h: for each resource, whether systemd also starts its service, whether its
- * configuration file is valid, and the file's digest. */
-#include <glob.h>
+/* facts_services.c - see facts.h: the agents, programs and files that resources and alerts need. */
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cli/config/agents.h"
 #include "cli/check/facts.h"
-#include "cli/crm/edit.h"
-#include "daemon/cib/query.h"
-#include "lib/process/program.h"
+#include "cli/config/agents.h"
 #include "cli/config/resources.h"
 #include "cli/session/session.h"
+#include "daemon/cib/query.h"
+#include "lib/process/program.h"
 #include "proto/guard/hooks_options.h"
 #include "proto/guard/hooks_users.h"
-#include "lib/xml.h"
-
-#define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
 
 /* A program that an agent runs and that a distribution may also start at boot. */
 struct service {
@@ -38,56 +33,151 @@ static const struct service services[] = {
     {"squid", "squid", "/etc/squid/squid.conf", "squid_conf", "squid_conf"},
 };
 
-/* Checks the unit's symbolic links directly, because systemd may not be running yet. */
-static bool is_enabled(const char *unit)
+static const struct service *service_of(const xmlNode *primitive, size_t index)
 {
-    static const char *const links[] = {"wants", "requires"};
-    bool enabled = false;
+    const xmlNode *agent = resource_agent(primitive);
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(links); i++) {
-        HF_CLEANUP(hf_freep)
-        char *pattern = hf_asprintf("/etc/systemd/system/*.%s/%s.service", links[i], unit);
-        glob_t found = {0};
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(services); i++)
+        if (strcmp(hf_xml_get_or(agent, "class", ""), "ocf") == 0 &&
+            strcmp(hf_xml_get_or(agent, "type", ""), services[i].agent) == 0 && index-- == 0)
+            return &services[i];
+    return NULL;
+}
 
-        enabled = enabled || glob(pattern, 0, NULL, &found) == 0;
-        globfree(&found);
+static const char *configured_file(const xmlNode *primitive, const struct service *service)
+{
+    const char *path = cib_parameter(primitive, service->parameter);
+
+    return path != NULL ? path : cib_parameter(primitive, service->other);
+}
+
+const char *survey_distribution_unit(const xmlNode *primitive, size_t index, bool *same_file)
+{
+    const struct service *service = service_of(primitive, index);
+    const char *path;
+
+    if (service == NULL)
+        return NULL;
+    path = configured_file(primitive, service);
+    *same_file =
+        path != NULL ? strcmp(path, service->file) == 0 : cib_parameter(primitive, "servers") == NULL;
+    return service->unit;
+}
+
+/* facts_proxies.c covers the files of proxies. */
+static void look_at_files(struct survey *survey, const xmlNode *primitive)
+{
+    const struct service *service;
+
+    for (size_t i = 0; (service = service_of(primitive, i)) != NULL; i++) {
+        const char *path = configured_file(primitive, service);
+
+        if (facts_proxy_agent(service->agent) == NULL && (path != NULL || access(service->file, F_OK) == 0))
+            survey_file(survey, path != NULL ? path : service->file, primitive);
     }
-    return enabled;
 }
 
-/* --- other cluster managers --- */
-
-static bool has_address(const xmlNode *element, const char *text)
+/* Returns "missing" or "not-executable", or NULL if the program can run. */
+static const char *program_fault(struct survey *survey, const char *path)
 {
-    const char *address = hf_xml_is(element, "primitive") ? cib_parameter(element, "ip") : NULL;
-    size_t length = address == NULL ? 0 : strcspn(address, "/, ");
+    struct stat status;
 
-    for (const char *at = text; length > 0 && (at = strchr(at, *address)) != NULL; at++)
-        if (strncmp(at, address, length) == 0 && strchr("0123456789.", at[length]) == NULL &&
-            (at == text || strchr("0123456789.", at[-1]) == NULL))
-            return true;
-    HF_XML_EACH_ANY (child, element)
-        if (has_address(child, text))
-            return true;
-    return false;
+    if (*path != '/')
+        return "missing";
+    survey_watch(survey, path);
+    if (stat(path, &status) != 0)
+        return "missing";
+    return S_ISREG(status.st_mode) && access(path, X_OK) == 0 ? NULL : "not-executable";
 }
 
-/* keepalived is a conflict only if it manages one of the cluster's addresses. */
-static void look_for_rivals(struct hf_buf *facts, const xmlNode *resources)
+static void watch_agent(struct survey *survey, const struct agent_name *name, const char *found)
 {
-    HF_CLEANUP(hf_freep) char *pacemaker = program_find("pacemakerd"), *text = NULL;
-    size_t length;
+    HF_CLEANUP(hf_freep) char *expected = NULL;
 
-    if (pacemaker != NULL && is_enabled("pacemaker"))
-        CHECK_FACT(facts, "rival", "pacemaker");
-    if (!is_enabled("keepalived") || access(KEEPALIVED_CONF, R_OK) != 0)
-        return;
-    hf_error_free(session_read_text(KEEPALIVED_CONF, SESSION_TEXT_LIMIT, &text, &length));
-    if (text != NULL && has_address(resources, text))
-        CHECK_FACT(facts, "rival", "keepalived");
+    if (strcmp(name->class, "ocf") == 0)
+        expected = hf_asprintf(HF_OCF_ROOT "/resource.d/%s/%s", name->provider, name->type);
+    else
+        expected = hf_asprintf("%s/%s", strcmp(name->class, "stonith") == 0 ? "/usr/sbin" : "/etc/init.d",
+                               name->type);
+    survey_watch(survey, found != NULL ? found : expected);
 }
 
-/* --- HAProxy --- */
+static void look_at_agent(struct survey *survey, const xmlNode *primitive)
+{
+    static const char *const program_parameters[] = {"binary", "binfile", "binpath", "httpd", "pgctl"};
+    const xmlNode *agent = resource_agent(primitive);
+    const char *id = hf_xml_get_or(primitive, "id", "");
+    const struct agent_name name = {hf_xml_get_or(agent, "class", ""), hf_xml_get(agent, "provider"),
+                                    hf_xml_get_or(agent, "type", "")};
+    HF_CLEANUP(hf_freep) char *path = NULL, *text = agent_text(&name);
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = agent_find(&name, &path);
+
+    watch_agent(survey, &name, path);
+    if (error != NULL && !survey_unit_is_generated(name.type) && strcmp(name.type, "fence_watchdog") != 0)
+        SURVEY_FACT(survey, FACT_AGENT_MISSING, id, text);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(program_parameters); i++) {
+        const char *program = cib_parameter(primitive, program_parameters[i]);
+
+        if (program != NULL && *program == '/' && strchr(program, ' ') == NULL &&
+            !survey_is_on_shared_storage(survey, program) && program_fault(survey, program) != NULL)
+            SURVEY_FACT(survey, FACT_PROGRAM_MISSING, id, program);
+    }
+}
+
+/* A hook with an unknown user would never run, and only the log would show it. */
+static void look_at_hook_users(struct survey *survey, const xmlNode *vip)
+{
+    for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
+        for (enum hook_state state = 0; state < HOOK_STATES; state++) {
+            const char *name = hook_parameter(scope, state), *value = cib_parameter(vip, name);
+            HF_CLEANUP(hf_error_freep)
+            struct hf_error *error = value == NULL ? NULL : hooks_check_user(name, value);
+
+            if (value != NULL)
+                survey_watch(survey, "/etc/passwd");
+            if (error != NULL)
+                SURVEY_FACT(survey, FACT_HOOK, hf_xml_get_or(vip, "id", ""), hf_error_text(error));
+        }
+}
+
+static void look_at_resource(struct survey *survey, const xmlNode *primitive)
+{
+    look_at_agent(survey, primitive);
+    look_at_files(survey, primitive);
+    if (resource_is_vip(primitive))
+        look_at_hook_users(survey, primitive);
+}
+
+/* A script fails like a missing program if its interpreter is missing, or if it has CRLF line endings. */
+static bool lacks_interpreter(struct survey *survey, const char *path)
+{
+    FILE *file = fopen(path, "re");
+    char line[256] = "", *interpreter = line + 2;
+    bool script = file != NULL && fgets(line, sizeof(line), file) != NULL && strncmp(line, "#!", 2) == 0;
+
+    if (file != NULL)
+        fclose(file);
+    interpreter += strspn(interpreter, " \t");
+    interpreter[strcspn(interpreter, " \t\n")] = '\0';
+    return script && program_fault(survey, interpreter) != NULL;
+}
+
+/* The fact omits the path, which may be a secret URL that was given by mistake. */
+static void look_at_alerts(struct survey *survey)
+{
+    HF_XML_EACH (alert, cib_section(survey->cib, "alerts"), "alert") {
+        const char *path = hf_xml_get_or(alert, "path", ""), *fault;
+        bool enabled = true;
+
+        hf_parse_bool(cib_value(alert, CIB_META, "enabled", NULL), &enabled);
+        if (!enabled || strcmp(path, "smtp") == 0 || strcmp(path, "webhook") == 0)
+            continue;
+        fault = program_fault(survey, path);
+        if (fault != NULL || lacks_interpreter(survey, path))
+            SURVEY_FACT(survey, FACT_ALERT, hf_xml_get_or(alert, "id", ""),
+                        fault != NULL ? fault : "no-interpreter");
+    }
+}
 
 static bool has_listener(const char *text)
 {
@@ -101,119 +191,23 @@ static bool has_listener(const char *text)
     return false;
 }
 
-static void look_at_haproxy(struct hf_buf *facts, const char *path)
-{
-    HF_CLEANUP(hf_freep) char *text = NULL;
-    struct stat status;
-    size_t length;
-    struct hf_error *error;
-
-    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode))
-        return; /* the agent reports a missing file, and reads a directory itself */
-    error = session_read_text(path, SESSION_TEXT_LIMIT, &text, &length);
-    if (error == NULL && !has_listener(text))
-        CHECK_FACT(facts, "haproxy", path,
-                   "there is no frontend and no listen in it: HAProxy would serve nobody. Add one, with a "
-                   "bind line");
-    hf_error_free(error);
-}
-
-/* The agent validates the file, because it knows the environment in which the program reads it. */
-static void ask_agent(struct hf_buf *facts, const xmlNode *primitive, const char *path)
-{
-    const struct agent_name name = {"ocf", "holdfast", hf_xml_get_or(primitive, "type", "")};
-    HF_CLEANUP(hf_freep) char *config = hf_asprintf("config=%s", path);
-    struct hf_error *error;
-
-    if (strcmp(hf_xml_get_or(primitive, "provider", ""), "holdfast") != 0)
-        return;
-    error = agent_validate(&name, hf_xml_get_or(primitive, "id", ""), (char *const[]){config}, 1);
-    if (error != NULL)
-        CHECK_FACT(facts, "haproxy", path, hf_error_text(error));
-    hf_error_free(error);
-}
-
-/* --- resources --- */
-
-static void look_at(struct hf_buf *facts, const xmlNode *primitive, const struct service *service)
-{
-    const char *named = cib_parameter(primitive, service->parameter), *id = hf_xml_get(primitive, "id");
-    const char *path;
-
-    if (strcmp(service->agent, "haproxy") == 0 && cib_parameter(primitive, "servers") != NULL)
-        return; /* it reads no file */
-    if (named == NULL)
-        named = cib_parameter(primitive, service->other);
-    path = named != NULL ? named : service->file;
-    if (strcmp(path, service->file) == 0 && is_enabled(service->unit))
-        CHECK_FACT(facts, "unit", service->unit, id,
-                   strcmp(hf_xml_get_or(primitive, "provider", ""), "holdfast") == 0 ? "holdfast" : "ocf");
-    if (strchr(path, ' ') != NULL ||
-        (named == NULL && access(path, F_OK) != 0 && strcmp(service->agent, "haproxy") != 0))
-        return;
-    check_fact_file(facts, path, id);
-    if (strcmp(service->agent, "haproxy") == 0)
-        look_at_haproxy(facts, path);
-    if (access(path, F_OK) == 0)
-        ask_agent(facts, primitive, path);
-}
-
-/* A hook with an unknown user would never run, and only the log would show it. */
-static void look_at_hook_users(struct hf_buf *facts, const xmlNode *vip)
-{
-    for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
-        for (enum hook_state state = 0; state < HOOK_STATES; state++) {
-            const char *name = hook_parameter(scope, state), *value = cib_parameter(vip, name);
-            HF_CLEANUP(hf_error_freep)
-            struct hf_error *error = value == NULL ? NULL : hooks_check_user(name, value);
-
-            if (error != NULL)
-                CHECK_FACT(facts, "hook", hf_xml_get_or(vip, "id", ""), hf_error_text(error));
-        }
-}
-
-static void look_at_resources(struct hf_buf *facts, const xmlNode *element)
-{
-    HF_XML_EACH_ANY (child, element) {
-        const xmlNode *agent = resource_agent(child);
-        const char *class_ = hf_xml_get_or(agent, "class", ""), *type = hf_xml_get_or(agent, "type", "");
-
-        look_at_resources(facts, child);
-        if (!hf_xml_is(child, "primitive"))
-            continue;
-        if (resource_is_vip(child))
-            look_at_hook_users(facts, child);
-        if ((strcmp(class_, "systemd") == 0 || strcmp(class_, "service") == 0 ||
-             strcmp(class_, "lsb") == 0) &&
-            is_enabled(type))
-            CHECK_FACT(facts, "unit", type, hf_xml_get_or(child, "id", ""), "systemd");
-        for (size_t i = 0; i < HF_ARRAY_LENGTH(services); i++)
-            if (strcmp(class_, "ocf") == 0 && strcmp(type, services[i].agent) == 0)
-                look_at(facts, child, &services[i]);
-    }
-}
-
 /* Before a cluster exists, checks HAProxy, the service that it is most likely to run. */
-static void look_ahead(struct hf_buf *facts)
+static void look_ahead(struct survey *survey)
 {
-    const struct service *haproxy = &services[0];
-    HF_CLEANUP(hf_freep) char *program = program_find(haproxy->agent);
+    HF_CLEANUP(hf_freep) char *program = program_find(services[0].agent), *text = NULL;
+    size_t length;
 
-    if (program == NULL || access(haproxy->file, F_OK) != 0)
-        return;
-    if (is_enabled(haproxy->unit))
-        CHECK_FACT(facts, "unit", haproxy->unit, "", "");
-    look_at_haproxy(facts, haproxy->file);
+    if (program != NULL)
+        hf_error_free(session_read_text(services[0].file, SESSION_TEXT_LIMIT, &text, &length));
+    if (text != NULL && !has_listener(text))
+        SURVEY_FACT(survey, FACT_PROXY_REFUSED, services[0].file, "it has no frontend or listen section", "",
+                    "useless");
 }
 
-void check_facts_services(const xmlDoc *cib, struct hf_buf *facts)
+void survey_services(struct survey *survey)
 {
-    const xmlNode *configuration =
-        cib == NULL ? NULL : hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
-
-    look_for_rivals(facts, hf_xml_child(configuration, "resources"));
-    if (cib == NULL)
-        look_ahead(facts);
-    else
-        look_at_resources(facts, hf_xml_child(configuration, "resources"));
+    survey_each_primitive(survey, look_at_resource);
+    look_at_alerts(survey);
+    if (survey->cib == NULL)
+        look_ahead(survey);
 }

@@ -365,7 +365,10 @@ static void put_command(struct hf_buf *cure, const struct firewall_packet *packe
     bool is_iptables =
         strcmp(table, "filter") == 0 && (strcmp(chain, "INPUT") == 0 || strcmp(chain, "OUTPUT") == 0);
 
-    if (strcmp(table, "firewalld") == 0 && !leaves) {
+    if (strcmp(table, "firewalld") == 0 && !leaves && packet->service == NULL) {
+        hf_buf_printf(cure, "firewall-cmd --permanent --add-port=%u/%s && firewall-cmd --reload",
+                      packet->port, packet->protocol);
+    } else if (strcmp(table, "firewalld") == 0 && !leaves) {
         hf_buf_printf(cure, "firewall-cmd --permanent --add-service=%s && firewall-cmd --reload",
                       packet->service);
     } else if (is_iptables) {
@@ -398,7 +401,8 @@ static void try_chain(struct walk *walk, const char *family, const char *table, 
         (strstr(type, "hook input ") == NULL && strstr(type, "hook output ") == NULL))
         return;
     walk->leaves = strstr(type, "hook output ") != NULL;
-    if (find_section(walk->table, walk->table_end, section, &end) == NULL)
+    if ((walk->leaves && walk->packet->service == NULL) ||
+        find_section(walk->table, walk->table_end, section, &end) == NULL)
         return;
     fate = run_rules(walk, body, end, 0);
     if (fate != DROPPED && (fate != NEXT || strstr(type, "policy drop") == NULL))

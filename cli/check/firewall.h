@@ -14,7 +14,7 @@ struct firewall_packet {
     unsigned port;         /* 0 if the protocol has no ports */
     const char *peer;      /* an IP address; NULL: not known */
     const char *interface; /* NULL if unknown */
-    const char *service;   /* the firewalld service that includes it */
+    const char *service; /* the firewalld service that includes it; NULL for a port that clients connect to */
 };
 
 /* Returns the commands that allow the packet, joined by " && ", or NULL if no rule certainly drops it. The

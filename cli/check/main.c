@@ -1,7 +1,9 @@
 /* main.c - holdfast-facts, which prints this machine's answer to a query of all nodes. Its argument is the
- * query: `check' (the default), `chronicle', `report' or `settings'. */
+ * query: `check' (the default), `chronicle', `report' or `settings'. With `observe-machine' and
+ * `observe-proxies', it prints the facts that holdfastd publishes. */
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/check/facts.h"
 #include "cli/history/machine.h"
@@ -17,20 +19,33 @@ static void print(struct hf_buf *facts)
     hf_buf_reset(facts);
 }
 
-static void facts_of(struct session *session, struct hf_buf *facts)
+/* holdfastd passes the rest of the question on standard input. */
+static bool input_is(const char *expected)
+{
+    char word[64];
+
+    return fgets(word, (int)strlen(expected) + 1, stdin) != NULL && strcmp(word, expected) == 0;
+}
+
+/* Returns the exit status. Facts for the CIB are useless without the configuration. */
+static int print_facts(struct session *session, bool published, bool machine, bool proxies)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
 
     hf_error_free(session_cib(session, &cib));
-    check_facts(cib, facts, print);
-}
+    if (published && cib == NULL)
+        return HF_FAILED;
 
-/* holdfastd passes the rest of the question on standard input. */
-static bool wants_encoded(void)
-{
-    char word[sizeof(NODE_FILES_ENCODED)];
+    HF_CLEANUP(survey_clear) struct survey survey = survey_begin(cib, published);
 
-    return fgets(word, sizeof(word), stdin) != NULL && strcmp(word, NODE_FILES_ENCODED) == 0;
+    if (machine) {
+        survey_machine(&survey, print);
+        survey_own_certificates(&survey);
+    }
+    if (proxies)
+        survey_proxies(&survey);
+    print(&survey.facts);
+    return 0;
 }
 
 int main(int argc, char **argv)
@@ -38,18 +53,24 @@ int main(int argc, char **argv)
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     const char *what = argc > 1 ? argv[1] : "check";
     struct session session;
+    int status = 0;
 
     hf_xml_init();
     session_init(&session);
     if (strcmp(what, "chronicle") == 0)
         machine_event_log(&text);
     else if (strcmp(what, "settings") == 0)
-        machine_settings(&text, wants_encoded());
+        machine_settings(&text, input_is(NODE_FILES_ENCODED));
     else if (strcmp(what, "report") == 0)
         machine_report(&session, &text);
+    else if (strcmp(what, "observe-machine") == 0)
+        status = print_facts(&session, true, true, false);
+    else if (strcmp(what, "observe-proxies") == 0)
+        status = print_facts(&session, true, false, true);
     else
-        facts_of(&session, &text);
+        status =
+            print_facts(&session, false, argc == 1 || isatty(STDIN_FILENO) || !input_is("proxies"), true);
     fputs(hf_buf_text(&text), stdout);
     session_free(&session);
-    return 0;
+    return status;
 }

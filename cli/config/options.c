@@ -95,6 +95,8 @@ static const struct option meta_options[] = {
     {"allow-migrate", BOOLEAN, NULL},
     {"allow-unhealthy-nodes", BOOLEAN, NULL},
     {"critical", BOOLEAN, NULL},
+    {"node-specific-files", TEXT, NULL},
+    {"certificate-warning-days", SCORE, NULL},
     {"container-attribute-target", TEXT, NULL},
     {"remote-node", TEXT, NULL},
     {"remote-addr", TEXT, NULL},

@@ -5,11 +5,15 @@
 #include <time.h>
 
 #include "cli/crm/print.h"
+#include "cli/check/answers.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "lib/clock.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
+#include "proto/facts/facts.h"
+#include "status/observed/observed.h"
 
 enum {
     TOLD = 3, /* how many failed resources are named */
@@ -164,6 +168,56 @@ static void tell(const struct sched_trouble *trouble, struct hf_buf *text)
                   reason->remedy != NULL ? "\nhint: " : "", reason->remedy != NULL ? reason->remedy : "");
 }
 
+/* Whether the command has changed or named this proxy, and the proxy is meant to run. */
+static bool is_concerned_proxy(const struct view *before, const struct view *now, const xmlNode *resource,
+                               const char *named)
+{
+    const char *id = hf_xml_get_or(resource, "id", ""), *role;
+
+    if (!hf_xml_is(resource, "primitive") ||
+        facts_proxy_agent(hf_xml_get_or(resource_agent(resource), "type", "")) == NULL)
+        return false;
+    role = cib_meta(resource, "target-role");
+    return (role == NULL || strcasecmp(role, "Stopped") != 0) &&
+           ((named != NULL && resource_related(resource, named)) || is_changed(before, now, id));
+}
+
+static bool has_concerned_proxy(const struct view *before, const struct view *now, const xmlNode *parent,
+                                const char *named)
+{
+    HF_XML_EACH_ANY (child, parent)
+        if (crm_is_resource(child) &&
+            (is_concerned_proxy(before, now, child, named) || has_concerned_proxy(before, now, child, named)))
+            return true;
+    return false;
+}
+
+/* A proxy that refuses a new configuration keeps running with the old one, so no operation has failed.
+ * Returns the number of refusals. */
+static int tell_refusals(struct session *session, const struct view *before, const struct view *now,
+                         const char *named, struct hf_buf *text)
+{
+    const xmlNode *root = xmlDocGetRootElement(now->cib);
+    HF_CLEANUP(check_answers_clear) struct check_answers answers = {0};
+    int count = 0;
+
+    if (has_concerned_proxy(before, now, cib_section(root, "resources"), named))
+        answers = check_answers_ask(session, true);
+    for (size_t i = 0; i < answers.count; i++) {
+        HF_CLEANUP(facts_clear) struct facts facts = {0};
+
+        facts_parse(&facts, answers.list[i].text);
+        FACTS_EACH (fact, &facts, FACT_PROXY_REFUSED)
+            if (!fact_is(fact, 3, "useless") &&
+                observed_may_run(root, fact->field[2], answers.list[i].node) &&
+                is_concerned_proxy(before, now, crm_edit_find(&now->ids, fact->field[2]), named) &&
+                ++count <= TOLD)
+                hf_buf_printf(text, "%s'%s' on %s refuses its configuration: %s", count > 1 ? "\n" : "",
+                              fact->field[2], answers.list[i].node, fact->field[1]);
+    }
+    return count;
+}
+
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -177,6 +231,8 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
     for (int i = 0; i < now.count; i++)
         if (counts(&then, &now, &now.troubles[i], named) && ++bad <= TOLD)
             tell(&now.troubles[i], &text);
+    if (error == NULL && now.output != NULL && bad == 0)
+        bad = tell_refusals(session, &then, &now, named, &text);
     view_clear(&then);
     view_clear(&now);
     if (error != NULL || bad == 0)

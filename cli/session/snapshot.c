@@ -36,6 +36,8 @@ struct hf_error *snapshot_build(struct snapshot *snapshot)
         .guard = snapshot->guard_answered ? &snapshot->guard : NULL,
         .guard_problem = snapshot->guard_error != NULL ? hf_error_text(snapshot->guard_error) : NULL,
         .boottime = hf_boottime_ns(),
+        .fresh = snapshot->fresh,
+        .fresh_count = snapshot->fresh_count,
     };
 
     return status_report_build(&input, &snapshot->report);

@@ -13,6 +13,8 @@ struct snapshot {
     struct guard_status guard;
     bool guard_answered;
     struct hf_error *guard_error;
+    const struct status_fresh_facts *fresh; /* optional, and borrowed from the caller */
+    size_t fresh_count;
 };
 
 /* The caller clears the snapshot, even after an error. */

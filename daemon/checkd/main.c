@@ -31,7 +31,6 @@
 #include "lib/xml.h"
 
 #define NAME "holdfast-checkd"
-#define USUAL_FOLDER HF_RUNDIR "/ipvs"
 
 enum { GOODBYE_MS = 100, INPUT_MOST = 64 * 1024 * 1024 };
 
@@ -44,7 +43,7 @@ static const char usage_text[] =
     "       holdfast-checkd try [--json] STATEMENT...  check its servers once, and print the results\n"
     "       holdfast-checkd parameters STATEMENT...    convert it to parameters of ocf:holdfast:IPVS\n"
     "  If STATEMENT is -, it is read from standard input.\n"
-    "  -d, --folder DIR     the directory of statements [" USUAL_FOLDER "]\n"
+    "  -d, --folder DIR     the directory of statements [" IPVS_DIRECTORY "]\n"
     "  -f, --foreground     log to standard error instead of syslog\n"
     "  -v, --verbose        log debug messages too\n"
     "  -V, --version\n"
@@ -402,7 +401,7 @@ static struct hf_error *run_save(void)
 
 static int run(int argc, char **argv)
 {
-    const char *folder = USUAL_FOLDER;
+    const char *folder = IPVS_DIRECTORY;
     bool foreground = false, verbose = false, json = false;
     const struct hf_option known[] = {
         {.name = "folder", .letter = 'd', .text = &folder},

@@ -5,6 +5,7 @@
 #include "lib/balancer.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
+#include "proto/facts/facts.h"
 
 /* --- the parameters of resources --- */
 
@@ -73,6 +74,7 @@ static void hide_balancer_status(xmlNode *element, const xmlNode *resource)
     const char *id = hf_xml_get_or(resource, "id", "");
 
     if (is_report(element, HF_BALANCER_NEWS, id) ||
+        strcmp(hf_xml_get_or(element, "name", ""), facts_attribute(FACTS_SERVERS)) == 0 ||
         (is_report(element, HF_BALANCER_IDLE, id) &&
          hf_xml_child_by_id(resource, "hidden", "real_servers") != NULL))
         acl_mark(element, DENY);

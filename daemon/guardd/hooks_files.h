@@ -7,9 +7,6 @@
 
 #include "proto/guard/hooks_options.h"
 
-#define HOOKS_DIRECTORY HF_RUNDIR "-hooks"
-#define HOOKS_SOCKET HOOKS_DIRECTORY "/hookd.sock"
-
 /* A request is one packet of such a byte and a VIP's id.  The answer repeats the byte. */
 enum hooks_request {
     HOOKS_CONFIGURE = 'c', /* its file has been written or removed; answered once the guard is followed */

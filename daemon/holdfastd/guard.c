@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "proto/facts/guard.h"
 #include "proto/guard/client.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/log.h"
@@ -40,6 +41,7 @@ struct guard_side {
     uint32_t limit_ms;     /* 0: there are no locks, and no heartbeat */
     struct node_duty duty; /* the last that was said */
     struct guard_alive said;
+    char *facts; /* of the last NODE_FACTS event */
     qb_loop_timer_handle beat, silence, absence;
 };
 
@@ -114,6 +116,25 @@ static bool taken_by_another(const struct guard_lock *sorted, size_t count, cons
     return lock != NULL ? lock->holder[0] != '\0' : vip->master_heard;
 }
 
+static void tell_facts(struct guard_side *side)
+{
+    const struct guard_status *status = guard_client_status(side->client);
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    struct node_event event = {.type = NODE_FACTS};
+
+    if (status->attached)
+        facts_of_lock_servers(status, &text);
+    else if (side->configured)
+        FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "stopped");
+    if (side->facts != NULL && strcmp(side->facts, hf_buf_text(&text)) == 0)
+        return;
+    free(side->facts);
+    side->facts = hf_buf_take(&text);
+    event.facts.source = FACTS_GUARD;
+    event.facts.text = side->facts;
+    side->step(side->context, &event);
+}
+
 static void tell_vips(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
@@ -135,6 +156,7 @@ static void tell_vips(struct guard_side *side)
     event.vips.list = list;
     event.vips.count = status->vip_count;
     side->step(side->context, &event);
+    tell_facts(side);
 }
 
 static void beat(struct guard_side *side);
@@ -422,6 +444,7 @@ void guard_side_start(struct guard_side *side)
     if (side->limit_ms != 0)
         on_beat(side);
     tell_cluster_lock(side);
+    tell_facts(side);
 }
 
 const struct guard_status *guard_side_status(const struct guard_side *side)
@@ -489,5 +512,6 @@ void guard_side_close(struct guard_side *side)
     free(side->arbiter);
     free(side->arbiter_key);
     free(side->path);
+    free(side->facts);
     free(side);
 }

@@ -27,6 +27,7 @@
 #include "daemon/holdfastd/guard.h"
 #include "daemon/holdfastd/start_store.h"
 #include "daemon/holdfastd/networks.h"
+#include "daemon/holdfastd/observe/observer.h"
 #include "daemon/holdfastd/plans.h"
 #include "daemon/holdfastd/client_access.h"
 #include "daemon/holdfastd/reports.h"
@@ -65,6 +66,7 @@ struct daemon {
     struct guard_side *guard;
     struct networks *networks;
     struct lock_setup *arrange; /* NULL until there is a node */
+    struct observer *observer;
     struct copies *copies;
     struct cib_schema *schema;
     struct cib_store *store;
@@ -337,6 +339,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
     daemon->networks = networks_start(daemon->loop);
     daemon->arrange = lock_setup_start(daemon->loop, daemon->guard, on_event, daemon);
+    daemon->observer = observer_start(daemon->loop, daemon->node, daemon->corosync, on_event, daemon);
     guard_side_measure(daemon->guard, on_lease_extended);
     guard_side_start(daemon->guard);
     daemon->vote = vote_open(daemon->loop, daemon->corosync, holds_lock, daemon);
@@ -385,6 +388,7 @@ static void on_nodes(void *context, const struct corosync_node *nodes, int count
     event.names.cluster = cluster;
     shutdown_request_attach(daemon->consent);
     step(daemon, &event);
+    observer_set_nodes(daemon->observer, nodes, count);
     networks_set(daemon->networks, nodes, count);
     lock_setup_nodes(daemon->arrange, nodes, count, corosync_notice_ms(daemon->corosync));
 }
@@ -757,6 +761,7 @@ static struct hf_error *start(struct daemon *daemon)
 
 static void finish(struct daemon *daemon)
 {
+    observer_stop(daemon->observer);
     corosync_close(daemon->corosync);
     shutdown_request_close(daemon->consent);
     start_store_close(daemon->kept);

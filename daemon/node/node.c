@@ -409,6 +409,9 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_REPORTED:
     case NODE_ALERTED:
         break; /* see alerts_settle() */
+    case NODE_FACTS:
+        observations_take(node, event->facts.source, event->facts.text);
+        break;
     case NODE_SHUTDOWN:
         begin_to_leave(node);
         break;
@@ -437,6 +440,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     fence_tests_settle(node);
     if (executor_is_published(node))
         troubles_publish(node);
+    observations_settle(node);
     request_catch_up(node);
     controller_run(node);
     alerts_settle(node, event);
@@ -466,6 +470,7 @@ int64_t node_deadline(const struct node *node)
                         ask_deadline(node),
                         alerts_deadline(node),
                         witness_deadline(node),
+                        observations_deadline(node),
                         node->bundle.length > 0 ? node->bundle_at : INT64_MAX,
                         node->leaving ? node->leave_by : INT64_MAX};
 

@@ -18,6 +18,7 @@
 #include <stdint.h>
 
 #include "daemon/cib/log.h"
+#include "proto/facts/facts.h"
 #include "proto/guard/vip.h"
 #include "proto/runner/protocol.h"
 #include "lib/error.h"
@@ -87,6 +88,7 @@ enum node_input {
     NODE_TROUBLE,        /* the machine has a trouble that is nobody's fault here, or has it no more */
     NODE_REPORTED,       /* a NODE_REPORT effect was carried out */
     NODE_ALERTED,        /* the program of a NODE_ALERT effect with a ticket has ended */
+    NODE_FACTS,          /* the facts that one source reports about the machine changed */
     NODE_SHUTDOWN,       /* this node shall leave in good order */
     NODE_TICK,           /* node_deadline() was reached */
 };
@@ -200,6 +202,10 @@ struct node_event {
             const char *name; /* one word */
             const char *text; /* a sentence; NULL: it is over */
         } trouble;
+        struct {
+            enum fact_source source;
+            const char *text; /* replaces the source's earlier facts */
+        } facts;
         struct {
             uint32_t asker;  /* client of the effect, */
             uint64_t ticket; /* and its ticket */

@@ -7,6 +7,8 @@
 
 /* The name of its control socket (lib/control.h). */
 #define IPVS_CONTROL_NAME "holdfast-checkd"
+/* The directory with the statement of each running resource, as NAME.service. */
+#define IPVS_DIRECTORY HF_RUNDIR "/ipvs"
 
 /* Makes the daemon reload the statements, and waits until they are applied to the kernel. */
 struct hf_error *ipvs_reload(void) HF_MUST_CHECK;

@@ -13,6 +13,7 @@
 #define WEB_KEY HF_SYSCONFDIR "/holdfast/web.key"
 #define WEB_USER "holdfast-web"
 #define WEB_RUNDIR HF_RUNDIR "/web"
+#define WEB_LOCK WEB_RUNDIR "/lock" /* locked while holdfast-webd runs */
 
 enum { WEB_PORT = 7480, WEB_DNS_PORT = 7453, WEB_FILE_MOST = 64 * 1024 };
 

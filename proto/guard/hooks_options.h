@@ -4,6 +4,10 @@
 
 #include "proto/guard/vip.h"
 
+/* The directory has a file ID.hooks for each running VIP with hooks. */
+#define HOOKS_DIRECTORY HF_RUNDIR "-hooks"
+#define HOOKS_SOCKET HOOKS_DIRECTORY "/hookd.sock"
+
 /* A state as hooks know it.  HOOK_NONE is the state before the first transition; as an index it stands for
  * the hook of every transition, `notify'. */
 enum hook_state { HOOK_NONE, HOOK_BACKUP, HOOK_MASTER, HOOK_FAULT, HOOK_STOP, HOOK_STATES };

@@ -21,13 +21,23 @@ static void find_failed_attempt(const struct status_report *report, const xmlNod
                        "holdfast fence test");
 }
 
+static void find_unused_device(const struct status_report *report, struct findings *findings)
+{
+    for (int i = 0; i < report->n_services && !report->model->fencing_enabled; i++)
+        if (report->services[i].is_fence_device)
+            finding_set_remedy(findings_add(findings, FINDING_FENCING_DISABLED, SEVERITY_DEGRADED, "", NULL,
+                                            "a fence device is configured, but fencing is disabled"),
+                               "holdfast configure property stonith-enabled=true");
+}
+
 void find_fencing_problems(const struct status_report *report, struct findings *findings)
 {
+    find_unused_device(report, findings);
     if (report->n_services > 0 && sched_lacks_fence_device(report->plan))
         finding_set_remedy(
             findings_add(findings, FINDING_NO_FENCE_DEVICE, SEVERITY_DEGRADED, "", NULL,
                          "fencing is enabled without a fence device, so no resource is started or recovered"),
-            "configure a fence device, or run 'holdfast configure property stonith-enabled=false'");
+            "holdfast configure property stonith-enabled=false  # or configure a fence device");
     for (size_t i = 0; i < report->protection.count; i++) {
         const char *name = report->model->nodes[i].name;
 

@@ -14,4 +14,8 @@ void find_vip_problems(const struct status_report *report, struct findings *find
 void find_redundancy_problems(const struct status_report *report, struct findings *findings);
 void find_resource_problems(const struct status_report *report, struct findings *findings);
 
+/* In status/observed/. */
+void find_observed_causes(const struct status_report *report, struct findings *findings);
+void find_observed_problems(const struct status_report *report, struct findings *findings);
+
 #endif

@@ -181,7 +181,7 @@ TROUBLE: quorum, coordinator n1, 1 of 2 nodes online (down)
 ! c is not running: on n1, monitor failed: it went away (Not running)
     hint: after fixing the cause, run 'holdfast resource cleanup c'
 ! fencing is enabled without a fence device, so no resource is started or recovered
-    hint: configure a fence device, or run 'holdfast configure property stonith-enabled=false'
+    hint: holdfast configure property stonith-enabled=false  # or configure a fence device
 ! n2 OFFLINE
 ! a cannot run on n1: an operation failed
     hint: after fixing the cause, run 'holdfast resource cleanup a'
@@ -268,7 +268,7 @@ $ holdfast status --brief --json
       "subject": "",
       "node": null,
       "message": "fencing is enabled without a fence device, so no resource is started or recovered",
-      "remedy": "configure a fence device, or run 'holdfast configure property stonith-enabled=false'",
+      "remedy": "holdfast configure property stonith-enabled=false  # or configure a fence device",
       "caused-by": null
     },
     {

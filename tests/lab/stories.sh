@@ -56,7 +56,14 @@ postgres_programs() { printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -
 # --- what is true ---
 
 has_vip() { on "$1" ip -br address show dev eth0 | grep -qF " $vip/"; }
-runs() { on "$1" pgrep -f "$2" >/dev/null; }               # NODE PATTERN-OF-COMMAND-LINE
+# The process group that tests a proxy's configuration for the health report does not count.
+runs() { # NODE PATTERN-OF-COMMAND-LINE
+    on "$1" ps -ewwo pgid=,args= | PATTERN=$2 awk '
+        { group = $1; sub(/^ *[0-9]+ /, "") }
+        / sh inspect$/ { tests[group] }
+        $0 ~ ENVIRON["PATTERN"] { found[group] }
+        END { for (group in found) if (!(group in tests)) exit 0; exit 1 }'
+}
 # `lab start` skips a daemon that is still exiting.
 await_exit() { await 30 exits 1 on "$1" pgrep -x "$2"; }   # NODE PATTERN-OF-NAME
 served() { on client curl -fsS -m 3 "http://$vip/"; }

@@ -1,4 +1,4 @@
-/* test_cli_check.c - the findings of `holdfast check' for given facts about machines. */
+/* test_cli_check.c - how `holdfast check' reads firewall rules, and finds commands that should be hooks. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "cli/check/firewall.h"
-#include "cli/check/judge.h"
+#include "cli/check/commands.h"
 #include "lib/xml.h"
 
 /* --- the firewall --- */
@@ -91,202 +91,7 @@ static void test_whose_command(void **state)
                 "icmpx admin-prohibited\n\t}\n}\n");
 }
 
-/* --- findings --- */
-
-#define FINE "version\t1.0\nguard\tservers 3\nwatchdog\tyes\n"
-#define CIB(OPTIONS, RESOURCES)                                                                              \
-    "<cib><configuration><crm_config><cluster_property_set id=\"o\">" OPTIONS                                \
-    "</cluster_property_set></crm_config><nodes/><resources>" RESOURCES                                      \
-    "</resources><constraints/></configuration><status/></cib>"
-#define UNFENCED "<nvpair id=\"f\" name=\"stonith-enabled\" value=\"false\"/>"
-#define DATABASE "<primitive id=\"db\" class=\"ocf\" provider=\"heartbeat\" type=\"pgsql\"/>"
-#define DEVICE "<primitive id=\"f\" class=\"stonith\" type=\"fence_x\"/>"
-#define PROXIES                                                                                              \
-    "<clone id=\"cs\"><primitive id=\"c\" class=\"ocf\" provider=\"holdfast\" type=\"haproxy\"/></clone>"
-
-struct expected {
-    const char *id, *nodes, *part, *remedy; /* remedy NULL: whichever */
-};
-
-static void assert_found(const char *cib, const struct check_machine *machines, size_t count,
-                         const struct expected *expected, size_t n_expected)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
-    struct check_input input = {.machines = machines, .count = count};
-    struct check_findings findings;
-
-    if (cib != NULL)
-        assert_null(hf_xml_parse(cib, strlen(cib), "test", &document));
-    input.cib = document;
-    findings = check_judge(&input);
-    for (size_t i = 0; i < findings.count && i < n_expected; i++) {
-        assert_string_equal(expected[i].id, findings.list[i].id);
-        assert_string_equal(expected[i].nodes, findings.list[i].nodes);
-        if (strstr(findings.list[i].text, expected[i].part) == NULL)
-            assert_string_equal(expected[i].part, findings.list[i].text);
-        if (expected[i].remedy != NULL)
-            assert_string_equal(expected[i].remedy,
-                                findings.list[i].remedy == NULL ? "" : findings.list[i].remedy);
-    }
-    assert_int_equal(n_expected, findings.count);
-    check_findings_clear(&findings);
-}
-
-#define FOUND(CIB_, MACHINES, ...)                                                                           \
-    assert_found(CIB_, MACHINES, HF_ARRAY_LENGTH(MACHINES), (const struct expected[]){__VA_ARGS__},          \
-                 HF_ARRAY_LENGTH(((const struct expected[]){__VA_ARGS__})))
-
-static void test_nothing(void **state)
-{
-    const struct check_machine machines[] = {{.name = "a", .facts = FINE},
-                                             {.name = "b", .facts = FINE},
-                                             {.name = "c", .facts = NULL}},
-                               lost[] = {{.name = "a", .facts = FINE}, {.name = "b", .away = true}};
-
-    assert_found(CIB(UNFENCED, DATABASE), machines, 3, NULL, 0);
-    assert_found(CIB("", ""), machines, 3, NULL, 0);
-    assert_found(NULL, machines, 1, NULL, 0);
-    assert_found(NULL, NULL, 0, NULL, 0);
-    FOUND(CIB("", ""), lost, {"node", "b", "not in the cluster now", ""});
-}
-
-static void test_fencing(void **state)
-{
-    const struct check_machine machines[] = {{.name = "a", .facts = "watchdog\tno\nwatchdog-device\tyes\n"},
-                                             {.name = "b", .facts = FINE}};
-
-    FOUND(CIB(UNFENCED, DATABASE PROXIES), machines, {"fencing", "a", "may go on with db while", NULL});
-    assert_found(CIB(UNFENCED, PROXIES), machines, 2, NULL, 0);
-    assert_found("<cib><configuration><crm_config><cluster_property_set id=\"o\">" UNFENCED
-                 "</cluster_property_set></crm_config>"
-                 "<rsc_defaults><meta_attributes id=\"m\"><nvpair id=\"r\" name=\"requires\" "
-                 "value=\"quorum\"/></meta_attributes>"
-                 "</rsc_defaults><resources>" DATABASE "</resources></configuration></cib>",
-                 machines, 2, NULL, 0);
-    FOUND(CIB("", PROXIES), machines,
-          {"fencing", "", "nothing is started", "holdfast configure property stonith-enabled=false"});
-    assert_found(CIB("", DATABASE DEVICE), machines, 2, NULL, 0);
-    assert_found(CIB(UNFENCED, "<group id='g'><meta_attributes><nvpair name='requires' value='quorum'/>"
-                               "</meta_attributes>" DATABASE "</group>"),
-                 machines, 2, NULL, 0);
-    FOUND(CIB(UNFENCED, DATABASE DEVICE), machines,
-          {"fencing", "", "it fences nobody", "holdfast configure property stonith-enabled=true"});
-}
-
-static void test_services(void **state)
-{
-    const struct check_machine machines[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tocf\n"},
-                                             {.name = "b", .facts = "unit\thaproxy\tproxy\tocf\n"}},
-                               own[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tsystemd\n"}},
-                               ours[] = {{.name = "a", .facts = "unit\thaproxy\tproxy\tholdfast\n"}};
-
-    FOUND(CIB("", ""), ours,
-          {"service", "a", "until the cluster replaces it", "systemctl disable --now haproxy"});
-    FOUND(CIB("", ""), machines, {"service", "a, b", "(proxy)", "systemctl disable --now haproxy"});
-    FOUND(CIB("", ""), own, {"service", "a", "(proxy)", "systemctl disable haproxy"});
-}
-
-static void test_files(void **state)
-{
-    const struct check_machine three[] = {{.name = "a", .facts = "file\t/x\t11\t100\n"},
-                                          {.name = "b", .facts = "file\t/x\t22\t300\n"},
-                                          {.name = "c", .facts = "file\t/x\t11\t200\n"}},
-                               two[] = {{.name = "a", .facts = "file\t/x\t11\t100\n"},
-                                        {.name = "b", .facts = "file\t/x\t22\t300\n"}},
-                               missing[] = {{.name = "a", .facts = "file\t/x\t-\t0\n"},
-                                            {.name = "b", .facts = "file\t/x\t22\t300\n"}},
-                               none[] = {{.name = "a", .facts = "file\t/x\t-\t0\n"},
-                                         {.name = "b", .facts = "file\t/x\t-\t0\n"}},
-                               key[] = {{.name = "a", .facts = "file\t/etc/corosync/corosync.conf\t1\t1\n"},
-                                        {.name = "b", .facts = "file\t/etc/corosync/corosync.conf\t2\t2\n"}};
-
-    FOUND(NULL, three, {"file", "b", "/x is not the same as on c", "scp -p root@c:/x /x"});
-    FOUND(NULL, two, {"file", "a", "/x is not the same as on b", "scp -p root@b:/x /x"});
-    FOUND(NULL, missing, {"file", "a", "/x is missing", "scp -p root@b:/x /x"});
-    FOUND(NULL, key,
-          {"file", "a", "corosync.conf",
-           "scp -p root@b:/etc/corosync/corosync.conf /etc/corosync/corosync.conf && holdfast corosync "
-           "reload"});
-    assert_found(NULL, none, 2, NULL, 0);
-}
-
-/* A resource that is banned from a node needs no files there, and does not conflict with a service there. */
-static void test_barred(void **state)
-{
-    const struct check_machine machines[] = {
-        {.name = "a", .facts = "file\t/x\t-\t0\tdb\nunit\tpostgresql\tdb\tocf\n"},
-        {.name = "b", .facts = "file\t/x\t1\t1\tdb\n"}};
-    static const char barred[] = "<cib><configuration><crm_config/><resources>" DATABASE
-                                 "</resources><constraints><rsc_location id=\"l\" rsc=\"db\" "
-                                 "node=\"a\" score=\"-INFINITY\"/></constraints></configuration></cib>";
-
-    FOUND(CIB("", ""), machines, {"service", "a", "postgresql", NULL}, {"file", "a", "missing", NULL});
-    FOUND(barred, machines, {"fencing", "", "nothing is started", NULL});
-}
-
-static void test_links(void **state)
-{
-    const struct check_machine machines[] = {
-        {.name = "a", .facts = "link\t0\teth0\t9000\tyes\nlink\t1\teth1\t9000\tyes\n"},
-        {.name = "b", .facts = "link\t0\teno1\t1500\tno\nlink\t1\teno2\t9000\tyes\n"}};
-
-    FOUND(NULL, machines, {"multicast", "b", "eno1", "ip link set dev eno1 multicast on"},
-          {"mtu", "a", "eth0 has an MTU of 9000, and b one of 1500", "ip link set dev eth0 mtu 1500"});
-}
-
-static void test_clocks(void **state)
-{
-    const struct check_machine apart[] = {{.name = "a", .facts = "clock\t1700000004300\n"},
-                                          {.name = "b", .facts = "clock\t1700000001000\n"}},
-                               close[] = {{.name = "a", .facts = "clock\t1700000001400\n"},
-                                          {.name = "b", .facts = "clock\t1700000001000\ntimekeeper\tyes\n"}};
-
-    FOUND(NULL, apart, {"clock", "b", "3.3 s behind that of a", ""});
-    assert_found(NULL, close, 2, NULL, 0);
-}
-
-/* The command is typed on the node that lacks the package, which may run another distribution. */
-static void test_package_managers(void **state)
-{
-    const struct check_machine machines[] = {
-        {.name = "a", .facts = "timekeeper\tno\npackage-manager\tzypper\n"},
-        {.name = "b", .facts = "timekeeper\tno\npackage-manager\t\n"},
-        {.name = "c", .facts = "timekeeper\tno\n"}};
-
-    FOUND(NULL, machines, {"clock", "a", "clock", "zypper install chrony"}, {"clock", "b", "clock", ""},
-          {"clock", "c", "clock", "apt install chrony"});
-}
-
-static void test_versions(void **state)
-{
-    const struct check_machine machines[] = {{.name = "a", .facts = "version\t1.0\n"},
-                                             {.name = "b", .facts = NULL},
-                                             {.name = "c", .facts = "version\t1.1\n"}};
-    const struct check_machine misnamed[] = {{.name = "a", .facts = "version\t0.1.0\n"},
-                                             {.name = "b", .facts = "version\t0.3.0\n"}};
-
-    FOUND(NULL, machines, {"version", "", "1.0 on a, 1.1 on c", ""});
-    FOUND(NULL, misnamed, {"version", "", "0.2.0 on a, 0.3.0 on b", ""});
-}
-
-/* Findings are sorted by severity, and informational ones do not make a cluster unready. */
-static void test_order(void **state)
-{
-    const struct check_machine machines[] = {
-        {.name = "a",
-         .facts = "haproxy\t/h\tno frontend\nfirewall\tVRRP\tnft x\nguard\tguard.conf:3: what is "
-                  "that\nunit\tnginx\tweb\n"}};
-    const struct check_machine harmless[] = {{.name = "a", .facts = "timekeeper\tno\n"}};
-    struct check_input input = {.machines = harmless, .count = 1};
-    struct check_findings findings = check_judge(&input);
-
-    assert_int_equal(1, findings.count);
-    assert_true(check_is_ready(&findings));
-    check_findings_clear(&findings);
-    FOUND(CIB("", ""), machines, {"guard", "a", "guard.conf:3", ""},
-          {"service", "a", "nginx", "systemctl disable --now nginx"},
-          {"firewall", "a", "drops VRRP", "nft x"}, {"haproxy", "a", "/h: no frontend", ""});
-}
+/* --- commands that follow a VIP --- */
 
 #define BESIDE_VIP(ID, HOOK)                                                                                 \
     "<cib><configuration><resources><clone id='v-clone'><meta_attributes id='m'><nvpair id='p' "             \
@@ -294,24 +99,31 @@ static void test_order(void **state)
     "type='VIP'><instance_attributes id='i'>" HOOK "</instance_attributes></primitive></clone>"              \
     "<primitive id='" ID "' class='ocf' provider='holdfast' type='command'><instance_attributes id='j'>"     \
     "<nvpair id='s' name='start' value=\"say 'up'\"/><nvpair id='t' name='stop' value='down'/>"              \
-    "</instance_attributes></primitive>" DEVICE "</resources><constraints><rsc_colocation id='c' "           \
+    "</instance_attributes></primitive></resources><constraints><rsc_colocation id='c' "                     \
     "score='INFINITY' rsc='" ID "' with-rsc='v-clone' with-rsc-role='Promoted'/></constraints>"              \
     "</configuration></cib>"
 #define DELETION                                                                                             \
     "holdfast --wait resource param v-notify set stop true && "                                              \
     "holdfast --wait --force configure delete v-notify"
 
+static void assert_conversion(const char *cib, const char *remedy)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
+    HF_CLEANUP(findings_clear) struct findings findings = {0};
+
+    assert_null(hf_xml_parse(cib, strlen(cib), "test", &document));
+    check_commands_beside_vips(document, &findings);
+    assert_int_equal(VERDICT_HEALTHY, findings_verdict(&findings));
+    assert_string_equal(remedy, findings.count > 0 ? findings.item[0].remedy : "");
+}
+
 static void test_commands_beside_a_vip(void **state)
 {
-    const struct check_machine machines[] = {{.name = "a", .facts = ""}};
-
-    FOUND(BESIDE_VIP("v-notify", ""), machines,
-          {"hooks", "", "v-notify runs commands where the VIP v is.",
-           DELETION " && holdfast resource param v set notify_master 'say '\\''up'\\''' && "
-                    "holdfast resource param v set notify_backup 'down'"});
-    FOUND(BESIDE_VIP("v-notify", "<nvpair id='h' name='notify' value='x'/>"), machines,
-          {"hooks", "", "although the VIP has hooks", DELETION});
-    assert_found(BESIDE_VIP("own-script", ""), machines, 1, NULL, 0);
+    assert_conversion(BESIDE_VIP("v-notify", ""),
+                      DELETION " && holdfast resource param v set notify_master 'say '\\''up'\\''' && "
+                               "holdfast resource param v set notify_backup 'down'");
+    assert_conversion(BESIDE_VIP("v-notify", "<nvpair id='h' name='notify' value='x'/>"), DELETION);
+    assert_conversion(BESIDE_VIP("own-script", ""), "");
 }
 
 int main(void)
@@ -321,16 +133,6 @@ int main(void)
         cmocka_unit_test(test_rules_that_let_in),
         cmocka_unit_test(test_rules_that_are_not_understood),
         cmocka_unit_test(test_whose_command),
-        cmocka_unit_test(test_nothing),
-        cmocka_unit_test(test_fencing),
-        cmocka_unit_test(test_services),
-        cmocka_unit_test(test_files),
-        cmocka_unit_test(test_barred),
-        cmocka_unit_test(test_links),
-        cmocka_unit_test(test_clocks),
-        cmocka_unit_test(test_package_managers),
-        cmocka_unit_test(test_versions),
-        cmocka_unit_test(test_order),
         cmocka_unit_test(test_commands_beside_a_vip),
     };
 

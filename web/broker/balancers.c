@@ -1,10 +1,8 @@
 /* balancers.c - see balancers.h. */
 #include "web/broker/balancers.h"
 
-#include <glob.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -13,14 +11,11 @@
 #include "proto/checkd/client.h"
 #include "lib/buf.h"
 #include "lib/control.h"
-#include "lib/socket.h"
+#include "proto/haproxy/client.h"
 #include "lib/xml.h"
 #include "web/broker/run.h"
 #include "web/core/services.h"
 #include "proto/conf/web_settings.h"
-
-/* The resource's id is appended; see agents/agent.sh. */
-#define HAPROXY_FOLDERS "/run/resource-agents/holdfast-haproxy-"
 
 enum {
     QUICK_MS = 40, /* polling interval for the local checkers */
@@ -58,39 +53,9 @@ static xmlDoc *balancers_ask_checkd(struct looker *looker, const char *request)
     return reply;
 }
 
-static bool balancers_ask_haproxy(const char *path, struct hf_buf *stat)
+static void balancers_add_haproxy(void *services, const char *resource, const char *stat, size_t length)
 {
-    static const char request[] = "show stat -1 4 -1\n"; /* of all servers */
-    char bytes[16384];
-    ssize_t got = -1;
-    int fd;
-
-    hf_error_free(hf_socket_connect(path, SOCK_STREAM | SOCK_NONBLOCK, 0, &fd));
-    if (fd < 0)
-        return false;
-    if (send(fd, request, strlen(request), MSG_NOSIGNAL) > 0)
-        while (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, ANSWER_MS) == 1 &&
-               (got = read(fd, bytes, sizeof(bytes))) > 0)
-            hf_buf_add(stat, bytes, (size_t)got);
-    close(fd);
-    return got == 0 && stat->length >= 2 && strcmp(stat->data + stat->length - 2, "\n\n") == 0; /* complete */
-}
-
-static void balancers_add_haproxies(json_t *services)
-{
-    glob_t found;
-
-    if (glob(HAPROXY_FOLDERS "*/stats.sock", 0, NULL, &found) != 0)
-        return;
-    for (size_t i = 0; i < found.gl_pathc; i++) {
-        const char *id = found.gl_pathv[i] + strlen(HAPROXY_FOLDERS);
-        HF_CLEANUP(hf_freep) char *resource = hf_strndup(id, strcspn(id, "/"));
-        HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
-
-        if (balancers_ask_haproxy(found.gl_pathv[i], &stat))
-            services_add_haproxy(services, resource, hf_buf_text(&stat));
-    }
-    globfree(&found);
+    services_add_haproxy(services, resource, stat);
 }
 
 json_t *balancers_here(void)
@@ -100,7 +65,7 @@ json_t *balancers_here(void)
     json_t *services = json_array();
 
     services_add_ipvs(services, xmlDocGetRootElement(reply));
-    balancers_add_haproxies(services);
+    haproxy_ask_all(ANSWER_MS, balancers_add_haproxy, services);
     return services;
 }
 
@@ -155,7 +120,7 @@ static json_t *balancers_look_haproxy(struct looker *looker)
 {
     json_t *services = json_array();
 
-    balancers_add_haproxies(services);
+    haproxy_ask_all(ANSWER_MS, balancers_add_haproxy, services);
     return balancers_news(services);
 }
 

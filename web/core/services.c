@@ -4,9 +4,7 @@
 #include <string.h>
 
 #include "lib/xml.h"
-
-enum column { BACKEND, SERVER, STATUS, WEIGHT, CONNECTIONS, RATE, ADDRESS, CHECK, WORDS, BACKUP, COLUMNS };
-enum { FIELDS_MOST = 512 };
+#include "proto/haproxy/stat.h"
 
 /* A server as a checker describes it. */
 struct told {
@@ -73,95 +71,30 @@ void services_add_ipvs(json_t *services, const xmlNode *reply)
 
 /* --- HAProxy --- */
 
-/* Cuts a line of CSV into its fields, in place. */
-static size_t stat_split(char *line, const char *fields[FIELDS_MOST])
+static void stat_add_server(json_t *service, const char *const row[STAT_COLUMNS])
 {
-    size_t count = 1;
-    bool quoted = false;
-    char *out = line;
+    const char *state = haproxy_stat_state(row);
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
+    HF_CLEANUP(hf_freep) char *reason = hf_asprintf("%s %s", row[STAT_CHECK], row[STAT_CHECK_TEXT]);
 
-    fields[0] = line;
-    for (; *line != '\0' && count < FIELDS_MOST; line++) {
-        if (*line == '"' && quoted && line[1] == '"') {
-            *out++ = *++line;
-        } else if (*line == '"') {
-            quoted = !quoted;
-        } else if (*line == ',' && !quoted) {
-            *out++ = '\0';
-            fields[count++] = out;
-        } else {
-            *out++ = *line;
-        }
-    }
-    *out = '\0';
-    return count;
-}
+    json_t *server = service_add_server(
+        service, &(struct told){name, row[STAT_ADDRESS], state, strcmp(state, "down") == 0 ? reason : "",
+                                row[STAT_WEIGHT], row[STAT_CONNECTIONS], row[STAT_RATE]});
 
-static void stat_find_columns(char *head, size_t places[COLUMNS])
-{
-    static const char *const names[COLUMNS] = {"# pxname", "svname", "status",       "weight",   "scur",
-                                               "rate",     "addr",   "check_status", "last_chk", "bck"};
-    const char *fields[FIELDS_MOST];
-    size_t count = stat_split(head, fields);
-
-    for (enum column column = 0; column < COLUMNS; column++) {
-        places[column] = FIELDS_MOST;
-        for (size_t i = 0; i < count; i++)
-            if (strcmp(fields[i], names[column]) == 0)
-                places[column] = i;
-    }
-}
-
-/* HAProxy calls a server up until its first check has failed. */
-static const char *stat_state(const char *status, const char *check)
-{
-    static const char *const states[][2] = {{"UP", "up"},
-                                            {"no check", "up"},
-                                            {"DRAIN", "draining"},
-                                            {"NOLB", "draining"},
-                                            {"MAINT", "maintenance"}};
-
-    if (strncmp(status, "UP", 2) == 0 && strcmp(check, "INI") == 0)
-        return "checking";
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(states); i++)
-        if (strncmp(status, states[i][0], strlen(states[i][0])) == 0)
-            return states[i][1];
-    return "down";
-}
-
-static void stat_add_server(json_t *service, const char *const row[COLUMNS])
-{
-    const char *check = row[CHECK] + strspn(row[CHECK], "* "); /* '*' marks a check in progress */
-    const char *state = stat_state(row[STATUS], check);
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s/%s", row[BACKEND], row[SERVER]);
-    HF_CLEANUP(hf_freep) char *reason = hf_asprintf("%s %s", check, row[WORDS]);
-
-    json_t *server = service_add_server(service, &(struct told){name, row[ADDRESS], state,
-                                                                strcmp(state, "down") == 0 ? reason : "",
-                                                                row[WEIGHT], row[CONNECTIONS], row[RATE]});
-
-    if (strcmp(row[BACKUP], "1") == 0)
+    if (strcmp(row[STAT_BACKUP], "1") == 0)
         json_object_set_new(server, "backup", json_true());
 }
 
 void services_add_haproxy(json_t *services, const char *resource, const char *stat)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(stat);
-    char *rest = copy, *line;
-    size_t places[COLUMNS];
+    struct haproxy_stat reader = haproxy_stat_begin(copy);
+    const char *row[STAT_COLUMNS];
     json_t *service = NULL;
 
-    stat_find_columns(strsep(&rest, "\n"), places);
-    while ((line = strsep(&rest, "\n")) != NULL) {
-        const char *fields[FIELDS_MOST], *row[COLUMNS];
-        size_t count = stat_split(line, fields);
-
-        for (enum column column = 0; column < COLUMNS; column++)
-            row[column] = places[column] < count ? fields[places[column]] : "";
-        if (*row[SERVER] == '\0' || *row[BACKEND] == '\0')
-            continue;
-        if (!js_is(service, "name", row[BACKEND]))
-            service = services_add(services, row[BACKEND], resource, "haproxy");
+    while (haproxy_stat_next(&reader, row)) {
+        if (!js_is(service, "name", row[STAT_BACKEND]))
+            service = services_add(services, row[STAT_BACKEND], resource, "haproxy");
         stat_add_server(service, row);
     }
 }

@@ -9,6 +9,7 @@ void local_init(struct node *node, const struct node_config *config)
     node->local->leases = leases_new();
     node->local->withheld = withheld_new();
     node->local->witness = witness_new();
+    node->local->observations = observations_new();
     vip_init(node);
     vip_placement_init(node);
 }
@@ -18,6 +19,7 @@ void local_free(struct node *node)
     executor_free(node);
     metadata_free(node);
     started_free(node);
+    observations_free(node->local->observations);
     vip_free(node);
     withheld_free(node->local->withheld);
     witness_free(node->local->witness);

@@ -34,6 +34,13 @@ void node_cleanup(struct node *node, const char *resource, bool refresh);
 /* Runs the local monitors of a resource and its members now. */
 void node_hurry(struct node *node, const char *resource);
 
+/* --- observations.c --- */
+
+/* Replaces the facts of one source. */
+void observations_take(struct node *node, enum fact_source source, const char *text);
+void observations_settle(struct node *node);
+int64_t observations_deadline(const struct node *node);
+
 /* --- executor.c --- */
 
 void executor_result(struct node *node, const struct operation_result *result);

@@ -49,7 +49,11 @@ struct local {
     struct placements *placements;
     struct withheld *withheld;
     struct witness *witness;
+    struct observations *observations;
 };
+
+struct observations *observations_new(void);
+void observations_free(struct observations *observations);
 
 /* How to treat the result of a VIP's operation. */
 enum vip_verdict {

@@ -750,7 +750,7 @@ void vip_priority(struct node *node, const struct node_message *message)
 bool vip_is_own_attribute(const char *name)
 {
     static const char *const prefixes[] = {NODE_VIP_ATTRIBUTE, NODE_TROUBLE_ATTRIBUTE, HISTORY_UNFIT, HISTORY_PLACED,
-                                           HISTORY_READY};
+                                           HISTORY_READY, FACTS_ATTRIBUTE};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++)
         if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)

@@ -1,0 +1,165 @@
+/* facts_guard.c - see facts.h: guard.conf, the lock servers and the watchdog. */
+#include <glob.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/check/facts.h"
+#include "cli/config/hosts.h"
+#include "lib/ini.h"
+#include "proto/conf/corosync_conf.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/facts/guard.h"
+#include "proto/guard/report.h"
+#include "proto/lock/config.h"
+
+enum { GUARD_MS = 2000, CONFIG_MAX = 65536, LINKS = 8 };
+
+/* Collects guard.conf without the parts that may differ between nodes: the node name, comments and
+ * whitespace. */
+static struct hf_error *keep_line(void *context, const struct hf_ini_line *line)
+{
+    if (line->name != NULL && strcmp(line->name, "node") != 0)
+        hf_buf_printf(context, "%s=%s\n", line->name, line->value);
+    return NULL;
+}
+
+static void add_guard_file(struct survey *survey)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf same = {0};
+    struct hf_error *error = hf_ini_read(GUARD_CONFIG, CONFIG_MAX, &text);
+
+    if (error == NULL)
+        error = hf_ini_parse(text, GUARD_CONFIG, "", keep_line, &same);
+    if (error == NULL)
+        survey_file_text(survey, GUARD_CONFIG, hf_buf_text(&same));
+    hf_error_free(error);
+}
+
+/* Returns the name of the node that has this address in corosync.conf, or NULL. The caller frees it. */
+static char *node_at(const char *corosync, const char *address, const char *host)
+{
+    for (int link = 0; corosync != NULL && link < LINKS; link++) {
+        HF_CLEANUP(hf_freep) char *path = hf_asprintf("nodelist.node.ring%d_addr", link);
+
+        for (int i = 0;; i++) {
+            HF_CLEANUP(hf_freep) char *given = corosync_conf_get(corosync, path, i);
+            char *name;
+
+            if (given == NULL)
+                break;
+            if (strcmp(given, address) != 0 && strcmp(given, host) != 0)
+                continue;
+            name = corosync_conf_get(corosync, "nodelist.node.name", i);
+            return name != NULL ? name : HF_STEAL(given);
+        }
+    }
+    return NULL;
+}
+
+/* Replaces a numeric address with its host name, if it has one. */
+static void find_host_name(char host[NI_MAXHOST])
+{
+    struct addrinfo *found;
+    char name[NI_MAXHOST];
+
+    if (getaddrinfo(host, NULL, &(struct addrinfo){.ai_flags = AI_NUMERICHOST}, &found) != 0)
+        return;
+    if (getnameinfo(found->ai_addr, found->ai_addrlen, name, sizeof(name), NULL, 0, NI_NAMEREQD) == 0)
+        snprintf(host, NI_MAXHOST, "%s", name);
+    freeaddrinfo(found);
+}
+
+/* Tells which machine each lock server is, so that findings can name it. */
+static void add_lock_hosts(struct survey *survey, const struct guard_config *config)
+{
+    HF_CLEANUP(hf_freep) char *corosync = NULL;
+
+    hf_error_free(hf_ini_read(COROSYNC_CONF, CONFIG_MAX, &corosync));
+    for (unsigned i = 0; i < config->server_count; i++) {
+        const char *server = config->servers[i].address;
+        char address[256], port[8], interface[IFNAMSIZ], host[NI_MAXHOST];
+        HF_CLEANUP(hf_freep) char *node = NULL;
+
+        if (config->servers[i].name == NULL || !arbiter_address_parse(server, address, port))
+            continue;
+        snprintf(host, sizeof(host), "%s", config->servers[i].name);
+        node = node_at(corosync, address, host);
+        if (hosts_interface(address, interface)) {
+            survey->serves_locks = true;
+            SURVEY_FACT(survey, FACT_LOCK_HOST, server, "self");
+        } else if (node != NULL) {
+            SURVEY_FACT(survey, FACT_LOCK_HOST, server, "node", node);
+        } else {
+            find_host_name(host);
+            SURVEY_FACT(survey, FACT_LOCK_HOST, server, "arbiter", host);
+        }
+    }
+}
+
+/* The guard resolves host names at startup, and does not start if one is unknown. */
+static void add_servers(struct survey *survey, struct guard_config *config)
+{
+    HF_CLEANUP(hf_freep) char *count = hf_asprintf("servers %u", config->server_count);
+    struct hf_error *error = guard_config_resolve(config, 0);
+
+    SURVEY_FACT(survey, FACT_GUARD,
+                error != NULL              ? hf_error_text(error)
+                : config->server_count > 0 ? count
+                                           : "quorum");
+    add_lock_hosts(survey, config);
+    /* With an arbiter, the nodes become lock servers as soon as they can reach each other. */
+    if (config->server_count == 0 && config->arbiter != NULL)
+        survey->serves_locks = true;
+    hf_error_free(error);
+}
+
+/* Adds the status that the guard reports, if it is running. */
+static void add_status(struct survey *survey, const struct guard_config *config)
+{
+    struct guard_status status = {0};
+    struct hf_error *error = access(GUARD_SOCKET, F_OK) == 0
+                                 ? guard_ask(NULL, GUARD_MS, &status)
+                                 : hf_error_new(HF_FAILED, "the guard is not running");
+    bool has = error == NULL ? status.watchdog.mode != GUARD_WATCHDOG_OFF &&
+                                   status.watchdog.mode != GUARD_WATCHDOG_MISSING
+                             : config->watchdog != NULL;
+    glob_t found = {0};
+
+    /* holdfastd publishes these itself, but `check' also works without it. */
+    if (!survey->published) {
+        facts_of_lock_servers(&status, &survey->facts);
+        facts_of_lock_paths(&status, &survey->facts);
+    }
+    SURVEY_FACT(survey, FACT_WATCHDOG, has ? "yes" : "no");
+    SURVEY_FACT(survey, FACT_WATCHDOG_DEVICE, glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");
+    globfree(&found);
+    hf_error_free(error);
+    guard_status_clear(&status);
+}
+
+void survey_guard(struct survey *survey)
+{
+    struct guard_config config;
+    struct hf_error *error = NULL;
+
+    survey_watch(survey, GUARD_CONFIG);
+    survey_watch(survey, GUARD_ARRANGED);
+    survey_watch(survey, GUARD_SOCKET); /* A restarted guard may have gained a watchdog. */
+    guard_config_init(&config);
+    if (access(GUARD_CONFIG, F_OK) != 0)
+        SURVEY_FACT(survey, FACT_GUARD, "absent");
+    else if ((error = guard_config_read(GUARD_CONFIG, &config)) != NULL)
+        SURVEY_FACT(survey, FACT_GUARD, hf_error_text(error));
+    else
+        add_servers(survey, &config);
+    if (error == NULL)
+        add_guard_file(survey);
+    if (error == NULL && config.key != NULL && !config.is_arranged)
+        survey_file(survey, config.key, NULL);
+    add_status(survey, &config);
+    hf_error_free(error);
+    guard_config_free(&config);
+}

@@ -1,0 +1,258 @@
+/* facts_units.c - see facts.h: what systemd starts at boot, and what it does not.
+ *
+ * This file reads systemd's symbolic links directly. That needs no process, and works before systemd runs. */
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cli/check/facts.h"
+#include "cli/config/agents.h"
+#include "cli/config/resources.h"
+#include "cli/session/session.h"
+#include "daemon/cib/query.h"
+#include "lib/process/program.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/conf/web_conf.h"
+#include "proto/guard/hooks_options.h"
+
+#define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
+#define UNITS "/etc/systemd/system"
+#define GENERATED_UNITS "/run/systemd/generator"
+#define DEPENDENCIES "/*.{wants,requires,upholds}"
+
+static bool has_suffix(const char *text, const char *suffix)
+{
+    const char *dot = strrchr(text, '.');
+
+    return dot != NULL && strcmp(dot, suffix) == 0;
+}
+
+/* A name such as php8.2-fpm has a dot but no type. The caller frees the result. */
+static char *unit_full_name(const char *name)
+{
+    static const char *const types[] = {".service",   ".socket", ".timer",  ".path", ".mount",
+                                        ".automount", ".swap",   ".target", ".slice"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(types); i++)
+        if (has_suffix(name, types[i]))
+            return hf_strdup(name);
+    return hf_asprintf("%s.service", name);
+}
+
+static bool is_wanted_in(const char *directory, const char *name)
+{
+    HF_CLEANUP(hf_freep)
+    char *unit = unit_full_name(name), *pattern = hf_asprintf("%s" DEPENDENCIES "/%s", directory, unit);
+    glob_t found = {0};
+    bool wanted = glob(pattern, GLOB_BRACE | GLOB_NOESCAPE, NULL, &found) == 0;
+
+    globfree(&found);
+    return wanted;
+}
+
+static bool is_masked(const char *name)
+{
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *path = hf_asprintf(UNITS "/%s", unit);
+    struct stat status;
+
+    return stat(path, &status) == 0 && status.st_size == 0;
+}
+
+static bool is_enabled(const char *name)
+{
+    return is_wanted_in(UNITS, name) && !is_masked(name);
+}
+
+bool survey_unit_is_generated(const char *name)
+{
+    HF_CLEANUP(hf_freep)
+    char *unit = unit_full_name(name), *pattern = hf_asprintf(GENERATED_UNITS "*/%s", unit);
+    glob_t found = {0};
+    bool generated = glob(pattern, GLOB_NOESCAPE, NULL, &found) == 0;
+
+    globfree(&found);
+    return generated;
+}
+
+static bool is_running(struct survey *survey, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("/run/systemd/units/invocation:%s.service", name);
+    struct stat status;
+
+    survey_watch(survey, path);
+    return lstat(path, &status) == 0;
+}
+
+/* Returns the first word of a setting in a unit file, or NULL. The caller frees it. */
+static char *unit_setting(const char *path, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL, *start = hf_asprintf("\n%s=", name);
+    const char *value;
+    size_t length;
+
+    hf_error_free(session_read_text(path, SESSION_TEXT_LIMIT, &text, &length));
+    value = text == NULL ? NULL : strstr(text, start);
+    return value == NULL ? NULL : hf_strndup(value + strlen(start), strcspn(value + strlen(start), " \t\n"));
+}
+
+/* --- units that the cluster starts --- */
+
+/* Whether a timer, socket, path or automount unit starts this unit. */
+static bool triggers(const char *path, const char *unit)
+{
+    const char *name = strrchr(path, '/') + 1;
+    HF_CLEANUP(hf_freep) char *target = unit_setting(path, has_suffix(name, ".socket") ? "Service" : "Unit");
+
+    if (target == NULL)
+        target = hf_asprintf("%.*s.%s", (int)(strrchr(name, '.') - name), name,
+                             has_suffix(name, ".automount") ? "mount" : "service");
+    return strcmp(target, unit) == 0 && !is_masked(name);
+}
+
+static void look_at_unit(struct survey *survey, const char *name, const char *resource, const char *kind)
+{
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name);
+    glob_t found = {0};
+
+    if (is_enabled(name))
+        SURVEY_FACT(survey, FACT_UNIT, name, resource, kind);
+    else if (!has_suffix(unit, ".service") && is_wanted_in(GENERATED_UNITS, name))
+        SURVEY_FACT(survey, FACT_UNIT, name, resource, "fstab");
+    glob(UNITS DEPENDENCIES "/*.{timer,socket,path,automount}", GLOB_BRACE, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++)
+        if (triggers(found.gl_pathv[i], unit))
+            SURVEY_FACT(survey, FACT_UNIT, strrchr(found.gl_pathv[i], '/') + 1, resource, "trigger");
+    globfree(&found);
+}
+
+/* A unit with a drop-in directory is skipped, because a drop-in may replace the command. */
+static void look_at_unit_program(struct survey *survey, const char *name, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *drop_ins = hf_asprintf(UNITS "/%s.d", unit);
+    HF_CLEANUP(hf_freep) char *path = NULL, *program = NULL, *root = NULL;
+
+    hf_error_free(agent_find(&(struct agent_name){"systemd", NULL, unit}, &path));
+    if (path == NULL || access(drop_ins, F_OK) == 0)
+        return;
+    program = unit_setting(path, "ExecStart");
+    root = unit_setting(path, "RootDirectory");
+    if (program == NULL || root != NULL || *program != '/' || strpbrk(program, "%\\") != NULL ||
+        survey_is_on_shared_storage(survey, program))
+        return;
+    survey_watch(survey, program);
+    if (access(program, X_OK) != 0)
+        SURVEY_FACT(survey, FACT_PROGRAM_MISSING, resource, program);
+}
+
+static void look_at_resource(struct survey *survey, const xmlNode *primitive)
+{
+    const xmlNode *agent = resource_agent(primitive);
+    const char *id = hf_xml_get_or(primitive, "id", ""), *class_ = hf_xml_get_or(agent, "class", ""),
+               *type = hf_xml_get_or(agent, "type", ""), *unit;
+    bool own = strcmp(hf_xml_get_or(agent, "provider", ""), "holdfast") == 0, same_file;
+    bool is_unit = strcmp(class_, "systemd") == 0 || strcmp(class_, "service") == 0;
+
+    if (is_unit || strcmp(class_, "lsb") == 0)
+        look_at_unit(survey, type, id, "systemd");
+    if (is_unit && is_masked(type))
+        SURVEY_FACT(survey, FACT_BOOT, type, "masked", id);
+    else if (is_unit)
+        look_at_unit_program(survey, type, id);
+    if (own && strcmp(type, "IPVS") == 0 && is_masked("holdfast-checkd"))
+        SURVEY_FACT(survey, FACT_BOOT, "holdfast-checkd", "masked", id);
+    for (size_t i = 0; (unit = survey_distribution_unit(primitive, i, &same_file)) != NULL; i++) {
+        if (same_file)
+            look_at_unit(survey, unit, id, own ? "holdfast" : "ocf");
+        if (facts_proxy_agent(type) != NULL && is_running(survey, unit))
+            SURVEY_FACT(survey, FACT_UNIT_RUNNING, unit, id, same_file ? "same" : "other");
+    }
+}
+
+/* --- other cluster managers --- */
+
+static bool has_address(const xmlNode *element, const char *text)
+{
+    const char *address = hf_xml_is(element, "primitive") ? cib_parameter(element, "ip") : NULL;
+    size_t length = address == NULL ? 0 : strcspn(address, "/, ");
+
+    for (const char *at = text; length > 0 && (at = strchr(at, *address)) != NULL; at++)
+        if (strncmp(at, address, length) == 0 && strchr("0123456789.", at[length]) == NULL &&
+            (at == text || strchr("0123456789.", at[-1]) == NULL))
+            return true;
+    HF_XML_EACH_ANY (child, element)
+        if (has_address(child, text))
+            return true;
+    return false;
+}
+
+/* keepalived is a conflict only if it manages one of the cluster's addresses. */
+static void look_for_rivals(struct survey *survey, const xmlNode *resources)
+{
+    HF_CLEANUP(hf_freep) char *pacemaker = program_find("pacemakerd"), *text = NULL;
+    size_t length;
+
+    if (pacemaker != NULL && is_enabled("pacemaker"))
+        SURVEY_FACT(survey, FACT_RIVAL, "pacemaker");
+    if (!is_enabled("keepalived") || access(KEEPALIVED_CONF, R_OK) != 0)
+        return;
+    survey_watch(survey, KEEPALIVED_CONF);
+    hf_error_free(session_read_text(KEEPALIVED_CONF, SESSION_TEXT_LIMIT, &text, &length));
+    if (text != NULL && has_address(resources, text))
+        SURVEY_FACT(survey, FACT_RIVAL, "keepalived");
+}
+
+/* --- Holdfast's own units --- */
+
+static void look_at_boot(struct survey *survey)
+{
+    const struct {
+        const char *name;
+        bool needed;
+        bool indirect; /* another unit or daemon starts it, so it need not be enabled */
+    } units[] = {
+        {"corosync", true, true},
+        {"holdfastd", true, false},
+        {"holdfast-runner", true, true},
+        {"holdfast-guard", access(GUARD_CONFIG, F_OK) == 0, false},
+        {"holdfast-arbiterd", survey->serves_locks, true},
+        {"holdfast-hookd", access(HOOKS_DIRECTORY, F_OK) == 0, true},
+        {"holdfast-webd", HF_WITH_WEB && access(WEB_CONFIG, F_OK) == 0, false},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(units); i++) {
+        if (units[i].needed && is_masked(units[i].name))
+            SURVEY_FACT(survey, FACT_BOOT, units[i].name, "masked");
+        else if (units[i].needed && !units[i].indirect && !is_enabled(units[i].name))
+            SURVEY_FACT(survey, FACT_BOOT, units[i].name, "disabled");
+    }
+}
+
+static void watch_units(struct survey *survey)
+{
+    glob_t found = {0};
+
+    survey_watch(survey, UNITS);
+    survey_watch(survey, GENERATED_UNITS); /* Each daemon-reload creates it again. */
+    glob(UNITS DEPENDENCIES, GLOB_BRACE, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++)
+        survey_watch(survey, found.gl_pathv[i]);
+    globfree(&found);
+}
+
+void survey_units(struct survey *survey)
+{
+    bool booted = access("/run/systemd/system", F_OK) == 0;
+
+    if (survey->published && !booted)
+        return;
+    watch_units(survey);
+    look_for_rivals(survey, cib_section(survey->cib, "resources"));
+    survey_each_primitive(survey, look_at_resource);
+    if (booted && (survey->cib != NULL || access(GUARD_CONFIG, F_OK) == 0))
+        look_at_boot(survey);
+    /* Before a cluster exists, HAProxy is the service that it is most likely to run. */
+    if (survey->cib == NULL && is_enabled("haproxy"))
+        SURVEY_FACT(survey, FACT_UNIT, "haproxy");
+}

@@ -1,0 +1,104 @@
+/* backend_facts.c - see backend_facts.h. */
+#include "daemon/holdfastd/observe/backend_facts.h"
+
+#include <string.h>
+
+#include "lib/xml.h"
+#include "proto/facts/facts.h"
+#include "proto/haproxy/stat.h"
+
+enum { SERVERS_NAMED = 4 };
+
+struct server_set {
+    unsigned count;
+    struct hf_buf names;
+};
+
+struct backend {
+    const char *name;
+    unsigned usable;
+    struct server_set down, drained;
+};
+
+static void server_set_add(struct server_set *set, const char *name)
+{
+    if (set->count <= SERVERS_NAMED)
+        hf_buf_printf(&set->names, "%s%s", set->count > 0 ? ", " : "",
+                      set->count < SERVERS_NAMED ? name : "...");
+    set->count++;
+}
+
+static void backend_count(struct backend_facts *facts, struct backend *backend, const char *server,
+                          const char *state)
+{
+    bool checking = strcmp(state, "checking") == 0;
+
+    facts->checking = facts->checking || checking;
+    if (checking || strcmp(state, "up") == 0)
+        backend->usable++;
+    else
+        server_set_add(strcmp(state, "down") == 0 ? &backend->down : &backend->drained, server);
+}
+
+/* Writes the facts and resets the backend. Returns its number of usable servers. */
+static unsigned backend_finish(struct backend_facts *facts, const char *resource, struct backend *backend,
+                               const char *mode)
+{
+    unsigned usable = backend->usable;
+
+    if (backend->down.count + backend->drained.count > 0 || *mode != '\0') {
+        FACT_WRITE(&facts->counts, FACT_BACKEND, resource, backend->name, FACT_NUMBER(usable),
+                   FACT_NUMBER(backend->down.count), FACT_NUMBER(backend->drained.count), mode);
+        FACT_WRITE(&facts->servers, FACT_BACKEND_SERVERS, resource, backend->name,
+                   hf_buf_text(&backend->down.names), hf_buf_text(&backend->drained.names));
+    }
+    hf_buf_free(&backend->down.names);
+    hf_buf_free(&backend->drained.names);
+    *backend = (struct backend){.name = ""};
+    return usable;
+}
+
+void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource, const char *stat)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(stat);
+    struct haproxy_stat reader = haproxy_stat_begin(copy);
+    struct backend backend = {.name = ""};
+    const char *row[STAT_COLUMNS];
+    unsigned usable = 0;
+
+    while (haproxy_stat_next(&reader, row)) {
+        const char *state = haproxy_stat_state(row);
+
+        if (strcmp(backend.name, row[STAT_BACKEND]) != 0)
+            usable += backend_finish(facts, resource, &backend, "");
+        backend.name = row[STAT_BACKEND];
+        if (strcmp(state, "up") == 0 && strcmp(row[STAT_WEIGHT], "0") == 0)
+            state = "draining";
+        backend_count(facts, &backend, row[STAT_SERVER], state);
+    }
+    usable += backend_finish(facts, resource, &backend, "");
+    FACT_WRITE(&facts->counts, FACT_BALANCER, resource, "haproxy", FACT_NUMBER(usable));
+}
+
+void backend_facts_add_ipvs(struct backend_facts *facts, const xmlNode *reply)
+{
+    HF_XML_EACH (service, reply, "service") {
+        const char *resource = hf_xml_get_or(service, "resource", ""),
+                   *mode = hf_xml_get_or(service, "mode", "");
+        struct backend backend = {.name = ""};
+        unsigned usable;
+
+        HF_XML_EACH (server, service, "server")
+            backend_count(facts, &backend, hf_xml_get_or(server, "at", ""),
+                          hf_xml_get_or(server, "state", ""));
+        usable = backend_finish(facts, resource, &backend, strcmp(mode, "sorry") == 0 ? mode : "");
+        FACT_WRITE(&facts->counts, FACT_BALANCER, resource, "ipvs", FACT_NUMBER(usable));
+    }
+}
+
+void backend_facts_clear(struct backend_facts *facts)
+{
+    hf_buf_free(&facts->counts);
+    hf_buf_free(&facts->servers);
+    *facts = (struct backend_facts){0};
+}

@@ -1,0 +1,27 @@
+/* guard.c - see guard.h. */
+#include "proto/facts/guard.h"
+
+#include "proto/facts/facts.h"
+#include "proto/guard/client.h"
+
+void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text)
+{
+    for (size_t i = 0; i < status->server_count; i++) {
+        const struct guard_server *server = &status->servers[i];
+
+        if (!server->up || server->reason[0] != '\0')
+            FACT_WRITE(text, FACT_LOCK_SERVER, server->name,
+                       server->reason[0] != '\0' ? server->reason : "no response",
+                       server->up ? "refusing" : "unreachable");
+    }
+}
+
+void facts_of_lock_paths(const struct guard_status *status, struct hf_buf *text)
+{
+    for (size_t i = 0; i < status->path_count; i++) {
+        const struct guard_path *path = &status->paths[i];
+
+        if (!path->up && status->servers[path->server].up)
+            FACT_WRITE(text, FACT_LOCK_PATH, status->servers[path->server].name, path->address, path->reason);
+    }
+}

@@ -1,0 +1,14 @@
+/* guard.h - derives facts from the guard's status. This module is pure. */
+#ifndef HF_PROTO_FACTS_GUARD_H
+#define HF_PROTO_FACTS_GUARD_H
+
+#include "lib/buf.h"
+
+struct guard_status;
+
+/* Appends a fact for each lock server that is unreachable or grants no locks. */
+void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text);
+/* Appends a fact for each failed path to a lock server that is reachable on another path. */
+void facts_of_lock_paths(const struct guard_status *status, struct hf_buf *text);
+
+#endif

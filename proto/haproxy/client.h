@@ -1,0 +1,13 @@
+/* client.h - queries the HAProxy processes that ocf:holdfast:haproxy runs on this machine. */
+#ifndef HF_PROTO_HAPROXY_CLIENT_H
+#define HF_PROTO_HAPROXY_CLIENT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+typedef void haproxy_visitor(void *context, const char *resource, const char *stat, size_t length);
+
+/* Passes each reply to HAPROXY_STAT_REQUEST to the visitor. Returns false if a process did not answer. */
+bool haproxy_ask_all(int timeout_ms, haproxy_visitor *visit, void *context);
+
+#endif

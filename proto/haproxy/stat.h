@@ -1,0 +1,37 @@
+/* stat.h - reads HAProxy's reply to `show stat'. This module is pure. */
+#ifndef HF_PROTO_HAPROXY_STAT_H
+#define HF_PROTO_HAPROXY_STAT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Asks for all servers, without frontends and backends. */
+#define HAPROXY_STAT_REQUEST "show stat -1 4 -1\n"
+
+enum stat_column {
+    STAT_BACKEND,
+    STAT_SERVER,
+    STAT_STATUS,
+    STAT_WEIGHT,
+    STAT_CONNECTIONS,
+    STAT_RATE,
+    STAT_ADDRESS,
+    STAT_CHECK,
+    STAT_CHECK_TEXT,
+    STAT_BACKUP,
+    STAT_COLUMNS
+};
+
+struct haproxy_stat {
+    char *rest;
+    size_t places[STAT_COLUMNS];
+};
+
+/* The text is split in place, and the rows point into it. */
+struct haproxy_stat haproxy_stat_begin(char *text);
+/* Reads the next server. A missing column is "". */
+bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS]);
+/* Returns the state in holdfast-checkd's terms: "up", "down", "checking", "draining" or "maintenance". */
+const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
+
+#endif

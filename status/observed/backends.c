@@ -1,0 +1,149 @@
+/* backends.c - findings about the servers behind HAProxy and IPVS.
+ *
+ * Each node checks the servers itself. A backend without usable servers is an outage if a node that receives
+ * the clients sees it so. If only a standby node does, the outage would come with the next failover. */
+#include <inttypes.h>
+
+#include "status/observed/private.h"
+
+/* The fields of FACT_BACKEND. */
+enum { RESOURCE, BACKEND, USABLE, DOWN, DRAINED, MODE };
+
+enum condition { SOME_DRAINED, SOME_DOWN, NONE_USABLE };
+
+/* An HAProxy backend whose servers were all disabled on purpose is not an outage while others serve. */
+static enum condition condition_of(const struct machine *machine, const struct fact *fact)
+{
+    const struct fact *balancer = facts_find(&machine->facts, FACT_BALANCER, fact->field[RESOURCE], NULL);
+    bool failed = fact_number(fact, DOWN) > 0,
+         others_serve = balancer != NULL && fact_number(balancer, 2) > 0;
+
+    if (fact_is(fact, MODE, "sorry") || (fact_number(fact, USABLE) == 0 && (failed || !others_serve)))
+        return NONE_USABLE;
+    return failed ? SOME_DOWN : SOME_DRAINED;
+}
+
+/* --- which nodes receive clients --- */
+
+struct address_search {
+    const struct observed *observed;
+    const xmlNode *balancer;
+    const char *node;
+    bool any_here, colocated, colocated_here;
+};
+
+static bool are_colocated(const xmlNode *cib, const xmlNode *one, const xmlNode *other)
+{
+    HF_XML_EACH (colocation, cib_section(cib, "constraints"), "rsc_colocation") {
+        const char *first = hf_xml_get(colocation, "rsc"), *second = hf_xml_get(colocation, "with-rsc");
+
+        if ((observed_is_within(one, first) && observed_is_within(other, second)) ||
+            (observed_is_within(one, second) && observed_is_within(other, first)))
+            return true;
+    }
+    return false;
+}
+
+static bool is_served_address(const struct status_resource *resource)
+{
+    return resource->agent != NULL && resource->n_nodes > 0 && resource->role != STATUS_UNPROMOTED &&
+           (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 || strstr(resource->agent, ":IPaddr") != NULL);
+}
+
+static void search_addresses(struct address_search *search, const struct status_resource *resources,
+                             int count)
+{
+    for (int i = 0; i < count; i++) {
+        bool here, colocated;
+
+        search_addresses(search, resources[i].children, resources[i].n_children);
+        if (!is_served_address(&resources[i]))
+            continue;
+        here = strcmp(resources[i].nodes[0], search->node) == 0;
+        colocated = are_colocated(search->observed->cib, search->balancer,
+                                  observed_resource(search->observed, resources[i].id));
+        search->any_here = search->any_here || here;
+        search->colocated = search->colocated || colocated;
+        search->colocated_here = search->colocated_here || (colocated && here);
+    }
+}
+
+/* If no address is colocated with the load balancer, any address may lead to it. */
+static bool receives_clients(const struct observed *observed, const char *resource, const char *node)
+{
+    struct address_search search = {
+        .observed = observed, .balancer = observed_resource(observed, resource), .node = node};
+
+    search_addresses(&search, observed->report->model->resources, observed->report->model->n_resources);
+    return search.colocated ? search.colocated_here : search.any_here;
+}
+
+/* --- findings --- */
+
+static void describe(struct hf_buf *text, const struct machine *machine, const struct fact *fact,
+                     const char *subject)
+{
+    const struct fact *servers =
+        facts_find(&machine->facts, FACT_BACKEND_SERVERS, fact->field[RESOURCE], fact->field[BACKEND]);
+    uint64_t down = (uint64_t)fact_number(fact, DOWN), drained = (uint64_t)fact_number(fact, DRAINED);
+    uint64_t total = (uint64_t)fact_number(fact, USABLE) + down + drained, count = down > 0 ? down : drained;
+    const char *state = down > 0 ? "down" : "drained",
+               *names = servers == NULL ? "" : servers->field[down > 0 ? 2 : 3];
+
+    if (fact_number(fact, USABLE) == 0)
+        hf_buf_printf(text, "all backend servers of %s are %s", subject,
+                      count == total ? state : "down or drained");
+    else
+        hf_buf_printf(text, "%" PRIu64 " of %" PRIu64 " backend servers of %s %s %s", count, total, subject,
+                      count == 1 ? "is" : "are", state);
+    if (*names != '\0')
+        hf_buf_printf(text, " (%s)", names);
+    if (fact_is(fact, MODE, "sorry"))
+        hf_buf_puts(text, ", so clients get the sorry server");
+}
+
+static void add_backend(const struct observed *observed, const struct machine *first, const struct fact *fact)
+{
+    static const enum finding_code codes[] = {[SOME_DRAINED] = FINDING_BACKEND_DRAINED,
+                                              [SOME_DOWN] = FINDING_BACKEND_DOWN,
+                                              [NONE_USABLE] = FINDING_ALL_BACKENDS_DOWN};
+    const char *resource = fact->field[RESOURCE], *backend = fact->field[BACKEND];
+    HF_CLEANUP(hf_freep)
+    char *subject = hf_asprintf("%s%s%s", resource, *backend != '\0' ? "/" : "", backend);
+    HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0}, text = {0};
+    enum condition condition = condition_of(first, fact);
+    enum finding_severity severity = condition == SOME_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
+    bool unanimous = true;
+    struct finding *finding;
+
+    if (findings_find(observed->findings, codes[condition], subject, NULL) != NULL)
+        return;
+    EACH_MACHINE (machine, observed) {
+        const struct fact *same = facts_find(&machine->facts, FACT_BACKEND, resource, backend);
+
+        if (same == NULL || condition_of(machine, same) != condition) {
+            unanimous = unanimous && facts_find(&machine->facts, FACT_BALANCER, resource, NULL) == NULL;
+            continue;
+        }
+        observed_list(&nodes, machine->name);
+        if (condition == NONE_USABLE && receives_clients(observed, resource, machine->name))
+            severity = SEVERITY_DOWN;
+    }
+    if (condition == NONE_USABLE && unanimous)
+        severity = SEVERITY_DOWN;
+    describe(&text, first, fact, subject);
+    if (!unanimous)
+        hf_buf_printf(&text, ", as seen from %s", hf_buf_text(&nodes));
+    finding = findings_add(observed->findings, codes[condition], severity, subject, NULL, "%s", text.data);
+    finding->nodes = hf_buf_take(&nodes);
+    finding_set_remedy(finding, "run 'holdfast %s status' on %s for details",
+                       *backend != '\0' ? "haproxy" : "ipvs", first->name);
+}
+
+void observed_find_backends(const struct observed *observed)
+{
+    EACH_MACHINE (machine, observed)
+        FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
+            if (observed->report != NULL && observed_matters(observed, machine, fact->field[RESOURCE]))
+                add_backend(observed, machine, fact);
+}

@@ -1,0 +1,62 @@
+/* daemons.c - findings about daemons that do not run now, or would not run after a reboot. */
+#include "proto/conf/guard_conf.h"
+#include "status/observed/private.h"
+
+static void find_stopped(const struct observed *observed, const struct machine *machine)
+{
+    FACTS_EACH (fact, &machine->facts, FACT_DAEMON) {
+        const char *daemon = fact->field[0];
+        bool hung = fact_is(fact, 1, "hung");
+        struct finding *finding = findings_add(observed->findings, FINDING_DAEMON_NOT_RUNNING,
+                                               SEVERITY_DEGRADED, daemon, machine->name, "%s is not %s on %s",
+                                               daemon, hung ? "responding" : "running", machine->name);
+
+        finding_set_remedy(finding, "systemctl %s %s", hung ? "restart" : "start", daemon);
+    }
+    FACTS_EACH (fact, &machine->facts, FACT_UNOBSERVED)
+        findings_add(observed->findings, FINDING_OBSERVATION_FAILED, SEVERITY_DEGRADED, fact->field[0],
+                     machine->name, "the health of %s is not fully known: %s", machine->name, fact->field[1]);
+}
+
+static void find_not_enabled(const struct observed *observed, const struct machine *machine)
+{
+    FACTS_EACH (fact, &machine->facts, FACT_BOOT) {
+        const char *unit = fact->field[0], *resource = fact->field[2];
+        struct finding *finding;
+
+        if (!observed_matters(observed, machine, resource))
+            continue;
+        finding = findings_add(observed->findings, FINDING_UNIT_NOT_ENABLED, SEVERITY_DEGRADED, unit,
+                               machine->name, "%s is %s on %s and would not start %s%s", unit, fact->field[1],
+                               machine->name, *resource != '\0' ? "for " : "at boot", resource);
+        finding_set_remedy(finding, "systemctl %s %s", fact_is(fact, 1, "masked") ? "unmask" : "enable",
+                           unit);
+    }
+}
+
+/* In the released format, any value other than these three is an error message. */
+static void find_guard_configuration(const struct observed *observed, const struct machine *machine)
+{
+    const struct fact *fact = facts_next(&machine->facts, FACT_GUARD, NULL);
+
+    if (fact == NULL || fact_is(fact, 0, "quorum") ||
+        strncmp(fact->field[0], "servers ", strlen("servers ")) == 0)
+        return;
+    if (!fact_is(fact, 0, "absent"))
+        findings_add(observed->findings, FINDING_GUARD_CONFIG_INVALID, SEVERITY_DEGRADED, GUARD_CONFIG,
+                     machine->name, "the guard cannot start on %s: %s", machine->name, fact->field[0]);
+    else if (observed->cib == NULL)
+        findings_add(
+            observed->findings, FINDING_GUARD_CONFIG_INVALID, SEVERITY_INFO, GUARD_CONFIG, machine->name,
+            GUARD_CONFIG " does not exist on %s, so the node can neither serve a VIP nor prevent split-brain",
+            machine->name);
+}
+
+void observed_find_daemons(const struct observed *observed)
+{
+    EACH_MACHINE (machine, observed) {
+        find_stopped(observed, machine);
+        find_not_enabled(observed, machine);
+        find_guard_configuration(observed, machine);
+    }
+}

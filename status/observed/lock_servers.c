@@ -1,0 +1,105 @@
+/* lock_servers.c - findings about lock servers and the paths to them. Each is reported once for all nodes. */
+#include "status/observed/private.h"
+
+struct lock_host {
+    const char *name; /* NULL if no node has said which machine it is */
+    bool is_arbiter;
+};
+
+/* A node's own statement takes precedence, because the others know only its corosync addresses. */
+static struct lock_host lock_host_of(const struct observed *observed, const char *server)
+{
+    struct lock_host host = {0};
+
+    EACH_MACHINE (machine, observed) {
+        const struct fact *fact = facts_find(&machine->facts, FACT_LOCK_HOST, server, NULL);
+
+        if (fact != NULL && fact_is(fact, 1, "self"))
+            return (struct lock_host){machine->name, false};
+        if (fact != NULL && host.name == NULL)
+            host = (struct lock_host){fact->field[2], fact_is(fact, 1, "arbiter")};
+    }
+    return host;
+}
+
+static char *lock_host_title(struct lock_host host, const char *server)
+{
+    if (host.name == NULL)
+        return hf_asprintf("lock server %s", server);
+    if (!host.is_arbiter)
+        return hf_asprintf("the lock server on %s (%s)", host.name, server);
+    return strcmp(host.name, server) == 0 ? hf_asprintf("arbiter %s", server)
+                                          : hf_asprintf("arbiter %s (%s)", host.name, server);
+}
+
+static char *observers_of(const struct observed *observed, enum fact_kind kind, const char *server,
+                          const char *path)
+{
+    struct hf_buf names = {0};
+
+    EACH_MACHINE (machine, observed)
+        if (facts_find(&machine->facts, kind, server, path) != NULL)
+            observed_list(&names, machine->name);
+    return hf_buf_take(&names);
+}
+
+static enum finding_code cause_on(const struct observed *observed, const char *node)
+{
+    if (findings_find(observed->findings, FINDING_NODE_UNCLEAN, NULL, node) != NULL)
+        return FINDING_NODE_UNCLEAN;
+    if (findings_find(observed->findings, FINDING_NODE_OFFLINE, NULL, node) != NULL)
+        return FINDING_NODE_OFFLINE;
+    return findings_find(observed->findings, FINDING_PORT_BLOCKED, "tcp/7433", node) != NULL
+               ? FINDING_PORT_BLOCKED
+               : FINDING_NONE;
+}
+
+static void add_server(const struct observed *observed, const struct fact *fact)
+{
+    const char *server = fact->field[0];
+    struct lock_host host = lock_host_of(observed, server);
+    HF_CLEANUP(hf_freep) char *title = lock_host_title(host, server);
+    char *observers = observers_of(observed, FACT_LOCK_SERVER, server, NULL);
+    bool refusing = fact_is(fact, 2, "refusing");
+    struct finding *finding = findings_add(
+        observed->findings, FINDING_LOCK_SERVER_UNREACHABLE, SEVERITY_DEGRADED, server, NULL, "%s %s %s: %s",
+        title, refusing ? "grants no locks to" : "is unreachable from", observers, fact->field[1]);
+
+    finding->nodes = observers;
+    if (host.name != NULL && !host.is_arbiter)
+        finding->cause = cause_on(observed, host.name);
+    finding_set_remedy(finding, "%srun 'systemctl status holdfast-arbiterd' and 'holdfast check' on %s",
+                       refusing ? "" : "check the network, and ",
+                       host.name != NULL ? host.name : "that machine");
+}
+
+static void add_path(const struct observed *observed, const struct fact *fact)
+{
+    const char *server = fact->field[0], *address = fact->field[1];
+    HF_CLEANUP(hf_freep) char *title = lock_host_title(lock_host_of(observed, server), server);
+    char *observers = observers_of(observed, FACT_LOCK_PATH, server, address);
+    struct finding *finding =
+        findings_add(observed->findings, FINDING_LOCK_PATH_DOWN, SEVERITY_DEGRADED, address, NULL,
+                     "path %s to %s is down from %s: %s", address, title, observers, fact->field[2]);
+
+    finding->nodes = observers;
+    finding_set_remedy(finding, "check the cables, switches and firewalls on the network of %s", address);
+    EACH_MACHINE (machine, observed)
+        FACTS_EACH (link, &machine->facts, FACT_LINK_DOWN)
+            if (fact_is(link, 2, address) &&
+                findings_find(observed->findings, FINDING_LINK_DOWN, NULL, NULL) != NULL)
+                finding->cause = FINDING_LINK_DOWN;
+}
+
+void observed_find_lock_servers(const struct observed *observed)
+{
+    EACH_MACHINE (machine, observed) {
+        FACTS_EACH (fact, &machine->facts, FACT_LOCK_SERVER)
+            if (findings_find(observed->findings, FINDING_LOCK_SERVER_UNREACHABLE, fact->field[0], NULL) ==
+                NULL)
+                add_server(observed, fact);
+        FACTS_EACH (fact, &machine->facts, FACT_LOCK_PATH)
+            if (findings_find(observed->findings, FINDING_LOCK_PATH_DOWN, fact->field[1], NULL) == NULL)
+                add_path(observed, fact);
+    }
+}

@@ -1,0 +1,14 @@
+/* observed.h - findings that follow from the facts which nodes report about their machines. */
+#ifndef HF_STATUS_OBSERVED_OBSERVED_H
+#define HF_STATUS_OBSERVED_OBSERVED_H
+
+#include "status/report.h"
+
+/* Judges machines by their fresh facts alone, for `holdfast check' without a running cluster. */
+void observed_judge_without_cluster(const struct status_fresh_facts *fresh, size_t count,
+                                    struct findings *findings);
+
+/* Whether the resource exists, and no constraint excludes it from the node permanently. */
+bool observed_may_run(const xmlNode *cib, const char *id, const char *node);
+
+#endif

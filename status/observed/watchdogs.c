@@ -1,0 +1,66 @@
+/* watchdogs.c - the finding about nodes that have neither fencing nor a watchdog. */
+#include "proto/conf/guard_conf.h"
+#include "status/observed/private.h"
+
+enum { NAMES_LIMIT = 80 }; /* bytes */
+
+static bool needs_fencing(const xmlNode *primitive)
+{
+    const xmlNode *template = cib_template(primitive), *agent = template != NULL ? template : primitive;
+    const char *needs = cib_meta(primitive, "requires");
+
+    if (strcmp(hf_xml_get_or(agent, "class", ""), "stonith") == 0 ||
+        (strcmp(hf_xml_get_or(agent, "provider", ""), "holdfast") == 0 &&
+         strcmp(hf_xml_get_or(agent, "type", ""), "VIP") == 0))
+        return false;
+    return needs == NULL || (strcmp(needs, "quorum") != 0 && strcmp(needs, "nothing") != 0);
+}
+
+/* Lists the resources that must not run on two nodes and have no protection of their own. */
+static void list_exclusive(const xmlNode *parent, struct hf_buf *ids)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "primitive")) {
+            if (ids->length <= NAMES_LIMIT && needs_fencing(child))
+                observed_list(ids, hf_xml_get_or(child, "id", ""));
+        } else if (!hf_xml_is(child, "clone") || cib_is_promotable(child)) {
+            list_exclusive(child, ids);
+        }
+    }
+}
+
+void observed_find_watchdogs(const struct observed *observed)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0}, nodes = {0};
+    bool softdog = false, guards = true;
+    struct finding *finding;
+
+    EACH_MACHINE (machine, observed) {
+        if (facts_find(&machine->facts, FACT_WATCHDOG, "no", NULL) == NULL)
+            continue;
+        observed_list(&nodes, machine->name);
+        softdog = softdog || facts_find(&machine->facts, FACT_WATCHDOG_DEVICE, "no", NULL) != NULL;
+        guards = guards && facts_find(&machine->facts, FACT_GUARD, "absent", NULL) == NULL;
+    }
+    if (nodes.length == 0 || (observed->report != NULL && observed->report->model->fencing_enabled))
+        return;
+    list_exclusive(cib_section(observed->cib, "resources"), &ids);
+    if (observed->report == NULL)
+        finding = findings_add(observed->findings, FINDING_NO_WATCHDOG, SEVERITY_INFO, "", NULL,
+                               "%s has no watchdog; a database or a file system needs one, or a fence device",
+                               nodes.data);
+    else if (ids.length > 0)
+        finding = findings_add(
+            observed->findings, FINDING_NO_WATCHDOG, SEVERITY_DEGRADED, "", NULL,
+            "without fencing or a watchdog on %s, a node that hangs may keep running %.*s%s after a failover",
+            nodes.data, NAMES_LIMIT, ids.data, ids.length > NAMES_LIMIT ? "..." : "");
+    else
+        return;
+    finding->nodes = hf_buf_take(&nodes);
+    if (guards)
+        finding_set_remedy(finding,
+                           "%secho 'watchdog = /dev/watchdog' >>" GUARD_CONFIG
+                           " && systemctl restart holdfast-guard holdfastd",
+                           softdog ? "modprobe softdog && echo softdog >/etc/modules-load.d/softdog.conf && "
+                                   : "");
+}
