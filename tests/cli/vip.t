@@ -188,7 +188,7 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "subject": "",
       "node": null,
       "message": "fencing is enabled without a fence device, so no resource is started or recovered",
-      "remedy": "configure a fence device, or run 'holdfast configure property stonith-enabled=false'",
+      "remedy": "holdfast configure property stonith-enabled=false  # or configure a fence device",
       "caused-by": null
     },
     {
