@@ -284,8 +284,8 @@ static void export_alerts(const struct export *export)
         if (!alert_is_builtin(hf_xml_get_or(alert, "path", "")))
             continue;
         tell(export, alert,
-             export->plain ? "is left out: Pacemaker sends no mails itself"
-                           : "Pacemaker sends no mails itself");
+             export->plain ? "is left out: Pacemaker has no built-in mail or webhook alerts"
+                           : "Pacemaker has no built-in mail or webhook alerts");
         if (export->plain)
             hf_xml_remove(alert);
     }

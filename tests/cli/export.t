@@ -19,14 +19,14 @@ proxies: requires=lease is left out: Pacemaker has no locks, and needs fencing f
 vip: Pacemaker cannot run ocf:holdfast:VIP: --plain writes what it can run
 proxy: Pacemaker cannot run ocf:holdfast:haproxy without Holdfast's package: --plain writes what it can run
 balancer: Pacemaker cannot run ocf:holdfast:IPVS without Holdfast's package
-mail: Pacemaker sends no mails itself
+mail: Pacemaker has no built-in mail or webhook alerts
 $ holdfast export --plain
 proxies: requires=lease is left out: Pacemaker has no locks, and needs fencing for it
 vip: is an IPaddr2 there, without vrid: only fencing keeps it on one node
 apart: is left out: it is about nodes that are ready to take the address
 proxy: is a unit of systemd's there, without parameters
 balancer: Pacemaker cannot run ocf:holdfast:IPVS without Holdfast's package
-mail: is left out: Pacemaker sends no mails itself
+mail: is left out: Pacemaker has no built-in mail or webhook alerts
 <cib admin_epoch="0" epoch="2" num_updates="0" validate-with="pacemaker-3.9">
   <configuration>
     <crm_config>
