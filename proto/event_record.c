@@ -10,12 +10,12 @@
 #include "lib/xml.h"
 
 static const char *const names[] = {
-    [RECORD_LOG] = EVENT_RECORD_PLAIN, [RECORD_DETAIL] = "@detail",   [RECORD_NOTICE] = "@notice",
-    [RECORD_JOINED] = "@joined",       [RECORD_LOST] = "@lost",       [RECORD_CRASHED] = "@crashed",
-    [RECORD_LEFT] = "@left",           [RECORD_QUORUM] = "@quorum",   [RECORD_NO_QUORUM] = "@no-quorum",
-    [RECORD_ORDERED] = "@ordered",     [RECORD_DONE] = "@done",       [RECORD_FAILED] = "@failed",
-    [RECORD_MOVED] = "@moved",         [RECORD_VERDICT] = "@verdict", [RECORD_FINDING] = "@finding",
-    [RECORD_RESOLVED] = "@resolved",
+    [RECORD_LOG] = EVENT_RECORD_PLAIN, [RECORD_DETAIL] = "@detail",     [RECORD_NOTICE] = "@notice",
+    [RECORD_JOINED] = "@joined",       [RECORD_LOST] = "@lost",         [RECORD_CRASHED] = "@crashed",
+    [RECORD_LEFT] = "@left",           [RECORD_QUORUM] = "@quorum",     [RECORD_NO_QUORUM] = "@no-quorum",
+    [RECORD_ORDERED] = "@ordered",     [RECORD_DONE] = "@done",         [RECORD_FAILED] = "@failed",
+    [RECORD_MOVED] = "@moved",         [RECORD_VERDICT] = "@verdict",   [RECORD_ADOPTED] = "@adopted",
+    [RECORD_FINDING] = "@finding",     [RECORD_RESOLVED] = "@resolved",
 };
 
 static bool is_set(const char *text)

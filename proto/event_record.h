@@ -24,6 +24,7 @@ enum record_type {
     RECORD_FAILED,    /* subject, task, ms, reason */
     RECORD_MOVED,     /* subject, node, from, reason, ms (the outage, or 0): a VIP has a new owner */
     RECORD_VERDICT,   /* subject is the verdict */
+    RECORD_ADOPTED,   /* subject is a verdict that another node has announced */
     RECORD_FINDING,   /* subject is the code of a new finding, and node is where it applies */
     RECORD_RESOLVED,  /* subject and node as for a finding */
 };

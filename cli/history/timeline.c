@@ -11,6 +11,7 @@
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "proto/vip_attribute.h"
+#include "status/finding.h"
 
 enum {
     QUIET_MS = 60000,
@@ -362,6 +363,16 @@ static void describe_failure(struct timeline *timeline, const struct logged *lin
 
 /* --- records --- */
 
+static bool repeats_membership(const struct event_record *record)
+{
+    static const enum finding_code codes[] = {FINDING_NODE_OFFLINE, FINDING_NODE_UNCLEAN, FINDING_NO_QUORUM};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
+        if (strcmp(record->subject, finding_code_name(codes[i])) == 0)
+            return true;
+    return false;
+}
+
 static void describe(struct timeline *timeline, const struct logged *line)
 {
     switch (line->record.kind) {
@@ -388,10 +399,16 @@ static void describe(struct timeline *timeline, const struct logged *line)
         describe_move(timeline, line, &line->record);
         break;
     case RECORD_VERDICT:
-        quote(timeline, line, "verdict", "");
+    case RECORD_ADOPTED:
+        if (is_news(timeline, "verdict", "", line->record.subject, ALL_CHAPTERS) ||
+            line->record.kind == RECORD_VERDICT)
+            quote(timeline, line, "headline", "");
         break;
     case RECORD_FINDING:
     case RECORD_RESOLVED:
+        if (!repeats_membership(&line->record))
+            add_entry(timeline, line->ms, writer_of(timeline, line), line->text);
+        break;
     case RECORD_NOTICE:
         add_entry(timeline, line->ms, writer_of(timeline, line), line->text);
         break;

@@ -65,14 +65,16 @@ static void test_a_cause_appears_once(void **state)
     "@no-quorum\n5 0 3 10 9000 5 -\n@quorum\n5 0 3 10 9100 5 -\n"                                            \
     "@moved\t192.0.2.10\t\tb\ta\ta stopped responding\t291\n5 0 3 11 9200 5 -\n"                             \
     "@moved\t192.0.2.11\t\tb\ta\ta stopped responding\t292\n5 0 3 11 9200 5 -\n"
-    const struct node_log logs[] = {{"b", FAILOVER
-                                     "@log\n5 0 3 12 9300 5 c left: its daemon ended\n"
-                                     "@failed\tdb\tstart\t\t\tdisk full\t20\n5 0 3 12 9400 4 -\n"
-                                     "@detail\n5 0 3 12 9400 4 -\n@done\tdb\tstop\n5 0 3 13 9500 6 -\n"
-                                     "@failed\tdb\tstart\t\t\tdisk full\t21\n5 0 3 14 9600 4 -\n"
-                                     "@verdict\tdown\n5 0 3 15 12000 5 cluster web is DOWN: db is stopped\n"
-                                     "@future\tx\n5 0 3 15 12000 3 an error of a later version\n"},
-                                    {"c", FAILOVER}};
+    const struct node_log logs[] = {
+        {"b", FAILOVER "@log\n5 0 3 12 9300 5 c left: its daemon ended\n"
+                       "@failed\tdb\tstart\t\t\tdisk full\t20\n5 0 3 12 9400 4 -\n"
+                       "@detail\n5 0 3 12 9400 4 -\n@done\tdb\tstop\n5 0 3 13 9500 6 -\n"
+                       "@failed\tdb\tstart\t\t\tdisk full\t21\n5 0 3 14 9600 4 -\n"
+                       "@verdict\tdown\n5 0 3 15 12000 5 cluster web is DOWN: db is stopped\n"
+                       "@finding\tnode-offline\t\ta\n5 0 3 15 12000 5 -\n"
+                       "@future\tx\n5 0 3 15 12000 3 an error of a later version\n"},
+        {"c", FAILOVER "@adopted\tdown\n5 0 3 16 12000 5 -\n"
+                       "@adopted\thealthy\n5 0 3 17 20000 5 cluster web is HEALTHY\n"}};
     HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
 
     assert_string_equal(text, "1970-01-01 00:00:09  b: a stopped responding\n"
@@ -80,7 +82,8 @@ static void test_a_cause_appears_once(void **state)
                               "responding; outage 0.3 s)\n"
                               "  00:00:09  b          db failed to start on b (disk full)\n"
                               "  00:00:12  b          cluster web is DOWN: db is stopped\n"
-                              "  00:00:12  b          an error of a later version\n");
+                              "  00:00:12  b          an error of a later version\n"
+                              "  00:00:20  c          cluster web is HEALTHY\n");
 }
 
 static void test_nobody_tells_anything(void **state)

@@ -12,6 +12,8 @@
 #include "lib/json.h"
 #include "lib/secret.h"
 
+enum { BRIEF_LENGTH = 120 };
+
 static void put_time(struct hf_buf *out, int64_t local_time)
 {
     time_t seconds = (time_t)local_time;
@@ -72,22 +74,27 @@ static const struct finding *leading_finding(const struct notice_input *input)
     return &all[0];
 }
 
+/* Shortens a message that exceeds the limit. The explanation after its first clause is left to the body. */
+static void put_brief(struct hf_buf *out, const char *message, size_t limit)
+{
+    HF_CLEANUP(hf_freep) char *brief = hf_strdup(message);
+    char *colon = strstr(brief + strcspn(brief, " "), ": "); /* skips a leading "NAME:" */
+
+    if (colon != NULL && strlen(brief) > limit)
+        *colon = '\0';
+    hf_field_text(out, brief);
+}
+
 static void put_problem(struct hf_buf *out, const struct notice_input *input)
 {
     const struct finding *first = leading_finding(input);
     const struct finding *vip = findings_find(input->findings, FINDING_VIP_NOT_SERVED, NULL, NULL);
 
-    hf_field_text(out, first->code == FINDING_NO_QUORUM ? "no quorum" : first->message);
+    put_brief(out, first->message, BRIEF_LENGTH);
     if (vip != NULL && first->code != FINDING_VIP_NOT_SERVED) {
-        /* The subject already names the cause, so the explanation after the colon is left to the body. */
-        const char *colon = strstr(vip->message, ": ");
-        HF_CLEANUP(hf_freep)
-        char *brief =
-            hf_strndup(vip->message, colon == NULL ? strlen(vip->message) : (size_t)(colon - vip->message));
-
         hf_buf_puts(out, ", ");
-        hf_field_text(out, brief);
-    } else if (input->events->count > 0 && first->severity != SEVERITY_DOWN) {
+        put_brief(out, vip->message, 0);
+    } else if (input->events->urgent && first->severity != SEVERITY_DOWN) {
         hf_buf_puts(out, ", ");
         hf_field_text(out, input->events->headline);
     }

@@ -31,6 +31,21 @@ struct verdicts {
     int64_t events_sent_at[HEALTH_FLAPS]; /* of the latest notices with urgent events, oldest first */
 };
 
+/* Returns the finding that the line names, or NULL. */
+static const struct finding *log_verdict(struct node *node, enum record_type kind, const struct findings *now,
+                                         const struct findings *before)
+{
+    const struct notice_input input = {
+        .findings = now, .before = before, .events = &(struct notice_events){.count = 0}};
+    HF_CLEANUP(hf_buf_free) struct hf_buf headline = {0};
+    const struct finding *named = notice_headline(&headline, &input);
+
+    node_log(node, LOG_NOTICE, "cluster %s is %s", node->cluster == NULL ? "" : node->cluster,
+             hf_buf_text(&headline));
+    node_record(node, (struct event_record){.kind = kind, .subject = verdict_name(findings_verdict(now))});
+    return named;
+}
+
 /* --- the record --- */
 
 static void keep_record(struct node *node)
@@ -57,9 +72,15 @@ static void revise_record(struct node *node)
 void verdicts_adopt(struct node *node, const char *record)
 {
     struct verdicts *verdicts = node->alerts->verdicts;
+    const struct findings *findings = verdicts_findings(node);
+    enum verdict before = findings_verdict(findings);
 
     if (record == NULL || !health_adopt(&verdicts->health, record))
         return;
+    /* The timeline needs the verdict even if the sender is lost later. A returning minority's is outdated. */
+    if (!node->alerts->sends && findings_verdict(findings) != before &&
+        findings_find(findings, FINDING_NO_QUORUM, NULL, NULL) == NULL)
+        log_verdict(node, RECORD_ADOPTED, findings, findings);
     verdicts->delivering = false;
     if (!node->alerts->sends && !verdicts->health.reported.pending)
         notice_events_clear(&verdicts->events);
@@ -98,21 +119,13 @@ static void log_finding(struct node *node, enum record_type kind, const struct f
 }
 
 /* Consequences are left out, and a new verdict names its cause itself. */
-static void log_changes(struct node *node, const char *cluster, const struct health *health)
+static void log_changes(struct node *node, const struct health *health)
 {
     const struct findings *now = &health->current, *before = &health->reported.findings;
-    const struct notice_input input = {
-        .findings = now, .before = before, .events = &(struct notice_events){.count = 0}};
     enum verdict verdict = findings_verdict(now);
-    const struct finding *named = NULL;
+    const struct finding *named =
+        verdict == findings_verdict(before) ? NULL : log_verdict(node, RECORD_VERDICT, now, before);
 
-    if (verdict != findings_verdict(before)) {
-        HF_CLEANUP(hf_buf_free) struct hf_buf headline = {0};
-
-        named = notice_headline(&headline, &input);
-        node_log(node, LOG_NOTICE, "cluster %s is %s", cluster, hf_buf_text(&headline));
-        node_record(node, (struct event_record){.kind = RECORD_VERDICT, .subject = verdict_name(verdict)});
-    }
     for (size_t i = 0; i < now->count && i < HEALTH_FINDINGS_MAX; i++)
         if (&now->item[i] != named && now->item[i].cause == FINDING_NONE &&
             !health_lists(before, &now->item[i]))
@@ -142,7 +155,7 @@ static void announce(struct node *node, struct verdicts *verdicts)
                                                                          .before = &health->reported.findings,
                                                                          .events = &verdicts->events});
 
-    log_changes(node, notice->cluster, health);
+    log_changes(node, health);
     delivery_queue(node, NULL, notice);
     notice_release(notice);
     if (verdicts->events.urgent) {
