@@ -139,6 +139,8 @@ check "in the report" hides_url on "$other" tar xzOf /root/report.tar.gz
 
 story "the sender and the arbiter fail"
 lab off arb >/dev/null
+within 60 "the arbiter's loss is mailed" mailed day '^Subject: \[lab\] DEGRADED: .*arbiter'
+within 30 "and is in the timeline" prints 'cluster lab is DEGRADED: .*arbiter' hf "$owner" history story
 lab off "$other" >/dev/null
 within 60 "the last node mails the outage" mailed day "^Subject: \[lab\] DOWN: no quorum, $vip is not served"
 within 30 "and posts it" posted 'last | .verdict == "down" and any(.findings[]; .code == "no-quorum" and .remedy != null)'

@@ -43,6 +43,13 @@ story "one after the other"
 probing 900
 upgraded "$one"
 check "status shows the versions" shows_versions "$one" "$one=$(today)" "$two=$released" "$three=$released"
+put client /root/receivers.py <"$top/tests/lab/receivers.py"
+on client sh -c 'setsid python3 /root/receivers.py 10.77.0.250 /root/inbox </dev/null >/dev/null 2>&1 &'
+check "a webhook" hf "$one" configure alert hook webhook to http://10.77.0.250:8080/hook
+check "a resource that cannot run" hf "$one" configure load update - <<<$'primitive idle Dummy\nlocation nowhere idle rule -inf: defined #uname'
+within 60 "the upgraded node reports it, whichever node coordinates" on client grep "\"node\":\"$one\".*idle" /root/inbox/hook
+[ "$released" = 0.1.0 ] || check "an old node reads the new event log" hf "$three" history story
+check "they are deleted" hf "$one" --force configure delete nowhere idle hook
 upgraded "$two"
 check "status shows the versions" shows_versions "$one" "$one=$(today)" "$two=$(today)" "$three=$released"
 check "it is still owned by $before" right_is $before
