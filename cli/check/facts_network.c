@@ -9,7 +9,7 @@
 
 #include "proto/lock/config.h"
 #include "cli/check/facts.h"
-#include "cli/check/firewall.h"
+#include "lib/firewall.h"
 #include "proto/conf/corosync_conf.h"
 #include "cli/config/hosts.h"
 #include "lib/process/program.h"

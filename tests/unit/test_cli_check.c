@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "cli/check/firewall.h"
+#include "lib/firewall.h"
 #include "cli/check/commands.h"
 #include "lib/xml.h"
 

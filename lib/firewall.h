@@ -2,8 +2,8 @@
  *
  * This pure module reads the output of `nft list ruleset', which includes iptables rules. It reports only
  * certain drops: a rule with an unknown condition may accept the packet, but never drops it. */
-#ifndef HF_CLI_CHECK_FIREWALL_H
-#define HF_CLI_CHECK_FIREWALL_H
+#ifndef HF_LIB_FIREWALL_H
+#define HF_LIB_FIREWALL_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 /* firewall.c - see firewall.h. */
-#include "cli/check/firewall.h"
+#include "lib/firewall.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
