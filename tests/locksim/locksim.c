@@ -68,12 +68,24 @@ static void say_times(const char *what, struct times *times)
            times->of[count / 2], times->of[count * 99 / 100], times->of[count - 1], count);
 }
 
+/* In these runs a pause is shortened by a second one while a part of the copy is on its way. */
+static const uint64_t failed_once[] = {127704, 384539};
+
 static int campaign(uint64_t first, uint64_t runs)
 {
     struct times usual HF_CLEANUP(times_free) = {.of = hf_calloc(runs, sizeof(double))};
     struct times slow HF_CLEANUP(times_free) = {.of = hf_calloc(runs, sizeof(double))};
     uint64_t owners = 0, faults = 0, relearned = 0, operators = 0;
 
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(failed_once); i++) {
+        struct world_result result;
+
+        world_run(failed_once[i], false, &result);
+        if (result.failed) {
+            printf("locksim: seed %" PRIu64 " FAILED again %s\n", failed_once[i], result.why);
+            return 1;
+        }
+    }
     for (uint64_t seed = first; seed < first + runs; seed++) {
         struct world_result result, again;
 

@@ -938,6 +938,14 @@ static void fault_on_network(struct world *w, enum fault fault, int node, int se
     }
 }
 
+/* A second pause may end before the first.  What was postponed must then not be overtaken: TCP keeps the order. */
+static void pause_until(struct world *w, int64_t *paused_until, int64_t until)
+{
+    if (until < *paused_until)
+        copying_wake(w->copying);
+    *paused_until = until;
+}
+
 static void fault_on_server(struct world *w, enum fault fault, int index, int64_t until)
 {
     struct server *server = &w->servers[index];
@@ -952,7 +960,7 @@ static void fault_on_server(struct world *w, enum fault fault, int index, int64_
         break;
     case FAULT_PAUSE_SERVER:
         if (server->table != NULL)
-            server->paused_until = until;
+            pause_until(w, &server->paused_until, until);
         break;
     case FAULT_DISK_LOST:
         if (w->has_alias || !others_intact(w, index)) /* n1 could not teach it */
@@ -982,7 +990,7 @@ static void fault_on_node(struct world *w, enum fault fault, int node, int64_t u
         break;
     case FAULT_PAUSE_NODE:
         if (w->nodes[node].lease != NULL)
-            w->nodes[node].paused_until = until;
+            pause_until(w, &w->nodes[node].paused_until, until);
         break;
     case FAULT_POWER:
         power_off(w, w->nodes[node].host);
