@@ -25,12 +25,14 @@
     X(NODE_MAINTENANCE, "node-maintenance")                                                                  \
     X(CLUSTER_MAINTENANCE, "cluster-maintenance")                                                            \
     /* Daemons, lock servers, networks and files */                                                          \
+    X(ARBITER_CONFIG_INVALID, "arbiter-config-invalid")                                                      \
     X(DAEMON_NOT_RUNNING, "daemon-not-running")                                                              \
     X(GUARD_CONFIG_INVALID, "guard-config-invalid")                                                          \
     X(COROSYNC_CONFIG_INVALID, "corosync-config-invalid")                                                    \
     X(HOST_UNKNOWN, "host-unknown")                                                                          \
     X(PORT_BLOCKED, "port-blocked")                                                                          \
     X(LINK_DOWN, "link-down")                                                                                \
+    X(NODES_NOT_CONNECTED, "nodes-not-connected")                                                            \
     X(LOCK_SERVER_UNREACHABLE, "lock-server-unreachable")                                                    \
     X(LOCK_PATH_DOWN, "lock-path-down")                                                                      \
     X(FENCING_DISABLED, "fencing-disabled")                                                                  \

@@ -31,6 +31,8 @@ struct hf_error *run_check(struct session *session, int argc, char **argv)
     struct snapshot snapshot = {.fresh = answers.list, .fresh_count = answers.count};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = snapshot_take(session, &snapshot);
 
+    if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_CHECK))
+        return NULL;
     if (snapshot.cib == NULL) {
         check_this_machine(session);
         return NULL;

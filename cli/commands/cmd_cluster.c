@@ -69,7 +69,7 @@ static struct hf_error *run_health(struct session *session, int argc, char **arg
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
     struct hf_error *error = snapshot_take(session, &snapshot);
 
-    if (error != NULL)
+    if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_CHECK) || error != NULL)
         return error;
     health_write(session->writer, snapshot.report);
     session->verdict = snapshot.report->verdict != VERDICT_HEALTHY;

@@ -64,7 +64,7 @@ static struct hf_error *write_brief(struct session *session)
     struct hf_error *error = snapshot_take(session, &snapshot);
     struct brief brief;
 
-    if (error != NULL)
+    if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_BRIEF) || error != NULL)
         return error;
     brief = brief_of(snapshot.report);
     brief_write(session->writer, &brief, watch_has_colour());
@@ -80,10 +80,20 @@ static void write_nagios(struct session *session, int argc)
         argc > 2 ? hf_error_new(HF_USAGE, "--nagios cannot be combined with other arguments")
                  : snapshot_take(session, &snapshot);
 
+    if (argc <= 2 && snapshot_arbiter_instead(session, &error, ARBITER_VIEW_NAGIOS))
+        return;
     if (error == NULL && hf_xml_child(hf_xml_child(snapshot.report->root, "status"), "node_state") == NULL)
         error = hf_error_new(HF_REFUSED, "the cluster has no status yet, or this user may not read it");
-    session->verdict = error != NULL ? nagios_write_unknown(session->writer, hf_error_text(error))
-                                     : nagios_write(session->writer, snapshot.report);
+    if (error != NULL) {
+        session->verdict = nagios_write_unknown(session->writer, hf_error_text(error));
+        return;
+    }
+
+    const struct status_report *report = snapshot.report;
+    HF_CLEANUP(hf_freep) char *nodes = hf_asprintf("nodes_online=%d;;;0;%d", report->n_online, report->model->n_nodes);
+
+    session->verdict = nagios_write(session->writer, report->cluster != NULL ? report->cluster : "the cluster",
+                                    &report->findings, nodes);
 }
 
 static void write_why(struct session *session, const struct status_report *report)
@@ -140,9 +150,10 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
         if (strcmp(argv[i], "protection") == 0)
             names = PROTECTION_ALL;
     }
-    if (error == NULL)
-        error = snapshot_take(session, &snapshot);
     if (error != NULL)
+        return error;
+    error = snapshot_take(session, &snapshot);
+    if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_FULL) || error != NULL)
         return error;
     status_write(session->writer, snapshot.report, names);
     write_why(session, snapshot.report);

@@ -9,6 +9,7 @@
 #include "proto/guard/report.h"
 #include "lib/clock.h"
 #include "proto/conf/guard_conf.h"
+#include "setup/machine.h"
 
 enum { GUARD_TIMEOUT_MS = 2000 };
 
@@ -62,4 +63,13 @@ void snapshot_clear(struct snapshot *snapshot)
     guard_status_clear(&snapshot->guard);
     hf_error_free(snapshot->guard_error);
     *snapshot = (struct snapshot){0};
+}
+
+bool snapshot_arbiter_instead(struct session *session, struct hf_error **error, enum arbiter_view view)
+{
+    if (*error == NULL || session->file != NULL || !machine_is_arbiter())
+        return false;
+    hf_error_free(HF_STEAL(*error));
+    session->verdict = arbiter_health_write(session->writer, view);
+    return true;
 }

@@ -4,6 +4,7 @@
 
 #include "cli/session/session.h"
 #include "proto/guard/client.h"
+#include "setup/arbiter_health.h"
 #include "status/report.h"
 
 /* A report and the data that it borrows. Initialise it with zeros, and do not copy it. */
@@ -24,5 +25,9 @@ void snapshot_ask_guard(struct snapshot *snapshot);
 struct hf_error *snapshot_ask_members(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
 struct hf_error *snapshot_build(struct snapshot *snapshot) HF_MUST_CHECK;
 void snapshot_clear(struct snapshot *snapshot);
+
+/* If snapshot_take() has failed because this machine is an arbiter, reports on the arbiter, clears *error and
+ * returns true. */
+bool snapshot_arbiter_instead(struct session *session, struct hf_error **error, enum arbiter_view view);
 
 #endif

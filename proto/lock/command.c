@@ -123,20 +123,24 @@ struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out)
     return error;
 }
 
-/* The JSON status is used because servers of all versions have it.  Names never need escaping. */
-struct hf_error *arbiter_list_records(const char *socket_path, struct hf_buf *identities)
+struct hf_error *arbiter_summary(const char *socket_path, struct lock_summary *summary)
 {
-    static const char before[] = "{\"cluster\":\"", after[] = "\",\"record\":true";
     struct hf_buf answer HF_CLEANUP(hf_buf_free) = {0};
     struct hf_error *error = ask(socket_path, "status json\n", &answer);
 
-    for (const char *at = hf_buf_text(&answer); error == NULL && (at = strstr(at, before)) != NULL;) {
-        const char *name = at + strlen(before);
+    if (error == NULL)
+        *summary = lock_summary_parse(hf_buf_text(&answer));
+    return error;
+}
 
-        at = strchrnul(name, '"');
-        if (strncmp(at, after, strlen(after)) == 0)
-            hf_buf_printf(identities, "%.*s\n", (int)(at - name), name);
-    }
+struct hf_error *arbiter_list_records(const char *socket_path, struct hf_buf *identities)
+{
+    struct lock_summary summary HF_CLEANUP(lock_summary_clear) = {0};
+    struct hf_error *error = arbiter_summary(socket_path, &summary);
+
+    for (size_t i = 0; i < summary.count; i++)
+        if (summary.clusters[i].has_record)
+            hf_buf_printf(identities, "%s\n", summary.clusters[i].identity);
     return error;
 }
 

@@ -8,11 +8,14 @@
 
 #include "lib/buf.h"
 #include "lib/error.h"
+#include "proto/lock/summary.h"
 
 /* Prints the status of the lock server on this machine, for people or as one JSON object.
  * socket_path: NULL for the usual one. */
 struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out) HF_MUST_CHECK;
 
+/* Sets *summary only on success; the caller clears it. */
+struct hf_error *arbiter_summary(const char *socket_path, struct lock_summary *summary) HF_MUST_CHECK;
 /* Appends the identities of the clusters that it has a record of, one on each line. */
 struct hf_error *arbiter_list_records(const char *socket_path, struct hf_buf *identities) HF_MUST_CHECK;
 

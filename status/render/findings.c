@@ -26,11 +26,10 @@ void findings_write_json(struct hf_writer *writer, const struct findings *findin
     hf_write_end(writer);
 }
 
-void findings_write_section(struct hf_writer *writer, const struct findings *findings)
+void findings_write_problems(struct hf_writer *writer, const struct findings *findings)
 {
     size_t problems = 0;
 
-    hf_write_line(writer, "Health: %s", verdict_name(findings_verdict(findings)));
     for (size_t i = 0; i < findings->count; i++) {
         const struct finding *finding = &findings->item[i];
 
@@ -42,5 +41,11 @@ void findings_write_section(struct hf_writer *writer, const struct findings *fin
     }
     if (problems > SECTION_FINDINGS)
         hf_write_line(writer, "  ... and %zu more (holdfast cluster health)", problems - SECTION_FINDINGS);
+}
+
+void findings_write_section(struct hf_writer *writer, const struct findings *findings)
+{
+    hf_write_line(writer, "Health: %s", verdict_name(findings_verdict(findings)));
+    findings_write_problems(writer, findings);
     hf_write_line(writer, "%s", "");
 }

@@ -9,6 +9,8 @@
 void finding_write_members(struct hf_writer *writer, const struct finding *finding);
 /* JSON only: adds "verdict" and "findings" to the open object. */
 void findings_write_json(struct hf_writer *writer, const struct findings *findings);
+/* Text only: the most important problems, with their remedies. */
+void findings_write_problems(struct hf_writer *writer, const struct findings *findings);
 /* Text only: the verdict and the most important problems, as a section of the full status. */
 void findings_write_section(struct hf_writer *writer, const struct findings *findings);
 

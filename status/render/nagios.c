@@ -29,28 +29,29 @@ static void write_line(struct hf_writer *writer, const struct hf_buf *line)
     hf_write_line(writer, "%s", hf_buf_text(line));
 }
 
-int nagios_write(struct hf_writer *writer, const struct status_report *report)
+int nagios_write(struct hf_writer *writer, const char *name, const struct findings *findings,
+                 const char *performance)
 {
     static const char *const states[] = {"OK", "WARNING", "CRITICAL"};
     HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
+    enum verdict verdict = findings_verdict(findings);
     int problems = 0;
 
-    hf_buf_printf(&line, "HOLDFAST %s - ", states[report->verdict]);
-    put_text(&line, report->cluster != NULL ? report->cluster : "the cluster");
-    hf_buf_printf(&line, " is %s", verdict_name(report->verdict));
-    for (size_t i = 0; i < report->findings.count; i++) {
-        if (report->findings.item[i].severity == SEVERITY_INFO || ++problems > FINDINGS_SHOWN)
+    hf_buf_printf(&line, "HOLDFAST %s - ", states[verdict]);
+    put_text(&line, name);
+    hf_buf_printf(&line, " is %s", verdict_name(verdict));
+    for (size_t i = 0; i < findings->count; i++) {
+        if (findings->item[i].severity == SEVERITY_INFO || ++problems > FINDINGS_SHOWN)
             continue;
         hf_buf_puts(&line, problems == 1 ? ": " : "; ");
-        put_text(&line, report->findings.item[i].message);
+        put_text(&line, findings->item[i].message);
     }
     if (problems > FINDINGS_SHOWN)
         hf_buf_printf(&line, "; and %d more", problems - FINDINGS_SHOWN);
-    hf_buf_printf(&line, " | nodes_online=%d;;;0;%d problems=%d;;;0", report->n_online,
-                  report->model->n_nodes, problems);
+    hf_buf_printf(&line, " | %s%sproblems=%d;;;0", performance, *performance != '\0' ? " " : "", problems);
     write_line(writer, &line);
-    findings_write_json(writer, &report->findings);
-    return (int)report->verdict;
+    findings_write_json(writer, findings);
+    return (int)verdict;
 }
 
 int nagios_write_unknown(struct hf_writer *writer, const char *reason)

@@ -3,10 +3,12 @@
 #define HF_STATUS_RENDER_NAGIOS_H
 
 #include "lib/writer.h"
-#include "status/report.h"
+#include "status/finding.h"
 
-/* Both return the plugin's exit code. */
-int nagios_write(struct hf_writer *writer, const struct status_report *report);
+/* Both return the plugin's exit code. name is what the verdict is about; performance is further performance
+ * data, or "". */
+int nagios_write(struct hf_writer *writer, const char *name, const struct findings *findings,
+                 const char *performance);
 int nagios_write_unknown(struct hf_writer *writer, const char *reason);
 
 #endif
