@@ -5,7 +5,7 @@
 
 token() { hf n1 setup | sed -n "s/.*holdfast join \($1@.*\)/\1/p"; } # ROLE
 told() { on "$1" cat /etc/told | paste -sd, | grep -Ex "$2"; }       # NODE PATTERN
-conversion() { hf n1 check | sed -n 's/^ *change it: \(.* old-notify .*\)/\1/p' | grep .; }
+conversion() { hf n1 check | sed -n 's/^ *hint: \(.* old-notify .*\)/\1/p' | grep .; }
 
 story "a cluster"
 check "the lab is up" lab up --nodes 2 --arbiter --systemd
@@ -68,7 +68,7 @@ within 10 "its hook ran" on n2 grep -x down /etc/old
 
 story "mistakes"
 check "a hook with an unknown user" hf n1 --wait=60 resource param old set notify_fault "user=ghost true"
-check "check names it" says "hook of the VIP old cannot run: notify_fault: there is no user 'ghost'" hf n1 check
+check "check names it" says "hook of the VIP old cannot run on n[12]: notify_fault: there is no user 'ghost'" hf n1 check
 check "a VIP with neither ip nor vrid" says "needs the parameter 'ip'" hf n1 configure primitive empty ocf:holdfast:VIP
 
 story "the owner shuts its services down"
