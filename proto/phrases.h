@@ -15,11 +15,13 @@
 #define WORDS_ADDRESS_IN_USE " is in use by another machine"
 #define WORDS_FENCE_TIMEOUT "timed out on "
 #define WORDS_CHECK_TIMEOUT " within "
+#define WORDS_NO_RUNNER "the agent runner is not there"
 
 enum phrase_field {
     PHRASE_IN_VIP_FAULT,
     PHRASE_IN_FENCE_RESULT, /* the part of a fencing's reason that follows a device's name */
     PHRASE_IN_CHECK_RESULT,
+    PHRASE_IN_EXIT_REASON, /* of an operation for which no agent ran */
 };
 
 enum phrase_code {
@@ -31,6 +33,7 @@ enum phrase_code {
     PHRASE_ADDRESS_IN_USE,
     PHRASE_FENCE_TIMEOUT,
     PHRASE_SERVER_SILENT,
+    PHRASE_NO_RUNNER,
 };
 
 struct phrase_match {

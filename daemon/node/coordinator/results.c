@@ -4,6 +4,7 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
+#include "proto/phrases.h"
 
 enum { INFINITY_SCORE = 1000000 };
 
@@ -77,9 +78,11 @@ static bool is_mine(const struct node *node, const char *text, struct node_key *
 
 /* A failure caused by a missing runner gets no failcount, which would remain until an administrator cleared
  * it.  It counts only while it is in the history, which the node republishes when the runner is back. */
-static bool is_untried(const xmlNode *op)
+static bool is_untried(const xmlNode *op, int64_t status)
 {
-    return strcmp(hf_xml_get_or(op, "exit-reason", ""), NODE_NO_RUNNER) == 0;
+    return status == RUNNER_ERROR &&
+           phrase_decode(PHRASE_IN_EXIT_REASON, hf_xml_get_or(op, "exit-reason", "")).code ==
+               PHRASE_NO_RUNNER;
 }
 
 static void operation_seen(struct node *node, const char *node_id, const char *resource, const xmlNode *op)
@@ -92,7 +95,7 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
         !hf_parse_int64(hf_xml_get(op, "op-status"), &status) || status == RUNNER_PENDING)
         return;
     vip_failover_seen(node, resource, op);
-    if ((status > 0 || rc != key.target_rc) && !is_untried(op))
+    if ((status > 0 || rc != key.target_rc) && !is_untried(op, status))
         count_failure(node, node_id, resource, op);
     if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {
         controller_want(node, "the result of an operation that is not of the present transition");

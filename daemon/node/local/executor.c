@@ -11,6 +11,7 @@
 #include "daemon/node/local/userdata.h"
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
+#include "proto/phrases.h"
 
 static const xmlNode *own_state(const struct node *node)
 {
@@ -826,7 +827,7 @@ void executor_perform(struct node *node, const struct operation *action)
         return;
     }
     if (!node->local->executor.attached) {
-        executor_fail(node, action, NODE_NO_RUNNER);
+        executor_fail(node, action, WORDS_NO_RUNNER);
         return;
     }
     if (strcmp(action->task, "cancel") == 0) {

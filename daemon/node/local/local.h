@@ -4,9 +4,6 @@
 
 #include "daemon/node/base/base.h"
 
-/* The exit reason of an operation for which no agent could be called. */
-#define NODE_NO_RUNNER "the agent runner is not there"
-
 /* A client's change of a transient attribute. */
 struct withheld_request {
     const char *name, *value; /* a NULL value removes the attribute */
