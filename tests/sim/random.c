@@ -32,27 +32,27 @@ static bool random_goes_on(const struct campaign *campaign, int64_t done)
     return done < campaign->runs && !(campaign->first && campaign->failed > 0);
 }
 
-static void random_judge(struct campaign *campaign, struct plan *plan, struct verdict verdict)
+static void random_judge(struct campaign *campaign, struct plan *plan, struct outcome outcome)
 {
-    if (verdict.rule == NULL && plan->seed % REPLAY_EVERY == 0) {
+    if (outcome.rule == NULL && plan->seed % REPLAY_EVERY == 0) {
         campaign->replayed++;
-        if (!cib_digest_equal(run_plan(plan, false).trace, verdict.trace))
-            verdict = (struct verdict){.rule = "seeds replay", .text = "two runs of it differ"};
+        if (!cib_digest_equal(run_plan(plan, false).trace, outcome.trace))
+            outcome = (struct outcome){.rule = "seeds replay", .text = "two runs of it differ"};
     }
     campaign->faults += plan->count;
-    campaign->acknowledged += verdict.acknowledged;
-    if (verdict.rule == NULL) {
+    campaign->acknowledged += outcome.acknowledged;
+    if (outcome.rule == NULL) {
         campaign->passed++;
-        if (verdict.well_after_ms > campaign->slowest_ms)
-            campaign->slowest_ms = verdict.well_after_ms;
+        if (outcome.well_after_ms > campaign->slowest_ms)
+            campaign->slowest_ms = outcome.well_after_ms;
         return;
     }
     campaign->failed++;
-    printf("FAIL seed %" PRId64 ", %zu faults: %s\n", plan->seed, plan->count, verdict.text);
+    printf("FAIL seed %" PRId64 ", %zu faults: %s\n", plan->seed, plan->count, outcome.text);
     if (!campaign->no_shrink && !campaign->print) {
-        verdict = shrink(plan, verdict);
+        outcome = shrink(plan, outcome);
         plan_print(plan, stdout);
-        printf("# %s\n\n", verdict.text);
+        printf("# %s\n\n", outcome.text);
     }
     fflush(stdout);
 }

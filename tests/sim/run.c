@@ -123,35 +123,35 @@ static int64_t run_recovery(struct cluster *cluster, const struct plan *plan)
     return ill_at;
 }
 
-static struct verdict run(struct plan *plan, struct plotter *plotter, bool print)
+static struct outcome run(struct plan *plan, struct plotter *plotter, bool print)
 {
     struct cluster *cluster = run_set_up(plan, print);
-    struct verdict verdict = {0};
+    struct outcome outcome = {0};
 
     run_faults(cluster, plan, plotter);
-    verdict.well_after_ms = run_recovery(cluster, plan);
-    verdict.rule = cluster->rule;
-    verdict.trace = world_trace(cluster->world);
-    verdict.acknowledged = ledger_acknowledged(cluster);
-    snprintf(verdict.text, sizeof(verdict.text), "%.*s", (int)strcspn(cluster_wrong(cluster), "\n"),
+    outcome.well_after_ms = run_recovery(cluster, plan);
+    outcome.rule = cluster->rule;
+    outcome.trace = world_trace(cluster->world);
+    outcome.acknowledged = ledger_acknowledged(cluster);
+    snprintf(outcome.text, sizeof(outcome.text), "%.*s", (int)strcspn(cluster_wrong(cluster), "\n"),
              cluster_wrong(cluster));
-    if (print && verdict.rule != NULL && cluster_cib(cluster, 0) != NULL) {
+    if (print && outcome.rule != NULL && cluster_cib(cluster, 0) != NULL) {
         HF_CLEANUP(hf_freep) char *cib = hf_xml_text(cluster_cib(cluster, 0), true);
 
         puts(cib);
     }
     cluster_free(cluster);
-    return verdict;
+    return outcome;
 }
 
-struct verdict run_seed(int64_t seed, struct plan *plan, bool print)
+struct outcome run_seed(int64_t seed, struct plan *plan, bool print)
 {
     struct plotter plotter = plots_begin(seed, plan);
 
     return run(plan, &plotter, print);
 }
 
-struct verdict run_plan(struct plan *plan, bool print)
+struct outcome run_plan(struct plan *plan, bool print)
 {
     return run(plan, NULL, print);
 }

@@ -5,7 +5,7 @@
 #include "tests/sim/cluster.h"
 #include "tests/sim/plan.h"
 
-struct verdict {
+struct outcome {
     const char *rule; /* that was broken; NULL: none */
     char text[512];
     struct cib_digest trace; /* of all bytes that were sent or stored, and when */
@@ -15,11 +15,11 @@ struct verdict {
 
 /* run.c: run_seed() draws faults as it goes, aims them at the current owners, and records them in plan.
  * run_plan() replays such a plan exactly. */
-struct verdict run_seed(int64_t seed, struct plan *plan, bool print);
-struct verdict run_plan(struct plan *plan, bool print);
+struct outcome run_seed(int64_t seed, struct plan *plan, bool print);
+struct outcome run_plan(struct plan *plan, bool print);
 
 /* shrink.c: removes faults from a failing plan until each remaining one is needed for the failure. */
-struct verdict shrink(struct plan *plan, struct verdict verdict);
+struct outcome shrink(struct plan *plan, struct outcome outcome);
 
 /* plots.c: draws the kind of cluster, the faults that begin next, and the time of the next draw. */
 struct plotter {

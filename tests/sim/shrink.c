@@ -9,14 +9,14 @@
 enum { SEEDS = 3 };
 
 /* The smaller plan takes the place of the other if it fails in the same way. */
-static bool shrink_try(struct plan *plan, struct plan *smaller, int seeds, struct verdict *verdict)
+static bool shrink_try(struct plan *plan, struct plan *smaller, int seeds, struct outcome *outcome)
 {
     for (; seeds > 0; seeds--, smaller->seed++) {
-        struct verdict again = run_plan(smaller, false);
+        struct outcome again = run_plan(smaller, false);
 
-        if (again.rule != NULL && strcmp(again.rule, verdict->rule) == 0) {
+        if (again.rule != NULL && strcmp(again.rule, outcome->rule) == 0) {
             *plan = *smaller;
-            *verdict = again;
+            *outcome = again;
             return true;
         }
     }
@@ -24,7 +24,7 @@ static bool shrink_try(struct plan *plan, struct plan *smaller, int seeds, struc
 }
 
 /* Tries to remove each run of `stretch' faults, starting from the end.  Returns true if any was removed. */
-static bool shrink_faults(struct plan *plan, size_t stretch, struct verdict *verdict)
+static bool shrink_faults(struct plan *plan, size_t stretch, struct outcome *outcome)
 {
     bool shrunk = false;
 
@@ -34,12 +34,12 @@ static bool shrink_faults(struct plan *plan, size_t stretch, struct verdict *ver
         memmove(&smaller.faults[end - stretch], &smaller.faults[end],
                 (smaller.count - end) * sizeof(struct fault));
         smaller.count -= stretch;
-        shrunk |= shrink_try(plan, &smaller, stretch == 1 ? SEEDS : 1, verdict);
+        shrunk |= shrink_try(plan, &smaller, stretch == 1 ? SEEDS : 1, outcome);
     }
     return shrunk;
 }
 
-static bool shrink_load(struct plan *plan, struct verdict *verdict)
+static bool shrink_load(struct plan *plan, struct outcome *outcome)
 {
     bool shrunk = false;
 
@@ -47,16 +47,16 @@ static bool shrink_load(struct plan *plan, struct verdict *verdict)
         struct plan smaller = *plan;
 
         smaller.load[load] = 0;
-        shrunk |= plan->load[load] != 0 && shrink_try(plan, &smaller, SEEDS, verdict);
+        shrunk |= plan->load[load] != 0 && shrink_try(plan, &smaller, SEEDS, outcome);
     }
     return shrunk;
 }
 
-struct verdict shrink(struct plan *plan, struct verdict verdict)
+struct outcome shrink(struct plan *plan, struct outcome outcome)
 {
     for (size_t stretch = plan->count / 2; stretch > 1; stretch /= 2)
-        shrink_faults(plan, stretch, &verdict);
-    while (shrink_load(plan, &verdict) || shrink_faults(plan, 1, &verdict))
+        shrink_faults(plan, stretch, &outcome);
+    while (shrink_load(plan, &outcome) || shrink_faults(plan, 1, &outcome))
         continue;
-    return verdict;
+    return outcome;
 }
