@@ -12,10 +12,12 @@
 #include "proto/runner/client.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
+#include "proto/guard/client.h"
 #include "status/report.h"
 #include "tests/sim/judge.h"
 
 enum {
+    OBSERVE_MS = 1000,
     PLAN_MS = 8,
     PLAN_SLOW_MS = 500,
     RESTART_MS = 200, /* as in holdfastd.service */
@@ -33,7 +35,8 @@ struct daemon {
     size_t n_history, history_capacity;
     struct planner *planner;
     struct planner_job *job; /* NULL: the scheduler does not run */
-    struct alarm tick, planned;
+    struct alarm tick, planned, observe;
+    char *facts; /* of the last NODE_FACTS event about daemons */
     cib_member members[WORLD_NODES];
     size_t n_members;
     struct world_event ring;        /* the last view, without its members */
@@ -152,12 +155,21 @@ static void daemon_alerted(void *context, const void *bytes, size_t length)
     daemon_step(context, &event);
 }
 
+static struct status_input daemon_status_input(const struct machine *machine)
+{
+    const struct guard_status *guard = guard_side_status(machine->daemon->guard);
+
+    return (struct status_input){.cib = node_cib(machine->daemon->node)->doc,
+                                 .now = machine_wall(machine),
+                                 .local_node = machine->name,
+                                 .guard = guard != NULL && guard->attached ? guard : NULL,
+                                 .boottime = machine_now(machine)};
+}
+
 static void daemon_report(void *context, const void *bytes, size_t length)
 {
     struct machine *machine = context;
-    const struct node *node = machine->daemon->node;
-    const struct status_input input = {
-        .cib = node_cib(node)->doc, .now = node->wall, .local_node = machine->name};
+    const struct status_input input = daemon_status_input(machine);
     HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
 
     hf_error_free(status_report_build(&input, &report));
@@ -410,6 +422,50 @@ void daemon_sigterm(struct machine *machine)
                  0);
 }
 
+/* --- health --- */
+
+/* The counterpart of the probes in daemon/holdfastd/observe/. */
+static void daemon_observe(void *context)
+{
+    struct machine *machine = context;
+    struct daemon *daemon = machine->daemon;
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    alarm_set(&daemon->observe, machine->cluster->events->now + OBSERVE_MS * SIM_MS);
+    if (machine->guard != NULL && machine->guard_process.stopped)
+        FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "hung");
+    if (daemon->ring.alone)
+        FACT_WRITE(&text, FACT_DAEMON, "corosync", "stopped");
+    if (daemon->facts != NULL && strcmp(daemon->facts, hf_buf_text(&text)) == 0)
+        return;
+    free(daemon->facts);
+    daemon->facts = hf_buf_take(&text);
+    daemon_step(machine, &(struct node_event){.type = NODE_FACTS, .facts = {FACTS_DAEMONS, daemon->facts}});
+}
+
+struct status_report *daemon_status(struct machine *machine, xmlDoc **reply)
+{
+    static const char query[] = "<query what='node'/>";
+    struct cluster *cluster = machine->cluster;
+    struct status_report *report;
+    struct status_input input;
+
+    daemon_step(machine,
+                &(struct node_event){
+                    .type = NODE_REQUEST,
+                    .request = {.client = ++cluster->requests, .text = query, .length = strlen(query)}});
+    hf_error_free(hf_xml_parse(cluster_reply(cluster), strlen(cluster_reply(cluster)), "reply", reply));
+    input = daemon_status_input(machine);
+    input.node = hf_xml_child(xmlDocGetRootElement(*reply), "node");
+    if (machine->guard == NULL || machine->guard_process.stopped) {
+        input.guard = NULL;
+        input.guard_problem = "the guard does not respond";
+    }
+    if (status_report_build(&input, &report) != NULL)
+        abort();
+    return report;
+}
+
 /* --- the runner --- */
 
 static void daemon_clear_history(struct daemon *daemon)
@@ -613,6 +669,8 @@ static void *daemon_start(void *context, struct world *world, unsigned number, c
     alarm_set(&machine->restart, SIM_NEVER);
     alarm_init(&daemon->tick, daemon->process, daemon_tick, machine);
     alarm_init(&daemon->planned, daemon->process, daemon_planned, machine);
+    alarm_init(&daemon->observe, daemon->process, daemon_observe, machine);
+    alarm_set(&daemon->observe, machine->cluster->events->now + OBSERVE_MS * SIM_MS);
     system_open(machine);
     daemon->planner = planner_new();
     daemon->node = daemon_make_node(machine, self);
@@ -643,6 +701,7 @@ static void daemon_stop(void *process)
     daemon_clear_history(daemon);
     operation_result_clear(&daemon->result);
     free(daemon->history);
+    free(daemon->facts);
     free(daemon);
 }
 
@@ -652,6 +711,11 @@ const struct world_program daemon_program = {
 const struct node *daemon_node(const struct machine *machine)
 {
     return machine->daemon == NULL ? NULL : machine->daemon->node;
+}
+
+uint64_t daemon_ring(const struct machine *machine)
+{
+    return machine->daemon->ring.sequence;
 }
 
 bool daemon_knows_all(const struct machine *machine)

@@ -30,10 +30,10 @@ int64_t faults_next(const struct plan *plan, int64_t now)
 
 char *faults_request(const struct fault *fault, bool begins)
 {
-    if (fault->kind != FAULT_STANDBY && fault->kind != FAULT_MAINTENANCE)
+    if (fault->kind != FAULT_STANDBY && fault->kind != FAULT_MAINTENANCE && fault->kind != FAULT_BAN)
         return NULL;
     return hf_asprintf("<attribute node='n%" PRId64 "' name='%s' value='%s' lifetime='forever'/>", fault->on,
-                       fault->kind == FAULT_STANDBY ? "standby" : "maintenance", begins ? "on" : "off");
+                       fault_name(fault->kind), begins ? "on" : "off");
 }
 
 /* The lock protocol tolerates only one lost disk at a time. */
@@ -172,7 +172,7 @@ void faults_apply(struct cluster *cluster, const struct plan *plan)
             plan_print_fault(plan, fault, stdout);
         if (now == fault->at || now == fault->at + fault->lasts)
             faults_strike(cluster, fault, now == fault->at);
-        if (now < fault->at || now >= fault->at + fault->lasts)
+        if (!fault_is_active(fault, now))
             continue;
         has[fault->on - 1][fault->kind] = fault->size != 0 ? fault->size : 1;
         cluster->cables[fault->on - 1][fault->other - 1].cut |=

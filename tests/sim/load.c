@@ -72,6 +72,17 @@ static void load_options(struct hf_buf *xml, bool fencing)
     hf_buf_puts(xml, "</primitive></create>");
 }
 
+/* A ban is a node attribute, so that the operator can repeat the request that ends it. */
+static void load_ban(struct hf_buf *xml, const char *id, const char *role)
+{
+    hf_buf_printf(xml,
+                  "<create into='constraints'><rsc_location id='%s-ban' rsc='%s'>"
+                  "<rule id='%s-ban-rule' role='%s' score='-INFINITY'>"
+                  "<expression id='%s-banned' attribute='ban' operation='eq' value='on'/>"
+                  "</rule></rsc_location></create>",
+                  id, id, id, role, id);
+}
+
 char *load_configuration(const struct plan *plan)
 {
     struct hf_buf xml = {0};
@@ -100,11 +111,23 @@ char *load_configuration(const struct plan *plan)
     }
     if (plan->load[LOAD_PROMOTABLE])
         load_promotable(&xml, "database", false, NULL);
+    if (plan->load[LOAD_BANS] && plan->load[LOAD_VIP])
+        load_ban(&xml, "vip-clone", "Promoted");
+    else if (plan->load[LOAD_BANS] && plan->load[LOAD_PLAIN])
+        load_ban(&xml, "plain", "Started");
+    if (plan->load[LOAD_ALERT])
+        hf_buf_puts(&xml, "<create into='alerts'><alert id='mail' path='smtp'>"
+                          "<recipient id='mail-to' value='admin@example.org'/></alert></create>");
     hf_buf_puts(&xml, "</change>");
     return hf_buf_take(&xml);
 }
 
-const char *load_missing(const struct cluster *cluster, const struct plan *plan)
+static bool load_is_absent(int where, bool once)
+{
+    return once ? where < 0 : where == -1;
+}
+
+static const char *load_find_absent(const struct cluster *cluster, const struct plan *plan, bool once)
 {
     static const struct {
         enum plan_load load;
@@ -114,7 +137,19 @@ const char *load_missing(const struct cluster *cluster, const struct plan *plan)
                    {LOAD_GROUP, "second"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(singles); i++)
-        if (plan->load[singles[i].load] && cluster_where(cluster, singles[i].id) < 0)
+        if (plan->load[singles[i].load] && load_is_absent(cluster_where(cluster, singles[i].id), once))
             return singles[i].id;
-    return plan->load[LOAD_PROMOTABLE] && cluster_promoted(cluster, "database") < 0 ? "database" : NULL;
+    if (plan->load[LOAD_PROMOTABLE] && load_is_absent(cluster_promoted(cluster, "database"), once))
+        return "database";
+    return NULL;
+}
+
+const char *load_missing(const struct cluster *cluster, const struct plan *plan)
+{
+    return load_find_absent(cluster, plan, true);
+}
+
+const char *load_unserved(const struct cluster *cluster, const struct plan *plan)
+{
+    return load_find_absent(cluster, plan, false);
 }

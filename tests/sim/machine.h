@@ -195,6 +195,10 @@ void daemon_sigterm(struct machine *machine);
 const struct node *daemon_node(const struct machine *machine);
 /* Whether the daemon sees exactly the machines that are on and the daemons that are running. */
 bool daemon_knows_all(const struct machine *machine);
+/* The number of the last corosync ring that the daemon saw. */
+uint64_t daemon_ring(const struct machine *machine);
+/* Builds the report as `holdfast status' would.  The caller frees it, and then *reply. */
+struct status_report *daemon_status(struct machine *machine, xmlDoc **reply);
 
 void copier_start(struct machine *machine);
 void copier_end(struct machine *machine);

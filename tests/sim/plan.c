@@ -35,6 +35,9 @@ static const struct field plan_fields[] = {
     {"leased", offsetof(struct plan, load[LOAD_LEASED]), NULL},
     {"group", offsetof(struct plan, load[LOAD_GROUP]), NULL},
     {"promotable", offsetof(struct plan, load[LOAD_PROMOTABLE]), NULL},
+    {"bans", offsetof(struct plan, load[LOAD_BANS]), NULL},
+    {"alert", offsetof(struct plan, load[LOAD_ALERT]), NULL},
+    {"all-trials", offsetof(struct plan, all_trials), NULL},
     {NULL, 0, NULL},
 };
 
@@ -47,6 +50,16 @@ static const struct field fault_fields[] = {
     {"size", offsetof(struct fault, size), NULL},
     {NULL, 0, NULL},
 };
+
+const char *fault_name(enum fault_kind kind)
+{
+    return fault_names[kind];
+}
+
+bool fault_is_active(const struct fault *fault, int64_t now)
+{
+    return now >= fault->at && now < fault->at + fault->lasts;
+}
 
 /* --- printing --- */
 

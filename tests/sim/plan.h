@@ -46,7 +46,8 @@
     X(FAULT_STANDBY, "standby", "an operator on & has @ in standby")                                         \
     X(FAULT_MAINTENANCE, "maintenance", "an operator on & has @ in maintenance")                             \
     X(FAULT_LEAVE, "leave", "an operator has stopped holdfastd on @")                                        \
-    X(FAULT_CARRIER, "carrier", "the outer interface of the sync group has no carrier on @")
+    X(FAULT_CARRIER, "carrier", "the outer interface of the sync group has no carrier on @")                 \
+    X(FAULT_BAN, "ban", "an operator on & has banned the services from @, with bans=1")
 
 enum fault_kind {
 #define FAULT_ENUM(kind, name, meaning) kind,
@@ -65,8 +66,18 @@ struct fault {
 
 enum plan_right { RIGHT_SERVERS, RIGHT_ARRANGED, RIGHT_QUORUM };
 enum plan_protection { PROTECTION_FENCE, PROTECTION_WATCHDOG, PROTECTION_NONE };
-/* The resources that a plan may configure.  Each is 0 or 1. */
-enum plan_load { LOAD_VIP, LOAD_VIP_PAIR, LOAD_PLAIN, LOAD_LEASED, LOAD_GROUP, LOAD_PROMOTABLE, LOADS };
+/* What a plan may configure.  Each is 0 or 1. */
+enum plan_load {
+    LOAD_VIP,
+    LOAD_VIP_PAIR,
+    LOAD_PLAIN,
+    LOAD_LEASED,
+    LOAD_GROUP,
+    LOAD_PROMOTABLE,
+    LOAD_BANS,
+    LOAD_ALERT,
+    LOADS
+};
 
 enum {
     PLAN_FAULTS_MAX = 160,
@@ -79,9 +90,13 @@ struct plan {
     int64_t seed; /* determines everything that the plan does not specify */
     int64_t nodes, right, protection, lease_ms, token_ms;
     int64_t load[LOADS];
+    int64_t all_trials; /* 1: a healthy cluster is tested with every failure instead of a random one */
     struct fault faults[PLAN_FAULTS_MAX];
     size_t count;
 };
+
+const char *fault_name(enum fault_kind kind);
+bool fault_is_active(const struct fault *fault, int64_t now);
 
 void plan_print(const struct plan *plan, FILE *to);
 void plan_print_fault(const struct plan *plan, const struct fault *fault, FILE *to);

@@ -233,6 +233,26 @@ static void plot_blackout(struct scene *scene)
         add(scene, FAULT_POWER, node, a_while(scene));
 }
 
+/* Up to three faults last until the end, so that the nodes' verdicts can be checked (verdicts.h). */
+static void plot_lasting(struct scene *scene)
+{
+    static const enum fault_kind kinds[] = {
+        FAULT_CUT,         FAULT_MUTE,       FAULT_ISOLATE,     FAULT_POWER,       FAULT_KILL_SERVER,
+        FAULT_STOP_SERVER, FAULT_RING,       FAULT_COROSYNC,    FAULT_LINK,        FAULT_KILL_DAEMON,
+        FAULT_STOP_DAEMON, FAULT_KILL_GUARD, FAULT_STOP_GUARD,  FAULT_KILL_RUNNER, FAULT_BAD_STARTS,
+        FAULT_CRASH,       FAULT_STANDBY,    FAULT_MAINTENANCE, FAULT_LEAVE,       FAULT_BAN};
+    enum { ARBITER_KINDS = 6 }; /* the first ones */
+    const int64_t machines[] = {scene->victim, scene->peer, scene->third};
+
+    for (int64_t count = between(scene->plotter, 1, 3); count > 0; count--) {
+        int64_t kind = between(scene->plotter, 0, HF_ARRAY_LENGTH(kinds) - 1);
+
+        add(scene, kinds[kind], machines[between(scene->plotter, 0, kind < ARBITER_KINDS ? 2 : 1)],
+            PLAN_END_MS);
+        later(scene, 0, 8000);
+    }
+}
+
 static void (*const plots[])(struct scene *) = {plot_single,   plot_turns,   plot_busy,    plot_contest,
                                                 plot_flutter,  plot_few,     plot_upgrade, plot_exile,
                                                 plot_handover, plot_amnesia, plot_blackout};
@@ -259,6 +279,10 @@ int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct clus
     do
         scene.third = between(plotter, 1, cluster->n_machines);
     while (scene.third == scene.victim || scene.third == scene.peer);
+    if (plotter->lasting) {
+        plot_lasting(&scene);
+        return INT64_MAX;
+    }
     plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
     if (plan->load[LOAD_VIP_PAIR] && one_in(plotter, 2))
         add(&scene, FAULT_CARRIER, between(plotter, 1, plan->nodes), a_while(&scene));
@@ -292,5 +316,8 @@ struct plotter plots_begin(int64_t seed, struct plan *plan)
         plotter.plots |= UINT64_C(1) << between(&plotter, 0, HF_ARRAY_LENGTH(plots) - 1);
     plotter.pause_ms = between(&plotter, 2000, 15000);
     plotter.draws = one_in(&plotter, 3) ? between(&plotter, 1, 3) : INT64_MAX;
+    plotter.lasting = one_in(&plotter, 6);
+    plan->load[LOAD_BANS] = plan->load[LOAD_ALERT] = plotter.lasting;
+    plan->all_trials = plotter.lasting && plan->nodes <= 3;
     return plotter;
 }

@@ -1,6 +1,6 @@
 /* random.c - random runs of whole clusters from the command line; doc/simulation.md. */
 #include <inttypes.h>
-#include <time.h>
+#include <sys/times.h>
 #include <unistd.h>
 
 #include "lib/program.h"
@@ -24,6 +24,7 @@ struct campaign {
     const char *only;
     bool first, no_shrink, print;
     uint64_t passed, failed, replayed, faults, acknowledged;
+    struct verdict_counts checked;
     int64_t slowest_ms;
 };
 
@@ -39,6 +40,10 @@ static void random_judge(struct campaign *campaign, struct plan *plan, struct ou
         if (!cib_digest_equal(run_plan(plan, false).trace, outcome.trace))
             outcome = (struct outcome){.rule = "seeds replay", .text = "two runs of it differ"};
     }
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(outcome.checked.verdicts); i++)
+        campaign->checked.verdicts[i] += outcome.checked.verdicts[i];
+    campaign->checked.alerts += outcome.checked.alerts;
+    campaign->checked.trials += outcome.checked.trials;
     campaign->faults += plan->count;
     campaign->acknowledged += outcome.acknowledged;
     if (outcome.rule == NULL) {
@@ -96,8 +101,16 @@ static struct hf_error *random_story(struct campaign *campaign, const char *path
 
 static void random_report(const struct campaign *campaign)
 {
-    double ms = (double)clock() * 1000 / CLOCKS_PER_SEC;
+    const struct verdict_counts *checked = &campaign->checked;
+    struct tms used;
+    double ms;
 
+    times(&used);
+    ms = (double)(used.tms_utime + used.tms_stime + used.tms_cutime + used.tms_cstime) * 1000 /
+         (double)sysconf(_SC_CLK_TCK);
+    printf("verdicts checked: %u healthy, %u degraded, %u down; %u alerts, %u trial failures\n",
+           checked->verdicts[VERDICT_HEALTHY], checked->verdicts[VERDICT_DEGRADED],
+           checked->verdicts[VERDICT_DOWN], checked->alerts, checked->trials);
     printf("%" PRIu64 " faults, %" PRIu64
            " changes acknowledged, well again within %.1f s; %.1f ms of processor time a run\n",
            campaign->faults, campaign->acknowledged, (double)campaign->slowest_ms / 1000,

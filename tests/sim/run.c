@@ -5,6 +5,7 @@
 
 #include "lib/xml.h"
 #include "tests/sim/judge.h"
+#include "tests/sim/verdicts.h"
 
 enum {
     LOOK_MS = 500,
@@ -38,7 +39,8 @@ static struct cluster *run_set_up(const struct plan *plan, bool print)
 }
 
 /* Drawing faults does not affect the cluster, so replaying the plan gives the same run. */
-static void run_faults(struct cluster *cluster, struct plan *plan, struct plotter *plotter)
+static void run_faults(struct cluster *cluster, struct plan *plan, struct plotter *plotter,
+                       struct verdict_judge *judge)
 {
     int64_t draw_at = plotter == NULL ? INT64_MAX : PLAN_BEGIN_MS;
 
@@ -52,6 +54,7 @@ static void run_faults(struct cluster *cluster, struct plan *plan, struct plotte
         } else {
             cluster_elapse(cluster, next - now);
             faults_apply(cluster, plan);
+            verdicts_look(judge, cluster, plan);
         }
     }
 }
@@ -86,8 +89,8 @@ static const char *run_ailment(const struct cluster *cluster, const struct plan 
     return cluster_is_settled(cluster) ? NULL : "the cluster comes to rest";
 }
 
-/* Ends each standby and maintenance as an operator would.  Returns the index of the first fault for which
- * that was not acknowledged. */
+/* Ends each standby, ban and maintenance as an operator would.  Returns the index of the first fault for
+ * which that was not acknowledged. */
 static size_t run_take_back(struct cluster *cluster, const struct plan *plan, size_t from)
 {
     for (; from < plan->count; from++) {
@@ -127,8 +130,10 @@ static struct outcome run(struct plan *plan, struct plotter *plotter, bool print
 {
     struct cluster *cluster = run_set_up(plan, print);
     struct outcome outcome = {0};
+    struct verdict_judge judge = {0};
 
-    run_faults(cluster, plan, plotter);
+    run_faults(cluster, plan, plotter, &judge);
+    outcome.checked = judge.counts;
     outcome.well_after_ms = run_recovery(cluster, plan);
     outcome.rule = cluster->rule;
     outcome.trace = world_trace(cluster->world);

@@ -2,14 +2,22 @@
 #ifndef SIM_RUN_H
 #define SIM_RUN_H
 
+#include "status/finding.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/plan.h"
+
+/* What verdicts.h has checked. */
+struct verdict_counts {
+    unsigned verdicts[VERDICT_DOWN + 1];
+    unsigned alerts, trials;
+};
 
 struct outcome {
     const char *rule; /* that was broken; NULL: none */
     char text[512];
     struct cib_digest trace; /* of all bytes that were sent or stored, and when */
     unsigned acknowledged;
+    struct verdict_counts checked;
     int64_t well_after_ms; /* recovery time after the end of the faults */
 };
 
@@ -26,6 +34,7 @@ struct plotter {
     uint64_t random;
     uint64_t kinds; /* bit mask of this run's kinds of fault */
     uint64_t plots; /* bit mask of this run's plots */
+    bool lasting;   /* the run has only a few long faults, so that the cluster becomes stable */
     int64_t pause_ms;
     int64_t draws; /* remaining draws; limited because later faults may hide earlier damage */
 };
@@ -42,6 +51,8 @@ char *faults_request(const struct fault *fault, bool begins);
  * resource that is not running as configured, or returns NULL. */
 char *load_configuration(const struct plan *plan);
 const char *load_missing(const struct cluster *cluster, const struct plan *plan);
+/* Like load_missing(), but accepts a resource that runs twice. */
+const char *load_unserved(const struct cluster *cluster, const struct plan *plan);
 extern const char *const load_exclusive[], *const load_vips[];
 
 #endif
