@@ -1,6 +1,8 @@
 /* resources.c - findings about resources and VIPs that do not serve. */
 #include <string.h>
 
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "proto/guard/client.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
@@ -118,11 +120,27 @@ static struct sched_reason outage_reason(const struct sched_service *service,
     return service->failed.cause != NULL ? service->failed : service->barred;
 }
 
+/* The coordinator times this wait with its own clock, so only its mark tells when the wait is over. */
+static bool awaits_lost_node(const struct status_report *report)
+{
+    for (int i = 0; i < report->model->n_nodes && !report->model->fencing_enabled; i++) {
+        const struct status_node *node = &report->model->nodes[i];
+        const char *mark = cib_transient(cib_node_state(report->root, node->name), HISTORY_LOST);
+
+        if (!node->online && mark != NULL && strcmp(mark, HISTORY_LOST_OVER) != 0 &&
+            sched_holds(report->plan, node->name) == SCHED_HOLD_NONE)
+            return true;
+    }
+    return false;
+}
+
 /* Tells why a planned start is not an ordinary transition, or returns NULL if it is one. */
 static const char *start_obstacle(const struct status_report *report, const struct sched_service *service)
 {
     if (findings_find(&report->findings, FINDING_TOO_FEW_DAEMONS, NULL, NULL) != NULL)
         return "too few nodes run holdfastd";
+    if (awaits_lost_node(report))
+        return "its start waits until a lost node must have stopped it";
     if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL, service->coming_to) != NULL)
         return "its start waits for a daemon that is not running";
     if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
