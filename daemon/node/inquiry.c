@@ -28,7 +28,7 @@ static void inquiry_free(struct inquiry *inquiry)
     free(inquiry);
 }
 
-void ask_free(struct node *node)
+void inquiries_free(struct node *node)
 {
     while (node->inquiries != NULL) {
         struct inquiry *inquiry = node->inquiries;
@@ -75,7 +75,7 @@ static void begin(struct node *node, uint64_t client, const char *what)
         node_send(node, &message);
 }
 
-void ask_all(struct node *node, uint64_t client, const char *what)
+void inquiries_begin(struct node *node, uint64_t client, const char *what)
 {
     size_t waiting = 0;
     struct hf_error *error = NULL;
@@ -99,7 +99,7 @@ void ask_all(struct node *node, uint64_t client, const char *what)
         begin(node, client, what);
 }
 
-void ask_answered(struct node *node, uint32_t from, const struct node_message *message)
+void inquiries_answered(struct node *node, uint32_t from, const struct node_message *message)
 {
     for (struct inquiry *inquiry = node->inquiries; inquiry != NULL; inquiry = inquiry->next) {
         if (inquiry->client != message->ticket || answer_of(inquiry, from) != NULL)
@@ -111,19 +111,19 @@ void ask_answered(struct node *node, uint32_t from, const struct node_message *m
 
 /* --- the answering node --- */
 
-void ask_heard(struct node *node, uint32_t from, const struct node_message *message)
+void inquiries_heard(struct node *node, uint32_t from, const struct node_message *message)
 {
     if (from != node->self)
         look(node, from, message);
 }
 
-void ask_tell(struct node *node, uint32_t asker, uint64_t ticket, const char *text)
+void inquiries_tell(struct node *node, uint32_t asker, uint64_t ticket, const char *text)
 {
     struct node_message message = {
         .kind = NODE_MESSAGE_TOLD, .to = asker, .ticket = ticket, .text = (char *)text};
 
     if (asker == node->self)
-        ask_answered(node, node->self, &message);
+        inquiries_answered(node, node->self, &message);
     else
         node_send(node, &message);
 }
@@ -166,7 +166,7 @@ static bool all_answered(const struct node *node, const struct inquiry *inquiry)
     return node->n_members > 0;
 }
 
-void ask_settle(struct node *node)
+void inquiries_settle(struct node *node)
 {
     for (struct inquiry **at = &node->inquiries; *at != NULL;) {
         struct inquiry *inquiry = *at;
@@ -181,7 +181,7 @@ void ask_settle(struct node *node)
     }
 }
 
-int64_t ask_deadline(const struct node *node)
+int64_t inquiries_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
 

@@ -198,13 +198,13 @@ static void take_message(struct node *node, const struct node_event *event)
             servers_heard(node, &message);
             break;
         case NODE_MESSAGE_PAST:
-            givenup_heard(node, event->message.from, &message);
+            discarded_heard(node, event->message.from, &message);
             break;
         case NODE_MESSAGE_ASK:
-            ask_heard(node, event->message.from, &message);
+            inquiries_heard(node, event->message.from, &message);
             break;
         case NODE_MESSAGE_TOLD:
-            ask_answered(node, event->message.from, &message);
+            inquiries_answered(node, event->message.from, &message);
             break;
         case NODE_MESSAGE_WITNESS:
             witness_asked(node, event->message.from, &message);
@@ -298,7 +298,7 @@ static void tick(struct node *node)
     if (cib_replica_deadline(node->replica) <= node->now)
         node_replica_step(node, &event);
     request_tick(node);
-    withheld_tick(node);
+    hidden_attr_tick(node);
     fencing_tick(node);
     leases_settle(node);
     audit_tick(node);
@@ -401,10 +401,10 @@ static void dispatch(struct node *node, const struct node_event *event)
         copies_heard(node, event->copy);
         break;
     case NODE_TOLD:
-        ask_tell(node, event->told.asker, event->told.ticket, event->told.text);
+        inquiries_tell(node, event->told.asker, event->told.ticket, event->told.text);
         break;
     case NODE_TROUBLE:
-        troubles_take(node, event->trouble.name, event->trouble.text);
+        problems_take(node, event->trouble.name, event->trouble.text);
         break;
     case NODE_REPORTED:
     case NODE_ALERTED:
@@ -430,8 +430,8 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     dispatch(node, event);
     servers_settle(node);
     copies_settle(node);
-    givenup_settle(node);
-    ask_settle(node);
+    discarded_settle(node);
+    inquiries_settle(node);
     witness_settle(node);
     quorum_look(node);
     vip_quorum_settle(node);
@@ -439,7 +439,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     fencing_settle(node);
     fence_tests_settle(node);
     if (executor_is_published(node))
-        troubles_publish(node);
+        problems_publish(node);
     observations_settle(node);
     request_catch_up(node);
     controller_run(node);
@@ -461,13 +461,13 @@ int64_t node_deadline(const struct node *node)
                         fence_tests_deadline(node),
                         leases_deadline(node),
                         vip_deadline(node),
-                        withheld_deadline(node),
+                        hidden_attr_deadline(node),
                         audit_deadline(node),
                         started_deadline(node),
                         copies_deadline(node),
                         servers_deadline(node),
-                        givenup_deadline(node),
-                        ask_deadline(node),
+                        discarded_deadline(node),
+                        inquiries_deadline(node),
                         alerts_deadline(node),
                         witness_deadline(node),
                         observations_deadline(node),
@@ -490,7 +490,7 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
     node->config.name = hf_strdup(config->name);
     node->config.attributes = NULL;
     node->waiting_end = &node->waiting;
-    node->troubles = troubles_new();
+    node->problems = problems_new();
     node->config.copy_keys = NULL;
     node->replica = cib_replica_new(&options, saved);
     node->on_update = replication_update;
@@ -524,7 +524,7 @@ void node_free(struct node *node)
     local_free(node);
     quorum_free(node);
     hf_buf_free(&node->bundle);
-    troubles_free(node->troubles);
+    problems_free(node->problems);
     measures_free(&node->measures);
     alerts_free(node->alerts);
     cib_replica_free(node->replica);
@@ -536,7 +536,7 @@ void node_free(struct node *node)
     free(node->expelled);
     free(node->heard);
     request_free(node);
-    ask_free(node);
+    inquiries_free(node);
     free((char *)node->config.name);
     free(node);
 }

@@ -23,17 +23,17 @@ struct hf_error *access_place(const struct node *node, const char *resource, con
 
 /* --- inquiry.c --- */
 
-void ask_free(struct node *node);
+void inquiries_free(struct node *node);
 /* A client asks about the machines of all members. */
-void ask_all(struct node *node, uint64_t client, const char *what);
-void ask_answered(struct node *node, uint32_t from, const struct node_message *message);
+void inquiries_begin(struct node *node, uint64_t client, const char *what);
+void inquiries_answered(struct node *node, uint32_t from, const struct node_message *message);
 /* A member does. */
-void ask_heard(struct node *node, uint32_t from, const struct node_message *message);
+void inquiries_heard(struct node *node, uint32_t from, const struct node_message *message);
 /* The shell has the answer for that member. */
-void ask_tell(struct node *node, uint32_t asker, uint64_t ticket, const char *text);
+void inquiries_tell(struct node *node, uint32_t asker, uint64_t ticket, const char *text);
 /* At the end of each step. */
-void ask_settle(struct node *node);
-int64_t ask_deadline(const struct node *node);
+void inquiries_settle(struct node *node);
+int64_t inquiries_deadline(const struct node *node);
 
 /* --- replication.c --- */
 

@@ -98,7 +98,7 @@ static void applied(struct node *node, const struct cib_update *update)
     if (update->status && update->bytes.length > 0)
         controller_status_applied(node, update->bytes.data, update->bytes.length);
     if (update->status) {
-        withheld_applied(node, update->bytes.data, update->bytes.length);
+        hidden_attr_applied(node, update->bytes.data, update->bytes.length);
         executor_status_applied(node);
         peers_status_applied(node);
         contradict(node, &update->bytes);
@@ -124,7 +124,7 @@ static void in_sync(struct node *node, struct cib_update *update)
         controller_replaced(node);
         lost_forget_all(node); /* the source of this state may have reached the lost nodes until now */
     }
-    givenup_replaced(node, update);
+    discarded_replaced(node, update);
     alerts_in_sync(node);
     executor_state_lost(node);
     executor_publish(node);
@@ -235,7 +235,7 @@ void replication_update(struct node *node, struct cib_update *update)
     case CIB_UPDATE_MEMBER:
         node_log(node, LOG_INFO, "%s is in sync", who);
         node_record(node, (struct event_record){.kind = RECORD_JOINED, .node = who});
-        givenup_member(node);
+        discarded_member(node);
         executor_publish(node); /* results that arrived during the membership change */
         break;
     case CIB_UPDATE_UNRESPONSIVE:

@@ -255,7 +255,7 @@ static void handle_attribute(struct node *node, uint64_t client, const xmlNode *
     const char *name = hf_xml_get(request, "name");
     const char *value = hf_xml_get(request, "value");
     const char *lifetime = hf_xml_get_or(request, "lifetime", "reboot");
-    struct withheld_request asked = {.name = name, .value = value};
+    struct hidden_attr_request asked = {.name = name, .value = value};
     struct hf_buf update = {0};
     char number[12];
     uint32_t id;
@@ -279,7 +279,7 @@ static void handle_attribute(struct node *node, uint64_t client, const xmlNode *
     }
     error = access_attribute(node, node_id_text(id, number), name, value);
     if (error == NULL)
-        withheld_put(node, number, &asked, &update);
+        hidden_attr_put(node, number, &asked, &update);
     if (update.length == 0)
         node_reply(node, client, error, NULL, NULL);
     else
@@ -754,7 +754,7 @@ void request_free(struct node *node)
 
 static void handle_ask(struct node *node, uint64_t client, const xmlNode *request, const char *text, size_t length)
 {
-    ask_all(node, client, hf_xml_get_or(request, "what", ""));
+    inquiries_begin(node, client, hf_xml_get_or(request, "what", ""));
 }
 
 static void handle_alert_test(struct node *node, uint64_t client, const xmlNode *request, const char *text,

@@ -280,7 +280,7 @@ static void look_at_attribute(struct node *node, const char *node_id, const char
         moves_vip(node, node_id, name + strlen(NODE_VIP_ATTRIBUTE));
     if (strncmp(name, BALANCER_NEWS, strlen(BALANCER_NEWS)) == 0 && value != NULL)
         look_at_balancer(node, node_id, name + strlen(BALANCER_NEWS), value);
-    if (!withheld_is(name) && strcmp(name, HISTORY_LOST) != 0 &&
+    if (!hidden_attr_is(name) && strcmp(name, HISTORY_LOST) != 0 &&
         strncmp(name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) != 0 &&
         is_news(node->alerts->watch, hash_of(subject, HF_ARRAY_LENGTH(subject)), hash_of(&value, 1)))
         tell_attribute(node, name_of(node, node_id), node_id, name, value);

@@ -88,7 +88,7 @@ struct node {
     int64_t leave_by; /* ms: the node exits then, even without the coordinator's consent */
 
     struct measures measures;
-    struct troubles *troubles;
+    struct problems *problems;
 
     /* The state of the upper layers.  Each type is defined only where it is used. */
     struct quorum *quorum;
@@ -148,18 +148,18 @@ void node_expel(struct node *node, cib_member member);
 
 /* --- problems.c --- */
 
-struct troubles *troubles_new(void);
-void troubles_free(struct troubles *troubles);
+struct problems *problems_new(void);
+void problems_free(struct problems *problems);
 /* Logs and records a problem.  A NULL text resolves it. */
-void troubles_take(struct node *node, const char *name, const char *text);
-/* Like troubles_take(), but does not log. */
-void troubles_set(struct node *node, const char *name, const char *text);
+void problems_take(struct node *node, const char *name, const char *text);
+/* Like problems_take(), but does not log. */
+void problems_set(struct node *node, const char *name, const char *text);
 /* Whether an unresolved problem's name starts with prefix. */
-bool troubles_any(const struct node *node, const char *prefix);
-void troubles_end_all(struct node *node, const char *prefix);
+bool problems_any(const struct node *node, const char *prefix);
+void problems_end_all(struct node *node, const char *prefix);
 /* This node's status in the CIB was replaced. */
-void troubles_publish_again(struct node *node);
+void problems_publish_again(struct node *node);
 /* Writes the changes to the CIB.  Call only while this node's status is published. */
-void troubles_publish(struct node *node);
+void problems_publish(struct node *node);
 
 #endif

@@ -7,108 +7,108 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/base/base.h"
 
-struct trouble {
-    struct trouble *next;
+struct problem {
+    struct problem *next;
     char *name;
     char *text; /* NULL: resolved */
 };
 
-struct troubles {
-    struct trouble *list;
+struct problems {
+    struct problem *list;
     bool compare; /* the list must be compared with the CIB */
 };
 
-struct troubles *troubles_new(void)
+struct problems *problems_new(void)
 {
-    return hf_calloc(1, sizeof(struct troubles));
+    return hf_calloc(1, sizeof(struct problems));
 }
 
-void troubles_free(struct troubles *troubles)
+void problems_free(struct problems *problems)
 {
-    for (struct trouble *trouble = troubles->list, *next; trouble != NULL; trouble = next) {
-        next = trouble->next;
-        free(trouble->name);
-        free(trouble->text);
-        free(trouble);
+    for (struct problem *problem = problems->list, *next; problem != NULL; problem = next) {
+        next = problem->next;
+        free(problem->name);
+        free(problem->text);
+        free(problem);
     }
-    free(troubles);
+    free(problems);
 }
 
-static struct trouble *trouble_named(struct node *node, const char *name)
+static struct problem *problem_named(struct node *node, const char *name)
 {
-    struct trouble *trouble = node->troubles->list;
+    struct problem *problem = node->problems->list;
 
-    while (trouble != NULL && strcmp(trouble->name, name) != 0)
-        trouble = trouble->next;
-    if (trouble == NULL) {
-        trouble = hf_calloc(1, sizeof(*trouble));
-        trouble->name = hf_strdup(name);
-        trouble->next = node->troubles->list;
-        node->troubles->list = trouble;
+    while (problem != NULL && strcmp(problem->name, name) != 0)
+        problem = problem->next;
+    if (problem == NULL) {
+        problem = hf_calloc(1, sizeof(*problem));
+        problem->name = hf_strdup(name);
+        problem->next = node->problems->list;
+        node->problems->list = problem;
     }
-    return trouble;
+    return problem;
 }
 
-void troubles_take(struct node *node, const char *name, const char *text)
+void problems_take(struct node *node, const char *name, const char *text)
 {
-    const struct trouble *trouble = trouble_named(node, name);
+    const struct problem *problem = problem_named(node, name);
 
     if (text != NULL) {
         node_log(node, LOG_ERR, "this node has a trouble: %s", text);
         node_record(node, (struct event_record){.kind = RECORD_DETAIL});
-    } else if (trouble->text != NULL) {
-        node_log(node, LOG_NOTICE, "this trouble is over: %s", trouble->text);
+    } else if (problem->text != NULL) {
+        node_log(node, LOG_NOTICE, "this trouble is over: %s", problem->text);
     }
-    troubles_set(node, name, text);
+    problems_set(node, name, text);
 }
 
-void troubles_set(struct node *node, const char *name, const char *text)
+void problems_set(struct node *node, const char *name, const char *text)
 {
-    struct trouble *trouble = trouble_named(node, name);
+    struct problem *problem = problem_named(node, name);
 
-    free(trouble->text);
-    trouble->text = text == NULL ? NULL : hf_strdup(text);
-    node->troubles->compare = true;
+    free(problem->text);
+    problem->text = text == NULL ? NULL : hf_strdup(text);
+    node->problems->compare = true;
 }
 
-bool troubles_any(const struct node *node, const char *prefix)
+bool problems_any(const struct node *node, const char *prefix)
 {
-    for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next)
-        if (trouble->text != NULL && strncmp(trouble->name, prefix, strlen(prefix)) == 0)
+    for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next)
+        if (problem->text != NULL && strncmp(problem->name, prefix, strlen(prefix)) == 0)
             return true;
     return false;
 }
 
-void troubles_end_all(struct node *node, const char *prefix)
+void problems_end_all(struct node *node, const char *prefix)
 {
-    for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next)
-        if (strncmp(trouble->name, prefix, strlen(prefix)) == 0)
-            troubles_set(node, trouble->name, NULL);
+    for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next)
+        if (strncmp(problem->name, prefix, strlen(prefix)) == 0)
+            problems_set(node, problem->name, NULL);
 }
 
-void troubles_publish_again(struct node *node)
+void problems_publish_again(struct node *node)
 {
-    node->troubles->compare = true;
+    node->problems->compare = true;
 }
 
-void troubles_publish(struct node *node)
+void problems_publish(struct node *node)
 {
     struct hf_buf update = {0};
     char id[12];
 
-    if (!node->troubles->compare || !cib_replica_in_sync(node->replica))
+    if (!node->problems->compare || !cib_replica_in_sync(node->replica))
         return;
 
     const xmlNode *state =
         cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
 
-    for (const struct trouble *trouble = node->troubles->list; trouble != NULL; trouble = trouble->next) {
-        HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s", trouble->name);
+    for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next) {
+        HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s", problem->name);
         const char *had = cib_transient(state, name);
 
-        if (trouble->text == NULL ? had != NULL : had == NULL || strcmp(had, trouble->text) != 0)
-            cib_status_set_attribute(&update, id, name, trouble->text);
+        if (problem->text == NULL ? had != NULL : had == NULL || strcmp(had, problem->text) != 0)
+            cib_status_set_attribute(&update, id, name, problem->text);
     }
-    node->troubles->compare = false;
+    node->problems->compare = false;
     node_status_update(node, &update, 0);
 }

@@ -18,7 +18,7 @@ void controller_activate(struct node *node)
 {
     if (!node->is_dc || !cib_replica_in_sync(node->replica)) {
         controller_free(HF_STEAL(node->controller));
-        troubles_end_all(node, NODE_RETRY_TROUBLE);
+        problems_end_all(node, NODE_RETRY_TROUBLE);
     } else if (node->controller == NULL) {
         node->controller = hf_calloc(1, sizeof(*node->controller));
         node->controller->recovery = recovery_new();
@@ -62,7 +62,7 @@ static void leave_behind(struct node *node)
     if (controller->stale_since == 0)
         controller->stale_since = node->now;
     if (node->now < patient_until(controller) || must_tell(controller->walk) ||
-        (node->now < controller->stale_since + UNKNOWN_MS && !underway_is_known(node)))
+        (node->now < controller->stale_since + UNKNOWN_MS && !pending_ops_is_known(node)))
         return;
     counts = transition_counts(controller->walk);
     node_log(node, LOG_NOTICE,
@@ -134,7 +134,7 @@ void controller_run(struct node *node)
     leave_behind(node);
     members_mark_lost(node);
     members_watch_joining(node);
-    configured_write_nodes(node);
+    node_list_write(node);
     if (controller->recheck_at != 0 && controller->walk == NULL &&
         (controller->recheck_at <= node->wall || controller->recheck_by <= node->now)) {
         controller->recheck_at = 0;

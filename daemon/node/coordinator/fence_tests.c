@@ -120,7 +120,7 @@ static void look(struct node *node)
     cancel(node);
     tests->due = node->now;
     if (!tests->watched)
-        troubles_end_all(node, NODE_FENCE_TROUBLE);
+        problems_end_all(node, NODE_FENCE_TROUBLE);
 }
 
 static struct fence_test_node describe_node(struct node *node, uint32_t id)
@@ -182,12 +182,12 @@ static void publish(struct node *node, const xmlNode *report)
     bool passed = strcmp(hf_xml_get_or(report, "passed", ""), "true") == 0;
 
     if (hf_xml_get(hf_xml_child(report, "node"), "fenceable") == NULL) {
-        if (!passed || troubles_any(node, NODE_FENCE_TROUBLE))
+        if (!passed || problems_any(node, NODE_FENCE_TROUBLE))
             tests->due = node->now; /* one device was tested; a verdict on nodes needs all of them */
         return;
     }
     if (*tests->subject == '\0') {
-        troubles_end_all(node, NODE_FENCE_TROUBLE);
+        problems_end_all(node, NODE_FENCE_TROUBLE);
         tests->due = node->now + DAY_MS;
         if (passed)
             node_log(node, LOG_INFO, "fence test: every node can be fenced");
@@ -196,7 +196,7 @@ static void publish(struct node *node, const xmlNode *report)
         const char *name = hf_xml_get_or(each, "name", ""), *trouble = hf_xml_get(each, "trouble");
         HF_CLEANUP(hf_freep) char *key = hf_asprintf(NODE_FENCE_TROUBLE "%s", name);
 
-        troubles_set(node, key, trouble);
+        problems_set(node, key, trouble);
         if (trouble != NULL)
             node_log(node, LOG_ERR, "fence test: %s %s", name, trouble);
     }
@@ -214,7 +214,7 @@ static void finish(struct node *node)
     if (tests->watched)
         publish(node, report);
     if (executor_is_published(node))
-        troubles_publish(node); /* before the answer, so that the operator's next `status' agrees with it */
+        problems_publish(node); /* before the answer, so that the operator's next `status' agrees with it */
     add_notes(node, report);
     hf_xml_setf(report, "ms", "%" PRId64, node->now - tests->began);
     text = hf_xml_text(report, false);
@@ -275,7 +275,7 @@ static void stand_down(struct node *node)
     while (tests->wishes != NULL)
         drop_wish(&tests->wishes);
     if (cib_member_node(node->dc) != node->self && tests->described.length > 0) {
-        troubles_end_all(node, NODE_FENCE_TROUBLE);
+        problems_end_all(node, NODE_FENCE_TROUBLE);
         hf_buf_free(&tests->described);
         tests->watched = false;
     }

@@ -302,7 +302,7 @@ bool members_awaited(const struct node *node)
     const struct controller *controller = node->controller;
 
     if (cib_replica_quorate(node->replica) &&
-        configured_lacks_nodes(node)) /* without quorum nothing can be written */
+        node_list_is_incomplete(node)) /* without quorum nothing can be written */
         return true;
     if (controller->n_joiners > 0 && controller->joiners_by > node->now)
         return true;

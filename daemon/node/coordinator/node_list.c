@@ -18,7 +18,7 @@ static bool must_be_configured(const struct node *node, uint32_t id)
            (state != NULL && node_fencing_enabled(node) && !node_left_cleanly(node, id));
 }
 
-bool configured_lacks_nodes(const struct node *node)
+bool node_list_is_incomplete(const struct node *node)
 {
     const xmlNode *nodes =
         hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "nodes");
@@ -81,7 +81,7 @@ static void rename_states(struct node *node)
 
 /* Adds corosync's nodes to the configuration, even if they have never joined, so that constraints can name
  * them. */
-void configured_write_nodes(struct node *node)
+void node_list_write(struct node *node)
 {
     const xmlNode *configuration = cib_document_configuration(cib_replica_document(node->replica));
     const xmlNode *nodes = hf_xml_child(configuration, "nodes");

@@ -164,12 +164,12 @@ static void place(struct node *node, const struct pendings *all, const struct gr
     }
 }
 
-void underway_take_over(struct node *node)
+void pending_ops_take_over(struct node *node)
 {
     const struct sched_graph *graph = sched_graph(node->controller->plan);
     struct pendings all = graph->n_actions > 0 ? find_pending(node) : (struct pendings){0};
 
-    underway_forget(node->controller);
+    pending_ops_forget(node->controller);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
         compare(&all, &graph->actions[i]);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
@@ -177,7 +177,7 @@ void underway_take_over(struct node *node)
     free(all.list);
 }
 
-void underway_forget(struct controller *controller)
+void pending_ops_forget(struct controller *controller)
 {
     for (size_t i = 0; i < controller->n_adopted; i++)
         free(controller->adopted[i].key);
@@ -185,7 +185,7 @@ void underway_forget(struct controller *controller)
     controller->held = false;
 }
 
-bool underway_action(const struct node *node, const char *key, int *action)
+bool pending_ops_action(const struct node *node, const char *key, int *action)
 {
     const struct controller *controller = node->controller;
 
@@ -217,7 +217,7 @@ static bool is_seen(const struct node *node, const struct graph_action *action)
     return false;
 }
 
-bool underway_is_known(const struct node *node)
+bool pending_ops_is_known(const struct node *node)
 {
     const struct graph_action *action;
     bool known = true;
@@ -235,7 +235,7 @@ static bool is_pending(const struct pendings *all, const char *key)
     return false;
 }
 
-void underway_check(struct node *node)
+void pending_ops_check(struct node *node)
 {
     struct controller *controller = node->controller;
     struct pendings all = {0};
@@ -247,7 +247,7 @@ void underway_check(struct node *node)
     for (size_t i = 0; controller->walk != NULL && i < controller->n_adopted; i++) {
         const char *key = controller->adopted[i].key;
 
-        if (is_pending(&all, key) || !underway_action(node, key, &action))
+        if (is_pending(&all, key) || !pending_ops_action(node, key, &action))
             continue;
         controller_walk(node, &(struct transition_event){.type = TRANSITION_RESULT,
                                                          .now = node->now,

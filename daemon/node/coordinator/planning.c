@@ -18,7 +18,7 @@ void planning_drop(struct controller *controller)
     free(HF_STEAL(controller->handed));
     controller->stale_since = 0;
     controller->acted = controller->gave_up = controller->drained = false;
-    underway_forget(controller);
+    pending_ops_forget(controller);
 }
 
 static void log_warnings(struct node *node)
@@ -69,8 +69,8 @@ static void note_retry(struct node *node, const char *resource, bool active)
     HF_CLEANUP(hf_freep)
     char *text = active ? hf_asprintf("%s has failed and is being retried", resource) : NULL;
 
-    troubles_set(node, name, text);
-    troubles_publish(node);
+    problems_set(node, name, text);
+    problems_publish(node);
 }
 
 void planning_forget_failures(struct node *node)
@@ -118,7 +118,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     /* Without quorum, all stops run at once, because the other partition allows no time for queueing. */
     if (sched_status(plan)->have_quorum)
         transition_limit_nodes(controller->walk, AGENTS_MAX);
-    underway_take_over(node);
+    pending_ops_take_over(node);
     controller_walk(node, &start);
 }
 
@@ -216,7 +216,7 @@ void controller_applied(struct node *node, const struct cib_update *update)
     if (controller == NULL)
         return;
     if (update->configuration &&
-        (configured_lacks_nodes(node) ||
+        (node_list_is_incomplete(node) ||
          rename_wanted(cib_document_configuration(cib_replica_document(node->replica)), node->names,
                        node->n_names)))
         controller->nodes_written = false;

@@ -257,8 +257,8 @@ bool members_awaited(const struct node *node);
 /* --- node_list.c --- */
 
 /* Whether <nodes> lacks a required node. */
-bool configured_lacks_nodes(const struct node *node);
-void configured_write_nodes(struct node *node);
+bool node_list_is_incomplete(const struct node *node);
+void node_list_write(struct node *node);
 
 /* --- peers.c --- */
 
@@ -269,14 +269,14 @@ bool peers_has(const struct node *node, uint32_t id);
 /* --- pending_ops.c --- */
 
 /* Matches the running operations of earlier transitions with the new one.  Call before its first step. */
-void underway_take_over(struct node *node);
-void underway_forget(struct controller *controller);
+void pending_ops_take_over(struct node *node);
+void pending_ops_forget(struct controller *controller);
 /* Whether the operation with this key is an action of the present transition that is under way. */
-bool underway_action(const struct node *node, const char *key, int *action);
+bool pending_ops_action(const struct node *node, const char *key, int *action);
 /* Whether the CIB lists all running actions as pending, so that the next plan need not wait for them. */
-bool underway_is_known(const struct node *node);
+bool pending_ops_is_known(const struct node *node);
 /* After a node republished its history, fails the adopted operations that are no longer pending there. */
-void underway_check(struct node *node);
+void pending_ops_check(struct node *node);
 
 /* --- planning.c --- */
 

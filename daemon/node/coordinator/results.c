@@ -69,7 +69,7 @@ static bool is_mine(const struct node *node, const char *text, struct node_key *
 {
     const struct controller *controller = node->controller;
 
-    if (underway_action(node, text, &key->action))
+    if (pending_ops_action(node, text, &key->action))
         return true;
     return controller->walk != NULL && strcmp(key->uuid, node->config.uuid) == 0 &&
            key->transition == sched_graph(controller->plan)->id &&
@@ -144,7 +144,7 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
         node->controller->check = true;
         break;
     case CIB_STATUS_ATTRIBUTE:
-        if (withheld_is(seen->name) ||
+        if (hidden_attr_is(seen->name) ||
             strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||
             strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0)
             break; /* the scheduler does not use these */
@@ -165,7 +165,7 @@ void controller_status_applied(struct node *node, const void *update, size_t len
     node->controller->check = false;
     cib_status_update_each(update, length, status_seen, node);
     if (node->controller->check)
-        underway_check(node);
+        pending_ops_check(node);
 }
 
 void controller_done(struct node *node, const struct node_message *message)

@@ -627,7 +627,7 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     if (attributes != NULL)
         xmlAddChild(state, xmlDocCopyNode(attributes, scratch, 1));
     vip_publish_again(node);
-    troubles_publish_again(node);
+    problems_publish_again(node);
     cib_status_replace_node(update, state);
     put_remembered(node, update);
     if (!node->leaving)

@@ -22,12 +22,12 @@ struct dampened {
     bool seen;
 };
 
-struct withheld {
+struct hidden_attrs {
     struct dampened *at;
     size_t count, capacity;
 };
 
-bool withheld_is(const char *name)
+bool hidden_attr_is(const char *name)
 {
     return strncmp(name, HISTORY_PRIVATE, strlen(HISTORY_PRIVATE)) == 0 ||
            strncmp(name, HISTORY_DAMPENED, strlen(HISTORY_DAMPENED)) == 0;
@@ -64,8 +64,8 @@ static bool is_private(const struct node *node, const char *name)
     return false;
 }
 
-void withheld_put(const struct node *node, const char *id, const struct withheld_request *request,
-                  struct hf_buf *update)
+void hidden_attr_put(const struct node *node, const char *id, const struct hidden_attr_request *request,
+                     struct hf_buf *update)
 {
     const char *name = request->name, *value = request->value;
     /* Agents repeat their values at every monitor, and every write aborts the transition.  So skip an
@@ -106,14 +106,14 @@ static void dampened_clear(struct dampened *dampened)
     free(dampened->values);
 }
 
-static struct dampened *withheld_find(struct withheld *withheld, const char *name)
+static struct dampened *hidden_attr_find(struct hidden_attrs *hidden, const char *name)
 {
-    for (size_t i = 0; i < withheld->count; i++)
-        if (strcmp(withheld->at[i].name, name) == 0)
-            return &withheld->at[i];
-    hf_grow(&withheld->at, &withheld->capacity, withheld->count + 1, sizeof(*withheld->at));
-    withheld->at[withheld->count] = (struct dampened){.name = hf_strdup(name), .values = hf_strdup("")};
-    return &withheld->at[withheld->count++];
+    for (size_t i = 0; i < hidden->count; i++)
+        if (strcmp(hidden->at[i].name, name) == 0)
+            return &hidden->at[i];
+    hf_grow(&hidden->at, &hidden->capacity, hidden->count + 1, sizeof(*hidden->at));
+    hidden->at[hidden->count] = (struct dampened){.name = hf_strdup(name), .values = hf_strdup("")};
+    return &hidden->at[hidden->count++];
 }
 
 /* Its values on all nodes, as a text; *ms becomes the longest time that a node wants to wait. */
@@ -136,7 +136,7 @@ static char *values_everywhere(const struct node *node, const char *name, int64_
 
 static void look_at(struct node *node, const char *name)
 {
-    struct dampened *dampened = withheld_find(node->local->withheld, name);
+    struct dampened *dampened = hidden_attr_find(node->local->hidden, name);
     int64_t ms;
     char *values;
 
@@ -150,23 +150,23 @@ static void look_at(struct node *node, const char *name)
     dampened->values = values;
 }
 
-void withheld_applied(struct node *node, const void *update, size_t length)
+void hidden_attr_applied(struct node *node, const void *update, size_t length)
 {
-    struct withheld *withheld = node->local->withheld;
+    struct hidden_attrs *hidden = node->local->hidden;
 
-    if (withheld->count == 0 && length > 0 &&
+    if (hidden->count == 0 && length > 0 &&
         memmem(update, length, HISTORY_DAMPENED, strlen(HISTORY_DAMPENED)) == NULL)
         return;
-    for (size_t i = 0; i < withheld->count; i++)
-        withheld->at[i].seen = false;
+    for (size_t i = 0; i < hidden->count; i++)
+        hidden->at[i].seen = false;
     HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
         CIB_EACH_TRANSIENT (pair, state, HISTORY_DAMPENED)
             look_at(node, pair.suffix);
-    for (size_t i = withheld->count; i-- > 0;) {
-        if (withheld->at[i].seen)
+    for (size_t i = hidden->count; i-- > 0;) {
+        if (hidden->at[i].seen)
             continue;
-        dampened_clear(&withheld->at[i]);
-        withheld->at[i] = withheld->at[--withheld->count];
+        dampened_clear(&hidden->at[i]);
+        hidden->at[i] = hidden->at[--hidden->count];
     }
 }
 
@@ -191,10 +191,10 @@ static void let_go(struct node *node, const char *name)
         node_status_update(node, &update, 0);
 }
 
-void withheld_tick(struct node *node)
+void hidden_attr_tick(struct node *node)
 {
-    for (size_t i = 0; i < node->local->withheld->count; i++) {
-        struct dampened *dampened = &node->local->withheld->at[i];
+    for (size_t i = 0; i < node->local->hidden->count; i++) {
+        struct dampened *dampened = &node->local->hidden->at[i];
 
         if (dampened->due > node->now)
             continue;
@@ -204,27 +204,27 @@ void withheld_tick(struct node *node)
     }
 }
 
-int64_t withheld_deadline(const struct node *node)
+int64_t hidden_attr_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
 
-    for (size_t i = 0; i < node->local->withheld->count; i++)
-        if (node->local->withheld->at[i].due < deadline)
-            deadline = node->local->withheld->at[i].due;
+    for (size_t i = 0; i < node->local->hidden->count; i++)
+        if (node->local->hidden->at[i].due < deadline)
+            deadline = node->local->hidden->at[i].due;
     return deadline;
 }
 
-struct withheld *withheld_new(void)
+struct hidden_attrs *hidden_attr_new(void)
 {
-    return hf_calloc(1, sizeof(struct withheld));
+    return hf_calloc(1, sizeof(struct hidden_attrs));
 }
 
-void withheld_free(struct withheld *withheld)
+void hidden_attr_free(struct hidden_attrs *hidden)
 {
-    if (withheld == NULL)
+    if (hidden == NULL)
         return;
-    for (size_t i = 0; i < withheld->count; i++)
-        dampened_clear(&withheld->at[i]);
-    free(withheld->at);
-    free(withheld);
+    for (size_t i = 0; i < hidden->count; i++)
+        dampened_clear(&hidden->at[i]);
+    free(hidden->at);
+    free(hidden);
 }

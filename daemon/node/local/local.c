@@ -7,7 +7,7 @@ void local_init(struct node *node, const struct node_config *config)
     executor_take_attributes(node, config->attributes);
     started_load(node, config->kept, config->n_kept);
     node->local->leases = leases_new();
-    node->local->withheld = withheld_new();
+    node->local->hidden = hidden_attr_new();
     node->local->witness = witness_new();
     node->local->observations = observations_new();
     vip_init(node);
@@ -21,7 +21,7 @@ void local_free(struct node *node)
     started_free(node);
     observations_free(node->local->observations);
     vip_free(node);
-    withheld_free(node->local->withheld);
+    hidden_attr_free(node->local->hidden);
     witness_free(node->local->witness);
     vip_placement_free(node);
     leases_free(node->local->leases);

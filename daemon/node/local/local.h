@@ -5,7 +5,7 @@
 #include "daemon/node/base/base.h"
 
 /* A client's change of a transient attribute. */
-struct withheld_request {
+struct hidden_attr_request {
     const char *name, *value; /* a NULL value removes the attribute */
     int64_t dampening_ms;
     bool is_private;
@@ -64,14 +64,14 @@ void executor_perform(struct node *node, const struct operation *action);
 /* --- hidden_attributes.c --- */
 
 /* Whether the scheduler ignores an attribute of this name. */
-bool withheld_is(const char *name);
+bool hidden_attr_is(const char *name);
 /* Appends the status changes for the request, if any. */
-void withheld_put(const struct node *node, const char *id, const struct withheld_request *request,
-                  struct hf_buf *update);
+void hidden_attr_put(const struct node *node, const char *id, const struct hidden_attr_request *request,
+                     struct hf_buf *update);
 /* The status changed.  A length of 0 means that it was replaced. */
-void withheld_applied(struct node *node, const void *update, size_t length);
-void withheld_tick(struct node *node);
-int64_t withheld_deadline(const struct node *node);
+void hidden_attr_applied(struct node *node, const void *update, size_t length);
+void hidden_attr_tick(struct node *node);
+int64_t hidden_attr_deadline(const struct node *node);
 
 /* --- leases.c --- */
 

@@ -47,7 +47,7 @@ struct local {
     struct leases *leases;
     struct vips *vips;
     struct placements *placements;
-    struct withheld *withheld;
+    struct hidden_attrs *hidden;
     struct witness *witness;
     struct observations *observations;
 };
@@ -106,8 +106,8 @@ void executor_free(struct node *node);
 
 /* --- hidden_attributes.c --- */
 
-struct withheld *withheld_new(void);
-void withheld_free(struct withheld *withheld);
+struct hidden_attrs *hidden_attr_new(void);
+void hidden_attr_free(struct hidden_attrs *hidden);
 
 /* --- leases.c --- */
 

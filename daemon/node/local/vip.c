@@ -764,7 +764,7 @@ static void put_attributes(struct hf_buf *text, const xmlNode *parent)
         const char *name = pair.name;
 
         /* what the agents set themselves is no news to them */
-        if (!vip_is_own_attribute(name) && !withheld_is(name) &&
+        if (!vip_is_own_attribute(name) && !hidden_attr_is(name) &&
             strncmp(name, "master-", strlen("master-")) != 0)
             hf_buf_printf(text, "%s=%s\n", name, pair.value);
     }

@@ -358,7 +358,7 @@ static void say(struct node *node, const char *trouble)
     if (trouble == NULL && !node->quorum->copies->said)
         return;
     node->quorum->copies->said = trouble != NULL;
-    troubles_take(node, "copy", trouble);
+    problems_take(node, "copy", trouble);
 }
 
 void copies_heard(struct node *node, const struct node_copy *copy)

@@ -16,59 +16,60 @@ struct candidate {
     size_t length;
 };
 
-struct givenup {
+struct discarded {
     struct candidate list[CANDIDATES]; /* oldest first */
     size_t count;
     int64_t at; /* ms: the next step; INT64_MAX: wait for another member */
     bool asked;
 };
 
-struct givenup *givenup_new(void)
+struct discarded *discarded_new(void)
 {
-    struct givenup *givenup = hf_calloc(1, sizeof(*givenup));
+    struct discarded *discarded = hf_calloc(1, sizeof(*discarded));
 
-    givenup->at = INT64_MAX;
-    return givenup;
+    discarded->at = INT64_MAX;
+    return discarded;
 }
 
-static void drop(struct givenup *givenup, size_t i)
+static void drop(struct discarded *discarded, size_t i)
 {
-    free(givenup->list[i].bytes);
-    givenup->count--;
-    memmove(&givenup->list[i], &givenup->list[i + 1], (givenup->count - i) * sizeof(givenup->list[i]));
+    free(discarded->list[i].bytes);
+    discarded->count--;
+    memmove(&discarded->list[i], &discarded->list[i + 1],
+            (discarded->count - i) * sizeof(discarded->list[i]));
 }
 
-void givenup_free(struct givenup *givenup)
+void discarded_free(struct discarded *discarded)
 {
-    while (givenup->count > 0)
-        drop(givenup, 0);
-    free(givenup);
+    while (discarded->count > 0)
+        drop(discarded, 0);
+    free(discarded);
 }
 
-void givenup_member(struct node *node)
+void discarded_member(struct node *node)
 {
-    node->quorum->givenup->at = node->now + SETTLE_MS;
-    node->quorum->givenup->asked = false;
+    node->quorum->discarded->at = node->now + SETTLE_MS;
+    node->quorum->discarded->asked = false;
 }
 
-void givenup_replaced(struct node *node, struct cib_update *update)
+void discarded_replaced(struct node *node, struct cib_update *update)
 {
-    struct givenup *givenup = node->quorum->givenup;
+    struct discarded *discarded = node->quorum->discarded;
     struct candidate candidate = {
         .number = update->ticket, .change = update->change, .length = update->bytes.length};
 
     if (candidate.length == 0)
         return;
     candidate.bytes = hf_buf_take(&update->bytes);
-    if (givenup->count == CANDIDATES)
-        drop(givenup, 0);
-    givenup->list[givenup->count++] = candidate;
-    givenup_member(node);
+    if (discarded->count == CANDIDATES)
+        drop(discarded, 0);
+    discarded->list[discarded->count++] = candidate;
+    discarded_member(node);
 }
 
 static void decide(struct node *node, size_t i, enum cib_past_verdict verdict)
 {
-    struct candidate *candidate = &node->quorum->givenup->list[i];
+    struct candidate *candidate = &node->quorum->discarded->list[i];
 
     if (verdict == CIB_PAST_LACKS) {
         struct node_effect *effect;
@@ -81,7 +82,7 @@ static void decide(struct node *node, size_t i, enum cib_past_verdict verdict)
         effect->length = candidate->length;
         effect->bytes = HF_STEAL(candidate->bytes);
     }
-    drop(node->quorum->givenup, i);
+    drop(node->quorum->discarded, i);
 }
 
 static void send(struct node *node, uint32_t to, uint64_t number, const char *change,
@@ -98,11 +99,11 @@ static void send(struct node *node, uint32_t to, uint64_t number, const char *ch
 
 static void ask(struct node *node)
 {
-    struct givenup *givenup = node->quorum->givenup;
+    struct discarded *discarded = node->quorum->discarded;
     char text[CIB_DIGEST_TEXT];
 
-    for (size_t i = givenup->count; i-- > 0;) {
-        const struct candidate *candidate = &givenup->list[i];
+    for (size_t i = discarded->count; i-- > 0;) {
+        const struct candidate *candidate = &discarded->list[i];
         enum cib_past_verdict verdict = cib_replica_past(node->replica, candidate->number, candidate->change);
 
         if (verdict != CIB_PAST_UNKNOWN)
@@ -112,9 +113,9 @@ static void ask(struct node *node)
     }
 }
 
-void givenup_heard(struct node *node, uint32_t from, const struct node_message *message)
+void discarded_heard(struct node *node, uint32_t from, const struct node_message *message)
 {
-    struct givenup *givenup = node->quorum->givenup;
+    struct discarded *discarded = node->quorum->discarded;
     struct cib_digest change;
     enum cib_past_verdict verdict = (enum cib_past_verdict)message->rc;
 
@@ -128,31 +129,32 @@ void givenup_heard(struct node *node, uint32_t from, const struct node_message *
             send(node, from, message->ticket, message->text, verdict);
         return;
     }
-    for (size_t i = givenup->count; i-- > 0 && (verdict == CIB_PAST_HAS || verdict == CIB_PAST_LACKS);)
-        if (givenup->list[i].number == message->ticket && cib_digest_equal(givenup->list[i].change, change))
+    for (size_t i = discarded->count; i-- > 0 && (verdict == CIB_PAST_HAS || verdict == CIB_PAST_LACKS);)
+        if (discarded->list[i].number == message->ticket &&
+            cib_digest_equal(discarded->list[i].change, change))
             decide(node, i, verdict);
 }
 
-void givenup_settle(struct node *node)
+void discarded_settle(struct node *node)
 {
-    struct givenup *givenup = node->quorum->givenup;
+    struct discarded *discarded = node->quorum->discarded;
 
-    if (givenup->count == 0 || givenup->at > node->now || !cib_replica_open(node->replica))
+    if (discarded->count == 0 || discarded->at > node->now || !cib_replica_open(node->replica))
         return;
-    if (!givenup->asked) {
+    if (!discarded->asked) {
         ask(node);
-        givenup->asked = true;
-        givenup->at = node->now + SETTLE_MS;
+        discarded->asked = true;
+        discarded->at = node->now + SETTLE_MS;
         return;
     }
-    givenup->at = INT64_MAX;
-    while (givenup->count > 0 && node->n_members >= node->n_names) /* nobody else could know */
-        drop(givenup, 0);
+    discarded->at = INT64_MAX;
+    while (discarded->count > 0 && node->n_members >= node->n_names) /* nobody else could know */
+        drop(discarded, 0);
 }
 
-int64_t givenup_deadline(const struct node *node)
+int64_t discarded_deadline(const struct node *node)
 {
-    const struct givenup *givenup = node->quorum->givenup;
+    const struct discarded *discarded = node->quorum->discarded;
 
-    return givenup->count > 0 && cib_replica_open(node->replica) ? givenup->at : INT64_MAX;
+    return discarded->count > 0 && cib_replica_open(node->replica) ? discarded->at : INT64_MAX;
 }

@@ -40,7 +40,7 @@ struct quorum {
     bool must_reset;    /* this node was ordered to fence itself */
 
     struct copies *copies;
-    struct givenup *givenup;
+    struct discarded *discarded;
     struct servers *servers;
 };
 
@@ -60,8 +60,8 @@ void copies_quorum(const struct node *node, struct cib_event *event);
 
 /* --- discarded_config.c --- */
 
-struct givenup *givenup_new(void);
-void givenup_free(struct givenup *givenup);
+struct discarded *discarded_new(void);
+void discarded_free(struct discarded *discarded);
 
 /* --- drain.c --- */
 

@@ -199,7 +199,7 @@ static void look_for_guard(struct node *node)
     if (say == node->quorum->guard_said)
         return;
     node->quorum->guard_said = say;
-    troubles_take(node, "guard",
+    problems_take(node, "guard",
                   say > 0 ? NULL
                           : "there is no " HF_SYSCONFDIR "/holdfast/guard.conf here, and this cluster goes by locks: this node "
                             "serves no address, and cut off from the others it may start what they run. Copy the file and its "
@@ -241,7 +241,7 @@ void quorum_look(struct node *node)
                            "cluster accept-loss'",
                            node->n_members, node->n_names, names);
     }
-    troubles_take(node, "daemons", text);
+    problems_take(node, "daemons", text);
 }
 
 void quorum_accept_loss(struct node *node)
@@ -436,14 +436,14 @@ void quorum_init(struct node *node, const struct node_config *config)
     node->quorum = hf_calloc(1, sizeof(*node->quorum));
     node->quorum->copies = copies_new(config->copy_keys);
     node->quorum->servers = servers_new();
-    node->quorum->givenup = givenup_new();
+    node->quorum->discarded = discarded_new();
 }
 
 void quorum_free(struct node *node)
 {
     servers_free(node->quorum->servers);
     copies_free(node->quorum->copies);
-    givenup_free(node->quorum->givenup);
+    discarded_free(node->quorum->discarded);
     free(node->quorum->holders);
     free(node->quorum);
 }

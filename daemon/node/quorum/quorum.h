@@ -79,13 +79,13 @@ void copies_clear_others_decided(struct node *node);
 /* --- discarded_config.c --- */
 
 /* Another member is in sync, and may know the previous configuration. */
-void givenup_member(struct node *node);
+void discarded_member(struct node *node);
 /* The replica adopted another configuration.  Takes the previous one from update. */
-void givenup_replaced(struct node *node, struct cib_update *update);
-void givenup_heard(struct node *node, uint32_t from, const struct node_message *message);
+void discarded_replaced(struct node *node, struct cib_update *update);
+void discarded_heard(struct node *node, uint32_t from, const struct node_message *message);
 /* At the end of each step. */
-void givenup_settle(struct node *node);
-int64_t givenup_deadline(const struct node *node);
+void discarded_settle(struct node *node);
+int64_t discarded_deadline(const struct node *node);
 
 /* --- drain.c --- */
 
