@@ -2,6 +2,7 @@
 
 tests/lab/campaign is the command.  The modules are:
 
+    main       the entry point
     options    the command line
     run        the rounds: inject faults, wait for recovery, ask the checkers
     machines   the lab's machines and their power
@@ -14,5 +15,6 @@ tests/lab/campaign is the command.  The modules are:
     watchdog   a simulated watchdog device
     recovery   what a recovered cluster looks like
     checkers/  one module for each promise; add a new one to checkers.create()
+    health/    the campaign that tests the health verdict (--health)
     report     the output, and the violations found
 """

@@ -46,6 +46,7 @@ class Writer:
     def __init__(self, machines, node):
         self.machines, self.node = machines, node
         self.rng = random.Random(f"{machines.options.seed}/writer/{node}")
+        self.tagged = "vip" if machines.options.health else "d1"  # Any resource that exists will do.
         self.number = 0
         self.tags, self.register_writes = {}, []
         self.counts, self.slowest = collections.Counter(), 0
@@ -69,7 +70,7 @@ class Writer:
 
     def add(self):
         name = "w-" + self.new_name()
-        self.tags.setdefault(name, Tag()).record(self.write("add", "configure", "tag", name + ":", "d1"))
+        self.tags.setdefault(name, Tag()).record(self.write("add", "configure", "tag", name + ":", self.tagged))
 
     def delete(self):
         if len(self.present_tags()) < LEAST_TAGS:
@@ -82,11 +83,14 @@ class Writer:
         value = self.new_name()
         self.register_writes.append(self.write(value, "node", "attribute", "n1", "set", REGISTER, value))
 
+    def write_once(self):
+        # The more tags there are, the likelier a deletion is, so the configuration stays small.
+        self.rng.choices([self.add, self.delete, self.set_register], [6, 1 + len(self.present_tags()) // 4, 3])[0]()
+
     def run(self):
         while not self.stopping.is_set():
             begin = now()
-            # The more tags there are, the likelier a deletion is, so the configuration stays small.
-            self.rng.choices([self.add, self.delete, self.set_register], [6, 1 + len(self.present_tags()) // 4, 3])[0]()
+            self.write_once()
             time.sleep(max(0.1, begin + INTERVAL_S - now()))
 
     def start(self):

@@ -51,7 +51,7 @@ class Injector:
 
     def is_accepted(self, command):
         self.machines.restore_power()
-        return any(self.machines.run(node, "holdfast", *command, timeout=10).status == 0 for node in self.machines.nodes)
+        return self.machines.accepts(*command)
 
     def undo(self, active):
         """A cluster under other faults may refuse an undo command.  That fault stays active while the others are undone."""

@@ -31,6 +31,16 @@ def execute(command, timeout, text=None):
     return Result(child.returncode if child.returncode >= 0 else None, output)
 
 
+def processes(init):
+    """Yields the /proc directory, the name and the fields of `stat` after the name, for each process of a machine."""
+    for directory in Path(f"/proc/{init}/root/proc").glob("[0-9]*"):
+        try:
+            head, _, fields = (directory / "stat").read_text().rpartition(")")
+        except (FileNotFoundError, ProcessLookupError):
+            continue
+        yield directory, head.partition("(")[2], fields.split()
+
+
 class Machines:
     def __init__(self, options):
         self.options = options
@@ -49,7 +59,9 @@ class Machines:
         options = self.options
         arguments = ["--nodes", options.nodes, "--token", options.token, "--lease", options.lease, "--disk", DISK_MB,
                      "--respawn", "--hours", 24, "--owner", os.getpid(), "--peer", options.peer]
-        if options.holdfast:
+        if options.health:
+            arguments += ["--systemd", "--arbiter"] if options.locks else ["--systemd"]
+        elif options.holdfast:
             arguments += ["--drain", options.lease + EXTRA_DRAIN_MS, "--arbiter"] if options.locks else ["--guard"]
         if options.fence:
             arguments.append("--fence")
@@ -69,10 +81,17 @@ class Machines:
             return None
         return pid
 
+    def switch_pid(self):
+        return int((self.directory / "switch.pid").read_text())
+
+    def process_state(self, machine, program):
+        """The program's state as ps shows it, such as "T" for a stopped process, or None if the program does not run."""
+        init = self.pid(machine)
+        return init and next((fields[0] for _, name, fields in processes(init) if name == program[:15] and fields[0] != "Z"), None)
+
     def log_directory(self, machine):
         """The machine's /var/log.  Its disk is mounted only in the namespace of the lab's switch."""
-        switch = int((self.directory / "switch.pid").read_text())
-        return Path(f"/proc/{switch}/root{self.directory}/{machine}/disk/log")
+        return Path(f"/proc/{self.switch_pid()}/root{self.directory}/{machine}/disk/log")
 
     # --- commands ---
 
@@ -88,6 +107,16 @@ class Machines:
         result = self.run(machine, *command, timeout=120, text=text)
         if result.status != 0:
             raise CampaignError(f"{command[0]} on {machine} ended with status {result.status}: {result.output}")
+        return result.output
+
+    def accepts(self, *command):
+        """Tries a holdfast command on one node after the other."""
+        return any(self.run(node, "holdfast", *command, timeout=10).status == 0 for node in self.nodes)
+
+    def filter_in_switch(self, rules):
+        result = execute(["nsenter", "-t", self.switch_pid(), "-n", "--", "env", f"PATH={PATH}", "nft", "-f", "-"], 120, rules)
+        if result.status != 0:
+            raise CampaignError("the switch refused the rules: " + result.output)
 
     def put(self, machine, path, text, mode="644"):
         self.must_run(machine, "install", "-D", "-m", mode, "/dev/stdin", path, text=text)

@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from . import faults
+from .health import faults as health_faults, plan
 
 DESCRIPTION = """Injects random faults into a cluster of lab machines, and checks the cluster's promises.
 
@@ -15,13 +16,16 @@ ARP who has each address, and fetch a page.  Then all faults are undone, and the
 The campaign fails on split-brain, a lost write, a crash, a leak, or a cluster that does not recover.  The same seed gives the
 same sequence of faults.  With two nodes, a fault that would be a second failure is left out, which depends on timing.
 
+With --health, the campaign tests the health verdict.  Each fault lasts until the cluster is stable, and then the verdicts and
+alerts are compared with what the client gets.  HOLDFAST_PATIENCE multiplies the deadlines for a busy machine.
+
 It needs root.  HOLDFAST_BUILD names a tree built with --prefix=/usr --sysconfdir=/etc --localstatedir=/var."""
 
 
 def make_parser():
     parser = argparse.ArgumentParser(description=DESCRIPTION, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("minutes", type=float, help="how long to run, from the first fault on")
+    add("minutes", type=float, nargs="?", default=10, help="how long to run, from the first fault on (default: 10)")
     add("--seed", default=time.strftime("%Y%m%d"), help="default: today's date")
     add("--nodes", type=int, choices=[2, 3], default=2)
     add("--locks", action=argparse.BooleanOptionalAction, help="use lock servers with an arbiter (the default with two nodes)")
@@ -35,6 +39,10 @@ def make_parser():
     add("--wild", action="store_true", help="with two nodes, allow second failures, after which a write may be lost")
     add("--keep", metavar="DIRECTORY", default=os.environ.get("LAB_KEEP_LOGS"),
         help="where to keep the logs of a violation (default: $LAB_KEEP_LOGS, or a new temporary directory)")
+    add = parser.add_argument_group("the health campaign", "Its faults are: " + ", ".join(health_faults.KINDS)).add_argument
+    add("--health", action="store_true", help="compare the verdicts and alerts with what the client gets")
+    add("--networks", type=int, choices=[1, 2], default=2, help="how many networks connect the machines (default: 2)")
+    add("--play", metavar="ROUND,...", help="play exactly these rounds, such as stop:backup:corosync+power:arb,all_backends")
     return parser
 
 
@@ -54,7 +62,16 @@ def parse(arguments=None):
     options.locks = options.holdfast and (options.nodes == 2 if options.locks is None else options.locks)
     if options.minutes <= 0 or options.round <= 0:
         parser.error("the duration and --round must be greater than 0")
-    if unknown := set(options.only or ()) - {kind.name for kind in faults.available(options)}:
+    if options.health and (options.fence or not options.holdfast or options.locks != (options.nodes == 2)):
+        parser.error("--health needs Holdfast without --fence, on two nodes with an arbiter or on three nodes without one")
+    if options.play and not options.health:
+        parser.error("--play needs --health")
+    try:
+        options.play = options.play and plan.parse(options, options.play)
+    except ValueError as error:
+        parser.error(str(error))
+    kinds = plan.available(options) if options.health else [kind.name for kind in faults.available(options)]
+    if unknown := set(options.only or ()) - set(kinds):
         parser.error("this cluster has no such fault: " + ", ".join(sorted(unknown)))
     if options.holdfast and (problem := build_problem()):
         parser.error(problem)

@@ -1,7 +1,10 @@
 """The campaign's clock, its output, and the violations found."""
 import dataclasses
+import os
 import threading
 import time
+
+PATIENCE = int(os.environ.get("HOLDFAST_PATIENCE", "1"))  # the factor for deadlines on a busy machine
 
 
 class CampaignError(Exception):

@@ -1,15 +1,13 @@
 """Runs a campaign: sets the cluster up, plays the rounds, and collects the verdicts."""
-import signal
 import statistics
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 import traceback
 from pathlib import Path
 
-from . import checkers, controls, options as command_line, recovery, scenario
+from . import checkers, controls, recovery, scenario
 from .clients import Writer
 from .injector import Injector
 from .machines import Machines
@@ -24,76 +22,27 @@ SHORTEST_ROUND_S = 10
 
 
 class Campaign:
+    """The lab and the checkers.  A subclass provides prepare(), play() and promises()."""
+
     def __init__(self, options):
         self.options = options
         self.report = Report(options.seed)
         self.machines = Machines(options)
         self.observer = Observer(self.machines.share)
-        self.injector = Injector(self.machines, self.report)
         self.writers = [Writer(self.machines, node) for node in self.machines.nodes if options.holdfast]
         self.checkers = checkers.create(self.machines, self.report, self.observer, self.writers)
-        self.recovery_times = []
         self.violations_with_logs = 0
 
-    def problems(self):
-        return self.injector.send_undo_commands() + recovery.problems(self.machines, self.observer)
-
-    def prepare(self):
-        scenario.install(self.machines)
-        self.observer.start()
-        if self.options.holdfast:
-            scenario.configure(self.machines, self.report)
-        else:
-            controls.CONFIGURE[self.options.peer](self.machines)
-        if problems := wait_for(RECOVERY_LIMIT_S, self.problems):
-            raise CampaignError("the cluster is not healthy before the first fault: " + "; ".join(problems))
+    def start_checkers(self):
         for checker in self.checkers:
             checker.start()
         arbiter = " and an arbiter" if self.options.locks else ""
         self.report.say(f"ready: seed {self.options.seed}, {self.options.nodes} nodes{arbiter}")
 
-    def recovers(self):
-        begin = now()
-        if problems := wait_for(SLOW_RECOVERY_S, self.problems):
-            self.report.say(f"warning: not recovered after {SLOW_RECOVERY_S} s: " + "; ".join(problems))
-            problems = wait_for(RECOVERY_LIMIT_S - SLOW_RECOVERY_S, self.problems)
-        if problems:
-            self.report.violation(RECOVERS, f"not recovered after {RECOVERY_LIMIT_S} s: " + "; ".join(problems))
-            self.report.say(self.machines.run("n1", "holdfast", "status", "inactive").output)
-            return False
-        self.recovery_times.append(now() - begin)
-        self.report.say(f"round {self.report.round}: recovered after {now() - begin:.1f} s")
-        return True
-
-    def play_round(self, seconds):
-        """Returns False if the cluster did not recover."""
-        self.report.round += 1
-        for writer in self.writers:
-            writer.start()
-        self.injector.run(seconds)
-        self.report.say(f"round {self.report.round}: no more faults")
-        for writer in self.writers:
-            writer.stop()
-        if not self.recovers():
-            return False
-        for writer in self.writers:
-            writer.wait()
+    def check_round(self):
         for checker in self.checkers:
             checker.after_round()
         self.keep_logs_of_new_violations()
-        return True
-
-    def play(self):
-        end = now() + self.options.minutes * 60
-        while self.play_round(min(self.options.round, end - now())) and end - now() >= SHORTEST_ROUND_S:
-            pass
-        self.observer.catch_up()
-        self.report.say(self.injector.summary())
-        self.report.say(self.observer.summary())
-        if times := self.recovery_times:
-            self.report.say(f"recovery: median {statistics.median(times):.1f} s, longest {max(times):.1f} s")
-        for checker in self.checkers:
-            checker.finish()
 
     def keep_logs_of_new_violations(self):
         if len(self.report.violations) == self.violations_with_logs:
@@ -131,10 +80,71 @@ class Campaign:
             self.machines.down()
         if self.report.broken(COMPLETES):
             return [COMPLETES]
-        return [COMPLETES, RECOVERS, *(checker.promise for checker in self.checkers)]
+        return [COMPLETES, *self.promises(), *(checker.promise for checker in self.checkers)]
 
 
-def main():
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
-    campaign = Campaign(command_line.parse())
-    return campaign.report.conclude(campaign.run())
+class SafetyCampaign(Campaign):
+    """Short faults overlap, and leave the cluster no time to become stable."""
+
+    def __init__(self, options):
+        super().__init__(options)
+        self.injector = Injector(self.machines, self.report)
+        self.recovery_times = []
+
+    def promises(self):
+        return [RECOVERS]
+
+    def problems(self):
+        return self.injector.send_undo_commands() + recovery.problems(self.machines, self.observer)
+
+    def prepare(self):
+        scenario.install(self.machines)
+        self.observer.start()
+        if self.options.holdfast:
+            scenario.configure(self.machines, self.report)
+        else:
+            controls.CONFIGURE[self.options.peer](self.machines)
+        if problems := wait_for(RECOVERY_LIMIT_S, self.problems):
+            raise CampaignError("the cluster is not healthy before the first fault: " + "; ".join(problems))
+        self.start_checkers()
+
+    def recovers(self):
+        begin = now()
+        if problems := wait_for(SLOW_RECOVERY_S, self.problems):
+            self.report.say(f"warning: not recovered after {SLOW_RECOVERY_S} s: " + "; ".join(problems))
+            problems = wait_for(RECOVERY_LIMIT_S - SLOW_RECOVERY_S, self.problems)
+        if problems:
+            self.report.violation(RECOVERS, f"not recovered after {RECOVERY_LIMIT_S} s: " + "; ".join(problems))
+            self.report.say(self.machines.run("n1", "holdfast", "status", "inactive").output)
+            return False
+        self.recovery_times.append(now() - begin)
+        self.report.say(f"round {self.report.round}: recovered after {now() - begin:.1f} s")
+        return True
+
+    def play_round(self, seconds):
+        """Returns False if the cluster did not recover."""
+        self.report.round += 1
+        for writer in self.writers:
+            writer.start()
+        self.injector.run(seconds)
+        self.report.say(f"round {self.report.round}: no more faults")
+        for writer in self.writers:
+            writer.stop()
+        if not self.recovers():
+            return False
+        for writer in self.writers:
+            writer.wait()
+        self.check_round()
+        return True
+
+    def play(self):
+        end = now() + self.options.minutes * 60
+        while self.play_round(min(self.options.round, end - now())) and end - now() >= SHORTEST_ROUND_S:
+            pass
+        self.observer.catch_up()
+        self.report.say(self.injector.summary())
+        self.report.say(self.observer.summary())
+        if times := self.recovery_times:
+            self.report.say(f"recovery: median {statistics.median(times):.1f} s, longest {max(times):.1f} s")
+        for checker in self.checkers:
+            checker.finish()

@@ -11,6 +11,7 @@ ADDRESSES = ["10.77.0.100", "10.77.0.101"]
 STATEFUL = ["st1", "st2"]  # These workers have leases if there are lock servers.
 UNLEASED = "plain"  # This worker runs beside them, without a lease.
 EXIT_PENDING = 5  # The change was accepted, but the cluster has not settled yet.
+ARP_INTERVAL_S, FETCH_INTERVAL_S, FETCH_TIMEOUT_S = 0.005, 0.05, 0.5
 START_STOP = "op start timeout=40s interval=0 op stop timeout=60s interval=0"
 
 
@@ -47,15 +48,23 @@ def statements(options, nodes):
     yield "primitive d1 ocf:heartbeat:Dummy op monitor interval=10s timeout=20s"
 
 
+def share_programs(machines):
+    shutil.copytree(INSIDE, machines.share / Path(PROGRAMS).name)
+
+
+def start_on_client(machines, program, *arguments):
+    machines.must_run("client", "sh", "-c", f'setsid "$@" </dev/null >>/mnt/{Path(program).name}-errors.log 2>&1 &', "sh",
+                      program, *arguments)
+
+
 def install(machines):
     """Puts the programs on the machines, and starts those of the client."""
-    shutil.copytree(INSIDE, machines.share / Path(PROGRAMS).name)
+    share_programs(machines)
     for node in machines.nodes:
         machines.must_run(node, "install", "-D", f"{PROGRAMS}/state", "/usr/lib/ocf/resource.d/campaign/state")
         machines.must_run(node, "install", "-D", "-m", "644", f"{PROGRAMS}/haproxy.cfg", "/etc/haproxy/haproxy.cfg")
-    for program, addresses in ("prober", ADDRESSES), ("fetcher", ADDRESSES[:1]):
-        machines.must_run("client", "sh", "-c",
-                          f"setsid {PROGRAMS}/{program} {' '.join(addresses)} </dev/null >/mnt/{program}-errors.log 2>&1 &")
+    start_on_client(machines, f"{PROGRAMS}/prober", ARP_INTERVAL_S, *ADDRESSES)
+    start_on_client(machines, f"{PROGRAMS}/fetcher", FETCH_INTERVAL_S, FETCH_TIMEOUT_S, ADDRESSES[0])
 
 
 def configure(machines, report):

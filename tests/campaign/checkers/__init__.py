@@ -7,7 +7,9 @@ from .writes import WriteChecker
 
 
 def create(machines, report, observer, writers):
-    checkers = [AddressChecker(report, observer), WorkerChecker(report, observer, machines.options)]
+    checkers = [AddressChecker(report, observer)]
+    if not machines.options.health:  # That cluster has no workers.
+        checkers.append(WorkerChecker(report, observer, machines.options))
     if machines.options.holdfast:
         checkers += [WriteChecker(report, machines, writers), CrashChecker(report, machines), LeakChecker(report, machines)]
     return checkers

@@ -8,8 +8,9 @@ from .base import Checker
 
 CRASH_SIGNALS = signal.SIGILL, signal.SIGTRAP, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV
 EXIT = re.compile(r"lab: (\S+) ended with status (\d+)")
+UNIT_EXIT = re.compile(r"(\S+)\.service: Main process exited, code=(\w+), status=(\d+)")
 CRASH_MESSAGE = re.compile(r"[Aa]ssert|Sanitizer|runtime error|corrupted|invalid pointer|double free|stack smashing")
-COMPLAINT = re.compile(r" ((?:warning|error|critical|alert): .*)")
+COMPLAINT = re.compile(r" (\[?(?:warning|error|critical|alert)[]:] .*)")
 COMPLAINTS_SHOWN = 40
 
 
@@ -21,11 +22,16 @@ class CrashChecker(Checker):
         self.machines, self.tails = machines, {}
         self.exits, self.complaints = collections.Counter(), collections.Counter()
 
+    def on_exit(self, machine, daemon, status):
+        self.exits[f"{daemon} with status {status}"] += 1
+        if status - 128 in CRASH_SIGNALS and daemon.startswith("holdfast"):
+            self.violation(f"{daemon} on {machine} ended with status {status}")
+
     def read_line(self, machine, daemon, line):
         if ended := EXIT.match(line):
-            self.exits[f"{ended[1]} with status {ended[2]}"] += 1
-            if int(ended[2]) - 128 in CRASH_SIGNALS and ended[1].startswith("holdfast"):
-                self.violation(f"{ended[1]} on {machine} ended with status {ended[2]}")
+            self.on_exit(machine, ended[1], int(ended[2]))
+        elif ended := UNIT_EXIT.search(line):
+            self.on_exit(machine, ended[1], int(ended[3]) + (0 if ended[2] == "exited" else 128))
         elif CRASH_MESSAGE.search(line):
             self.violation(f"{daemon} on {machine} logged: {line[:300]}")
         elif complaint := COMPLAINT.search(line):

@@ -4,8 +4,8 @@ import dataclasses
 import os
 import time
 import typing
-from pathlib import Path
 
+from ..machines import processes
 from ..report import in_background, now
 from .base import Checker
 
@@ -42,16 +42,6 @@ class Life:
     def __str__(self):
         return (f"{self.daemon} on {self.machine} in {self.seconds():.0f} s: {self.warm.memory_kb} -> {self.last.memory_kb} KB, "
                 f"{self.warm.descriptors} -> {self.last.descriptors} descriptors, at most {self.zombies} dead children")
-
-
-def processes(init):
-    """Yields the /proc directory, the name and the fields of `stat` after the name, for each process of a machine."""
-    for directory in Path(f"/proc/{init}/root/proc").glob("[0-9]*"):
-        try:
-            head, _, fields = (directory / "stat").read_text().rpartition(")")
-        except (FileNotFoundError, ProcessLookupError):
-            continue
-        yield directory, head.partition("(")[2], fields.split()
 
 
 class LeakChecker(Checker):

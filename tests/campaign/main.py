@@ -1,0 +1,14 @@
+"""The entry point of tests/lab/campaign."""
+import signal
+import sys
+
+from . import options as command_line
+from .health.run import HealthCampaign
+from .run import SafetyCampaign
+
+
+def main():
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
+    options = command_line.parse()
+    campaign = HealthCampaign(options) if options.health else SafetyCampaign(options)
+    return campaign.report.conclude(campaign.run())
