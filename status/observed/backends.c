@@ -140,8 +140,35 @@ static void add_backend(const struct observed *observed, const struct machine *f
                        *backend != '\0' ? "haproxy" : "ipvs", first->name);
 }
 
+/* Without a working runner no monitor notices that HAProxy has died, so the CIB still shows it as running. */
+static void find_silent_proxies(const struct observed *observed, const struct machine *machine,
+                                const struct status_resource *resources, int count)
+{
+    for (int i = 0; i < count; i++) {
+        const struct status_resource *proxy = &resources[i];
+        struct finding *finding;
+
+        find_silent_proxies(observed, machine, proxy->children, proxy->n_children);
+        if (proxy->agent == NULL || strcmp(proxy->agent, "ocf:holdfast:haproxy") != 0 ||
+            proxy->n_nodes == 0 || strcmp(proxy->nodes[0], machine->name) != 0 ||
+            facts_find(&machine->facts, FACT_BALANCER, proxy->id, NULL) != NULL ||
+            !receives_clients(observed, proxy->id, machine->name))
+            continue;
+        finding = findings_add(observed->findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, proxy->id,
+                               machine->name, "%s does not respond on %s, which receives its clients",
+                               proxy->id, machine->name);
+        finding->cause = FINDING_DAEMON_NOT_RUNNING;
+        finding_set_remedy(finding, "systemctl restart holdfast-runner");
+    }
+}
+
 void observed_find_backends(const struct observed *observed)
 {
+    EACH_MACHINE (machine, observed)
+        if (observed->report != NULL &&
+            facts_find(&machine->facts, FACT_DAEMON, "holdfast-runner", NULL) != NULL)
+            find_silent_proxies(observed, machine, observed->report->model->resources,
+                                observed->report->model->n_resources);
     EACH_MACHINE (machine, observed)
         FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
             if (observed->report != NULL && observed_matters(observed, machine, fact->field[RESOURCE]))

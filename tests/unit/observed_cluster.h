@@ -13,7 +13,10 @@ static inline void observed_cluster_node(struct hf_buf *xml, const char *name, c
         "<node_state id='%s' uname='%s' in_ccm='true' crmd='online' join='member' expected='member'>"
         "<lrm><lrm_resources><lrm_resource id='vip' class='ocf' provider='holdfast' type='VIP'>"
         "<lrm_rsc_op id='vip_last_0' operation='%s' call-id='1' rc-code='0' op-status='0' interval='0' "
-        "transition-key='1:1:0:x'/></lrm_resource></lrm_resources></lrm><transient_attributes>"
+        "transition-key='1:1:0:x'/></lrm_resource>"
+        "<lrm_resource id='proxy' class='ocf' provider='holdfast' type='haproxy'>"
+        "<lrm_rsc_op id='proxy_last_0' operation='start' call-id='2' rc-code='0' op-status='0' interval='0' "
+        "transition-key='2:1:0:x'/></lrm_resource></lrm_resources></lrm><transient_attributes>"
         "<instance_attributes id='s'><nvpair id='p' name='holdfast-private-#facts-machine' value='",
         name, name, operation);
     hf_buf_xml(xml, facts);

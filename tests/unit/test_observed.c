@@ -154,6 +154,15 @@ static void test_backends(void **state)
     assert_found("backend\tdeleted\tweb\t0\t2\t0\n", "", 0, "");
 }
 
+#define RUNNER_HUNG "daemon\tholdfast-runner\thung\n"
+
+static void test_proxy_dies_while_the_runner_hangs(void **state)
+{
+    assert_found(RUNNER_HUNG, ALL_UP, 2, "down vip-without-service: proxy does not respond on a");
+    assert_found(RUNNER_HUNG ALL_UP, ALL_UP, 1, "degraded daemon-not-running");
+    assert_found(ALL_UP, RUNNER_HUNG, 1, "degraded daemon-not-running");
+}
+
 #define FILE_X "file\t/x\t11\t100\tproxy\tkey\n"
 
 static void test_files(void **state)
@@ -235,6 +244,7 @@ int main(void)
         cmocka_unit_test(test_fixture),
         cmocka_unit_test(test_lock_servers),
         cmocka_unit_test(test_backends),
+        cmocka_unit_test(test_proxy_dies_while_the_runner_hangs),
         cmocka_unit_test(test_files),
         cmocka_unit_test(test_a_banned_resource_needs_nothing),
         cmocka_unit_test(test_services),
