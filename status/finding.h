@@ -119,6 +119,7 @@ struct finding {
     char *message;           /* one line that can stand alone, without a full stop */
     char *remedy;            /* a command or a short instruction, or NULL */
     enum finding_code cause; /* another finding in the list that explains this one, or FINDING_NONE */
+    size_t effect_length;    /* if not 0, the rest of the message only repeats that cause */
 };
 
 struct findings {

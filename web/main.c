@@ -15,6 +15,7 @@
 
 #include "lib/clock.h"
 #include "lib/ini.h"
+#include "lib/error_hint.h"
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/socket.h"
@@ -175,7 +176,9 @@ static int obey(void)
 
     if (error == NULL)
         error = switch_obey(hf_buf_text(&text) + strspn(hf_buf_text(&text), " "), &state);
-    printf("%s\t%s\n", error != NULL ? "problem" : "state", error != NULL ? hf_error_text(error) : state);
+    HF_CLEANUP(hf_freep) char *problem = hf_hints_inline(hf_error_text(error), '\n');
+
+    printf("%s\t%s\n", error != NULL ? "problem" : "state", error != NULL ? problem : state);
     return (int)hf_error_kind(error);
 }
 

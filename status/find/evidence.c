@@ -106,6 +106,8 @@ void evidence_explain(const struct findings *findings, struct finding *finding,
     bool other_node =
         reason->node != NULL && (finding->node == NULL || strcmp(finding->node, reason->node) != 0);
 
+    if (reason->rank != SCHED_RANK_FENCING) /* those reasons say what the cluster is waiting for */
+        finding->effect_length = strlen(finding->message);
     if (reason->cause != NULL && other_node)
         finding_append(finding, ": on %s, %s", reason->node, reason->cause);
     else if (reason->cause != NULL)

@@ -10,19 +10,31 @@ static bool has_sound_node(const struct status_vip *vip)
     return false;
 }
 
-static void find_on_node(const struct status_vip *vip, const struct status_vip_node *node,
-                         struct findings *findings)
+static void set_fault_remedy(const struct status_report *report, struct finding *finding)
+{
+    int count = 0;
+    HF_CLEANUP(hf_freep)
+    struct sched_reason *reasons = sched_explain(report->plan, finding->subject, finding->node, &count);
+
+    finding_set_remedy(finding, "holdfast explain %s", finding->subject);
+    for (int i = 0; i < count; i++)
+        if (reasons[i].kind == SCHED_CAUSE_VIP_FAULT && reasons[i].rank != SCHED_RANK_FOLLOWS &&
+            reasons[i].remedy != NULL)
+            finding_set_remedy(finding, "%s", reasons[i].remedy);
+}
+
+static void find_on_node(const struct status_report *report, const struct status_vip *vip,
+                         const struct status_vip_node *node, struct findings *findings)
 {
     /* An owner keeps the VIP despite a fault if no node is better, but something that clients need is
      * missing. */
     bool stuck = node == vip->owner && !has_sound_node(vip);
 
     if (node->unfit)
-        finding_set_remedy(
-            findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED, vip->id,
-                         node->node, "%s: %s %s has a fault: %s", vip->name,
-                         node == vip->owner ? "its owner" : "backup node", node->node, node->fault),
-            "holdfast explain %s", vip->id);
+        set_fault_remedy(
+            report, findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED,
+                                 vip->id, node->node, "%s: %s %s has a fault: %s", vip->name,
+                                 node == vip->owner ? "its owner" : "backup node", node->node, node->fault));
     if (node->contested)
         finding_set_remedy(findings_add(findings, FINDING_VIP_CONTESTED, SEVERITY_DEGRADED, vip->id,
                                         node->node, "%s is also advertised by a router outside the cluster",
@@ -37,6 +49,6 @@ void find_vip_problems(const struct status_report *report, struct findings *find
 
         for (int n = 0; n < vip->n_nodes; n++)
             if (vip->nodes[n].online)
-                find_on_node(vip, &vip->nodes[n], findings);
+                find_on_node(report, vip, &vip->nodes[n], findings);
     }
 }

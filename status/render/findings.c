@@ -12,6 +12,12 @@ void finding_write_members(struct hf_writer *writer, const struct finding *findi
     hf_write_string(writer, "message", NULL, finding->message);
     hf_write_string(writer, "remedy", NULL, finding->remedy);
     hf_write_string(writer, "caused-by", NULL, finding_code_name(finding->cause));
+    if (finding->cause != FINDING_NONE && finding->effect_length > 0) {
+        HF_CLEANUP(hf_freep)
+        char *effect = hf_asprintf("%.*s", (int)finding->effect_length, finding->message);
+
+        hf_write_string(writer, "effect", NULL, effect);
+    }
 }
 
 void findings_write_json(struct hf_writer *writer, const struct findings *findings)

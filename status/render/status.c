@@ -221,14 +221,12 @@ static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const xml
     hf_write_line(writer, "%s", "");
 }
 
-/* The scheduler's text makes list items of the sections, which are headings here. */
-static void write_sections(struct hf_writer *writer, const char *text)
+static void write_lines(struct hf_writer *writer, const char *text)
 {
     while (*text != '\0') {
         size_t length = strcspn(text, "\n");
-        size_t skip = strncmp(text, "* ", 2) == 0 ? 2 : 0;
 
-        hf_write_line(writer, "%.*s", (int)(length - skip), text + skip);
+        hf_write_line(writer, "%.*s", (int)length, text);
         text += length + (text[length] == '\n');
     }
 }
@@ -321,9 +319,10 @@ void status_write(struct hf_writer *writer, const struct status_report *report, 
     if (hf_writer_is_json(writer)) {
         status_write_model(writer, sched_status(output));
     } else {
-        sched_print_status(output, STATUS_SHOW_PENDING | STATUS_SHOW_INACTIVE | STATUS_SHOW_FAILED, "",
-                           &text);
-        write_sections(writer, hf_buf_text(&text));
+        sched_print_status(output,
+                           STATUS_SHOW_PENDING | STATUS_SHOW_INACTIVE | STATUS_SHOW_FAILED | STATUS_HEADINGS,
+                           "", &text);
+        write_lines(writer, hf_buf_text(&text));
     }
     protection_write(writer, report, names);
     versions_write(writer, report->input.node);

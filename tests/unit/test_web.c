@@ -287,12 +287,12 @@ static void a_death_that_costs_the_majority_is_foreseen(void **state)
 static void text_stays_text(void **state)
 {
     json_auto_t *status =
-        parsed("{'have-quorum': true, 'nodes': [{'name': '\\u0027><x'}], 'why': [{'resource': '<x', 'is': "
-               "'stopped', 'cause': '<x\\n\\ndata: %s', 'remedy': '<x'}]}");
+        parsed("{'verdict': 'down', 'cluster': '<x', 'nodes': [{'name': '\\u0027><x'}], 'findings': "
+               "[{'severity': '<x', 'message': '<x\\n\\ndata: %s', 'remedy': '<x'}]}");
     HF_CLEANUP(hf_buf_free) struct hf_buf out = {0};
 
-    assert_string_equal(page_write(&out, &(struct page){.status = status}), "Something is down");
-    assert_non_null(strstr(hf_buf_text(&out), "&apos;&gt;&lt;x is offline"));
+    assert_string_equal(page_write(&out, &(struct page){.status = status}), "Down");
+    assert_non_null(strstr(hf_buf_text(&out), "&apos;&gt;&lt;x"));
     assert_null(strstr(hf_buf_text(&out), "<x"));
     assert_null(strchr(hf_buf_text(&out), '\n')); /* which would end an event */
 }
@@ -318,6 +318,27 @@ static void a_checkers_code_counts_more_than_its_reason(void **state)
         hear(*state, SOURCE_IPVS, json_pack("{so}", "services", services), 0);
         assert_listed(*state, steps[i][1]);
     }
+}
+
+static void a_root_cause_is_shown_once(void **state)
+{
+    json_auto_t *status =
+        parsed("{'verdict': 'down', 'nodes': [], 'findings': ["
+               "{'code': 'vip', 'subject': 'v', 'severity': 'down', 'message': 'V: B', 'effect': 'V', "
+               "'caused-by': 'stopped'},"
+               "{'code': 'stopped', 'subject': 'db', 'node': 'b', 'message': 'DB', 'caused-by': 'offline'},"
+               "{'code': 'offline', 'node': 'a', 'severity': 'degraded', 'message': 'A'},"
+               "{'code': 'offline', 'node': 'b', 'severity': 'degraded', 'message': 'B', 'remedy': 'R'},"
+               "{'code': 'x', 'severity': 'info', 'message': 'X', 'caused-by': 'missing'}]}");
+    HF_CLEANUP(hf_buf_free) struct hf_buf out = {0};
+
+    page_write(&out, &(struct page){.status = status});
+    assert_non_null(
+        strstr(hf_buf_text(&out),
+               "<ul><li class=bad><strong>B</strong> <p>V</p> <p>DB</p> <code>R</code></li>"
+               "<li class=warn><strong>A</strong></li><li class=idle><strong>X</strong></li></ul>"));
+    json_object_del(status, "verdict");
+    assert_string_equal(page_write(&out, &(struct page){.status = status}), "Status unknown");
 }
 
 static void versions_are_shown_while_they_differ(void **state)
@@ -352,6 +373,7 @@ int main(void)
         cmocka_unit_test(a_death_that_costs_the_majority_is_foreseen),
         cmocka_unit_test(versions_are_shown_while_they_differ),
         cmocka_unit_test(text_stays_text),
+        cmocka_unit_test(a_root_cause_is_shown_once),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

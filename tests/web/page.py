@@ -7,7 +7,7 @@ from selenium import webdriver
 from selenium.webdriver import ActionChains, Keys
 from selenium.webdriver.chrome.service import Service
 
-from common import ADDRESS, ONE, TWO, VIP, check, equal, holdfast, lab, on, owners, power_on, server_refuses, story, within
+from common import ADDRESS, ONE, TWO, VIP, ask, check, equal, holdfast, lab, on, owners, power_on, server_refuses, story, within
 
 options = webdriver.ChromeOptions()
 options.accept_insecure_certs = True
@@ -60,7 +60,8 @@ def first_look():
     story("the first look at a healthy cluster")
     screen(1600, 1000)
     browser.get(home)
-    within(30, "it says that all is up", text("h1"), "^Everything is up$")
+    within(30, "it says that all is up", text("h1"), "^Cluster lab is healthy$")
+    within(10, "the arbiter is named", text("#verdict"), r"online · arbiter (arb|10.77.0.200)\S* is reachable · coordinator")
     within(30, "and is live", text("#link"), "^live$")
     within(10, "who has the address, by which lock and lease", text("#addresses"), rf"{VIP}.*{owner}\s+term \d+\s+1000 ms")
     within(30, "what follows if that node dies", text("#services tfoot"), f"vip moves to {other}")
@@ -119,11 +120,11 @@ def power_off():
     lab("off", owner)
     within(30, "the node is named", text("#troubles"), f"{owner} is (offline|lost)")
     within(30, "the address is at the other one, after so many ms", text("#addresses"), rf"{other}\s+term \d+\s+1000 ms\s+\d+ ms")
-    within(10, "what ran there is down until it may be taken over", text("main"), "^Something is down.*db is")
+    within(10, "what ran there is down until it may be taken over", text("main"), "^Cluster lab is down.*db is")
     equal("as it is on the machine", [other], owners())
     within(30, "the next death would stop everything", text("#services tfoot"), "everything stops")
     within(30, "a dead server has its reason", text("#servers"), "Connection refused")
-    within(30, "the story has it", text("#story"), f"{owner} left")
+    within(30, "the story has it", text("#story"), f"{VIP} moved from {owner} to {other}")
     check("without a reload", script("return window.sameDocument"))
     screen(1600, 1160)
     script("document.activeElement.blur()")
@@ -132,7 +133,9 @@ def power_off():
 
     story("no quorum")
     lab("off", "arb")
-    within(40, "the page says so", text("h1"), "^No quorum$")
+    within(40, "the page says so", text("main"), "^Cluster lab is down.*no quorum")
+    within(20, "only once", lambda: text("#troubles")(), lambda shown: shown.count("no quorum") == 1)
+    within(20, "the health route agrees", lambda: ask("/api/v1/health", other), lambda got: (got.status, got.json["verdict"]) == (503, "down"))
     press(f"a[href^='/do/node/maintenance?node={other}']")
     within(20, "an action is refused, with the reason", text("dialog[open]"), "Refused.*no quorum")
     keys(Keys.ESCAPE)
@@ -142,8 +145,18 @@ def power_off():
     story("the node that answers is not heard")
     lab("cut", other, "client")
     within(20, "the page does not pass for live", text("#link"), "this node has been unreachable")
+    within(5, "and withdraws its verdict", lambda: browser.title + text("h1")(), "^Status unknown.*Status unknown$")
+    picture("stale")
     lab("heal")
     within(40, "and comes back by itself", text("#link"), "^live$")
+    within(60, "with a verdict", text("h1"), "^Cluster lab is healthy$")
+
+    story("the node's holdfastd has died")
+    on(other, "pkill -KILL -x holdfastd")
+    within(30, "the page withdraws its verdict", text("#verdict"), "^Status unknown.*holdfastd")
+    check("the health route fails", ask("/api/v1/health", other).status >= 500)
+    lab("start", other, "holdfastd")
+    within(60, "the verdict returns", text("h1"), "^Cluster lab is healthy$")
 
 
 def hostile_text():
@@ -152,7 +165,7 @@ def hostile_text():
     holdfast(f"resource ban db n1 --for 1h --reason '{markup}'")
     holdfast(f"configure primitive odd ocf:holdfast:haproxy params config='/{markup.replace(' ', '/')}'")
     within(30, "a user's stays text", text("#troubles"), re.escape(markup))
-    within(60, "an agent's, too", text("#troubles"), "odd is stopped.*<img/src=x/onerror")
+    within(60, "an agent's, too", text("#troubles"), "odd is not running.*<img/src=x/onerror")
     equal("nothing of it is an element", 0, script("return document.querySelectorAll('main img, main script').length"))
     holdfast("--wait=60 --force configure delete odd cli-ban-db-on-n1")
 

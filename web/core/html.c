@@ -38,6 +38,8 @@ void html_frame(struct hf_buf *out, const struct visitor *visitor, const char *t
         html(out, "<script type=module src=/page.js></script>");
     html(out, "<header><a class=brand href='/'>Holdfast</a><span>connected to %s</span>", visitor->node);
     html(out, "<span id=link role=status></span>");
+    if (live)
+        html(out, "<noscript>Reload the page to see the current state.</noscript>");
     if (*visitor->user == '\0') {
         html(out, "<a class=button href=/login>Log in</a>");
     } else {

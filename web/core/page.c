@@ -5,58 +5,9 @@
 #include <time.h>
 
 #include "web/core/services.h"
-#include "web/core/troubles.h"
+#include "web/core/verdict.h"
 
 enum { OUTLOOK_LINES = 6, STORY_LINES = 100, SERVERS_MOST = 500 };
-
-/* --- overall state and problems --- */
-
-static const char *page_verdict(struct hf_buf *out, const json_t *status, const json_t *troubles)
-{
-    const json_t *worst = json_array_get(troubles, 0), *nodes = json_object_get(status, "nodes");
-    const char *verdict = "Everything is up";
-    long long online = 0;
-
-    if (!js_flag(status, "have-quorum"))
-        verdict = "No quorum";
-    else if (js_is(worst, "level", "bad"))
-        verdict = "Something is down";
-    else if (worst != NULL)
-        verdict = "Up, and needs attention";
-    else if (json_array_size(json_object_get(status, "resources")) == 0)
-        verdict = "Nothing is configured yet";
-    JS_EACH (node, nodes)
-        online += js_flag(node, "online") && !js_flag(node, "unclean");
-    html(out, "<section id=verdict class='wide %s'><h1>%s</h1>",
-         worst != NULL ? js_text(worst, "level") : "ok", verdict);
-    html(out, "<p>%lld of %lld nodes online", online, (long long)json_array_size(nodes));
-    if (*js_text(status, "dc") != '\0')
-        html(out, " · coordinator: %s", js_text(status, "dc"));
-    html(out, " · last configuration change: %s</p></section>", js_text(status, "last-change"));
-    return verdict;
-}
-
-static void page_troubles(struct hf_buf *out, const json_t *troubles)
-{
-    html(out, "<section id=troubles class=wide%s><h2>Problems</h2><ul>",
-         json_array_size(troubles) > 0 ? "" : " hidden");
-    JS_EACH (each, troubles) {
-        html(out, "<li class=%s><strong>%s</strong> <span>%s</span>", js_text(each, "level"),
-             js_text(each, "what"), js_text(each, "why"));
-        if (*js_text(each, "remedy") != '\0')
-            html(out, " <code>%s</code>", js_text(each, "remedy"));
-        if (strstr(js_text(each, "remedy"), "VALUE") != NULL)
-            html(out, "<small>Replace VALUE with the correct value.</small>");
-        else if (strstr(js_text(each, "remedy"), "fence confirm") != NULL)
-            html(out, "<small>Warning: never confirm a node that may still be running. Two nodes could then "
-                      "write to the same data.</small>");
-        else if (strncmp(js_text(each, "remedy"), "holdfast resource cleanup",
-                         strlen("holdfast resource cleanup")) == 0)
-            html(out, "<small>Run this after fixing the cause.</small>");
-        html(out, "</li>");
-    }
-    html(out, "</ul></section>");
-}
 
 /* --- nodes as columns, services as rows --- */
 
@@ -84,6 +35,9 @@ static void page_node(struct hf_buf *out, const json_t *status, const json_t *no
          js_text(node, "state"));
     if (*version != '\0')
         html(out, "<small>version %s</small>", version);
+    JS_EACH (note, json_object_get(status, "aside"))
+        if (js_is(note, "node", name))
+            html(out, "<small>%s</small>", js_text(note, "says"));
     html(out, "<div class=actions>");
     if (js_flag(node, "standby"))
         html(out, "<a href='/do/node/online?node=%s'>end standby</a> ", name);
@@ -144,7 +98,7 @@ static void page_cell(struct hf_buf *out, const json_t *top, const json_t *insta
     movable = js_is(top, "kind", "clone") ? js_is(here, "role", "Unpromoted") : here == NULL;
     html(out, "<td>");
     if (here != NULL && (!js_flag(node, "online") || js_flag(node, "unclean")))
-        html(out, "<span class='state bad'>lost with its node</span>");
+        html(out, "<span class='state bad'>unknown</span>");
     else if (here != NULL)
         page_instance(out, here);
     if (movable && js_is(node, "state", "online"))
@@ -307,7 +261,7 @@ static void page_servers(struct hf_buf *out, const json_t *services)
 
 /* --- the timeline --- */
 
-/* Lists the events, newest first. Transitions are shown only by `holdfast history'. */
+/* Lists the events, newest first. */
 static void page_story(struct hf_buf *out, const json_t *story)
 {
     size_t count = 0;
@@ -319,8 +273,6 @@ static void page_story(struct hf_buf *out, const json_t *story)
         char when[32] = "";
         struct tm parts;
 
-        if (strncmp(js_text(line, "text"), "transition ", strlen("transition ")) == 0)
-            continue;
         if (gmtime_r(&seconds, &parts) != NULL)
             strftime(when, sizeof(when), "%F %TZ", &parts);
         html(out, "<li><small><time>%s</time> %s</small>%s</li>", when, js_text(line, "node"),
@@ -332,17 +284,11 @@ static void page_story(struct hf_buf *out, const json_t *story)
 
 const char *page_write(struct hf_buf *out, const struct page *page)
 {
-    json_auto_t *troubles = NULL;
-    const char *verdict = "This node cannot tell";
+    const char *verdict = verdict_write(out, page->status);
 
-    if (json_object_get(page->status, "nodes") == NULL) {
-        html(out, "<section id=verdict class='wide bad'><h1>%s</h1><p>%s</p></section>", verdict,
-             js_text(page->status, "message"));
+    if (json_object_get(page->status, "nodes") == NULL)
         return verdict;
-    }
-    troubles = troubles_find(page->status, page->services);
-    verdict = page_verdict(out, page->status, troubles);
-    page_troubles(out, troubles);
+    verdict_write_findings(out, page->status);
     page_vips(out, json_object_get(page->status, "vips"));
     page_matrix(out, page);
     page_servers(out, page->services);

@@ -132,26 +132,50 @@ static void finish_api(struct site *site, struct request *request, json_t *line)
         request_answer(request, status_of(line), response_json(answer));
 }
 
+static void call_api(struct site *site, struct request *request, json_t *job, finisher *finish)
+{
+    const char *bearer = request_header(request, "Authorization");
+
+    if (is_post(request))
+        json_object_del(job, "session");
+    if (bearer != NULL && strncasecmp(bearer, "Bearer ", strlen("Bearer ")) == 0)
+        json_object_set_new(job, "token", js_string(bearer + strlen("Bearer ")));
+    call_broker(site, request, job, finish);
+}
+
 /* A GET request for an action returns a preview. */
 static void route_api(struct site *site, struct request *request, const char *path)
 {
     const struct web_command *command = web_command_find(path);
-    const char *bearer = request_header(request, "Authorization");
-    json_t *job;
 
     if (command == NULL) {
         refuse_path(request);
     } else if (command->effect == NULL && is_post(request)) {
         refuse_method(request, "GET, HEAD");
     } else {
-        job =
-            job_for(request, command->effect != NULL && !is_post(request) ? "preview" : "run", command->path);
-        if (is_post(request))
-            json_object_del(job, "session");
-        if (bearer != NULL && strncasecmp(bearer, "Bearer ", strlen("Bearer ")) == 0)
-            json_object_set_new(job, "token", js_string(bearer + strlen("Bearer ")));
-        call_broker(site, request, job, finish_api);
+        const char *job = command->effect != NULL && !is_post(request) ? "preview" : "run";
+
+        call_api(site, request, job_for(request, job, command->path), finish_api);
     }
+}
+
+static void finish_health(struct site *site, struct request *request, json_t *line)
+{
+    const json_t *status = json_object_get(line, "answer");
+    json_auto_t *health =
+        json_pack("{sO? sO sO}", "cluster", json_object_get(status, "cluster"), "verdict",
+                  json_object_get(status, "verdict"), "findings", json_object_get(status, "findings"));
+
+    if (health == NULL)
+        finish_api(site, request, line);
+    else
+        request_answer(request, js_is(health, "verdict", "down") ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK,
+                       response_json(health));
+}
+
+static void route_health(struct site *site, struct request *request, const char *rest)
+{
+    call_api(site, request, job_for(request, "run", "status"), finish_health);
 }
 
 static void route_metrics(struct site *site, struct request *request, const char *rest)
@@ -392,6 +416,7 @@ static const struct route {
     {"/endpoints/*", "GET, HEAD", route_endpoints},
     {"/endpoints", "GET, HEAD", route_endpoints},
     {"/api/v1/openapi.json", "GET, HEAD", route_asset},
+    {"/api/v1/health", "GET, HEAD", route_health},
     {"/api/v1/*", "GET, HEAD, POST", route_api},
     {"/metrics", "GET, HEAD", route_metrics},
     {"/", "GET, HEAD", route_overview},

@@ -12,7 +12,7 @@ enum {
     VIEWS_MOST = 32,
     VIEWERS_MOST = 256,
     PATIENCE_MS = 2000, /* how long to wait for the other parts after the status */
-    STALE_MS = 5000,    /* the page is no longer live if the status takes longer */
+    STALE_MS = 6000,    /* an older status is not shown as the current one */
     BRISK_MS = 800,     /* short enough to refresh at every tick */
 };
 
@@ -32,7 +32,7 @@ struct part {
     struct view *view;
     struct job *job;
     json_t *line; /* the broker's latest answer */
-    int64_t asked;
+    int64_t asked, answered;
     bool outdated;
 };
 
@@ -107,7 +107,7 @@ static void view_show(struct view *view, int64_t now)
     const struct part *status = &view->parts[STATUS];
     struct viewer *viewer, *next;
 
-    if (!view_is_ready(view, now))
+    if (!view_is_ready(view, now) || now - status->answered >= STALE_MS)
         return;
     qb_list_for_each_entry_safe (viewer, next, &view->viewers, link) {
         if (!viewer->live) {
@@ -122,7 +122,7 @@ static void view_show(struct view *view, int64_t now)
         } else if (viewer->edition != view->edition) {
             if (request_event(viewer->request, "page", view->content))
                 viewer->edition = view->edition;
-        } else if (status->job == NULL || now - status->asked < STALE_MS) {
+        } else {
             request_event(viewer->request, "alive", "");
         }
     }
@@ -163,6 +163,7 @@ static void part_hear(void *context, json_t *line, bool last)
     if (view->content == NULL)
         view->begun = now;
     part->job = NULL;
+    part->answered = now;
     json_decref(part->line);
     part->line = json_incref(line);
     page = (struct page){.status = view_answer(view, STATUS)};

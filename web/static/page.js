@@ -46,6 +46,12 @@ function tell(live) {
   if (link.textContent !== text) link.textContent = text;
   link.className = live ? "state ok" : "state bad";
   document.body.classList.toggle("stale", !live);
+  if (live) return;
+  // The next connection begins with a whole page, which restores the verdict.
+  find("#verdict").className = "wide bad";
+  find("#verdict h1").textContent = "Status unknown";
+  find("#verdict p").textContent = `The information below is from ${heard.toLocaleString()} and may be out of date.`;
+  document.title = "Status unknown · Holdfast";
 }
 
 // A node that loses power does not close the connection, so a timeout detects the failure.
