@@ -11,10 +11,6 @@
 
 #include "fence/request.h"
 
-/* Message prefixes for a node that no device can fence. */
-#define FENCE_TEST_WATCHDOG_ONLY "can be fenced only by its watchdog: "
-#define FENCE_TEST_UNFENCEABLE "cannot be fenced: "
-
 struct fence_test;
 
 struct fence_test_node {

@@ -6,6 +6,7 @@
 #include "fence/test-private.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
+#include "proto/phrases.h"
 
 /* The report on one node, while it is made. */
 struct finding {
@@ -268,11 +269,11 @@ static bool report_node(const struct fence_test *test, size_t target, xmlNode *r
     }
     set_bool(finding.element, "fenceable", fenceable);
     if (!fenceable)
-        hf_xml_setf(finding.element, "trouble", FENCE_TEST_UNFENCEABLE "%s",
+        hf_xml_setf(finding.element, "trouble", WORDS_UNFENCEABLE "%s",
                     *problems != '\0' ? problems : "no fence device reaches it");
     else if (*problems != '\0')
         hf_xml_setf(finding.element, "trouble", "%s%s",
-                    finding.by_device ? "can be fenced, but not in every way: " : FENCE_TEST_WATCHDOG_ONLY,
+                    finding.by_device ? "can be fenced, but not in every way: " : WORDS_WATCHDOG_ONLY,
                     problems);
     return fenceable && *problems == '\0';
 }

@@ -14,6 +14,8 @@
 #define WORDS_NO_SOURCE " has no IPv"
 #define WORDS_ADDRESS_IN_USE " is in use by another machine"
 #define WORDS_FENCE_TIMEOUT "timed out on "
+#define WORDS_WATCHDOG_ONLY "can be fenced only by its watchdog: "
+#define WORDS_UNFENCEABLE "cannot be fenced: "
 #define WORDS_CHECK_TIMEOUT " within "
 #define WORDS_NO_RUNNER "the agent runner is not there"
 
@@ -22,6 +24,8 @@ enum phrase_field {
     PHRASE_IN_FENCE_RESULT, /* the part of a fencing's reason that follows a device's name */
     PHRASE_IN_CHECK_RESULT,
     PHRASE_IN_EXIT_REASON, /* of an operation for which no agent ran */
+    PHRASE_IN_FENCE_TEST,
+    PHRASE_IN_LOCK_FAULT, /* only for guards that send no code */
 };
 
 enum phrase_code {
@@ -34,6 +38,10 @@ enum phrase_code {
     PHRASE_FENCE_TIMEOUT,
     PHRASE_SERVER_SILENT,
     PHRASE_NO_RUNNER,
+    PHRASE_UNFENCEABLE,
+    PHRASE_WATCHDOG_ONLY,
+    PHRASE_LOCK_KEY_REFUSED,
+    PHRASE_LOCK_SERVER_STOPPED,
 };
 
 struct phrase_match {

@@ -6,7 +6,7 @@
 #include "fence/test.h"
 #include "lib/xml.h"
 #include "proto/attributes.h"
-#include "status/legacy.h"
+#include "proto/phrases.h"
 
 static unsigned configured_means(const struct status_model *model, const struct fence_config *config,
                                  const struct status_node *node, const xmlNode *state)
@@ -31,9 +31,9 @@ static unsigned working_means(const struct status_problems *problems, const char
 
         if (problem->code != FINDING_FENCE_TEST_FAILED || strcmp(problem->node, node) != 0)
             continue;
-        if (legacy_code_of(problem->text) == LEGACY_UNFENCEABLE)
+        if (phrase_decode(PHRASE_IN_FENCE_TEST, problem->text).code == PHRASE_UNFENCEABLE)
             return 0;
-        if (legacy_code_of(problem->text) == LEGACY_WATCHDOG_ONLY)
+        if (phrase_decode(PHRASE_IN_FENCE_TEST, problem->text).code == PHRASE_WATCHDOG_ONLY)
             return PROTECTED_BY_WATCHDOG;
     }
     return PROTECTED_BY_DEVICE | PROTECTED_BY_WATCHDOG;

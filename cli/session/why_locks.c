@@ -7,7 +7,7 @@
 #include "proto/lock/config.h"
 #include "cli/config/hosts.h"
 #include "proto/conf/guard_conf.h"
-#include "status/legacy.h"
+#include "proto/phrases.h"
 #include "proto/lock/fault.h"
 
 /* Characters that need no quoting in a shell. */
@@ -57,10 +57,10 @@ static enum lock_fault fault_of(const struct guard_status *status, size_t server
 {
     if (status->link_faults[server] != LOCK_FAULT_UNREPORTED)
         return status->link_faults[server];
-    switch (legacy_code_of(status->servers[server].reason)) {
-    case LEGACY_LOCK_SERVER_STOPPED:
+    switch (phrase_decode(PHRASE_IN_LOCK_FAULT, status->servers[server].reason).code) {
+    case PHRASE_LOCK_SERVER_STOPPED:
         return LOCK_FAULT_NOT_LISTENING;
-    case LEGACY_LOCK_KEY_REFUSED:
+    case PHRASE_LOCK_KEY_REFUSED:
         return LOCK_FAULT_KEY_REFUSED;
     default:
         return LOCK_FAULT_OTHER;
