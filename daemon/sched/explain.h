@@ -26,8 +26,9 @@ const char *sc_failure_text(struct run *run, const struct resource *rsc, const s
 /* Whether the resource or one of its members is inactive and has failed somewhere, even if a retry is
  * planned. */
 bool sc_is_failing(struct run *run, const struct resource *rsc);
-/* The command that remedies the resource's last failure on the node. */
-const char *sc_failure_remedy(struct run *run, const struct resource *rsc, const struct node *node);
+/* Sets the remedy for the resource's last failure on the node. */
+void sc_failure_remedy(struct run *run, const struct resource *rsc, const struct node *node,
+                       struct sched_reason *reason);
 /* Explains why the node is not fenced yet, with the remedy. */
 void sc_fencing_words(struct run *run, const struct node *node, struct sched_reason *reason);
 /* Explains how long rsc or a member may still run on a lost node.  Returns false if that does not apply. */

@@ -94,16 +94,18 @@ static const char *parameter_remedy(struct run *run, struct resource *rsc, const
                                                rsc->xml_id, parameter);
 }
 
-const char *sc_failure_remedy(struct run *run, const struct resource *rsc, const struct node *node)
+void sc_failure_remedy(struct run *run, const struct resource *rsc, const struct node *node,
+                       struct sched_reason *reason)
 {
     const struct status_failure *failure = last_failure(run, rsc, node);
-    const char *remedy;
 
-    if (failure != NULL && failure->status == TIMED_OUT)
-        return longer_timeout(run, rsc, failure);
-    remedy = failure == NULL ? NULL : parameter_remedy(run, (struct resource *)rsc, node, failure);
-    return remedy != NULL ? remedy
-                          : hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(rsc)->xml_id);
+    reason->remedy = failure == NULL ? NULL
+                     : failure->status == TIMED_OUT
+                         ? longer_timeout(run, rsc, failure)
+                         : parameter_remedy(run, (struct resource *)rsc, node, failure);
+    reason->remedy_corrects = reason->remedy != NULL;
+    if (reason->remedy == NULL)
+        reason->remedy = hf_arena_printf(run->arena, "holdfast resource cleanup %s", sc_top(rsc)->xml_id);
 }
 
 /* --- counted failures --- */
@@ -152,8 +154,8 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
                                   .rank =
                                       banned || !runs || count <= 0 ? SCHED_RANK_FAILURE : SCHED_RANK_SCORE,
                                   .kind = SCHED_CAUSE_FAILED,
-                                  .root_resource = rsc->xml_id,
-                                  .remedy = sc_failure_remedy(run, rsc, there)};
+                                  .root_resource = rsc->xml_id};
+    sc_failure_remedy(run, rsc, there, &reason);
     reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "the resource failed",
                                    count > 0 ? count_words(run, rsc, count, last, banned) : "");
     sc_add_reason(list, reason);

@@ -55,7 +55,7 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
         reason->node = run->by_name.at[i]->name;
         reason->cause =
             hf_arena_printf(run->arena, "%s; the resource is blocked until the failure is cleaned up", how);
-        reason->remedy = sc_failure_remedy(run, rsc, run->by_name.at[i]);
+        sc_failure_remedy(run, rsc, run->by_name.at[i], reason);
     }
 }
 

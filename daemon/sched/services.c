@@ -81,12 +81,14 @@ static struct sched_reason failure_reason(struct run *run, const struct resource
 {
     const char *text = sc_failure_text(run, rsc, node);
 
-    return (struct sched_reason){.node = node->name,
-                                 .kind = SCHED_CAUSE_FAILED,
-                                 .root_resource = rsc->xml_id,
-                                 .root_node = node->name,
-                                 .cause = text != NULL ? text : "an operation failed",
-                                 .remedy = sc_failure_remedy(run, rsc, node)};
+    struct sched_reason reason = {.node = node->name,
+                                  .kind = SCHED_CAUSE_FAILED,
+                                  .root_resource = rsc->xml_id,
+                                  .root_node = node->name,
+                                  .cause = text != NULL ? text : "an operation failed"};
+
+    sc_failure_remedy(run, rsc, node, &reason);
+    return reason;
 }
 
 static void inspect_instances(struct run *run, struct resource *rsc, struct sched_service *service)

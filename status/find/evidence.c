@@ -112,7 +112,7 @@ void evidence_explain(const struct findings *findings, struct finding *finding,
         finding_append(finding, ": on %s, %s", reason->node, reason->cause);
     else if (reason->cause != NULL)
         finding_append(finding, ": %s", reason->cause);
-    if (reason->remedy != NULL && reason->kind == SCHED_CAUSE_FAILED)
+    if (reason->remedy != NULL && reason->kind == SCHED_CAUSE_FAILED && !reason->remedy_corrects)
         finding_set_remedy(finding, "after fixing the cause, run '%s'", reason->remedy);
     else if (reason->remedy != NULL)
         finding_set_remedy(finding, "%s", reason->remedy);
