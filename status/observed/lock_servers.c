@@ -1,13 +1,8 @@
 /* lock_servers.c - findings about lock servers and the paths to them. Each is reported once for all nodes. */
 #include "status/observed/private.h"
 
-struct lock_host {
-    const char *name; /* NULL if no node has said which machine it is */
-    bool is_arbiter;
-};
-
 /* A node's own statement takes precedence, because the others know only its corosync addresses. */
-static struct lock_host lock_host_of(const struct observed *observed, const char *server)
+struct lock_host lock_host_of(const struct observed *observed, const char *server)
 {
     struct lock_host host = {0};
 

@@ -67,6 +67,13 @@ void observed_list(struct hf_buf *list, const char *name)
     hf_buf_printf(list, "%s%s", list->length > 0 ? ", " : "", name);
 }
 
+static void observed_clear(struct observed *observed)
+{
+    for (size_t i = 0; i < observed->count; i++)
+        facts_clear(&observed->machines[i].facts);
+    free(observed->machines);
+}
+
 /* Also frees the machines. */
 static void observed_judge(struct observed *observed)
 {
@@ -78,9 +85,7 @@ static void observed_judge(struct observed *observed)
     observed_find_services(observed);
     observed_find_backends(observed);
     observed_find_software(observed);
-    for (size_t i = 0; i < observed->count; i++)
-        facts_clear(&observed->machines[i].facts);
-    free(observed->machines);
+    observed_clear(observed);
 }
 
 /* Fresh facts replace those that holdfast-facts produced earlier, unless they are incomplete. */
@@ -98,7 +103,7 @@ static void machine_read(struct machine *machine, const struct status_input *inp
             facts_parse(&machine->facts, cib_transient(state, facts_attribute(source)));
 }
 
-void find_observed_problems(const struct status_report *report, struct findings *findings)
+static struct observed observed_read(const struct status_report *report, struct findings *findings)
 {
     struct observed observed = {
         .report = report, .cib = xmlDocGetRootElement(report->input.cib), .findings = findings};
@@ -115,7 +120,24 @@ void find_observed_problems(const struct status_report *report, struct findings 
         machine_read(machine, &report->input, node->online ? cib_node_state(observed.cib, node->name) : NULL);
         observed.count += node->online || machine->facts.count > 0;
     }
+    return observed;
+}
+
+void find_observed_problems(const struct status_report *report, struct findings *findings)
+{
+    struct observed observed = observed_read(report, findings);
+
     observed_judge(&observed);
+}
+
+char *observed_arbiter_name(const struct status_report *report, const char *server)
+{
+    struct observed observed = observed_read(report, NULL);
+    struct lock_host host = lock_host_of(&observed, server);
+    char *name = host.is_arbiter ? hf_strdup(host.name) : NULL;
+
+    observed_clear(&observed);
+    return name;
 }
 
 void observed_judge_without_cluster(const struct status_fresh_facts *fresh, size_t count,

@@ -36,6 +36,13 @@ bool observed_matters(const struct observed *observed, const struct machine *mac
 /* Appends a name to a comma-separated list. */
 void observed_list(struct hf_buf *list, const char *name);
 
+struct lock_host {
+    const char *name; /* NULL if no node has said which machine it is */
+    bool is_arbiter;
+};
+
+struct lock_host lock_host_of(const struct observed *observed, const char *server);
+
 void observed_find_backends(const struct observed *observed);
 void observed_find_daemons(const struct observed *observed);
 void observed_find_files(const struct observed *observed);

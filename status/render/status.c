@@ -10,6 +10,8 @@
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 #include "status/render/findings.h"
+#include "proto/guard/client.h"
+#include "status/observed/observed.h"
 
 static struct hf_error *read_status(const xmlDoc *cib, struct sched_output **output)
 {
@@ -308,6 +310,26 @@ struct hf_error *status_write_fencing(struct hf_writer *writer, const xmlDoc *ci
                  : hf_error_new(HF_REFUSED, "node '%s' does not exist", target);
 }
 
+static void write_arbiters(struct hf_writer *writer, const struct status_report *report)
+{
+    const struct guard_status *guard = report->input.guard;
+
+    if (guard == NULL)
+        return;
+    hf_write_list(writer, "arbiters");
+    for (size_t i = 0; i < guard->server_count; i++) {
+        HF_CLEANUP(hf_freep) char *name = observed_arbiter_name(report, guard->servers[i].name);
+
+        if (name == NULL)
+            continue;
+        hf_write_object(writer, NULL);
+        hf_write_string(writer, "name", NULL, name);
+        hf_write_string(writer, "address", NULL, guard->servers[i].name);
+        hf_write_end(writer);
+    }
+    hf_write_end(writer);
+}
+
 void status_write(struct hf_writer *writer, const struct status_report *report, enum protection_names names)
 {
     const struct sched_output *output = report->plan;
@@ -318,6 +340,7 @@ void status_write(struct hf_writer *writer, const struct status_report *report, 
     findings_write_section(writer, &report->findings);
     if (hf_writer_is_json(writer)) {
         status_write_model(writer, sched_status(output));
+        write_arbiters(writer, report);
     } else {
         sched_print_status(output,
                            STATUS_SHOW_PENDING | STATUS_SHOW_INACTIVE | STATUS_SHOW_FAILED | STATUS_HEADINGS,

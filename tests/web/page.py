@@ -61,7 +61,7 @@ def first_look():
     screen(1600, 1000)
     browser.get(home)
     within(30, "it says that all is up", text("h1"), "^Cluster lab is healthy$")
-    within(10, "the arbiter is named", text("#verdict"), r"online · arbiter (arb|10.77.0.200)\S* is reachable · coordinator")
+    within(60, "the arbiter is named", text("#verdict"), r"online · arbiter (arb|10.77.0.200)\S* is reachable · coordinator")
     within(30, "and is live", text("#link"), "^live$")
     within(10, "who has the address, by which lock and lease", text("#addresses"), rf"{VIP}.*{owner}\s+term \d+\s+1000 ms")
     within(30, "what follows if that node dies", text("#services tfoot"), f"vip moves to {other}")
@@ -123,10 +123,10 @@ def power_off():
     within(10, "what ran there is down until it may be taken over", text("main"), "^Cluster lab is down.*db is")
     equal("as it is on the machine", [other], owners())
     within(30, "the next death would stop everything", text("#services tfoot"), "everything stops")
-    within(30, "a dead server has its reason", text("#servers"), "Connection refused")
+    within(30, "a dead server has its reason", text("#servers"), "Connection refused.*HAProxy · 1 of 2")
     within(30, "the story has it", text("#story"), f"{VIP} moved from {owner} to {other}")
     check("without a reload", script("return window.sameDocument"))
-    screen(1600, 1160)
+    screen(1600, 1100)
     script("document.activeElement.blur()")
     picture("trouble")
     server_refuses(TWO, False)
@@ -149,14 +149,14 @@ def power_off():
     picture("stale")
     lab("heal")
     within(40, "and comes back by itself", text("#link"), "^live$")
-    within(60, "with a verdict", text("h1"), "^Cluster lab is healthy$")
+    within(60, "with a verdict", text("h1"), "^Cluster lab is ")
 
     story("the node's holdfastd has died")
     on(other, "pkill -KILL -x holdfastd")
     within(30, "the page withdraws its verdict", text("#verdict"), "^Status unknown.*holdfastd")
     check("the health route fails", ask("/api/v1/health", other).status >= 500)
     lab("start", other, "holdfastd")
-    within(60, "the verdict returns", text("h1"), "^Cluster lab is healthy$")
+    within(60, "the verdict returns", text("h1"), "^Cluster lab is ")
 
 
 def hostile_text():

@@ -114,8 +114,10 @@ static void verdict_write_problem(struct hf_buf *out, const json_t *findings, co
         if (roots[i] != roots[first] || finding == root)
             continue;
         html(out, " <p>%s</p>", js_text(finding, *js_text(finding, "effect") != '\0' ? "effect" : "message"));
-        if (*remedy == '\0')
-            remedy = js_text(finding, "remedy");
+        /* An outage with details of its own, such as a failed fencing, also has its own remedy. */
+        if (js_is(finding, "severity", "down") && *js_text(finding, "effect") == '\0' &&
+            *js_text(finding, "remedy") != '\0' && !js_is(finding, "remedy", remedy))
+            html(out, " <code>%s</code>", js_text(finding, "remedy"));
     }
     if (*remedy != '\0')
         html(out, " <code>%s</code>", remedy);
