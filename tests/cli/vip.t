@@ -180,7 +180,8 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "node": null,
       "message": "haproxy is not running: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
       "remedy": "holdfast configure property stonith-enabled=false",
-      "caused-by": "no-fence-device"
+      "caused-by": "no-fence-device",
+      "effect": "haproxy is not running"
     },
     {
       "code": "no-fence-device",

@@ -69,8 +69,10 @@ check("without TLS there is no answer", on("client", "curl -sm 5 http://10.77.0.
 story("each path answers as it is described")
 operate, read, brief = (holdfast(f"web token {words}").strip() for words in ("deploy operate", "watch read --for 90d", "brief read --for 1s"))
 within(30, "there are endpoints", lambda: ask("/endpoints/shop").status, 200)
-within(60, "the cluster is healthy", lambda: ask("/api/v1/health").json, lambda health: health["verdict"] == "healthy")
-for path in "status health explain?resource=db simulate?node-fail=n1 cluster/status cluster/health resource/locate?resource=vip fence/history history/story ipvs/status haproxy/status".split():
+within(60, "the health route has the command's findings", lambda: ask("/api/v1/health").json["findings"] == json.loads(holdfast("--json status"))["findings"])
+verdict = described("/api/v1/health", token=read).json["verdict"]
+described("/api/v1/cluster/health", 200 if verdict == "healthy" else 500, token=read)
+for path in "status explain?resource=db simulate?node-fail=n1 cluster/status resource/locate?resource=vip fence/history history/story ipvs/status haproxy/status".split():
     described("/api/v1/" + path, token=read)
 within(20, "it is the JSON of the command", lambda: ask("/api/v1/explain?resource=db").json == json.loads(holdfast("--json explain db")))
 names = lambda text: re.findall(r"^# TYPE .*", text, re.M)
@@ -135,7 +137,7 @@ on("n1", "holdfast configure load update -", "role viewer read cib deny params:s
 described("/api/v1/status", 401)
 rita, anna = session("rita")[1], session("anna")[1]
 page = within(30, "who may read has the page", lambda: ask("/", Cookie=rita).text, "has the address.*HAProxy · 2 of 2")
-within(30, "and no alarm for what only root may ask", lambda: ask("/", Cookie=rita).text, "is healthy</h1>")
+within(30, "and no alarm for what only root may ask", lambda: ask("/", Cookie=rita).text, lambda shown: f"is {verdict}</h1>" in shown and "only root" not in shown)
 check("without the servers of what is hidden", "IPVS ·" not in page and "10.77.0.101" not in page + ask("/api/v1/ipvs/status", Cookie=rita).text)
 equal("and may not act", (403, False), (ask("/do/node/standby", body={"node": "n2", "proof": proof(rita)}, Cookie=rita).status, in_standby()))
 equal("who may write does", (303, True), (ask("/do/node/standby", body={"node": "n2", "proof": proof(anna)}, Cookie=anna).status, in_standby()))

@@ -15,7 +15,8 @@ def shown():
 
 def trouble(name, pattern, mended, value="", by_hand=""):
     """by_hand: what the cause tells a person to do on the machines; no command of the cluster's could."""
-    line = re.search(f"{pattern}.*", within(60, name, shown, lambda page: re.search(pattern + r".*\$ ", page)))
+    wanted = pattern + (r".*\$ .*" if by_hand else r".*\$ (holdfast|ssh) .*")
+    line = re.search(wanted, within(60, name, shown, lambda page: re.search(wanted, page)))
     if line is None:
         return
     print("        " + line[0])
@@ -23,7 +24,8 @@ def trouble(name, pattern, mended, value="", by_hand=""):
     command = re.sub(r".*run '(.*)'$", r"\1", command)
     remote = re.match(r"ssh root@(\w+) (.*)", command)
     everywhere(by_hand)
-    on(*(remote.groups() if remote else ("n1", command)))
+    if remote or command.startswith("holdfast "):
+        on(*(remote.groups() if remote else ("n1", command)))
     within(60, "  its command mends it", mended)
     within(60, "  and it leaves the page", shown, lambda page: not re.search(pattern, page))
 
