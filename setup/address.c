@@ -23,14 +23,14 @@ static struct hf_error *check(const char *conf, const char *node, const char *ad
 
     if (had == NULL || plan_count(conf) < 2)
         return hf_error_new(HF_REFUSED,
-                            "there is no other node in " COROSYNC_CONF ": change the address there, and "
-                            "'systemctl restart corosync'");
-    return machine_has(address)
-               ? NULL
-               : hf_error_new(HF_REFUSED,
-                              "%s is not on this machine: add it to an interface first, and let the old "
-                              "one stay until this is done",
-                              address);
+                            "there is no other node in " COROSYNC_CONF
+                            "\nhint: change the address in that file, then run 'systemctl restart corosync'");
+    return machine_has(address) ? NULL
+                                : hf_error_new(HF_REFUSED,
+                                               "%s is not on this machine\n"
+                                               "hint: add it to an interface first, and keep the old address "
+                                               "until the change is complete",
+                                               address);
 }
 
 static struct hf_error *restart_with(const char *changed)
@@ -94,7 +94,7 @@ struct hf_error *address_take(void)
 static struct hf_error *change(const char *node, const char *changed)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf(), *between = NULL;
-    struct hf_error *error = conf == NULL ? hf_error_new(HF_REFUSED, "this machine is in no cluster")
+    struct hf_error *error = conf == NULL ? hf_error_new(HF_REFUSED, "this machine is not in a cluster")
                                           : plan_remove(conf, node, &between);
 
     if (error == NULL)
@@ -129,7 +129,7 @@ struct hf_error *address_follow(const char *question)
         error = servers_rename(changed, old, new);
         if (error == NULL || i == TRIES - 1)
             break;
-        hf_warn("%s is no lock server at %s yet: %s", node, new, hf_error_text(error));
+        hf_warn("%s is not yet a lock server at %s: %s", node, new, hf_error_text(error));
         hf_error_free(error);
         sleep(1);
     }

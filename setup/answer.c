@@ -47,15 +47,16 @@ static struct hf_error *check_token(struct question *question, const struct give
     tokens_load(&question->tokens);
     *result = token = tokens_find(&question->tokens, question->key_id);
     if (token == NULL)
-        return hf_error_new(HF_REFUSED, "the token is not known any more");
+        return hf_error_new(HF_REFUSED, "the token is no longer valid");
     if (token->user[0] != '\0')
         return hf_error_new(HF_REFUSED,
-                            "the token was used by %s, and is good for one machine: 'holdfast setup' on %s "
-                            "prints another",
+                            "the token was already used by %s\n"
+                            "hint: run 'holdfast setup' on %s for a new token",
                             token->user, question->self);
     if (!token_is_open(token, tokens_now()))
         return hf_error_new(HF_REFUSED,
-                            "the token is older than an hour: 'holdfast setup' on %s prints another",
+                            "the token is older than an hour and has expired\n"
+                            "hint: run 'holdfast setup' on %s for a new token",
                             question->self);
     return *role == '\0' ? NULL : token_check_role(token->role, role);
 }
@@ -92,14 +93,12 @@ static struct hf_error *put_key(struct channel_word *plan, const struct guard_co
     size_t folder = strlen(JOIN_KEYS);
 
     if (guard->certificate != NULL)
-        return hf_error_new(HF_REFUSED,
-                            GUARD_CONF " here names a certificate, and a new node needs one of its own: "
-                                       "set it up by hand, see doc/setup.md");
+        return hf_error_new(HF_REFUSED, GUARD_CONF " uses a certificate, so the new node needs its own\n"
+                                                   "hint: set up the node manually; see doc/setup.md");
     if (guard->key == NULL)
         return NULL;
     if (key == NULL || strncmp(guard->key, JOIN_KEYS, folder) != 0)
-        return hf_error_new(HF_REFUSED,
-                            "there is no key %s, which " GUARD_CONF " names, expected one below " JOIN_KEYS,
+        return hf_error_new(HF_REFUSED, "the key %s in " GUARD_CONF " is missing or is not under " JOIN_KEYS,
                             guard->key);
     channel_put(plan, "arbiter-key", key);
     channel_put(plan, "key-file", guard->key + folder);
@@ -191,32 +190,30 @@ static struct hf_error *check_name(const struct question *question, const char *
 
     if (strcmp(name, question->self) == 0)
         return hf_error_new(HF_REFUSED,
-                            "both machines are called %s: 'hostnamectl hostname NAME' gives this one another "
-                            "name",
+                            "both machines are called %s\n"
+                            "hint: rename this machine with 'hostnamectl hostname NAME'",
                             name);
     if (plan_has(conf, name) && machine_hears(name))
-        return hf_error_new(
-            HF_REFUSED,
-            "the cluster has a node %s, which is there: 'hostnamectl hostname NAME' gives this "
-            "machine another name",
-            name);
+        return hf_error_new(HF_REFUSED,
+                            "the cluster already has a running node %s\n"
+                            "hint: rename this machine with 'hostnamectl hostname NAME'",
+                            name);
     if (plan_has(conf, name) && question->known == NULL)
-        return hf_error_new(
-            HF_REFUSED,
-            "the cluster has a node %s at another address: 'holdfast replace %s' on %s, if that one "
-            "is gone for good; else 'hostnamectl hostname NAME' gives this machine another name",
-            name, name, question->self);
+        return hf_error_new(HF_REFUSED,
+                            "the cluster has a node %s at another address\n"
+                            "hint: if that node is permanently lost, run 'holdfast replace %s' on %s\n"
+                            "hint: otherwise, rename this machine with 'hostnamectl hostname NAME'",
+                            name, name, question->self);
     return NULL;
 }
 
 static struct hf_error *check_place(const struct question *question, const char *replaced)
 {
     if (strcmp(question->joiner.name, replaced) != 0)
-        return hf_error_new(
-            HF_REFUSED,
-            "the token is for who takes the place of %s, and this machine is called %s: 'hostnamectl "
-            "hostname %s' first",
-            replaced, question->joiner.name, replaced);
+        return hf_error_new(HF_REFUSED,
+                            "the token is for the replacement of %s, but this machine is called %s\n"
+                            "hint: run 'hostnamectl hostname %s' first",
+                            replaced, question->joiner.name, replaced);
     return down_check(replaced);
 }
 
@@ -295,7 +292,7 @@ static void move_server(const char *conf, const char *name)
 
         if (error == NULL)
             return;
-        hf_warn("%s is no lock server yet: %s", name, hf_error_text(error));
+        hf_warn("%s is not yet a lock server: %s", name, hf_error_text(error));
         hf_error_free(error);
         sleep(1);
     }
@@ -334,9 +331,10 @@ static struct hf_error *take_node(struct question *question, const struct guard_
         question->known = machine_find(change.before, &question->joiner.addresses, question->joiner.seen);
     if (question->known != NULL) /* its name there may differ from its host name */
         question->joiner.name = question->known;
-    error = change.before == NULL ? hf_error_new(HF_REFUSED, COROSYNC_CONF " of %s is gone", question->self)
-            : *replaced != '\0'   ? check_place(question, replaced)
-                                  : check_name(question, change.before);
+    error = change.before == NULL
+                ? hf_error_new(HF_REFUSED, COROSYNC_CONF " is missing on %s", question->self)
+            : *replaced != '\0' ? check_place(question, replaced)
+                                : check_name(question, change.before);
 
     if (error == NULL)
         error = plan_change(question, replaced, &change);
@@ -417,7 +415,7 @@ static struct hf_error *serve(struct question *question)
         return error;
     question->joiner.name = channel_get(&question->hello, "name");
     if (!frame_name_ok(question->joiner.name))
-        return hf_error_new(HF_REFUSED, "'%s' is no name for a machine", question->joiner.name);
+        return hf_error_new(HF_REFUSED, "'%s' is not a valid host name", question->joiner.name);
     error = plan_addresses_read(channel_get(&question->hello, "addresses"), &question->joiner.addresses);
     /* Only a valid token may make others wait.  Another machine may use that token during the wait. */
     if (error == NULL)

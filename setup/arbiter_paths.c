@@ -20,7 +20,7 @@ static struct hf_error *check_host(const char *address)
     if (strlen(address) < sizeof(host) && address[strspn(address, HOST_CHARACTERS)] == '\0' &&
         arbiter_address_parse(address, host, port))
         return NULL;
-    return hf_error_new(HF_USAGE, "'%s' is no host's name or address", address);
+    return hf_error_new(HF_USAGE, "'%s' is not a valid host name or address", address);
 }
 
 struct hf_error *arbiter_paths_read(const char *text, char **list)

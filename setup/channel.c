@@ -219,17 +219,17 @@ static struct hf_error *receive(struct channel *channel, int seconds, struct cha
     word->count = 0;
     limit(channel->fd, seconds);
     if (!read_whole(channel, head, sizeof(head)))
-        return hf_error_new(HF_FAILED, "the connection was lost, or nothing was said for %d s", seconds);
+        return hf_error_new(HF_FAILED, "the connection was lost, or timed out after %d s", seconds);
     length = hf_get_u32(&reader);
     if (length > CHANNEL_WORD_MAX)
-        return hf_error_new(HF_FAILED, "what the other end says is not understood");
+        return hf_error_new(HF_FAILED, "the other machine sent an invalid message");
     body = hf_calloc(1, length + 1);
     good = read_whole(channel, body, length) && read_word(body, length, word);
     explicit_bzero(body, length);
     free(body);
     if (!good) {
         channel_clear(word);
-        return hf_error_new(HF_FAILED, "what the other end says is not understood");
+        return hf_error_new(HF_FAILED, "the other machine sent an invalid message");
     }
     return NULL;
 }

@@ -77,8 +77,9 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
     if (fd < 0)
         return hf_error_new(
             HF_REFUSED,
-            "nobody answers there at TCP port %u (%s): the token is used up or older than an hour, and "
-            "'holdfast setup' there prints a new one; or a firewall is between",
+            "cannot connect to TCP port %u (%s)\n"
+            "hint: the token may be used or expired; run 'holdfast setup' on the node for a new one\n"
+            "hint: check that no firewall blocks the port",
             token->port, hf_buf_text(&why));
     fcntl(fd, F_SETFL, 0); /* use blocking I/O from here on */
     token_key(token->secret, &key);

@@ -63,12 +63,17 @@ struct hf_error *down_check(const char *node)
     if (id == NULL && (conf == NULL || !plan_has(conf, node)))
         return hf_error_new(HF_REFUSED, "there is no node '%s'", node);
     if (members_hear(node))
-        return hf_error_new(HF_REFUSED, "%s is there: 'holdfast leave' on it takes it out of the cluster",
+        return hf_error_new(HF_REFUSED,
+                            "%s is still running\n"
+                            "hint: to remove it from the cluster, run 'holdfast leave' on that node",
                             node);
-    return is_down(reply, node) ? NULL
-                                : hf_error_new(HF_REFUSED,
-                                               "%s is not heard, and may run all the same: see that it is "
-                                               "off, say so by 'holdfast fence "
-                                               "confirm %s', then say this again",
-                                               node, node);
+    return is_down(reply, node)
+               ? NULL
+               : hf_error_new(
+                     HF_REFUSED,
+                     "%s is unreachable, but may still be running\n"
+                     "hint: power it off, run 'holdfast fence confirm %s', then repeat this command\n"
+                     "hint: never confirm a node that may be running; two nodes could then write to the same "
+                     "data",
+                     node, node);
 }

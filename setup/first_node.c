@@ -50,8 +50,8 @@ static struct hf_error *find_self(const char *conf, const char *host, const stru
     return *node != NULL
                ? NULL
                : hf_error_new(HF_REFUSED,
-                              COROSYNC_CONF " is there, and none of its nodes is this machine (%s): "
-                                            "correct it, or move it away for a new cluster",
+                              COROSYNC_CONF " does not list this machine (%s) as a node\n"
+                                            "hint: correct the file, or move it away to create a new cluster",
                               host);
 }
 
@@ -64,13 +64,15 @@ static struct hf_error *check_conf(const char *conf)
     if (error != NULL)
         return hf_error_wrap(error, COROSYNC_CONF);
     if (plan_count(conf) == 0)
-        return hf_error_new(HF_REFUSED,
-                            COROSYNC_CONF " has no nodelist: name its nodes there, see corosync.conf(5), or "
-                                          "move it away for a new cluster");
+        return hf_error_new(
+            HF_REFUSED, COROSYNC_CONF
+            " has no nodelist\n"
+            "hint: add one (see corosync.conf(5)), or move the file away to create a new cluster");
     return provider != NULL ? NULL
                             : hf_error_new(HF_REFUSED, COROSYNC_CONF
-                                           " has no quorum: add 'quorum { provider: corosync_votequorum }' "
-                                           "in three lines on all nodes, and restart corosync on them");
+                                           " has no quorum provider\n"
+                                           "hint: on all nodes, add 'quorum { provider: corosync_votequorum "
+                                           "}' as three lines, and restart corosync");
 }
 
 /* Corosync cannot read a byte order mark or UTF-16, so such a file is rewritten as plain text. */
@@ -127,17 +129,18 @@ static struct hf_error *make(const struct setup_wish *wish, const char *had)
 
     machine_addresses(&own);
     if (error == NULL && (cluster == NULL || !frame_name_ok(cluster)))
-        error = hf_error_new(HF_USAGE,
-                             "expected a name for the cluster, of letters and digits: holdfast setup web");
+        error = hf_error_new(HF_USAGE, "the cluster name is missing or invalid\n"
+                                       "hint: use letters and digits, as in 'holdfast setup web'");
     if (error == NULL && named != NULL && strcmp(named, cluster) != 0)
-        error =
-            hf_error_new(HF_REFUSED,
-                         COROSYNC_CONF " has the cluster '%s': 'holdfast setup %s' takes it over; move the "
-                                       "file away for a new cluster",
-                         named, named);
+        error = hf_error_new(
+            HF_REFUSED,
+            COROSYNC_CONF
+            " already defines the cluster '%s'\n"
+            "hint: run 'holdfast setup %s' to adopt it, or move the file away to create a new cluster",
+            named, named);
     if (error == NULL && own.count == 0)
-        error =
-            hf_error_new(HF_REFUSED, "this machine has no address that others could reach: see 'ip address'");
+        error = hf_error_new(HF_REFUSED, "this machine has no address that other machines can reach\n"
+                                         "hint: check 'ip address'");
     if (error == NULL && had != NULL)
         error = check_conf(had);
     if (error == NULL && had != NULL)
@@ -295,10 +298,11 @@ static struct hf_error *compare(const struct setup_wish *wish, const struct guar
     HF_CLEANUP(hf_freep) char *arbiter = list_arbiter(guard);
 
     if (wish->cluster != NULL && guard->cluster != NULL && strcmp(wish->cluster, guard->cluster) != 0)
-        return hf_error_new(HF_REFUSED, "this machine is a node of the cluster '%s' already", guard->cluster);
+        return hf_error_new(HF_REFUSED, "this machine is already a node of the cluster '%s'", guard->cluster);
     if (wish->lease_ms != 0 && wish->lease_ms != guard->lease_ms)
         return hf_error_new(HF_REFUSED,
-                            "the cluster '%s' has a lease of %u ms: holdfast-guard(8) tells how to change it",
+                            "the cluster '%s' already has a lease of %u ms\n"
+                            "hint: see holdfast-guard(8) for how to change it",
                             guard->cluster, guard->lease_ms);
     if (wish->arbiter != NULL && strcmp(wish->arbiter, arbiter) != 0 &&
         (guard->arbiter == NULL || strcmp(wish->arbiter, guard->arbiter) != 0))
@@ -319,10 +323,11 @@ static struct hf_error *check_move(const struct setup_wish *wish, const char *co
                             TOKEN_PLACE_MAX - 1);
     if (guard->arbiter != NULL && guard->arbiter_others == NULL &&
         strcmp(guard->arbiter, wish->moved_to) == 0)
-        return hf_error_new(HF_REFUSED, "%s is the arbiter already", wish->moved_to);
+        return hf_error_new(HF_REFUSED, "%s is already the arbiter", wish->moved_to);
     if (guard->server_count > 0 && !guard->is_arranged)
         return hf_error_new(HF_REFUSED,
-                            GUARD_CONF " names the lock servers: change them there, with all nodes stopped");
+                            GUARD_CONF " lists the lock servers explicitly\n"
+                                       "hint: stop all nodes, then change the lock servers in that file");
     if (guard->arbiter == NULL && plan_count(conf) > 2)
         return hf_error_new(HF_REFUSED, "the nodes are lock servers for each other, and need no arbiter");
     return guard->key != NULL || access(ARBITER_KEY, F_OK) == 0 ? NULL
@@ -338,8 +343,8 @@ static struct hf_error *rekey(const struct guard_config *guard, const char *conf
 
     *done = outsider == NULL;
     if (guard->server_count > 0 && !guard->is_arranged)
-        return hf_error_new(HF_REFUSED, GUARD_CONF
-                            " names the lock servers and their key: 'holdfast lock-key add' changes it");
+        return hf_error_new(HF_REFUSED, GUARD_CONF " lists the lock servers and their key explicitly\n"
+                                                   "hint: change the key with 'holdfast lock-key add'");
     error = corosync_key_check(conf);
     if (error != NULL || outsider != NULL)
         return error;
@@ -377,7 +382,8 @@ static struct hf_error *begin(const struct setup_wish *wish, struct setup_state 
     had = machine_conf();
     if ((wish->replaced != NULL || wish->moved_to != NULL || wish->rekeys) &&
         (had == NULL || access(GUARD_CONF, F_OK) != 0))
-        error = hf_error_new(HF_REFUSED, "this machine is in no cluster that 'holdfast setup' made");
+        error =
+            hf_error_new(HF_REFUSED, "this machine is not in a cluster that was created by 'holdfast setup'");
     else if (wish->replaced != NULL)
         error = replace(had, wish->replaced, &done);
     if (error != NULL)

@@ -67,9 +67,9 @@ static struct hf_error *check_free(const struct channel_word *plan)
                             "hint: run 'holdfast leave' here to remove it from that cluster",
                             had);
     return hf_error_new(HF_REFUSED,
-                        "this machine is a node of the cluster '%s' by its " COROSYNC_CONF
-                        ": 'systemctl disable --now "
-                        "holdfastd corosync' and move the file away, if that cluster is not wanted any more",
+                        "this machine is a node of the cluster '%s' according to " COROSYNC_CONF
+                        "\nhint: to abandon that cluster, run 'systemctl disable --now holdfastd corosync' "
+                        "and move the file away",
                         had == NULL ? "?" : had);
 }
 
@@ -147,8 +147,7 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
     struct hf_error *error = check_free(plan);
 
     if (error == NULL && strstr(named, "..") != NULL)
-        error = hf_error_new(HF_REFUSED, "the cluster has its key at '%s', expected a place below " JOIN_KEYS,
-                             named);
+        error = hf_error_new(HF_REFUSED, "the cluster's key file '%s' is not under " JOIN_KEYS, named);
     if (error == NULL)
         error = check_key_file(plan, key_file);
     if (error != NULL)
@@ -306,7 +305,8 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
         hf_error_free(channel_tell(channel, "refused", hf_error_text(error)));
     if (error == NULL && strcmp(channel_get(&plan, "waits"), "yes") == 0)
         error = hf_error_wrap(await_nodes(channel, &plan, &arbiter.unsupervised),
-                              "the nodes have not followed yet: say it again");
+                              "the nodes have not applied the change yet\n"
+                              "hint: run the command again");
     if (error == NULL && token->role == SETUP_ARBITER)
         printf("This machine is an arbiter of the cluster %s.\n", channel_get(&plan, "cluster"));
     else if (error == NULL)

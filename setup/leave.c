@@ -31,7 +31,9 @@ static struct hf_error *check(const char *conf, const char *node, const char *ar
     if (plan_count(conf) == 1)
         return force ? NULL
                      : hf_error_new(HF_REFUSED,
-                                    "%s is the last node: its services would end (--force does it)", node);
+                                    "%s is the last node\n"
+                                    "hint: --force removes it anyway, which stops all services",
+                                    node);
     return servers == NULL ? NULL : succession_leave(servers, conf, node, arbiter, force);
 }
 
@@ -145,7 +147,7 @@ static struct hf_error *forget_once(const char *node)
     struct hf_error *error = NULL;
 
     if (conf == NULL)
-        return hf_error_new(HF_REFUSED, "this machine is in no cluster");
+        return hf_error_new(HF_REFUSED, "this machine is not in a cluster");
     if (plan_has(conf, node)) {
         error = servers_succeed(conf, node);
         if (error == NULL)
@@ -164,7 +166,7 @@ static struct hf_error *persist(struct hf_error *(*step)(const char *node), cons
     struct hf_error *error = step(node);
 
     for (int i = 0; i < TRIES && error != NULL; i++) {
-        hf_warn("%s is not forgotten yet: %s", node, hf_error_text(error));
+        hf_warn("%s has not been removed yet: %s", node, hf_error_text(error));
         hf_error_free(error);
         hf_sleep_ms(LOOK_MS);
         error = step(node);
@@ -183,7 +185,7 @@ struct hf_error *leave_await(const char *node)
 {
     for (int i = 0; members_hear(node); i++) {
         if (i == LOOKS)
-            return hf_error_new(HF_TIMED_OUT, "%s wanted to leave, and is still there", node);
+            return hf_error_new(HF_TIMED_OUT, "%s asked to leave, but is still a member", node);
         hf_sleep_ms(LOOK_MS);
     }
     return NULL;

@@ -60,7 +60,9 @@ static struct hf_error *open_port(int *result)
         setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof(no));
     if (fd < 0 || bind(fd, six ? (void *)&both : (void *)&old, six ? sizeof(both) : sizeof(old)) != 0 ||
         listen(fd, BACKLOG) != 0)
-        return hf_error_errno(errno, "cannot listen at TCP port %u ('holdfast setup --port' takes another)",
+        return hf_error_errno(errno,
+                              "cannot listen on TCP port %u\n"
+                              "hint: choose another port with 'holdfast setup --port'",
                               tokens.port);
     *result = fd;
     return NULL;

@@ -25,8 +25,8 @@ struct hf_error *machine_name(char name[FRAME_NAME_MAX + 1])
     gethostname(found, sizeof(found) - 1);
     if (strlen(found) > FRAME_NAME_MAX || !frame_name_ok(found) || strcmp(found, "localhost") == 0)
         return hf_error_new(HF_REFUSED,
-                            "this machine is called '%s', which is no name for a node: 'hostnamectl hostname "
-                            "NAME' gives it one",
+                            "the host name '%s' cannot be used as a node name\n"
+                            "hint: change it with 'hostnamectl hostname NAME'",
                             found);
     memcpy(name, found, strlen(found) + 1);
     return NULL;
@@ -194,22 +194,24 @@ struct hf_error *machine_check(bool is_node)
     if (!is_node && !machine_has_systemd())
         return NULL;
     if (geteuid() != 0)
-        return hf_error_new(HF_REFUSED, "only root can do this: try it with sudo");
+        return hf_error_new(HF_REFUSED, "this command must be run as root");
     if (!machine_has_systemd())
-        return hf_error_new(
-            HF_REFUSED, "systemd does not run this machine, so that its services have to be set up by hand: "
-                        "see doc/setup.md");
+        return hf_error_new(HF_REFUSED, "this machine does not run systemd\n"
+                                        "hint: set up its services manually; see doc/setup.md");
     if (!is_node)
         return NULL;
     if (corosync == NULL) {
         HF_CLEANUP(hf_freep) char *hint = hf_install_hint("corosync");
 
-        return hf_error_new(HF_REFUSED, "corosync is not installed: %s", hint);
+        return hf_error_new(HF_REFUSED,
+                            "corosync is not installed\n"
+                            "hint: %s",
+                            hint);
     }
     if (succeeds(machine_run("systemctl", "is-active", "pacemaker", NULL)))
         return hf_error_new(HF_REFUSED,
-                            "Pacemaker runs here, and both would start the same services: 'systemctl disable "
-                            "--now pacemaker' first");
+                            "Pacemaker is running on this machine and would start the same services\n"
+                            "hint: run 'systemctl disable --now pacemaker' first");
     return NULL;
 }
 
@@ -227,7 +229,8 @@ struct hf_error *machine_node_conf(char **conf)
     struct hf_error *error = machine_check(true);
 
     *conf = machine_conf();
-    return error != NULL || *conf != NULL ? error : hf_error_new(HF_REFUSED, "this machine is in no cluster");
+    return error != NULL || *conf != NULL ? error
+                                          : hf_error_new(HF_REFUSED, "this machine is not in a cluster");
 }
 
 struct hf_error *machine_guard(struct guard_config *guard)
@@ -342,11 +345,11 @@ struct hf_error *machine_wait(int members)
             return NULL;
         hf_sleep_ms(200);
     }
-    return hf_error_new(HF_TIMED_OUT, "%s after %d s",
-                        found == 0
-                            ? "holdfastd does not answer: 'journalctl -u holdfastd -u corosync' tells why"
-                            : "the other nodes are not heard: let UDP port 5405 through between the nodes",
-                        WAIT_S);
+    return hf_error_new(HF_TIMED_OUT, "timed out after %d s: %s", WAIT_S,
+                        found == 0 ? "holdfastd does not answer\n"
+                                     "hint: see 'journalctl -u holdfastd -u corosync'"
+                                   : "the other nodes are unreachable\n"
+                                     "hint: allow UDP port 5405 between the nodes");
 }
 
 bool machine_hears(const char *node)

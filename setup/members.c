@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/error_hint.h"
 #include "lib/file.h"
 #include "proto/conf/corosync_conf.h"
 #include "lib/process/program.h"
@@ -35,11 +36,11 @@ static struct hf_error *read_answer(const xmlNode *node)
         error = hf_error_new(HF_REFUSED, "%s: %.*s", name, (int)strcspn(why + strlen(NOT_DONE), "\n"),
                              why + strlen(NOT_DONE));
     else if (text == NULL || strstr((const char *)text, MEMBERS_DONE) == NULL)
-        error =
-            hf_error_new(HF_REFUSED,
-                         "%s does not answer: for this all nodes have to be there ('holdfast status'), with "
-                         "this version of Holdfast",
-                         name);
+        error = hf_error_new(
+            HF_REFUSED,
+            "%s does not answer\n"
+            "hint: all nodes must be online and run this version of Holdfast; see 'holdfast status'",
+            name);
     xmlFree(text);
     return error;
 }
@@ -114,10 +115,12 @@ char *members_question(void)
 
 void members_answer(const struct hf_error *error)
 {
+    HF_CLEANUP(hf_freep) char *reason = hf_hints_inline(hf_error_text(error), '\n');
+
     if (error == NULL)
         fputs(MEMBERS_DONE, stdout);
     else
-        printf(NOT_DONE "%s\n", hf_error_text(error));
+        printf(NOT_DONE "%s\n", reason);
 }
 
 struct hf_error *members_take(void)
@@ -132,13 +135,13 @@ struct hf_error *members_take(void)
     before = hex_read(old, &length);
     conf = hex_read(rest == NULL ? "" : rest, &length);
     if (before == NULL || conf == NULL || length == 0)
-        return hf_error_new(HF_REFUSED, "what came is no corosync.conf");
+        return hf_error_new(HF_REFUSED, "the request contains no valid corosync.conf");
     error = corosync_conf_check(conf);
     /* Two changes at a time, on two nodes, would undo each other. */
     if (error == NULL && (had == NULL || (!plan_agrees(had, before) && !plan_agrees(had, conf))))
-        error = hf_error_new(HF_REFUSED,
-                             COROSYNC_CONF " has other nodes there: say it again, and if it stays so, "
-                                           "copy the right file to all nodes first");
+        error = hf_error_new(
+            HF_REFUSED, COROSYNC_CONF
+            " lists different nodes; try again, and if that fails, copy the correct file to all nodes");
     return error != NULL ? error : files_write(COROSYNC_CONF, conf, length, 0644);
 }
 
@@ -176,9 +179,8 @@ struct hf_error *members_taken(void)
 
     return conf != NULL && plan_agrees(running, conf)
                ? NULL
-               : hf_error_new(
-                     HF_REFUSED,
-                     "corosync did not take its configuration up: 'journalctl -u corosync' tells why");
+               : hf_error_new(HF_REFUSED,
+                              "corosync did not load its new configuration; see 'journalctl -u corosync'");
 }
 
 /* Asks corosync for the node id, because corosync.conf may omit it. */

@@ -63,7 +63,7 @@ struct hf_error *old_files_move_state(void)
     failed = error == NULL ? move_all(HF_STATEDIR, FOLDER) : 0;
     if (failed != 0)
         old_files_undo();
-    return failed == 0 ? error : hf_error_errno(failed, "cannot put away what is in " HF_STATEDIR);
+    return failed == 0 ? error : hf_error_errno(failed, "cannot move the old files out of " HF_STATEDIR);
 }
 
 void old_files_undo(void)
@@ -71,5 +71,5 @@ void old_files_undo(void)
     int failed = move_all(FOLDER, HF_STATEDIR);
 
     if (failed != 0)
-        fprintf(stderr, "cannot put back what is in " FOLDER ": %s\n", strerror(failed));
+        fprintf(stderr, "cannot restore the files in " FOLDER ": %s\n", strerror(failed));
 }

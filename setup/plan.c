@@ -306,8 +306,8 @@ static struct hf_error *choose_links(char **conf, const struct plan_joiner *join
             for (int i = 0; i < *count; i++)
                 free(kept[i]);
             return hf_error_new(HF_REFUSED,
-                                "%s has no address in the network of link %d (%s), which the nodes have: "
-                                "give it one",
+                                "%s has no address in the network of link %d (%s)\n"
+                                "hint: add an address in that network",
                                 joiner->name, link, there);
         }
         if (found == NULL)
@@ -328,9 +328,7 @@ static struct hf_error *choose_links(char **conf, const struct plan_joiner *join
     hf_buf_free(&lone);
     for (int i = 0; i < *count; i++)
         free(kept[i]);
-    return *count > 0
-               ? NULL
-               : hf_error_new(HF_REFUSED, "corosync.conf has no nodelist with addresses, expected one");
+    return *count > 0 ? NULL : hf_error_new(HF_REFUSED, "corosync.conf has no nodelist with addresses");
 }
 
 struct hf_error *plan_add(const char *conf, const struct plan_joiner *joiner,
@@ -347,7 +345,7 @@ struct hf_error *plan_add(const char *conf, const struct plan_joiner *joiner,
 
     *result = NULL;
     if (plan_count(changed) >= PLAN_NODES_MAX)
-        error = hf_error_new(HF_REFUSED, "the cluster has %d nodes, and can have no more", PLAN_NODES_MAX);
+        error = hf_error_new(HF_REFUSED, "the cluster already has the maximum of %d nodes", PLAN_NODES_MAX);
     if (error == NULL)
         error = choose_links(&changed, joiner, own, links, &count);
     if (error == NULL) {
@@ -372,11 +370,10 @@ struct hf_error *plan_move(const char *conf, const char *node, const char *addre
 
     *result = NULL;
     if (name == NULL || id == NULL)
-        return hf_error_new(
-            HF_REFUSED,
-            "corosync.conf has no name or no nodeid for %s, which would be another node at another address: "
-            "'holdfast leave' here and 'holdfast join' again",
-            node);
+        return hf_error_new(HF_REFUSED,
+                            "cannot change the address of %s: it has no name or no nodeid in corosync.conf\n"
+                            "hint: run 'holdfast leave' here, then 'holdfast join' again",
+                            node);
     for (int i = 0; i < PLAN_LINKS_MAX; i++) {
         HF_CLEANUP(hf_freep) char *there = link_of(conf, at, i);
 

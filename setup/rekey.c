@@ -104,7 +104,7 @@ struct hf_error *rekey_nodes(const char *new)
     int count;
 
     if (conf == NULL)
-        return hf_error_new(HF_REFUSED, "this machine is in no cluster");
+        return hf_error_new(HF_REFUSED, "this machine is not in a cluster");
     count = plan_count(conf);
     error = corosync_key_check(conf);
     if (error == NULL && access(GUARD_ARRANGED, F_OK) == 0) {
@@ -131,9 +131,9 @@ struct hf_error *rekey_take_corosync(void)
 
     key = hex_read(question, &length);
     if (length == 0)
-        return hf_error_new(HF_REFUSED, "what came is no key");
+        return hf_error_new(HF_REFUSED, "the request contains no valid key");
     if (conf == NULL)
-        return hf_error_new(HF_REFUSED, "this machine is in no cluster");
+        return hf_error_new(HF_REFUSED, "this machine is not in a cluster");
     path = corosync_key_file(conf);
     error = corosync_key_check(conf);
     if (error == NULL)
@@ -168,7 +168,7 @@ static struct hf_error *use_key(const char *new)
     struct hf_error *error;
 
     if (servers == NULL)
-        return hf_error_new(HF_REFUSED, "it has not heard of the lock servers yet");
+        return hf_error_new(HF_REFUSED, "the node has no list of lock servers yet");
     error = files_write(ARRANGED_KEY, new, strlen(new), 0600);
     if (error == NULL && access(ARBITER_KEY, F_OK) == 0)
         error = files_write(ARBITER_KEY, new, strlen(new), 0600);
@@ -189,7 +189,7 @@ struct hf_error *rekey_take_lock(void)
 
     new = hex_read(rest == NULL ? "" : rest, &length);
     if (length == 0)
-        return hf_error_new(HF_REFUSED, "what came is no key");
+        return hf_error_new(HF_REFUSED, "the request contains no valid key");
     error = machine_guard(&guard);
     if (error == NULL && strncmp(word, "use@", 4) != 0)
         error = accept_key(guard.key, new, strcmp(word, "only") == 0);

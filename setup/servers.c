@@ -257,9 +257,9 @@ struct hf_error *servers_take(void)
         return error;
     text = hex_read(rest == NULL ? "" : rest, &length);
     if (length == 0)
-        return hf_error_new(HF_REFUSED, "what came names no lock servers");
+        return hf_error_new(HF_REFUSED, "the request names no lock servers");
     if (had == NULL)
-        return hf_error_new(HF_REFUSED, "it has not heard of the lock servers yet");
+        return hf_error_new(HF_REFUSED, "the node has no list of lock servers yet");
     if (strcmp(had, text) == 0)
         return is_read ? NULL : servers_restart_guard();
     error = succession_check(had, text);
@@ -283,7 +283,7 @@ struct hf_error *servers_take_arbiter(void)
 
     key = hex_read(rest == NULL ? "" : rest, &length);
     if (text == NULL || length == 0)
-        return hf_error_new(HF_REFUSED, "there is no " GUARD_CONF ", or what came names no arbiter");
+        return hf_error_new(HF_REFUSED, "there is no " GUARD_CONF ", or the request names no arbiter");
     named = plan_guard_set(text, "arbiter", host);
     whole = plan_guard_set(named, "key", "arbiter.key");
     error = files_write(ARBITER_KEY, key, length, 0600);

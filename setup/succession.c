@@ -117,11 +117,12 @@ struct hf_error *succession_leave(const char *text, const char *conf, const char
         return NULL;
     return hf_error_new(
         HF_REFUSED,
-        "%s is one of the %d lock servers, and no other node could take its place: the %d that stay would "
-        "have to answer all, so that the loss of one ends the services; let another machine join first "
-        "('holdfast setup --nodes %d')%s",
+        "%s is one of the %d lock servers, and no other node can replace it\n"
+        "hint: losing one of the remaining %d would stop the services; add a node first with 'holdfast setup "
+        "--nodes %d'%s",
         leaving, count, left, nodes + 1,
-        left > count / 2 ? ", or do it with --force, and then 'holdfast arbiter move HOST'" : "");
+        left > count / 2 ? "\nhint: to accept that risk, use --force, then run 'holdfast arbiter move HOST'"
+                         : "");
 }
 
 struct hf_error *succession_check(const char *had, const char *text)
@@ -135,5 +136,7 @@ struct hf_error *succession_check(const char *had, const char *text)
     free_servers(after, now);
     return count == now && others <= 1
                ? NULL
-               : hf_error_new(HF_REFUSED, "its lock servers differ from the other nodes' in more than one");
+               : hf_error_new(
+                     HF_REFUSED,
+                     "its list of lock servers differs from the other nodes' by more than one entry");
 }

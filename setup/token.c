@@ -70,19 +70,18 @@ static struct hf_error *read_secret(const char *text, char secret[TOKEN_SECRET +
         if (letter == '-')
             continue;
         if (strchr(letters, letter) == NULL)
-            return hf_error_new(HF_USAGE, "the token has '%c' behind its slash, where no token has it",
-                                *text);
+            return hf_error_new(HF_USAGE, "the token has the invalid character '%c' after the slash", *text);
         if (count < TOKEN_SECRET)
             secret[count] = letter;
         count++;
     }
     if (count != TOKEN_SECRET)
-        return hf_error_new(HF_USAGE, "the token has %d letters behind its slash, expected %d", count,
+        return hf_error_new(HF_USAGE, "the token has %d characters after the slash, expected %d", count,
                             TOKEN_SECRET);
     secret[count] = '\0';
     if (secret[TOKEN_SECRET - 1] != sum_of(secret))
-        return hf_error_new(HF_USAGE,
-                            "a letter of the token is wrong: compare it with what 'holdfast setup' printed");
+        return hf_error_new(HF_USAGE, "the token is mistyped\n"
+                                      "hint: compare it with the output of 'holdfast setup'");
     return NULL;
 }
 
@@ -105,11 +104,11 @@ struct hf_error *token_read(const char *text, struct setup_token *token)
 
     *token = (struct setup_token){.port = SETUP_PORT};
     if (at == NULL || slash == NULL || slash < at + 2)
-        return hf_error_new(
-            HF_USAGE,
-            "'%s' is no token, expected the whole word that 'holdfast setup' printed, such as "
-            "node@192.0.2.1/7kqm3-xw9p2-fd8hn-t4yzc",
-            text);
+        return hf_error_new(HF_USAGE,
+                            "'%s' is not a token\n"
+                            "hint: use the whole word that 'holdfast setup' printed, such as "
+                            "node@192.0.2.1/7kqm3-xw9p2-fd8hn-t4yzc",
+                            text);
     *at = *slash = '\0';
     if (strcmp(word, setup_role_name(SETUP_ARBITER)) == 0)
         token->role = SETUP_ARBITER;
@@ -121,7 +120,7 @@ struct hf_error *token_read(const char *text, struct setup_token *token)
     if (plus != NULL) {
         *plus = '\0';
         if (!hf_ini_number(plus + 1, false, 1, 65535, &token->port))
-            return hf_error_new(HF_USAGE, "the token has '%s' for a port", plus + 1);
+            return hf_error_new(HF_USAGE, "the token has the invalid port '%s'", plus + 1);
     }
     error = read_secret(slash + 1, token->secret);
     if (error == NULL)

@@ -32,7 +32,7 @@ static struct hf_error *read_input(const char *path, struct hf_buf *bytes)
     int number = hf_read_file(path, FILE_MAX, bytes);
 
     if (number == EFBIG)
-        return hf_error_new(HF_REFUSED, "%s has more than %d MB", path, FILE_MAX / (1024 * 1024));
+        return hf_error_new(HF_REFUSED, "%s is larger than %d MB", path, FILE_MAX / (1024 * 1024));
     return number == 0 ? NULL : hf_error_errno(number, "cannot open %s", path);
 }
 
@@ -67,7 +67,7 @@ static struct hf_error *make_key(const uint8_t *salt, struct seal_keys *keys)
     keys->count = 1;
     if (EVP_PBE_scrypt(passphrase, strlen(passphrase), salt, SALT, SCRYPT_N, SCRYPT_R, 1, SCRYPT_MEMORY,
                        keys->keys[0], SEAL_KEY_BYTES) != 1)
-        return hf_error_new(HF_FAILED, "no key could be made of the passphrase");
+        return hf_error_new(HF_FAILED, "cannot derive a key from the passphrase");
     return NULL;
 }
 
@@ -78,7 +78,7 @@ static struct hf_error *close_file(const struct hf_buf *from, struct hf_buf *to)
     struct hf_error *error;
 
     if (RAND_bytes(salt, sizeof(salt)) != 1)
-        return hf_error_new(HF_FAILED, "there are no random numbers");
+        return hf_error_new(HF_FAILED, "cannot generate random numbers");
     error = make_key(salt, &keys);
     if (error != NULL)
         return error;
@@ -96,12 +96,11 @@ static struct hf_error *open_file(const char *path, const struct hf_buf *from, s
     uint64_t term;
 
     if (from->length < head + SALT || memcmp(from->data, HEAD, head) != 0)
-        return hf_error_new(
-            HF_REFUSED, "%s is no backup of a cluster, expected a file that 'holdfast backup' wrote", path);
+        return hf_error_new(HF_REFUSED, "%s is not a Holdfast backup", path);
     error = make_key((const uint8_t *)from->data + head, &keys);
     if (error == NULL && !seal_open(&keys, from->data + head + SALT, from->length - head - SALT, &term, to))
-        error = hf_error_new(
-            HF_REFUSED, "%s cannot be opened: the passphrase is another one, or the file is damaged", path);
+        error = hf_error_new(HF_REFUSED, "cannot decrypt %s: the passphrase is wrong, or the file is damaged",
+                             path);
     return error;
 }
 

@@ -57,7 +57,8 @@ static struct hf_error *read_passphrase(const char *file, bool twice, char **pas
     if (file != NULL)
         return session_read_text(file, PASSPHRASE_MAX, passphrase, &length);
     if (!isatty(STDIN_FILENO))
-        return hf_error_new(HF_USAGE, "nobody is here to type the passphrase, expected --passphrase FILE");
+        return hf_error_new(HF_USAGE, "cannot ask for the passphrase without a terminal\n"
+                                      "hint: use --passphrase FILE");
     if (!ask("Passphrase: ", first) || first[0] == '\0')
         return hf_error_new(HF_USAGE, "the passphrase is empty");
     if (twice && (!ask("Once more: ", second) || strcmp(first, second) != 0))
@@ -96,7 +97,7 @@ static struct hf_error *make_folder(char **folder)
         free(*folder);
         *folder = NULL;
     }
-    return hf_error_errno(errno, "cannot make a folder in /tmp");
+    return hf_error_errno(errno, "cannot create a directory in /tmp");
 }
 
 static void remove_folder(char **folder)
@@ -173,7 +174,7 @@ static struct hf_error *save_nodes(struct session *session, const char *folder)
         if (error != NULL || strchr(name, '/') != NULL)
             break;
         if (answer == NULL)
-            hf_write_line(session->writer, "%s does not answer: its own settings are missing in the backup.",
+            hf_write_line(session->writer, "%s does not answer, so its settings are missing from the backup.",
                           name);
         else
             error = save_answer(session, folder, name, answer);
@@ -205,7 +206,7 @@ static struct hf_error *write_backup(struct session *session, const char *target
          *sealed = hf_asprintf("%s.new", target);
 
     if (error == NULL && mkdir(folder, 0700) != 0)
-        error = hf_error_errno(errno, "cannot make %s", folder);
+        error = hf_error_errno(errno, "cannot create %s", folder);
     if (error == NULL)
         error = save_all(session, folder);
     if (error == NULL)
@@ -246,17 +247,17 @@ struct hf_error *run_backup(struct session *session, int argc, char **argv)
     struct hf_error *error;
 
     if (argc != 2)
-        return hf_error_new(HF_USAGE, "expected: backup FILE [--passphrase FILE]");
+        return hf_error_new(HF_USAGE, "usage: backup FILE [--passphrase FILE]");
     if (geteuid() != 0)
-        return hf_error_new(HF_REFUSED, "only root can read the cluster's keys, expected to be root");
+        return hf_error_new(HF_REFUSED, "this command must be run as root");
     target = absolute(argv[1]);
     error = read_passphrase(file, true, &passphrase);
     if (error == NULL)
         error = write_backup(session, target, passphrase);
     if (error == NULL)
         hf_write_line(session->writer,
-                      "%s has the cluster's configuration, keys and settings. Without the passphrase "
-                      "nobody can open it; keep both, and not in one place.",
+                      "Saved the cluster's configuration, keys and settings to %s. Store the passphrase "
+                      "separately; a restore needs it.",
                       argv[1]);
     return error;
 }
@@ -340,7 +341,9 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
 
         hf_error_free(
             program_call((char *const[]){(char *)"ls", (char *)"-m", nodes, NULL}, NULL, WORK_MS, &names));
-        return hf_error_new(HF_REFUSED, "the backup has no node '%s', expected --node with one of: %.*s",
+        return hf_error_new(HF_REFUSED,
+                            "the backup has no node '%s'\n"
+                            "hint: use --node with one of: %.*s",
                             node, (int)strcspn(hf_buf_text(&names), "\n"), hf_buf_text(&names));
     }
     putting = (struct putting){0};
@@ -366,9 +369,8 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
     struct hf_error *error = command_named(&area_configure, "load")->run(session, 4, argv);
 
     if (error == NULL)
-        hf_write_line(session->writer,
-                      "The cluster has the configuration of the backup; 'holdfast configure history' has "
-                      "the one before.");
+        hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "
+                                       "history' for the previous one.");
     return error;
 }
 
@@ -400,9 +402,9 @@ struct hf_error *run_restore(struct session *session, int argc, char **argv)
     struct hf_error *error;
 
     if (argc != 2)
-        return hf_error_new(HF_USAGE, "expected: restore FILE [--node NAME] [--passphrase FILE]");
+        return hf_error_new(HF_USAGE, "usage: restore FILE [--node NAME] [--passphrase FILE]");
     if (geteuid() != 0)
-        return hf_error_new(HF_REFUSED, "only root can write the cluster's keys, expected to be root");
+        return hf_error_new(HF_REFUSED, "this command must be run as root");
     gethostname(host, sizeof(host) - 1);
     source = absolute(argv[1]);
     error = read_passphrase(file, false, &passphrase);

@@ -1,6 +1,7 @@
 /* cmd_cib.c - `holdfast cib`: shadow CIBs. */
 #include <string.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/session/shadow.h"
 #include "lib/xml.h"
@@ -28,8 +29,8 @@ static struct hf_error *named(const struct session *session, int argc, char **ar
     *name = argc > 1 ? argv[1] : session->shadow;
     return *name != NULL ? NULL
                          : hf_error_new(HF_USAGE,
-                                        "no shadow CIB is in use, expected the name of one: 'cib %s NAME', "
-                                        "or 'holdfast --cib NAME cib %s'",
+                                        "no shadow CIB is in use\n"
+                                        "hint: run 'cib %s NAME' or 'holdfast --cib NAME cib %s'",
                                         argv[0], argv[0]);
 }
 
@@ -51,7 +52,8 @@ static struct hf_error *run_new(struct session *session, int argc, char **argv)
             return hf_error_new(HF_USAGE, "found '%s', expected one of empty, force, withstatus", argv[i]);
     }
     if (name == NULL)
-        return hf_error_new(HF_USAGE, "the shadow CIB has no name, expected: cib new NAME [empty] [force]");
+        return hf_error_new(HF_USAGE, "no name was given for the shadow CIB\n"
+                                      "hint: run 'cib new NAME [empty] [force]'");
     error = live_cib(session, &base);
     if (error != NULL)
         return error;
@@ -61,12 +63,22 @@ static struct hf_error *run_new(struct session *session, int argc, char **argv)
             for (xmlNode *child; (child = hf_xml_child(section, NULL)) != NULL;)
                 hf_xml_remove(child);
     error = shadow_make(name, cib, base, force);
-    return error != NULL ? error : shadow_use(session, name);
+    return result_add(session, error != NULL ? error : shadow_use(session, name), "Created shadow CIB %s.",
+                      name);
 }
 
 static struct hf_error *run_use(struct session *session, int argc, char **argv)
 {
-    return shadow_use(session, argc > 1 ? argv[1] : NULL);
+    struct hf_error *error = shadow_use(session, argc > 1 ? argv[1] : NULL);
+
+    if (session->shadow == NULL)
+        return result_add(session, error, "Using the live configuration.");
+    if (session->once)
+        return result_add(session, error,
+                          "Nothing changed: 'cib use' applies only within the shell.\n"
+                          "hint: add '--cib %s' to each command",
+                          session->shadow);
+    return result_add(session, error, "Using shadow CIB %s.", session->shadow);
 }
 
 static struct hf_error *run_reset(struct session *session, int argc, char **argv)
@@ -79,7 +91,8 @@ static struct hf_error *run_reset(struct session *session, int argc, char **argv
         error = shadow_read(name, &old, &base);
     if (error == NULL)
         error = live_cib(session, &cib);
-    return error != NULL ? error : shadow_make(name, cib, cib, true);
+    return result_add(session, error != NULL ? error : shadow_make(name, cib, cib, true),
+                      "Reset shadow CIB %s to the live configuration.", name);
 }
 
 static struct hf_error *run_import(struct session *session, int argc, char **argv)
@@ -98,7 +111,8 @@ static struct hf_error *run_import(struct session *session, int argc, char **arg
         error = live_cib(session, &base);
     if (error == NULL)
         error = shadow_make(name, cib, base, session->force);
-    return error != NULL ? error : shadow_use(session, name);
+    return result_add(session, error != NULL ? error : shadow_use(session, name),
+                      "Created shadow CIB %s from %s.", name, argv[1]);
 }
 
 static struct hf_error *run_diff(struct session *session, int argc, char **argv)
@@ -125,8 +139,8 @@ static struct hf_error *run_commit(struct session *session, int argc, char **arg
     struct hf_error *error = named(session, argc, argv, &name);
 
     if (error == NULL && session_pending_count(session) > 0)
-        error = hf_error_new(HF_REFUSED,
-                             "changes are not committed to the shadow CIB yet, expected commit first");
+        error = hf_error_new(HF_REFUSED, "there are uncommitted changes\n"
+                                         "hint: run 'commit' first to save them in the shadow CIB");
     if (error == NULL)
         error = shadow_read(name, &cib, &base);
     if (error != NULL)
@@ -142,7 +156,7 @@ static struct hf_error *run_commit(struct session *session, int argc, char **arg
     if (error == NULL)
         error = shadow_make(name, live, live, true);
     if (error == NULL && !changed)
-        hf_write_line(session->writer, "'%s' has no change.", name);
+        hf_write_line(session->writer, "Shadow CIB '%s' has no changes to commit.", name);
     return error;
 }
 
@@ -151,7 +165,8 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
     struct hf_error *error =
         session->shadow != NULL && strcmp(session->shadow, argv[1]) == 0 ? shadow_use(session, NULL) : NULL;
 
-    return error != NULL ? error : shadow_delete(argv[1]);
+    return result_add(session, error != NULL ? error : shadow_delete(argv[1]), "Deleted shadow CIB %s.",
+                      argv[1]);
 }
 
 static struct hf_error *run_list(struct session *session, int argc, char **argv)

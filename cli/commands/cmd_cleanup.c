@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/print.h"
 #include "cli/session/outcome.h"
@@ -111,6 +112,9 @@ static struct hf_error *clean(struct session *session, const char *id, const cha
         error = clean_below(session, resource, node, refresh);
     else
         error = clean_one(session, id, node, refresh);
+    error =
+        result_add(session, error, "Cleared the %s of %s on %s.", refresh ? "operation history" : "failures",
+                   id != NULL ? id : "all resources", node != NULL ? node : "all nodes");
     if (error == NULL && session->wait_ms >= 0)
         error = session_settle(session, session->wait_ms);
     return error == NULL && session->wait_ms >= 0 ? outcome_check(session, NULL, id) : error;
@@ -140,7 +144,7 @@ static struct hf_error *check_cleanup(struct session *session, const char *id, c
     if (resource_find(&look, id) == NULL && !has_history(hf_xml_child(root, "status"), id))
         error = resource_missing(&look, id);
     else if (node != NULL && !resource_node_exists(look.configuration, node))
-        error = hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", node);
+        error = hf_error_new(HF_REFUSED, "node '%s' does not exist", node);
     crm_edit_end(&look);
     return error;
 }
@@ -223,6 +227,7 @@ static struct hf_error *set_failcount(struct session *session, const char *resou
     hf_buf_xml(&request, count);
     hf_buf_puts(&request, "\" lifetime=\"reboot\"/>");
     error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
+    error = result_replace(session, error, "Set the fail count of %s on %s to %s.", resource, node, count);
     return error == NULL && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : error;
 }
 

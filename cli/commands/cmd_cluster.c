@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/clock.h"
 #include "cli/simulate/outage.h"
@@ -148,7 +149,8 @@ static struct hf_error *shut_down(struct session *session, const char *node)
     hf_buf_puts(&request, "\"/>");
     error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
     hf_buf_free(&request);
-    return hf_error_wrap(error, "%s", node);
+    return result_add(session, hf_error_wrap(error, "%s", node), "Requested the shutdown of Holdfast on %s.",
+                      node);
 }
 
 /* All members, this one last. */
@@ -200,10 +202,15 @@ static struct hf_error *run_accept_loss(struct session *session, int argc, char 
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
 
     if (!session->force &&
-        !(session->interactive && ask_yes(session, "go on without what other nodes changed while this one was away?")))
-        return hf_error_new(HF_REFUSED, "what other nodes changed while this one was away would be lost: start one of "
-                                        "them, or add --force if none will come back");
-    return session_call(session, "<accept-loss/>", SESSION_CALL_MS, &reply);
+        !(session->interactive &&
+          ask_yes(session,
+                  "Permanently discard the changes that other nodes made while this node was down?")))
+        return hf_error_new(
+            HF_REFUSED,
+            "changes that other nodes made while this node was down would be lost\n"
+            "hint: start one of those nodes; if none will return, --force discards the changes permanently");
+    return result_add(session, session_call(session, "<accept-loss/>", SESSION_CALL_MS, &reply),
+                      "The cluster continues with this node's configuration.");
 }
 
 static const struct command commands[] = {

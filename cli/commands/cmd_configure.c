@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/config/balancers.h"
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
@@ -79,8 +80,8 @@ static struct hf_error *describe_options(struct session *session, int count, cha
             return error;
         if (help == NULL)
             return hf_error_new(HF_REFUSED,
-                                "there is no cluster option '%s', expected one of those that 'configure "
-                                "property' lists",
+                                "there is no cluster option '%s'\n"
+                                "hint: 'holdfast configure property' lists the options",
                                 name);
         hf_write_object(writer, NULL);
         hf_write_string(writer, "name", NULL, name);
@@ -115,7 +116,7 @@ static struct hf_error *run_statement_text(struct session *session, int argc, ch
     crm_lexer_init(&lexer, argv[1], strlen(argv[1]));
     error = crm_lex(&lexer, &words, &more);
     if (error == NULL && !more)
-        error = hf_error_new(HF_USAGE, "found nothing, expected a statement");
+        error = hf_error_new(HF_USAGE, "the statement is empty");
     if (error == NULL && !words.word[0].quoted) {
         const char *whole = command_expand(&area_configure, words.word[0].text, &error);
         char *kept = words.word[0].text;
@@ -150,10 +151,10 @@ static struct hf_error *run_vip(struct session *session, int argc, char **argv)
 
         hf_write_string(session->writer, "id", NULL, id);
         hf_write_string(session->writer, "clone", NULL, hf_xml_get(statements.statement[1].element, "id"));
-        hf_write_line(session->writer, "%s, in the promotable clone %s-clone.", id, id);
         if (!resource_fencing_is_settled(configuration_of(cib)))
-            fputs("holdfast: nothing is started yet, because there is no fence device. An address needs none: "
-                  "'holdfast configure property stonith-enabled=false'\n",
+            fputs("holdfast: warning: no resource can start, because there is no fence device\n"
+                  "hint: if the cluster runs only VIPs, run 'holdfast configure property "
+                  "stonith-enabled=false'\n",
                   stderr);
     }
     crm_statements_free(&statements);
@@ -178,7 +179,7 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
 
         hf_write_string(session->writer, "vip", NULL, vip);
         hf_write_string(session->writer, "clone", NULL, proxy);
-        hf_write_line(session->writer, "%s has the address, where %s serves.", vip, proxy);
+        hf_write_line(session->writer, "%s will be placed on a node where %s is running.", vip, proxy);
     }
     crm_statements_free(&statements);
     return error;
@@ -440,8 +441,8 @@ static struct hf_error *check_asked(const xmlNode *configuration, char *const *a
 
         if (has_prefix(asked[i], "type:") && !is_type(asked[i] + 5))
             return hf_error_new(HF_USAGE,
-                                "found '%s', expected type: and the first word of a statement, such as "
-                                "type:primitive",
+                                "unknown object type in '%s'\n"
+                                "hint: use the first word of a statement, as in type:primitive",
                                 asked[i]);
         if (!names_one(asked[i]))
             continue;
@@ -449,7 +450,7 @@ static struct hf_error *check_asked(const xmlNode *configuration, char *const *a
         found = crm_edit_find(&edit, asked[i]) != NULL;
         crm_edit_end(&edit);
         if (!found)
-            return hf_error_new(HF_REFUSED, "'%s' does not exist, expected the id of an object", asked[i]);
+            return hf_error_new(HF_REFUSED, "'%s' does not exist", asked[i]);
     }
     return NULL;
 }
@@ -544,7 +545,10 @@ struct hf_error *configure_text(struct session *session, const xmlDoc *cib, char
 {
     for (size_t i = 0; i < count; i++)
         if (has_prefix(asked[i], "obscure:"))
-            return hf_error_new(HF_USAGE, "what is hidden cannot be written back: leave '%s' out", asked[i]);
+            return hf_error_new(HF_USAGE,
+                                "hidden values cannot be written back\n"
+                                "hint: omit '%s'",
+                                asked[i]);
     return shown_text(session, cib, asked, count, false, text);
 }
 
@@ -582,8 +586,8 @@ static struct hf_error *run_save(struct session *session, int argc, char **argv)
     if (error != NULL)
         return error;
     if (argc < 2)
-        return hf_error_new(HF_USAGE,
-                            "'configure save' has no file, expected: configure save [xml] [ID...] FILE");
+        return hf_error_new(HF_USAGE, "no file was specified\n"
+                                      "hint: run 'configure save [xml] [ID...] FILE'");
     error = shown_text(session, cib, argv + 1, (size_t)argc - 2, xml, &text);
     return error != NULL ? error : session_write_text(argv[argc - 1], text);
 }
@@ -601,7 +605,8 @@ static struct hf_error *run_load(struct session *session, int argc, char **argv)
 
     take_xml(&argc, argv); /* whether it is XML is seen */
     if (argc < 2)
-        return hf_error_new(HF_USAGE, "no file, expected: configure load [xml] [replace|update|push] FILE");
+        return hf_error_new(HF_USAGE, "no file was specified\n"
+                                      "hint: run 'configure load [xml] [replace|update|push] FILE'");
     file = argv[argc - 1];
     if (argc == 3 && (strcmp(argv[1], "replace") == 0 || strcmp(argv[1], "push") == 0))
         edit.scope = STATEMENTS_REPLACE;
@@ -617,8 +622,8 @@ static struct hf_error *run_load(struct session *session, int argc, char **argv)
     if (statements.count > 0)
         error = statements_change(&edit, NULL);
     else
-        error = hf_error_new(HF_REFUSED,
-                             "has no statement, expected at least one ('configure erase' deletes all)");
+        error = hf_error_new(HF_REFUSED, "no statements found\n"
+                                         "hint: to delete the whole configuration, use 'configure erase'");
     crm_statements_free(&statements);
     return edit.foreign && error != NULL ? statements_place_error(session, text, length, source, error)
                                          : hf_error_wrap(error, "%s", source);
@@ -659,9 +664,8 @@ struct hf_error *configure_apply_text(struct session *session, const xmlDoc *see
                                    .seen = seen};
 
     if (error == NULL && count == 0 && statements.count == 0 && !session->force)
-        error = hf_error_new(HF_REFUSED,
-                             "the text has no statement, which would delete all, expected at least one, or "
-                             "--force");
+        error = hf_error_new(HF_REFUSED, "the text has no statements\n"
+                                         "hint: use --force only if you want to delete all of these objects");
     if (error == NULL) {
         edit.n_gone = find_gone(&statements, asked, count, gone);
         error = statements_change(&edit, NULL);
@@ -689,7 +693,7 @@ static struct hf_error *run_edit(struct session *session, int argc, char **argv)
 
         error = edit_text(session, text, &edited, &length);
         if (error != NULL || (length == strlen(text) && memcmp(text, edited, length) == 0))
-            return error;
+            return result_add(session, error, "Nothing changed.");
         error = configure_apply_text(session, cib, edited, length, argv + 1, (size_t)argc - 1);
         if (error == NULL || !session->interactive)
             return error;
@@ -751,7 +755,8 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
 
 static struct hf_error *run_rename(struct session *session, int argc, char **argv)
 {
-    return change_by(session, rename_editor, argc, argv);
+    return result_replace(session, change_by(session, rename_editor, argc, argv),
+                          "Renamed %s to %s, and updated all references.", argv[1], argv[2]);
 }
 
 static struct hf_error *find_of_kind(const struct crm_edit *edit, const char *id, const char *kind,
@@ -760,7 +765,7 @@ static struct hf_error *find_of_kind(const struct crm_edit *edit, const char *id
     *found = crm_edit_find(edit, id);
     return *found != NULL && hf_xml_is(*found, kind)
                ? NULL
-               : hf_error_new(HF_REFUSED, "'%s' does not exist, expected the id of a %s", id, kind);
+               : hf_error_new(HF_REFUSED, "'%s' does not exist or is not a %s", id, kind);
 }
 
 static struct hf_error *add_to_group(const struct crm_edit *edit, xmlNode *group,
@@ -815,7 +820,9 @@ static struct hf_error *modgroup_editor(struct crm_edit *edit, void *context)
     HF_XML_EACH (each, group, "primitive")
         members++;
     if (members == 1)
-        return hf_error_new(HF_REFUSED, "'%s' is the only member of group %s, expected 'configure delete %s'",
+        return hf_error_new(HF_REFUSED,
+                            "'%s' is the only member of group %s\n"
+                            "hint: to remove the group, run 'holdfast configure delete %s'",
                             wanted->names[2], wanted->names[0], wanted->names[0]);
     xmlUnlinkNode(member);
     xmlAddNextSibling(hf_xml_is(group->parent, "clone") ? group->parent : group, member);
@@ -895,12 +902,15 @@ static struct hf_error *run_erase(struct session *session, int argc, char **argv
     struct statements_edit edit = {.session = session, .statements = &none, .scope = STATEMENTS_REPLACE};
 
     if (argc > 1)
-        return hf_error_new(HF_USAGE,
-                            "found '%s', expected nothing: nodes are members that come back by themselves; "
-                            "'node delete NODE' takes one out that is gone for good",
-                            argv[1]);
+        return hf_error_new(
+            HF_USAGE,
+            "unexpected argument '%s': nodes cannot be erased\n"
+            "hint: to remove a node that has left permanently, run 'holdfast node delete NODE'",
+            argv[1]);
     if (!session->force && !ask_yes(session, "delete the whole configuration?"))
-        return hf_error_new(HF_REFUSED, "'configure erase' deletes everything, expected --force");
+        return hf_error_new(HF_REFUSED,
+                            "'configure erase' deletes the whole configuration and stops all resources\n"
+                            "hint: add --force to confirm");
     return statements_change(&edit, NULL);
 }
 
@@ -950,7 +960,8 @@ static struct hf_error *fetch_revision(struct session *session, const char *numb
     *cib = NULL;
     if (!is_revision(number))
         return hf_error_new(HF_USAGE,
-                            "found '%s', expected the number of a revision ('configure history' lists them)",
+                            "'%s' is not a revision number\n"
+                            "hint: 'holdfast configure history' lists the revisions",
                             number);
     hf_buf_printf(&request, "<query what=\"revision\" number=\"%s\"/>", number);
     error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
@@ -1121,7 +1132,7 @@ static struct hf_error *run_rollback(struct session *session, int argc, char **a
     wanted.configuration = configuration_of(revision);
     error = session_change(session, &edit, &changed);
     if (error == NULL && !changed)
-        hf_write_line(session->writer, "The configuration is that of revision %s already.", argv[1]);
+        hf_write_line(session->writer, "The configuration already matches revision %s.", argv[1]);
     return error;
 }
 

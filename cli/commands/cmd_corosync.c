@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "proto/conf/corosync_conf.h"
 #include "lib/process/program.h"
@@ -77,7 +78,7 @@ static struct hf_error *run_set(struct session *session, int argc, char **argv)
     if (argc > 3 && (!hf_parse_int64(argv[3], &index) || index < 0 || index > 1000))
         return hf_error_new(HF_USAGE, "found '%s', expected the number of the entry, from 0", argv[3]);
     if (strpbrk(argv[2], "\n{}") != NULL)
-        return hf_error_new(HF_USAGE, "a value cannot hold line ends or brackets");
+        return hf_error_new(HF_USAGE, "a value cannot contain line breaks or brackets");
     error = read_conf(&text);
     if (error == NULL)
         error = corosync_conf_check(text);
@@ -87,7 +88,8 @@ static struct hf_error *run_set(struct session *session, int argc, char **argv)
         error = session_write_text(conf_path(), changed);
     if (error == NULL)
         hf_write_line(session->writer,
-                      "Set in %s of this machine; on the others set it, too, then 'corosync reload'.",
+                      "Changed %s on this machine only. Repeat this on the other nodes, then run 'holdfast "
+                      "corosync reload'.",
                       conf_path());
     return error;
 }
@@ -100,10 +102,14 @@ static struct hf_error *run_edit(struct session *session, int argc, char **argv)
 
     if (error == NULL)
         error = edit_text(session, text, &edited, &length);
+    session->result.attempted = true;
     if (error != NULL || strcmp(text, edited) == 0)
         return error;
     error = hf_error_wrap(corosync_conf_check(edited), "nothing was changed");
-    return error != NULL ? error : session_write_text(conf_path(), edited);
+    return result_add(session, error != NULL ? error : session_write_text(conf_path(), edited),
+                      "Changed %s on this machine only.\n"
+                      "hint: repeat this on the other nodes, then run 'holdfast corosync reload'",
+                      conf_path());
 }
 
 /* --- corosync --- */
@@ -143,7 +149,10 @@ static struct hf_error *quorum_status(struct session *session)
 
 static struct hf_error *run_reload(struct session *session, int argc, char **argv)
 {
-    return program_call((char *[]){(char *)"corosync-cfgtool", (char *)"-R", NULL}, NULL, TOOL_MS, NULL);
+    return result_add(
+        session,
+        program_call((char *[]){(char *)"corosync-cfgtool", (char *)"-R", NULL}, NULL, TOOL_MS, NULL),
+        "Asked corosync on every node to reload its configuration.");
 }
 
 static struct hf_error *run_status(struct session *session, int argc, char **argv)

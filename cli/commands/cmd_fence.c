@@ -1,6 +1,8 @@
 /* cmd_fence.c - `holdfast fence`: fencing by hand, and what was fenced. */
 #include <inttypes.h>
+#include <string.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "status/render/status.h"
 #include "lib/xml.h"
@@ -37,7 +39,9 @@ struct hf_error *run_fence(struct session *session, int argc, char **argv)
     put_attribute(&request, "node", argv[1]);
     put_attribute(&request, "action", argc > 2 ? argv[2] : NULL);
     hf_buf_puts(&request, "/>");
-    return session_call(session, hf_buf_text(&request), wait_ms + SESSION_CALL_MS, &reply);
+    return result_add(session,
+                      session_call(session, hf_buf_text(&request), wait_ms + SESSION_CALL_MS, &reply),
+                      "%s node %s.", argc > 2 && strcmp(argv[2], "on") == 0 ? "Unfenced" : "Fenced", argv[1]);
 }
 
 struct hf_error *run_confirm(struct session *session, int argc, char **argv)
@@ -45,14 +49,17 @@ struct hf_error *run_confirm(struct session *session, int argc, char **argv)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
     HF_CLEANUP(hf_freep)
-    char *question = hf_asprintf("is %s off, or cut off from everything that it shares?", argv[1]);
+    char *question = hf_asprintf("Warning: confirming a node that is still running can corrupt data.\nIs %s "
+                                 "off, or disconnected from all shared storage and networks?",
+                                 argv[1]);
 
     if (session->interactive && !session->force && !ask_yes(session, question))
         return hf_error_new(HF_REFUSED, "not confirmed");
     hf_buf_puts(&request, "<confirm-off");
     put_attribute(&request, "node", argv[1]);
     hf_buf_puts(&request, "/>");
-    return session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
+    return result_add(session, session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply),
+                      "Recorded that node %s is off. Other nodes may now take over its resources.", argv[1]);
 }
 
 static struct hf_error *run_clear(struct session *session, int argc, char **argv)
@@ -63,7 +70,8 @@ static struct hf_error *run_clear(struct session *session, int argc, char **argv
     hf_buf_puts(&request, "<forget-fencing");
     put_attribute(&request, "node", argc > 1 ? argv[1] : NULL);
     hf_buf_puts(&request, "/>");
-    return session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
+    return result_add(session, session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply),
+                      "Cleared the fencing history of %s.", argc > 1 ? argv[1] : "all nodes");
 }
 
 static const struct command commands[] = {

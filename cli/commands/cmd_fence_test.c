@@ -74,7 +74,7 @@ static void write_device(struct hf_writer *writer, const xmlNode *device)
     if (!is_true(device, "works"))
         hf_buf_printf(&line, ": FAILED: %s", hf_xml_get_or(device, "problem", ""));
     else if (hf_xml_get(device, "power") == NULL)
-        hf_buf_puts(&line, ": cannot be asked about the node");
+        hf_buf_puts(&line, ": cannot report the node's state");
     else
         hf_buf_printf(&line, ": port %s is %s (%" PRId64 " ms)", hf_xml_get_or(device, "port", ""),
                       hf_xml_get_or(device, "power", ""), number_of(device, "ms"));
@@ -98,7 +98,7 @@ static const char *verdict_of(const xmlNode *node)
         return "";
     if (is_true(node, "fenceable"))
         return hf_xml_get(node, "trouble") == NULL ? " can be fenced"
-                                                   : " can be fenced, but not in every way";
+                                                   : " can be fenced, but some methods failed";
     return node->children != NULL ? " CANNOT be fenced" : " CANNOT be fenced: no fence device reaches it";
 }
 
@@ -212,14 +212,17 @@ static struct hf_error *drain(struct session *session, const char *name, const s
     const struct status_node *node = find_node(now, name);
 
     if (node == NULL || node->n_resources > 0)
-        return hf_error_new(HF_REFUSED, "not fenced: resources stay on %s: are they unmanaged or blocked?",
+        return hf_error_new(HF_REFUSED,
+                            "not fenced: resources are still running on %s\n"
+                            "hint: check whether they are unmanaged or blocked",
                             name);
     for (int i = 0; !session->force && i < before->n_resources; i++)
         for (int k = 0; k < now->n_resources; k++)
             if (strcmp(before->resources[i].id, now->resources[k].id) == 0 &&
                 has_lost(&before->resources[i], &now->resources[k]))
                 return hf_error_new(HF_REFUSED,
-                                    "not fenced: no other node took over '%s' (--force overrides)",
+                                    "not fenced: no other node took over '%s'\n"
+                                    "hint: --force fences the node anyway, and the resource stays down",
                                     now->resources[k].id);
     return NULL;
 }
@@ -255,7 +258,8 @@ static struct hf_error *await_departure(struct session *session, const char *nam
 
             if (strcmp(other, name) != 0 && departures_of(now, other) != number_of(member, "departures"))
                 return hf_error_new(HF_FAILED,
-                                    "%s went down when %s was fenced: check addresses, ports and cables",
+                                    "%s went down when %s was fenced\n"
+                                    "hint: check the fence device's addresses, ports and cables",
                                     other, name);
         }
         if (departures_of(now, name) != departures_of(before, name))
@@ -295,7 +299,10 @@ static struct hf_error *await_history(struct session *session, const char *name,
         if (error != NULL || has_state(last_fencing(*cib, name), "success"))
             return error;
     }
-    return hf_error_new(HF_TIMED_OUT, "no device has confirmed it: see 'holdfast fence history %s'", name);
+    return hf_error_new(HF_TIMED_OUT,
+                        "no device confirmed the fencing\n"
+                        "hint: see 'holdfast fence history %s'",
+                        name);
 }
 
 /* On success, *cib has this fencing in its history. The caller frees it. */
@@ -328,14 +335,17 @@ static struct hf_error *check_nodes(struct session *session, const char *name,
     if (error != NULL)
         return error;
     if (departures_of(members, name) < 0)
-        return hf_error_new(HF_REFUSED, "found '%s', expected a node that is online", name);
+        return hf_error_new(HF_REFUSED, "'%s' is not an online node", name);
     if (strcmp(hf_xml_get_or(payload_of(members), "name", ""), name) == 0)
-        return hf_error_new(HF_REFUSED, "this is %s: run the command on a node that will see the outcome",
+        return hf_error_new(HF_REFUSED,
+                            "%s cannot test its own fencing\n"
+                            "hint: run the command on another node",
                             name);
     for (int i = 0; !session->force && i < model->n_nodes; i++)
         if (model->nodes[i].type == STATUS_NODE_CLUSTER && !model->nodes[i].online)
             return hf_error_new(HF_REFUSED,
-                                "not fenced: %s is missing, so quorum may be lost (--force overrides)",
+                                "not fenced: %s is missing, so quorum may be lost\n"
+                                "hint: --force fences the node anyway, which may stop all resources",
                                 model->nodes[i].name);
     return NULL;
 }
@@ -430,7 +440,7 @@ struct hf_error *run_fence_test(struct session *session, int argc, char **argv)
     }
     if (really)
         return *subject != '\0' ? drill(session, subject)
-                                : hf_error_new(HF_USAGE, "--really: expected a node");
+                                : hf_error_new(HF_USAGE, "--really requires a node");
     error = call(session, "fence-test", "subject", subject, &reply);
     if (error != NULL)
         return error;

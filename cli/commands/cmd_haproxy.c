@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/config/agents.h"
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/edit.h"
 #include "cli/config/resources.h"
@@ -42,9 +43,9 @@ static struct hf_error *proxies_named(const xmlDoc *cib, const char *id, const x
     *count = proxies_find(within, found, 0);
     if (*count > 0)
         return NULL;
-    return id == NULL ? hf_error_new(HF_REFUSED, "there is no resource of ocf:holdfast:haproxy")
+    return id == NULL ? hf_error_new(HF_REFUSED, "no ocf:holdfast:haproxy resource is configured")
                       : hf_error_new(HF_REFUSED,
-                                     "'%s' is no resource of ocf:holdfast:haproxy, and has none in it", id);
+                                     "'%s' neither is nor contains an ocf:holdfast:haproxy resource", id);
 }
 
 /* --- the servers, as the HAProxy of this node has them --- */
@@ -128,8 +129,9 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
         hf_write_object(session->writer, NULL);
         hf_write_string(session->writer, "resource", NULL, id);
         hf_write_bool(session->writer, "answers", NULL, answer != NULL);
-        hf_write_line(session->writer, "%s%s", id,
-                      answer != NULL ? "" : ": no HAProxy of it answers on this node, or not to this user");
+        hf_write_line(
+            session->writer, "%s%s", id,
+            answer != NULL ? "" : ": HAProxy is not running on this node, or this user may not query it");
         hf_write_list(session->writer, "servers");
         if (answer != NULL)
             servers_write(session->writer, answer);
@@ -214,8 +216,10 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     struct hf_error *error = NULL;
 
     if (!server_is_one(argv[1]))
-        return hf_error_new(
-            HF_USAGE, "found '%s', expected BACKEND/SERVER, as HAProxy's configuration names them", argv[1]);
+        return hf_error_new(HF_USAGE,
+                            "invalid server name '%s'\n"
+                            "hint: use BACKEND/SERVER, with the names from HAProxy's configuration",
+                            argv[1]);
     if (weight && !weight_is_one(argv[2]))
         return hf_error_new(
             HF_USAGE, "found '%s', expected a weight from 0 to 256, or a percentage of the configured one",
@@ -236,14 +240,22 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
         for (; n_meant < count; n_meant++)
             meant[n_meant] = proxies[n_meant];
     if (n_meant == 0 && silent > 0)
-        return hf_error_new(
-            HF_REFUSED, "no HAProxy that answers on this node has a server %s; name the resource that has it",
-            argv[1]);
+        return hf_error_new(HF_REFUSED,
+                            "no reachable HAProxy on this node has a server %s\n"
+                            "hint: add the name of the HAProxy resource",
+                            argv[1]);
     if (n_meant == 0)
-        return hf_error_new(HF_REFUSED, "there is no server %s; 'holdfast haproxy status' has all", argv[1]);
+        return hf_error_new(HF_REFUSED,
+                            "there is no server %s\n"
+                            "hint: 'holdfast haproxy status' lists the servers",
+                            argv[1]);
+    session->result.attempted = !session_is_collecting(session);
     for (size_t i = 0; i < n_meant && error == NULL; i++)
         error = order_give(session, meant[i], argv);
-    return error;
+    if (weight)
+        return result_replace(session, error, "Set the weight of server %s to %s.", argv[1], argv[2]);
+    return result_replace(session, error, "Server %s is %s.", argv[1],
+                          strcmp(argv[0], "drain") == 0 ? "set to drain" : "no longer drained");
 }
 
 /* --- resource reload --- */
@@ -279,8 +291,8 @@ struct hf_error *run_load_files(struct session *session, int argc, char **argv)
     if (!follows_files(resource))
         return hf_error_new(
             HF_REFUSED,
-            "'%s' has no agent that loads changed files while it runs, expected ocf:holdfast:haproxy or "
-            "ocf:holdfast:nginx; 'resource restart %s' has it read them",
+            "cannot reload '%s': only ocf:holdfast:haproxy and ocf:holdfast:nginx support this\n"
+            "hint: run 'holdfast resource restart %s'",
             argv[1], argv[1]);
     hf_buf_puts(&request, "<hurry resource=\"");
     hf_buf_xml(&request, argv[1]);
@@ -288,7 +300,8 @@ struct hf_error *run_load_files(struct session *session, int argc, char **argv)
     error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
     if (error == NULL)
         hf_write_line(session->writer,
-                      "'%s' looks at its files now, on every node; 'holdfast status' says what is refused.",
+                      "Asked '%s' to load its changed files on every node. 'holdfast status' reports any "
+                      "that it rejects.",
                       argv[1]);
     return error;
 }

@@ -112,7 +112,7 @@ static struct hf_error *read_options(int argc, char **argv, struct options *opti
             if (!taken)
                 continue;
             if (argv[i][length] == '\0' && i + 1 == argc)
-                return hf_error_new(HF_USAGE, "%s has no value, expected one behind it", values[n].name);
+                return hf_error_new(HF_USAGE, "%s needs a value", values[n].name);
             *values[n].value = argv[i][length] == '=' ? argv[i] + length + 1 : argv[++i];
         }
         if (pair != NULL)
@@ -132,7 +132,9 @@ static struct hf_error *read_options(int argc, char **argv, struct options *opti
     }
     return options->file != NULL
                ? NULL
-               : hf_error_new(HF_USAGE, "no file, expected one such as /etc/keepalived/keepalived.conf");
+               : hf_error_new(HF_USAGE,
+                              "no file was specified\n"
+                              "hint: name the file to import, such as /etc/keepalived/keepalived.conf");
 }
 
 /* Returns the node name for a host name: the short name if the cluster has such a node, otherwise the full
@@ -171,7 +173,7 @@ static struct hf_error *apply(struct session *session, const struct import *impo
     bool changed = false;
 
     if (error == NULL && statements.count == 0)
-        error = hf_error_new(HF_REFUSED, "%s has nothing that could be configured", file);
+        error = hf_error_new(HF_REFUSED, "%s contains nothing to import", file);
     if (error == NULL)
         error = statements_change(&edit, &changed);
     crm_statements_free(&statements);
@@ -225,6 +227,7 @@ static struct hf_error *confirm(struct session *session, const struct import *im
     bool asks;
     struct hf_error *error;
 
+    session->result.prints_data = true;
     import_doubts(import, &count);
     asks = count > 0 && session->interactive && !session->force && *import_statements(import) != '\0';
     if (session->json && !asks)
@@ -236,7 +239,7 @@ static struct hf_error *confirm(struct session *session, const struct import *im
     write(session->writer, import);
     error = command_flush(session);
     session->writer = hf_writer_new(session->json ? HF_WRITER_JSON : HF_WRITER_TEXT);
-    if (error == NULL && asks && !ask_yes(session, "Some lines need a look. Apply the configuration?"))
+    if (error == NULL && asks && !ask_yes(session, "Some lines need review. Apply the configuration?"))
         error = hf_error_new(HF_REFUSED, "nothing was imported");
     return error;
 }
@@ -304,7 +307,9 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
     if (error != NULL || options.file == NULL)
         return error;
     if (strcmp(basename(options.file), "ha.cf") == 0)
-        return hf_error_new(HF_USAGE, "found ha.cf, expected the haresources beside it: both are read then");
+        return hf_error_new(
+            HF_USAGE, "ha.cf cannot be imported by itself\n"
+                      "hint: import the haresources file in the same directory, which also reads ha.cf");
     uname(&machine);
     id = hf_strndup(machine.nodename, strcspn(machine.nodename, "."));
     error = read_source(options.file, options.id != NULL ? options.id : id, &own, &input.own);

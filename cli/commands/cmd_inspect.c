@@ -22,7 +22,7 @@ static struct hf_error *need_resource(const xmlDoc *cib, const char *id)
 
     return found != NULL && crm_is_resource(found)
                ? NULL
-               : hf_error_new(HF_REFUSED, "resource '%s' does not exist, expected the id of a resource", id);
+               : hf_error_new(HF_REFUSED, "resource '%s' does not exist", id);
 }
 
 /* Whether id, as a history or the scheduler has it, is the resource that is asked for (NULL: any), an instance
@@ -281,6 +281,7 @@ struct hf_error *run_trace(struct session *session, int argc, char **argv)
     struct hf_error *error = session_change(session, &edit, NULL);
 
     if (error == NULL && !wanted.changed)
-        hf_write_line(session->writer, "'%s' is %s already.", argv[1], wanted.on ? "traced" : "not traced");
+        hf_write_line(session->writer, "Nothing changed: '%s' is %s.", argv[1],
+                      wanted.on ? "traced" : "not traced");
     return error;
 }

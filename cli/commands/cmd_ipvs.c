@@ -11,6 +11,7 @@
 #include "lib/clock.h"
 #include "proto/checkd/client.h"
 #include "cli/config/balancers.h"
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
 #include "cli/config/resources.h"
@@ -167,7 +168,9 @@ static struct hf_error *order_editor(struct crm_edit *edit, void *context)
     order_below(edit, order, order->resources);
     if (order->count > 0)
         return NULL;
-    return hf_error_new(HF_REFUSED, "%s has no server %s; 'holdfast configure show type:primitive' has all",
+    return hf_error_new(HF_REFUSED,
+                        "%s has no server %s\n"
+                        "hint: 'holdfast configure show type:primitive' lists the servers",
                         strcmp(order->service, "all") == 0 ? "no service" : order->service, order->name);
 }
 
@@ -188,7 +191,10 @@ static struct hf_error *take_for(int *argc, char **argv, int64_t *ms)
         else
             argv[kept++] = argv[i];
         if (time != NULL && error == NULL && (!parse_duration(time, ms) || *ms < 1000))
-            error = hf_error_new(HF_USAGE, "--for '%s', expected a time such as 30min or 2h", time);
+            error = hf_error_new(HF_USAGE,
+                                 "invalid time '%s' for --for\n"
+                                 "hint: use a time such as 30min or 2h",
+                                 time);
     }
     *argc = kept;
     return error;
@@ -237,12 +243,11 @@ static struct hf_error *wait_idle(struct session *session, const struct order_ed
             idle = idle && is_idle(cib, order->meant[i], &order->server, &told);
         agreed = idle ? agreed + 1 : 0;
         if (waited > session->wait_ms)
-            return hf_error_new(
-                HF_TIMED_OUT,
-                told ? "%s gets no new clients, and has connections yet"
-                     : "%s gets no new clients, but no node with the service's address says whether "
-                       "it has connections yet",
-                order->name);
+            return hf_error_new(HF_TIMED_OUT,
+                                told ? "%s gets no new clients, but still has connections"
+                                     : "%s gets no new clients, but no node with the service's address "
+                                       "reported its connections",
+                                order->name);
         if (agreed < AGREED)
             hf_sleep_ms(POLL_MS);
     }
@@ -260,7 +265,7 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     bool ready = strcmp(argv[0], "ready") == 0;
 
     if (error == NULL && (argc != 3 || (ready && for_ms > 0)))
-        error = hf_error_new(HF_USAGE, "expected: ipvs %s SERVICE|all SERVER%s", argv[0],
+        error = hf_error_new(HF_USAGE, "usage: ipvs %s SERVICE|all SERVER%s", argv[0],
                              ready ? "" : " [--for TIME] [--wait]");
     if (error != NULL)
         return error;
@@ -281,6 +286,8 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     }
     if (error == NULL)
         error = session_change(session, &edit, NULL);
+    error = result_replace(session, error, "Server %s %s.", order.name,
+                           ready ? "may receive new clients again" : "will receive no new clients");
     if (error == NULL && !ready && session->wait_ms >= 0 && session->file == NULL)
         error = wait_idle(session, &order);
     forget_meant(&order);
@@ -332,14 +339,15 @@ struct hf_error *run_ipvs(struct session *session, int argc, char **argv)
         hf_write_string(session->writer, "id", NULL, balancer.id);
         hf_write_string(session->writer, "clone", NULL, balancer.clone);
         hf_write_string(session->writer, "vip", NULL, balancer.vip);
-        hf_write_line(session->writer, "%s, in the clone %s%s.", balancer.id,
-                      balancer.clone == NULL ? "-" : balancer.clone, balancer.is_new ? "" : ", is changed");
+        if (session->result.attempted && session->result.lines.length == 0)
+            hf_write_line(session->writer, "Nothing changed.");
         if (balancer.vip != NULL)
-            hf_write_line(session->writer, "%s has its address%s.", balancer.vip,
-                          balancer.follows ? ", and leaves a node that sees too few servers" : "");
+            hf_write_line(session->writer, "%s provides the service's address%s.", balancer.vip,
+                          balancer.follows ? ", and moves off a node that reaches too few servers" : "");
         else if (balancer.key.mark == 0)
             hf_write_line(session->writer,
-                          "No resource has its address: holdfast configure vip %s track_attribute=%s",
+                          "No resource provides the service's address. To add one, run 'holdfast configure "
+                          "vip %s track_attribute=%s'.",
                           address, balancer.attribute);
     }
     balancer_clear(&balancer);

@@ -339,7 +339,7 @@ static struct hf_error *check_cib(void *context, xmlDoc *cib, const char *source
     const xmlNode *configuration = hf_xml_child(root, "configuration");
 
     if (configuration == NULL)
-        return hf_error_new(HF_REFUSED, "%s: <cib> has no <configuration>, expected one", source);
+        return hf_error_new(HF_REFUSED, "%s: <cib> has no <configuration>", source);
     cib_schema_upgrade(root, NULL);
     return name_source(cib_configuration_check(session_schema(context), configuration, source), source);
 }

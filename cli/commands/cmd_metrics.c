@@ -55,7 +55,7 @@ static struct hf_error *write_file(const char *path, const char *text)
     struct hf_error *error = session_write_text(path, text);
 
     if (error == NULL && is_new && strcmp(path, "-") != 0 && chmod(path, 0644) != 0)
-        error = hf_error_errno(errno, "cannot let others read %s", path);
+        error = hf_error_errno(errno, "cannot make %s readable by other users", path);
     return error;
 }
 

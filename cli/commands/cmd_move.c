@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/print.h"
 #include "cli/simulate/explain.h"
@@ -71,7 +72,7 @@ static struct hf_error *check_names(const struct crm_edit *edit, const struct mo
     if (resource_find(edit, move->id) == NULL)
         return resource_missing(edit, move->id);
     if (!resource_node_exists(edit->configuration, move->node))
-        return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", move->node);
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist", move->node);
     return NULL;
 }
 
@@ -219,7 +220,10 @@ static struct hf_error *current_node(const xmlDoc *cib, const char *id, char **n
     if (count == 1)
         *node = hf_strdup(nodes[0]);
     else
-        error = hf_error_new(HF_REFUSED, "'%s' runs on %d nodes, expected the node to be named", id, count);
+        error = hf_error_new(HF_REFUSED,
+                             "'%s' runs on %d nodes\n"
+                             "hint: specify a node",
+                             id, count);
     for (int i = 0; i < count; i++)
         free(nodes[i]);
     return error;
@@ -292,7 +296,9 @@ static struct hf_error *name_goal(const xmlDoc *cib, struct move *move, char **g
         return NULL;
     *goal = move_elsewhere(cib, move);
     if (*goal == NULL)
-        return hf_error_new(HF_REFUSED, "'%s' has no other place than %s; 'holdfast explain %s' says why",
+        return hf_error_new(HF_REFUSED,
+                            "'%s' cannot run on any node other than %s\n"
+                            "hint: run 'holdfast explain %s' to see why",
                             move->id, move->node, move->id);
     move->node = *goal;
     move->away = false;
@@ -314,7 +320,8 @@ static struct hf_error *move_vip(struct session *session, const xmlDoc *cib, con
     if (error != NULL || !*done)
         return error;
     if (session->wait_ms >= 0)
-        return move_check_done(session, &move);
+        return result_add(session, move_check_done(session, &move),
+                          "%s is now on node %s. The move left no constraint.", move.id, move.node);
     supposed = move_supposed(cib, &move);
     return say_if_held(session, supposed, &move);
 }
@@ -327,9 +334,11 @@ static struct hf_error *leave_constraint(struct session *session, struct move_ed
 
     if (error != NULL)
         return error;
-    if (wanted->left != NULL)
-        hf_write_line(session->writer, "'%s' %s; 'holdfast resource clear %s' ends that.", wanted->move.id,
-                      wanted->left, wanted->move.id);
+    if (wanted->left != NULL) {
+        hf_write_line(session->writer, "'%s' %s.", wanted->move.id, wanted->left);
+        hf_write_line(session->writer, "hint: to remove the constraint, run 'holdfast resource clear %s'",
+                      wanted->move.id);
+    }
     if (session_is_collecting(session))
         return NULL;
     if (session->wait_ms >= 0 && session->file == NULL)
@@ -394,10 +403,13 @@ static struct hf_error *go_back(struct session *session, struct request *request
     if (error == NULL && from != NULL)
         error = move_check_done(session,
                                 &(struct move){.id = move->id, .node = from, .promoted = move->promoted});
-    told = hf_error_new(HF_FAILED, "%s; the move was taken back%s%s%s%s", hf_error_text(why),
-                        from != NULL && error == NULL ? ", and it is on " : "",
-                        from != NULL && error == NULL ? from : "", error != NULL ? ", but: " : "",
-                        error != NULL ? hf_error_text(error) : "");
+    if (error != NULL)
+        told = hf_error_new(HF_FAILED, "%s\nUndoing the move also failed: %s", hf_error_text(why),
+                            hf_error_text(error));
+    else
+        told = hf_error_new(HF_FAILED, "the move was undone%s%s\n%s",
+                            from != NULL ? ", and the resource is on " : "", from != NULL ? from : "",
+                            hf_error_text(why));
     hf_error_free(error);
     hf_error_free(why);
     return told;
@@ -410,8 +422,8 @@ static struct hf_error *conclude(struct session *session, struct request *reques
     bool there = false;
 
     if (hf_error_kind(error) == HF_TIMED_OUT && request->waits) {
-        hf_write_line(session->writer, "%s; 'holdfast status --watch' shows how it goes on.",
-                      hf_error_text(error));
+        hf_write_lines(session->writer, hf_error_text(error));
+        hf_write_line(session->writer, "hint: run 'holdfast status --watch' to follow the move");
         hf_error_free(error);
         return NULL;
     }
@@ -422,7 +434,7 @@ static struct hf_error *conclude(struct session *session, struct request *reques
         return go_back(session, request, error);
     if (!request->waits)
         return error;
-    hf_write_raw(session->writer, "It is there, but ");
+    hf_write_line(session->writer, "The resource has moved, but there is a problem:");
     hf_write_lines(session->writer, hf_error_text(error));
     hf_error_free(error);
     return NULL;
@@ -455,9 +467,10 @@ static struct hf_error *move_or_ban(struct session *session, int argc, char **ar
 
     argc = command_force(session, argc, argv);
     if (error == NULL && argc > 4)
-        error = hf_error_new(
-            HF_USAGE, "'resource %s' has %d arguments, expected: resource %s RESOURCE [NODE] [LIFETIME]",
-            argv[0], argc - 1, argv[0]);
+        error = hf_error_new(HF_USAGE,
+                             "wrong number of arguments for 'resource %s' (%d given)\n"
+                             "hint: usage: resource %s RESOURCE [NODE] [LIFETIME]",
+                             argv[0], argc - 1, argv[0]);
     if (error == NULL)
         error = session_cib(session, &request.before);
     request.wanted.note = until.note;
@@ -507,6 +520,8 @@ struct hf_error *run_unmove(struct session *session, int argc, char **argv)
 
     if (error == NULL && session->file == NULL && resource_is_vip(resource) && is_placed(cib, resource))
         error = place(session, argv[1], NULL, &placed);
+    if (placed)
+        error = result_add(session, error, "Cleared the manual placement of %s.", argv[1]);
     if (error == NULL)
         error = session_change(session, &edit, NULL);
     if (error == NULL && wanted.cleared == 0 && !placed)

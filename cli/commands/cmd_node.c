@@ -3,6 +3,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/simulate/outage.h"
 #include "cli/config/options.h"
@@ -41,6 +42,11 @@ static struct hf_error *set_transient(struct session *session, const char *node,
     hf_buf_puts(&request, "\" lifetime=\"reboot\"/>");
     error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
     hf_buf_free(&request);
+    if (value != NULL)
+        error =
+            result_add(session, error, "Set attribute '%s' on node %s until the node restarts.", name, node);
+    else
+        error = result_add(session, error, "Removed transient attribute '%s' from node %s.", name, node);
     if (error == NULL && session->wait_ms >= 0)
         error = session_settle(session, session->wait_ms);
     return error;
@@ -76,17 +82,22 @@ static struct hf_error *set_mode_until(struct session *session, int argc, char *
     const char *lifetime = lifetime_alone ? argv[1] : argc > 2 ? argv[2] : "forever";
 
     if (argc > 3)
-        return hf_error_new(HF_USAGE, "'node %s' has %d arguments, expected: node %s [NODE] [reboot|forever]",
+        return hf_error_new(HF_USAGE,
+                            "wrong number of arguments for 'node %s' (%d given)\n"
+                            "hint: usage: node %s [NODE] [reboot|forever]",
                             argv[0], argc - 1, argv[0]);
     if (strcmp(lifetime, "reboot") != 0 && strcmp(lifetime, "forever") != 0)
         return hf_error_new(HF_USAGE, "found '%s', expected reboot or forever", lifetime);
     if (strcmp(name, "standby") == 0)
         outage_warn(session, ABSENCE_RESOURCES, &node, 1);
     if (strcmp(lifetime, "forever") == 0)
-        return change_mode(session, node, name, until);
+        return result_replace(session, change_mode(session, node, name, until),
+                              "Node %s is now in %s mode%s%s.", node, name,
+                              until->end[0] != '\0' ? " until " : "", until->end);
     if (until->note != NULL)
-        return hf_error_new(HF_USAGE, "found --for or --reason with reboot, expected one or the other");
-    return set_transient(session, node, name, "on");
+        return hf_error_new(HF_USAGE, "'reboot' cannot be combined with --for or --reason");
+    return result_replace(session, set_transient(session, node, name, "on"),
+                          "Node %s is now in %s mode until it restarts.", node, name);
 }
 
 static struct hf_error *set_mode(struct session *session, int argc, char **argv, const char *name)
@@ -127,7 +138,7 @@ static struct hf_error *end_mode(struct session *session, int argc, char **argv,
         error = session_cib(session, &cib);
     if (error == NULL && cib != NULL && has_transient(cib, node, name))
         error = set_transient(session, node, name, NULL);
-    return error;
+    return result_replace(session, error, "Node %s is no longer in %s mode.", node, name);
 }
 
 static struct hf_error *run_online(struct session *session, int argc, char **argv)
@@ -154,7 +165,7 @@ static struct hf_error *show_attribute(struct session *session, const char *name
         return error;
     node = cib_node(xmlDocGetRootElement(cib), name);
     if (node == NULL)
-        return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", name);
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist", name);
     hf_writer_show_secrets(session->writer);
     hf_write_answer(session->writer);
     CIB_EACH_PAIR (pair, node, set) {
@@ -165,7 +176,7 @@ static struct hf_error *show_attribute(struct session *session, const char *name
         hf_write_line(session->writer, "%s=%s", pair.name, pair.value);
     }
     if (attribute != NULL && !found)
-        return hf_error_new(HF_REFUSED, "node '%s' has no '%s'", name, attribute);
+        return hf_error_new(HF_REFUSED, "node '%s' has no attribute '%s'", name, attribute);
     return NULL;
 }
 
@@ -179,7 +190,7 @@ static struct hf_error *show_transient(struct session *session, const char *node
     if (error != NULL)
         return error;
     if (cib_node(xmlDocGetRootElement(cib), node) == NULL)
-        return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", node);
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist", node);
     hf_writer_show_secrets(session->writer);
     hf_write_answer(session->writer);
     CIB_EACH_TRANSIENT (pair, cib_node_state(xmlDocGetRootElement(cib), node), "") {
@@ -191,7 +202,8 @@ static struct hf_error *show_transient(struct session *session, const char *node
         hf_write_string(session->writer, own, NULL, pair.value);
         hf_write_line(session->writer, "%s=%s", own, pair.value);
     }
-    return name == NULL || found ? NULL : hf_error_new(HF_REFUSED, "node '%s' has no '%s'", node, name);
+    return name == NULL || found ? NULL
+                                 : hf_error_new(HF_REFUSED, "node '%s' has no attribute '%s'", node, name);
 }
 
 static struct hf_error *run_status_attribute(struct session *session, int argc, char **argv)
@@ -282,8 +294,7 @@ static struct hf_error *run_server(struct session *session, int argc, char **arg
 
     for (int i = 1; i < argc && error == NULL; i++)
         if (cib_node(xmlDocGetRootElement(cib), argv[i]) == NULL)
-            error =
-                hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", argv[i]);
+            error = hf_error_new(HF_REFUSED, "node '%s' does not exist", argv[i]);
     if (error != NULL)
         return error;
     hf_write_list(session->writer, "servers");
@@ -323,7 +334,8 @@ static struct hf_error *run_shutdown(struct session *session, int argc, char **a
     error = session_call(session, hf_buf_text(&request),
                          session->wait_ms > SESSION_CALL_MS ? session->wait_ms : SESSION_CALL_MS, &reply);
     hf_buf_free(&request);
-    return error;
+    return result_add(session, error, "Requested the shutdown of Holdfast on %s.",
+                      argc > 1 ? argv[1] : "this node");
 }
 
 struct node_edit {
@@ -337,8 +349,7 @@ static struct hf_error *delete_editor(struct crm_edit *edit, void *context)
     xmlNode *found = crm_edit_find(edit, wanted->name);
 
     if (!hf_xml_is(found, "node"))
-        return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node",
-                            wanted->name);
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist", wanted->name);
     edit->force = wanted->force;
     return crm_edit_delete(edit, &(char *){wanted->name}, 1);
 }
@@ -352,9 +363,10 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
 
     if (error == NULL && cib != NULL &&
         strcmp(hf_xml_get_or(cib_node_state(xmlDocGetRootElement(cib), argv[1]), "in_ccm", ""), "true") == 0)
-        error = hf_error_new(
-            HF_REFUSED, "node '%s' is in the cluster, expected one that is gone: stop holdfastd there first",
-            argv[1]);
+        error = hf_error_new(HF_REFUSED,
+                             "node '%s' is still a cluster member\n"
+                             "hint: stop holdfastd on that node first",
+                             argv[1]);
     return error != NULL ? error : session_change(session, &edit, NULL);
 }
 

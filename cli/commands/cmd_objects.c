@@ -132,18 +132,21 @@ static struct hf_error *value_editor(struct crm_edit *edit, void *context)
 
     if (object == NULL)
         return hf_error_new(HF_REFUSED,
-                            "'%s' does not begin with the id of an object, expected ID.NAME or "
-                            "ID.OPERATION.[INTERVAL.]NAME",
+                            "'%s' does not begin with the id of an object\n"
+                            "hint: use ID.NAME or ID.OPERATION.[INTERVAL.]NAME",
                             wanted->path);
     found = strchr(rest, '.') == NULL && set_existing(object, rest, wanted->value);
     if (!found)
         set_operation(object, rest, wanted->value, &found, &several);
     if (several)
         return hf_error_new(HF_REFUSED,
-                            "'%s' has several such operations, expected ID.OPERATION.INTERVAL.NAME",
+                            "'%s' has several such operations\n"
+                            "hint: use ID.OPERATION.INTERVAL.NAME",
                             hf_xml_get_or(object, "id", ""));
     if (!found && !add_timeout(edit, object, rest, wanted->value))
-        return hf_error_new(HF_REFUSED, "'%s' has no '%s' that could be set ('configure show %s')",
+        return hf_error_new(HF_REFUSED,
+                            "'%s' has no setting '%s'\n"
+                            "hint: see 'holdfast configure show %s'",
                             hf_xml_get_or(object, "id", ""), rest, hf_xml_get_or(object, "id", ""));
     return wanted->force ? NULL : check_changed(edit, crm_object_of(object));
 }
@@ -192,13 +195,14 @@ struct hf_error *run_filter(struct session *session, int argc, char **argv)
     spec.input = flat;
     error = program_run(&spec, FILTER_MS, SESSION_TEXT_LIMIT, &result);
     if (error == NULL && result.code != 0)
-        error = hf_error_new(HF_FAILED, "ended with exit code %d: nothing was changed%s%s", result.code,
+        error = hf_error_new(HF_FAILED, "exited with status %d, so nothing was changed%s%s", result.code,
                              result.errors.length > 0 ? ": " : "", hf_buf_text(&result.errors));
     error = hf_error_wrap(error, "the filter '%s'", argv[1]);
+    session->result.attempted = !session_is_collecting(session);
     if (error == NULL && strcmp(hf_buf_text(&result.output), flat) != 0)
         error = hf_error_wrap(configure_apply_text(session, cib, hf_buf_text(&result.output),
                                                    result.output.length, argv + 2, (size_t)argc - 2),
-                              "what the filter printed");
+                              "the filter's output");
     program_result_free(&result);
     return error;
 }
@@ -231,7 +235,7 @@ struct hf_error *run_validate_all(struct session *session, int argc, char **argv
     crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
     resource = crm_edit_find(&look, argv[1]);
     if (resource == NULL || !hf_xml_is(resource, "primitive")) {
-        error = hf_error_new(HF_REFUSED, "'%s' does not exist, expected the id of a primitive", argv[1]);
+        error = hf_error_new(HF_REFUSED, "primitive '%s' does not exist", argv[1]);
     } else {
         owner = hf_xml_get(resource, "template") != NULL
                     ? crm_edit_find(&look, hf_xml_get(resource, "template"))
@@ -285,9 +289,9 @@ struct hf_error *run_schema(struct session *session, int argc, char **argv)
     if (error != NULL)
         return error;
     if (argc > 1 && strcmp(argv[1], version) != 0)
-        return hf_error_new(HF_REFUSED,
-                            "the CIB is always checked against %s; older ones are taken over when loaded",
-                            version);
+        return hf_error_new(
+            HF_REFUSED, "the CIB is always validated against %s; older versions are converted when loaded",
+            version);
     hf_write_string(session->writer, "schema", NULL, version);
     hf_write_line(session->writer, "%s", version);
     return NULL;
@@ -326,7 +330,6 @@ struct hf_error *run_upgrade(struct session *session, int argc, char **argv)
     if (session->file != NULL)
         error = upgrade_file(session, &done);
     if (error == NULL && !done)
-        hf_write_line(session->writer,
-                      "Nothing to do: a CIB of an older version is taken over when it is loaded.");
+        hf_write_line(session->writer, "Nothing to do: an older CIB is converted when it is loaded.");
     return error;
 }

@@ -100,7 +100,9 @@ static struct hf_error *run_providers(struct session *session, int argc, char **
     hf_write_end(session->writer);
     agent_list_free(providers);
     return found ? NULL
-                 : hf_error_new(HF_REFUSED, "no provider has an agent '%s' on this machine ('ra list ocf')",
+                 : hf_error_new(HF_REFUSED,
+                                "no provider has an agent '%s' on this machine\n"
+                                "hint: 'holdfast ra list ocf' lists the agents",
                                 argv[1]);
 }
 

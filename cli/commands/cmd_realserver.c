@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/config/agents.h"
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
 #include "lib/xml.h"
@@ -64,28 +65,30 @@ static struct hf_error *write_list(struct session *session)
         hf_write_bool(session->writer, "present", NULL, strcmp(line, "present") == 0);
         hf_write_end(session->writer);
         hf_write_line(session->writer, "%s%s%s%s", address,
-                      strncmp(instance, "by-hand-", 8) == 0 ? "" : ", by the resource ",
+                      strncmp(instance, "by-hand-", 8) == 0 ? "" : ", managed by resource ",
                       strncmp(instance, "by-hand-", 8) == 0 ? "" : instance,
-                      strcmp(line, "present") == 0 ? "" : ": somebody took it away from lo");
+                      strcmp(line, "present") == 0 ? "" : ": missing from the interface lo");
     }
     hf_write_end(session->writer);
     if (!any)
-        hf_write_line(session->writer, "This machine is no real server.");
+        hf_write_line(session->writer, "This machine is not a real server.");
     return NULL;
 }
 
 /* Stops only the instances that this command created. */
-static struct hf_error *stop_all(void)
+static struct hf_error *stop_all(struct session *session)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct hf_error *error = ask_agent("list", "", NULL, 0, &text);
     char *rest = text, *line;
 
+    session->result.attempted = true;
     while (error == NULL && (line = strsep(&rest, "\n")) != NULL) {
         const char *instance = strsep(&line, " "), *address = strsep(&line, " ");
 
         if (address != NULL && strncmp(instance, "by-hand-", 8) == 0)
-            error = ask_agent("stop", address, NULL, 0, NULL);
+            error = result_add(session, ask_agent("stop", address, NULL, 0, NULL),
+                               "This machine is no longer a real server for %s.", address);
     }
     return error;
 }
@@ -102,7 +105,7 @@ struct hf_error *run_realserver(struct session *session, int argc, char **argv)
             stop = true;
         } else if (strncmp(argv[i], "method=", 7) == 0 || strncmp(argv[i], "port=", 5) == 0) {
             if (n_options == OPTIONS_MOST)
-                return hf_error_new(HF_USAGE, "'%s' is one option too many", argv[i]);
+                return hf_error_new(HF_USAGE, "too many options at '%s'", argv[i]);
             options[n_options++] = argv[i];
         } else if (argv[i][0] == '-' || strchr(argv[i], '=') != NULL) {
             return hf_error_new(HF_USAGE,
@@ -113,14 +116,15 @@ struct hf_error *run_realserver(struct session *session, int argc, char **argv)
         }
     }
     if (n_addresses == 0 || (n_addresses == 1 && strcmp(addresses[0], "status") == 0))
-        return stop ? stop_all() : write_list(session);
+        return stop ? stop_all(session) : write_list(session);
     /* Validate all addresses before changing anything. */
     for (size_t i = 0; i < n_addresses && error == NULL; i++)
         error = hosts_address(addresses[i], &found[i]);
     for (size_t i = 0; i < n_addresses && error == NULL; i++)
         error = ask_agent("validate-all", found[i], options, n_options, NULL);
     for (size_t i = 0; i < n_addresses && error == NULL; i++)
-        error = ask_agent(stop ? "stop" : "start", found[i], options, n_options, NULL);
+        error = result_add(session, ask_agent(stop ? "stop" : "start", found[i], options, n_options, NULL),
+                           "This machine is %s a real server for %s.", stop ? "no longer" : "now", found[i]);
     for (size_t i = 0; i < n_addresses; i++)
         free(found[i]);
     return error;

@@ -8,6 +8,7 @@
 
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
+#include "lib/error_hint.h"
 #include "lib/process/program.h"
 #include "cli/config/secrets.h"
 #include "lib/secret.h"
@@ -87,8 +88,11 @@ static void add_nodes(struct session *session, const struct secrets *secrets, co
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_error *error = session->file != NULL ? NULL : machine_ask(session, "report", &reply);
 
-    if (error != NULL)
-        hf_buf_printf(away, " all (%s)", hf_error_text(error));
+    if (error != NULL) {
+        HF_CLEANUP(hf_freep) char *reason = hf_hints_inline(hf_error_text(error), '\n');
+
+        hf_buf_printf(away, " all (%s)", reason);
+    }
     hf_error_free(error);
     HF_XML_EACH (node, xmlDocGetRootElement(reply), "node") {
         const char *name = hf_xml_get_or(node, "name", "?"), *answer = machine_answer(node);
@@ -137,10 +141,10 @@ struct hf_error *run_report(struct session *session, int argc, char **argv)
     struct hf_error *error;
 
     if (mkdtemp(parent) == NULL)
-        return hf_error_errno(errno, "cannot make a folder in /tmp");
+        return hf_error_errno(errno, "cannot create a directory in /tmp");
     folder = hf_asprintf("%s/report", parent);
     if (mkdir(folder, 0700) != 0)
-        return hf_error_errno(errno, "cannot make %s", folder);
+        return hf_error_errno(errno, "cannot create %s", folder);
     find_all(session, &secrets);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
         add_command(session, &secrets, folder, parts[i].file, parts[i].line);
@@ -152,10 +156,10 @@ struct hf_error *run_report(struct session *session, int argc, char **argv)
     if (error == NULL)
         hf_write_line(
             session->writer,
-            "%s is written. Passwords, keys and other secrets are left out; look through it before you "
-            "hand it on.",
+            "Wrote %s. Passwords, keys and other secrets were omitted, but review it before you share it.",
             argv[1]);
     if (error == NULL && away.length > 0)
-        hf_write_line(session->writer, "These nodes did not answer, and are missing in it:%s", hf_buf_text(&away));
+        hf_write_line(session->writer, "These nodes did not answer and are missing from the report:%s",
+                      hf_buf_text(&away));
     return error;
 }

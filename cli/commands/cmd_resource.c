@@ -148,7 +148,8 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     for (; error == NULL && resource != NULL && crm_is_resource(resource); resource = resource->parent)
         if (strcasecmp(role_of(resource), "Stopped") == 0)
             error = hf_error_new(HF_REFUSED,
-                                 "'%s' is stopped (target-role=Stopped), expected 'resource start %s'",
+                                 "'%s' is stopped (target-role=Stopped)\n"
+                                 "hint: run 'holdfast resource start %s'",
                                  argv[1], hf_xml_get_or(resource, "id", ""));
     crm_edit_end(&look);
     if (error != NULL)
@@ -159,15 +160,20 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but did not start again", argv[1]);
     hf_error_free(back);
-    return hf_error_wrap(error, "'%s' did not stop; it was told to run again", argv[1]);
+    return hf_error_wrap(error, "'%s' did not stop, so the restart was cancelled", argv[1]);
 }
 
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)
 {
     struct hf_error *error = NULL;
 
-    for (int i = 1; i < argc && error == NULL; i++)
+    for (int i = 1; i < argc && error == NULL; i++) {
         error = restart_one(session, argv + i - 1);
+        if (error == NULL)
+            hf_write_line(session->writer, "Restarted %s.", argv[i]);
+    }
+    if (error == NULL)
+        hf_buf_free(&session->result.lines); /* target-role is back at its old value */
     return error;
 }
 
@@ -196,7 +202,7 @@ static struct hf_error *show_attribute(struct session *session, const char *id, 
             hf_write_line(session->writer, "%s=%s", pair.name, pair.value);
         }
     } else if ((value = cib_own_value(resource, set, name)) == NULL) {
-        error = hf_error_new(HF_REFUSED, "'%s' has no '%s'", id, name);
+        error = hf_error_new(HF_REFUSED, "'%s' has no setting '%s'", id, name);
     } else {
         hf_write_string(session->writer, "value", NULL, value);
         hf_write_raw(session->writer, value);
@@ -230,7 +236,7 @@ static struct hf_error *check_value(const struct agent_name *name, const xmlNode
     if (result.code == CONFIGURED_WRONGLY) {
         const char *reason = strstr(hf_buf_text(&result.errors), mark);
 
-        reason = reason != NULL ? reason + strlen(mark) : "its agent refuses it";
+        reason = reason != NULL ? reason + strlen(mark) : "the agent rejects this value";
         error = hf_error_new(HF_REFUSED, "%.*s", (int)strcspn(reason, "\n"), reason);
     }
     program_result_free(&result);

@@ -41,7 +41,7 @@ static struct hf_error *read_wish(int argc, char **argv, struct setup_wish *wish
 
         if (word[0] != '-') {
             if (wish->cluster != NULL)
-                return hf_error_new(HF_USAGE, "found '%s' after the cluster's name '%s'", word,
+                return hf_error_new(HF_USAGE, "unexpected argument '%s' after the cluster name '%s'", word,
                                     wish->cluster);
             wish->cluster = word;
             continue;
@@ -75,7 +75,7 @@ static void write_state(struct hf_writer *writer, const struct setup_state *stat
     hf_write_line(writer, "Cluster %s: %s%s%s", state->cluster, state->nodes,
                   *state->arbiter != '\0' ? ", arbiter " : "", state->arbiter);
     if (state->count > 0)
-        hf_write_line(writer, "Type within an hour, as root:");
+        hf_write_line(writer, "Run as root within an hour:");
     hf_write_list(writer, "joins");
     for (size_t i = 0; i < state->count; i++) {
         const char *on = state->joins[i].on == NULL ? "another node" : state->joins[i].on;
@@ -113,7 +113,7 @@ static struct hf_error *grant(struct session *session, const struct setup_wish *
     if (error == NULL && wish->rekeys)
         write_rekeyed(session->writer, &state);
     if (error == NULL && state.count == 0 && wish->replaced != NULL)
-        hf_write_line(session->writer, "%s had joined already, and is a lock server now.", wish->replaced);
+        hf_write_line(session->writer, "%s had already joined, and is now a lock server.", wish->replaced);
     if (error == NULL)
         write_state(session->writer, &state);
     setup_state_free(&state);
@@ -186,7 +186,8 @@ struct hf_error *run_address(struct session *session, int argc, char **argv)
     struct hf_error *error = address_change(argv[1]);
 
     if (error == NULL)
-        hf_write_line(session->writer, "This node has the address %s in its cluster; the old one is free.",
+        hf_write_line(session->writer,
+                      "Changed this node's cluster address to %s. The old address can now be removed.",
                       argv[1]);
     return error;
 }
@@ -198,9 +199,10 @@ struct hf_error *run_leave(struct session *session, int argc, char **argv)
     outage_warn(session, ABSENCE_VOTE, argv + 1, argc - 1);
     error = argc > 1 ? leave_for(argv[1], session->force) : leave_cluster(session->force);
     if (error == NULL && argc > 1)
-        hf_write_line(session->writer, "%s is no node of the cluster any more.", argv[1]);
+        hf_write_line(session->writer, "Removed node %s from the cluster.", argv[1]);
     else if (error == NULL)
-        hf_write_line(session->writer,
-                      "This machine is in no cluster any more; its files are beside, as NAME.left.");
+        hf_write_line(
+            session->writer,
+            "This machine has left the cluster. Its configuration files were renamed with the suffix .left.");
     return error;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/xml.h"
 
@@ -58,7 +59,7 @@ static struct hf_error *show_ticket(struct session *session, const char *id, boo
     const xmlNode *ticket = error == NULL ? find_ticket(cib, id) : NULL;
 
     if (error == NULL && ticket == NULL)
-        error = hf_error_new(HF_REFUSED, "ticket '%s' is not known: it was never granted here", id);
+        error = hf_error_new(HF_REFUSED, "ticket '%s' has never been granted to this cluster", id);
     if (error != NULL)
         return error;
     if (!time_only) {
@@ -73,16 +74,17 @@ static struct hf_error *show_ticket(struct session *session, const char *id, boo
 static struct hf_error *run_ticket(struct session *session, int argc, char **argv)
 {
     static const struct {
-        const char *word, *name, *value;
-    } changes[] = {{"grant", "granted", "true"},
-                   {"revoke", "granted", "false"},
-                   {"standby", "standby", "true"},
-                   {"activate", "standby", "false"},
-                   {"delete", "forget", "true"}};
+        const char *word, *name, *value, *state;
+    } changes[] = {{"grant", "granted", "true", "granted"},
+                   {"revoke", "granted", "false", "revoked"},
+                   {"standby", "standby", "true", "in standby"},
+                   {"activate", "standby", "false", "active"},
+                   {"delete", "forget", "true", "deleted"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(changes); i++)
         if (strcmp(argv[1], changes[i].word) == 0)
-            return change_ticket(session, argv[2], changes[i].name, changes[i].value);
+            return result_add(session, change_ticket(session, argv[2], changes[i].name, changes[i].value),
+                              "Ticket %s is now %s.", argv[2], changes[i].state);
     if (strcmp(argv[1], "show") == 0 || strcmp(argv[1], "time") == 0)
         return show_ticket(session, argv[2], strcmp(argv[1], "time") == 0);
     return hf_error_new(HF_USAGE,

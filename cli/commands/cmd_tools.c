@@ -52,7 +52,7 @@ static struct hf_error *put(const char *folder, const char *name)
 
     if (look(folder, name) == PLACE_OURS || symlink(target, path) == 0)
         return NULL;
-    return hf_error_errno(errno, "cannot make %s", path);
+    return hf_error_errno(errno, "cannot create %s", path);
 }
 
 /* attrd_updater is kept, because agents call it by its full path and each boot recreates it. */
@@ -97,10 +97,11 @@ static struct hf_error *turn_on(struct session *session, const char *folder, cha
     }
     if (error != NULL)
         return error;
-    write_names(session, "on", &placed, "On PATH, for this cluster");
-    write_names(session, "kept", &kept, "Pacemaker's own, which stay and do not know this cluster");
+    write_names(session, "on", &placed, "Installed on PATH");
+    write_names(session, "kept", &kept,
+                "Not replaced (Pacemaker's own commands, which cannot reach this cluster)");
     if (kept.length > 0)
-        hf_write_line(session->writer, "With Holdfast's: PATH=%s:$PATH crm status", TOOLS);
+        hf_write_line(session->writer, "To use Holdfast's versions: PATH=%s:$PATH crm status", TOOLS);
     return NULL;
 }
 
@@ -120,7 +121,7 @@ static struct hf_error *turn_off(struct session *session, const char *folder, ch
         return error;
     write_names(session, "off", &gone, "Removed");
     if (gone.length == 0)
-        hf_write_line(session->writer, "None was there.");
+        hf_write_line(session->writer, "None of the commands was installed.");
     return NULL;
 }
 

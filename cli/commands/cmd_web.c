@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
@@ -66,7 +67,9 @@ static struct hf_error *web_order(struct session *session, const char *order)
         all = web_write_node(session->writer, node) && all;
     hf_write_end(session->writer);
     session->verdict = !all;
-    return all ? NULL : hf_error_new(HF_FAILED, "not on all nodes; say it again when that is mended");
+    return all ? NULL
+               : hf_error_new(HF_FAILED, "the command failed on some nodes\n"
+                                         "hint: fix the problem on those nodes, then run the command again");
 }
 
 /* Each --OPTION VALUE is a line of web.conf. */
@@ -116,9 +119,10 @@ static struct hf_error *setting_editor(struct crm_edit *edit, void *context)
     xmlNode *set = web_settings(edit->configuration, setting->set), *pair = NULL;
 
     if (!crm_is_id(setting->name))
-        return hf_error_new(
-            HF_USAGE, "'%s' cannot be a name: expected a letter, then letters, digits, '.', '-' and '_'",
-            setting->name);
+        return hf_error_new(HF_USAGE,
+                            "invalid name '%s'\n"
+                            "hint: use a letter, followed by letters, digits, '.', '-' and '_'",
+                            setting->name);
     CIB_EACH_IN_SET (each, set)
         if (strcmp(web_setting_name(each.element), setting->name) == 0)
             pair = each.element;
@@ -168,7 +172,10 @@ static struct hf_error *run_token(struct session *session, int argc, char **argv
     struct hf_error *error;
 
     if (strcmp(argv[2], "read") != 0 && strcmp(argv[2], "operate") != 0)
-        return hf_error_new(HF_USAGE, "role '%s', expected read or operate", argv[2]);
+        return hf_error_new(HF_USAGE,
+                            "unknown role '%s'\n"
+                            "hint: use read or operate",
+                            argv[2]);
     if (argc > 3 && (argc != 5 || strcmp(argv[3], "--for") != 0 || !parse_lifetime_s(argv[4], &seconds)))
         return hf_error_new(HF_USAGE, "found '%s', expected --for TIME, such as 2h or 90d, and at most %dd",
                             argv[argc - 1], MOST_DAYS);
@@ -180,6 +187,7 @@ static struct hf_error *run_token(struct session *session, int argc, char **argv
     error = setting_change(session, WEB_TOKENS, argv[1], value);
     if (error != NULL)
         return error;
+    hf_buf_free(&session->result.lines); /* the token itself is the result */
     hf_write_string(session->writer, "token", NULL, secret);
     hf_write_int(session->writer, "end", NULL, end);
     hf_write_line(session->writer, "%s", secret);
@@ -188,7 +196,8 @@ static struct hf_error *run_token(struct session *session, int argc, char **argv
 
 static struct hf_error *run_revoke(struct session *session, int argc, char **argv)
 {
-    return setting_change(session, WEB_TOKENS, argv[1], NULL);
+    return result_replace(session, setting_change(session, WEB_TOKENS, argv[1], NULL),
+                          "Revoked the token named %s.", argv[1]);
 }
 
 static struct hf_error *run_tokens(struct session *session, int argc, char **argv)
@@ -233,7 +242,9 @@ static struct hf_error *run_zone(struct session *session, int argc, char **argv)
                                 argv[i]);
         hf_buf_printf(&networks, "%s%s", i > 2 ? " " : "", argv[i]);
     }
-    return setting_change(session, WEB_ZONES, argv[1], argc > 2 ? hf_buf_text(&networks) : NULL);
+    return result_replace(
+        session, setting_change(session, WEB_ZONES, argv[1], argc > 2 ? hf_buf_text(&networks) : NULL),
+        "%s zone %s.", argc > 2 ? "Set the networks of" : "Deleted", argv[1]);
 }
 
 /* --- endpoints --- */
@@ -253,8 +264,8 @@ struct hf_error *run_endpoints(struct session *session, int argc, char **argv)
         return hf_error_new(HF_USAGE, "found '%s', expected a service", argv[1]);
     }
     if (!session->once)
-        return hf_error_new(
-            HF_USAGE, "'endpoints' is a program of its own: run 'holdfast endpoints' outside of this shell");
+        return hf_error_new(HF_USAGE, "'endpoints' is not available in this shell\n"
+                                      "hint: run 'holdfast endpoints' from the system shell");
     memcpy(words, argv, (size_t)argc * sizeof(*words));
     words[0] = (char *)"holdfast endpoints";
     words[argc] = session->json ? (char *)"--json" : NULL;

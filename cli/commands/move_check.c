@@ -87,7 +87,7 @@ static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move
     if (error != NULL)
         return error;
     reasons = sched_explain(output, move->id, move->away ? NULL : move->node, &count);
-    error = hf_error_new(HF_FAILED, "it was asked for, but '%s' is %s %son %s%s%s%s%s", move->id,
+    error = hf_error_new(HF_FAILED, "despite the request, '%s' is %s %son %s%s%s%s%s", move->id,
                          move->away ? "still" : "not", move->promoted ? "promoted " : "", move->node,
                          count > 0 ? ": " : "", count > 0 ? reasons[0].cause : "",
                          count > 0 && reasons[0].remedy != NULL ? "\nhint: " : "",

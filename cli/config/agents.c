@@ -101,8 +101,8 @@ static struct hf_error *find_program(const char *folder, const char *type, const
     *path = hf_asprintf("%s/%s", folder, type);
     if (strchr(type, '/') == NULL && is_program(*path))
         return NULL;
-    error = hf_error_new(HF_REFUSED, "agent %s is not installed on this machine, expected the program %s",
-                         what, *path);
+    error =
+        hf_error_new(HF_REFUSED, "agent %s is not installed on this machine (looked for %s)", what, *path);
     free(*path);
     *path = NULL;
     return error;
@@ -126,8 +126,8 @@ static struct hf_error *find_plugin(const char *type, char **path)
 
     struct hf_error *error =
         hf_error_new(HF_REFUSED,
-                     "agent stonith:%s is not installed on this machine, expected a fence agent (fence_...), "
-                     "or cluster-glue with its plugin %s",
+                     "agent stonith:%s is not installed on this machine\n"
+                     "hint: use a fence agent (fence_...), or install cluster-glue with its plugin %s",
                      type, *path);
 
     free(*path);
@@ -162,13 +162,13 @@ struct hf_error *agent_find(const struct agent_name *name, char **path)
         if (*path != NULL)
             return NULL;
         return hf_error_new(HF_REFUSED,
-                            "agent %s is not installed on this machine, expected %sthe systemd unit %s%s",
+                            "agent %s is not installed on this machine (looked for %sthe systemd unit %s%s)",
                             what, strcmp(name->class, "service") == 0 ? "a script in /etc/init.d or " : "",
                             name->type, strchr(name->type, '.') != NULL ? "" : ".service");
     }
     return hf_error_new(HF_REFUSED,
-                        "agents of class '%s' are not run here, expected one of ocf, stonith, lsb, systemd, "
-                        "service",
+                        "agent class '%s' is not supported\n"
+                        "hint: use ocf, stonith, lsb, systemd or service",
                         name->class);
 }
 
@@ -198,13 +198,13 @@ static struct hf_error *ask_metadata(const struct agent_name *name, const char *
     };
     struct program_result result;
     struct hf_error *error = hf_error_wrap(program_run(&spec, AGENT_TIME_MS, AGENT_OUTPUT_LIMIT, &result),
-                                           "asked for its meta-data");
+                                           "cannot read its meta-data");
 
     if (error == NULL && result.code != 0) {
         const char *words = hf_buf_text(&result.errors);
 
-        error = hf_error_new(HF_REFUSED, "ended with exit code %d when asked for its meta-data%s%.*s",
-                             result.code, *words != '\0' ? ", saying: " : "",
+        error = hf_error_new(HF_REFUSED, "the meta-data action exited with status %d%s%.*s", result.code,
+                             *words != '\0' ? ", saying: " : "",
                              strcspn(words, "\n") < 200 ? (int)strcspn(words, "\n") : 200, words);
     }
     if (error == NULL) {
@@ -332,7 +332,7 @@ struct hf_error *agent_validate(const struct agent_name *name, const char *resou
         if (reason != NULL)
             words = reason + strlen(REASON);
 
-        error = hf_error_new(HF_REFUSED, "validate-all ended with exit code %d (%s)%s%.*s", result.code,
+        error = hf_error_new(HF_REFUSED, "validate-all exited with status %d (%s)%s%.*s", result.code,
                              exit_text(result.code), *words != '\0' ? ": " : "", (int)strcspn(words, "\n"),
                              words);
     }
@@ -378,8 +378,9 @@ struct hf_error *agent_check_known(const xmlNode *metadata, const struct agent_n
         return hf_error_new(HF_REFUSED, "agent %s has no parameter '%s'; did you mean '%s'?", what, parameter,
                             near);
     return hf_error_new(HF_REFUSED,
-                        "agent %s has no parameter '%s', expected one of those that 'ra info %s' lists", what,
-                        parameter, what);
+                        "agent %s has no parameter '%s'\n"
+                        "hint: 'holdfast ra info %s' lists its parameters",
+                        what, parameter, what);
 }
 
 struct hf_error *agent_check_required(const xmlNode *metadata, const struct agent_name *name,

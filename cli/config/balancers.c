@@ -366,7 +366,7 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
     struct hf_error *error = NULL;
 
     if (found != NULL && !balancer_is(found))
-        return hf_error_new(HF_REFUSED, "'%s' is there, and is no service of ocf:holdfast:IPVS",
+        return hf_error_new(HF_REFUSED, "'%s' already exists and is not an ocf:holdfast:IPVS service",
                             balancer->id);
     balancer->is_new = found == NULL;
     if (!balancer->named) {
@@ -374,7 +374,7 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
         balancer->id = found != NULL ? hf_strdup(hf_xml_get_or(found, "id", "")) : free_id(edit);
     }
     if (found == NULL && find_service(resources, &balancer->key) != NULL)
-        return hf_error_new(HF_REFUSED, "%s is the service of resource %s already",
+        return hf_error_new(HF_REFUSED, "service %s already belongs to resource %s",
                             value_of(balancer, "service"),
                             hf_xml_get_or(find_service(resources, &balancer->key), "id", "?"));
     if (found == NULL)

@@ -39,7 +39,9 @@ static struct hf_error *check_reference(const struct crm_edit *edit, const xmlNo
         container = container_of(container);
     if (container == NULL)
         return NULL;
-    return hf_error_new(HF_REFUSED, "%s %s: '%.60s' is in clone %s, expected '%s' in its place",
+    return hf_error_new(HF_REFUSED,
+                        "%s %s: '%.60s' is in clone %s\n"
+                        "hint: use '%s' instead",
                         word_of(constraint), hf_xml_get_or(constraint, "id", ""), id,
                         hf_xml_get_or(container, "id", ""), hf_xml_get_or(container, "id", ""));
 }
@@ -62,14 +64,15 @@ static struct hf_error *check_pair(const struct crm_edit *edit, const xmlNode *c
     if (one->resource == NULL || other->resource == NULL || strcmp(one->action, other->action) != 0)
         return NULL;
     if (strcmp(one->resource, other->resource) == 0)
-        return hf_error_new(HF_REFUSED, "%s %s: '%.60s' is named twice%s%s, expected another resource",
-                            word_of(constraint), hf_xml_get_or(constraint, "id", ""), one->resource,
-                            order ? " with action " : "", order ? one->action : "");
+        return hf_error_new(HF_REFUSED, "%s %s: '%.60s' is named twice%s%s", word_of(constraint),
+                            hf_xml_get_or(constraint, "id", ""), one->resource, order ? " with action " : "",
+                            order ? one->action : "");
     inner = is_within(edit, one->resource, other->resource) ? one->resource : other->resource;
     outer = inner == one->resource ? other->resource : one->resource;
     if (!is_within(edit, inner, outer))
         return NULL;
-    return hf_error_new(HF_REFUSED, "%s %s: '%.60s' is in %.60s, expected a resource that is not",
+    return hf_error_new(HF_REFUSED,
+                        "%s %s: '%.60s' is a member of %.60s, so a constraint cannot relate the two",
                         word_of(constraint), hf_xml_get_or(constraint, "id", ""), inner, outer);
 }
 
@@ -170,12 +173,9 @@ char *constraint_absent_text(const xmlNode *element, const char *attribute, cons
     const char *id = hf_xml_get_or(element, "id", "");
 
     if (strcmp(attribute, "node") == 0)
-        return hf_asprintf("location %s: there is no node '%s': it has no effect until there is one", id,
-                           name);
+        return hf_asprintf("location %s has no effect, because there is no node '%s'", id, name);
     return hf_asprintf(
-        "fencing_topology: there is no fence device '%s': this level of %s does not work until "
-        "there is one",
-        name,
+        "fencing_topology: there is no fence device '%s', so this level of %s cannot work", name,
         hf_xml_get_or(element, "target",
                       hf_xml_get_or(element, "target-pattern", hf_xml_get_or(element, "target-value", "?"))));
 }

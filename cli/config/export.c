@@ -70,7 +70,7 @@ static void forget_lease(const struct export *export, const xmlNode *parent)
         if (!is(pair.name, "requires") || !is(pair.value, "lease"))
             continue;
         tell(export, parent->parent,
-             "requires=lease is left out: Pacemaker has no locks, and needs fencing for it");
+             "requires=lease is omitted: Pacemaker has no leases, and needs fencing instead");
         hf_xml_remove(pair.element);
     }
 }
@@ -118,7 +118,7 @@ static void tell_address(const struct export *export, const xmlNode *vip)
     }
 
     HF_CLEANUP(hf_freep)
-    char *text = hf_asprintf("is an IPaddr2 there%s: only fencing keeps it on one node", hf_buf_text(&lost));
+    char *text = hf_asprintf("exported as IPaddr2%s: only fencing keeps it on one node", hf_buf_text(&lost));
 
     tell(export, vip, text);
 }
@@ -220,7 +220,7 @@ static void export_roles(const struct export *export, const char *id)
         after = hf_xml_next(one, NULL);
         if (refer_to(one, id))
             continue;
-        tell(export, one, "is left out: it is about nodes that are ready to take the address");
+        tell(export, one, "omitted, because it refers to the VIP's standby instances");
         hf_xml_remove(one);
     }
 }
@@ -239,7 +239,7 @@ static void replace_with_unit(const struct export *export, xmlNode *agent)
     hf_xml_set(agent, "provider", NULL);
     while (hf_xml_child(agent, "instance_attributes") != NULL)
         hf_xml_remove(hf_xml_child(agent, "instance_attributes"));
-    tell(export, agent, "is a unit of systemd's there, without parameters");
+    tell(export, agent, "exported as a systemd unit, without parameters");
 }
 
 static void tell_agent(const struct export *export, const xmlNode *agent)
@@ -249,7 +249,7 @@ static void tell_agent(const struct export *export, const xmlNode *agent)
     HF_CLEANUP(hf_freep)
     char *text = hf_asprintf("Pacemaker cannot run ocf:holdfast:%s%s%s", type,
                              is(type, "VIP") ? "" : " without Holdfast's package",
-                             replaceable && !export->plain ? ": --plain writes what it can run" : "");
+                             replaceable && !export->plain ? "; use --plain to convert it" : "");
 
     tell(export, agent, text);
 }
@@ -284,7 +284,7 @@ static void export_alerts(const struct export *export)
         if (!alert_is_builtin(hf_xml_get_or(alert, "path", "")))
             continue;
         tell(export, alert,
-             export->plain ? "is left out: Pacemaker has no built-in mail or webhook alerts"
+             export->plain ? "omitted, because Pacemaker has no built-in mail or webhook alerts"
                            : "Pacemaker has no built-in mail or webhook alerts");
         if (export->plain)
             hf_xml_remove(alert);

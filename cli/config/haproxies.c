@@ -82,9 +82,12 @@ static struct hf_error *take_listener(struct request *request, const char *word)
     found[strcspn(found, "/")] = '\0';
     error = endpoint_parse(found, &at);
     if (error == NULL && at.port != 0)
-        error = hf_error_new(HF_USAGE, "found '%s', expected the port as port=%u", word, at.port);
+        error = hf_error_new(HF_USAGE,
+                             "the address '%s' must not include a port\n"
+                             "hint: use port=%u",
+                             word, at.port);
     if (error == NULL && at.family == request->family)
-        error = hf_error_new(HF_USAGE, "found '%s' behind the address, expected 'to SERVER...' or NAME=VALUE",
+        error = hf_error_new(HF_USAGE, "found '%s' after the address, expected 'to SERVER...' or NAME=VALUE",
                              word);
     if (error != NULL)
         return error;
@@ -117,11 +120,11 @@ static struct hf_error *read_request(struct request *request, int count, char *c
         if (strchr(words[i], '=') == NULL)
             error = take_server(request, words[i]);
     if (error == NULL && to < count && request->servers.length == 0)
-        error = hf_error_new(HF_USAGE, "found nothing behind 'to', expected a server such as 192.0.2.21:80");
+        error = hf_error_new(HF_USAGE, "'to' needs a server, such as 192.0.2.21:80");
     if (error == NULL && to == count && (request->port != 0 || request->mode != NULL))
-        error = hf_error_new(
-            HF_USAGE, "port= and mode= belong to servers, expected 'to SERVER...'; else the configuration "
-                      "file of HAProxy says both");
+        error = hf_error_new(HF_USAGE,
+                             "port= and mode= require 'to SERVER...'\n"
+                             "hint: without servers, set the port and mode in HAProxy's configuration file");
     return error;
 }
 

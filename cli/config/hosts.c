@@ -60,10 +60,9 @@ struct hf_error *hosts_address(const char *text, char **address)
     *address = NULL;
     failed = look_up(host, AF_INET, found);
     if (failed != 0 && look_up(host, AF_INET6, found) != 0)
-        return hf_error_new(HF_REFUSED,
-                            "'%s' is no address, and this machine finds none for a host of that name (%s)",
-                            host, gai_strerror(failed));
-    hf_print_message("holdfast: %s is %s: that address is used from now on\n", host, found);
+        return hf_error_new(HF_REFUSED, "'%s' is neither an address nor a host name that resolves (%s)", host,
+                            gai_strerror(failed));
+    hf_print_message("holdfast: resolved %s to %s; the name will not be looked up again\n", host, found);
     *address = hf_asprintf(strchr(found, ':') != NULL && text[length] == ':' ? "[%s]%s" : "%s%s", found,
                            text + length);
     return NULL;

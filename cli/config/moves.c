@@ -40,9 +40,9 @@ char *move_words(const xmlNode *constraint)
     const char *role = hf_xml_get_or(constraint, "role", hf_xml_get_or(rule, "role", ""));
 
     read_rule(rule, &node, &until);
-    return hf_asprintf("is %sto be %son %s%s%s", score[0] == '-' ? "not " : "",
+    return hf_asprintf("must %sbe %son %s%s%s", score[0] == '-' ? "not " : "",
                        strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0 ? "promoted " : "",
-                       node != NULL ? node : "?", until != NULL ? " until " : ", for ever",
+                       node != NULL ? node : "?", until != NULL ? " until " : " until cleared",
                        until != NULL ? until : "");
 }
 
@@ -83,7 +83,7 @@ void moves_write(struct hf_writer *writer, const xmlDoc *cib)
             hf_write_bool(writer, "over", NULL, true);
         hf_write_end(writer);
         if (!over)
-            hf_write_line(writer, "  * %s %s (%s)%s%s; end it: holdfast resource clear %s", resource, words,
+            hf_write_line(writer, "  * %s %s (%s)%s%s; to undo: holdfast resource clear %s", resource, words,
                           id, by != NULL ? ", by " : "", by != NULL ? by : "", resource);
     }
     hf_write_end(writer);

@@ -371,8 +371,10 @@ static struct hf_error *check_operation_name(const xmlNode *op)
         return hf_error_new(HF_REFUSED, "there is no operation '%.60s'; did you mean '%s'?", name, near);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(once); i++)
         if (strcmp(name, once[i]) == 0 && strpbrk(interval, "123456789") != NULL)
-            return hf_error_new(HF_REFUSED, "op %s: found interval '%.60s', expected 0: it does not recur",
-                                name, interval);
+            return hf_error_new(
+                HF_REFUSED,
+                "op %s: the interval must be 0, not '%.60s', because this operation does not recur", name,
+                interval);
     return NULL;
 }
 
@@ -391,8 +393,7 @@ static struct hf_error *check_on_fail(const xmlNode *op)
         (strcmp(name, "monitor") != 0 ||
          (strcasecmp(role, "Promoted") != 0 && strcasecmp(role, "Master") != 0)))
         return hf_error_new(
-            HF_REFUSED,
-            "op %s: found on-fail 'demote', which is only for promote and for monitor with role Promoted",
+            HF_REFUSED, "op %s: on-fail=demote is valid only for promote, and for monitor with role Promoted",
             name);
     return NULL;
 }
@@ -456,8 +457,8 @@ struct hf_error *option_check_element(const xmlNode *element, const char *sectio
 void option_tell_name(enum option_kind kind, const char *name)
 {
     if (*name != '$' && option_values(kind, name) == NULL && !is_old_name(kind, name))
-        hf_print_message("holdfast: warning: there is no %s '%.60s': it is kept, and has no effect here\n",
-                         kinds[kind], name);
+        hf_print_message("holdfast: warning: unknown %s '%.60s' is stored but has no effect\n", kinds[kind],
+                         name);
 }
 
 static void tell_unknown(const xmlNode *set, enum option_kind kind)

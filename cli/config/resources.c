@@ -25,7 +25,7 @@ struct hf_error *resource_missing(const struct crm_edit *edit, const char *id)
     near = crm_near_miss(id, candidate, count);
     return hf_error_new(HF_REFUSED, "resource '%s' does not exist%s%s%s", id,
                         near != NULL ? "; did you mean '" : "", near != NULL ? near : "",
-                        near != NULL ? "'?" : ", expected the id of a resource");
+                        near != NULL ? "'?" : "\nhint: 'holdfast resource list' lists the resources");
 }
 
 bool resource_node_exists(const xmlNode *configuration, const char *name)

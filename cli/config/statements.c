@@ -187,7 +187,7 @@ static struct hf_error *check_id(const struct crm_statement *statement)
 
     if (strlen(id) <= LONGEST_ID)
         return NULL;
-    return hf_error_new(HF_REFUSED, "the id '%.20s...' has %zu characters, expected at most %d", id,
+    return hf_error_new(HF_REFUSED, "the id '%.20s...' is too long (%zu characters; the limit is %d)", id,
                         strlen(id), LONGEST_ID);
 }
 
@@ -258,9 +258,9 @@ static struct hf_error *check_parts(const xmlNode *element)
         for (const xmlNode *other = hf_xml_next(child, NULL); other != NULL && error == NULL;
              other = hf_xml_next(other, NULL))
             if (are_the_same(child, other))
-                error =
-                    hf_error_new(HF_REFUSED, "'%s' is said twice, expected one %s", hf_xml_get(child, "name"),
-                                 hf_xml_is(child, "op") ? "operation of that name and interval" : "value");
+                error = hf_error_new(
+                    HF_REFUSED, "'%s' is given twice; only one %s is allowed", hf_xml_get(child, "name"),
+                    hf_xml_is(child, "op") ? "operation with that name and interval" : "value");
         if (error == NULL)
             error = check_parts(child);
     }
@@ -286,12 +286,12 @@ static struct hf_error *check_twice(const struct crm_statements *statements)
         const struct crm_statement *first = key != NULL ? xmlHashLookup(lines, (const xmlChar *)key) : NULL;
 
         if (first != NULL && hf_xml_is(element, "node")) /* it was in the cluster before, by another number */
-            hf_print_message("holdfast: warning: line %d: node %s is in line %d already: this one counts\n",
-                             statement->line, id, first->line);
+            hf_print_message(
+                "holdfast: warning: line %d: this definition of node %s replaces the one in line %d\n",
+                statement->line, id, first->line);
         else if (first != NULL)
-            error =
-                hf_error_new(HF_REFUSED, "line %d: '%s' is there already, in line %d, expected another id",
-                             statement->line, id, first->line);
+            error = hf_error_new(HF_REFUSED, "line %d: '%s' is already defined in line %d", statement->line,
+                                 id, first->line);
         else if (key != NULL)
             xmlHashAddEntry(lines, (const xmlChar *)key, (void *)statement);
     }
@@ -543,11 +543,11 @@ static struct hf_error *add_section(struct crm_statements *statements, const xml
     bool sets;
 
     if (section == NULL)
-        return hf_error_new(
-            HF_REFUSED,
-            "%s: line %ld: <configuration> contains <%s>, expected one of crm_config, nodes, "
-            "resources, constraints, rsc_defaults, op_defaults, fencing-topology, tags, alerts, acls",
-            source, xmlGetLineNo((xmlNode *)element), (const char *)element->name);
+        return hf_error_new(HF_REFUSED,
+                            "%s: line %ld: <configuration> contains the unknown section <%s>\n"
+                            "hint: the sections are crm_config, nodes, resources, constraints, rsc_defaults, "
+                            "op_defaults, fencing-topology, tags, alerts and acls",
+                            source, xmlGetLineNo((xmlNode *)element), (const char *)element->name);
     if (strcmp(section, "fencing-topology") == 0) {
         add_element(statements, element, CRM_WHOLE, section);
         return NULL;

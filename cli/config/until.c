@@ -46,7 +46,10 @@ static struct hf_error *read_time(const char *text, int64_t now, struct until *u
     time_t end;
 
     if (!parse_duration(text, &ms) || ms < 1000)
-        return hf_error_new(HF_USAGE, "found --for '%s', expected a time such as 30min, 2h or 1d", text);
+        return hf_error_new(HF_USAGE,
+                            "invalid time '%s' for --for\n"
+                            "hint: use a time such as 30min, 2h or 1d",
+                            text);
     end = (time_t)(now + ms / 1000);
     gmtime_r(&end, &parts);
     strftime(until->end, sizeof(until->end), "%Y-%m-%d %H:%M:%SZ", &parts);
@@ -56,10 +59,10 @@ static struct hf_error *read_time(const char *text, int64_t now, struct until *u
 static struct hf_error *check_reason(const char *reason)
 {
     if (*reason == '\0')
-        return hf_error_new(HF_USAGE, "--reason has no text, expected --reason 'TEXT'");
+        return hf_error_new(HF_USAGE, "--reason needs a value");
     return strlen(reason) <= REASON_LENGTH
                ? NULL
-               : hf_error_new(HF_USAGE, "--reason has %zu bytes, expected at most %d", strlen(reason),
+               : hf_error_new(HF_USAGE, "--reason is too long (%zu bytes; the limit is %d)", strlen(reason),
                               REASON_LENGTH);
 }
 
@@ -139,7 +142,7 @@ struct hf_error *until_set_mode(struct crm_edit *edit, const char *node, const c
     xmlNode *element = cib_node(edit->configuration, node), *old;
 
     if (element == NULL)
-        return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node", node);
+        return hf_error_new(HF_REFUSED, "node '%s' does not exist", node);
     old = hf_xml_child_by_id(element, "instance_attributes", id);
     if (old != NULL)
         hf_xml_remove(old);

@@ -25,11 +25,11 @@ static struct hf_error *check_address(const char *word)
     if (!six && inet_pton(AF_INET, address, bytes) != 1)
         return hf_error_new(
             HF_USAGE,
-            "found '%s', expected an address such as 192.0.2.10/24 or 2001:db8::10/64, the name of a host that "
-            "this machine finds, id=NAME or PARAMETER=VALUE",
+            "'%s' is neither an address nor a host name that resolves\n"
+            "hint: use an address such as 192.0.2.10/24 or 2001:db8::10/64, id=NAME or PARAMETER=VALUE",
             word);
     if (slash != NULL && (!hf_parse_int64(slash + 1, &prefix) || prefix < 1 || prefix > (six ? 128 : 32)))
-        return hf_error_new(HF_USAGE, "found '%s', expected a prefix length from 1 to %d behind the address",
+        return hf_error_new(HF_USAGE, "found '%s', expected a prefix length from 1 to %d after the address",
                             word, six ? 128 : 32);
     return NULL;
 }
@@ -91,9 +91,8 @@ static struct hf_error *check_free(const xmlNode *configuration, const char *wor
 
     if (owner == NULL)
         return NULL;
-    return hf_error_new(HF_REFUSED,
-                        "%.*s is the address of resource %s already, expected one that no resource has",
-                        (int)strcspn(word, "/"), word, hf_xml_get_or(owner, "id", "?"));
+    return hf_error_new(HF_REFUSED, "address %.*s already belongs to resource %s", (int)strcspn(word, "/"),
+                        word, hf_xml_get_or(owner, "id", "?"));
 }
 
 static bool is_taken(const xmlNode *configuration, const char *id)
@@ -241,10 +240,12 @@ struct hf_error *vips_statements(const xmlNode *configuration, int count, char *
 
         if (equals == NULL || equals == words[i])
             error = hf_error_new(
-                HF_USAGE, "found '%s', expected id=NAME or PARAMETER=VALUE behind the addresses", words[i]);
+                HF_USAGE, "found '%s', expected id=NAME or PARAMETER=VALUE after the addresses", words[i]);
         else if (strncmp(words[i], "ip=", 3) == 0)
-            error =
-                hf_error_new(HF_USAGE, "found '%s', but the addresses are given without a name", words[i]);
+            error = hf_error_new(HF_USAGE,
+                                 "unexpected parameter '%s'\n"
+                                 "hint: give the address by itself, as in 'configure vip 192.0.2.10/24'",
+                                 words[i]);
         else if (strncmp(words[i], "id=", 3) == 0) {
             free(id);
             id = hf_strdup(equals + 1);

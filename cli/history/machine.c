@@ -9,6 +9,7 @@
 #include "cli/history/events.h"
 #include "cli/backup/node_files.h"
 #include "cli/config/secrets.h"
+#include "lib/error_hint.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -116,9 +117,11 @@ static void add_log(struct hf_buf *out)
         hf_buf_printf(&lines, "%s.%03dZ %s\n", when, (int)(events.event[i].time_ms % 1000),
                       events.event[i].text);
     }
+    HF_CLEANUP(hf_freep) char *reason = hf_hints_inline(hf_error_text(error), '\n');
+
     hf_buf_printf(
         out, "==> log (%s) <==\n%s",
-        error != NULL   ? hf_error_text(error)
+        error != NULL   ? reason
         : where != NULL ? where
                         : "none found",
         tail(hf_buf_text(&lines), out->length < ANSWER_MAX / 2 ? ANSWER_MAX - out->length : ANSWER_MAX / 2));

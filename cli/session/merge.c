@@ -34,7 +34,7 @@ static bool is_counterpart(const xmlNode *a, const xmlNode *b)
     return hf_xml_is(a, (const char *)b->name) && same_text(key_of(a), key_of(b));
 }
 
-#define ADVICE "nothing was changed; look at it again and repeat what is still wanted"
+#define ADVICE "your change was not applied\nhint: review the current configuration, then try again"
 
 /* The object around an element, as a person calls it. */
 static struct hf_error *conflict(const xmlNode *element)
@@ -44,7 +44,7 @@ static struct hf_error *conflict(const xmlNode *element)
     while (named->parent != NULL && named->parent->parent != NULL &&
            !hf_xml_is(named->parent->parent, "configuration") && !hf_xml_is(named, "configuration"))
         named = named->parent;
-    return hf_error_new(HF_CONFLICT, "somebody else changed %s%s%s meanwhile: " ADVICE,
+    return hf_error_new(HF_CONFLICT, "somebody else changed %s%s%s in the meantime; " ADVICE,
                         (const char *)named->name, hf_xml_get(named, "id") != NULL ? " " : "",
                         hf_xml_get_or(named, "id", ""));
 }
@@ -374,7 +374,7 @@ static void check_absent(void *unused, void *context, const xmlChar *key)
     const char *id = (const char *)key;
 
     if (check->error == NULL && !crm_id_set_has(after->absent, id) && !crm_id_set_has(now->absent, id))
-        check->error = hf_error_new(HF_CONFLICT, "somebody else %s '%s' meanwhile: " ADVICE,
+        check->error = hf_error_new(HF_CONFLICT, "somebody else %s '%s' in the meantime; " ADVICE,
                                     crm_id_set_has(after->index, id) ? "deleted" : "referred to", id);
 }
 

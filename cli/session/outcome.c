@@ -164,7 +164,7 @@ static void tell(const struct sched_trouble *trouble, struct hf_buf *text)
 
     hf_buf_printf(text, "%s'%s' is %s: %s%s%s%s%s", text->length > 0 ? "\n" : "", trouble->resource,
                   trouble->what, reason->node != NULL ? reason->node : "", reason->node != NULL ? ": " : "",
-                  reason->cause != NULL ? reason->cause : "'holdfast explain' says more",
+                  reason->cause != NULL ? reason->cause : "see 'holdfast explain'",
                   reason->remedy != NULL ? "\nhint: " : "", reason->remedy != NULL ? reason->remedy : "");
 }
 
@@ -239,5 +239,5 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
         return error;
     if (bad > TOLD)
         hf_buf_printf(&text, "\nand %d more ('holdfast status')", bad - TOLD);
-    return hf_error_new(HF_FAILED, "it was done, but %s", hf_buf_text(&text));
+    return hf_error_new(HF_FAILED, "the change was made, but %s", hf_buf_text(&text));
 }

@@ -12,6 +12,7 @@
 #include "cli/session/changes.h"
 #include "cli/session/merge.h"
 #include "cli/session/outcome.h"
+#include "cli/session/summary.h"
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
 #include "daemon/cib/document.h"
@@ -41,6 +42,7 @@ void session_free(struct session *session)
     hf_control_close(session->control);
     cib_schema_free(session->schema);
     hf_writer_free(session->writer);
+    hf_buf_free(&session->result.lines);
     free(session->shadow);
     free(session->shadow_file);
     session_init(session);
@@ -57,8 +59,8 @@ struct hf_error *session_read_text(const char *path, size_t limit, char **text, 
 
     *text = NULL;
     if (*path == '\0')
-        return hf_error_new(HF_USAGE,
-                            "the name of the file is empty, expected a path, or - for standard input");
+        return hf_error_new(HF_USAGE, "the file name is empty\n"
+                                      "hint: give a path, or - for standard input");
     if (fd < 0)
         return hf_error_errno(errno, "cannot open %s", path);
     error = hf_text_read(fd, limit, input ? "standard input" : path, &whole);
@@ -86,8 +88,8 @@ struct hf_error *session_write_text(const char *path, const char *text)
     int fd;
 
     if (*path == '\0')
-        return hf_error_new(HF_USAGE,
-                            "the name of the file is empty, expected a path, or - for standard output");
+        return hf_error_new(HF_USAGE, "the file name is empty\n"
+                                      "hint: give a path, or - for standard output");
     if (strcmp(path, "-") == 0)
         return write_all(STDOUT_FILENO, text, "standard output");
     if (stat(path, &old) == 0 && !S_ISREG(old.st_mode)) {
@@ -99,7 +101,7 @@ struct hf_error *session_write_text(const char *path, const char *text)
     }
     fd = mkostemp(temporary, O_CLOEXEC);
     if (fd < 0)
-        return hf_error_errno(errno, "cannot write beside %s", path);
+        return hf_error_errno(errno, "cannot create a temporary file for %s", path);
     error = write_all(fd, text, temporary);
     if (error == NULL && fchmod(fd, stat(path, &old) == 0 ? old.st_mode & 07777 : 0640) != 0)
         error = hf_error_errno(errno, "cannot set the mode of %s", temporary);
@@ -443,6 +445,9 @@ static struct hf_error *change_once(struct session *session, const struct sessio
         error = retry_with_sets(session, before, after, error);
     if (error == NULL)
         review_warn(configuration_of(before), configuration_of(after));
+    session->result.attempted = true;
+    if (error == NULL && *changed && session->origin != NULL)
+        summary_write(configuration_of(before), configuration_of(after), &session->result.lines);
     *again = hf_error_kind(error) == HF_CONFLICT;
     return error;
 }

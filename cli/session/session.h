@@ -25,6 +25,13 @@ enum {
 struct cib_schema;
 struct session_pending; /* private: the shell's working copy */
 
+/* What the current command has changed; see result.h. */
+struct session_result {
+    struct hf_buf lines;
+    bool attempted;   /* the command tried to change something */
+    bool prints_data; /* its standard output is data */
+};
+
 struct session {
     struct hf_writer *writer;   /* what the command prints */
     const char *file;           /* the CIB file, or NULL for the cluster */
@@ -44,6 +51,7 @@ struct session {
     struct hf_control *control;
     struct cib_schema *schema;
     struct session_pending *pending;
+    struct session_result result;
 };
 
 /* writer format by json; everything else zero. */

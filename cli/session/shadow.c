@@ -22,7 +22,7 @@ static struct hf_error *folder(char **path)
         *path = hf_asprintf("%s/.holdfast/shadow", home);
     return *path != NULL
                ? NULL
-               : hf_error_new(HF_FAILED, "no place for shadow CIBs: neither CIB_shadow_dir nor HOME is set");
+               : hf_error_new(HF_FAILED, "cannot locate shadow CIBs: neither CIB_shadow_dir nor HOME is set");
 }
 
 static struct hf_error *check_name(const char *name)
@@ -33,7 +33,9 @@ static struct hf_error *check_name(const char *name)
         strcmp(name, "live") != 0)
         return NULL;
     return hf_error_new(HF_USAGE,
-                        "found '%s', expected a shadow CIB's name: letters, digits, '.', '-' and '_'", name);
+                        "invalid shadow CIB name '%s'\n"
+                        "hint: use letters, digits, '.', '-' and '_'",
+                        name);
 }
 
 static struct hf_error *path_of(const char *name, const char *suffix, char **path)
@@ -51,9 +53,10 @@ static struct hf_error *path_of(const char *name, const char *suffix, char **pat
 
 static struct hf_error *no_shadow(const char *name)
 {
-    return hf_error_new(
-        HF_REFUSED, "shadow CIB '%s' does not exist: 'cib new %s' makes it, 'cib list' lists what there is",
-        name, name);
+    return hf_error_new(HF_REFUSED,
+                        "shadow CIB '%s' does not exist\n"
+                        "hint: create it with 'cib new %s', or see 'cib list'",
+                        name, name);
 }
 
 struct hf_error *shadow_use(struct session *session, const char *name)
@@ -65,7 +68,8 @@ struct hf_error *shadow_use(struct session *session, const char *name)
     if (error != NULL)
         return error;
     if (session_pending_count(session) > 0)
-        return hf_error_new(HF_REFUSED, "changes are not committed yet, expected commit or refresh first");
+        return hf_error_new(HF_REFUSED, "there are uncommitted changes\n"
+                                        "hint: run 'commit' to apply them, or 'refresh' to discard them");
     if (!live && access(path, F_OK) != 0)
         return no_shadow(name);
     if (session_is_collecting(session))
@@ -85,7 +89,7 @@ static struct hf_error *make_folder(const char *path)
     for (char *slash = strchr(part + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
         if (mkdir(part, 0700) != 0 && errno != EEXIST)
-            return hf_error_errno(errno, "cannot make %s", part);
+            return hf_error_errno(errno, "cannot create %s", part);
         *slash = '/';
     }
     return NULL;
@@ -106,7 +110,10 @@ struct hf_error *shadow_make(const char *name, const xmlDoc *cib, const xmlDoc *
     if (error == NULL)
         error = path_of(name, ".base", &base_path);
     if (error == NULL && !force && access(path, F_OK) == 0)
-        error = hf_error_new(HF_REFUSED, "shadow CIB '%s' exists already (--force replaces it)", name);
+        error = hf_error_new(HF_REFUSED,
+                             "shadow CIB '%s' already exists\n"
+                             "hint: --force replaces it and discards its changes",
+                             name);
     if (error == NULL)
         error = make_folder(path);
     if (error == NULL)

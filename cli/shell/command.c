@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/foreign.h"
 #include "cli/session/shadow.h"
 #include "lib/duration.h"
@@ -99,7 +100,7 @@ const char *command_expand(const struct command_area *level, const char *word, s
         return matches.count == 1 ? matches.word[0] : word;
     for (size_t i = 0; i < matches.count; i++)
         hf_buf_printf(&list, "%s%s", i > 0 ? ", " : "", matches.word[i]);
-    *error = hf_error_new(HF_USAGE, "'%s' could be several commands: %s", word, hf_buf_text(&list));
+    *error = hf_error_new(HF_USAGE, "'%s' is ambiguous: %s", word, hf_buf_text(&list));
     hf_buf_free(&list);
     return NULL;
 }
@@ -114,8 +115,10 @@ struct hf_error *command_unknown(const struct command_area *area, const char *wo
     if (instead == NULL)
         instead = foreign_word("", word);
     if (instead != NULL)
-        return hf_error_new(HF_USAGE, "there is no '%s%s%s' here: %s", area->name,
-                            area->name[0] != '\0' ? " " : "", word, instead);
+        return hf_error_new(HF_USAGE,
+                            "'%s%s%s' is not available\n"
+                            "hint: %s",
+                            area->name, area->name[0] != '\0' ? " " : "", word, instead);
     for (size_t i = 0; i < area->count && count < HF_ARRAY_LENGTH(candidate); i++)
         candidate[count++] = area->command[i].name;
     for (size_t i = 1; area == &area_main && i < areas && count < HF_ARRAY_LENGTH(candidate); i++)
@@ -124,9 +127,11 @@ struct hf_error *command_unknown(const struct command_area *area, const char *wo
     if (near != NULL)
         return hf_error_new(HF_USAGE, "'%s' is not a command%s%s; did you mean '%s'?", word,
                             area->name[0] != '\0' ? " of " : "", area->name, near);
-    return hf_error_new(HF_USAGE, "'%s' is not a command%s%s; 'holdfast help%s%s' lists them", word,
-                        area->name[0] != '\0' ? " of " : "", area->name, area->name[0] != '\0' ? " " : "",
-                        area->name);
+    return hf_error_new(HF_USAGE,
+                        "'%s' is not a command%s%s\n"
+                        "hint: 'holdfast help%s%s' lists the commands",
+                        word, area->name[0] != '\0' ? " of " : "", area->name,
+                        area->name[0] != '\0' ? " " : "", area->name);
 }
 
 /* --- options --- */
@@ -157,7 +162,8 @@ static struct hf_error *take_option(struct session *session, int argc, char **ar
             return hf_error_new(HF_USAGE, "found '%s', expected --wait=SECONDS", word);
     } else if (strcmp(word, "--cib") == 0) {
         if (at + 1 == argc)
-            return hf_error_new(HF_USAGE, "--cib has no name, expected --cib NAME ('cib list' lists them)");
+            return hf_error_new(HF_USAGE, "--cib needs a name\n"
+                                          "hint: 'holdfast cib list' lists the shadow CIBs");
         *used = 2;
         session->borrowed = true;
         return shadow_use(session, argv[at + 1]);
@@ -166,7 +172,7 @@ static struct hf_error *take_option(struct session *session, int argc, char **ar
         return shadow_use(session, word + 6);
     } else if (strcmp(word, "--file") == 0) {
         if (at + 1 == argc)
-            return hf_error_new(HF_USAGE, "--file has no file, expected --file FILE");
+            return hf_error_new(HF_USAGE, "--file needs a file name");
         session->file = argv[at + 1];
         *used = 2;
     } else if (strncmp(word, "--file=", 7) == 0) {
@@ -233,9 +239,12 @@ static struct hf_error *check_arguments(const struct session *session, const str
                             area->name, area->name[0] != '\0' ? " " : "", command->name, session->file);
     if (count >= command->least && (command->most < 0 || count <= command->most))
         return NULL;
-    return hf_error_new(HF_USAGE, "'%s%s%s' has %d argument%s, expected: %s%s%s %s", area->name,
-                        area->name[0] != '\0' ? " " : "", command->name, count, count == 1 ? "" : "s",
-                        area->name, area->name[0] != '\0' ? " " : "", command->name, command->arguments);
+    return hf_error_new(HF_USAGE,
+                        "wrong usage of '%s%s%s' (%d argument%s given)\n"
+                        "hint: usage: %s%s%s %s",
+                        area->name, area->name[0] != '\0' ? " " : "", command->name, count,
+                        count == 1 ? "" : "s", area->name, area->name[0] != '\0' ? " " : "", command->name,
+                        command->arguments);
 }
 
 /* --help: of a command, of an area (command NULL), or of the program. */
@@ -304,7 +313,7 @@ struct hf_error *command_dispatch(struct session *session, const struct command_
 
     for (int i = 0; i < argc && error == NULL; i++)
         if (!crm_is_text(argv[i]))
-            error = hf_error_new(HF_USAGE, "word %d of the command is not text in UTF-8", i + 1);
+            error = hf_error_new(HF_USAGE, "word %d of the command is not valid UTF-8", i + 1);
     if (error != NULL)
         return error;
     if (session->writer == NULL)
@@ -313,7 +322,8 @@ struct hf_error *command_dispatch(struct session *session, const struct command_
     if (argc == 0 && session->help)
         return run_help(session, level, NULL);
     if (argc == 0)
-        return hf_error_new(HF_USAGE, "no command, expected one of those that 'holdfast help' lists");
+        return hf_error_new(HF_USAGE, "no command was given\n"
+                                      "hint: 'holdfast help' lists the commands");
     error = expand(level, &argv[0]);
     if (error != NULL)
         return error;
@@ -327,7 +337,8 @@ struct hf_error *command_dispatch(struct session *session, const struct command_
             return run_help(session, area, NULL);
         if (argc == 1 && area->alone == NULL)
             return hf_error_new(HF_USAGE,
-                                "'%s' has no command, expected one of those that 'holdfast help %s' lists",
+                                "'%s' needs a command\n"
+                                "hint: 'holdfast help %s' lists the commands",
                                 area->name, area->name);
         if (argc == 1) {
             command = command_named(area, area->alone);
@@ -389,6 +400,7 @@ int command_run(struct session *session, const struct command_area *level, int a
     struct hf_error *error = command_dispatch(session, level, argc, argv);
     enum hf_error_kind kind;
 
+    result_print(session, error == NULL);
     if (error != NULL) {
         /* What a failed command began to write is not an answer; as text it may explain. */
         if (session->json) {
@@ -435,8 +447,7 @@ struct hf_error *attribute_editor(struct crm_edit *edit, void *context)
             if (strcmp(hf_xml_get_or(node, "uname", ""), wanted->id) == 0)
                 object = node;
         if (object == NULL)
-            return hf_error_new(HF_REFUSED, "node '%s' does not exist, expected the name of a node",
-                                wanted->id);
+            return hf_error_new(HF_REFUSED, "node '%s' does not exist", wanted->id);
     } else {
         object = crm_edit_find(edit, wanted->id);
         if (object == NULL || (xmlNode *)crm_object_of(object) != object ||
@@ -444,8 +455,7 @@ struct hf_error *attribute_editor(struct crm_edit *edit, void *context)
                        ? crm_section_of((const char *)object->name)
                        : "",
                    "resources") != 0)
-            return hf_error_new(HF_REFUSED, "resource '%s' does not exist, expected the id of a resource",
-                                wanted->id);
+            return hf_error_new(HF_REFUSED, "resource '%s' does not exist", wanted->id);
     }
     wanted->changed = crm_edit_set_attribute(edit, object, wanted->set, wanted->name, wanted->value);
     return NULL;
@@ -468,7 +478,7 @@ struct hf_error *remove_attribute(struct session *session, const char *id, bool 
     struct hf_error *error = session_change(session, &edit, NULL);
 
     if (error == NULL && !wanted.changed)
-        hf_write_line(session->writer, "'%s' has no '%s'.", id, name);
+        hf_write_line(session->writer, "Nothing changed: '%s' has no setting '%s'.", id, name);
     return error;
 }
 
@@ -478,9 +488,14 @@ struct hf_error *command_wrong_action(int argc, char **argv, const char *usage)
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(actions); i++)
         if (strcmp(argv[2], actions[i]) == 0)
-            return hf_error_new(HF_USAGE, "found %d argument%s behind '%s', expected: %s %s", argc - 3,
-                                argc == 4 ? "" : "s", argv[2], argv[0], usage);
-    return hf_error_new(HF_USAGE, "found '%s', expected: %s %s", argv[2], argv[0], usage);
+            return hf_error_new(HF_USAGE,
+                                "wrong usage (%d argument%s after '%s')\n"
+                                "hint: usage: %s %s",
+                                argc - 3, argc == 4 ? "" : "s", argv[2], argv[0], usage);
+    return hf_error_new(HF_USAGE,
+                        "unknown action '%s'\n"
+                        "hint: usage: %s %s",
+                        argv[2], argv[0], usage);
 }
 
 bool ask_yes(struct session *session, const char *question)
@@ -498,9 +513,8 @@ struct hf_error *edit_possible(const struct session *session)
 {
     return session->interactive || getenv("EDITOR") != NULL
                ? NULL
-               : hf_error_new(HF_USAGE,
-                              "no terminal to edit at and no EDITOR set, expected one, or 'configure save' "
-                              "and 'configure load'");
+               : hf_error_new(HF_USAGE, "cannot start an editor without a terminal\n"
+                                        "hint: set EDITOR, or use 'configure save' and 'configure load'");
 }
 
 struct hf_error *edit_text(struct session *session, const char *text, char **edited, size_t *length)
@@ -515,14 +529,14 @@ struct hf_error *edit_text(struct session *session, const char *text, char **edi
         return error;
     fd = mkstemp(path);
     if (fd < 0)
-        return hf_error_errno(errno, "cannot make a file to edit");
+        return hf_error_errno(errno, "cannot create a temporary file for the editor");
     close(fd);
     error = session_write_text(path, text);
     command = hf_asprintf("%s %s", editor, path);
     if (error == NULL) {
         status = system(command);
         if (status == -1 || !WIFEXITED(status) || WEXITSTATUS(status) != 0)
-            error = hf_error_new(HF_FAILED, "the editor '%s' ended with status %d: nothing was changed",
+            error = hf_error_new(HF_FAILED, "the editor '%s' exited with status %d, so nothing was changed",
                                  editor, status == -1 ? -1 : WEXITSTATUS(status));
     }
     if (error == NULL)

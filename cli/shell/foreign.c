@@ -6,77 +6,72 @@
 
 #include "lib/alloc.h"
 
-#define SETUP "a node is set up by its packages, corosync.conf and guard.conf; see holdfastd(8)"
+#define SETUP "use 'holdfast setup' and 'holdfast join' to set up nodes"
 #define ELSEWHERE                                                                                            \
-    "Holdfast opens no connection to a shell on other nodes; use ssh or your configuration management"
+    "Holdfast does not run commands on other nodes; use ssh or your configuration management"
 #define STATUS_EDIT                                                                                          \
-    "the status is what the nodes report and is not edited; 'simulate' takes what-ifs: --node-fail, "        \
+    "the status cannot be edited; to try out events, use 'simulate' with --node-fail, "        \
     "--node-standby, --op-fail, -u, -d, -q, -g TICKET"
 #define TEMPLATES                                                                                            \
-    "Holdfast has no templates of configurations; write statements into a file and 'configure load update "  \
+    "write the statements to a file and run 'configure load update "  \
     "FILE', or 'configure vip' for an address; rsc_template defines what several primitives share"
 #define SCHEDULER_INPUT                                                                                      \
-    "the scheduler's inputs are not kept; 'history transition N' has what a transition did, 'configure diff" \
-    " REVISION' what changed, and 'simulate' says what would be done now"
-#define PERIOD "say since=TIME and until=TIME behind a command of history"
-#define WATCHDOG "the watchdog is holdfast-guard's, set in guard.conf; see holdfast-guard(8)"
+    "the scheduler's inputs are not kept; use 'history transition N' for past actions, 'configure diff" \
+    " REVISION' for changes, or 'simulate'"
+#define PERIOD "add since=TIME and until=TIME to a history command"
+#define WATCHDOG "configure the watchdog in guard.conf; see holdfast-guard(8)"
 
 static const struct {
     const char *area, *word, *instead;
 } words[] = {
     {"", "assist", "write the constraints: 'configure colocation ...', 'configure order ...'"},
     {"", "cibstatus", STATUS_EDIT},
-    {"", "options", "options are given to each command: --force, --wait, --json; the editor is EDITOR's"},
+    {"", "options", "give --force, --wait or --json with each command, and set EDITOR to choose the editor"},
     {"", "sbd", WATCHDOG},
     {"", "script", TEMPLATES},
     {"", "template", TEMPLATES},
     {"", "bootstrap", SETUP},
-    {"", "ui", "the shell is 'holdfast' without a command"},
+    {"", "ui", "run 'holdfast' without a command to start the shell"},
     {"configure", "cibstatus", STATUS_EDIT},
     {"configure", "assist", "write the constraints: 'configure colocation ...', 'configure order ...'"},
     {"configure", "default-timeouts",
-     "say each operation's timeout; 'ra info AGENT' prints what the agent recommends"},
+     "set each operation's timeout; 'ra info AGENT' prints the recommended values"},
     {"configure", "default_timeouts",
-     "say each operation's timeout; 'ra info AGENT' prints what the agent recommends"},
+     "set each operation's timeout; 'ra info AGENT' prints the recommended values"},
     {"configure", "graph", "'simulate -D FILE' writes the transition for Graphviz"},
     {"configure", "rsctest",
-     "'ra validate AGENT NAME=VALUE...' checks parameters here, 'simulate --change FILE' what the cluster "
-     "would do, "
-     "and a start is tried with 'resource start' and 'resource status'"},
+     "check parameters with 'ra validate AGENT NAME=VALUE...', or preview a change with 'simulate --change FILE'"},
     {"configure", "template", TEMPLATES},
     {"configure", "commit",
-     "outside of the shell each command is a change of its own; 'configure <FILE' makes all of a "
-     "file as one"},
-    {"configure", "refresh", "outside of the shell nothing waits to be committed"},
-    {"configure", "up", "it is a word of the shell: 'holdfast' without a command"},
+     "outside the shell, each command is committed at once; 'configure <FILE' applies a file as one change"},
+    {"configure", "refresh", "outside the shell, there are no uncommitted changes"},
+    {"configure", "up", "this command works only in the shell; run 'holdfast' without a command"},
     {"cib", "cibstatus", STATUS_EDIT},
     {"resource", "secret",
-     "parameters are read by root and the group haclient only; name a file in the agent's parameter (such as "
-     "passwd_script or password_file) for what must not be in the configuration"},
-    {"resource", "tune", "'configure set RESOURCE.NAME VALUE'"},
+     "keep the secret in a file, and use an agent parameter such as passwd_script or password_file"},
+    {"resource", "tune", "use 'configure set RESOURCE.NAME VALUE'"},
     {"resource", "reprobe", "'resource refresh'"},
     {"node", "server_list", "'node server'"},
-    {"node", "rename", "a node has its name from corosync.conf ('corosync edit' on each node)"},
+    {"node", "rename", "node names come from corosync.conf; run 'corosync edit' on each node"},
     {"cluster", "init", SETUP},
     {"cluster", "join", SETUP},
     {"cluster", "add", SETUP},
-    {"cluster", "remove", "'cluster stop NODE', take it out of corosync.conf, then 'node delete NODE'"},
+    {"cluster", "remove", "run 'holdfast leave' on the node, or 'holdfast leave NODE' if it is down"},
     {"cluster", "rename",
-     "the name is totem.cluster_name in corosync.conf: 'corosync set totem.cluster_name NAME' "
-     "on each node, then restart"},
-    {"cluster", "geo_init", "tickets are granted by 'site ticket', by hand or by a booth of yours"},
-    {"cluster", "geo_join", "tickets are granted by 'site ticket', by hand or by a booth of yours"},
+     "run 'corosync set totem.cluster_name NAME' on each node, then restart the cluster"},
+    {"cluster", "geo_init", "grant tickets with 'site ticket', either manually or from booth"},
+    {"cluster", "geo_join", "grant tickets with 'site ticket', either manually or from booth"},
     {"cluster", "geo_init_arbitrator",
-     "tickets are granted by 'site ticket', by hand or by a booth of yours"},
-    {"cluster", "crash_test", "'node fence NODE' tries fencing; nothing here breaks a node on purpose"},
+     "grant tickets with 'site ticket', either manually or from booth"},
+    {"cluster", "crash_test", "use 'fence test' to test fencing"},
     {"cluster", "run", ELSEWHERE},
     {"cluster", "copy", ELSEWHERE},
     {"cluster", "diff", ELSEWHERE},
     {"corosync", "push", ELSEWHERE},
     {"corosync", "pull", ELSEWHERE},
     {"corosync", "diff", ELSEWHERE},
-    {"corosync", "add-node", "write it with 'corosync edit' on each node, then 'corosync reload'"},
-    {"corosync", "del-node", "write it with 'corosync edit' on each node, then 'corosync reload'"},
+    {"corosync", "add-node", "run 'corosync edit' on each node, then 'corosync reload'"},
+    {"corosync", "del-node", "run 'corosync edit' on each node, then 'corosync reload'"},
     {"corosync", "link",
      "links are written in corosync.conf ('corosync edit'); 'corosync status' shows them"},
     {"maintenance", "action",
@@ -84,12 +79,12 @@ static const struct {
      "/usr/lib/ocf/resource.d/PROVIDER/TYPE ACTION"},
     {"history", "limit", PERIOD},
     {"history", "timeframe", PERIOD},
-    {"history", "source", "the log is read where it is: the journal, or the files that HOLDFAST_LOG names"},
-    {"history", "session", "use 'report FILE' to keep what is known now"},
-    {"history", "setnodes", "'history node NODE' and 'history log' name nodes themselves"},
-    {"history", "detail", "say since=TIME and until=TIME; 'history log' has every line"},
+    {"history", "source", "the log is read from the journal, or from the files in HOLDFAST_LOG"},
+    {"history", "session", "use 'report FILE' to save the current state and logs"},
+    {"history", "setnodes", "give the node as an argument, as in 'history node NODE'"},
+    {"history", "detail", "use since=TIME and until=TIME, or 'history log' for every line"},
     {"history", "exclude", "pipe 'history log' into grep -v"},
-    {"history", "refresh", "the log is read anew by each command"},
+    {"history", "refresh", "every command reads the current log"},
     {"history", "peinputs", SCHEDULER_INPUT},
     {"history", "graph", SCHEDULER_INPUT},
     {"history", "show", SCHEDULER_INPUT},

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/complete.h"
 #include "cli/config/statements.h"
 #include "lib/print.h"
@@ -51,12 +52,13 @@ static void commit(struct shell *shell)
     shell->session->origin = "configure commit";
     error = session_commit(shell->session, &changed);
     shell->session->origin = NULL;
+    result_print(shell->session, error == NULL && !shell->session->interactive);
     shell->code = 0;
     report(shell, error);
     if (error == NULL && shell->session->interactive)
         printf("%s\n", changed ? "committed" : "nothing to commit");
     else if (shell->code == HF_CONFLICT && shell->session->interactive)
-        printf("Your changes still wait: 'diff' shows them, 'refresh' forgets them.\n");
+        printf("Your changes are still pending. Use 'diff' to see them, or 'refresh' to discard them.\n");
 }
 
 /* Leaves a level; changes not yet committed are asked about, or committed where nobody can be asked. */
@@ -195,8 +197,8 @@ static void run_text(struct shell *shell, const char *text, size_t length)
         run_words(shell, &words, raw);
         if (shell->code != 0 && !shell->session->interactive) {
             hf_print_message("holdfast: stopped at line %d; %s\n", line,
-                             session_pending_count(shell->session) > 0 ? "changes collected before it were not made"
-                                                              : "later lines were not run");
+                             session_pending_count(shell->session) > 0 ? "the pending changes were discarded"
+                                                                       : "later lines were not run");
             break;
         }
     }

@@ -43,11 +43,12 @@ static struct hf_error *read_cib(const struct simulate_options *o, const struct 
     else if (o->file != NULL)
         error = hf_xml_parse_file(o->file, CIB_LIMIT, cib);
     else if (host->live == NULL)
-        error = hf_error_new(HF_USAGE, "give a CIB with -x FILE: there is no running cluster to ask");
+        error = hf_error_new(HF_USAGE, "there is no running cluster\n"
+                                       "hint: specify a CIB with -x FILE");
     else
         error = host->live(host->context, cib);
     if (error == NULL && !hf_xml_is(xmlDocGetRootElement(*cib), "cib"))
-        error = hf_error_new(HF_REFUSED, "%s: the root element is not <cib>, expected a CIB",
+        error = hf_error_new(HF_REFUSED, "%s: the root element is not <cib>",
                              o->file != NULL ? o->file : "the input");
     if (error == NULL && host->check != NULL && (o->pipe || o->file != NULL))
         error = host->check(host->context, *cib, o->pipe ? "standard input" : o->file);
@@ -218,8 +219,7 @@ static struct hf_error *decide(struct simulation *s)
     while (again && error == NULL && s->n_rounds < MAX_ROUNDS)
         error = decide_once(s, &again);
     if (again && error == NULL)
-        hf_buf_printf(&s->out, "\nThe operation failed %d times: what happens after that is not shown.\n",
-                      MAX_ROUNDS);
+        hf_buf_printf(&s->out, "\nThe operation failed %d times. The simulation stops here.\n", MAX_ROUNDS);
     return error;
 }
 
@@ -233,7 +233,7 @@ static void show_unused(struct simulation *s)
         struct simulate_op op;
         struct hf_error *error = simulate_op_parse(list->at[i], &op);
         if (error == NULL && op.what_if && strcmp(op.task, "monitor") != 0 && !s->fired[i])
-            hf_buf_printf(&s->out, "\n%s was not done, so it did not fail.\n", list->at[i]);
+            hf_buf_printf(&s->out, "\n%s did not run, so its failure was not simulated.\n", list->at[i]);
         hf_error_free(error); /* was checked before */
         simulate_op_free(&op);
     }
@@ -245,7 +245,7 @@ static struct hf_error *change(struct simulation *s, const struct simulate_host 
     struct hf_error *error;
 
     if (changes->files.n > 0 && host->change == NULL)
-        return hf_error_new(HF_USAGE, "this program cannot read changes of the configuration");
+        return hf_error_new(HF_USAGE, "this program cannot read configuration changes");
     error = simulate_change(s->cib, changes, s->recorded, host->change, &s->notes);
     if (error == NULL && changes->files.n > 0 && host->check != NULL)
         error = host->check(host->context, s->cib, changes->files.at[changes->files.n - 1]);
@@ -305,7 +305,7 @@ static struct hf_error *find_time(struct simulation *s, char *effective, size_t 
     s->now = s->recorded = (int64_t)time(NULL);
     if (s->options->time != NULL) {
         if (!sched_parse_time(s->options->time, s->now, &s->now))
-            return hf_error_new(HF_USAGE, "\"%s\" is not a time in ISO 8601", s->options->time);
+            return hf_error_new(HF_USAGE, "'%s' is not an ISO 8601 time", s->options->time);
         snprintf(effective, size, "Setting effective cluster time: %s", s->options->time);
         s->effective = effective;
     } else if (root != NULL && hf_parse_int64(hf_xml_get_or(root, "execution-date", ""), &recorded)) {

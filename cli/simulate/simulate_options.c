@@ -224,7 +224,7 @@ static bool combine(struct simulate_options *o, int *code)
     if ((o->file != NULL) + o->pipe + o->live > 1)
         return wrong(code, "expected one of -L, -x and -p", NULL);
     if (o->in_place && o->file == NULL)
-        return wrong(code, "expected -x FILE with -X: it is where the result is stored", NULL);
+        return wrong(code, "-X requires -x FILE", NULL);
     if (!is_boolean(o->changes.quorum) || !is_boolean(o->changes.watchdog))
         return wrong(code, "expected true or false",
                      is_boolean(o->changes.quorum) ? o->changes.watchdog : o->changes.quorum);

@@ -7,9 +7,9 @@ lab
 holdfast: c.conf does not set 'quorum.two_node'
 [3]
 $ holdfast corosync set totem.cluster_name other; holdfast corosync set nodelist.node.nodeid 7 1; holdfast corosync set totem.token 300; holdfast corosync show
-Set in c.conf of this machine; on the others set it, too, then 'corosync reload'.
-Set in c.conf of this machine; on the others set it, too, then 'corosync reload'.
-Set in c.conf of this machine; on the others set it, too, then 'corosync reload'.
+Changed c.conf on this machine only. Repeat this on the other nodes, then run 'holdfast corosync reload'.
+Changed c.conf on this machine only. Repeat this on the other nodes, then run 'holdfast corosync reload'.
+Changed c.conf on this machine only. Repeat this on the other nodes, then run 'holdfast corosync reload'.
 totem {
     version: 2
     cluster_name: other
@@ -25,16 +25,19 @@ nodelist {
 }
 $ holdfast corosync set quorum.two_node 1; holdfast corosync set totem.x '{'; holdfast corosync set totem.x y minus
 holdfast: there is no section 'quorum' (number 0), expected one to set 'quorum.two_node' in
-holdfast: a value cannot hold line ends or brackets
+holdfast: a value cannot contain line breaks or brackets
 holdfast: found 'minus', expected the number of the entry, from 0
 [2]
 $ holdfast corosync edit
-holdfast: no terminal to edit at and no EDITOR set, expected one, or 'configure save' and 'configure load'
+holdfast: cannot start an editor without a terminal
+hint: set EDITOR, or use 'configure save' and 'configure load'
 [2]
 $ EDITOR="sed -i s/version:/}/" holdfast corosync edit
 holdfast: nothing was changed: line 2: found '    } 2', expected NAME { or NAME: VALUE or } or a comment
 [3]
 $ EDITOR="sed -i s/other/mine/" holdfast corosync edit; holdfast corosync get totem.cluster_name
+Changed c.conf on this machine only.
+hint: repeat this on the other nodes, then run 'holdfast corosync reload'
 mine
 $ rm c.conf; holdfast corosync show
 holdfast: cannot open c.conf: No such file or directory

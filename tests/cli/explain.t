@@ -1,5 +1,6 @@
 Why a resource is where it is: its state, what would happen, and causes with their weight, strongest first.
 $ holdfast configure primitive a ocf:test:Good ip=1
+Created resource a (1).
 $ holdfast explain a
 a:
   now: stopped

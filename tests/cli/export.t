@@ -14,19 +14,22 @@ $ cat >web.crm <<'X'
 > property fencing-enabled=false no-quorum-policy=fence
 > X
 $ holdfast --force configure load replace web.crm
+Created clone vip-clone, resource vip, clone proxies, resource proxy, resource balancer, constraint vip-with-proxy, constraint vip-first, constraint vip-on-a and 2 more.
+Disabled fencing (fencing-enabled=false).
+Set cluster option no-quorum-policy=fence.
 $ holdfast export same.xml
-proxies: requires=lease is left out: Pacemaker has no locks, and needs fencing for it
-vip: Pacemaker cannot run ocf:holdfast:VIP: --plain writes what it can run
-proxy: Pacemaker cannot run ocf:holdfast:haproxy without Holdfast's package: --plain writes what it can run
+proxies: requires=lease is omitted: Pacemaker has no leases, and needs fencing instead
+vip: Pacemaker cannot run ocf:holdfast:VIP; use --plain to convert it
+proxy: Pacemaker cannot run ocf:holdfast:haproxy without Holdfast's package; use --plain to convert it
 balancer: Pacemaker cannot run ocf:holdfast:IPVS without Holdfast's package
 mail: Pacemaker has no built-in mail or webhook alerts
 $ holdfast export --plain
-proxies: requires=lease is left out: Pacemaker has no locks, and needs fencing for it
-vip: is an IPaddr2 there, without vrid: only fencing keeps it on one node
-apart: is left out: it is about nodes that are ready to take the address
-proxy: is a unit of systemd's there, without parameters
+proxies: requires=lease is omitted: Pacemaker has no leases, and needs fencing instead
+vip: exported as IPaddr2, without vrid: only fencing keeps it on one node
+apart: omitted, because it refers to the VIP's standby instances
+proxy: exported as a systemd unit, without parameters
 balancer: Pacemaker cannot run ocf:holdfast:IPVS without Holdfast's package
-mail: is left out: Pacemaker has no built-in mail or webhook alerts
+mail: omitted, because Pacemaker has no built-in mail or webhook alerts
 <cib admin_epoch="0" epoch="2" num_updates="0" validate-with="pacemaker-3.9">
   <configuration>
     <crm_config>
@@ -101,6 +104,9 @@ holdfast: found '--nothing', expected one file and --plain
 $ cp cib.xml before.xml
 $ echo '<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>' >cib.xml
 $ holdfast --force import same.xml --apply
+Created node a, node b, clone vip-clone, resource vip, clone proxies, resource proxy, resource balancer, constraint vip-with-proxy and 4 more.
+Disabled fencing (stonith-enabled=false).
+Set cluster option no-quorum-policy=suicide.
 $ holdfast configure show >again
 $ CIB_file=before.xml holdfast configure show | diff -U0 - again | grep "^[+-].[a-z]"
 -	meta interleave=true requires=lease

@@ -38,7 +38,7 @@ upgraded: primitive db: 'requires' of operation start is now a meta attribute of
 upgraded: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 upgraded: acl_user ann is now an acl_target
 upgraded: acl_user ben is now an acl_target
-warning: location web-not-on-carol: there is no node 'carol': it has no effect until there is one
+warning: location web-not-on-carol has no effect, because there is no node 'carol'
 old.xml is valid.
 $ holdfast configure load xml replace old.xml
 holdfast: warning: cluster option 'expected-quorum-votes' is obsolete and is left out
@@ -49,7 +49,10 @@ holdfast: warning: primitive db: 'requires' of operation start is now a meta att
 holdfast: warning: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 holdfast: warning: acl_user ann is now an acl_target
 holdfast: warning: acl_user ben is now an acl_target
-holdfast: warning: location web-not-on-carol: there is no node 'carol': it has no effect until there is one
+holdfast: warning: location web-not-on-carol has no effect, because there is no node 'carol'
+Created node alice, node bob, clone db-master, resource db, resource web, constraint web-not-on-carol, role reader, ACL user ann and 2 more.
+Disabled fencing (stonith-enabled=false).
+Set resource default resource-stickiness=100.
 $ holdfast configure show
 node alice:member
 node bob:member
@@ -77,7 +80,7 @@ property cib-bootstrap-options: \
 rsc_defaults _2TO3_rsc_defaults-meta: \
 	resource-stickiness=100
 $ holdfast verify
-warning: location web-not-on-carol: there is no node 'carol': it has no effect until there is one
+warning: location web-not-on-carol has no effect, because there is no node 'carol'
 cib.xml is valid.
 $ cp old.xml copy.xml; CIB_file=copy.xml holdfast configure upgrade; CIB_file=copy.xml holdfast configure upgrade
 upgraded: cluster option 'expected-quorum-votes' is obsolete and is left out
@@ -88,8 +91,9 @@ upgraded: primitive db: 'requires' of operation start is now a meta attribute of
 upgraded: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
 upgraded: acl_user ann is now an acl_target
 upgraded: acl_user ben is now an acl_target
-Nothing to do: a CIB of an older version is taken over when it is loaded.
+Nothing to do: an older CIB is converted when it is loaded.
 $ CIB_file=old.xml holdfast configure primitive more ocf:heartbeat:Dummy
+Created resource more.
 $ grep -cE 'normal|expected-quorum|acl_user|requires="' old.xml
 0
 [1]
@@ -127,10 +131,20 @@ $ cat >dump.crm <<'CRM'
 $ holdfast configure load replace dump.crm
 holdfast: warning: primitive ip: 'requires' of operation start is now a meta attribute of the resource
 holdfast: warning: meta attribute 'resource-failure-stickiness' is now 'migration-threshold' with the value 1
-holdfast: warning: location ip-on-bob: there is no node 'bob': it has no effect until there is one
-holdfast: warning: fencing_topology: there is no fence device 'later': this level of alice does not work until there is one
+holdfast: warning: location ip-on-bob has no effect, because there is no node 'bob'
+holdfast: warning: fencing_topology: there is no fence device 'later', so this level of alice cannot work
 holdfast: warning: cluster option 'expected-quorum-votes' is obsolete and is left out
 holdfast: warning: cluster option 'default-resource-stickiness' is now 'resource-stickiness' in rsc_defaults
+Created resource ip, clone ms-db, constraint ip-connected, constraint db-on-bob, constraint ip-on-bob, constraint ip-with-db, constraint db-then-ip and fencing level fl-alice-1.
+Deleted node bob, clone db-master, resource web, constraint web-not-on-carol, role reader, ACL user ann, ACL user ben and role auto-ben.
+Changed node alice and resource db.
+Set cluster option dc-version=1.1.7.
+Set cluster option cluster-infrastructure=openais.
+Set attribute standby=off on node alice.
+Set meta attribute migration-threshold=1 on resource db.
+Set resource default migration-threshold=3.
+Set operation default timeout=60s.
+Removed meta attribute 'requires' from resource db.
 $ holdfast configure show
 node 1084752129: alice \
 	attributes standby=off
@@ -166,7 +180,9 @@ op_defaults op-options: \
 $ sed 's/$/\r/' dump.crm | iconv -t UTF-16 >windows.crm
 $ holdfast configure show >before
 $ holdfast configure load replace windows.crm 2>/dev/null
+Nothing changed.
 $ holdfast configure load replace - <windows.crm 2>/dev/null
+Nothing changed.
 $ holdfast configure show | diff before - && echo the same
 the same
 $ (printf '\357\273\277'; cat old.xml) | holdfast simulate -p -S >/dev/null

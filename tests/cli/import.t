@@ -72,6 +72,8 @@ $ holdfast import pair.conf --id b --explain
                                                        look: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
   16    intreface eth1                                 without effect: keepalived ignores 'intreface'; did you mean 'interface'?
 $ holdfast --force import pair.conf --id a --apply >/dev/null; holdfast configure show VI_1 mail
+Created clone VI_1-clone, resource VI_1 (192.0.2.10/24) and alert mail.
+Disabled fencing (stonith-enabled=false).
 primitive VI_1 ocf:holdfast:VIP \
 	params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 interval=3 timeout=3 /no/such/check" garp_master_refresh=0 \
 	op start interval=0s timeout=20s \
@@ -117,7 +119,8 @@ clone ipvs-192.0.2.10-80-clone ipvs-192.0.2.10-80 meta interleave=true
 $ printf '\xef\xbb\xbfvrrp_instance V {\r\n virtual_ipaddress {\r\n 192.0.2.1\r\n }\r\n}\r\n' | holdfast import - | grep params
     params ip=192.0.2.1/32 garp_master_refresh=0 \
 $ holdfast import
-holdfast: 'import' has 0 arguments, expected: import FILE [--peer FILE] [--explain] [--apply]
+holdfast: wrong usage of 'import' (0 arguments given)
+hint: usage: import FILE [--peer FILE] [--explain] [--apply]
 [2]
 $ holdfast import nothing.conf
 holdfast: cannot open nothing.conf: No such file or directory
@@ -162,5 +165,6 @@ location vip-prefers vip-clone role=Promoted 100: a
 colocation services-with-vip inf: services vip-clone:Promoted
 order services-after-vip Mandatory: vip-clone:promote services:start
 $ holdfast import ha.cf
-holdfast: found ha.cf, expected the haresources beside it: both are read then
+holdfast: ha.cf cannot be imported by itself
+hint: import the haresources file in the same directory, which also reads ha.cf
 [2]

@@ -1,5 +1,7 @@
 What is behind a resource: constraints, history, scores; traces; options one by one; attributes of the status.
 $ printf 'node n1\nnode n2\nproperty batch-limit=3\nprimitive a Dummy op monitor interval=10s\nprimitive b Dummy\ngroup g a b\nprimitive c Dummy\nlocation l1 a 100: n1\norder o1 a c\ncolocation k1 inf: c ( a b )\nlocation l2 c 5: n2\n' | holdfast configure
+Created node n1, node n2, group g, resource a, resource b, resource c, constraint l1, constraint o1 and 2 more.
+Set cluster option batch-limit=3.
 $ holdfast resource constraints a
 location l1 a 100: n1
 order o1 a c
@@ -22,44 +24,51 @@ $ holdfast resource constraints a --json
   ]
 }
 $ for c in constraints scores operations; do holdfast resource $c nobody; echo $?; done
-holdfast: resource 'nobody' does not exist, expected the id of a resource
+holdfast: resource 'nobody' does not exist
 3
-holdfast: resource 'nobody' does not exist, expected the id of a resource
+holdfast: resource 'nobody' does not exist
 3
-holdfast: resource 'nobody' does not exist, expected the id of a resource
+holdfast: resource 'nobody' does not exist
 3
 $ holdfast resource operations
 $ holdfast resource trace a monitor; holdfast configure show a
+Changed resource a.
 primitive a ocf:heartbeat:Dummy \
 	op monitor interval=10s op_params trace_ra=1
 $ holdfast resource trace a monitor
-'a' is traced already.
+Nothing changed: 'a' is traced.
 $ holdfast resource trace a; holdfast configure show a
+Changed resource a.
 primitive a ocf:heartbeat:Dummy \
 	op monitor interval=10s op_params trace_ra=1 \
 	op start interval=0 op_params trace_ra=1 \
 	op stop interval=0 op_params trace_ra=1
 $ holdfast resource untrace a start; holdfast configure show a
+Changed resource a.
 primitive a ocf:heartbeat:Dummy \
 	op monitor interval=10s op_params trace_ra=1 \
 	op start interval=0 \
 	op stop interval=0 op_params trace_ra=1
 $ holdfast resource untrace a; holdfast configure show a; holdfast resource untrace a
+Changed resource a.
 primitive a ocf:heartbeat:Dummy \
 	op monitor interval=10s \
 	op start interval=0 \
 	op stop interval=0
-'a' is not traced already.
+Nothing changed: 'a' is not traced.
 $ holdfast resource trace a probe 5s; holdfast configure show a
+Changed resource a.
 primitive a ocf:heartbeat:Dummy \
 	op monitor interval=10s \
 	op start interval=0 \
 	op stop interval=0 \
 	op probe interval=5s op_params trace_ra=1
 $ holdfast resource trace g; holdfast configure show b; holdfast resource untrace g
+Changed resource a and resource b.
 primitive b ocf:heartbeat:Dummy \
 	op start interval=0 op_params trace_ra=1 \
 	op stop interval=0 op_params trace_ra=1
+Changed resource a and resource b.
 $ holdfast configure get-property batch-limit; holdfast configure get-property batch-limit --json
 3
 {
@@ -69,13 +78,14 @@ $ holdfast configure get-property stonith-enabled
 true
 $ holdfast node status-attr n1
 $ holdfast node status-attr n1 show pingd
-holdfast: node 'n1' has no 'pingd'
+holdfast: node 'n1' has no attribute 'pingd'
 [3]
 $ holdfast node status-attr n9
-holdfast: node 'n9' does not exist, expected the name of a node
+holdfast: node 'n9' does not exist
 [3]
 $ holdfast node status-attr n1 sett pingd 1
-holdfast: found 'sett', expected: status-attr NODE show [NAME] | set NAME VALUE | delete NAME
+holdfast: unknown action 'sett'
+hint: usage: status-attr NODE show [NAME] | set NAME VALUE | delete NAME
 [2]
 $ holdfast node status-attr n1 set pingd 1
 holdfast: this needs a running cluster, but --file (or CIB_file) names cib.xml

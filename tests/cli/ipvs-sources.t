@@ -53,7 +53,10 @@ primitive ipvs-192.0.2.11-0 ocf:holdfast:IPVS \
     real_servers=10.0.0.21 \
     check=none \
 $ holdfast --force import table.rules --apply >/dev/null && holdfast ipvs save | diff - table.rules
+Created clone ipvs-192.0.2.10-80-clone, resource ipvs-192.0.2.10-80, clone ipvs-192.0.2.10-5060udp-clone, resource ipvs-192.0.2.10-5060udp, clone ipvs-2001-db8-10-99sctp-clone, resource ipvs-2001-db8-10-99sctp, clone ipvs-mark-7-clone, resource ipvs-mark-7 and 2 more.
+Disabled fencing (stonith-enabled=false).
 $ holdfast ipvs drain all 10.0.0.21:8080 && holdfast ipvs save | grep 8080
+Server 10.0.0.21:8080 will receive no new clients.
 -a -t 192.0.2.10:80 -r 10.0.0.21:8080 -m -w 0 -x 100 -y 80
 $ cp fresh.xml cib.xml; holdfast ipvs save
 $ holdfast --force configure ipvs 192.0.2.10:80,443 fullnat to 10.0.0.21 notify-up 'echo "a, b"' to 10.0.0.22 check http /a,b >/dev/null; holdfast ipvs save
@@ -151,6 +154,8 @@ primitive ipvs-192.0.2.10-80 ocf:holdfast:IPVS \
     real_servers="192.0.2.21:80 weight 2 own-check http /alive.html host www.example.org status 200-299 match \"fine, thanks\" every 2s timeout 4s retries 0, 192.0.2.22:80 own-check http /alive.html host www.example.org status 200-299 match \"fine, thanks\" port 8080 every 2s timeout 4s retries 0, 192.0.2.23:80 own-check http /alive.html host www.example.org status 200-299 match \"fine, thanks\" port 8080 every 2s timeout 4s retries 0, 192.0.2.24:81 most 10 least 5 nat own-check http /other.html host www.example.org status 200-299 match ^ok$ port 81 every 2s timeout 4s retries 0" sorry_server=127.0.0.1:80 \
 alert mail smtp to "ops@example.org" to "night@example.org"
 $ holdfast --force import web.cf --apply >/dev/null && holdfast ipvs save
+Created clone ipvs-192.0.2.10-80-clone, resource ipvs-192.0.2.10-80 and alert mail.
+Disabled fencing (stonith-enabled=false).
 -A -t 192.0.2.10:80 -s wrr -p 600 -M 255.255.255.0
 -a -t 192.0.2.10:80 -r 192.0.2.21:80 -g -w 2
 -a -t 192.0.2.10:80 -r 192.0.2.22:80 -g -w 1

@@ -1,21 +1,28 @@
 ipvs: servers of the load balancer, in and out of use.
 $ printf 'primitive web ocf:holdfast:IPVS params service=10.0.0.10:80 real_servers="10.0.0.21 weight 2, 10.0.0.22"\nprimitive dns ocf:holdfast:IPVS params service=10.0.0.10:53/udp real_servers="10.0.0.21, 10.0.0.23"\nclone webs web\n' | holdfast --force configure
+Created resource dns, clone webs and resource web.
 $ holdfast ipvs drain web 10.0.0.22; holdfast resource param web show drained
+Server 10.0.0.22 will receive no new clients.
 10.0.0.22
 $ holdfast ipvs drain all 10.0.0.21; holdfast resource param web show drained; holdfast resource param dns show drained
+Server 10.0.0.21 will receive no new clients.
 10.0.0.22 10.0.0.21
 10.0.0.21
 $ holdfast ipvs maintenance 10.0.0.10:80 10.0.0.21:80; holdfast resource param web show drained; holdfast resource param web show maintenance
+Server 10.0.0.21:80 will receive no new clients.
 10.0.0.22
 10.0.0.21:80
 $ holdfast ipvs ready web 10.0.0.22; holdfast resource param web show drained
-holdfast: 'web' has no 'drained'
+Server 10.0.0.22 may receive new clients again.
+holdfast: 'web' has no setting 'drained'
 [3]
 $ holdfast ipvs drain web 10.0.0.99
-holdfast: web has no server 10.0.0.99; 'holdfast configure show type:primitive' has all
+holdfast: web has no server 10.0.0.99
+hint: 'holdfast configure show type:primitive' lists the servers
 [3]
 $ holdfast ipvs drain nobody 10.0.0.22
-holdfast: nobody has no server 10.0.0.22; 'holdfast configure show type:primitive' has all
+holdfast: nobody has no server 10.0.0.22
+hint: 'holdfast configure show type:primitive' lists the servers
 [3]
 $ holdfast ipvs drain web 10.0.0
 holdfast: '10.0.0' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80
@@ -24,19 +31,24 @@ $ holdfast ipvs status
 holdfast: holdfast-checkd does not run here, or is not for this user; a resource of ocf:holdfast:IPVS starts it
 [1]
 $ holdfast ipvs drain webs 10.0.0.21 --for 2h; holdfast resource param web show drained | sed 's/@.*//'
+Server 10.0.0.21 will receive no new clients.
 10.0.0.21
 $ holdfast ipvs drain web 10.0.0.21 --for tomorrow
-holdfast: --for 'tomorrow', expected a time such as 30min or 2h
+holdfast: invalid time 'tomorrow' for --for
+hint: use a time such as 30min or 2h
 [2]
 $ holdfast ipvs ready web 10.0.0.21 --for 2h
-holdfast: 'ipvs ready' has 4 arguments, expected: ipvs ready SERVICE|all SERVER
+holdfast: wrong usage of 'ipvs ready' (4 arguments given)
+hint: usage: ipvs ready SERVICE|all SERVER
 [2]
 $ holdfast --force resource param web set drained "10.0.0.22@2020-01-01T00:00:00Z 10.0.0.21"; holdfast ipvs ready web 10.0.0.21; holdfast resource param web show drained
-holdfast: 'web' has no 'drained'
+Set parameter 'drained' on resource web.
+Server 10.0.0.21 may receive new clients again.
+holdfast: 'web' has no setting 'drained'
 [3]
 $ holdfast configure ipvs 10.0.0.20:80 wlc dr quorum 1 to 10.0.0.21:80 weight 2 to 10.0.0.22:80 check http /health; holdfast configure show ipvs ipvs-clone
-ipvs, in the clone ipvs-clone.
-No resource has its address: holdfast configure vip 10.0.0.20 track_attribute=ipvs-quorum
+Created clone ipvs-clone and resource ipvs.
+No resource provides the service's address. To add one, run 'holdfast configure vip 10.0.0.20 track_attribute=ipvs-quorum'.
 clone ipvs-clone ipvs \
 	meta interleave=true
 primitive ipvs ocf:holdfast:IPVS \
@@ -47,22 +59,30 @@ primitive ipvs ocf:holdfast:IPVS \
 $ holdfast configure ipvs 10.0.0.20:80 sh sh-port quorum-up "logger up, a" to 10.0.0.21 own-check script "/bin/a b,c" to 10.0.0.22; holdfast configure show ipvs
 holdfast: warning: ipvs: 'check script' treats most exit statuses from 2 on as "up" with a weight, so a failing command such as curl leaves the server in use
 hint: use 'check command', or add 'dynamic' after the script if the weights are intended
-ipvs, in the clone ipvs-clone, is changed.
-No resource has its address: holdfast configure vip 10.0.0.20 track_attribute=ipvs-quorum
+Set parameter scheduler=sh on resource ipvs.
+Set parameter 'real_servers' on resource ipvs.
+Set parameter 'options' on resource ipvs.
+Removed parameter 'method' from resource ipvs.
+Removed parameter 'check' from resource ipvs.
+No resource provides the service's address. To add one, run 'holdfast configure vip 10.0.0.20 track_attribute=ipvs-quorum'.
 primitive ipvs ocf:holdfast:IPVS \
 	op start interval=0s timeout=20s \
 	op stop interval=0s timeout=20s \
 	op monitor interval=10s timeout=20s \
 	params service=10.0.0.20:80 scheduler=sh real_servers="10.0.0.21 own-check script \"/bin/a b,c\", 10.0.0.22" options="sh-port quorum-up \"logger up, a\" attribute ipvs-quorum"
 $ holdfast --force configure vip 10.0.0.20/24; holdfast configure ipvs 10.0.0.20:80 to 10.0.0.21; holdfast configure show vip | grep -o 'track_attribute=[^ ]*'
-holdfast: nothing is started yet, because there is no fence device. An address needs none: 'holdfast configure property stonith-enabled=false'
-vip, in the promotable clone vip-clone.
-ipvs, in the clone ipvs-clone, is changed.
-vip has its address, and leaves a node that sees too few servers.
+holdfast: warning: no resource can start, because there is no fence device
+hint: if the cluster runs only VIPs, run 'holdfast configure property stonith-enabled=false'
+Created clone vip-clone and resource vip (10.0.0.20).
+Set parameter real_servers=10.0.0.21 on resource ipvs.
+Set parameter 'options' on resource ipvs.
+Set parameter track_attribute=ipvs-quorum on resource vip.
+Removed parameter 'scheduler' from resource ipvs.
+vip provides the service's address, and moves off a node that reaches too few servers.
 track_attribute=ipvs-quorum
 $ holdfast configure ipvs mark 7 rr to 10.0.0.21 check tcp port 80 id=marked; holdfast configure ipvs id=marked mark 7 lc to 10.0.0.21 check tcp port 80; holdfast configure show marked | grep -oE '(service|scheduler)=[^ ]*'
-marked, in the clone marked-clone.
-marked, in the clone marked-clone, is changed.
+Created clone marked-clone and resource marked.
+Set parameter scheduler=lc on resource marked.
 service="mark
 scheduler=lc
 $ holdfast configure ipvs 10.0.0.20:80 fast to 10.0.0.21
@@ -72,10 +92,10 @@ $ holdfast configure ipvs 10.0.0.20:80 dr to 10.0.0.21:8080
 holdfast: server 10.0.0.21:8080: with dr and tun packets keep their port, expected 80, or 'nat'
 [2]
 $ holdfast configure ipvs id=vip 10.0.0.30:80 to 10.0.0.21
-holdfast: 'vip' is there, and is no service of ocf:holdfast:IPVS
+holdfast: 'vip' already exists and is not an ocf:holdfast:IPVS service
 [3]
 $ holdfast configure ipvs id=other 10.0.0.20:80 to 10.0.0.21
-holdfast: 10.0.0.20:80 is the service of resource ipvs already
+holdfast: service 10.0.0.20:80 already belongs to resource ipvs
 [3]
 $ tracked() { holdfast resource param vip show track_attribute; }
 $ holdfast configure ipvs id=mail 10.0.0.20:25 quorum-up 'logger attribute up' to 10.0.0.21 >/dev/null; tracked
@@ -83,6 +103,9 @@ ipvs-quorum mail-quorum
 $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute relays to 10.0.0.21 >/dev/null; tracked
 ipvs-quorum relays
 $ holdfast resource param vip set track_attribute 'uplink:-20 ipvs-quorum:-50 relays'; holdfast configure delete ipvs ipvs-clone; tracked
+Set parameter 'track_attribute' on resource vip.
+Deleted clone ipvs-clone and resource ipvs.
+Set parameter 'track_attribute' on resource vip.
 uplink:-20 relays
 $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute=mx 'quorum-up=logger up' to=10.0.0.21 check=smtp >/dev/null; tracked; holdfast configure show mail | grep params
 uplink:-20 mx
@@ -96,10 +119,12 @@ $ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 own-check script loa
 $ holdfast resource param db set check 'script "curl -f x"'
 holdfast: warning: db: 'check script' treats most exit statuses from 2 on as "up" with a weight, so a failing command such as curl leaves the server in use
 hint: use 'check command', or add 'dynamic' after the script if the weights are intended
+Set parameter 'check' on resource db.
 $ holdfast resource param db set scheduler rr
+Set parameter scheduler=rr on resource db.
 $ servers() { for i in $(seq 0 $(($1 - 1))); do printf "$2" 10.1.$((i / 250)).$((i % 250 + 1)):80; done; }
 $ holdfast configure ipvs id=large 10.0.0.50:80 $(servers 7500 'to %s ') | sed -n 1p
-large, in the clone large-clone.
+Created clone large-clone and resource large.
 $ holdfast configure ipvs id=large 10.0.0.50:80 $(servers 10000 'to %s ')
 holdfast: the service has too many servers: its parameters take 153190 bytes, and the limit is 122880
 [2]
@@ -111,16 +136,20 @@ holdfast: standard input: huge: the service has too many servers: its parameters
 [3]
 $ echo "primitive huge ocf:holdfast:Dummy params state=\"$(servers 10000 '%s, ')\"" | holdfast --force configure load update -
 holdfast: warning: huge will not start: its parameters take 153180 bytes, and the limit is 130048
+Created resource huge.
 $ echo 'primitive pair ocf:holdfast:IPVS params service=10.0.0.60:3306 params rule #uname eq a real_servers=10.0.0.61 params rule #uname ne a real_servers=10.0.0.62' | holdfast --force configure load update -
+Created resource pair.
 $ holdfast ipvs drain pair 10.0.0.62 && holdfast resource param pair show drained
+Server 10.0.0.62 will receive no new clients.
 10.0.0.62
 $ holdfast --force configure vip localhost/24 id=near >/dev/null 2>&1
 $ holdfast --force configure ipvs localhost:80 sorry localhost:81 to localhost weight 2 id=named
-holdfast: localhost is 127.0.0.1: that address is used from now on
-holdfast: localhost is 127.0.0.1: that address is used from now on
-holdfast: localhost is 127.0.0.1: that address is used from now on
-named, in the clone named-clone.
-near has its address, and leaves a node that sees too few servers.
+holdfast: resolved localhost to 127.0.0.1; the name will not be looked up again
+holdfast: resolved localhost to 127.0.0.1; the name will not be looked up again
+holdfast: resolved localhost to 127.0.0.1; the name will not be looked up again
+Created clone named-clone and resource named.
+Set parameter track_attribute=named-quorum on resource near.
+near provides the service's address, and moves off a node that reaches too few servers.
 $ statement() { env OCF_RESKEY_service=10.0.0.10:80 OCF_RESKEY_real_servers=10.0.0.21 "${@/#/OCF_RESKEY_}" "$HOLDFAST_CHECKD" statement; }
 $ statement scheduler='sh sh-port' options='persist 5' real_servers='10.0.0.21 own-check command "a,b", 10.0.0.22,' drained=$'10.0.0.21\t10.0.0.22\r\n'
 10.0.0.10:80

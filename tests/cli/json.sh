@@ -257,7 +257,7 @@ TABLE
 fail() { failed=$((failed + 1)); printf 'FAILED  %s\n' "$1"; sed 's/^/        | /' out err | head -8; }
 
 fresh() {
-    rm -rf shadow
+    rm -rf shadow key
     printf 'totem {\n    cluster_name: lab\n}\n' >corosync.conf
     echo 'Nov 20 16:40:16.301 holdfastd[12] notice: this partition has quorum' >log
     echo 'primitive n Dummy' >new.crm
@@ -293,6 +293,12 @@ while read -r code kind command; do
     if [ "$kind" = none ] && [ -s out ]; then fail "$command: it prints something"; continue; fi
     if [[ $kind = json || $kind = no ]] && ! is_json; then fail "$command: not JSON"; continue; fi
     if [ "$code" != 0 ] && [ "$kind" != no ] && ! { grep -q '"status"' out && [ -s err ]; }; then fail "$command: the error is not told"; continue; fi
+    # Without --json, a command that changes something must say so.
+    if [ "$code $kind" = "0 none" ] && [[ ! $command =~ ^configure.save ]]; then
+        fresh
+        CIB_file=cib.xml "$program" "$@" </dev/null >out 2>err
+        if ! grep -q '\.$' out; then fail "$command: it does not report its result"; continue; fi
+    fi
     passed=$((passed + 1))
 done < <(table)
 

@@ -18,6 +18,8 @@ $ cat >start.crm <<'END'
 > colocation k inf: box cs
 > END
 $ holdfast --force configure <start.crm; sed -i 's/<cib /&have-quorum="1" /' cib.xml
+Created node n1, node n2, group g, resource a, resource b, clone cs, resource c, clone ms and 7 more.
+Disabled fencing (stonith-enabled=false).
 $ run() { holdfast simulate -x cib.xml "$@" -S -O new.xml >simulated || cat simulated; mv new.xml cib.xml; }; run --node-up n1 --node-up n2; run; run
 $ for r in a g c cs m ms inside box; do echo "$r: $(holdfast resource locate $r | xargs)"; done
 a: n1
@@ -71,49 +73,97 @@ $ holdfast resource scores ms | tail -2
 m:0 on n1: 9 (promotion score)
 m:1 on n2: -1 (promotion score)
 $ for r in a g c cs m ms inside box; do holdfast resource move $r n2; holdfast configure show type:location | grep cli-; holdfast resource clear $r; done
-'a' is to be on n2, for ever (constraint cli-prefer-a); 'holdfast resource clear a' ends that.
+Created constraint cli-prefer-a.
+'a' must be on n2 until cleared (constraint cli-prefer-a).
+hint: to remove the constraint, run 'holdfast resource clear a'
 location cli-prefer-a a inf: n2
-'g' is to be on n2, for ever (constraint cli-prefer-g); 'holdfast resource clear g' ends that.
+Deleted constraint cli-prefer-a.
+Created constraint cli-prefer-g.
+'g' must be on n2 until cleared (constraint cli-prefer-g).
+hint: to remove the constraint, run 'holdfast resource clear g'
 location cli-prefer-g g inf: n2
-'c' is to be on n2, for ever (constraint cli-prefer-c); 'holdfast resource clear c' ends that.
+Deleted constraint cli-prefer-g.
+Created constraint cli-prefer-c.
+'c' must be on n2 until cleared (constraint cli-prefer-c).
+hint: to remove the constraint, run 'holdfast resource clear c'
 location cli-prefer-c c inf: n2
-'cs' is to be on n2, for ever (constraint cli-prefer-cs); 'holdfast resource clear cs' ends that.
+Deleted constraint cli-prefer-c.
+Created constraint cli-prefer-cs.
+'cs' must be on n2 until cleared (constraint cli-prefer-cs).
+hint: to remove the constraint, run 'holdfast resource clear cs'
 location cli-prefer-cs cs inf: n2
-'m' is to be promoted on n2, for ever (constraint cli-prefer-m); 'holdfast resource clear m' ends that.
+Deleted constraint cli-prefer-cs.
+Created constraint cli-prefer-m.
+'m' must be promoted on n2 until cleared (constraint cli-prefer-m).
+hint: to remove the constraint, run 'holdfast resource clear m'
 location cli-prefer-m ms role=Promoted inf: n2
-'ms' is to be promoted on n2, for ever (constraint cli-prefer-ms); 'holdfast resource clear ms' ends that.
+Deleted constraint cli-prefer-m.
+Created constraint cli-prefer-ms.
+'ms' must be promoted on n2 until cleared (constraint cli-prefer-ms).
+hint: to remove the constraint, run 'holdfast resource clear ms'
 location cli-prefer-ms ms role=Promoted inf: n2
-'box' is to be on n2, for ever (constraint cli-prefer-box); 'holdfast resource clear box' ends that.
+Deleted constraint cli-prefer-ms.
+Created constraint cli-prefer-box.
+'box' must be on n2 until cleared (constraint cli-prefer-box).
+hint: to remove the constraint, run 'holdfast resource clear box'
 location cli-prefer-box box inf: n2
-'box' is to be on n2, for ever (constraint cli-prefer-box); 'holdfast resource clear box' ends that.
+Deleted constraint cli-prefer-box.
+Created constraint cli-prefer-box.
+'box' must be on n2 until cleared (constraint cli-prefer-box).
+hint: to remove the constraint, run 'holdfast resource clear box'
 location cli-prefer-box box inf: n2
+Deleted constraint cli-prefer-box.
 $ holdfast configure show type:location
 location l g 10: n1
 location p ms role=Promoted 10: n1
 $ for r in a g c cs m ms inside box; do holdfast resource ban $r; holdfast resource clear $r >/dev/null; done
-'a' is not to be on n1, for ever (constraint cli-ban-a-on-n1); 'holdfast resource clear a' ends that.
-'g' is not to be on n1, for ever (constraint cli-ban-g-on-n1); 'holdfast resource clear g' ends that.
-holdfast: 'c' runs on 2 nodes, expected the node to be named
-holdfast: 'cs' runs on 2 nodes, expected the node to be named
-'m' is not to be promoted on n1, for ever (constraint cli-ban-m-on-n1); 'holdfast resource clear m' ends that.
-'ms' is not to be promoted on n1, for ever (constraint cli-ban-ms-on-n1); 'holdfast resource clear ms' ends that.
-holdfast: 'box' runs on 2 nodes, expected the node to be named
-holdfast: 'box' runs on 2 nodes, expected the node to be named
+Created constraint cli-ban-a-on-n1.
+'a' must not be on n1 until cleared (constraint cli-ban-a-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear a'
+Created constraint cli-ban-g-on-n1.
+'g' must not be on n1 until cleared (constraint cli-ban-g-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear g'
+holdfast: 'c' runs on 2 nodes
+hint: specify a node
+holdfast: 'cs' runs on 2 nodes
+hint: specify a node
+Created constraint cli-ban-m-on-n1.
+'m' must not be promoted on n1 until cleared (constraint cli-ban-m-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear m'
+Created constraint cli-ban-ms-on-n1.
+'ms' must not be promoted on n1 until cleared (constraint cli-ban-ms-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear ms'
+holdfast: 'box' runs on 2 nodes
+hint: specify a node
+holdfast: 'box' runs on 2 nodes
+hint: specify a node
 $ for r in g ms; do holdfast resource move $r n2; run; run; run; echo "$r: $(holdfast resource locate $r | xargs)"; holdfast status | grep Promoted:; done
-'g' is to be on n2, for ever (constraint cli-prefer-g); 'holdfast resource clear g' ends that.
+Created constraint cli-prefer-g.
+'g' must be on n2 until cleared (constraint cli-prefer-g).
+hint: to remove the constraint, run 'holdfast resource clear g'
 g: n2
     * Promoted: [ n1 ]
-'ms' is to be promoted on n2, for ever (constraint cli-prefer-ms); 'holdfast resource clear ms' ends that.
+Created constraint cli-prefer-ms.
+'ms' must be promoted on n2 until cleared (constraint cli-prefer-ms).
+hint: to remove the constraint, run 'holdfast resource clear ms'
 ms: n1 n2
     * Promoted: [ n2 ]
 $ for r in g cs ms box; do holdfast resource stop $r; run; run; holdfast resource locate $r; holdfast resource start $r; run; run; run; holdfast resource locate $r | xargs; done
+Requested the stop of group g (target-role=Stopped).
 'g' runs nowhere.
+Requested the start of group g (target-role=Started).
 n2
+Requested the stop of clone cs (target-role=Stopped).
 'cs' runs nowhere.
+Requested the start of clone cs (target-role=Started).
 n1 n2
+Requested the stop of clone ms (target-role=Stopped).
 'ms' runs nowhere.
+Requested the start of clone ms (target-role=Started).
 n1 n2
+Requested the stop of bundle box (target-role=Stopped).
 'box' runs nowhere.
+Requested the start of bundle box (target-role=Started).
 n1 n2
 $ for r in restart refresh cleanup; do holdfast resource $r g; done
 holdfast: 'resource restart' needs a running cluster, but --file (or CIB_file) names cib.xml

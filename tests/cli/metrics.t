@@ -92,7 +92,8 @@ $ holdfast metrics --listen nowhere; holdfast metrics --listen 70000; holdfast m
 holdfast: found --listen 'nowhere', expected a port, or IPv4-ADDRESS:PORT
 holdfast: found --listen '70000', expected a port, or IPv4-ADDRESS:PORT
 holdfast: found '--fail', expected --file FILE or --listen [[ADDRESS:]PORT]
-holdfast: the name of the file is empty, expected a path, or - for standard output
+holdfast: the file name is empty
+hint: give a path, or - for standard output
 holdfast: found 'b', expected --file FILE or --listen [[ADDRESS:]PORT]
 [2]
 $ holdfast metrics --help

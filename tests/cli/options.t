@@ -18,8 +18,13 @@ $ holdfast configure property load-threshold=80
 holdfast: refused (--force overrides): cluster option load-threshold: found '80', expected a percentage
 [3]
 $ holdfast configure property my-own-data=anything cluster-recheck-interval=PT5M no-quorum-policy=FREEZE load-threshold=80%
-holdfast: warning: there is no cluster option 'my-own-data': it is kept, and has no effect here
+holdfast: warning: unknown cluster option 'my-own-data' is stored but has no effect
+Set cluster option my-own-data=anything.
+Set cluster option cluster-recheck-interval=PT5M.
+Set cluster option no-quorum-policy=FREEZE.
+Set cluster option load-threshold=80%.
 $ holdfast configure property stonith-enabled=flase --force
+Set cluster option stonith-enabled=flase.
 $ holdfast configure rsc_defaults resource-stikiness=100
 holdfast: refused (--force overrides): there is no meta attribute 'resource-stikiness'; did you mean 'resource-stickiness'?
 [3]
@@ -27,6 +32,8 @@ $ holdfast configure rsc_defaults resource-stickiness=much
 holdfast: refused (--force overrides): meta attribute resource-stickiness: found 'much', expected a whole number, INFINITY or -INFINITY
 [3]
 $ holdfast configure rsc_defaults resource-stickiness=INFINITY migration-threshold=3
+Set resource default resource-stickiness=INFINITY.
+Set resource default migration-threshold=3.
 $ holdfast configure op_defaults timeout=soon
 holdfast: refused (--force overrides): operation attribute timeout: found 'soon', expected a time, such as 30s, 5min or PT1H
 [3]
@@ -43,7 +50,8 @@ $ holdfast configure primitive a Dummy op monitor interval=ten
 holdfast: refused (--force overrides): primitive a: op monitor: operation attribute interval: found 'ten', expected a time, such as 30s, 5min or PT1H
 [3]
 $ holdfast configure primitive a Dummy meta target-role=stopped whatever=1 op monitor interval=10s on-fail=restart
-holdfast: warning: there is no meta attribute 'whatever': it is kept, and has no effect here
+holdfast: warning: unknown meta attribute 'whatever' is stored but has no effect
+Created resource a.
 $ holdfast configure monitor a 20s:never
 holdfast: refused (--force overrides): op monitor: operation attribute timeout: found 'never', expected a time, such as 30s, 5min or PT1H
 [3]
@@ -54,11 +62,13 @@ $ holdfast resource meta a set maintenance sometimes
 holdfast: refused (--force overrides): meta attribute maintenance: found 'sometimes', expected true or false
 [3]
 $ holdfast resource meta a set priority 7; holdfast configure show a
+Set meta attribute priority=7 on resource a.
 primitive a ocf:heartbeat:Dummy \
 	meta target-role=stopped whatever=1 priority=7 \
 	op monitor interval=10s on-fail=restart
 $ printf '<cluster_property_set id="x"><nvpair id="x-1" name="no_quorum-policy" value="stop"/></cluster_property_set>' | holdfast configure load -; holdfast configure show x
 holdfast: warning: there is no cluster option 'no_quorum-policy'; did you mean 'no-quorum-policy'?
+Set cluster option no_quorum-policy=stop.
 property x: \
 	no_quorum-policy=stop
 $ holdfast configure property stonith-enabled --help
@@ -82,7 +92,8 @@ cluster-delay
     Default: 60s
 $ holdfast configure property --help stonith-enabeld; holdfast configure property rabbit --help
 holdfast: there is no cluster option 'stonith-enabeld'; did you mean 'stonith-enabled'?
-holdfast: there is no cluster option 'rabbit', expected one of those that 'configure property' lists
+holdfast: there is no cluster option 'rabbit'
+hint: 'holdfast configure property' lists the options
 [3]
 $ holdfast --json configure property cluster-name --help
 {
@@ -104,7 +115,7 @@ false
 $ holdfast configure get-property | head -2; holdfast configure show batch 2>&1 | head -1
 no-quorum-policy
 symmetric-cluster
-holdfast: 'batch' does not exist, expected the id of an object
+holdfast: 'batch' does not exist
 $ holdfast configure property cancel-removed-actions=flase
 holdfast: refused (--force overrides): cluster option cancel-removed-actions: found 'flase', expected true or false
 [3]

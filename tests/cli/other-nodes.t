@@ -10,6 +10,7 @@ $ holdfast import plain.xml --apply && holdfast configure show
 #   line 1: node old-a is not in this cluster and is left out
 #   line 1: node old-b is not in this cluster and is left out
 #
+Created resource app.
 node 1: n1
 node 2: n2
 primitive app ocf:heartbeat:Dummy
@@ -54,6 +55,8 @@ $ holdfast --force import tied.xml --map-node old-a=n2 --map-node=old-b=n1 --app
 #   line 5: fence device pdu keeps its address and ports: check that it fences the right machine under the new node name
 #   line 11: check that the pattern 'old.*' matches the new node names
 #
+Created resource app, resource pdu, constraint cli-ban-app-on-n2, constraint r, fencing level l1 and fencing level l2.
+Set attribute rack=7 on node n2.
 node 1: n1
 node 2: n2 \
 	attributes $id=a rack=7

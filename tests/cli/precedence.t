@@ -10,6 +10,8 @@ $ holdfast configure <<'END'
 > property low: 1: cluster-delay=10s
 > property high: 2: cluster-delay=20s
 > END
+Created node n1, resource scored, resource ordered, clone first, resource source, clone second and resource user.
+Set cluster option 'cluster-delay'.
 $ for id in scored ordered user; do holdfast resource param $id show state; done
 /high
 /late
@@ -19,6 +21,8 @@ state=/shared
 $ holdfast configure get-property cluster-delay
 20s
 $ holdfast resource param scored set state /new; holdfast configure set ordered.state /new
+Set parameter 'state' on resource scored.
+Set parameter 'state' on resource ordered.
 $ holdfast configure show scored ordered
 primitive scored ocf:heartbeat:Dummy \
 	params 1: state=/low \
@@ -27,8 +31,12 @@ primitive ordered ocf:heartbeat:Dummy \
 	params state=/early \
 	params state=/new
 $ holdfast resource promote second; holdfast resource meta second show target-role
+Allowed the promotion of clone second (target-role=Promoted).
 Promoted
 $ holdfast --force configure rsc_template far ocf:pacemaker:remote params server=192.0.2.7 2>/dev/null
+Created template far.
 $ holdfast --force configure primitive r1 @far 2>/dev/null; holdfast configure node r1:remote
+Created resource r1.
+Created node r1.
 $ holdfast node server r1
 192.0.2.7

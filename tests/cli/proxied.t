@@ -1,7 +1,10 @@
 configure haproxy: an address with HAProxy behind it, by one line.
 $ printf 'node 1: n1\nnode 2: n2\n' | holdfast configure
+Created node n1 and node n2.
 $ holdfast --force configure haproxy 192.0.2.10/24 to 192.0.2.21 192.0.2.22:8080; holdfast configure show
-vip has the address, where haproxy-clone serves.
+Created clone vip-clone, resource vip (192.0.2.10), clone haproxy-clone, resource haproxy and constraint vip-with-haproxy-clone.
+Disabled fencing (stonith-enabled=false).
+vip will be placed on a node where haproxy-clone is running.
 node 1: n1
 node 2: n2
 primitive vip ocf:holdfast:VIP \
@@ -25,22 +28,26 @@ colocation vip-with-haproxy-clone 1000: vip-clone:Promoted haproxy-clone
 property cib-bootstrap-options: \
 	stonith-enabled=false
 $ holdfast --force configure haproxy 2001:db8::10/64 192.0.2.11 to [2001:db8::21]:25 2001:db8::22 port=25 mode=tcp id=mail nic=eth0; holdfast configure show mail haproxy2 | grep params
-mail has the address, where haproxy2-clone serves.
+Created clone mail-clone, resource mail, clone haproxy2-clone, resource haproxy2 and constraint mail-with-haproxy2-clone.
+mail will be placed on a node where haproxy2-clone is running.
 	params ip="2001:db8::10/64 192.0.2.11" nic=eth0 \
 	params servers="[2001:db8::21]:25 [2001:db8::22]:25" bind="[2001:db8::10]:25 192.0.2.11:25" mode=tcp \
 $ holdfast --force configure haproxy 192.0.2.12 id=own; holdfast --force configure haproxy 192.0.2.13 id=more; holdfast configure show own-with-haproxy3-clone more-with-haproxy3-clone
-own has the address, where haproxy3-clone serves.
-more has the address, where haproxy3-clone serves.
+Created clone own-clone, resource own (192.0.2.12), clone haproxy3-clone, resource haproxy3 and constraint own-with-haproxy3-clone.
+own will be placed on a node where haproxy3-clone is running.
+Created clone more-clone, resource more (192.0.2.13) and constraint more-with-haproxy3-clone.
+more will be placed on a node where haproxy3-clone is running.
 colocation own-with-haproxy3-clone 1000: own-clone:Promoted haproxy3-clone
 colocation more-with-haproxy3-clone 1000: more-clone:Promoted haproxy3-clone
 $ holdfast configure haproxy 192.0.2.10/24 to 192.0.2.21
-holdfast: 192.0.2.10 is the address of resource vip already, expected one that no resource has
+holdfast: address 192.0.2.10 already belongs to resource vip
 [3]
 $ holdfast configure haproxy 192.0.2.14 to
-holdfast: found nothing behind 'to', expected a server such as 192.0.2.21:80
+holdfast: 'to' needs a server, such as 192.0.2.21:80
 [2]
 $ holdfast configure haproxy 192.0.2.14 192.0.2.15:443 to 192.0.2.21
-holdfast: found '192.0.2.15:443', expected the port as port=443
+holdfast: the address '192.0.2.15:443' must not include a port
+hint: use port=443
 [2]
 $ holdfast configure haproxy 192.0.2.14 to 192.0.2.21:http
 holdfast: '192.0.2.21:http': the port is 'http', expected 1 to 65535
@@ -49,19 +56,22 @@ $ holdfast configure haproxy 192.0.2.14 to 192.0.2.21 port=0
 holdfast: found 'port=0', expected a port from 1 to 65535
 [2]
 $ holdfast configure haproxy 192.0.2.14 mode=tcp
-holdfast: port= and mode= belong to servers, expected 'to SERVER...'; else the configuration file of HAProxy says both
+holdfast: port= and mode= require 'to SERVER...'
+hint: without servers, set the port and mode in HAProxy's configuration file
 [2]
 $ holdfast configure haproxy 192.0.2.14 nic=eth0 192.0.2.15 to 192.0.2.21
 holdfast: found '192.0.2.15', expected 'to SERVER...' or NAME=VALUE
 [2]
 $ holdfast configure haproxy 192.0.2.14 192.0.2.21
-holdfast: found '192.0.2.21' behind the address, expected 'to SERVER...' or NAME=VALUE
+holdfast: found '192.0.2.21' after the address, expected 'to SERVER...' or NAME=VALUE
 [2]
 $ holdfast configure haproxy to 192.0.2.21
 holdfast: found '', expected an address such as 192.0.2.10/24
 [2]
 $ holdfast configure property stonith-enabled=true; holdfast --force configure haproxy 192.0.2.15 id=fenced; holdfast configure show type:property
-fenced has the address, where haproxy3-clone serves.
+Enabled fencing (stonith-enabled=true).
+Created clone fenced-clone, resource fenced (192.0.2.15) and constraint fenced-with-haproxy3-clone.
+fenced will be placed on a node where haproxy3-clone is running.
 property cib-bootstrap-options: \
 	stonith-enabled=true
 $ holdfast --json --force configure haproxy 192.0.2.16 to 192.0.2.21

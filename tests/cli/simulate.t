@@ -190,7 +190,6 @@ $ holdfast simulate -x up.xml --output-to out.txt -R -Q -s; cat out.txt
 pcmk__primitive_assign: db allocation score on n1: 0
 pcmk__primitive_assign: db allocation score on n2: 0
 $ holdfast simulate -x up.xml --op-fail db:promote@n2 | sed -n '/not done/p'; holdfast simulate -x up.xml --op-fail db:promote@n2 --json | sed -n '/not-done/,/]/p'
-db:promote@n2 was not done, so it did not fail.
   "not-done": [
     "db:promote@n2"
   ],
@@ -235,7 +234,7 @@ simulate: expected one of -L, -x and -p
 holdfast: simulate failed
 [2]
 $ holdfast simulate -S -X
-simulate: expected -x FILE with -X: it is where the result is stored
+simulate: -X requires -x FILE
 holdfast: simulate failed
 [2]
 $ holdfast simulate -x up.xml more
@@ -251,11 +250,11 @@ simulate: cannot open none.xml: No such file or directory
 holdfast: simulate failed
 [1]
 $ echo '<a/>' | holdfast simulate -x -
-simulate: the input: the root element is not <cib>, expected a CIB
+simulate: the input: the root element is not <cib>
 holdfast: simulate failed
 [3]
 $ holdfast simulate -t yesterday -x up.xml
-simulate: "yesterday" is not a time in ISO 8601
+simulate: 'yesterday' is not an ISO 8601 time
 holdfast: simulate failed
 [2]
 $ printf '<rsc_location id="night" rsc="db"><rule id="r" score="-INFINITY"><date_expression id="d" operation="date_spec"><date_spec id="s" hours="2-4"/></date_expression><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>' >night; holdfast simulate -x up.xml -R --change night | tail -1; TZ=ABC-5 holdfast simulate -x up.xml -R --change night | tail -1

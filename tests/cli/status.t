@@ -139,13 +139,17 @@ n1: INFINITY
 holdfast: node 'n3' has no status
 [3]
 $ holdfast resource move a; holdfast configure show type:location
-'a' is not to be on n1, for ever (constraint cli-ban-a-on-n1); 'holdfast resource clear a' ends that.
+Created constraint cli-ban-a-on-n1.
+'a' must not be on n1 until cleared (constraint cli-ban-a-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear a'
 location l a 100: n1
 location cli-ban-a-on-n1 a -inf: n1
 $ holdfast resource move b
-holdfast: 'b' runs on 0 nodes, expected the node to be named
+holdfast: 'b' runs on 0 nodes
+hint: specify a node
 [3]
 $ holdfast resource clear a
+Deleted constraint cli-ban-a-on-n1.
 $ holdfast verify
 cib.xml is valid.
 $ sed 's/rsc="a"/rsc="z"/' cib.xml >bad.xml; holdfast verify bad.xml
@@ -174,6 +178,7 @@ Current cluster status:
 
   * Full List of Resources:
 $ printf 'property stonith-enabled=true\n' | holdfast configure load update -; holdfast verify
+Enabled fencing (stonith-enabled=true).
 warning: fencing is enabled but no fence device is configured, so no resource is started or stopped
 cib.xml is valid.
 $ holdfast status --brief
@@ -320,6 +325,7 @@ $ "$program" status --watch=100ms | { head -n 3; exec <&-; holdfast resource sta
 --- TIME
 TROUBLE: quorum, coordinator n1, 1 of 2 nodes online (down)
 ! c is not running: on n1, monitor failed: it went away (Not running)
+Requested the start of resource b (target-role=Started).
 $ holdfast --complete 'status --'
 --brief
 --watch
@@ -327,6 +333,7 @@ $ holdfast --complete 'status --'
 $ holdfast --complete 'cluster stop --a'
 --all
 $ holdfast node standby n1 --for 2h --reason 'a new disk'; holdfast status | sed -n '/^Nodes in/,$p' | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
+Node n1 is now in standby mode until 2026-12-27 09:11:33Z.
 Nodes in Standby or Maintenance:
   * n1 is in standby until WHEN, by WHO: a new disk
     hint: holdfast node online n1
@@ -336,21 +343,27 @@ $ sed 's/end="[^"]*"/end="2020-01-01 00:00:00Z"/' cib.xml >over.xml; holdfast --
 0
 n1: online
 $ holdfast node online n1; holdfast configure show type:node
+Node n1 is no longer in standby mode.
 node 1: n1
 node 2: n2
 $ holdfast resource ban a n1 --for 90min --reason 'it swaps' | sed 's/until .*Z/until WHEN/'; holdfast status | sed -n '/Moves/,$p' | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
-'a' is not to be on n1 until WHEN (constraint cli-ban-a-on-n1); 'holdfast resource clear a' ends that.
+Created constraint cli-ban-a-on-n1.
+'a' must not be on n1 until WHEN (constraint cli-ban-a-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear a'
 Left by Moves and Bans:
-  * a is not to be on n1 until WHEN (cli-ban-a-on-n1), by WHO: it swaps; end it: holdfast resource clear a
+  * a must not be on n1 until WHEN (cli-ban-a-on-n1), by WHO: it swaps; to undo: holdfast resource clear a
 $ sed 's/date lt "[^"]*"/X/; s/end="[^"]*"/end="2020-01-01 00:00:00Z"/' cib.xml >over.xml; holdfast --file over.xml status | grep -c Moves
 0
 [1]
 $ holdfast resource clear a; holdfast configure show type:node
+Deleted constraint cli-ban-a-on-n1.
 node 1: n1
 node 2: n2
 $ holdfast node standby n1 --for 2x; holdfast node standby n1 reboot --for 2h; holdfast node standby n1 forever --reason; holdfast resource ban a --for
-holdfast: found --for '2x', expected a time such as 30min, 2h or 1d
-holdfast: found --for or --reason with reboot, expected one or the other
-holdfast: --reason has no text, expected --reason 'TEXT'
-holdfast: found --for '', expected a time such as 30min, 2h or 1d
+holdfast: invalid time '2x' for --for
+hint: use a time such as 30min, 2h or 1d
+holdfast: 'reboot' cannot be combined with --for or --reason
+holdfast: --reason needs a value
+holdfast: invalid time '' for --for
+hint: use a time such as 30min, 2h or 1d
 [2]

@@ -34,6 +34,8 @@ $ short start.sh
     params ip=192.0.2.10/26 nic=eth0 \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true
 $ holdfast --force import start.sh --apply >/dev/null && holdfast configure show | grep ip=
+Created clone vip-192.0.2.10-clone and resource vip-192.0.2.10 (192.0.2.10/26).
+Disabled fencing (stonith-enabled=false).
 	params ip=192.0.2.10/26 nic=eth0 \
 $ echo 'systemctl stop shop' >>down.sh
 $ echo 'start-stop-daemon --start --exec /usr/sbin/ucarp -- -i eth0 -p $(cat pw) -a192.0.2.10 -znS -x "a b" -u up.sh -d down.sh' | short -
@@ -110,4 +112,5 @@ $ holdfast import interfaces --explain | grep -c example
 0
 [1]
 $ holdfast --force import interfaces --apply >/dev/null && holdfast configure show vip-192.0.2.30 | grep -c notify_master
+Created clone vip-192.0.2.30-clone and resource vip-192.0.2.30 (192.0.2.30/32).
 1

@@ -1,19 +1,23 @@
 configure vip: one line makes a VIP; moving, banning and status of it.
 $ printf 'node 1: n1\nnode 2: n2\n' | holdfast configure
+Created node n1 and node n2.
 $ holdfast configure vip 10.0.0.10/24
-holdfast: refused (--force overrides): line 1: primitive vip: agent ocf:holdfast:VIP is not installed on this machine, expected the program TESTS/ocf/resource.d/holdfast/VIP
+holdfast: refused (--force overrides): line 1: primitive vip: agent ocf:holdfast:VIP is not installed on this machine (looked for TESTS/ocf/resource.d/holdfast/VIP)
 [3]
 $ holdfast --force configure vip 10.0.0.10/24 nic=eth0
-holdfast: nothing is started yet, because there is no fence device. An address needs none: 'holdfast configure property stonith-enabled=false'
-vip, in the promotable clone vip-clone.
+holdfast: warning: no resource can start, because there is no fence device
+hint: if the cluster runs only VIPs, run 'holdfast configure property stonith-enabled=false'
+Created clone vip-clone and resource vip (10.0.0.10).
 $ holdfast --force configure vip 10.0.0.11/24 2001:db8::1/64 id=web advert_int=0.1
-holdfast: nothing is started yet, because there is no fence device. An address needs none: 'holdfast configure property stonith-enabled=false'
-web, in the promotable clone web-clone.
+holdfast: warning: no resource can start, because there is no fence device
+hint: if the cluster runs only VIPs, run 'holdfast configure property stonith-enabled=false'
+Created clone web-clone and resource web.
 $ holdfast --force configure vip 10.0.0.12
-holdfast: nothing is started yet, because there is no fence device. An address needs none: 'holdfast configure property stonith-enabled=false'
-vip2, in the promotable clone vip2-clone.
+holdfast: warning: no resource can start, because there is no fence device
+hint: if the cluster runs only VIPs, run 'holdfast configure property stonith-enabled=false'
+Created clone vip2-clone and resource vip2 (10.0.0.12).
 $ holdfast --force configure vip 2001:DB8:0::1
-holdfast: 2001:DB8:0::1 is the address of resource web already, expected one that no resource has
+holdfast: address 2001:DB8:0::1 already belongs to resource web
 [3]
 $ holdfast configure show vip vip-clone web vip2
 clone vip-clone vip \
@@ -43,48 +47,61 @@ primitive vip2 ocf:holdfast:VIP \
 	op monitor interval=10s timeout=20s role=Promoted \
 	op monitor interval=11s timeout=20s role=Unpromoted
 $ holdfast --force --json configure vip 10.0.0.13/32
-holdfast: nothing is started yet, because there is no fence device. An address needs none: 'holdfast configure property stonith-enabled=false'
+holdfast: warning: no resource can start, because there is no fence device
+hint: if the cluster runs only VIPs, run 'holdfast configure property stonith-enabled=false'
 {
   "id": "vip3",
   "clone": "vip3-clone"
 }
 $ holdfast configure delete vip2-clone vip2 vip3-clone vip3 web-clone web
+Deleted clone web-clone, resource web, clone vip2-clone, resource vip2 (10.0.0.12), clone vip3-clone and resource vip3 (10.0.0.13).
 $ holdfast --force configure vip 10.0.0.300
-holdfast: found '10.0.0.300', expected an address such as 192.0.2.10/24 or 2001:db8::10/64, the name of a host that this machine finds, id=NAME or PARAMETER=VALUE
+holdfast: '10.0.0.300' is neither an address nor a host name that resolves
+hint: use an address such as 192.0.2.10/24 or 2001:db8::10/64, id=NAME or PARAMETER=VALUE
 [2]
 $ holdfast --force configure vip 10.0.0.3/33
-holdfast: found '10.0.0.3/33', expected a prefix length from 1 to 32 behind the address
+holdfast: found '10.0.0.3/33', expected a prefix length from 1 to 32 after the address
 [2]
 $ holdfast --force configure vip 2001:db8::1/0
-holdfast: found '2001:db8::1/0', expected a prefix length from 1 to 128 behind the address
+holdfast: found '2001:db8::1/0', expected a prefix length from 1 to 128 after the address
 [2]
 $ holdfast --force configure vip 10.0.0.3 web
-holdfast: found 'web', expected an address such as 192.0.2.10/24 or 2001:db8::10/64, the name of a host that this machine finds, id=NAME or PARAMETER=VALUE
+holdfast: 'web' is neither an address nor a host name that resolves
+hint: use an address such as 192.0.2.10/24 or 2001:db8::10/64, id=NAME or PARAMETER=VALUE
 [2]
 $ holdfast --force configure vip 10.0.0.3 nic=eth0 10.0.0.4
-holdfast: found '10.0.0.4', expected id=NAME or PARAMETER=VALUE behind the addresses
+holdfast: found '10.0.0.4', expected id=NAME or PARAMETER=VALUE after the addresses
 [2]
 $ holdfast --force configure vip nic=eth0
 holdfast: found 'nic=eth0', expected an address such as 192.0.2.10/24
 [2]
 $ holdfast --force configure vip 10.0.0.3 ip=10.0.0.4
-holdfast: found 'ip=10.0.0.4', but the addresses are given without a name
+holdfast: unexpected parameter 'ip=10.0.0.4'
+hint: give the address by itself, as in 'configure vip 192.0.2.10/24'
 [2]
 $ holdfast --force configure vip 10.0.0.3 id=vip
 holdfast: line 1: primitive vip already exists
 hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 [3]
 $ holdfast configure vip
-holdfast: 'configure vip' has 0 arguments, expected: configure vip ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]
+holdfast: wrong usage of 'configure vip' (0 arguments given)
+hint: usage: configure vip ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]
 [2]
 $ holdfast resource move vip n2; holdfast configure show type:location; holdfast resource clear vip
-'vip' is to be promoted on n2, for ever (constraint cli-prefer-vip); 'holdfast resource clear vip' ends that.
+Created constraint cli-prefer-vip.
+'vip' must be promoted on n2 until cleared (constraint cli-prefer-vip).
+hint: to remove the constraint, run 'holdfast resource clear vip'
 location cli-prefer-vip vip-clone role=Promoted inf: n2
+Deleted constraint cli-prefer-vip.
 $ holdfast resource ban vip-clone n1 PT1H | sed 's|until .*Z|until WHEN|'; holdfast configure show type:location | sed 's/lt ".*"/lt WHEN/'; holdfast resource clear vip-clone; holdfast configure show type:location
-'vip-clone' is not to be promoted on n1 until WHEN (constraint cli-ban-vip-clone-on-n1); 'holdfast resource clear vip-clone' ends that.
+Created constraint cli-ban-vip-clone-on-n1.
+'vip-clone' must not be promoted on n1 until WHEN (constraint cli-ban-vip-clone-on-n1).
+hint: to remove the constraint, run 'holdfast resource clear vip-clone'
 location cli-ban-vip-clone-on-n1 vip-clone \
 	rule $role=Promoted -inf: #uname eq n1 and date lt WHEN
+Deleted constraint cli-ban-vip-clone-on-n1.
 $ printf 'primitive haproxy Dummy\ncolocation haproxy-with-vip inf: haproxy vip-clone:Promoted\norder vip-first Mandatory: vip-clone:promote haproxy:start\n' | holdfast configure; holdfast configure show haproxy-with-vip vip-first
+Created resource haproxy, constraint haproxy-with-vip and constraint vip-first.
 colocation haproxy-with-vip inf: haproxy vip-clone:Promoted
 order vip-first Mandatory: vip-clone:promote haproxy:start
 $ state() { printf '<node_state id="N" uname="nN" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="N"><instance_attributes id="sN"><nvpair id="vN" name="holdfast-vip-vip" value="@"/></instance_attributes></transient_attributes></node_state>' | sed "s/N/$1/g; s/@/contested=$2 state=$3 right=$4 vrid=51 priority=$5 term=$6 interface=eth0 fault=$7/"; }
@@ -223,7 +240,9 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
 }
 $ cp "$tests/vip-held.xml" held.xml
 $ holdfast --file held.xml resource move vip n2
-'vip' is to be promoted on n2, for ever (constraint cli-prefer-vip); 'holdfast resource clear vip' ends that.
+Created constraint cli-prefer-vip.
+'vip' must be promoted on n2 until cleared (constraint cli-prefer-vip).
+hint: to remove the constraint, run 'holdfast resource clear vip'
 'vip' cannot be promoted on n2 now:
    INFINITY  vip:0 on n1: vip must be promoted with proxies, which runs on this node
              hint: holdfast configure delete with-proxy
@@ -245,19 +264,30 @@ vip:
           1  vip:1 on n2: the resource prefers its current node (resource-stickiness)
              hint: holdfast resource move vip-clone
 $ holdfast --file held.xml resource clear vip; holdfast --file held.xml configure delete with-proxy; holdfast --file held.xml configure colocation with-proxy 1000: vip-clone:Promoted proxies
+Deleted constraint cli-prefer-vip.
+Deleted constraint with-proxy.
+Created constraint with-proxy.
 $ holdfast --file held.xml resource move vip-clone n2; holdfast --file held.xml explain vip | sed -n 2,5p
-'vip-clone' is to be promoted on n2, for ever (constraint cli-prefer-vip-clone); 'holdfast resource clear vip-clone' ends that.
+Created constraint cli-prefer-vip-clone.
+'vip-clone' must be promoted on n2 until cleared (constraint cli-prefer-vip-clone).
+hint: to remove the constraint, run 'holdfast resource clear vip-clone'
   now: promoted on n1, which has the address; unpromoted on n2
   next: Demote n1 -> n1
   next: Promote n2 -> n2
    INFINITY  vip:1 on n2: an administrator moved the resource to this node (constraint cli-prefer-vip-clone)
 $ holdfast --file held.xml resource move proxies n2
-'proxies' is to be on n2, for ever (constraint cli-prefer-proxies); 'holdfast resource clear proxies' ends that.
+Created constraint cli-prefer-proxies.
+'proxies' must be on n2 until cleared (constraint cli-prefer-proxies).
+hint: to remove the constraint, run 'holdfast resource clear proxies'
 $ holdfast --file held.xml node standby n2; holdfast --file held.xml resource move vip n2
-'vip' is to be promoted on n2, for ever (constraint cli-prefer-vip); 'holdfast resource clear vip' ends that.
+Node n2 is now in standby mode.
+Created constraint cli-prefer-vip.
+'vip' must be promoted on n2 until cleared (constraint cli-prefer-vip).
+hint: to remove the constraint, run 'holdfast resource clear vip'
 'vip' cannot be promoted on n2 now:
   -INFINITY  vip-clone on n2: the node is in standby
              hint: holdfast node online n2
   A move overrides only finite scores. For details, run 'holdfast explain vip@n2'.
 $ holdfast --force configure vip 10.0.9.1/24 id=both >/dev/null 2>&1; holdfast --force resource param both set ip '10.0.9.1/24 fd00::1/64'; holdfast status 2>&1 | grep -F '* both ('
+Set parameter 'ip' on resource both.
   * both (10.0.9.1/24 fd00::1/64): nowhere

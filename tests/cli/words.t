@@ -1,56 +1,85 @@
 Abbreviations, and words of other shells: whatever has no meaning here says what to use instead.
 $ printf 'node n1\nprimitive a Dummy\n' | holdfast configure
+Created node n1 and resource a.
 $ holdfast conf sh a; holdfast res loc a; holdfast st | head -1
 primitive a ocf:heartbeat:Dummy
 'a' runs nowhere.
 Cluster Summary:
 $ holdfast configure prim b Dummy; printf 'conf\nprim c Dummy\ncommit\nsh type:primitive\n' | holdfast
+Created resource b.
+Created resource c.
 primitive a ocf:heartbeat:Dummy
 primitive b ocf:heartbeat:Dummy
 primitive c ocf:heartbeat:Dummy
 $ holdfast re st a; holdfast resource sto a; holdfast resource st a; holdfast configure lo x
-holdfast: 're' could be several commands: report, realserver, replace, rekey, resource
-holdfast: 'st' could be several commands: start, stop, status
-holdfast: 'lo' could be several commands: location, load
+holdfast: 're' is ambiguous: report, realserver, replace, rekey, resource
+Requested the stop of resource a (target-role=Stopped).
+holdfast: 'st' is ambiguous: start, stop, status
+holdfast: 'lo' is ambiguous: location, load
 [2]
 $ printf 'configure\nprim d Dummy\nlo x\n' | holdfast
-holdfast: 'lo' could be several commands: location, load
-holdfast: stopped at line 3; changes collected before it were not made
+holdfast: 'lo' is ambiguous: location, load
+holdfast: stopped at line 3; the pending changes were discarded
 [2]
 $ holdfast configure ra providers Dummy; CIB_shadow_dir=$PWD/none holdfast configure cib list
 heartbeat
 $ for w in 'cluster init' 'cluster join' 'cluster run ls' 'cluster geo_init' 'corosync push' 'cib cibstatus' cibstatus options script template assist sbd 'configure template x' 'configure rsctest a' 'configure graph' 'configure assist x' 'configure commit' 'configure default-timeouts a' 'resource secret a set b c' 'history peinputs' 'history limit 10:00' 'history show 3' 'maintenance action a start'; do holdfast $w 2>&1 | cut -c1-60; done
-holdfast: there is no 'cluster init' here: a node is set up 
-holdfast: there is no 'cluster join' here: a node is set up 
-holdfast: there is no 'cluster run' here: Holdfast opens no 
-holdfast: there is no 'cluster geo_init' here: tickets are g
-holdfast: there is no 'corosync push' here: Holdfast opens n
-holdfast: there is no 'cib cibstatus' here: the status is wh
-holdfast: there is no 'cibstatus' here: the status is what t
-holdfast: there is no 'options' here: options are given to e
-holdfast: there is no 'script' here: Holdfast has no templat
-holdfast: there is no 'template' here: Holdfast has no templ
-holdfast: there is no 'assist' here: write the constraints: 
-holdfast: there is no 'sbd' here: the watchdog is holdfast-g
-holdfast: there is no 'configure template' here: Holdfast ha
-holdfast: there is no 'configure rsctest' here: 'ra validate
-holdfast: there is no 'configure graph' here: 'simulate -D F
-holdfast: there is no 'configure assist' here: write the con
-holdfast: there is no 'configure commit' here: outside of th
-holdfast: there is no 'configure default-timeouts' here: say
-holdfast: there is no 'resource secret' here: parameters are
-holdfast: there is no 'history peinputs' here: the scheduler
-holdfast: there is no 'history limit' here: say since=TIME a
-holdfast: there is no 'history show' here: the scheduler's i
-holdfast: there is no 'maintenance action' here: run the age
+holdfast: 'cluster init' is not available
+hint: use 'holdfast setup' and 'holdfast join' to set up nod
+holdfast: 'cluster join' is not available
+hint: use 'holdfast setup' and 'holdfast join' to set up nod
+holdfast: 'cluster run' is not available
+hint: Holdfast does not run commands on other nodes; use ssh
+holdfast: 'cluster geo_init' is not available
+hint: grant tickets with 'site ticket', either manually or f
+holdfast: 'corosync push' is not available
+hint: Holdfast does not run commands on other nodes; use ssh
+holdfast: 'cib cibstatus' is not available
+hint: the status cannot be edited; to try out events, use 's
+holdfast: 'cibstatus' is not available
+hint: the status cannot be edited; to try out events, use 's
+holdfast: 'options' is not available
+hint: give --force, --wait or --json with each command, and 
+holdfast: 'script' is not available
+hint: write the statements to a file and run 'configure load
+holdfast: 'template' is not available
+hint: write the statements to a file and run 'configure load
+holdfast: 'assist' is not available
+hint: write the constraints: 'configure colocation ...', 'co
+holdfast: 'sbd' is not available
+hint: configure the watchdog in guard.conf; see holdfast-gua
+holdfast: 'configure template' is not available
+hint: write the statements to a file and run 'configure load
+holdfast: 'configure rsctest' is not available
+hint: check parameters with 'ra validate AGENT NAME=VALUE...
+holdfast: 'configure graph' is not available
+hint: 'simulate -D FILE' writes the transition for Graphviz
+holdfast: 'configure assist' is not available
+hint: write the constraints: 'configure colocation ...', 'co
+holdfast: 'configure commit' is not available
+hint: outside the shell, each command is committed at once; 
+holdfast: 'configure default-timeouts' is not available
+hint: set each operation's timeout; 'ra info AGENT' prints t
+holdfast: 'resource secret' is not available
+hint: keep the secret in a file, and use an agent parameter 
+holdfast: 'history peinputs' is not available
+hint: the scheduler's inputs are not kept; use 'history tran
+holdfast: 'history limit' is not available
+hint: add since=TIME and until=TIME to a history command
+holdfast: 'history show' is not available
+hint: the scheduler's inputs are not kept; use 'history tran
+holdfast: 'maintenance action' is not available
+hint: run the agent by hand: OCF_ROOT=/usr/lib/ocf OCF_RESKE
 $ holdfast cluster init; echo $?
-holdfast: there is no 'cluster init' here: a node is set up by its packages, corosync.conf and guard.conf; see holdfastd(8)
+holdfast: 'cluster init' is not available
+hint: use 'holdfast setup' and 'holdfast join' to set up nodes
 2
 $ holdfast configure erase nodes; holdfast configure upgrade force; holdfast configure schema; holdfast configure schema pacemaker-1.0
-holdfast: found 'nodes', expected nothing: nodes are members that come back by themselves; 'node delete NODE' takes one out that is gone for good
-Nothing to do: a CIB of an older version is taken over when it is loaded.
+holdfast: unexpected argument 'nodes': nodes cannot be erased
+hint: to remove a node that has left permanently, run 'holdfast node delete NODE'
+Nothing to do: an older CIB is converted when it is loaded.
 pacemaker-3.9
-holdfast: the CIB is always checked against pacemaker-3.9; older ones are taken over when loaded
+holdfast: the CIB is always validated against pacemaker-3.9; older versions are converted when loaded
 [3]
 $ holdfast status full --json | grep -c '"operations"'; holdfast status html
 1
@@ -73,7 +102,8 @@ The configuration, in the crm shell's language:
   configure primitive ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]
 Usage: holdfast [--json] [--force] [--wait[=SECONDS]] [--file CIB] COMMAND
       "name": "move",
-holdfast: 'frob' is not a command; 'holdfast help' lists them
+holdfast: 'frob' is not a command
+hint: 'holdfast help' lists the commands
 [2]
 $ printf 'node\nstandby --help\nconfigure\nprimitive q Dummy --help\n' | holdfast; holdfast configure show q
   node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
@@ -82,7 +112,7 @@ $ printf 'node\nstandby --help\nconfigure\nprimitive q Dummy --help\n' | holdfas
   configure primitive ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]
       Define a resource
       Example: holdfast configure primitive app systemd:myapp op monitor interval=10s
-holdfast: 'q' does not exist, expected the id of an object
+holdfast: 'q' does not exist
 [3]
 $ holdfast --complete 'configure property stonith-e'; holdfast --complete 'configure rsc_defaults migr'; holdfast --complete 'configure op_defaults on'
 stonith-enabled=

@@ -67,15 +67,15 @@ static void a_token_is_typed_by_people(void **state)
     snprintf(wrong, sizeof(wrong), "%s", text);
     at = strrchr(wrong, '/') + 1;
     *at = *at == '7' ? '8' : '7';
-    expect_refusal(wrong, "a letter of the token is wrong");
+    expect_refusal(wrong, "the token is mistyped");
     snprintf(wrong, sizeof(wrong), "%s", text);
     wrong[strlen(wrong) - 1] = '\0';
-    expect_refusal(wrong, "has 19 letters behind its slash, expected 20");
-    expect_refusal("web", "'web' is no token");
+    expect_refusal(wrong, "has 19 characters after the slash, expected 20");
+    expect_refusal("web", "'web' is not a token");
     expect_refusal("node@+7434/00000-00000-00000-00000", "has no address");
-    expect_refusal("", "is no token");
+    expect_refusal("", "is not a token");
     expect_refusal("server@a/7kqm3-xw9p2-fd8hn-t4yzc", "begins with 'server'");
-    expect_refusal("node@a+x/7kqm3-xw9p2-fd8hn-t4yzc", "'x' for a port");
+    expect_refusal("node@a+x/7kqm3-xw9p2-fd8hn-t4yzc", "invalid port 'x'");
     free(text);
 }
 
@@ -299,7 +299,7 @@ static void the_last_three_lock_servers_stay(void **state)
 
     conf = join(conf, "b", "10.0.0.2/24", "10.0.0.2");
     conf = join(conf, "d", "10.0.0.4/24", "10.0.0.4");
-    expect_reason(succession_leave(three, conf, "a", NULL, false), "no other node could take its place");
+    expect_reason(succession_leave(three, conf, "a", NULL, false), "no other node can replace it");
     assert_null(succession_leave(three, conf, "a", NULL, true));
     free(conf);
 }

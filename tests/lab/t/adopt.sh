@@ -24,7 +24,7 @@ within 60 "two machines have quorum" quorate n1
 before=$(corosync_of n1) other=$(corosync_of n2)
 
 story "and is taken over"
-check "another name is refused" says "has the cluster 'shop'" hf n1 setup web --arbiter arb
+check "another name is refused" says "defines the cluster 'shop'" hf n1 setup web --arbiter arb
 check "a# holdfast setup" hf n1 setup --arbiter arb
 check "b# holdfast join" hf n2 join "$(token node)"
 check "c# holdfast join" hf arb join "$(token arbiter)"
@@ -51,5 +51,5 @@ within 60 "has a node" online n3 n3
 story "what is in the way is said"
 on n3 rm -rf /etc/holdfast/guard.conf
 on n3 sed -i '/^quorum/,/^}/d' /etc/corosync/corosync.conf
-check "no quorum" says 'has no quorum: add' hf n3 setup
+check "no quorum" says 'has no quorum provider' hf n3 setup
 finish

@@ -45,7 +45,7 @@ within 60 "the address has one owner" one_owner n1 n2
 story "arbiter move is broken off"
 line=$(token n1 arbiter move arb)
 trip n1
-check "the new arbiter is told so" says 'say it again' hf arb join "$line"
+check "the new arbiter is told so" says 'run the command again' hf arb join "$line"
 within 30 "the nodes have different lock servers" differ n1 n2
 within 60 "the address has one owner" one_owner n1 n2
 check "it is said again, on the other node" hf arb join "$(token n2 arbiter move arb)"
@@ -64,7 +64,7 @@ within 60 "the nodes have different lock servers" differ n1 n3
 within 60 "the address has one owner" one_owner n1 n3
 check "it is said again" hf n1 replace n2
 for n in n1 n3; do within 120 "$n asks the new machine" asks $n 10.77.0.1 10.77.0.3 arb; done
-check "a third time there is nothing to replace" says 'n2 is there' hf n1 replace n2
+check "a third time there is nothing to replace" says 'n2 is still running' hf n1 replace n2
 
 story "leave is broken off, on both sides"
 forgetter() { on n1 pgrep -xf '/usr/libexec/holdfast/holdfast-join --forget n2'; }

@@ -22,7 +22,7 @@ check "the lock server's user exists" on arb systemd-sysusers
 on arb rm -rf /etc/holdfast/lock-keys
 check "the container starts" start_container 'exec sleep 600'
 hf n1 setup web --arbiter arb >"$scratch/setup"
-check "a node cannot join without systemd" says 'systemd does not run' inside holdfast join "$(token node <"$scratch/setup")"
+check "a node cannot join without systemd" says 'does not run systemd' inside holdfast join "$(token node <"$scratch/setup")"
 inside holdfast join "$(token arbiter <"$scratch/setup")" >"$scratch/joined" 2>&1
 check "the arbiter joins" grep 'is an arbiter of the cluster web' "$scratch/joined"
 check "join says that nothing will start the lock server at boot" grep '^hint: .*boot' "$scratch/joined"

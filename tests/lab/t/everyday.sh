@@ -62,7 +62,7 @@ story "a move to where the service does not come up"
 on n1 mkdir /var/lib/here # and not on n2
 check "a service that runs on one machine only" hf n1 --wait=60 configure primitive only Dummy params state=/var/lib/here/only
 within 60 "it is there" on n1 test -e /var/lib/here/only
-check "its move to the other fails, and is taken back" says 'only.*taken back, and it is on n1' hf n2 resource move only n2
+check "its move to the other fails, and is taken back" says 'undone, and the resource is on n1' hf n2 resource move only n2
 check "it runs on" on n1 test -e /var/lib/here/only
 equal "nothing is left of the move" 0 "$(hf n1 configure show | grep -c cli-)"
 check "it is not wanted any more" hf n1 configure delete only --force

@@ -86,7 +86,7 @@ check "and is refused" says 'test the fencing of' on n1 runuser -u ann -- holdfa
 story "--really"
 check "not on the node itself" exits 3 hf n3 fence test --really n3
 hf n1 --wait=60 resource unmanage d1
-check "not with a resource that stays" says 'resources stay on n3' hf n1 fence test --really n3
+check "not with a resource that stays" says 'still running on n3' hf n1 fence test --really n3
 hf n1 --wait=60 resource manage d1
 hf n1 --wait=60 configure location only d1 rule -inf: '#uname' ne n3
 check "nor with one that runs nowhere else" says "took over 'd1'" hf n1 fence test --really n3

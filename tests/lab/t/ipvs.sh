@@ -34,8 +34,8 @@ check "no fencing here" hf n1 configure property stonith-enabled=false
 check "an alert" hf n1 configure alert told /var/lib/alerts/told
 check "the VIP" hf n1 --wait=60 configure vip $vip/24
 made=$(hf n1 --wait=60 configure ipvs $vip:80 to $one to $two check http / every 500ms retries 0)
-equal "a service" "ipvs, in the clone ipvs-clone." "$(head -1 <<<"$made")"
-equal "the VIP knows it" "vip has its address, and leaves a node that sees too few servers." "$(sed 1d <<<"$made")"
+equal "a service" "Created clone ipvs-clone and resource ipvs." "$(head -1 <<<"$made")"
+equal "the VIP knows it" "vip provides the service's address, and moves off a node that reaches too few servers." "$(tail -1 <<<"$made")"
 for n in n1 n2; do
     within 20 "$n has the first server up" state $n $one up
     within 20 "and the second" state $n $two up

@@ -6,8 +6,8 @@
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
 
-says_left() { "$@" | grep 'cli-prefer-d.*resource clear d'; }
-named_in_status() { hf n1 status | grep 'd is to be on n2, for ever (cli-prefer-d); end it: holdfast resource clear d'; }
+says_left() { "$@" | grep '^hint: .*resource clear d'; }
+named_in_status() { hf n1 status | grep 'd must be on n2 until cleared (cli-prefer-d); to undo: holdfast resource clear d'; }
 web_answers() { on "$1" curl -fsS -m 10 -o /dev/null "http://127.0.0.1:$2/"; }
 story "a VIP is moved without a constraint, and not away from its proxy"
 put n1 /etc/nginx/proxy.conf <<<'pid /run/nginx-proxy.pid; events {} http { access_log off; server { listen 8084; location / { return 204; } } }'
@@ -20,7 +20,7 @@ hf n1 configure colocation with-proxy 1000: vip-clone:Promoted proxies
 within 60 "it is where the proxy is" has_vip n1
 within 30 "which serves there alone" eval 'web_answers n1 8084 && ! web_answers n2 8084'
 check "all starts have ended" settled n1
-check "a move to where the proxy is not is refused, and says why" says "proxies.*n2.*--force" hf n1 --wait=60 resource move vip n2
+check "a move to where the proxy is not is refused, and says why" says "proxies.*would not be on n2" hf n1 --wait=60 resource move vip n2
 check "and the address stays" has_vip n1
 equal "locate names the node that has the address" n1 "$(hf n2 resource locate vip)"
 put n2 /etc/nginx/proxy.conf <<<'pid /run/nginx-proxy.pid; events {} http { access_log off; server { listen 8084; location / { return 204; } } }'

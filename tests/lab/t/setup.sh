@@ -31,7 +31,7 @@ check "the sample is kept beside" on n1 grep -q 127.0.0.1 /etc/corosync/corosync
 node=$(token n1 node) arbiter=$(token n1 arbiter)
 wrong=${node%?}0
 [ "$wrong" != "$node" ] || wrong=${node%?}1
-check "a slip is told" says 'a letter of the token is wrong' hf n2 join "$wrong"
+check "a slip is told" says 'the token is mistyped' hf n2 join "$wrong"
 check "an arbiter's token is for an arbiter: c# holdfast join" hf arb join "$arbiter"
 check "b# holdfast join, in capitals" hf n2 join "${node^^}"
 within 60 "both nodes are there" two_online n1
@@ -56,7 +56,7 @@ within 60 "and is there again by itself" two_online n2
 story "a third node"
 check "a# holdfast setup --nodes 3, on whichever node" hf n2 setup --nodes 3
 node=$(hf n2 setup --nodes 3 | sed -n 's/.*holdfast join \(node@.*\)/\1/p')
-check "a machine whose name is there already is refused" says 'another name' \
+check "a machine whose name is there already is refused" says 'rename this machine' \
     sh -c "lab exec n3 hostname n1; lab exec n3 holdfast join $node; status=\$?; lab exec n3 hostname n3; exit \$status"
 check "and is as it was" on n3 sh -c '! systemctl is-active corosync && ! [ -e /etc/holdfast/guard.conf ]'
 check "c# holdfast join" hf n3 join "$node"
@@ -114,8 +114,8 @@ for n in n2 n1; do within 60 "$n sees both" online $n n2 n3; within 60 "$n has i
 within 60 "the address answers" answers
 
 story "tokens are good once, for an hour"
-check "a used one is refused, and says by whom" says 'used by n3|nobody answers there' hf arb join "$node"
+check "a used one is refused, and says by whom" says 'used by n3|cannot connect to TCP port' hf arb join "$node"
 node=$(hf n2 setup --nodes 3 | sed -n 's/.*holdfast join \(node@.*\)/\1/p')
 on n2 sed -i -E 's/^([0-9a-z]{20} node) [0-9]+/\1 1/' /run/holdfast/tokens
-check "an old one is refused" says 'older than an hour|nobody answers there' hf arb join "$node"
+check "an old one is refused" says 'older than an hour|cannot connect to TCP port' hf arb join "$node"
 finish

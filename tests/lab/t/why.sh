@@ -118,7 +118,7 @@ check "the others go" hf n1 --force --wait=60 configure delete missing nic bad p
 
 story "a move says what it left"
 check "a resource" hf n1 --wait=60 configure primitive d ocf:heartbeat:Dummy meta resource-stickiness=1000
-equal "and how to end it" 1 "$(hf n1 --wait=60 resource move d n2 | grep -c 'cli-prefer-d.*resource clear d')"
+equal "and how to end it" 1 "$(hf n1 --wait=60 resource move d n2 | grep -c '^hint: .*resource clear d')"
 check "it is there" on n2 test -e /run/resource-agents/Dummy-d.state
 equal "status has it" 1 "$(hf n1 status | grep -c 'cli-prefer-d')"
 check "it is cleared" hf n1 --wait=60 resource clear d
