@@ -201,7 +201,7 @@ struct inquiries *inquiries_new(qb_loop_t *loop, void (*step)(void *context, str
     return asked;
 }
 
-void inquiries_free(struct inquiries *asked)
+void inquiries_close(struct inquiries *asked)
 {
     if (asked == NULL)
         return;

@@ -12,7 +12,7 @@ struct inquiries;
 struct inquiries *inquiries_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
                                 void *context);
 /* NULL is fine. */
-void inquiries_free(struct inquiries *asked);
+void inquiries_close(struct inquiries *asked);
 void inquiries_perform(struct inquiries *asked, const struct node_effect *effect);
 
 #endif

@@ -775,7 +775,7 @@ static void finish(struct daemon *daemon)
     plans_stop(daemon->plans);
     reports_stop(daemon->reports);
     alerter_free(daemon->alerter);
-    inquiries_free(daemon->asked);
+    inquiries_close(daemon->asked);
     event_log_close(daemon->event_log);
     client_access_free(daemon->readers);
     disk_stop(daemon->disk);
