@@ -13,6 +13,8 @@ enum { SENDS_AT_ONCE = 4 };
 
 #define NETWORKS_INTERVAL INT64_C(1000000000) /* between two readings of GUARD_NETWORKS */
 
+enum { KEY_GRACE_MS = 30 * 1000 };
+
 struct path {
     struct server *server;
     int index;
@@ -41,6 +43,7 @@ struct links {
     uint64_t seed;
     char *networks; /* the text of GUARD_NETWORKS that the paths follow */
     int64_t networks_at;
+    int64_t keys_by; /* CLOCK_BOOTTIME, ms: until then, arranged servers may still lack the key */
     struct server servers[GUARD_SERVERS_MAX];
 };
 
@@ -128,13 +131,23 @@ static void links_on_up(void *context)
     links_choose(server, PATHS_CONNECTED, path->index);
 }
 
+/* The nodes' own lock servers get the key only after all guards have begun to use them. */
+static bool links_awaits_key(const struct path *path)
+{
+    const struct links *links = path->server->links;
+
+    return links->config->is_arranged && link_fault(path->link) == LOCK_FAULT_KEY_REFUSED &&
+           hf_boottime_ms() < links->keys_by;
+}
+
 static void links_on_failure(void *context, const char *why)
 {
     struct path *path = context;
     struct server *server = path->server;
 
     guard_copy(path->why, sizeof(path->why), links_shorten(path, why));
-    if (server->choice.health[path->index] != PATH_DOWN && paths_count(&server->choice) > 1)
+    if (server->choice.health[path->index] != PATH_DOWN && paths_count(&server->choice) > 1 &&
+        !links_awaits_key(path))
         hf_warn("lock server %s: path %s is down: %s", links_name(server), path->address, path->why);
     links_choose(server, PATHS_FAILED, path->index);
 }
@@ -154,7 +167,8 @@ static void links_explain(struct path *path)
     for (int i = 0; i < path->index; i++)
         if (path->server->paths[i].link != NULL)
             return;
-    if (links_active(path->server) == NULL)
+    if (links_active(path->server) == NULL && path->server->choice.health[path->index] != PATH_UNTRIED &&
+        !links_awaits_key(path))
         links_tell(path->server, (struct guard_event){.type = GUARD_ON_LINK_WHY,
                                                       .text = links_shorten(path, link_why(path->link))});
 }
@@ -421,6 +435,7 @@ struct hf_error *links_new(struct loop *loop, const struct guard_config *config,
                             .networks = server_paths_read_networks()};
     if (config->server_count > 0)
         error = links_read_keys(config, &links->tls);
+    links->keys_by = hf_boottime_ms() + KEY_GRACE_MS;
     for (unsigned i = 0; i < config->server_count && error == NULL; i++) {
         links->servers[i] =
             (struct server){.links = links, .index = i, .choice = paths_new(config->lease_ms)};

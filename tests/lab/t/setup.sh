@@ -37,6 +37,7 @@ check "b# holdfast join, in capitals" hf n2 join "${node^^}"
 within 60 "both nodes are there" two_online n1
 within 60 "the right to an address is a lease, on one" leased n1
 within 60 "and the other" leased n2
+equal "no guard has warned about the new lock key" "" "$(on n1 journalctl -u holdfast-guard | grep 'does not accept')"
 check "who joined has the lease that was chosen" on n2 grep -x 'lease = 400ms' /etc/holdfast/guard.conf
 check "setup does not change it" says 'has a lease of 400 ms' hf n1 setup --lease 100ms
 check "the messages between them are encrypted" on n2 grep -q 'crypto_cipher: aes256' /etc/corosync/corosync.conf
