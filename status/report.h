@@ -34,7 +34,6 @@ struct status_input {
     const char *local_node;           /* this machine's node name; the default is taken from node */
     const struct guard_status *guard; /* the state of this machine's guard */
     const char *guard_problem;        /* why a configured guard did not answer */
-    const char *lock_holder;          /* without guard: another node that holds the cluster lock */
     int64_t boottime;                 /* CLOCK_BOOTTIME in ns, for the times in guard */
 
     const struct status_fresh_facts *fresh;

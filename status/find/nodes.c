@@ -18,7 +18,10 @@ static struct finding *find_state(const struct status_report *report, const stru
 {
     struct finding *found = NULL;
 
-    if (node->unclean) {
+    if (node->unclean && report->n_services == 0 && !node->expected_up) {
+        found = add(findings, FINDING_NODE_OFFLINE, true, node, "has not joined the cluster yet");
+        finding_set_remedy(found, "if this lasts, run 'holdfast check' on %s", node->name);
+    } else if (node->unclean) {
         found = add(findings, FINDING_NODE_UNCLEAN, true, node, "has failed and must be fenced");
         finding_set_remedy(found, "holdfast fence history %s", node->name);
     } else if (evidence_daemon_is_gone(report, node)) {

@@ -5,16 +5,9 @@
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 
-static const char *quorum_holder(const struct status_report *report)
-{
-    if (report->input.lock_holder != NULL)
-        return report->input.lock_holder;
-    return evidence_lock_holder(report, NODE_CLUSTER_LOCK);
-}
-
 static void find_no_quorum(const struct status_report *report, struct findings *findings)
 {
-    const char *holder = quorum_holder(report);
+    const char *holder = evidence_lock_holder(report, NODE_CLUSTER_LOCK);
     struct finding *finding;
 
     if (holder != NULL) {

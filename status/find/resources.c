@@ -55,13 +55,19 @@ static const char *unreported_owner(const struct status_report *report, const st
     return NULL;
 }
 
+/* The kernel blocks a VIP as soon as its guard stops renewing the lease. */
+static bool has_guard(const struct status_report *report, const char *node)
+{
+    return findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) == NULL;
+}
+
 /* For a VIP, the guards know better than the operation history. */
 static bool is_served(const struct status_report *report, const struct sched_service *service,
                       const struct status_vip *vip)
 {
     if (vip == NULL || vip->n_nodes == 0)
-        return service->node != NULL;
-    if (vip->owner != NULL)
+        return service->node != NULL && (vip == NULL || has_guard(report, service->node));
+    if (vip->owner != NULL && has_guard(report, vip->owner->node))
         return true;
     /* With lock=none, a sound backup means that a router outside the cluster is the master. */
     for (int i = 0; i < vip->n_nodes; i++)

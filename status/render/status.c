@@ -130,16 +130,6 @@ void status_write_model(struct hf_writer *writer, const struct status_model *mod
 
 /* --- what is wrong with machines --- */
 
-void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const char *node, const char *text),
-                         void *context)
-{
-    struct status_problems problems = status_problems_read(xmlDocGetRootElement(cib));
-
-    for (size_t i = 0; i < problems.count; i++)
-        visit(context, problems.item[i].node, problems.item[i].text);
-    free(problems.item);
-}
-
 static void write_troubles(struct hf_writer *writer, const struct status_problems *problems)
 {
     if (problems->count > 0)

@@ -11,10 +11,6 @@
 #include "lib/error.h"
 #include "lib/writer.h"
 
-/* What is wrong with the machines of nodes (NODE_TROUBLE_ATTRIBUTE): calls visit for each. */
-void status_each_trouble(const xmlDoc *cib, void (*visit)(void *context, const char *node, const char *text),
-                         void *context);
-
 /* Cluster summary, health, nodes, resources, failed actions. */
 void status_write(struct hf_writer *writer, const struct status_report *report, enum protection_names names);
 /* Only the resources; id: only that one and what is in it (HF_REFUSED if there is none), or NULL. */

@@ -96,6 +96,8 @@ situation "all nodes have a fault" 'down vip-not-served vip-fault vip-fault' 'fa
 situation "the VIP is promoted nowhere" 'down vip-not-served' \
     'sed -i "/n[12]-score/s/100/-1000000/" cib.xml && guard n1 BACKUP lock-missing && settle'
 situation "the owner has lost the lock" 'down vip-not-served' 'guard n1 MASTER lock-missing'
+situation "the owner's guard is stopped" 'down vip-not-served daemon-not-running' \
+    'attribute n1 "holdfast-private-#facts-guard" "daemon\&#9;holdfast-guard"'
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"
