@@ -111,7 +111,7 @@ allow_nonlocal_bind() {
 remedy_for() { # PID: prints how to stop that process
     unit=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$1/cgroup" 2>/dev/null | head -n 1)
     case $unit in
-    '' | holdfast-* | user@*) echo "end it" ;;
+    '' | holdfast-* | user@*) echo "stop that process" ;;
     *) echo "systemctl disable --now ${unit%.service}" ;;
     esac
 }
@@ -148,7 +148,7 @@ shared_port() {
             if (found != "") print found
         }')
     [ -n "$other" ] || return 1
-    echo "port ${other%% *} is also served by process ${other#* }, which gets a part of the clients:" \
+    echo "port ${other%% *} is also served by process ${other#* }, which receives some of the connections:" \
         "$(remedy_for "${other##* }")"
 }
 
@@ -207,7 +207,7 @@ explain_launch() {
     if ask_why; then
         stop 0
         passing=true
-        reason="$program_name ended right after its start"
+        reason="$program_name exited immediately after starting"
         return
     fi
     reason="$program_name did not start: $refusal"
@@ -230,7 +230,7 @@ start_once() {
     case $reason in
     '' | *"Cannot assign requested address"*)
         if may_bind_anywhere; then
-            log_info "$title did not start: once more, allowed to listen on addresses that are still to come"
+            log_info "$title did not start; retrying with ip_nonlocal_bind enabled"
             with_nonlocal_bind start_once
             return
         fi ;;
@@ -238,7 +238,7 @@ start_once() {
     [ -n "$reason" ] || explain_launch
     case $reason in
     *"Cannot assign requested address"*)
-        reason="$reason: this node does not have the address; with ip_nonlocal_bind=auto $title runs all the same, and serves as soon as the address comes" ;;
+        reason="$reason: this node does not have the address; with ip_nonlocal_bind=auto $title can start without it" ;;
     esac
     return $status
 }
@@ -246,13 +246,13 @@ start_once() {
 # The distribution's service may be running on the same configuration, started at boot or on installation.
 make_room() {
     [ "$OCF_RESKEY_config" = "$usual_config" ] && systemctl --quiet is-active "$program_name.service" 2>/dev/null || return 0
-    log_info "$program_name.service runs on $usual_config, and is stopped: the cluster starts $title"
+    log_info "stopping $program_name.service, which uses $usual_config, because the cluster manages $title"
     systemctl stop "$program_name.service"
 }
 
 start() {
     if answers; then
-        log_info "$title runs already"
+        log_info "$title is already running"
         return $OCF_SUCCESS
     fi
     make_room
@@ -368,7 +368,7 @@ new_process_within() { # SECONDS COMMAND OLD-PIDS
 # An explicit reload fails if the configuration is refused, instead of reporting a degraded state.
 reload() {
     if [ -z "$(master_pid)" ]; then
-        exit_reason "$title does not run"
+        exit_reason "$title is not running"
         return $OCF_NOT_RUNNING
     fi
     load_files "$(digest)"

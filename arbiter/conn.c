@@ -140,7 +140,7 @@ static void refuse(struct server *server, enum refusal cause, const uint8_t addr
     /* In a new cluster, the guards connect a moment before a node's server gets its first key. */
     hf_log(keyring_count(server->keys) == 0 && server->config->ca == NULL ? LOG_INFO : LOG_WARNING,
            "refused %s%s%s%s%s: %s (%llu so far)", server->refused_from[cause],
-           peer->cluster[0] != '\0' ? ", who says to be " : "", peer->cluster,
+           peer->cluster[0] != '\0' ? ", which claims to be " : "", peer->cluster,
            peer->cluster[0] != '\0' ? "/" : "", peer->node, refusal_text(cause),
            (unsigned long long)server->refused[cause]);
 }

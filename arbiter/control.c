@@ -107,10 +107,11 @@ static void print_cluster(void *context, const struct table_cluster_status *stat
                       "cluster %s: %u of %u nodes connected, %u locks, highest term %" PRIu64 "\n",
                       status->cluster, status->connected, status->nodes, status->locks, status->top);
         if (!status->known)
-            hf_buf_puts(printer->out, "    NO RECORD: grants nothing until a node that reaches a majority of "
-                                      "the other servers, or the operator (`new', `teach'), says the term\n");
+            hf_buf_puts(printer->out,
+                        "    NO RECORD: grants no locks until it learns the term, from a node that reaches a "
+                        "majority of the other servers or from the 'teach' or 'new' command\n");
         if (status->ready > 0)
-            hf_buf_printf(printer->out, "    waits another %.1f s before it grants\n",
+            hf_buf_printf(printer->out, "    waits another %.1f s before it grants locks\n",
                           (double)status->ready / 1e9);
     }
     printer->first_cluster = false;
@@ -208,7 +209,7 @@ static void do_teach(struct server *server, const char *cluster, const char *ter
     char *end_of_term;
 
     if (!frame_name_ok(cluster)) {
-        hf_buf_puts(out, "error the cluster's name is none\n");
+        hf_buf_puts(out, "error invalid cluster name\n");
         return;
     }
     if (term != NULL) {
@@ -216,20 +217,21 @@ static void do_teach(struct server *server, const char *cluster, const char *ter
         event.term = strtoull(term, &end_of_term, 10);
         if (errno != 0 || *end_of_term != '\0' || term[0] < '0' || term[0] > '9' ||
             event.term > UINT64_C(1) << 62) {
-            hf_buf_printf(out, "error expected a term (a number), found `%s'\n", term);
+            hf_buf_printf(out, "error expected a term (a number), found '%s'\n", term);
             return;
         }
     }
     if (table_knows(server->table, cluster)) {
-        hf_buf_printf(out, "error this server has a record of cluster %s: nothing is changed\n", cluster);
+        hf_buf_printf(out, "error this server already has a record of cluster %s; nothing was changed\n",
+                      cluster);
         return;
     }
     event.max_hold_ms = arbiter_config_max_hold(server->config, cluster);
     server_step(server, &event);
     if (event.fresh)
         copies_begin(server->copies, cluster);
-    hf_notice("the operator says that cluster %s %s %" PRIu64, cluster,
-              event.fresh ? "is new and starts at term" : "goes on from term", event.term);
+    hf_notice("administrator command: cluster %s %s %" PRIu64, cluster,
+              event.fresh ? "is new and starts at term" : "resumes from term", event.term);
     hf_buf_puts(out, "ok\n");
 }
 
@@ -245,7 +247,7 @@ static void answer_request(struct server *server, struct admin *admin)
     else if (word != NULL && strcmp(word, "new") == 0 && first != NULL)
         do_teach(server, first, NULL, &admin->reply);
     else
-        hf_buf_puts(&admin->reply, "error expected `status [json]', `teach CLUSTER TERM' or `new CLUSTER'\n");
+        hf_buf_puts(&admin->reply, "error expected 'status [json]', 'teach CLUSTER TERM' or 'new CLUSTER'\n");
 }
 
 static void send_reply(struct admin *admin)

@@ -150,7 +150,7 @@ static void say_trouble(struct node *node)
     struct hf_error *error HF_CLEANUP(hf_error_freep) = HF_STEAL(node->talk.trouble);
 
     if (error != NULL)
-        hf_error_log("the configuration of cluster %s cannot be kept: %s", node->peer.cluster,
+        hf_error_log("cannot store the configuration of cluster %s: %s", node->peer.cluster,
                      hf_error_text(error));
 }
 
@@ -337,7 +337,7 @@ struct hf_error *copies_start(const char *folder, size_t most, bool *first, stru
 
     *first = mkdir(folder, 0700) == 0;
     if (!*first && errno != EEXIST)
-        return hf_error_errno(errno, "cannot make %s", folder);
+        return hf_error_errno(errno, "cannot create %s", folder);
 #ifdef M_MMAP_THRESHOLD
     /* By default glibc raises this threshold, and then keeps large buffers after they were freed. */
     mallopt(M_MMAP_THRESHOLD, 16 * RECORD);
@@ -381,7 +381,7 @@ void copies_begin(struct copies *copies, const char *cluster)
     struct hf_error *error = copyfile_begin(copies->folder, cluster);
 
     if (error != NULL)
-        hf_error_log("the configuration of cluster %s cannot be kept: %s", cluster, hf_error_text(error));
+        hf_error_log("cannot store the configuration of cluster %s: %s", cluster, hf_error_text(error));
     hf_error_free(error);
 }
 

@@ -107,7 +107,7 @@ static struct hf_error *set_aside(struct copyfile *file)
 
     close(file->fd);
     file->fd = -1;
-    hf_error_log("%s is no copy of a configuration: kept as %s", file->path, aside);
+    hf_error_log("%s is not a valid configuration copy; renamed it to %s", file->path, aside);
     return rename(file->path, aside) == 0 ? NULL : failed("rename", file->path);
 }
 

@@ -115,10 +115,10 @@ static void load_file(struct keyring *ring, const char *path, keyring_complain *
     }
     entry = get(ring, lock_keys_identity(&keys));
     if (entry->seen) {
-        char *text HF_CLEANUP(hf_freep) =
-            hf_asprintf("%s: cluster %s has another key file here, this one is not used "
-                        "(a different cluster of that name needs a line `identity NAME')",
-                        path, lock_keys_identity(&keys));
+        char *text HF_CLEANUP(hf_freep) = hf_asprintf(
+            "ignoring %s: cluster %s has another key file here\n"
+            "hint: a second cluster with the same name needs an 'identity NAME' line in its key file",
+            path, lock_keys_identity(&keys));
 
         complain(context, text);
     } else {

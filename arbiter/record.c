@@ -159,7 +159,7 @@ struct hf_error *record_read(const void *data, size_t length, record_visit *visi
     }
     file->torn = file->good < length;
     if (file->torn && later_batch(bytes + file->good, length - file->good, file->number))
-        return hf_error_new(HF_REFUSED, "lock record: damaged at byte %zu, with whole batches after it",
+        return hf_error_new(HF_REFUSED, "lock record: damaged at byte %zu, with complete batches after it",
                             file->good);
     return NULL;
 }

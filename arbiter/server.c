@@ -161,10 +161,10 @@ static struct hf_error *listen_on(struct server *server, const char *where)
     int failed, fd, one = 1;
 
     if (!arbiter_address_parse(where, host, port))
-        return hf_error_new(HF_REFUSED, "listen: `%s' is no address", where);
+        return hf_error_new(HF_REFUSED, "listen: '%s' is not a valid address", where);
     failed = getaddrinfo(host[0] != '\0' ? host : "::", port, &hints, &found);
     if (failed != 0)
-        return hf_error_new(HF_FAILED, "listen: cannot resolve `%s': %s", where, gai_strerror(failed));
+        return hf_error_new(HF_FAILED, "listen: cannot resolve '%s': %s", where, gai_strerror(failed));
     fd = socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd >= 0)
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
@@ -255,8 +255,8 @@ static struct hf_error *open_store(struct server *server)
     free(notice);
     if (error == NULL) {
         if (store_wants_snapshot(server->store))
-            hf_warn("no record in %s: each cluster waits for its longest hold, and for a node (or the "
-                    "operator) to say from which term to go on",
+            hf_warn("no record in %s: a cluster gets no locks until max-hold has passed and a node or an "
+                    "administrator has supplied its term",
                     server->config->state_dir);
         server_watch(server->epoll_fd, store_fd(server->store), EPOLLIN, WATCH_STORE, 0);
     }
@@ -301,7 +301,8 @@ static void raise_file_limit(struct server *server)
     limit.rlim_cur = limit.rlim_max;
     setrlimit(RLIMIT_NOFILE, &limit);
     server->room = limit.rlim_max > OTHER_FILES ? (uint32_t)(limit.rlim_max - OTHER_FILES) : 0;
-    hf_warn("only %lu files may be open: not all of %u connections will find room (LimitNOFILE=)",
+    hf_warn("the limit of %lu open files is too low for %u connections\n"
+            "hint: raise LimitNOFILE=",
             (unsigned long)limit.rlim_max, server->config->connections);
 }
 
@@ -393,9 +394,9 @@ static void reload(struct server *server)
     if (error == NULL)
         error = load_tls(server);
     if (error != NULL)
-        hf_error_log("nothing new is used: %s", hf_error_text(error));
+        hf_error_log("reload failed: %s", hf_error_text(error));
     else
-        hf_notice("read keys and certificates anew: keys for %zu clusters", keyring_count(server->keys));
+        hf_notice("reloaded keys and certificates: keys for %zu clusters", keyring_count(server->keys));
     hf_error_free(error);
     conn_recheck_keys(server);
     copies_drop(server->copies);

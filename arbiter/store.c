@@ -140,7 +140,9 @@ static struct hf_error *set_aside(struct store *store, const struct hf_error *da
                               hf_error_text(damage), name);
         return NULL;
     }
-    return hf_error_new(HF_FAILED, "too many damaged files beside %s: look at them and move them away",
+    return hf_error_new(HF_FAILED,
+                        "too many damaged copies of %s\n"
+                        "hint: inspect them, then move them to another directory",
                         store->path);
 }
 
@@ -179,7 +181,7 @@ static struct hf_error *load(struct store *store, record_visit *visit, void *con
         return error;
     damage = record_read(text.data, text.length, visit_nothing, NULL, &file);
     if (damage == NULL && text.length > 0 && file.good == 0)
-        damage = hf_error_new(HF_REFUSED, "lock record: no whole batch in %zu bytes", text.length);
+        damage = hf_error_new(HF_REFUSED, "lock record: no complete batch in %zu bytes", text.length);
     if (damage != NULL) {
         close(store->fd);
         store->fd = -1;
@@ -187,7 +189,7 @@ static struct hf_error *load(struct store *store, record_visit *visit, void *con
         return set_aside(store, damage, notice);
     }
     if (file.torn && ftruncate(store->fd, (off_t)file.good) != 0)
-        return hf_error_errno(errno, "cannot cut the torn end of %s", store->path);
+        return hf_error_errno(errno, "cannot truncate the incomplete end of %s", store->path);
     error = make_durable(store);
     if (error == NULL)
         error = record_read(text.data, text.length, visit, context, &file);
@@ -204,7 +206,7 @@ static struct hf_error *lock_dir(struct store *store)
     char *name HF_CLEANUP(hf_freep) = hf_asprintf("%s/lock", store->dir);
 
     if (mkdir(store->dir, 0700) != 0 && errno != EEXIST)
-        return hf_error_errno(errno, "cannot make %s", store->dir);
+        return hf_error_errno(errno, "cannot create %s", store->dir);
     store->dir_fd = open(store->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (store->dir_fd < 0)
         return hf_error_errno(errno, "cannot open %s", store->dir);
@@ -224,13 +226,13 @@ static struct hf_error *start_thread(struct store *store)
 
     store->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (store->event_fd < 0)
-        return hf_error_errno(errno, "cannot make an eventfd");
+        return hf_error_errno(errno, "cannot create an eventfd");
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &old);
     failed = pthread_create(&store->thread, NULL, writer, store);
     pthread_sigmask(SIG_SETMASK, &old, NULL);
     store->running = failed == 0;
-    return failed != 0 ? hf_error_errno(failed, "cannot start the writer") : NULL;
+    return failed != 0 ? hf_error_errno(failed, "cannot start the writer thread") : NULL;
 }
 
 static void free_store(struct store *store)

@@ -82,7 +82,7 @@ static void on_ended(void *context, const char *reason)
         return;
     }
     if (!cluster->complained)
-        hf_warn("the cluster cannot be told of servers: %s; it is tried again", reason);
+        hf_warn("cannot report server states to the cluster: %s; retrying", reason);
     cluster->complained = true;
     again_later(cluster);
 }
@@ -100,7 +100,7 @@ static void write_request(struct hf_buf *out, const struct note *note)
 
 static void count_rest(struct note *note)
 {
-    char *all = hf_asprintf("%s\n%lld\tother servers\t%u changed, too\t0\t'holdfast ipvs status' has them",
+    char *all = hf_asprintf("%s\n%lld\tother servers\t%u changed, too\t0\tsee 'holdfast ipvs status'",
                             note->value, (long long)time(NULL), note->more);
 
     free(note->value);

@@ -176,7 +176,7 @@ static void on_changed(void *context, enum table_change change, const struct tab
         free(director->refused);
         director->refused = hf_asprintf("%s%s%s, scheduler %s: %s", name, server == NULL ? "" : " server ",
                                         address, service->scheduler, what);
-        hf_warn("the kernel refuses %s", director->refused);
+        hf_warn("the kernel rejected %s", director->refused);
         /* The next comparison shows whether the table was changed externally or the kernel lacks support. */
         struct table_service *is = table_find(&director->table, &service->key);
 
@@ -204,7 +204,7 @@ static void find_repairs(struct director *director, const struct table *found)
     }
     for (size_t i = before; i < director->repairs.count; i++)
         if ((repair = repairs_get(&director->repairs, i)) != NULL)
-            hf_warn("somebody else changed the kernel's table: %s; it is put right", repair->what);
+            hf_warn("another program changed the kernel's table: %s; repairing it", repair->what);
 }
 
 static void on_read(void *context, struct table *table)
@@ -230,7 +230,7 @@ static void on_lost(void *context, const char *why)
 {
     struct director *director = context;
 
-    hf_warn("answers of the kernel are lost (%s): its table is read again", why);
+    hf_warn("lost replies from the kernel (%s); reading its table again", why);
     director->known = false;
     director->compare_at = hf_monotonic_ms();
     arm(director);
@@ -251,7 +251,7 @@ static void on_result(void *context, struct check_job *job, enum probe_outcome o
     if (outcome == PROBE_IMPOSSIBLE) {
         schedule_postpone(director->checks, job, reason, now);
         if (now - director->said_at >= SAY_AGAIN_MS)
-            hf_log(LOG_ERR, "this machine cannot check its servers: %s; they stay as they are", reason);
+            hf_log(LOG_ERR, "this machine cannot check its servers: %s; their states are unchanged", reason);
         director->said_at = now - director->said_at >= SAY_AGAIN_MS ? now : director->said_at;
         return;
     }

@@ -110,8 +110,8 @@ static void reload(struct daemon *daemon, uint64_t client)
         return;
     }
     if (daemon->waiting != 0)
-        answer(daemon, daemon->waiting, HF_CONFLICT, "another reload came before the kernel had everything",
-               "");
+        answer(daemon, daemon->waiting, HF_CONFLICT,
+               "another reload arrived before the kernel was fully updated", "");
     daemon->waiting = client;
     director_settle(daemon->director, on_settled, daemon);
 }
@@ -205,7 +205,7 @@ static void load(struct daemon *daemon)
     struct hf_error *error = director_load(daemon->director);
 
     if (error != NULL)
-        hf_warn("%s; everything stays as it was", hf_error_text(error));
+        hf_warn("%s; nothing was changed", hf_error_text(error));
     hf_error_free(error);
 }
 
@@ -251,7 +251,7 @@ static struct hf_error *serve(const char *folder)
         qb_loop_signal_add(daemon.loop, QB_LOOP_HIGH, SIGHUP, &daemon, on_signal, NULL);
         hf_notice("serving %s", folder);
         qb_loop_run(daemon.loop);
-        hf_notice("stopped; the kernel goes on with what it has");
+        hf_notice("stopped; the kernel keeps forwarding with its current table");
     }
     hf_control_unlisten(daemon.control);
     ipvs_access_free(daemon.access);
@@ -448,10 +448,10 @@ static int run(int argc, char **argv)
         return hf_program_fail(SANDBOX_NAME, sandbox_main());
     if (strcmp(command, "status") == 0)
         return hf_program_fail(NAME, run_status(json));
-    return hf_program_fail(
-        NAME,
-        hf_error_new(HF_USAGE, "'%s' is not known, expected reload, status, state, check, try or parameters",
-                     command));
+    return hf_program_fail(NAME, hf_error_new(HF_USAGE,
+                                              "unknown command '%s'\n"
+                                              "hint: use reload, status, state, check, try or parameters",
+                                              command));
 }
 
 int main(int argc, char **argv)

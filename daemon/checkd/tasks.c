@@ -85,11 +85,11 @@ static char *words_of(const struct task *task, int status)
         if (*line != '\0')
             last = line;
     if (task->late)
-        return hf_asprintf("did not end within %d s", TIMEOUT_MS / 1000);
+        return hf_asprintf("did not finish within %d s", TIMEOUT_MS / 1000);
     if (last != NULL)
         return hf_asprintf("%.*s", WORDS_MOST, last);
     return WIFEXITED(status) ? hf_asprintf("exit status %d", WEXITSTATUS(status))
-                             : hf_asprintf("ended by signal %d", WTERMSIG(status));
+                             : hf_asprintf("killed by signal %d", WTERMSIG(status));
 }
 
 static void finish(struct task *task, const char *reason)
@@ -104,7 +104,7 @@ static void finish(struct task *task, const char *reason)
     if (task->ended != NULL)
         task->ended(task->context, reason);
     else if (reason != NULL)
-        hf_warn("%s: a command of the statement: %s", task->name, reason);
+        hf_warn("%s: a notify or quorum command failed: %s", task->name, reason);
     free_task(task);
 }
 
@@ -196,7 +196,7 @@ void tasks_add(struct tasks *tasks, const struct task_spec *spec)
     struct task *task;
 
     if (tasks->count == WAITING_MOST) {
-        hf_warn("%s: %d programs wait already; this one is left out", spec->name, WAITING_MOST);
+        hf_warn("%s: skipped a command because %d commands are already waiting", spec->name, WAITING_MOST);
         return;
     }
     task = hf_calloc(1, sizeof(*task));

@@ -127,11 +127,11 @@ static void tell_end(struct keeper *keeper, enum copy_news news)
 
         if (server->link != KEEPER_UP)
             hf_buf_printf(&why, "%s%s: %s", why.length > 0 ? "; " : "", server->name,
-                          old ? "its holdfast-arbiterd is older than this" : server->why);
+                          old ? "its holdfast-arbiterd is too old to store a copy" : server->why);
         else if (server->blank && !keeper->established)
             hf_buf_printf(&why,
-                          "%s%s: it lost its copy, and another node may know more: start that node, or go on "
-                          "without its changes by 'holdfast cluster accept-loss'",
+                          "%s%s: it lost its copy, and another node may have newer changes: start that node, "
+                          "or discard its changes permanently with 'holdfast cluster accept-loss'",
                           why.length > 0 ? "; " : "", server->name);
     }
     hf_put_string(&keeper->updates->news, keeper->why != NULL ? keeper->why : hf_buf_text(&why));
@@ -191,9 +191,9 @@ static void establish(struct keeper *keeper)
         if (!server->opened || !is_another(keeper, server))
             continue;
         if (!open_parts(keeper, server, &copy)) {
-            keeper->why = hf_strdup("another node changed it last, with a key that this one never got: start "
-                                    "that node, or go on without "
-                                    "its changes by 'holdfast cluster accept-loss'");
+            keeper->why =
+                hf_strdup("another node changed it last, with a key that this node does not have: start that "
+                          "node, or discard its changes permanently with 'holdfast cluster accept-loss'");
             tell_end(keeper, COPY_NEWS_LOST);
             return;
         }
@@ -216,10 +216,10 @@ static void establish(struct keeper *keeper)
 static void refused(struct keeper *keeper, struct server *server, enum copy_answer answer)
 {
     static const char *const reasons[] = {[COPY_DONE] = "",
-                                          [COPY_TAKEN] = "another node writes it",
+                                          [COPY_TAKEN] = "another node is writing the copy",
                                           [COPY_DISK] = "its disk cannot be written",
                                           [COPY_LIMIT] =
-                                              "the configuration is larger than it keeps (copy-kib)"};
+                                              "the configuration exceeds its size limit (copy-kib)"};
 
     server->refuses = true;
     server->full = answer == COPY_LIMIT;
@@ -503,7 +503,7 @@ static void open_copy(struct keeper *keeper, int64_t now, struct hf_reader *orde
     keeper->term = (uint32_t)keeper->ticket;
     keeper->own_term = hf_get_u64(order);
     if (keeper->count > 0 && keeper->keys.count == 0)
-        keeper->why = hf_strdup("there is no key to seal it with");
+        keeper->why = hf_strdup("there is no key to encrypt the copy with");
     if (keeper->count == 0 || keeper->keys.count == 0) {
         tell_end(keeper, COPY_NEWS_LOST);
         return;

@@ -198,7 +198,7 @@ static void refresh_config(struct copy *copy)
     if (error == NULL)
         error = read_config(copy);
     if (error != NULL && copy->text != NULL)
-        hf_warn("the lock servers stay as they were: %s", hf_error_text(error));
+        hf_warn("keeping the previous lock servers: %s", hf_error_text(error));
     else if (error != NULL)
         keeper_servers(copy->keeper, NULL, 0, hf_error_text(error));
     hf_error_free(error);

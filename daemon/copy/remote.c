@@ -55,7 +55,7 @@ struct hf_error *remote_add_path(struct remote *remote, const char *server)
 
     if (remote->path_count == PATHS_MAX || !arbiter_address_parse(server, host, port) ||
         getaddrinfo(host, port, &hints, &found) != 0)
-        return hf_error_new(HF_REFUSED, "lock server `%s' is no address", server);
+        return hf_error_new(HF_REFUSED, "lock server '%s' is not a valid address", server);
     memcpy(&path->address, found->ai_addr, found->ai_addrlen);
     path->length = found->ai_addrlen;
     path->fd = -1;
@@ -358,8 +358,8 @@ bool remote_next(struct remote *remote, const char **message, size_t *length)
         remote->taken = 0;
     }
     if (size < 0)
-        remote_close(remote, "it says what is no message of this protocol");
+        remote_close(remote, "it sent an invalid message");
     else if (remote->broken)
-        remote_close(remote, "the connection broke");
+        remote_close(remote, "the connection was lost");
     return false;
 }

@@ -61,7 +61,7 @@ static bool adverts_evade(struct guard *guard, struct vip *vip, const struct vrr
 
     snprintf(text, sizeof(text), "%s uses VRID %u on %s for other addresses%s",
              vrrp_address_text(stranger, source), vip->state.vrid, vip_advert_interface(&vip->config),
-             moves ? "" : ": expected a VRID of its own for each VIP");
+             moves ? "" : "; each VIP needs a unique VRID");
     health_warn(guard, vip, text);
     if (moves)
         vrid_change(guard, vip, vrid);

@@ -90,7 +90,7 @@ static void agents_track(struct guard *guard, struct vip *vip, const struct vip_
         if (track->kind != VIP_TRACK_SCRIPT || strcmp(track->name, order->track) != 0)
             continue;
         if (order->amount < -253 || order->amount > 253) {
-            answers_refuse(request, "a tracked thing's weight is -253 to 253");
+            answers_refuse(request, "a tracking weight must be -253 to 253");
             return;
         }
         vip->health.track_down[i] = !order->up;
@@ -99,7 +99,7 @@ static void agents_track(struct guard *guard, struct vip *vip, const struct vip_
         answers_accept(request);
         return;
     }
-    answers_refuse(request, "VIP %s tracks no script %s", vip->config.id, order->track);
+    answers_refuse(request, "VIP %s does not track script %s", vip->config.id, order->track);
 }
 
 void agents_order(struct guard *guard, const struct guard_event *event)
@@ -109,7 +109,7 @@ void agents_order(struct guard *guard, const struct guard_event *event)
     struct vip *vip = sorted_find(&guard->vips, request->vip);
 
     if (vip != NULL && vip->role == ROLE_STOPPING)
-        answers_refuse(request, "VIP %s is being stopped, and its gates are not shut yet", request->vip);
+        answers_refuse(request, "VIP %s is being stopped, and its gates are not closed yet", request->vip);
     else if (frame->type == GUARD_VIP_START)
         agents_start(guard, vip, event, request);
     else if (vip == NULL && frame->type == GUARD_VIP_STOP)

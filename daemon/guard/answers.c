@@ -62,7 +62,7 @@ static void answers_refuse_promotion(const struct guard *guard, struct request *
     if (vip->health.fault[0] != '\0')
         answers_refuse(request, "VIP %s is not MASTER yet: %s", id, vip->health.fault);
     else if (vip->group->right == VRRP_RIGHT_LOCK)
-        answers_refuse(request, "VIP %s is not MASTER yet: it has not got the lock %s%s%s", id,
+        answers_refuse(request, "VIP %s is not MASTER yet: it has not acquired the lock %s%s%s", id,
                        vip->group->name, holder[0] == '\0' ? "" : ", which is held by ", holder);
     else if (!group_has_right(guard, vip->group))
         answers_refuse(request, "VIP %s is not MASTER: this node is not quorate", id);
@@ -82,7 +82,7 @@ static void answers_decide(const struct guard *guard, struct request *request)
         if (vip == NULL || (request->type == GUARD_VIP_DEMOTE && group_is_idle(vip->group)))
             answers_accept(request);
     } else if (vip == NULL || vip->role == ROLE_STOPPING) {
-        answers_refuse(request, "VIP %s was stopped meanwhile", request->vip);
+        answers_refuse(request, "VIP %s was stopped in the meantime", request->vip);
     } else if (family_all_master(vip)) {
         answers_accept(request);
     } else if (guard->now >= request->until || !vip->health.fit) {

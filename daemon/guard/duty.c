@@ -29,15 +29,14 @@ static int64_t duty_heartbeat_due(const struct guard *guard)
 static bool duty_is_broken(const struct guard *guard, char why[TEXT_SIZE])
 {
     if (guard->now >= duty_heartbeat_due(guard))
-        snprintf(why, TEXT_SIZE, "holdfastd has not been heard for more than its %u ms",
-                 guard->alive.limit_ms);
+        snprintf(why, TEXT_SIZE, "holdfastd has not responded for more than %u ms", guard->alive.limit_ms);
     else if (guard->alive.late)
-        snprintf(why, TEXT_SIZE, "what has to stop here, without lock or quorum, has not stopped yet");
+        snprintf(why, TEXT_SIZE, "resources are still running on this node without a lock or quorum");
     else if (guard->alive.obeyed < guard->losses)
         snprintf(why, TEXT_SIZE,
-                 "a lock was lost, and holdfastd has not said that all it covered has stopped");
+                 "a lock was lost, and holdfastd has not confirmed that its resources have stopped");
     else if (guard->gate_fault[0] != '\0')
-        snprintf(why, TEXT_SIZE, "a gate is not as ordered: %.200s", guard->gate_fault);
+        snprintf(why, TEXT_SIZE, "cannot update a gate: %.200s", guard->gate_fault);
     else
         return false;
     return true;
@@ -54,7 +53,7 @@ static void duty_enter(struct guard *guard, enum guard_watchdog_mode mode, const
     state->timeout_ms = guard->device.timeout_ms;
     COPY_TEXT(state->reason, why);
     if (mode == GUARD_WATCHDOG_STARVED)
-        update_log(guard, LOG_ERR, "the watchdog is not fed, this machine will be reset within %u ms: %s",
+        update_log(guard, LOG_ERR, "the watchdog is not fed, so this machine will be reset within %u ms: %s",
                    state->timeout_ms, why);
     else if (mode == GUARD_WATCHDOG_MISSING)
         update_log(guard, LOG_WARNING, "no watchdog: %s", why);
@@ -112,7 +111,7 @@ void duty_result(struct guard *guard, const struct guard_event *event)
     else if (duty_is_needed(guard))
         duty_enter(guard, GUARD_WATCHDOG_FED, "");
     else
-        duty_enter(guard, GUARD_WATCHDOG_FED, "nothing needs it, but the kernel does not let it be stopped");
+        duty_enter(guard, GUARD_WATCHDOG_FED, "it is not needed, but the kernel does not allow stopping it");
 }
 
 /* A watchdog that is needed stays armed when the guard exits. */
@@ -122,10 +121,10 @@ void duty_end(struct guard *guard)
     if (!guard->device.running)
         return;
     if (guard->alive.needed)
-        update_log(
-            guard, LOG_WARNING,
-            "the watchdog runs on: this machine will be reset within %u ms unless the next guard feeds it",
-            guard->device.timeout_ms);
+        update_log(guard, LOG_WARNING,
+                   "the watchdog is still armed: this machine will be reset within %u ms unless the next "
+                   "guard feeds it",
+                   guard->device.timeout_ms);
     else
         update_await(guard, GUARD_DO_DISARM, UPDATE_SIZE(size));
 }

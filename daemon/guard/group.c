@@ -122,11 +122,11 @@ static const struct tenure_transition {
     const char *why;
 } tenure_transitions[] = {
     /* clang-format off */
-    {TENURE_NONE,         TENURE_ON_ACQUIRED, TENURE_HOLDING,      "most servers granted its lock"},
-    {TENURE_HOLDING,      TENURE_ON_GIVE_WAY, TENURE_HANDING_OVER, "it keeps its lock until all is shut"},
-    {TENURE_HOLDING,      TENURE_ON_EXPIRED,  TENURE_NONE,         "its lock may be another's already"},
-    {TENURE_HANDING_OVER, TENURE_ON_RELEASED, TENURE_NONE,         "all is shut, and its lock is free"},
-    {TENURE_HANDING_OVER, TENURE_ON_EXPIRED,  TENURE_NONE,         "its lease ended before all was shut"},
+    {TENURE_NONE,         TENURE_ON_ACQUIRED, TENURE_HOLDING,      "a majority granted its lock"},
+    {TENURE_HOLDING,      TENURE_ON_GIVE_WAY, TENURE_HANDING_OVER, "it keeps its lock until its gates are closed"},
+    {TENURE_HOLDING,      TENURE_ON_EXPIRED,  TENURE_NONE,         "another node may already hold its lock"},
+    {TENURE_HANDING_OVER, TENURE_ON_RELEASED, TENURE_NONE,         "its gates are closed, and its lock is free"},
+    {TENURE_HANDING_OVER, TENURE_ON_EXPIRED,  TENURE_NONE,         "its lease expired before its gates were closed"},
     /* clang-format on */
 };
 

@@ -117,7 +117,7 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
 
     if (strcmp(name, VIP_ANY_INTERFACE) == 0)
         snprintf(fault, TEXT_SIZE,
-                 WORDS_NO_INTERFACE " here has an address in the VIP's network, and nic names none");
+                 WORDS_NO_INTERFACE " here has an address in the VIP's network, and nic is not set");
     else if (vip->health.ifindex == 0)
         snprintf(fault, TEXT_SIZE, "there is " WORDS_NO_INTERFACE " %s", name);
     else if (!vip->health.up)
@@ -322,7 +322,8 @@ void health_check(struct guard *guard, struct vip *vip)
         return;
     group->served_unsound = was_sound && family_any_master(group);
     if (group->served_unsound && group->tenure == TENURE_HOLDING) {
-        update_log(guard, LOG_NOTICE, "VIP %s: offers its lock to others: %s", vip->config.id, health->fault);
+        update_log(guard, LOG_NOTICE, "VIP %s: offers its lock to other nodes: %s", vip->config.id,
+                   health->fault);
         group_give_way(guard, group, "");
     }
 }

@@ -33,17 +33,15 @@ static bool lifecycle_group_admits(const struct guard *guard, const struct vip *
     enum vrrp_right right = group_right_for(guard, config);
 
     if (old != NULL && !lifecycle_keeps_group(guard, old, config) && !group_is_idle(old->group))
-        return lifecycle_refuse(
-            why, "VIP %s is MASTER: expected it to be demoted or stopped before its lock or group is changed",
-            config->id);
+        return lifecycle_refuse(why, "VIP %s is MASTER; demote or stop it before changing its lock or group",
+                                config->id);
     if (group != NULL && group->right != right)
-        return lifecycle_refuse(
-            why, "VIP %s: its group %s has VIPs with a lock and without; expected one or the other",
-            config->id, group->name);
+        return lifecycle_refuse(why, "VIP %s: group %s cannot mix VIPs with and without a lock", config->id,
+                                group->name);
     if (lock != NULL && lock->ordered)
-        return lifecycle_refuse(why, "VIP %s: its lock %s is holdfastd's", config->id, config->lock);
+        return lifecycle_refuse(why, "VIP %s: lock %s is in use by holdfastd", config->id, config->lock);
     if (lock == NULL && right == VRRP_RIGHT_LOCK && guard->locks.count >= GUARD_LOCKS_MAX)
-        return lifecycle_refuse(why, "lock %s: the guard takes part in at most %d locks", config->lock,
+        return lifecycle_refuse(why, "lock %s: the guard supports at most %d locks", config->lock,
                                 GUARD_LOCKS_MAX);
     return true;
 }
@@ -60,7 +58,7 @@ static bool lifecycle_addresses_free(const struct guard *guard, const struct vip
         if (address == NULL || address->vip == old)
             continue;
         guard_address_text(&address->state.address, text);
-        return lifecycle_refuse(why, "VIP %s: its address %s belongs to VIP %s already", config->id, text,
+        return lifecycle_refuse(why, "VIP %s: address %s already belongs to VIP %s", config->id, text,
                                 address->state.id);
     }
     if (others + config->address_count > GATE_VIPS_MAX)
@@ -75,10 +73,8 @@ static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
     const struct vip *user = config->vrid == 0 ? NULL : vrid_user(guard, config, config->vrid);
 
     if (user != NULL)
-        return lifecycle_refuse(
-            why,
-            "VIP %s: VRID %u on %s is VIP %s's already; expected another one, or none to have one chosen",
-            config->id, config->vrid, vip_advert_interface(config), user->config.id);
+        return lifecycle_refuse(why, "VIP %s: VRID %u on %s is already used by VIP %s; change or omit vrid",
+                                config->id, config->vrid, vip_advert_interface(config), user->config.id);
     return lifecycle_group_admits(guard, old, config, why) &&
            lifecycle_addresses_free(guard, old, config, why);
 }
@@ -190,8 +186,8 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
     lifecycle_describe(guard, draft);
     if (vip_is_silent(draft) && advert_senders_is_needed(guard, config)) {
         lifecycle_refuse(why,
-                         "VIP %s: all 255 VRIDs on %s are in use; expected a lock from lock servers, or "
-                         "fewer VIPs with more addresses each",
+                         "VIP %s: all 255 VRIDs on %s are in use; use lock servers, or fewer VIPs with more "
+                         "addresses each",
                          config->id, config->interface);
         spares_give(&guard->spare_vips, draft);
         return NULL;
@@ -382,14 +378,14 @@ static int64_t lifecycle_limit_gates(struct guard *guard, struct vip *vip)
 void lifecycle_inherit(struct guard *guard, const struct vip_config *config, const int64_t *deadlines,
                        const struct guard_network *network)
 {
-    char why[TEXT_SIZE] = "it is there twice";
+    char why[TEXT_SIZE] = "it is listed twice";
     struct vip *vip = NULL;
     int64_t until;
 
     if (sorted_find(&guard->vips, config->id) == NULL)
         vip = lifecycle_draft(guard, config, network, why);
     if (vip == NULL) {
-        update_log(guard, LOG_ERR, "cannot take up VIP %s: %s", config->id, why);
+        update_log(guard, LOG_ERR, "cannot restore VIP %s: %s", config->id, why);
         return;
     }
     if (!(config->flags & VIP_STANDS_BACK))

@@ -29,7 +29,7 @@ static void locks_acquired(struct guard *guard, struct lock *lock, uint64_t toke
         guard->top_token = token;
         guard->unsaved = true;
     }
-    update_log(guard, LOG_NOTICE, "own lock %s, token %" PRIu64, lock->want.lock, token);
+    update_log(guard, LOG_NOTICE, "acquired lock %s, token %" PRIu64, lock->want.lock, token);
     if (lock->group != NULL)
         agenda_touch(guard, lock->group);
 }
@@ -42,7 +42,7 @@ static void locks_lost(struct guard *guard, struct lock *lock, enum lease_loss l
                    lock->want.lock, lock->token);
         guard->losses += locks_need_drain(guard, &lock->want);
     } else {
-        update_log(guard, LOG_NOTICE, "gave lock %s up (token %" PRIu64 ")", lock->want.lock, lock->token);
+        update_log(guard, LOG_NOTICE, "released lock %s (token %" PRIu64 ")", lock->want.lock, lock->token);
     }
     if (lock->group == NULL)
         return;
@@ -86,7 +86,7 @@ static void locks_follow(struct guard *guard, const struct lease_update *decisio
         break;
     case LEASE_RECONNECT:
         update_add(guard, GUARD_DO_RECONNECT, UPDATE_SIZE(link.server))->link.server = decision->server;
-        COPY_TEXT(guard->servers[decision->server].why_down, "it does not answer, or has said goodbye");
+        COPY_TEXT(guard->servers[decision->server].why_down, "it does not answer, or has closed the session");
         break;
     case LEASE_OPEN_GATE:
         locks_extended(guard, sorted_find(&guard->locks, decision->lock), decision->deadline);

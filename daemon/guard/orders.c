@@ -88,7 +88,7 @@ static struct hf_error *take_order(struct orders *orders, const struct guard_fra
         orders->alive = frame->alive;
         return NULL;
     default:
-        return hf_error_new(HF_REFUSED, "a frame of type %u is no order", (unsigned)frame->type);
+        return hf_error_new(HF_REFUSED, "a frame of type %u is not an order", (unsigned)frame->type);
     }
 }
 
@@ -100,7 +100,7 @@ static struct hf_error *decode(const void *bytes, size_t length, const uint8_t b
     struct hf_error *error = NULL;
 
     if (hf_get_u32(&reader) != magic)
-        return hf_error_new(HF_REFUSED, "this is no file of the guard's orders, or one of another version");
+        return hf_error_new(HF_REFUSED, "the guard's orders file has an unknown format or version");
     for (int i = 0; i < ORDERS_BOOT_BYTES; i++)
         of_boot[i] = hf_get_u8(&reader);
     if (!reader.failed && memcmp(of_boot, boot, ORDERS_BOOT_BYTES) != 0)
@@ -118,7 +118,7 @@ static struct hf_error *decode(const void *bytes, size_t length, const uint8_t b
             error = take_order(orders, &frame);
     }
     if (error == NULL && !hf_reader_done(&reader))
-        error = hf_error_new(HF_REFUSED, "the file of the guard's orders is cut short");
+        error = hf_error_new(HF_REFUSED, "the guard's orders file is truncated");
     return error;
 }
 

@@ -13,14 +13,14 @@ static void owner_want(struct guard *guard, const struct guard_want *want, char 
     struct lock *lock = sorted_find(&guard->locks, want->lock);
 
     if (lock == NULL && guard->locks.count >= GUARD_LOCKS_MAX) {
-        snprintf(refusal, TEXT_SIZE, "lock %s: the guard takes part in at most %d locks", want->lock,
+        snprintf(refusal, TEXT_SIZE, "lock %s: the guard supports at most %d locks", want->lock,
                  GUARD_LOCKS_MAX);
     } else if (guard->retiring) {
-        snprintf(refusal, TEXT_SIZE, "lock %s: the guard is ending", want->lock);
+        snprintf(refusal, TEXT_SIZE, "lock %s: the guard is shutting down", want->lock);
     } else if (guard->lease == NULL) {
         snprintf(refusal, TEXT_SIZE, "lock %s: no lock servers are configured in guard.conf", want->lock);
     } else if (lock != NULL && lock->group != NULL) {
-        snprintf(refusal, TEXT_SIZE, "lock %s is a VIP's", want->lock);
+        snprintf(refusal, TEXT_SIZE, "lock %s belongs to a VIP", want->lock);
     } else {
         lock = locks_use(guard, want->lock);
         lock->want = *want;
@@ -85,7 +85,7 @@ void owner_check_absence(struct guard *guard)
 
         if (!lock->ordered || !lock->wanted || locks_need_drain(guard, &lock->want))
             continue;
-        update_log(guard, LOG_WARNING, "lock %s is left to others: holdfastd has not been heard for %d s",
+        update_log(guard, LOG_WARNING, "lock %s is left to other nodes: holdfastd has not responded for %d s",
                    lock->want.lock, ABSENCE_MS / 1000);
         locks_unwant(guard, lock);
     }
@@ -185,7 +185,7 @@ void owner_order(struct guard *guard, const struct guard_event *event)
         owner_hint(guard, &frame->hint);
         break;
     default:
-        snprintf(refusal, sizeof(refusal), "a frame of type %u is no order", (unsigned)frame->type);
+        snprintf(refusal, sizeof(refusal), "a frame of type %u is not an order", (unsigned)frame->type);
         break;
     }
     if (refusal[0] == '\0')

@@ -215,13 +215,13 @@ static const char *news_server_trouble(const struct server *server, const struct
     if (!status->up)
         return server->why_down;
     if (!status->known)
-        return "it has no record of this cluster: it grants nothing until it was taught";
+        return "it has no record of this cluster, and grants no locks until it learns the term";
     if (status->refusal == FRAME_DISK)
-        return "it cannot write to its disk, and grants nothing";
+        return "it cannot write to its disk, and grants no locks";
     if (status->refusal == FRAME_LIMIT)
-        return "a limit of the server: the lease and drain are too long for it, or there are too many locks";
+        return "a server limit was exceeded: the lease and drain are too long, or there are too many locks";
     if (status->refusal == FRAME_NOT_READY && status->last_heard < status->ready_at)
-        return "it was started lately, and waits before it grants";
+        return "it started recently, and waits before it grants locks";
     return "";
 }
 

@@ -11,15 +11,15 @@ static const struct role_transition {
     const char *why;
 } role_transitions[] = {
     /* clang-format off */
-    {ROLE_STANDING_BACK, ROLE_ON_PROMOTE,      ROLE_PROMOTED,      "it is to be MASTER"},
-    {ROLE_STANDING_BACK, ROLE_ON_MASTER_HEARD, ROLE_CANDIDATE,     "a master can fall back on it"},
-    {ROLE_STANDING_BACK, ROLE_ON_ADMITTED,     ROLE_CANDIDATE,     "its priority is 0 no longer"},
+    {ROLE_STANDING_BACK, ROLE_ON_PROMOTE,      ROLE_PROMOTED,      "it was promoted"},
+    {ROLE_STANDING_BACK, ROLE_ON_MASTER_HEARD, ROLE_CANDIDATE,     "it can back up the current master"},
+    {ROLE_STANDING_BACK, ROLE_ON_ADMITTED,     ROLE_CANDIDATE,     "its priority is no longer 0"},
     {ROLE_STANDING_BACK, ROLE_ON_STOP,         ROLE_STOPPING,      "it is stopped"},
-    {ROLE_CANDIDATE,     ROLE_ON_PROMOTE,      ROLE_PROMOTED,      "it is to be MASTER"},
-    {ROLE_CANDIDATE,     ROLE_ON_DEMOTE,       ROLE_STANDING_BACK, "another is to be MASTER"},
+    {ROLE_CANDIDATE,     ROLE_ON_PROMOTE,      ROLE_PROMOTED,      "it was promoted"},
+    {ROLE_CANDIDATE,     ROLE_ON_DEMOTE,       ROLE_STANDING_BACK, "it was demoted"},
     {ROLE_CANDIDATE,     ROLE_ON_STOP,         ROLE_STOPPING,      "it is stopped"},
-    {ROLE_PROMOTED,      ROLE_ON_MASTER_HEARD, ROLE_CANDIDATE,     "another has become MASTER"},
-    {ROLE_PROMOTED,      ROLE_ON_DEMOTE,       ROLE_STANDING_BACK, "another is to be MASTER"},
+    {ROLE_PROMOTED,      ROLE_ON_MASTER_HEARD, ROLE_CANDIDATE,     "another node has become MASTER"},
+    {ROLE_PROMOTED,      ROLE_ON_DEMOTE,       ROLE_STANDING_BACK, "it was demoted"},
     {ROLE_PROMOTED,      ROLE_ON_STOP,         ROLE_STOPPING,      "it is stopped"},
     /* clang-format on */
 };

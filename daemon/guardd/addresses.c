@@ -110,7 +110,7 @@ static void interface_leave(struct addresses *addresses, struct interface *inter
     interface->attached = interface->polling = false;
     if (!renamed)
         return;
-    hf_warn("%s is called %s now", interface->name, name);
+    hf_warn("%s was renamed to %s", interface->name, name);
     interface_detach(addresses, interface);
 }
 
@@ -123,9 +123,10 @@ static void interface_attach(struct gate *gate, struct interface *interface)
         if (gate_attached(gate, interface->found.ifindex, before))
             return;
         if (before[0] != '\0')
-            hf_warn("%s: %s came before the gate; the gate goes first again", interface->name, before);
+            hf_warn("%s: %s was attached before the gate; moving the gate to the front", interface->name,
+                    before);
         else
-            hf_warn("%s: somebody took the gate off; putting it back", interface->name);
+            hf_warn("%s: another program removed the gate; restoring it", interface->name);
     }
     error = gate_attach(gate, interface->found.ifindex, interface->found.link_type);
     interface->attached = error == NULL;
@@ -255,7 +256,7 @@ static void entry_assign(struct addresses *addresses, struct entry *entry, int64
                     network_assign(addresses->network, ifindex, &state->address, state->prefix, &added)) ||
         !before || !added)
         return;
-    hf_warn("VIP %s: somebody took the address off %s; putting it back", state->id, state->interface);
+    hf_warn("VIP %s: another program removed the address from %s; restoring it", state->id, state->interface);
     entry->announcements_left = HF_ARRAY_LENGTH(announce_after);
     entry->put_back_at = addresses->announce_at = now;
 }
@@ -284,10 +285,10 @@ static bool entry_check_gate(struct gate *gate, struct entry *entry)
     if (gate_mode(gate) == GATE_USER_SPACE)
         return true;
     if (!gate_look(gate, &state->address, &found)) {
-        hf_warn("VIP %s: somebody took it out of the gate; putting it back", state->id);
+        hf_warn("VIP %s: another program removed it from the gate; restoring it", state->id);
         error = entry_arm(gate, entry);
     } else if (found.deadline > (uint64_t)state->until) {
-        hf_warn("VIP %s: its gate was open for longer than its lock; shutting it", state->id);
+        hf_warn("VIP %s: its gate was open beyond its lease; closing it", state->id);
     } else {
         return true;
     }
@@ -521,7 +522,7 @@ void addresses_unprotect(struct addresses *addresses, const struct gate_address 
         interface_unuse(addresses, entry->interface);
         interface_unuse(addresses, entry->outer);
     } else {
-        hf_error_log("VIP %s is kept shut: its address is still on %s", entry->state.id,
+        hf_error_log("VIP %s stays blocked: its address is still on %s", entry->state.id,
                      entry->state.interface);
         entry_note(entry, gate_shut(addresses->gate, key));
     }
@@ -652,8 +653,8 @@ void addresses_log_stale(const struct addresses *addresses)
         if (sorted_find(&addresses->entries, &armed[i]) != NULL)
             continue;
         guard_address_text(&armed[i], text);
-        hf_warn("the gate keeps %s shut, which no order names; `holdfast-guard --clear' (while no guard "
-                "runs) opens it",
+        hf_warn("the gate blocks %s, which belongs to no configured VIP; to unblock it, stop the guard and "
+                "run 'holdfast-guard --clear'",
                 text);
     }
 }

@@ -50,7 +50,7 @@ struct hf_error *blocking_calls_new(struct loop *loop, struct blocking_calls **r
     int number;
 
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, made.ends) != 0)
-        return hf_error_errno(errno, "cannot make a pair of sockets");
+        return hf_error_errno(errno, "cannot create a socket pair");
     errands = hf_memdup(&made, sizeof(made));
     number = pthread_create(&errands->thread, NULL, errands_run, errands);
     if (number != 0) {

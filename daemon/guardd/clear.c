@@ -120,7 +120,7 @@ struct hf_error *clear_all(const struct guard_config *config)
     hf_make_folder_of(config->socket);
     error = hf_socket_claim(config->socket, &claim, &taken);
     if (error == NULL && taken)
-        error = hf_error_new(HF_REFUSED, "a guard serves %s (it may be stopped, but it is there)",
+        error = hf_error_new(HF_REFUSED, "a guard is still listening on %s (its process may be suspended)",
                              config->socket);
     if (error != NULL)
         return error;

@@ -74,7 +74,7 @@ static void owner_left(struct control *control)
     for (const struct peer *peer = control->peers; peer != NULL; peer = peer->next)
         if (peer->greeted && !peer->broken && peer->kind == GUARD_OWNER)
             return; /* another one took over */
-    hf_notice("holdfastd is no longer connected; its orders stay");
+    hf_notice("holdfastd is no longer connected; its orders stay in effect");
     control->hooks->owner(control->context, false);
 }
 
@@ -174,8 +174,7 @@ static void take_frame(struct peer *peer, const struct guard_frame *frame)
         return;
     }
     if (!peer->greeted || peer->kind != (guard_is_agents_order(frame->type) ? GUARD_AGENT : GUARD_OWNER)) {
-        hf_warn("a client sent a frame of type %u, which is not its to send; closing its connection",
-                (unsigned)frame->type);
+        hf_warn("a client sent a forbidden frame of type %u; closing its connection", (unsigned)frame->type);
         peer->broken = true;
         return;
     }
@@ -259,7 +258,7 @@ static struct hf_error *open_socket(struct control *control)
     struct hf_error *error = hf_socket_claim(control->path, &control->lock, &taken);
 
     if (error == NULL && taken)
-        error = hf_error_new(HF_REFUSED, "another guard serves %s (it may be stopped, but it is there)",
+        error = hf_error_new(HF_REFUSED, "another guard is listening on %s (its process may be suspended)",
                              control->path);
     return error != NULL
                ? error

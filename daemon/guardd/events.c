@@ -121,7 +121,7 @@ static bool has_new_servers(const struct guardd *guardd)
  * leases. */
 static void begin_anew(struct guardd *guardd)
 {
-    hf_notice("the nodes are lock servers for each other from now on: beginning anew with them");
+    hf_notice("the nodes now act as lock servers; restarting to use them");
     on_order(guardd, 0, &(struct guard_frame){.type = GUARD_QUORUM, .quorum.quorate = false});
     guardd->ending = guardd->again = true;
 }
@@ -141,11 +141,11 @@ static void on_signal(void *context, uint32_t events)
             links_reload_keys(guardd->links);
         break;
     case SIGINT:
-        hf_notice("ending, and giving all locks up");
+        hf_notice("shutting down and releasing all locks");
         guardd_step(guardd, (struct guard_event){.type = GUARD_ON_RETIRE});
         break;
     default:
-        hf_notice("ending; locks run out unless the next guard takes them up");
+        hf_notice("shutting down; locks will expire unless the next guard renews them");
         guardd->ending = true;
         break;
     }

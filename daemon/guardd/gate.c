@@ -87,7 +87,7 @@ static struct hf_error *make_pins(const char *pins)
         return hf_error_errno(errno, "there is no BPF filesystem on " BPFFS
                                      ", and it cannot be mounted (mount -t bpf bpf " BPFFS ")");
     if (mkdir(pins, 0700) != 0 && errno != EEXIST)
-        return hf_error_errno(errno, "cannot make the directory %s", pins);
+        return hf_error_errno(errno, "cannot create the directory %s", pins);
     if (!is_bpffs(pins))
         return hf_error_new(HF_FAILED, "%s is not on a BPF filesystem (mount -t bpf)", pins);
     return NULL;
@@ -98,9 +98,8 @@ static struct hf_error *load_error(int number, const char *pins)
     switch (number) {
     case EPERM:
     case EACCES:
-        return hf_error_new(HF_FAILED, "the kernel does not allow to load BPF programs: CAP_BPF and "
-                                       "CAP_NET_ADMIN (or root) are needed, and a kernel that is not locked "
-                                       "down");
+        return hf_error_new(HF_FAILED, "not permitted to load BPF programs: this needs CAP_BPF and "
+                                       "CAP_NET_ADMIN (or root), and a kernel that is not locked down");
     case ENOSYS:
         return hf_error_new(HF_FAILED, "this kernel has no BPF (CONFIG_BPF_SYSCALL)");
     case EINVAL:
@@ -358,7 +357,7 @@ struct hf_error *gate_shut(struct gate *gate, const struct gate_address *vip)
     if (result != 0)
         return map_error(result, "shut", vip);
     if (!gate_look(gate, vip, &entry) || entry.deadline != 0)
-        return map_error(EIO, "shut and read back", vip);
+        return map_error(EIO, "close and verify", vip);
     return NULL;
 }
 
@@ -407,10 +406,10 @@ static struct hf_error *attach_error(int number, int ifindex, bool in)
 
     if (number == EINVAL || number == EEXIST)
         return hf_error_new(HF_FAILED,
-                            "cannot put the gate on %s of interface %d: another kind of tc filter "
-                            "has priority %d there (tc filter show dev ... %s)",
+                            "cannot attach the gate to %s of interface %d: another kind of tc filter has "
+                            "priority %d there (tc filter show dev ... %s)",
                             way, ifindex, CLSACT_PRIORITY, way);
-    return hf_error_errno(number, "cannot put the gate on %s of interface %d", way, ifindex);
+    return hf_error_errno(number, "cannot attach the gate to %s of interface %d", way, ifindex);
 }
 
 /* Gets a loaded program's name ("" if unknown).  Returns true if it is one of the gate's programs. */
@@ -503,10 +502,10 @@ static struct hf_error *make_clsact(struct gate *gate, int ifindex)
     if (result == EEXIST)
         return NULL;
     if (result == ENOENT || result == EOPNOTSUPP)
-        return hf_error_new(HF_FAILED,
-                            "interface %d cannot have tc's clsact qdisc (CONFIG_NET_CLS_ACT, "
-                            "CONFIG_NET_SCH_INGRESS)",
-                            ifindex);
+        return hf_error_new(
+            HF_FAILED,
+            "interface %d does not support tc's clsact qdisc (CONFIG_NET_CLS_ACT, CONFIG_NET_SCH_INGRESS)",
+            ifindex);
     if (result != 0)
         return hf_error_errno(result, "cannot add tc's clsact qdisc to interface %d", ifindex);
     bpf_map_update_elem(bpf_map__fd(gate->hooks), &key, &ours, BPF_ANY);
@@ -537,8 +536,8 @@ struct hf_error *gate_attach(struct gate *gate, int ifindex, unsigned link_type)
     if (gate_mode(gate) == GATE_USER_SPACE)
         return hf_error_new(HF_FAILED, "no gate in the kernel: %s", gate->reason);
     if (!known)
-        return hf_error_new(HF_FAILED, "the gate does not know the frames of interface %d (link type %u)",
-                            ifindex, link_type);
+        return hf_error_new(HF_FAILED, "the gate does not support interface %d (link type %u)", ifindex,
+                            link_type);
     if (!gate->tcx)
         error = make_clsact(gate, ifindex);
     for (int in = 1; in >= 0 && error == NULL; in--) {
@@ -621,7 +620,7 @@ struct hf_error *gate_detach(struct gate *gate, int ifindex)
         if (tcx_look(ifindex, in, &list) == 0)
             remove_others(ifindex, in, &list);
     result = leave_clsact(gate, ifindex);
-    return result == 0 ? NULL : hf_error_errno(result, "cannot take the gate off interface %d", ifindex);
+    return result == 0 ? NULL : hf_error_errno(result, "cannot detach the gate from interface %d", ifindex);
 }
 
 struct hf_error *gate_detach_all(struct gate *gate)

@@ -55,11 +55,11 @@ static struct hf_error *ask(const struct hooks_client *client, enum hooks_reques
         hf_sleep_ms(RETRY_MS);
     }
     if (kind == HOOKS_STOPPED)
-        return hf_error_new(HF_FAILED, "the hooks of VIP %s have not ended yet", client->id);
-    return hf_error_new(HF_FAILED,
-                        "holdfast-hookd did not answer for VIP %s: it does not run, or cannot reach "
-                        "holdfast-guard",
-                        client->id);
+        return hf_error_new(HF_FAILED, "the hooks of VIP %s have not finished yet", client->id);
+    return hf_error_new(
+        HF_FAILED,
+        "holdfast-hookd did not answer for VIP %s: it is not running, or cannot reach holdfast-guard",
+        client->id);
 }
 
 struct hf_error *hooks_client_configure(const struct hooks_client *client, char *const *words, int count)

@@ -48,7 +48,7 @@ struct hookd {
 
 static void disconnect_guard(struct hookd *hookd)
 {
-    hf_notice("the connection to holdfast-guard is lost");
+    hf_notice("lost the connection to holdfast-guard");
     loop_unwatch(hookd->loop, hookd->guard);
     close(hookd->guard);
     hookd->guard = -1;

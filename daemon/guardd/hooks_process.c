@@ -45,7 +45,7 @@ static void log_end(const struct hook_job *job, int status)
     if (job->step != HOOK_RUNNING)
         return;
     if (WIFSIGNALED(status))
-        log_job(LOG_ERR, job, "was ended by signal %d", WTERMSIG(status));
+        log_job(LOG_ERR, job, "was killed by signal %d", WTERMSIG(status));
     else if (WEXITSTATUS(status) == SHELL_NOT_FOUND)
         log_job(LOG_ERR, job, "failed: a program was not found (exit status %d)", SHELL_NOT_FOUND);
     else if (WEXITSTATUS(status) == SHELL_CANNOT_EXECUTE)

@@ -418,7 +418,7 @@ void links_reload_keys(struct links *links)
     tls_client_free(links->tls_before);
     links->tls_before = links->tls;
     links->tls = tls;
-    hf_notice("keys read anew, for the connections to come");
+    hf_notice("reloaded the keys; new connections will use them");
 }
 
 struct hf_error *links_new(struct loop *loop, const struct guard_config *config, uint64_t seed,

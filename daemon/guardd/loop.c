@@ -44,7 +44,7 @@ struct hf_error *loop_new(struct loop **result)
     loop->timer_watch = (struct watch){.fd = loop->timer, .handler = on_timer, .context = loop};
     if (loop->epoll < 0 || loop->timer < 0 ||
         epoll_ctl(loop->epoll, EPOLL_CTL_ADD, loop->timer, &event) != 0) {
-        struct hf_error *error = hf_error_errno(errno, "cannot make an event loop");
+        struct hf_error *error = hf_error_errno(errno, "cannot create an event loop");
 
         loop_free(loop);
         return error;

@@ -36,7 +36,7 @@ static void become_real_time(const struct guard_config *config)
     if (mlockall(MCL_CURRENT | MCL_FUTURE) != 0)
         hf_warn("cannot lock the guard's memory (%s): a slow disk may delay it", strerror(errno));
     if (config->priority > 0 && sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &parameters) != 0)
-        hf_warn("cannot have real-time priority %u (%s): a busy machine may lose its locks", config->priority,
+        hf_warn("cannot set real-time priority %u (%s): a busy machine may lose its locks", config->priority,
                 strerror(errno));
 }
 
@@ -115,7 +115,7 @@ static void keep_stacks_small(void)
     pthread_attr_init(&attributes);
     if (pthread_attr_setstacksize(&attributes, LOG_STACK_BYTES) != 0 ||
         pthread_setattr_default_np(&attributes) != 0)
-        hf_warn("the guard's threads get stacks of the usual size");
+        hf_warn("the guard's threads use the default stack size");
     pthread_attr_destroy(&attributes);
 }
 

@@ -40,8 +40,7 @@ struct hf_error *network_new(struct network **result)
     network->packet = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (network->events < 0 || network->request < 0 || network->packet < 0 ||
         !network_filter_events(network->events)) {
-        struct hf_error *error =
-            hf_error_errno(errno, "cannot speak with the kernel about network interfaces");
+        struct hf_error *error = hf_error_errno(errno, "cannot query the kernel for network interfaces");
 
         network_free(network);
         return error;

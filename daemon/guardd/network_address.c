@@ -312,8 +312,8 @@ struct hf_error *network_assign(struct network *network, int ifindex, const stru
     if (result == 0)
         return NULL;
     if (result == EACCES && !ipv4)
-        return hf_error_new(HF_FAILED, "IPv6 is switched off there (net.ipv6.conf.*.disable_ipv6)");
-    return hf_error_errno(result, "cannot put the VIP on interface %d", ifindex);
+        return hf_error_new(HF_FAILED, "IPv6 is disabled on the interface (net.ipv6.conf.*.disable_ipv6)");
+    return hf_error_errno(result, "cannot add the VIP to interface %d", ifindex);
 }
 
 struct hf_error *network_unassign(struct network *network, int ifindex, const struct gate_address *address,
@@ -328,5 +328,5 @@ struct hf_error *network_unassign(struct network *network, int ifindex, const st
     see_to_route(network, ifindex, address, prefix);
     if (result == 0 || result == EADDRNOTAVAIL || result == ENODEV)
         return NULL;
-    return hf_error_errno(result, "cannot take the VIP off interface %d", ifindex);
+    return hf_error_errno(result, "cannot remove the VIP from interface %d", ifindex);
 }

@@ -301,9 +301,9 @@ struct hf_error *network_macvlan_add(struct network *network, const struct netwo
     if (result == EEXIST)
         result = make_macvlan(network, 0, name, mac);
     if (result != 0)
-        return hf_error_errno(result, "cannot make the macvlan interface %s", name);
+        return hf_error_errno(result, "cannot create the macvlan interface %s", name);
     result = configure_macvlan(network, parent, name, mac[4] == 1); /* RFC 9568 7.3 */
-    return result == 0 ? NULL : hf_error_errno(result, "cannot set the macvlan interface %s up", name);
+    return result == 0 ? NULL : hf_error_errno(result, "cannot bring up the macvlan interface %s", name);
 }
 
 struct hf_error *network_macvlan_remove(struct network *network, const char *name)

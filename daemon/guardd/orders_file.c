@@ -30,9 +30,8 @@ struct hf_error *orders_boot(uint8_t boot[ORDERS_BOOT_BYTES])
         boot[digits / 2] = (uint8_t)(boot[digits / 2] << 4 | digit);
         digits++;
     }
-    return digits == 2 * ORDERS_BOOT_BYTES
-               ? NULL
-               : hf_error_new(HF_FAILED, "cannot read this boot's id from %s", path);
+    return digits == 2 * ORDERS_BOOT_BYTES ? NULL
+                                           : hf_error_new(HF_FAILED, "cannot read the boot ID from %s", path);
 }
 
 struct hf_error *orders_save(const char *path, const struct hf_buf *bytes)

@@ -373,9 +373,8 @@ static int check_vrid(const struct command *command, const struct vip_config *vi
         if (others[i].vrid != vip->vrid || strcmp(others[i].interface, vip->interface) != 0 ||
             strcmp(others[i].id, vip->id) == 0)
             continue;
-        fprintf(stderr,
-                "vrid: %u is VIP %s's on %s already; expected another one, or none to have one chosen\n",
-                vip->vrid, others[i].id, vip->interface);
+        fprintf(stderr, "vrid: %u is already used by VIP %s on %s; change or omit vrid\n", vip->vrid,
+                others[i].id, vip->interface);
         code = OCF_ERR_CONFIGURED;
     }
     guard_agent_close(agent);
@@ -407,8 +406,9 @@ static int run_validate(const struct command *command)
         return code;
     error = read_options(command, &options, &code);
     if (error == NULL && strcmp(options.vip.interface, VIP_ANY_INTERFACE) == 0)
-        error = hf_error_new(HF_REFUSED, "nic: no network interface here has an address in the network of "
-                                         "the first one; expected the name of one");
+        error = hf_error_new(
+            HF_REFUSED,
+            "nic: no network interface here has an address in the network of the first VIP address; set nic");
     else if (error == NULL && if_nametoindex(options.vip.interface) == 0)
         error = hf_error_new(HF_REFUSED, "nic: there is no network interface %s here", options.vip.interface);
     else if (error == NULL && if_nametoindex(vip_advert_interface(&options.vip)) == 0)

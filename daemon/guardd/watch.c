@@ -173,7 +173,7 @@ static void read_file(struct watcher *watcher, struct item *item)
     }
     if (content == TRACKED_OUT_OF_RANGE)
         number = item->state.number;
-    snprintf(item->result, sizeof(item->result), "its number is %lld", (long long)number);
+    snprintf(item->result, sizeof(item->result), "its value is %lld", (long long)number);
     take_result(watcher, item, number != 0, number);
 }
 

@@ -99,11 +99,10 @@ struct hf_error *watchdog_stop(struct watchdog *watchdog)
     watchdog->fd = -1;
     if (stopped)
         return NULL;
-    return hf_error_new(
-        HF_FAILED,
-        "the watchdog %s may run on (nowayout): then this machine will be reset unless a guard "
-        "feeds it within %u ms",
-        watchdog->path, watchdog->timeout_ms);
+    return hf_error_new(HF_FAILED,
+                        "the watchdog %s may still be armed (nowayout): if so, this machine will be reset "
+                        "unless a guard feeds it within %u ms",
+                        watchdog->path, watchdog->timeout_ms);
 }
 
 void watchdog_free(struct watchdog *watchdog)

@@ -179,22 +179,23 @@ static struct hf_error *check_names(const struct operation *call, enum runner_cl
     case RUNNER_OCF:
         if (plain_name(call->provider) && plain_name(call->type))
             return NULL;
-        return hf_error_new(HF_USAGE, "ocf:%s:%s names no agent: expected ocf:PROVIDER:TYPE", call->provider,
-                            call->type);
+        return hf_error_new(HF_USAGE, "ocf:%s:%s is not an agent name: expected ocf:PROVIDER:TYPE",
+                            call->provider, call->type);
     case RUNNER_LSB:
         if (call->type[0] == '/' || plain_name(call->type))
             return NULL;
-        return hf_error_new(HF_USAGE, "lsb:%s names no script: expected its file name in /etc/init.d",
+        return hf_error_new(HF_USAGE, "lsb:%s is not a script name: expected a file name in /etc/init.d",
                             call->type);
     case RUNNER_SYSTEMD:
         if (plain_name(call->type) && call->type[0] != '-')
             return NULL;
-        return hf_error_new(HF_USAGE, "systemd:%s names no unit", call->type);
+        return hf_error_new(HF_USAGE, "systemd:%s is not a unit name", call->type);
     case RUNNER_STONITH:
         /* A plugin of cluster-glue may be in its folder "external". */
         if (plain_name(call->type + (strncmp(call->type, "external/", 9) == 0 ? 9 : 0)) && call->type[0] != '-')
             return NULL;
-        return hf_error_new(HF_USAGE, "stonith:%s names no fence agent: expected fence_NAME or external/NAME",
+        return hf_error_new(HF_USAGE,
+                            "stonith:%s is not a fence agent name: expected fence_NAME or external/NAME",
                             call->type);
     default:
         return hf_error_new(HF_USAGE,

@@ -156,7 +156,7 @@ static void set_timer(struct runner_engine *engine)
                           &engine->timer) == 0)
         engine->timer_at = deadline;
     else
-        hf_error_log("no timer for the next operation: out of memory");
+        hf_error_log("cannot schedule the next operation: out of memory");
 }
 
 /* What the owner will be told, the log is told too. */

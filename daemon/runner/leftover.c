@@ -86,7 +86,7 @@ static void end(int group)
 {
     int left = RUNNER_GRACE_MS;
 
-    hf_notice("an agent of the runner before is still there: ending process group %d", group);
+    hf_notice("an agent of the previous runner is still running: killing process group %d", group);
     kill(-group, SIGTERM);
     for (; left > 0 && kill(-group, 0) == 0; left -= LOOK_MS)
         hf_sleep_ms(LOOK_MS);

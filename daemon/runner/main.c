@@ -95,7 +95,7 @@ static int parse_options(int argc, char **argv, struct options *options)
 
 static int32_t on_term(int32_t number, void *data)
 {
-    hf_notice("ending on signal %d: what runs may finish", number);
+    hf_notice("shutting down on signal %d after the running operations finish", number);
     runner_server_shutdown(data);
     return 0;
 }
@@ -136,8 +136,8 @@ static int serve(const struct options *options, const struct runner_places *plac
     if (error != NULL) {
         code = hf_daemon_fail(NAME, error);
     } else if (taken) {
-        hf_notice("another agent runner serves %s already", options->socket);
-        fputs(NAME ": one is running already\n", stderr);
+        hf_notice("another agent runner is already listening on %s", options->socket);
+        fputs(NAME ": another agent runner is already running\n", stderr);
     } else {
         runner_leftover_end();
         run(loop, server, options->socket);
@@ -167,7 +167,7 @@ int main(int argc, char **argv)
         return runner_call_once(&one, &places);
     }
     if (optind < argc) {
-        fprintf(stderr, NAME ": '%s' was not expected\n%s", argv[optind], usage_text);
+        fprintf(stderr, NAME ": unexpected argument '%s'\n%s", argv[optind], usage_text);
         return HF_USAGE;
     }
     return options.list ? runner_list(options.socket) : serve(&options, &places);

@@ -208,8 +208,8 @@ static void look(void *data)
     int pipe = runner_held_release(process->child.pid, age > orphans_at);
 
     if (pipe >= 0) {
-        hf_notice("%s: %s waited for the end of what a service prints; it goes on", process->call.resource,
-                  process->call.task);
+        hf_notice("%s: %s was blocked reading the output of a background service; unblocked it",
+                  process->call.resource, process->call.task);
         runner_relay(&process->call, pipe);
         close(pipe);
         next = RUNNER_LOOK_FIRST;

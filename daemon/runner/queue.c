@@ -513,7 +513,7 @@ static void asked(struct runner_queue *queue, const struct runner_event *event)
         replace(resource, same, call, event->now);
     } else if (resource->job_count >= RUNNER_OPERATIONS_MAX) {
         report_simply(queue, call, event->wall, RUNNER_OCF_ERROR, RUNNER_INVALID,
-                      "256 operations of this resource are waiting already");
+                      "256 operations of this resource are already waiting");
     } else {
         struct job *job = hf_calloc(1, sizeof(*job));
 

@@ -91,7 +91,7 @@ void runner_relay(const struct operation *call, int fd)
     pid_t pid = fork();
 
     if (pid < 0) {
-        hf_warn("%s: what it prints is lost: %s", call->resource, strerror(errno));
+        hf_warn("%s: cannot capture its output: %s", call->resource, strerror(errno));
     } else if (pid > 0) {
         while (waitpid(pid, NULL, 0) < 0 && errno == EINTR)
             continue;

@@ -175,7 +175,7 @@ static void greet(struct peer *peer, const struct runner_frame *hello)
         if (server->owner != NULL && server->owner != peer)
             server->owner->broken = true;
         server->owner = peer;
-        hf_info("process %u is now in charge", hello->pid);
+        hf_info("process %u is now the controlling client", hello->pid);
     }
     queue_frame(peer, &answer);
 }
@@ -203,8 +203,7 @@ static struct hf_error *handle_order(struct runner_server *server, const struct 
         event.type = RUNNER_ACKED;
         break;
     default:
-        return hf_error_new(HF_REFUSED, "a frame of type %u is none that a client sends",
-                            (unsigned)frame->type);
+        return hf_error_new(HF_REFUSED, "clients may not send frames of type %u", (unsigned)frame->type);
     }
     runner_engine_event(server->engine, event);
     return NULL;
@@ -215,7 +214,7 @@ static struct hf_error *handle(struct peer *peer, const struct runner_frame *fra
     const struct runner_frame end = {.type = RUNNER_END};
 
     if (!peer->greeted && frame->type != RUNNER_HELLO)
-        return hf_error_new(HF_REFUSED, "a connection begins with HELLO, not with type %u",
+        return hf_error_new(HF_REFUSED, "a connection must begin with HELLO, not with type %u",
                             (unsigned)frame->type);
     if (frame->type == RUNNER_HELLO) {
         greet(peer, frame);
@@ -255,7 +254,7 @@ static bool receive(struct peer *peer)
         runner_frame_clear(&frame);
     }
     if (error != NULL) {
-        hf_warn("a client is turned away: %s", hf_error_text(error));
+        hf_warn("disconnecting a client: %s", hf_error_text(error));
         peer->broken = true;
     }
     return error == NULL;
@@ -289,7 +288,7 @@ static int32_t accept_peer(int32_t listener, int32_t revents, void *data)
         getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &credentials, &length) != 0 ||
         (credentials.uid != 0 && credentials.uid != geteuid())) {
         hf_warn("a connection to the agent runner was refused: %s",
-                server->peer_count >= PEERS_MAX ? "there are too many" : "it is not root's");
+                server->peer_count >= PEERS_MAX ? "too many connections" : "the client is not root");
         close(fd);
         return 0;
     }

@@ -274,7 +274,7 @@ static int act(const char *action, const char *unit)
     int code;
 
     if (number < 0)
-        return complain(RUNNER_OCF_NOT_INSTALLED, "no systemd to speak with on this machine",
+        return complain(RUNNER_OCF_NOT_INSTALLED, "cannot connect to systemd on this machine",
                         strerror(-number));
     if (strcmp(action, "start") == 0)
         code = start(bus, unit, &job);
@@ -306,5 +306,6 @@ int main(int argc, char **argv)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(actions); i++)
         if (strcmp(argv[1], actions[i]) == 0)
             return act(argv[1], unit);
-    return complain(RUNNER_OCF_UNIMPLEMENTED, argv[1], "a systemd unit can start, stop and monitor");
+    return complain(RUNNER_OCF_UNIMPLEMENTED, argv[1],
+                    "a systemd unit supports only start, stop and monitor");
 }

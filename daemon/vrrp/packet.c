@@ -222,21 +222,21 @@ const char *vrrp_refusal_text(enum vrrp_refusal refusal)
 {
     static const char *const texts[VRRP_REFUSALS] = {
         [VRRP_ACCEPTED] = "accepted",
-        [VRRP_BAD_IP_HEADER] = "no whole IPv4 packet of protocol 112",
+        [VRRP_BAD_IP_HEADER] = "not a complete IPv4 packet of protocol 112",
         [VRRP_BAD_TTL] = "a TTL or hop limit below the one expected (255): it came through a router",
-        [VRRP_BAD_LENGTH] = "a length that does not fit its number of addresses",
-        [VRRP_BAD_VERSION] = "another version of VRRP than the one configured",
+        [VRRP_BAD_LENGTH] = "a length that does not match its number of addresses",
+        [VRRP_BAD_VERSION] = "VRRP version mismatch",
         [VRRP_BAD_TYPE] = "a type that is not advertisement (1)",
-        [VRRP_BAD_COUNT] = "no address in it",
+        [VRRP_BAD_COUNT] = "an empty address list",
         [VRRP_BAD_CHECKSUM] = "a wrong checksum",
-        [VRRP_BAD_INTERVAL] = "another advertisement interval than the one configured (or none)",
-        [VRRP_BAD_VRID] = "another virtual router's id",
-        [VRRP_BAD_FAMILY] = "another address family than the one configured",
-        [VRRP_BAD_AUTH_TYPE] = "another authentication type than the one configured",
+        [VRRP_BAD_INTERVAL] = "advertisement interval mismatch",
+        [VRRP_BAD_VRID] = "VRID mismatch",
+        [VRRP_BAD_FAMILY] = "address family mismatch",
+        [VRRP_BAD_AUTH_TYPE] = "authentication type mismatch",
         [VRRP_BAD_AUTH_DATA] = "a wrong password",
-        [VRRP_BAD_SOURCE] = "a source that is none of the unicast peers",
-        [VRRP_OWN_PACKET] = "our own address as source: heard back, or used twice",
-        [VRRP_WE_ARE_OWNER] = "somebody else advertises the addresses that this machine owns",
+        [VRRP_BAD_SOURCE] = "a source that is not one of the unicast peers",
+        [VRRP_OWN_PACKET] = "this node's own source address (a network loop or a duplicate address)",
+        [VRRP_WE_ARE_OWNER] = "another router advertises the addresses that this machine owns",
     };
 
     return (unsigned)refusal < VRRP_REFUSALS ? texts[refusal] : "an unknown reason";

@@ -660,15 +660,15 @@ const char *vrrp_reason_text(enum vrrp_reason reason)
         [VRRP_WHY_OWNER] = "this machine owns the addresses",
         [VRRP_WHY_SILENCE] = "the master was silent",
         [VRRP_WHY_RESIGNED] = "the master resigned",
-        [VRRP_WHY_OUTRANKED] = "a master of higher priority (or address) was heard",
-        [VRRP_WHY_RIGHT_GAINED] = "the right to be master was got",
-        [VRRP_WHY_RIGHT_LOST] = "the right to be master was lost",
-        [VRRP_WHY_UNFIT] = "an interface or something tracked is down",
+        [VRRP_WHY_OUTRANKED] = "a master with a higher priority (or address) advertised",
+        [VRRP_WHY_RIGHT_GAINED] = "ownership was acquired",
+        [VRRP_WHY_RIGHT_LOST] = "ownership was lost",
+        [VRRP_WHY_UNFIT] = "an interface or a tracked item is down",
         [VRRP_WHY_GROUP] = "the sync group moved",
         [VRRP_WHY_SHUTDOWN] = "it was shut down",
         [VRRP_WHY_URGED] = "the master is gone",
-        [VRRP_WHY_ORDERED] = "it was told to",
-        [VRRP_WHY_LAPSED] = "its own adverts were overdue: this machine had slept",
+        [VRRP_WHY_ORDERED] = "it was requested",
+        [VRRP_WHY_LAPSED] = "its own adverts were overdue: this machine was paused",
     };
 
     return (unsigned)reason < HF_ARRAY_LENGTH(texts) ? texts[reason] : "unknown";

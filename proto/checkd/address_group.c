@@ -35,7 +35,7 @@ static struct hf_error *take_protocol(char *word, uint16_t *protocol)
         if (strcmp(protocols[i].name, slash) == 0)
             return NULL;
     }
-    return hf_error_new(HF_USAGE, "protocol '%s', expected tcp, udp or sctp", slash);
+    return hf_error_new(HF_USAGE, "invalid protocol '%s', expected tcp, udp or sctp", slash);
 }
 
 /* Removes ":PORTS" and any brackets around the address.  Returns PORTS, or NULL if there are none. */
@@ -75,7 +75,7 @@ static struct hf_error *take_addresses(char *text, struct address_range *range)
     if (error == NULL &&
         (range->last.family != range->first.family || range->last.port != 0 ||
          memcmp(range->first.address, range->last.address, sizeof(range->first.address)) > 0))
-        error = hf_error_new(HF_USAGE, "addresses '%s-%s', expected a first and a last one", text, last);
+        error = hf_error_new(HF_USAGE, "invalid address range '%s-%s'", text, last);
     return error;
 }
 
@@ -88,8 +88,9 @@ static struct hf_error *take_ports(char *text, struct address_range *range)
         *last++ = '\0';
     if (!hf_ini_number(text, false, 1, 65535, &from) ||
         !hf_ini_number(last == NULL ? text : last, false, from, 65535, &to))
-        return hf_error_new(HF_USAGE, "the port is '%s%s%s', expected 1 to 65535, or two of them: 8000-8100",
-                            text, last == NULL ? "" : "-", last == NULL ? "" : last);
+        return hf_error_new(HF_USAGE,
+                            "invalid port '%s%s%s', expected 1 to 65535, or a range such as 8000-8100", text,
+                            last == NULL ? "" : "-", last == NULL ? "" : last);
     range->first.port = (uint16_t)from;
     range->last.port = (uint16_t)to;
     return NULL;
@@ -100,7 +101,7 @@ static struct hf_error *add(struct address_group *ranges, const struct address_r
     if (ranges->count == ADDRESS_GROUP_MAX)
         return hf_error_new(HF_REFUSED, "more than %d addresses and ports", ADDRESS_GROUP_MAX);
     if (ranges->count > 0 && ranges->at[0].first.family != range->first.family)
-        return hf_error_new(HF_USAGE, "addresses of IPv4 and IPv6, expected a service for each");
+        return hf_error_new(HF_USAGE, "a service cannot mix IPv4 and IPv6 addresses");
     hf_grow(&ranges->at, &ranges->capacity, ranges->count + 1, sizeof(*ranges->at));
     ranges->at[ranges->count++] = *range;
     return NULL;

@@ -17,9 +17,9 @@ static struct hf_error *ask(const char *request, xmlDoc **reply)
 
     if (error != NULL) {
         hf_error_free(error);
-        return hf_error_new(HF_FAILED,
-                            IPVS_CONTROL_NAME " does not run here, or is not for this user; a resource of "
-                                              "ocf:holdfast:IPVS starts it");
+        return hf_error_new(
+            HF_FAILED, IPVS_CONTROL_NAME
+            " is not running on this node, or access was denied; an ocf:holdfast:IPVS resource starts it");
     }
     return hf_control_call(control, request, ASK_MS, reply);
 }
@@ -63,7 +63,7 @@ static void put_load(struct hf_buf *line, const xmlNode *server)
         hf_buf_printf(line, " (%lld%% so far)", (long long)share);
     hf_buf_printf(line, ", %s connections", hf_xml_get_or(server, "connections", "?"));
     if (news > 0)
-        hf_buf_printf(line, ", %lld new a second", (long long)news);
+        hf_buf_printf(line, ", %lld new per second", (long long)news);
 }
 
 static void write_properties(struct hf_writer *writer, const xmlNode *element)
@@ -127,9 +127,9 @@ static void print_sync(struct hf_writer *writer, const xmlNode *sync)
         hf_write_line(writer, "connections are not synchronised%s%s", *reason == '\0' ? "" : ": ", reason);
     else
         hf_write_line(writer, "connections: %s over %s; %s%lld missing here",
-                      tells && hears ? "told and heard"
-                      : tells        ? "told"
-                                     : "heard",
+                      tells && hears ? "sent and received"
+                      : tells        ? "sent"
+                                     : "received",
                       hf_xml_get_or(sync, "interface", "?"),
                       strcmp(state, "learning") == 0 ? "still learning, " : "", (long long)lacks);
 }
@@ -149,7 +149,7 @@ static void print_repair(struct hf_writer *writer, const xmlNode *repair)
     hf_write_string(writer, "at", NULL, text);
     hf_write_string(writer, "what", NULL, hf_xml_get_or(repair, "what", ""));
     hf_write_end(writer);
-    hf_write_line(writer, "put right at %s: %s", text, hf_xml_get_or(repair, "what", ""));
+    hf_write_line(writer, "repaired at %s: %s", text, hf_xml_get_or(repair, "what", ""));
 }
 
 struct hf_error *ipvs_write_status(struct hf_writer *writer)

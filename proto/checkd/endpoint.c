@@ -53,12 +53,12 @@ struct hf_error *endpoint_parse(const char *text, struct endpoint *endpoint)
         *end = '\0';
     }
     if (port != NULL && !hf_ini_number(port, false, 1, 65535, &number))
-        return hf_error_new(HF_USAGE, "'%s': the port is '%s', expected 1 to 65535", text, port);
+        return hf_error_new(HF_USAGE, "'%s': invalid port '%s', expected 1 to 65535", text, port);
     endpoint->port = (uint16_t)number;
     endpoint->family = strchr(address, ':') != NULL ? AF_INET6 : AF_INET;
     if (inet_pton(endpoint->family, address, endpoint->address) != 1)
-        return hf_error_new(
-            HF_USAGE, "'%s' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80", text);
+        return hf_error_new(HF_USAGE, "'%s' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80",
+                            text);
     return NULL;
 }
 

@@ -27,7 +27,7 @@ char *service_name(const struct service_key *key)
 struct hf_error *service_key_take_ipv6(struct service_key *key)
 {
     if (key->mark == 0)
-        return hf_error_new(HF_USAGE, "'ipv6' is for a mark, expected it behind 'mark NUMBER'");
+        return hf_error_new(HF_USAGE, "'ipv6' must follow 'mark NUMBER'");
     key->at.family = AF_INET6;
     return NULL;
 }
@@ -46,8 +46,8 @@ struct hf_error *service_key_take(struct words *words, struct address_group *ran
     struct hf_error *error;
 
     if (words->word == NULL)
-        return hf_error_new(HF_USAGE,
-                            "an empty statement, expected an address such as 10.0.0.10:80, or 'mark NUMBER'");
+        return hf_error_new(
+            HF_USAGE, "the statement is empty, expected an address such as 10.0.0.10:80, or 'mark NUMBER'");
     if (strcmp(words->word, "mark") == 0) {
         key->at.family = AF_INET;
         return words_number(words, 1, UINT32_MAX, &key->mark);
@@ -74,7 +74,7 @@ struct hf_error *service_key_parse(const char *text, struct service_key *key)
         return error;
     return strcmp(words.word, "ipv6") == 0
                ? service_key_take_ipv6(key)
-               : hf_error_new(HF_USAGE, "'%s' stands behind the address of the service", words.word);
+               : hf_error_new(HF_USAGE, "unexpected '%s' after the address of the service", words.word);
 }
 
 struct hf_error *order_parse(const char *text, struct endpoint *at, int64_t *until)
@@ -88,8 +88,9 @@ struct hf_error *order_parse(const char *text, struct endpoint *at, int64_t *unt
     if (mark != NULL) {
         end = strptime(mark + 1, "%Y-%m-%dT%H:%M:%SZ", &time);
         if (end == NULL || *end != '\0')
-            return hf_error_new(HF_USAGE, "'%s': the time is '%s', expected one such as 2026-07-01T12:00:00Z",
-                                text, mark + 1);
+            return hf_error_new(HF_USAGE,
+                                "'%s': invalid time '%s', expected a time such as 2026-07-01T12:00:00Z", text,
+                                mark + 1);
         *until = timegm(&time);
     }
     return endpoint_parse(address, at);

@@ -54,9 +54,8 @@ void words_optional(struct words *words, const char *word)
 struct hf_error *words_argument(struct words *words, const char *expected, char **value)
 {
     *value = words_next(words);
-    return *value != NULL
-               ? NULL
-               : hf_error_new(HF_USAGE, "'%s' ends the statement, expected %s", words->word, expected);
+    return *value != NULL ? NULL
+                          : hf_error_new(HF_USAGE, "'%s' must be followed by %s", words->word, expected);
 }
 
 struct hf_error *words_number(struct words *words, uint32_t least, uint32_t most, uint32_t *value)
@@ -66,7 +65,8 @@ struct hf_error *words_number(struct words *words, uint32_t least, uint32_t most
 
     if (error != NULL || hf_ini_number(text, false, least, most, value))
         return error;
-    return hf_error_new(HF_USAGE, "%s '%s', expected a number from %u to %u", words->word, text, least, most);
+    return hf_error_new(HF_USAGE, "invalid %s '%s', expected a number from %u to %u", words->word, text,
+                        least, most);
 }
 
 struct hf_error *words_duration(struct words *words, uint32_t least, uint32_t *ms)
@@ -83,6 +83,6 @@ struct hf_error *words_duration(struct words *words, uint32_t least, uint32_t *m
         *ms = (uint32_t)value;
         return NULL;
     }
-    return hf_error_new(HF_USAGE, "%s '%s', expected a time such as 2s or 500ms, at least %u ms", words->word,
-                        text, least);
+    return hf_error_new(HF_USAGE, "invalid %s '%s', expected a time such as 2s or 500ms, at least %u ms",
+                        words->word, text, least);
 }

@@ -121,7 +121,7 @@ struct hf_error *corosync_conf_check(const char *text)
             leave(&walk);
     }
     if (error == NULL && *walk.path != '\0')
-        error = hf_error_new(HF_REFUSED, "the section %s is not ended, expected a line with '}'", walk.path);
+        error = hf_error_new(HF_REFUSED, "section %s has no closing '}'", walk.path);
     walk_end(&walk);
     return error;
 }
@@ -173,8 +173,8 @@ struct hf_error *corosync_conf_set(const char *text, const char *path, const cha
     if (done)
         return NULL;
     hf_freep(result);
-    return hf_error_new(HF_REFUSED, "there is no section '%s' (number %d), expected one to set '%s' in",
-                        section, index, path);
+    return hf_error_new(HF_REFUSED, "there is no section '%s' (number %d) in which to set '%s'", section,
+                        index, path);
 }
 
 /* The text in two: the section, and what is around it. */
@@ -235,5 +235,5 @@ struct hf_error *corosync_conf_insert(const char *text, const char *path, const 
     if (done)
         return NULL;
     hf_freep(result);
-    return hf_error_new(HF_REFUSED, "there is no section '%s', expected one", path);
+    return hf_error_new(HF_REFUSED, "there is no section '%s'", path);
 }

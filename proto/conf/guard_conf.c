@@ -107,7 +107,7 @@ static struct hf_error *check_unused(const struct server_paths *paths, const str
         hf_error_free(server_paths_parse(list, &earlier));
         for (unsigned k = 0; k < paths->count; k++)
             if (server_paths_have(&earlier, paths->addresses[k]))
-                return hf_error_new(HF_REFUSED, "%s is there twice", paths->addresses[k]);
+                return hf_error_new(HF_REFUSED, "%s is listed twice", paths->addresses[k]);
     }
     return NULL;
 }
@@ -118,7 +118,7 @@ static struct hf_error *take_server(const char *value, struct guard_config *conf
     const char *name = value + length + strspn(value + length, " \t");
 
     if (config->server_count == GUARD_SERVERS_MAX)
-        return hf_error_new(HF_REFUSED, "server: there are more than %d", GUARD_SERVERS_MAX);
+        return hf_error_new(HF_REFUSED, "server: more than %d lock servers are listed", GUARD_SERVERS_MAX);
     if (strpbrk(name, " \t") != NULL)
         return hf_error_new(HF_REFUSED, "server: expected ADDRESS[:PORT] [NAME], found '%s'", value);
 
@@ -226,15 +226,16 @@ static struct hf_error *take_option(struct parser *parser, const char *name, con
         if (strcmp(options[i].name, name) != 0)
             continue;
         if ((parser->seen & 1U << i) != 0 && options[i].kind != SERVER)
-            return hf_error_new(HF_REFUSED, "%s: it was set before", name);
+            return hf_error_new(HF_REFUSED, "%s is set twice", name);
         parser->seen |= 1U << i;
         parser->config->drains = parser->config->drains || options[i].offset == AT(drain_ms);
         return take_value(&options[i], value, parser->source, parser->config);
     }
     return hf_error_new(
         HF_REFUSED,
-        "unknown option '%s'; expected one of cluster, node, server, arbiter, right, key, certificate, "
-        "private-key, ca, lease, drain, watchdog, watchdog-timeout, priority, socket, orders, pins",
+        "unknown option '%s'\n"
+        "hint: the options are cluster, node, server, arbiter, right, key, certificate, private-key, ca, "
+        "lease, drain, watchdog, watchdog-timeout, priority, socket, orders and pins",
         name);
 }
 
@@ -256,31 +257,32 @@ static struct hf_error *check_whole(const struct guard_config *config)
     bool certificate = config->certificate != NULL || config->private_key != NULL || config->ca != NULL;
 
     if (config->cluster == NULL)
-        return hf_error_new(HF_REFUSED, "cluster is missing: the name that the lock servers know");
+        return hf_error_new(HF_REFUSED,
+                            "cluster is missing\n"
+                            "hint: set it to the name by which the lock servers know this cluster");
     if (config->node == NULL)
-        return hf_error_new(HF_REFUSED, "node is missing, and this host's name cannot be one");
+        return hf_error_new(HF_REFUSED, "node is missing, and the host name is not a valid node name");
     if (config->quorum && config->server_count > 0)
-        return hf_error_new(HF_REFUSED,
-                            "right = quorum and server exclude each other: with lock servers the right "
-                            "to an address is a lease");
+        return hf_error_new(HF_REFUSED, "'right = quorum' cannot be combined with 'server'");
     if (config->arbiter != NULL && (config->quorum || config->server_count > 0))
-        return hf_error_new(HF_REFUSED,
-                            "arbiter excludes %s: with it the nodes arrange who the lock servers are",
+        return hf_error_new(HF_REFUSED, "'arbiter' cannot be combined with '%s'",
                             config->quorum ? "right = quorum" : "server");
     if (config->arbiter != NULL && config->key == NULL)
-        return hf_error_new(HF_REFUSED, "key is missing: the lock key that the arbiter has");
+        return hf_error_new(HF_REFUSED, "key is missing\n"
+                                        "hint: set it to the file with the lock key that the arbiter uses");
     if (config->server_count % 2 == 0 && config->server_count > 0)
         return hf_error_new(HF_REFUSED,
-                            "there are %u lock servers; expected an odd number, so that there are majorities "
-                            "without ties",
+                            "there are %u lock servers; a majority without ties needs an odd number",
                             config->server_count);
     if (config->server_count > 0 && config->key == NULL && !certificate)
-        return hf_error_new(HF_REFUSED, "key is missing: the cluster's lock key (or certificate, private-key "
-                                        "and ca)");
+        return hf_error_new(
+            HF_REFUSED,
+            "key is missing\n"
+            "hint: set it to the cluster's lock key file, or set certificate, private-key and ca");
     if (config->key != NULL && certificate)
-        return hf_error_new(HF_REFUSED, "key and certificate exclude each other");
+        return hf_error_new(HF_REFUSED, "'key' cannot be combined with 'certificate'");
     if (certificate && (config->certificate == NULL || config->private_key == NULL || config->ca == NULL))
-        return hf_error_new(HF_REFUSED, "certificate, private-key and ca go together, and one is missing");
+        return hf_error_new(HF_REFUSED, "certificate, private-key and ca must be set together");
     return NULL;
 }
 
@@ -335,9 +337,8 @@ static struct hf_error *read_arranged(struct guard_config *config, const char *g
     if (error == NULL && arbiter != NULL)
         add_arbiter_paths(config);
     config->is_arranged = true;
-    return hf_error_wrap(
-        error, "the lock servers that the nodes arranged (removed on this node alone, the file comes "
-               "again from the others)");
+    return hf_error_wrap(error, "the generated list of lock servers\n"
+                                "hint: remove the file on this node only; the other nodes will restore it");
 }
 
 struct hf_error *guard_config_read(const char *path, struct guard_config *config)

@@ -43,8 +43,10 @@ static struct hf_error *resolve(const char *given, const char *host, const char 
         failed = look_up(host, port, 0, &found);
     }
     if (failed != 0)
-        return hf_error_new(HF_FAILED, "lock server %s: %s; an IP address needs no name service", given,
-                            gai_strerror(failed));
+        return hf_error_new(HF_FAILED,
+                            "lock server %s: %s\n"
+                            "hint: use an IP address to avoid depending on DNS",
+                            given, gai_strerror(failed));
     *address = address_of(found, port);
     freeaddrinfo(found);
     return NULL;

@@ -32,10 +32,10 @@ struct hf_error *server_paths_parse(const char *text, struct server_paths *paths
 
         at = word + length + strspn(word + length, BLANKS);
         if (length == 0 || (*at != ',' && *at != '\0'))
-            return hf_error_new(HF_REFUSED, "expected ADDRESS[:PORT], or several with commas, found '%s'",
+            return hf_error_new(HF_REFUSED, "expected ADDRESS[:PORT] or a comma-separated list, found '%s'",
                                 text);
         if (server_paths_have(paths, address))
-            return hf_error_new(HF_REFUSED, "%s is there twice", address);
+            return hf_error_new(HF_REFUSED, "%s is listed twice", address);
         if (paths->count == PATHS_MAX)
             return hf_error_new(HF_REFUSED, "a lock server can have at most %d addresses", PATHS_MAX);
         paths->addresses[paths->count++] = HF_STEAL(address);

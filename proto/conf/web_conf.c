@@ -82,7 +82,7 @@ static struct hf_error *config_take(void *context, const struct hf_ini_line *lin
     if (line->name == NULL)
         return strcasecmp(line->section, "web") == 0
                    ? NULL
-                   : hf_error_new(HF_REFUSED, "section [%s], expected [web]", line->section);
+                   : hf_error_new(HF_REFUSED, "unknown section [%s], expected [web]", line->section);
     expected = config_set(context, line->name, line->value);
     return expected == NULL
                ? NULL

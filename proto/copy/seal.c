@@ -30,7 +30,7 @@ struct hf_error *seal_keys_parse(const char *text, struct seal_keys *keys)
             memcpy(keys->keys[keys->count++], key, SEAL_KEY_BYTES);
         text += length + (text[length] == '\n');
     }
-    return keys->count > 0 ? NULL : hf_error_new(HF_REFUSED, "there is no key in it");
+    return keys->count > 0 ? NULL : hf_error_new(HF_REFUSED, "the file contains no key");
 }
 
 static void name_of(const uint8_t key[SEAL_KEY_BYTES], uint8_t name[NAME_BYTES])

@@ -24,7 +24,7 @@ struct hf_error *guard_address_parse(const char *text, struct gate_address *addr
         return NULL;
     if (inet_pton(AF_INET6, text, address->bytes) == 1 && !guard_address_is_ipv4(address))
         return NULL;
-    return hf_error_new(HF_USAGE, "'%s' is no address; expected one such as 192.0.2.7 or 2001:db8::7", text);
+    return hf_error_new(HF_USAGE, "'%s' is not an address such as 192.0.2.7 or 2001:db8::7", text);
 }
 
 bool guard_prefix_parse(const char *text, bool ipv4, uint8_t *prefix)

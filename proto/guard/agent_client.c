@@ -65,7 +65,7 @@ static struct hf_error *receive(struct guard_agent *agent, int64_t until, struct
         return hf_error_new(HF_FAILED, "holdfast-guard did not answer in time");
     length = recv(agent->fd, bytes, sizeof(bytes), 0);
     if (length <= 0)
-        return hf_error_new(HF_FAILED, "holdfast-guard ended, or closed the connection");
+        return hf_error_new(HF_FAILED, "holdfast-guard exited or closed the connection");
     return guard_decode(bytes, (size_t)length, frame);
 }
 
@@ -75,7 +75,7 @@ static struct hf_error *transmit(const struct guard_agent *agent, const struct g
     struct hf_error *error = guard_encode(frame, &bytes);
 
     if (error == NULL && send(agent->fd, bytes.data, bytes.length, MSG_NOSIGNAL) < 0)
-        error = hf_error_errno(errno, "cannot speak with holdfast-guard");
+        error = hf_error_errno(errno, "cannot communicate with holdfast-guard");
     return error;
 }
 
@@ -122,11 +122,10 @@ static struct hf_error *greet(struct guard_agent *agent, const char *id, int64_t
 
 static struct hf_error *no_guard(const char *path)
 {
-    return hf_error_new(
-        HF_FAILED,
-        "there is no holdfast-guard at %s: is it running (systemctl status holdfast-guard), and "
-        "are you root?",
-        path);
+    return hf_error_new(HF_FAILED,
+                        "cannot connect to holdfast-guard at %s: is it running (systemctl status "
+                        "holdfast-guard), and are you root?",
+                        path);
 }
 
 struct hf_error *guard_agent_open(const char *socket, const char *id, int timeout_ms,

@@ -383,7 +383,7 @@ static bool say(struct guard_client *client, const struct guard_frame *frame)
         return false;
     if (send(client->fd, bytes.data, bytes.length, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0)
         return true;
-    disconnect(client, errno == EAGAIN ? "the guard does not read what it is told" : strerror(errno));
+    disconnect(client, errno == EAGAIN ? "the guard is not reading its socket" : strerror(errno));
     return false;
 }
 
@@ -654,7 +654,7 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
         if (error != NULL)
             disconnect(client, hf_error_text(error));
         else if (!take_frame(client, &frame))
-            disconnect(client, "what answers on the guard's socket is not a guard");
+            disconnect(client, "the process on the guard's socket is not a guard");
         behind = is_behind(client);
         if (!behind && (client->status.address_count <= NEWS_ONE_BY_ONE ||
                         (error == NULL && frame.type == GUARD_LOCK && frame.lock.wanted)))

@@ -44,7 +44,7 @@ static const char *gated_fault(const struct guard_address *gated)
     if (!guard_interface_ok(gated->interface))
         return "a VIP needs the name of a network interface, 1 to 15 printable characters without / and :";
     if (gated->prefix > (guard_address_is_ipv4(&gated->address) ? 32 : 128))
-        return "a VIP's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+        return "a VIP's prefix must be 0 to 32 bits for IPv4, 0 to 128 for IPv6";
     if ((gated->flags & ~GUARD_ADDRESS_FLAGS) != 0)
         return "a VIP has an unknown flag";
     return NULL;
@@ -63,7 +63,7 @@ static const char *state_fault(const struct guard_frame *frame)
         return guard_name_ok(frame->failover.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_LOCK:
         if ((unsigned)frame->lock.state > LEASE_CLOSING)
-            return "a lock's state is none of 0 to 4";
+            return "a lock's state must be 0 to 4";
         if (frame->lock.holder[0] != '\0' && !guard_name_ok(frame->lock.holder))
             return "a lock's holder has to be " GUARD_NAME_RULE;
         return want_fault(&frame->lock.want);
@@ -75,15 +75,14 @@ static const char *state_fault(const struct guard_frame *frame)
     case GUARD_ADDRESS:
         return gated_fault(&frame->address);
     case GUARD_SERVER:
-        return frame->server.index < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
+        return frame->server.index < GUARD_SERVERS_MAX ? NULL : "a server's number must be 0 to 8";
     case GUARD_LINK_FAULT:
-        return frame->link_fault.server < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
+        return frame->link_fault.server < GUARD_SERVERS_MAX ? NULL : "a server's number must be 0 to 8";
     case GUARD_PATH:
-        return frame->path.server < GUARD_SERVERS_MAX ? NULL : "a server's number is 0 to 8";
+        return frame->path.server < GUARD_SERVERS_MAX ? NULL : "a server's number must be 0 to 8";
     case GUARD_WATCHDOG:
-        return (unsigned)frame->watchdog.mode <= GUARD_WATCHDOG_STARVED
-                   ? NULL
-                   : "a watchdog's mode is none of 0 to 4";
+        return (unsigned)frame->watchdog.mode <= GUARD_WATCHDOG_STARVED ? NULL
+                                                                        : "a watchdog's mode must be 0 to 4";
     default:
         return NULL;
     }
@@ -99,7 +98,7 @@ static const char *vip_frame_fault(const struct guard_frame *frame)
         if (!guard_name_ok(frame->vip_priority.id))
             return "a VIP's id has to be " GUARD_NAME_RULE;
         if (frame->vip_priority.priority > 254 || frame->vip_priority.rank > 31)
-            return "a VIP's priority is 0 to 254, its rank 0 to 31";
+            return "a VIP's priority must be 0 to 254, and its rank 0 to 31";
         return NULL;
     case GUARD_REVOKE:
         return guard_name_ok(frame->revoke.node) ? NULL : "a node's name has to be " GUARD_NAME_RULE;
@@ -120,12 +119,12 @@ static const char *frame_fault(const struct guard_frame *frame)
 {
     switch (frame->type) {
     case GUARD_HELLO:
-        return (unsigned)frame->kind <= GUARD_AGENT ? NULL : "a client is none of 0 to 2";
+        return (unsigned)frame->kind <= GUARD_AGENT ? NULL : "a client's type must be 0 to 2";
     case GUARD_WANT:
     case GUARD_UNWANT:
         return want_fault(&frame->want);
     case GUARD_ALIVE:
-        return frame->alive.limit_ms > 0 ? NULL : "a heartbeat's limit is more than 0 ms";
+        return frame->alive.limit_ms > 0 ? NULL : "a heartbeat's limit must be more than 0 ms";
     default:
         return vip_frame_fault(frame);
     }
@@ -331,7 +330,7 @@ struct hf_error *guard_encode(const struct guard_frame *frame, struct hf_buf *bu
     const char *fault = frame_fault(frame);
 
     if (fault != NULL)
-        return hf_error_new(HF_REFUSED, "not said to the guard: %s", fault);
+        return hf_error_new(HF_REFUSED, "not sent to the guard: %s", fault);
     hf_put_u8(buf, GUARD_PROTOCOL_VERSION);
     hf_put_u8(buf, (uint8_t)frame->type);
     put_body(buf, frame);
@@ -568,7 +567,7 @@ struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_fra
     if (!get_body(&reader, frame))
         return hf_error_new(HF_REFUSED, "guard frame of unknown type %u", (unsigned)frame->type);
     if (!hf_reader_done(&reader))
-        return hf_error_new(HF_REFUSED, "guard frame of type %u is not made as it should be (%zu bytes)",
+        return hf_error_new(HF_REFUSED, "guard frame of type %u is malformed (%zu bytes)",
                             (unsigned)frame->type, length);
 
     const char *fault = frame_fault(frame);

@@ -259,13 +259,13 @@ static void vip_line(struct hf_buf *line, const struct vip_state *vip, const cha
                   vip->id, vip_state_name(vip->state), to_ms(now - vip->since) / 1000, vip->vrid,
                   vip->vrid_chosen ? " (chosen)" : "", vip->interface, vip->version, vip->priority,
                   vip_right_name(vip->right),
-                  vip->right == VRRP_RIGHT_NONE ? " (nothing but VRRP keeps it from being on two nodes)"
+                  vip->right == VRRP_RIGHT_NONE ? " (only VRRP protects it from split-brain)"
                   : vip->has_right              ? ""
                                                 : " (not here)");
     if (vip->token != 0)
         hf_buf_printf(line, ", token %" PRIu64, vip->token);
     if (vip->stands_back)
-        hf_buf_puts(line, ", stands back until it is promoted or another is MASTER");
+        hf_buf_puts(line, ", passive until it is promoted or another node is MASTER");
     if (vip->master_heard && vip->state != VRRP_MASTER)
         hf_buf_printf(line, ", last heard %s with priority %u", master, vip->master_priority);
     hf_buf_printf(line,

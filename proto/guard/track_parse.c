@@ -183,7 +183,7 @@ static struct hf_error *take_word(char **rest, bool *last)
             *to++ = *from;
     }
     if (quote != '\0')
-        return hf_error_new(HF_REFUSED, "a quote (%c) does not end", quote);
+        return hf_error_new(HF_REFUSED, "missing closing quote (%c)", quote);
     from += strspn(from, BLANKS);
     *last = *from == '\0' || strchr(ENDS, *from) != NULL;
     *rest = from + (*last && *from != '\0');

@@ -64,54 +64,54 @@ static const char *addresses_fault(const struct vip_config *vip)
 {
     if ((vip->address_count == 0 && vip->vrid == 0) ||
         vip->address_count > (vip->more == NULL ? VIP_ADDRESSES_MAX : GATE_VIPS_MAX))
-        return "a VIP has 1 to 1024 addresses, or none and a VRID";
+        return "a VIP must have 1 to 1024 addresses, or none and a VRID";
     for (unsigned i = 0; i < vip->address_count; i++) {
         const struct vip_address *one = vip_address_at(vip, i);
 
         if (!vip_has_family(vip, guard_address_is_ipv4(&one->address)))
-            return "a VIP's first 32 addresses have each of its families";
+            return "a VIP's first 32 addresses must include each of its address families";
         if (!prefix_ok(one))
-            return "an address' prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+            return "an address prefix must be 0 to 32 bits for IPv4, 0 to 128 for IPv6";
         for (unsigned j = 0; j < i; j++)
             if (memcmp(&one->address, &vip_address_at(vip, j)->address, sizeof(one->address)) == 0)
-                return "an address is there twice";
+                return "an address is listed twice";
     }
     if (vip->version == 2 && vip_has_family(vip, false))
-        return "VRRP version 2 has no IPv6: expected version 3 for these addresses";
+        return "VRRP version 2 does not support IPv6; use version 3";
     return NULL;
 }
 
 static const char *peers_fault(const struct vip_config *vip)
 {
     if (vip->peer_count > VIP_PEERS_MAX)
-        return "a VIP has at most 32 unicast peers";
+        return "a VIP can have at most 32 unicast peers";
     for (unsigned i = 0; i < vip->peer_count; i++)
         if (!vip_has_family(vip, guard_address_is_ipv4(&vip->peers[i])))
-            return "a unicast peer's family is none of the addresses'";
+            return "a unicast peer's family must match one of the VIP's addresses";
     for (int ipv4 = 0; ipv4 < 2 && vip->peer_count > 0; ipv4++)
         if (vip_has_family(vip, ipv4) && !has_peer(vip, ipv4))
             return "with unicast peers, each family of addresses needs a peer of its family";
     if (vip->has_source4 && !guard_address_is_ipv4(&vip->source4))
-        return "the IPv4 source address is none";
+        return "the IPv4 source address is invalid";
     if (vip->has_source6 && guard_address_is_ipv4(&vip->source6))
-        return "the IPv6 source address is none";
+        return "the IPv6 source address is invalid";
     return NULL;
 }
 
 static const char *tracks_fault(const struct vip_config *vip)
 {
     if (vip->track_count > VIP_TRACKS_MAX)
-        return "a VIP tracks at most 16 interfaces, scripts and attributes";
+        return "a VIP can track at most 16 interfaces, scripts and attributes";
     for (unsigned i = 0; i < vip->track_count; i++) {
         const struct vip_track *track = &vip->tracks[i];
 
         if ((unsigned)track->kind > VIP_TRACK_SCRIPT)
-            return "what is tracked is an interface or a script";
+            return "a tracked item must be an interface or a script";
         if (track->kind == VIP_TRACK_INTERFACE ? !guard_interface_ok(track->name)
                                                : !guard_name_ok(track->name))
-            return "what is tracked needs the name of an interface, or a script's name of " GUARD_NAME_RULE;
+            return "a tracked item needs an interface name, or a script name of " GUARD_NAME_RULE;
         if (track->weight < -253 || track->weight > 253)
-            return "a tracked thing's weight is -253 to 253";
+            return "a tracking weight must be -253 to 253";
     }
     return NULL;
 }
@@ -119,22 +119,22 @@ static const char *tracks_fault(const struct vip_config *vip)
 static const char *routes_fault(const struct vip_config *vip)
 {
     if (vip->route_count > VIP_ROUTES_MAX || vip->rule_count > VIP_RULES_MAX)
-        return "a VIP has at most 16 routes and 16 rules";
+        return "a VIP can have at most 16 routes and 16 rules";
     for (unsigned i = 0; i < vip->route_count; i++) {
         const struct vip_route *route = &vip->routes[i];
         bool ipv4 = guard_address_is_ipv4(&route->destination.address);
 
         if (!prefix_ok(&route->destination))
-            return "a route's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+            return "a route's prefix must be 0 to 32 bits for IPv4, 0 to 128 for IPv6";
         if ((route->has_gateway && guard_address_is_ipv4(&route->gateway) != ipv4) ||
             (route->has_source && guard_address_is_ipv4(&route->source) != ipv4))
-            return "a route's destination, gateway and source are of one family";
+            return "a route's destination, gateway and source must be of one family";
         if (route->interface[0] != '\0' && !guard_interface_ok(route->interface))
-            return "a route's interface has no acceptable name";
+            return "a route's interface name is invalid";
         if (route->type > VIP_ROUTE_LOCAL)
             return "a route has an unknown type";
         if (route->type != VIP_ROUTE_UNICAST && route->has_gateway)
-            return "a blackhole, unreachable, prohibit, throw or local route has no gateway";
+            return "a blackhole, unreachable, prohibit, throw or local route cannot have a gateway";
         if (route->onlink && !route->has_gateway)
             return "an onlink route needs a gateway";
     }
@@ -142,19 +142,19 @@ static const char *routes_fault(const struct vip_config *vip)
         const struct vip_rule *rule = &vip->rules[i];
 
         if (!rule->has_from && !rule->has_to)
-            return "a rule needs a from or a to";
+            return "a rule needs 'from' or 'to'";
         if ((rule->has_from && !prefix_ok(&rule->from)) || (rule->has_to && !prefix_ok(&rule->to)))
-            return "a rule's prefix is 0 to 32 bits for IPv4, 0 to 128 for IPv6";
+            return "a rule's prefix must be 0 to 32 bits for IPv4, 0 to 128 for IPv6";
         if (rule->has_from && rule->has_to &&
             guard_address_is_ipv4(&rule->from.address) != guard_address_is_ipv4(&rule->to.address))
-            return "a rule's from and to are of one family";
+            return "a rule's 'from' and 'to' must be of one family";
         if (rule->type > VIP_ROUTE_PROHIBIT)
             return "a rule has an unknown type";
         if (rule->type == VIP_ROUTE_UNICAST && rule->table == 0)
             return "a rule needs a routing table, 1 or above";
         if ((rule->input[0] != '\0' && !guard_interface_ok(rule->input)) ||
             (rule->output[0] != '\0' && !guard_interface_ok(rule->output)))
-            return "a rule's interface has no acceptable name";
+            return "a rule's interface name is invalid";
     }
     return NULL;
 }
@@ -164,15 +164,15 @@ static const char *timing_fault(const struct vip_config *vip)
     uint32_t us = vip->interval_us;
 
     if (vip->version != 2 && vip->version != 3)
-        return "the version of VRRP is 2 or 3";
+        return "the VRRP version must be 2 or 3";
     if (vip->version == 2 && (us < 1000000 || us > 255000000 || us % 1000000 != 0))
-        return "version 2 has an advertisement interval of whole seconds, 1 to 255";
+        return "version 2 needs an advertisement interval of whole seconds, 1 to 255";
     if (vip->version == 3 && (us < 10000 || us > 40950000 || us % 10000 != 0))
-        return "version 3 has an advertisement interval of 10 ms to 40.95 s in steps of 10 ms";
+        return "version 3 needs an advertisement interval of 10 ms to 40.95 s in steps of 10 ms";
     if (vip->password[0] != '\0' && vip->version != 2)
-        return "a password is version 2's";
+        return "a password requires VRRP version 2";
     if (vip->announce_count == 0)
-        return "a burst of announcements has at least one";
+        return "a burst must have at least one announcement";
     return NULL;
 }
 
@@ -185,13 +185,13 @@ const char *vip_config_fault(const struct vip_config *vip)
     if (vip->lock[0] != '\0' && !guard_name_ok(vip->lock))
         return "a lock's name has to be " GUARD_NAME_RULE;
     if (vip->lock[0] != '\0' && strncmp(vip->lock, "vip/", 4) != 0)
-        return "a VIP's lock is vip/ and its name or its group's: others are not the gate's to open";
+        return "a VIP's lock must be named vip/ followed by the name of the VIP or its group";
     if (vip->group[0] != '\0' && !guard_name_ok(vip->group))
         return "a sync group's name has to be " GUARD_NAME_RULE;
     if (!guard_interface_ok(vip->interface) || !guard_interface_ok(vip_advert_interface(vip)))
         return "a VIP needs the name of a network interface, 1 to 15 printable characters without / and :";
     if (vip->priority > 254)
-        return "a VIP's priority is 1 to 254, or 0 for never by itself";
+        return "a VIP's priority must be 1 to 254, or 0 to disable automatic takeover";
     if ((vip->flags & ~VIP_FLAGS) != 0)
         return "a VIP has an unknown flag";
     if ((fault = timing_fault(vip)) != NULL || (fault = addresses_fault(vip)) != NULL ||
@@ -220,11 +220,11 @@ const char *vip_state_fault(const struct vip_state *state)
     if (!guard_interface_ok(state->interface))
         return "a VIP needs the name of a network interface";
     if ((unsigned)state->state > VRRP_FAULT)
-        return "a VIP's state is none of 0 to 3";
+        return "a VIP's state must be 0 to 3";
     if ((unsigned)state->right > VRRP_RIGHT_LOCK)
-        return "a VIP's right is none of 0 to 2";
+        return "a VIP's ownership mode must be 0 to 2";
     if (state->address_count > VIP_ADDRESSES_MAX)
-        return "a VIP has 1 to 32 addresses";
+        return "a VIP must have 1 to 32 addresses";
     return NULL;
 }
 

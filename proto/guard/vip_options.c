@@ -324,14 +324,14 @@ static struct hf_error *take_tracked(struct parser *parser, const char *name, ch
 static struct hf_error *take_track_interface(struct parser *parser, const char *name, char *value)
 {
     return take_tracked(parser, name, value, VIP_TRACK_INTERFACE, "", guard_interface_ok,
-                        "names of network interfaces, each with :WEIGHT or without");
+                        "names of network interfaces, each with an optional :WEIGHT");
 }
 
 /* To the guard each is a script, whose outcome the agent tells. */
 static struct hf_error *take_track_attribute(struct parser *parser, const char *name, char *value)
 {
     return take_tracked(parser, name, value, VIP_TRACK_SCRIPT, "attribute-", guard_name_ok,
-                        "names of node attributes, each with :WEIGHT or without");
+                        "names of node attributes, each with an optional :WEIGHT");
 }
 
 /* The guard knows the n-th entry as script-n; the agent or its watcher runs them. */
@@ -431,7 +431,7 @@ static struct hf_error *take_word(struct parser *parser, const char *word)
     if (word[length] == '\0')
         return hf_error_new(HF_USAGE, "'%s': expected NAME=VALUE", word);
     if (parameter == NULL)
-        return hf_error_new(HF_REFUSED, "%.*s: there is no such parameter of a VIP", (int)length, word);
+        return hf_error_new(HF_REFUSED, "%.*s: unknown VIP parameter", (int)length, word);
     return word[length + 1] == '\0' ? NULL : take_value(parser, parameter, word + length + 1);
 }
 

@@ -44,16 +44,18 @@ static struct hf_error *open_socket(const char *path, int *result)
     int fd;
 
     if (strlen(path) >= sizeof(address.sun_path))
-        return hf_error_new(HF_USAGE, "`%s' is too long for a socket's name", path);
+        return hf_error_new(HF_USAGE, "socket path '%s' is too long", path);
     strcpy(address.sun_path, path);
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0)
-        return hf_error_errno(errno, "cannot make a socket");
+        return hf_error_errno(errno, "cannot create a socket");
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
     if (connect(fd, (struct sockaddr *)&address, sizeof(address)) != 0) {
-        struct hf_error *error =
-            hf_error_errno(errno, "no lock server answers at %s: is holdfast-arbiterd running", path);
+        struct hf_error *error = hf_error_errno(errno,
+                                                "no lock server answers at %s\n"
+                                                "hint: check that holdfast-arbiterd is running",
+                                                path);
 
         close(fd);
         return error;
@@ -97,7 +99,7 @@ static struct hf_error *ask(const char *path, const char *request, struct hf_buf
         return error;
     if (write(fd, request, strlen(request)) < 0) {
         close(fd);
-        return hf_error_errno(errno, "cannot ask the lock server");
+        return hf_error_errno(errno, "cannot send the request to the lock server");
     }
     number = hf_read_all(fd, SIZE_MAX, answer);
     close(fd);
@@ -109,7 +111,7 @@ static struct hf_error *ask(const char *path, const char *request, struct hf_buf
                             answer->data + 6);
     }
     if (strncmp(hf_buf_text(answer), "ok\n", 3) != 0)
-        return hf_error_new(HF_FAILED, "the lock server's answer is not understood");
+        return hf_error_new(HF_FAILED, "the lock server sent an invalid answer");
     return NULL;
 }
 
@@ -152,11 +154,12 @@ static struct hf_error *ask_patiently(const char *path, const char *request, str
 
 static struct hf_error *check_name(const char *cluster)
 {
-    return frame_name_ok(cluster) ? NULL
-                                  : hf_error_new(HF_USAGE,
-                                                 "`%s' is no name of a cluster: expected at most %d "
-                                                 "letters, digits and . _ - : @ /",
-                                                 cluster, FRAME_NAME_MAX);
+    return frame_name_ok(cluster)
+               ? NULL
+               : hf_error_new(
+                     HF_USAGE,
+                     "invalid cluster name '%s': expected at most %d letters, digits and . _ - : @ /",
+                     cluster, FRAME_NAME_MAX);
 }
 
 struct hf_error *arbiter_teach(const char *socket_path, const char *cluster, const char *term)
@@ -166,7 +169,7 @@ struct hf_error *arbiter_teach(const char *socket_path, const char *cluster, con
     struct hf_error *error = check_name(cluster);
 
     if (error == NULL && (strspn(term, "0123456789") != strlen(term) || *term == '\0' || strlen(term) > 20))
-        error = hf_error_new(HF_USAGE, "`%s' is no term: expected a number", term);
+        error = hf_error_new(HF_USAGE, "invalid term '%s': expected a number", term);
     return error != NULL ? error : ask_patiently(socket_path, request, &answer);
 }
 

@@ -110,7 +110,7 @@ static struct hf_error *set_listen(struct arbiter_config *config, const char *va
         return hf_error_new(HF_REFUSED, "more than %d listen lines", ARBITER_LISTEN_MAX);
     if (!arbiter_address_parse(value, host, port))
         return hf_error_new(
-            HF_REFUSED, "listen: expected ADDRESS, ADDRESS:PORT, [IPV6]:PORT or *:PORT, found `%s'", value);
+            HF_REFUSED, "listen: expected ADDRESS, ADDRESS:PORT, [IPV6]:PORT or *:PORT, found '%s'", value);
     config->listen[config->listen_count++] = hf_strdup(value);
     return NULL;
 }
@@ -131,24 +131,24 @@ static struct hf_error *set_server(struct arbiter_config *config, const char *na
             return NULL;
         }
         if (!hf_ini_number(value, option->kind == DURATION, option->least, option->most, (uint32_t *)at))
-            return hf_error_new(HF_REFUSED, "%s: expected a %s from %u to %u%s, found `%s'", name,
+            return hf_error_new(HF_REFUSED, "%s: expected a %s from %u to %u%s, found '%s'", name,
                                 option->kind == DURATION ? "duration" : "number", option->least, option->most,
                                 option->kind == DURATION ? " ms (units: ms, s, min)" : "", value);
         return NULL;
     }
-    return hf_error_new(HF_REFUSED, "[server] has no option `%s'", name);
+    return hf_error_new(HF_REFUSED, "[server] has no option '%s'", name);
 }
 
 static struct hf_error *set_cluster(struct arbiter_cluster_config *cluster, const char *name,
                                     const char *value)
 {
     if (strcmp(name, "max-hold") != 0)
-        return hf_error_new(HF_REFUSED, "[cluster %s] has no option `%s'; expected max-hold", cluster->name,
+        return hf_error_new(HF_REFUSED, "[cluster %s] has no option '%s'; expected max-hold", cluster->name,
                             name);
     if (!hf_ini_number(value, true, 100, 3600000, &cluster->max_hold_ms))
         return hf_error_new(
             HF_REFUSED,
-            "max-hold: expected a duration from 100 to 3600000 ms (units: ms, s, min), found `%s'", value);
+            "max-hold: expected a duration from 100 to 3600000 ms (units: ms, s, min), found '%s'", value);
     return NULL;
 }
 
@@ -164,11 +164,11 @@ static struct hf_error *begin_section(struct arbiter_config *config, char *name,
         return hf_error_new(HF_REFUSED, "expected [server] or [cluster NAME], found [%s]", name);
     name += 7 + strspn(name + 7, " \t");
     if (!frame_name_ok(name))
-        return hf_error_new(HF_REFUSED, "cluster name `%s': expected 1 to %d letters, digits or ._-:@/", name,
+        return hf_error_new(HF_REFUSED, "cluster name '%s': expected 1 to %d letters, digits or ._-:@/", name,
                             FRAME_NAME_MAX);
     for (size_t i = 0; i < config->cluster_count; i++)
         if (strcmp(config->clusters[i].name, name) == 0)
-            return hf_error_new(HF_REFUSED, "[cluster %s] is there twice", name);
+            return hf_error_new(HF_REFUSED, "[cluster %s] is listed twice", name);
     config->clusters = hf_realloc(config->clusters, config->cluster_count + 1, sizeof(*config->clusters));
     memset(&config->clusters[config->cluster_count], 0, sizeof(*config->clusters));
     strcpy(config->clusters[config->cluster_count++].name, name);
@@ -198,7 +198,7 @@ static struct hf_error *take_line(void *context, const struct hf_ini_line *line)
 static struct hf_error *check_whole(const struct arbiter_config *config, const char *source)
 {
     if ((config->certificate == NULL) != (config->private_key == NULL))
-        return hf_error_new(HF_REFUSED, "%s: certificate and private-key go together", source);
+        return hf_error_new(HF_REFUSED, "%s: certificate and private-key must be set together", source);
     if (config->ca != NULL && config->certificate == NULL)
         return hf_error_new(HF_REFUSED, "%s: ca needs certificate and private-key, too", source);
     return NULL;

@@ -331,12 +331,12 @@ struct hf_error *frame_decode(const uint8_t *bytes, size_t length, struct frame 
         return NULL;
     get_header(&reader, frame, &size, &version);
     if (reader.failed || size != length || length > FRAME_MAX)
-        return hf_error_new(HF_REFUSED, "lock frame of %zu bytes says it has %zu; expected %d to %d", length,
-                            size, FRAME_HEADER, FRAME_MAX);
+        return hf_error_new(HF_REFUSED, "lock frame of %zu bytes declares a length of %zu; expected %d to %d",
+                            length, size, FRAME_HEADER, FRAME_MAX);
     if (version != FRAME_VERSION)
         return hf_error_new(HF_REFUSED, "lock frame has version %d, expected %d", version, FRAME_VERSION);
     if (!get_body(&reader, frame, items))
         return hf_error_new(HF_REFUSED, "lock frame has unknown type %d", (int)frame->type);
     return hf_error_new(HF_REFUSED, "lock frame of type %d is %s", (int)frame->type,
-                        reader.failed ? "cut short or has a bad name" : "followed by excess bytes");
+                        reader.failed ? "truncated or has a bad name" : "followed by excess bytes");
 }

@@ -47,7 +47,7 @@ static struct hf_error *read_line(struct lock_keys *keys, char *line, const char
     if (word == NULL || word[0] == '#')
         return NULL;
     if (value == NULL || strtok_r(NULL, " \t\r", &line) != NULL)
-        return hf_error_new(HF_REFUSED, "%s:%d: expected `cluster NAME' or `key HEX'", path, number);
+        return hf_error_new(HF_REFUSED, "%s:%d: expected 'cluster NAME' or 'key HEX'", path, number);
     if (strcmp(word, "cluster") == 0 || strcmp(word, "identity") == 0) {
         char *name = strcmp(word, "cluster") == 0 ? keys->cluster : keys->identity;
 
@@ -59,7 +59,7 @@ static struct hf_error *read_line(struct lock_keys *keys, char *line, const char
         return NULL;
     }
     if (strcmp(word, "key") != 0)
-        return hf_error_new(HF_REFUSED, "%s:%d: expected `cluster' or `key', found `%s'", path, number, word);
+        return hf_error_new(HF_REFUSED, "%s:%d: expected 'cluster' or 'key', found '%s'", path, number, word);
     if (keys->count == LOCK_KEYS_MAX)
         return hf_error_new(HF_REFUSED, "%s:%d: more than %d keys", path, number, LOCK_KEYS_MAX);
     if (strlen(value) != 2 * LOCK_KEY_BYTES || !hex_get(value, keys->keys[keys->count].secret, LOCK_KEY_BYTES))
@@ -80,7 +80,9 @@ static struct hf_error *slurp(const char *path, struct hf_buf *text)
         return hf_error_errno(errno, "cannot read lock key %s", path);
     if (fstat(fd, &st) == 0 && (st.st_mode & 0007) != 0) {
         close(fd);
-        return hf_error_new(HF_REFUSED, "lock key %s may be read by everyone: chmod o= it, and make new keys",
+        return hf_error_new(HF_REFUSED,
+                            "lock key %s may be read by everyone\n"
+                            "hint: run 'chmod o=' on the file, then replace the keys",
                             path);
     }
     error = hf_text_read(fd, FILE_MAX, path, text);
@@ -100,7 +102,7 @@ struct hf_error *lock_keys_parse(const char *text, const char *source, struct lo
     explicit_bzero(copy, strlen(text));
     if (error == NULL && (keys->cluster[0] == '\0' || keys->count == 0))
         error =
-            hf_error_new(HF_REFUSED, "%s: expected a line `cluster NAME' and at least one `key HEX'", source);
+            hf_error_new(HF_REFUSED, "%s: expected a line 'cluster NAME' and at least one 'key HEX'", source);
     return error;
 }
 
@@ -184,7 +186,7 @@ static struct hf_error *write_keys(const char *path, const struct lock_keys *key
     int fd = open(name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 
     if (fd < 0 && errno == EEXIST)
-        return hf_error_new(HF_REFUSED, "%s is there already", name);
+        return hf_error_new(HF_REFUSED, "%s already exists", name);
     if (fd < 0)
         return hf_error_errno(errno, "cannot create %s", name);
     if (replace && stat(path, &st) == 0 &&
@@ -217,7 +219,7 @@ struct hf_error *lock_key_new(const char *path, const char *cluster)
     struct hf_error *error;
 
     if (!frame_name_ok(cluster))
-        return hf_error_new(HF_REFUSED, "cluster name `%s': expected 1 to %d letters, digits or ._-:@/",
+        return hf_error_new(HF_REFUSED, "cluster name '%s': expected 1 to %d letters, digits or ._-:@/",
                             cluster, FRAME_NAME_MAX);
     strcpy(keys.cluster, cluster);
     random_key(&keys.keys[0]);
@@ -232,7 +234,10 @@ struct hf_error *lock_key_add(const char *path)
     struct hf_error *error = lock_keys_read(path, &keys);
 
     if (error == NULL && keys.count == LOCK_KEYS_MAX)
-        error = hf_error_new(HF_REFUSED, "%s has %d keys already: drop old ones first", path, LOCK_KEYS_MAX);
+        error = hf_error_new(HF_REFUSED,
+                             "%s already has %d keys\n"
+                             "hint: remove the old keys with 'lock-key prune'",
+                             path, LOCK_KEYS_MAX);
     if (error == NULL) {
         random_key(&keys.keys[keys.count++]);
         error = write_keys(path, &keys, true);
@@ -247,7 +252,10 @@ struct hf_error *lock_key_use(const char *path)
     struct hf_error *error = lock_keys_read(path, &keys);
 
     if (error == NULL && keys.count < 2)
-        error = hf_error_new(HF_REFUSED, "%s has one key only: add one first", path);
+        error = hf_error_new(HF_REFUSED,
+                             "%s has only one key\n"
+                             "hint: add another with 'lock-key add'",
+                             path);
     if (error == NULL) {
         struct lock_key last = keys.keys[keys.count - 1];
 

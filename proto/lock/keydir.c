@@ -91,7 +91,9 @@ struct hf_error *keydir_claim(const char *directory, const char *status_socket, 
     entry->lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     entry->is_locked = entry->lock >= 0;
     if (entry->lock < 0 || flock(entry->lock, LOCK_EX) != 0)
-        return hf_error_errno(errno, "cannot open the key directory %s (systemd-tmpfiles --create makes it)",
+        return hf_error_errno(errno,
+                              "cannot open the key directory %s\n"
+                              "hint: create it with 'systemd-tmpfiles --create'",
                               directory);
     hf_buf_putc(&taken, '\n');
     error = keydir_scan(directory, keys, entry, &taken);

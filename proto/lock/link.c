@@ -68,7 +68,7 @@ struct hf_error *link_new(struct tls_client *tls, const struct link_config *conf
 
     if (!arbiter_address_parse(config->server, host, port) || host[0] == '\0' ||
         getaddrinfo(host, port, &hints, &found) != 0)
-        return hf_error_new(HF_REFUSED, "lock server `%s': expected an IP address, with or without :PORT",
+        return hf_error_new(HF_REFUSED, "lock server '%s': expected an IP address, with or without :PORT",
                             config->server);
     link = hf_calloc(1, sizeof(*link));
     memcpy(&link->address, found->ai_addr, found->ai_addrlen);
@@ -229,7 +229,7 @@ static void broken(struct link *link, int64_t now)
 
     read_frames(link, now);
     if (link->generation == generation)
-        fail(link, now, hf_asprintf("the connection to lock server %s broke", link->server));
+        fail(link, now, hf_asprintf("the connection to lock server %s was lost", link->server));
 }
 
 static void flush(struct link *link, int64_t now)
@@ -267,7 +267,7 @@ void link_queue(struct link *link, int64_t now, const uint8_t *bytes, size_t len
     if (link->state != UP)
         return;
     if (link->output_length + length > OUTPUT_MAX) {
-        fail(link, now, hf_asprintf("lock server %s takes nothing any more", link->server));
+        fail(link, now, hf_asprintf("lock server %s has stopped reading requests", link->server));
         return;
     }
     if (link->output == NULL)
@@ -293,8 +293,7 @@ static bool take_frames(struct link *link, int64_t now)
         int size = frame_size(link->input + at, link->input_length - at);
 
         if (size < 0) {
-            fail(link, now,
-                 hf_asprintf("lock server %s sent what is no frame of this protocol", link->server));
+            fail(link, now, hf_asprintf("lock server %s sent an invalid frame", link->server));
             return false;
         }
         if (size == 0 || (size_t)size > link->input_length - at)
@@ -419,6 +418,6 @@ void link_reconnect(struct link *link, int64_t now)
         return;
     close_socket(link);
     free(link->why);
-    link->why = hf_asprintf("the connection to lock server %s is made anew", link->server);
+    link->why = hf_asprintf("reconnecting to lock server %s", link->server);
     link->deadline = now + (1 + (int64_t)(next_random(link) % PAUSE_FIRST_MS)) * NS_PER_MS;
 }

@@ -98,7 +98,8 @@ static struct hf_error *load_certificate(SSL_CTX *ctx, const char *certificate, 
     else if (SSL_CTX_use_PrivateKey_file(ctx, private_key, SSL_FILETYPE_PEM) != 1)
         error = hf_error_wrap(openssl_error("cannot use it"), "private key %s", private_key);
     else if (SSL_CTX_check_private_key(ctx) != 1)
-        error = hf_error_wrap(openssl_error("it is not the certificate's"), "private key %s", private_key);
+        error =
+            hf_error_wrap(openssl_error("it does not match the certificate"), "private key %s", private_key);
     else if (ca != NULL && SSL_CTX_load_verify_locations(ctx, ca, NULL) != 1)
         error = hf_error_wrap(openssl_error("cannot use it"), "authority %s", ca);
     return error;
@@ -356,7 +357,7 @@ static struct hf_error *load_key(struct tls_client *client, const struct tls_cli
     if (error != NULL)
         return error;
     if (strcmp(keys.cluster, config->cluster) != 0)
-        return hf_error_new(HF_REFUSED, "lock key %s is cluster %s's; expected %s's", config->key_file,
+        return hf_error_new(HF_REFUSED, "lock key %s is for cluster %s, not for %s", config->key_file,
                             keys.cluster, config->cluster);
     use_key(client, config, &keys.keys[0]);
     OPENSSL_cleanse(&keys, sizeof(keys));
@@ -435,16 +436,16 @@ char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *
         return hf_asprintf("lock server %s does not accept this cluster's lock key: compare the key files on both",
                            server);
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED)
-        return hf_asprintf("lock server %s has a certificate that is not good for that name: %s", server,
+        return hf_asprintf("lock server %s has a certificate that is not valid for that name: %s", server,
                            X509_verify_cert_error_string(verdict));
     if (reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED)
         return hf_asprintf("lock server %s says that this node's certificate has expired: renew it", server);
     if (reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA || reason == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE)
-        return hf_asprintf("lock server %s does not know who signed this node's certificate: check its `ca'",
-                           server);
+        return hf_asprintf(
+            "lock server %s does not trust the issuer of this node's certificate: check its 'ca'", server);
     if (reason == SSL_R_WRONG_VERSION_NUMBER)
-        return hf_asprintf("what listens at %s speaks no TLS: check address and port of the lock server",
-                           server);
+        return hf_asprintf(
+            "the service at %s does not use TLS: check the address and port of the lock server", server);
     if (code != 0)
         return hf_asprintf("TLS with lock server %s failed: %s", server, ERR_reason_error_string(code));
     return hf_asprintf("lock server %s closed the connection during the handshake", server);

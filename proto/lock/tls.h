@@ -12,23 +12,23 @@
 
 /* Why somebody was refused, for counters and logs. */
 #define REFUSALS(X)                                                                                          \
-    X(REFUSED_PLAINTEXT, "plaintext", "no TLS at all")                                                       \
+    X(REFUSED_PLAINTEXT, "plaintext", "the client does not use TLS")                                         \
     X(REFUSED_OLD_TLS, "old-tls", "no TLS 1.3")                                                              \
     X(REFUSED_UNKNOWN_CLUSTER, "unknown-cluster", "no key for this cluster here")                            \
-    X(REFUSED_WRONG_KEY, "wrong-key", "another key for this cluster than the ones here")                     \
+    X(REFUSED_WRONG_KEY, "wrong-key", "the key does not match this cluster's keys")                          \
     X(REFUSED_NO_CERTIFICATE, "no-certificate", "neither a known key nor a certificate")                     \
     X(REFUSED_CERTIFICATE_EXPIRED, "certificate-expired", "the certificate has expired or is not yet valid") \
     X(REFUSED_CERTIFICATE, "certificate", "the certificate is not signed by the configured authority")       \
     X(REFUSED_NO_IDENTITY, "no-identity", "the certificate names no cluster and node")                       \
-    X(REFUSED_HANDSHAKE, "handshake", "the handshake failed otherwise")                                      \
+    X(REFUSED_HANDSHAKE, "handshake", "the TLS handshake failed")                                            \
     X(REFUSED_HANDSHAKE_TIMEOUT, "handshake-timeout", "handshake and HELLO took too long")                   \
-    X(REFUSED_FRAME_TIMEOUT, "frame-timeout", "a frame took too long to come")                               \
-    X(REFUSED_IDLE, "idle", "nothing was heard for too long")                                                \
-    X(REFUSED_BAD_FRAME, "bad-frame", "a frame that cannot be")                                              \
-    X(REFUSED_SLOW_READER, "slow-reader", "answers were not taken")                                          \
-    X(REFUSED_SESSION, "session", "no session: an old one, or no HELLO")                                     \
+    X(REFUSED_FRAME_TIMEOUT, "frame-timeout", "a frame took too long to arrive")                             \
+    X(REFUSED_IDLE, "idle", "the connection was idle for too long")                                          \
+    X(REFUSED_BAD_FRAME, "bad-frame", "an invalid frame")                                                    \
+    X(REFUSED_SLOW_READER, "slow-reader", "the client did not read its answers")                             \
+    X(REFUSED_SESSION, "session", "the session is stale, or HELLO is missing")                               \
     X(REFUSED_NODE_LIMIT, "node-limit", "too many nodes in this cluster")                                    \
-    X(REFUSED_CLUSTER_LIMIT, "cluster-limit", "too many connections of this cluster")                        \
+    X(REFUSED_CLUSTER_LIMIT, "cluster-limit", "too many connections from this cluster")                      \
     X(REFUSED_ADDRESS_LIMIT, "address-limit", "too many connections from this address")                      \
     X(REFUSED_HALF_OPEN, "half-open-limit", "too many connections before their HELLO")                       \
     X(REFUSED_SERVER_LIMIT, "server-limit", "too many connections")

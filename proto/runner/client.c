@@ -124,7 +124,7 @@ static bool tell_one_lost(struct runner_client *client)
         struct operation_result result =
             operation_result_of(&call, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED, 0);
 
-        result.reason = "the agent runner was lost while it ran this";
+        result.reason = "the agent runner was lost during this operation";
         client->asked[i].call = (struct operation){0};
         asked_drop(client, i);
         client->hooks->result(client->context, &result);
@@ -330,7 +330,7 @@ static bool receive(struct runner_client *client, bool *lost)
         runner_frame_clear(&frame);
     }
     if (error != NULL) {
-        hf_error_log("connection to the agent runner ends: %s", hf_error_text(error));
+        hf_error_log("closing the connection to the agent runner: %s", hf_error_text(error));
         *lost = true;
     }
     return error == NULL;

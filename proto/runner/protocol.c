@@ -107,9 +107,9 @@ static const char *result_fault(const struct operation_result *result)
         !name_fits(result->op.provider, true))
         return "a resource id, operation, class or type is empty or longer than 1024 bytes";
     if (result->status < RUNNER_PENDING || result->status > RUNNER_INVALID)
-        return "its status is none of -1 to 9";
+        return "its status is not between -1 and 9";
     if ((unsigned)result->history > RUNNER_INFLIGHT)
-        return "its history kind is none of 0 to 2";
+        return "its history kind is not between 0 and 2";
     if (result->op.userdata_length > RUNNER_USERDATA_MAX)
         return "its user data is longer than 16384 bytes";
     return NULL;
@@ -291,7 +291,7 @@ static struct hf_error *decode(const void *bytes, size_t length, struct runner_f
     if (!get_body(&reader, frame))
         return hf_error_new(HF_REFUSED, "runner frame of unknown type %u", (unsigned)frame->type);
     if (!hf_reader_done(&reader))
-        return hf_error_new(HF_REFUSED, "runner frame of type %u does not end where it should (%zu bytes)",
+        return hf_error_new(HF_REFUSED, "runner frame of type %u has the wrong length (%zu bytes)",
                             (unsigned)frame->type, length);
 
     const char *fault = frame_fault(frame);

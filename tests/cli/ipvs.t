@@ -25,7 +25,7 @@ holdfast: nobody has no server 10.0.0.22
 hint: 'holdfast configure show type:primitive' lists the servers
 [3]
 $ holdfast ipvs drain web 10.0.0
-holdfast: '10.0.0' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80
+holdfast: '10.0.0' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80
 [2]
 $ holdfast ipvs status
 holdfast: holdfast-checkd does not run here, or is not for this user; a resource of ocf:holdfast:IPVS starts it
@@ -160,8 +160,8 @@ to 10.0.0.22
 drained 10.0.0.21
 drained 10.0.0.22
 $ for value in {drained,maintenance,sorry_server}=10.0.0.21 service=10.0.0.10:80 scheduler=rr method=dr options=cut check=tcp; do statement "$value"$'\tto\n10.0.0.66'; done
-holdfast-checkd: 'to' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80
-holdfast-checkd: 'to' is no address, expected one such as 10.0.0.21:80 or [2001:db8::21]:80
+holdfast-checkd: 'to' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80
+holdfast-checkd: 'to' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80
 holdfast-checkd: parameter sorry_server: 'to' belongs in the parameter real_servers
 holdfast-checkd: parameter service: 'to' belongs in the parameter real_servers
 holdfast-checkd: parameter scheduler: 'to' belongs in the parameter real_servers

@@ -76,7 +76,7 @@ begin() { # NAME=VALUE...: on both nodes, n1 is MASTER
     check "n1 is promoted" ask n1 promote web
     within 10 "n1 is MASTER, n2 has heard it" heard_by_n2
 }
-heard_by_n2() { master n1 n2 && says n2 'last heard' && ! says n2 'stands back'; }
+heard_by_n2() { master n1 n2 && says n2 'last heard' && ! says n2 'passive until'; }
 end() {
     for n in n1 n2; do check "$n stops" ask $n stop web; done
     check "the addresses are gone" nothing_left

@@ -118,7 +118,7 @@ for n in n1 n2; do check "$n starts" start $n "${outer[@]}"; done
 check "n1 is promoted" ask n1 promote web
 within 10 "n1 and a host in the VIP's network reach each other" outer_works n1
 check "n1 uses the VIP as the source there" on n1 'ip route get 203.0.113.14 | grep "src 203.0.113.10"; ip route get fd99::14 | grep "src fd99::10"'
-within 10 "n2 learns of the owner from the lock" eval '! says n2 "stands back"'
+within 10 "n2 learns of the owner from the lock" eval '! says n2 "passive until"'
 guards STOP n1
 within 10 "n2 takes over by itself" is n2 8
 within 10 "and serves" outer_works n2

@@ -636,7 +636,7 @@ static void test_reasons(void **state)
     check_reason(become_nobody, "/sys/fs/bpf/open", "CAP_BPF");
     chmod("/sys/fs/bpf", 0700);
     check_reason(NULL, "/tmp", "not on a BPF filesystem");
-    check_reason(NULL, "/sys/fs/bpf/no/such", "cannot make the directory");
+    check_reason(NULL, "/sys/fs/bpf/no/such", "cannot create the directory");
 }
 
 int main(void)

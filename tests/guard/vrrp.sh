@@ -143,7 +143,7 @@ probe 3
 refute "n2 is not" ask n2 --timeout 2 promote web
 probed mismatch
 check "n1 keeps it" is n1 8
-check "the difference is said" says n2 'another version of VRRP'
+check "the difference is said" says n2 'VRRP version mismatch'
 check "n1 gives it up" ask n1 --successor n2 demote web
 within 5 "n2 has it" is n2 8
 end
@@ -158,7 +158,7 @@ done
 lab exec arb sh -c 'ip link add dbr type bridge; ip link set dbr up; ip link set dn1 master dbr; ip link set dn2 master dbr'
 for n in n1 n2; do check "$n starts" start $n ip=10.88.0.100 nic=dc; done
 check "n1 is promoted" ask n1 promote web
-within 5 "n2 is ready" eval '! says n2 "stands back"'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
 lab exec arb sh -c 'ip link set dn1 down; ip link set dn2 down'
 sleep 1
 within 5 "one of them serves, and says what is wrong" eval \
@@ -176,7 +176,7 @@ end
 story "one cable is pulled: the address moves by itself"
 for n in n1 n2; do check "$n starts" start $n ip=10.88.0.100 nic=dc; done
 check "n1 is promoted" ask n1 promote web
-within 5 "n2 is ready" eval '! says n2 "stands back"'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
 lab exec arb ip link set dn1 down
 within 5 "n2 has it" master n2 n1
 lab exec arb ip link set dn1 up
@@ -188,7 +188,7 @@ for n in n1 n2; do
     check "$n starts" start $n ip=$vip/24 track_interface=up0
 done
 check "n1 is promoted" ask n1 promote web
-within 5 "n2 is ready" eval '! says n2 "stands back"'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
 lab exec n1 ip link set up0 down
 within 5 "n2 has it, since up0 is down at n1" master n2 n1
 lab exec n2 ip link set up0 down
@@ -209,7 +209,7 @@ check "routes are there" lab exec n1 sh -c 'ip route show table 77 | grep -q 198
 check "rules are there" lab exec n1 sh -c 'ip rule | grep -q "770:.*$0"' $vip
 virtual_mac() { lab exec client ping -c1 -W1 $vip >/dev/null; lab exec client ip neigh show $vip | grep -q 00:00:5e:00:01:4d; }
 within 5 "a client knows it by its virtual MAC address" virtual_mac
-within 5 "n2 is ready" eval '! says n2 "stands back"'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
 check "a tracked script fails" ask n1 track web script-1 down
 within 5 "n2 has it" master n2 n1
 within 5 "by the same MAC address" virtual_mac
@@ -223,7 +223,7 @@ done
 both() { ask "$1" monitor web >/dev/null 2>&1; [ $? = 8 ] && { ask "$1" monitor inner >/dev/null 2>&1; [ $? = 8 ]; }; }
 check "one is promoted" ask n1 promote web
 within 5 "both are there" both n1
-within 5 "n2 is ready" eval '! says n2 "stands back"'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
 check "the other is demoted" ask n1 --successor n2 demote inner
 within 5 "both are there, on n2" both n2
 for n in n1 n2; do check "$n stops inner" ask $n stop inner; done
@@ -262,11 +262,11 @@ refuses() { # WHAT NAME=VALUE...
     printf '%s\n' "$out" | grep -q "$what" || fail "$*: the reason says '$what'" "$out"
 }
 before=$failed
-refuses 'VRID 9 on eth0 is VIP web' ip=10.77.0.102/24 vrid=9
+refuses 'VRID 9 on eth0 is already used by VIP web' ip=10.77.0.102/24 vrid=9
 refuses 'belongs to VIP web/1 already' ip=$vip/24 vrid=10
 refuses 'expected addresses' ip=10.77.0.300
 refuses 'steps of 0.01' ip=10.77.0.102 advert_int=0.001
-refuses 'no such parameter' ip=10.77.0.102 foo=1
+refuses 'unknown VIP parameter' ip=10.77.0.102 foo=1
 [ $failed != $before ] || pass "each with what was expected"
 check "an interface may come later" ask n1 start y ip=10.77.0.102 nic=eth7
 check "until then it is said" says n1 "there is no network interface eth7"
@@ -299,7 +299,7 @@ ends "started twice" 0 n1 start vrid=20
 ends "unpromoted" 0 n1 monitor
 ends "promote" 0 n1 promote
 ends "promoted" 8 n1 monitor
-within 5 "the other is ready" eval '! says n2 "stands back"'
+within 5 "the other is ready" eval '! says n2 "passive until"'
 ends "demote, for the other" 0 n1 demote CRM_meta_notify_promote_uname=n2
 ends "unpromoted again" 0 n1 monitor
 within 2 "the other is promoted" is n2 8
@@ -324,7 +324,7 @@ for n in n1 n2; do
     ends "start with a command to track" 0 $n start track_script="$track"
 done
 ends "promote" 0 n1 promote
-within 5 "the other is ready" eval '! says n2 "stands back"'
+within 5 "the other is ready" eval '! says n2 "passive until"'
 looks "all is well" 8 n1 track_script="$track"
 lab exec n1 rm /root/up
 agent n1 monitor CRM_meta_interval=2000 track_script="$track" >/dev/null 2>&1 # it is promoted still, or not any more
@@ -353,8 +353,8 @@ check "stops" ask n1 stop other
 story "without a lock: the guard is killed and comes back before others may take over"
 for n in n1 n2; do check "$n starts" start $n ip=$vip/24 lock=none; done
 check "n1 is promoted" ask n1 promote web
-within 5 "n2 is ready" eval '! says n2 "stands back"'
-check "status says what that means" says n1 'right none (nothing but VRRP keeps it from being on two nodes)'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
+check "status says what that means" says n1 'right none (only VRRP protects it from split-brain)'
 kept=0
 for ((i = 0; i < 3; i++)); do
     probe 2
@@ -374,7 +374,7 @@ for n in n1 n2; do check "$n starts" start $n ip=$vip/24; done
 refute "n1 cannot be promoted without quorum" ask n1 --timeout 1 promote web
 for n in n1 n2; do guardctl $n quorum 1 400; done
 within 5 "with it, it is MASTER" is n1 8
-within 5 "n2 is ready" eval '! says n2 "stands back"'
+within 5 "n2 is ready" eval '! says n2 "passive until"'
 probe 3
 guards KILL n1
 within 3 "n1 dies: n2 takes over" is n2 8

@@ -44,7 +44,7 @@ equal "is stopped" "0 " "$(with inactive done stop missing)"
 story "a machine without systemd"
 out=$(DBUS_SYSTEM_BUS_ADDRESS=unix:path=$dir/nothing "$build/holdfast-systemd" monitor web 2>&1)
 equal "is not installed" 5 $?
-equal "and says why" "ocf-exit-reason:no systemd to speak with on this machine: No such file or directory" "$out"
+equal "and says why" "ocf-exit-reason:cannot connect to systemd on this machine: No such file or directory" "$out"
 out=$("$build/holdfast-systemd" promote web 2>&1)
 equal "what a unit cannot do is unimplemented" 3 $?
 if command -v python3 >/dev/null; then

@@ -38,7 +38,7 @@ static void what_is_wrong_is_said_with_its_line(void **state)
         const char *text, *where;
     } cases[] = {
         {"listen = *:1\n", "x:1: expected [server]"},
-        {"[server]\nbogus = 1\n", "x:2: [server] has no option `bogus'"},
+        {"[server]\nbogus = 1\n", "x:2: [server] has no option 'bogus'"},
         {"[server]\n\nlisten = nowhere:99999\n", "x:3: listen: expected"},
         {"[server]\nmax-hold = 3 parsecs\n", "x:2: max-hold: expected a duration from 100 to"},
         {"[server]\nmax-hold = 99999999999999999999\n", "x:2: max-hold"},
@@ -48,10 +48,10 @@ static void what_is_wrong_is_said_with_its_line(void **state)
         {"[server]\nlisten =\n", "x:2: listen: expected a value"},
         {"[servers]\n", "x:1: expected [server] or [cluster NAME], found [servers]"},
         {"[cluster a b]\n", "x:1: cluster name"},
-        {"[cluster web]\n[cluster web]\n", "x:2: [cluster web] is there twice"},
+        {"[cluster web]\n[cluster web]\n", "x:2: [cluster web] is listed twice"},
         {"[cluster web]\nlisten = *:1\n", "x:2: [cluster web] has no option"},
         {"[server]\nca = /x\n", "x: ca needs certificate"},
-        {"[server]\ncertificate = /x\n", "x: certificate and private-key go together"},
+        {"[server]\ncertificate = /x\n", "x: certificate and private-key must be set together"},
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
@@ -137,7 +137,7 @@ static void keys_are_made_rolled_and_checked(void **state)
     expect_key_error(path, "cluster web\nkey 12\n", 0600, "k:2: expected a key of 64");
     expect_key_error(path, "cluster web\ncluster web\n", 0600, "k:2: expected one cluster");
     expect_key_error(path, "cluster web\n", 0600, "at least one");
-    expect_key_error(path, "clusters web\n", 0600, "k:1: expected `cluster' or `key'");
+    expect_key_error(path, "clusters web\n", 0600, "k:1: expected 'cluster' or 'key'");
     expect_key_error(path, "cluster web\n", 0644, "may be read by everyone");
     /* A mark in front is none of it. */
     expect_key_error(path, "\xef\xbb\xbf"

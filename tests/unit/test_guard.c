@@ -229,7 +229,7 @@ static void a_promotion_that_cannot_be_says_why(void **state)
     promote("web");
     rig_elapse(rig, 6 * SECOND);
     assert_false(ANSWER.done);
-    assert_string_equal(ANSWER.text, "VIP web is not MASTER yet: it has not got the lock vip/web");
+    assert_string_equal(ANSWER.text, "VIP web is not MASTER yet: it has not acquired the lock vip/web");
     rig->cut = false;
     promote("web");
     rig_elapse(rig, 6 * SECOND);
@@ -383,7 +383,7 @@ static void what_is_tracked_has_weight(void **state)
     start(config); /* the script is still down */
     assert_int_equal(VIP.track_weight, -36);
     order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "other"}});
-    says(ANSWER.text, "tracks no script other");
+    says(ANSWER.text, "does not track script other");
 }
 
 static void a_restarted_guard_goes_on(void **state)
@@ -506,7 +506,7 @@ static void without_a_lock_each_advert_opens_the_gate(void **state)
     hear(90);
     did("shut web/1; ");
     assert_int_equal(VIP.state, VRRP_BACKUP);
-    assert_string_equal(VIP.reason, "its own adverts were overdue: this machine had slept");
+    assert_string_equal(VIP.reason, "its own adverts were overdue: this machine was paused");
 }
 
 static void a_parting_advert_opens_no_gate(void **state)
@@ -625,14 +625,14 @@ static void what_does_not_fit_is_refused(void **state)
     start(config);
     start(other);
     assert_false(ANSWER.done);
-    says(ANSWER.text, "VRID 51 on eth0 is VIP web's already");
+    says(ANSWER.text, "VRID 51 on eth0 is already used by VIP web");
     other.vrid = 52;
     start(other);
-    says(ANSWER.text, "its address 10.0.0.100 belongs to VIP web/1 already");
+    says(ANSWER.text, "address 10.0.0.100 already belongs to VIP web/1");
     other = second_vip("other", "");
     guard_copy(other.group, sizeof(other.group), "vip/web");
     start(other);
-    says(ANSWER.text, "with a lock and without");
+    says(ANSWER.text, "with and without a lock");
     forget();
     start(config); /* the same again */
     config.interval_us = 200000;
@@ -671,7 +671,7 @@ static void a_different_configuration_is_said(void **state)
     happen(GUARD_ON_CLIENT);
     assert_int_equal(VIP.state, VRRP_MASTER);
     assert_int_equal(VIP.refused, 1);
-    assert_string_equal(VIP.refusal, "from 10.0.0.2: another version of VRRP than the one configured");
+    assert_string_equal(VIP.refusal, "from 10.0.0.2: VRRP version mismatch");
 }
 
 static void the_virtual_mac_has_an_interface_of_its_own(void **state)
@@ -782,7 +782,7 @@ static void the_watchdog_is_fed_while_the_heartbeat_is_fresh(void **state)
     rig_elapse(rig, 900 * MS - 1);
     watchdog_is(FED, "");
     rig_elapse(rig, 1);
-    watchdog_is(STARVED, "not been heard for more than its 900 ms");
+    watchdog_is(STARVED, "not responded for more than 900 ms");
     rig_elapse(rig, SECOND);
     assert_int_equal(rig->counts[GUARD_DO_FEED], 4);
     heartbeat((struct guard_alive){.limit_ms = 10});
@@ -799,12 +799,12 @@ static void the_watchdog_starves_while_something_has_not_stopped(void **state)
     rig_elapse(rig, SECOND);
     watchdog_is(STARVED, "a lock was lost");
     heartbeat((struct guard_alive){.needed = true, .limit_ms = 5000, .late = true, .obeyed = 1});
-    watchdog_is(STARVED, "has not stopped yet");
+    watchdog_is(STARVED, "are still running");
     heartbeat((struct guard_alive){.needed = true, .limit_ms = 5000, .obeyed = 1});
     watchdog_is(FED, "");
     rig->failing = 1 << GUARD_DO_CHECK;
     rig_elapse(rig, SECOND);
-    watchdog_is(STARVED, "a gate is not as ordered: the kernel refuses");
+    watchdog_is(STARVED, "cannot update a gate: the kernel refuses");
     rig->failing = 0;
     rig_elapse(rig, SECOND);
     watchdog_is(FED, "");
@@ -822,7 +822,7 @@ static void a_watchdog_that_cannot_be_stopped_is_fed_on(void **state)
     rig_elapse(rig, SECOND);
     heartbeat((struct guard_alive){.limit_ms = 10});
     rig_elapse(rig, SECOND);
-    watchdog_is(FED, "does not let it be stopped");
+    watchdog_is(FED, "does not allow stopping it");
 }
 
 /* Returns the clock step that the guard reports. */

@@ -395,7 +395,7 @@ static void test_vip_limits(void **state)
         uint8_t value;
         const char *expected;
     } bytes[] = {
-        {offsetof(struct vip_config, version), 4, "version of VRRP"},
+        {offsetof(struct vip_config, version), 4, "VRRP version must"},
         {offsetof(struct vip_config, version), 2, "whole seconds"},
         {offsetof(struct vip_config, flags), 64, "unknown flag"},
         {offsetof(struct vip_config, priority), 255, "priority"},
@@ -409,7 +409,7 @@ static void test_vip_limits(void **state)
         {offsetof(struct vip_config, lock), ' ', "lock's name"},
         {offsetof(struct vip_config, group), ' ', "group's name"},
         {offsetof(struct vip_config, interface), '/', "network interface"},
-        {offsetof(struct vip_config, password), 'x', "version 2's"},
+        {offsetof(struct vip_config, password), 'x', "requires VRRP version 2"},
     };
     struct guard_frame frame = {.type = GUARD_VIP_START};
 

@@ -59,7 +59,7 @@ static void mistakes_are_named(void **state)
     static const char *const cases[][2] = {{"interval=2", "a command"},
                                            {"interval=0 x", "0.1 to 86400"},
                                            {"interval=2 a | b", "without a shell"},
-                                           {"interval=2 'a", "does not end"},
+                                           {"interval=2 'a", "closing quote"},
                                            {"interval=2 fal=2 x", "unknown option"},
                                            {"file=x", "absolute"},
                                            {"file=/x user=a", "does not apply"},

@@ -93,7 +93,7 @@ static void http_answers(void **state)
         {"http / match ^X", OK "X: fine\r\n\r\nfine", "does not match '^X'"},
         {"http / no-match fine", OK "\r\nfine", "matches 'fine'"},
         {"http / match fine", OK "Content-Length: 9\r\n\r\nfine", "closed in the middle"},
-        {"http / match fine", OK "Content-Length: x\r\n\r\nfine", "no number"},
+        {"http / match fine", OK "Content-Length: x\r\n\r\nfine", "not a number"},
         {"http / match ^fine$", OK "Transfer-Encoding: chunked\r\n\r\n2;a=b\r\nfi\r\n002\r\nne\r\n0\r\n\r\n",
          ""},
         {"http / match ^fine$", OK "Transfer-Encoding: chunked\r\n\r\nfine", "a chunk without a length"},
@@ -150,7 +150,7 @@ static void a_body_without_end(void **state)
 {
     static const struct {
         const char *check, *verdict;
-    } cases[] = {{"http / expect never", "does not have"},
+    } cases[] = {{"http / expect never", "does not contain"},
                  {"http / match never", "does not match"},
                  {"http / digest 900150983cd24fb0d6963f7d28e17f72", "?"}};
     static char bytes[64 * 1024];
@@ -231,7 +231,7 @@ static void plain_answers(void **state)
 {
     static const struct netlink_blocking closed[] = {
         {"tcp send PING%0d%0a expect +PONG", "+PONG\r\n", ""},
-        {"tcp expect a%00b", "nothing", "does not have"},
+        {"tcp expect a%00b", "nothing", "does not contain"},
         {"tcp match ^SSH-2", "SSH-2.0-x\r\n", ""},
         {"tcp send x", "", ""},
     };
@@ -281,7 +281,7 @@ static void dns_answers(void **state)
                  {"dns example.com", 5, false, "REFUSED"},
                  {"dns example.com expect 10.9.8.7", 0, true, NULL},
                  {"dns example.com match ^10.9.8.8$", 0, true, "does not match"},
-                 {"dns example.com expect 10.9.8.7", 0, false, "does not have"}};
+                 {"dns example.com expect 10.9.8.7", 0, false, "does not contain"}};
 
     (void)state;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {

@@ -353,7 +353,7 @@ static void a_hand_is_noticed(void **state)
 {
     static const char *const expected[] = {
         "web had scheduler rr, persistence 0s and flags 0x0", "web had server 10.0.1.2:80 with weight 9",
-        "web had no server 10.0.1.3:80", "web had a server 10.0.1.4:80 more", "web was missing"};
+        "web had no server 10.0.1.3:80", "web had an extra server 10.0.1.4:80", "web was missing"};
     struct repairs repairs = {0};
     struct table left = {0}, found = {0};
     struct table_service service = make_service(1), other = make_service(1);

@@ -132,12 +132,12 @@ static void a_server_may_have_several_addresses(void **state)
 static void bad_lists_are_refused(void **state)
 {
     static const char *const cases[][2] = {
-        {HEAD "server = a,\n", "several with commas"},
-        {HEAD "server = a,,b\n", "several with commas"},
-        {HEAD "server = a,a\n", "a is there twice"},
-        {HEAD "server = a,b\nserver = c,b\n", "b is there twice"},
+        {HEAD "server = a,\n", "comma-separated list"},
+        {HEAD "server = a,,b\n", "comma-separated list"},
+        {HEAD "server = a,a\n", "a is listed twice"},
+        {HEAD "server = a,b\nserver = c,b\n", "b is listed twice"},
         {HEAD "server = a,b,c,d,e,f,g,h,i\n", "at most 8"},
-        {HEAD "arbiter = a b\n", "several with commas"},
+        {HEAD "arbiter = a b\n", "comma-separated list"},
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {

@@ -63,7 +63,7 @@ bool agent_hear(struct agent_state *state, const char *line)
 
 static void agent_begin(struct protocol_state *dialogue)
 {
-    dialogue->awaits = "no word of the agent";
+    dialogue->awaits = "no answer from the agent";
 }
 
 static void agent_take(struct protocol_state *dialogue, const char *bytes, size_t length)

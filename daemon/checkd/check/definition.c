@@ -87,12 +87,12 @@ static const struct field fields[] = {
     {"reset", STREAMS, VALUE_FLAG, IN(reset), 0, 0, NULL, NULL},
     {"proxy", STREAMS, VALUE_OTHER, IN(proxy), 0, 0, NULL, take_proxy},
     {"tls", STREAMS, VALUE_FLAG, IN(tls), 0, 0, NULL, NULL},
-    {"sni", STREAMS, VALUE_NAME, IN(sni), 0, 0, "the name that the certificate has", NULL},
+    {"sni", STREAMS, VALUE_NAME, IN(sni), 0, 0, "the name in the certificate", NULL},
     {"ca", STREAMS, VALUE_TEXT, IN(ca), 0, 0, "a file of certificates, or system", NULL},
     {"certificate", STREAMS, VALUE_TEXT, IN(certificate), 0, 0, "a file", NULL},
     {"key", STREAMS, VALUE_TEXT, IN(key), 0, 0, "a file", NULL},
     {"method", OF(CHECK_HTTP), VALUE_NAME, IN(method), 0, 0, "a method such as HEAD", NULL},
-    {"host", OF(CHECK_HTTP), VALUE_NAME, IN(host), 0, 0, "a host's name", NULL},
+    {"host", OF(CHECK_HTTP), VALUE_NAME, IN(host), 0, 0, "a host name", NULL},
     {"header", OF(CHECK_HTTP), VALUE_OTHER, IN(headers), 0, 0, NULL, take_header},
     {"status", OF(CHECK_HTTP), VALUE_OTHER, IN(statuses), 0, 0, NULL, take_status},
     {"digest", OF(CHECK_HTTP), VALUE_NAME, IN(digest), 0, 0, "an MD5 or SHA digest", take_digest},
@@ -226,12 +226,12 @@ static struct hf_error *take_text(struct words *words, const struct field *field
     if (error != NULL)
         return error;
     if (field->value == VALUE_NAME && (*text == '\0' || !is_name(text)))
-        return hf_error_new(HF_USAGE, "%s '%s', expected %s, without blanks", words->word, text,
+        return hf_error_new(HF_USAGE, "invalid %s '%s', expected %s, without spaces", words->word, text,
                             field->expected);
     if (field->value == VALUE_BYTES && !is_bytes(text))
-        return hf_error_new(HF_USAGE,
-                            "%s '%s', expected two hexadecimal digits behind %%, which %%25 stands for",
-                            words->word, text);
+        return hf_error_new(
+            HF_USAGE, "invalid %s '%s', expected two hexadecimal digits after %% (%%25 is a percent sign)",
+            words->word, text);
     free(*to);
     *to = hf_strdup(text);
     return NULL;
@@ -282,14 +282,14 @@ static struct hf_error *take_interface(struct check *check, struct words *words)
 {
     return strlen(check->interface) < IFNAMSIZ
                ? NULL
-               : hf_error_new(HF_USAGE, "interface '%s', expected at most %d characters", check->interface,
-                              IFNAMSIZ - 1);
+               : hf_error_new(HF_USAGE, "invalid interface '%s', expected at most %d characters",
+                              check->interface, IFNAMSIZ - 1);
 }
 
 /* "200", "200-299", "200 301-302"; commas are fine, too. */
 static struct hf_error *take_status(struct check *check, struct words *words)
 {
-    static const char expected[] = "one or more such as 200 or 301-302";
+    static const char expected[] = "one or more codes such as 200 or 301-302";
     char *text, *rest, *word;
     struct hf_error *error = words_argument(words, expected, &text);
 
@@ -310,11 +310,11 @@ static struct hf_error *take_status(struct check *check, struct words *words)
             *most++ = '\0';
         if (!hf_ini_number(word, false, CHECK_STATUS_FIRST, 599, &from) ||
             !hf_ini_number(most == NULL ? word : most, false, from, 599, &to))
-            return hf_error_new(HF_USAGE, "status '%s', expected %s", text, expected);
+            return hf_error_new(HF_USAGE, "invalid status '%s', expected %s", text, expected);
         set_statuses(check, from, to);
         any = true;
     }
-    return any ? NULL : hf_error_new(HF_USAGE, "status '%s', expected %s", text, expected);
+    return any ? NULL : hf_error_new(HF_USAGE, "invalid status '%s', expected %s", text, expected);
 }
 
 static struct hf_error *take_header(struct check *check, struct words *words)
@@ -328,7 +328,7 @@ static struct hf_error *take_header(struct check *check, struct words *words)
     colon = strchr(text, ':');
     if (colon == NULL || colon == text || strpbrk(text, "\r\n") != NULL ||
         strcspn(text, " \t") < (size_t)(colon - text))
-        return hf_error_new(HF_USAGE, "header '%s', expected %s", text, expected);
+        return hf_error_new(HF_USAGE, "invalid header '%s', expected %s", text, expected);
     check->headers = hf_asprintf("%s%s\r\n", old == NULL ? "" : old, text);
     free(old);
     return NULL;
@@ -340,10 +340,10 @@ static struct hf_error *take_digest(struct check *check, struct words *words)
 
     if (check->digest[strspn(check->digest, "0123456789abcdefABCDEF")] != '\0' ||
         (length != 32 && length != 40 && length != 64 && length != 128))
-        return hf_error_new(
-            HF_USAGE,
-            "digest '%s', expected 32, 40, 64 or 128 hexadecimal digits (MD5, SHA-1, SHA-256, SHA-512)",
-            check->digest);
+        return hf_error_new(HF_USAGE,
+                            "invalid digest '%s', expected 32, 40, 64 or 128 hexadecimal digits (MD5, SHA-1, "
+                            "SHA-256, SHA-512)",
+                            check->digest);
     return NULL;
 }
 
@@ -351,7 +351,9 @@ static struct hf_error *take_type(struct check *check, struct words *words)
 {
     return dns_type(check->type) >= 0
                ? NULL
-               : hf_error_new(HF_USAGE, "type '%s', expected one such as A, AAAA, MX or SOA", check->type);
+               : hf_error_new(HF_USAGE,
+                              "invalid type '%s', expected a record type such as A, AAAA, MX or SOA",
+                              check->type);
 }
 
 static struct hf_error *take_file(struct check *check, struct words *words)
@@ -371,8 +373,8 @@ static struct hf_error *take_factor(struct check *check, struct words *words)
     if (error != NULL)
         return error;
     if (!hf_parse_int64(text, &factor) || factor == 0 || factor < -INT32_MAX || factor > INT32_MAX)
-        return hf_error_new(HF_USAGE, "add-weight '%s', expected a factor other than 0, such as 1 or -10",
-                            text);
+        return hf_error_new(
+            HF_USAGE, "invalid add-weight '%s', expected a factor other than 0, such as 1 or -10", text);
     check->file = FILE_WEIGHT;
     check->factor = (int32_t)factor;
     return NULL;
@@ -386,7 +388,8 @@ static struct hf_error *take_proxy(struct check *check, struct words *words)
     if (error != NULL)
         return error;
     check->proxy = strcasecmp(version, "v1") == 0 ? 1 : strcasecmp(version, "v2") == 0 ? 2 : 0;
-    return check->proxy != 0 ? NULL : hf_error_new(HF_USAGE, "proxy '%s', expected v1 or v2", version);
+    return check->proxy != 0 ? NULL
+                             : hf_error_new(HF_USAGE, "invalid proxy '%s', expected v1 or v2", version);
 }
 
 static struct hf_error *take_role(struct check *check, struct words *words)
@@ -427,7 +430,7 @@ static struct hf_error *take_via(struct check *check, struct words *words)
     check->via = true;
     if (error != NULL || strcmp(what, "service") == 0)
         return error;
-    return hf_error_new(HF_USAGE, "via '%s', expected service", what);
+    return hf_error_new(HF_USAGE, "invalid via '%s', expected service", what);
 }
 
 /* The agent check inherits the timing and the network settings of the main check. */
@@ -473,7 +476,7 @@ static struct hf_error *wrong_kind(const struct check *check, const struct field
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++)
         if ((field->kinds & OF(kinds[i].kind)) != 0 && !is_database_alias(i))
             hf_buf_printf(&names, "%s%s", names.length == 0 ? "" : ", ", kinds[i].name);
-    error = hf_error_new(HF_USAGE, "'%s' is not for a check by %s, but for %s", field->name,
+    error = hf_error_new(HF_USAGE, "'%s' does not apply to %s checks, only to %s", field->name,
                          kind_name(check->kind), hf_buf_text(&names));
     hf_buf_free(&names);
     return error;
@@ -539,7 +542,7 @@ struct hf_error *check_parse(struct words *words, struct check **check)
         (*check)->tls = kinds[i].tls;
         return NULL;
     }
-    return hf_error_new(HF_USAGE, "check '%s', expected %s", name, expected);
+    return hf_error_new(HF_USAGE, "unknown check '%s', expected %s", name, expected);
 }
 
 /* --- properties and printing --- */

@@ -38,7 +38,7 @@ static void dns_begin(struct protocol_state *dialogue)
     int length = dn_comp(check->argument, name, sizeof(name), NULL, NULL);
 
     if (length < 0) {
-        protocol_bad(dialogue, "'%s' is no name that DNS knows", check->argument);
+        protocol_bad(dialogue, "'%s' is not a valid DNS name", check->argument);
         return;
     }
     put_number(out, dialogue->number);

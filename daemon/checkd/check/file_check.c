@@ -29,7 +29,7 @@ char *file_check_judge(const struct check *check, const char *contents, int *wei
         good = contents != NULL;
         break;
     case FILE_MISSING:
-        return contents == NULL ? NULL : hf_asprintf("there is a file %s", check->argument);
+        return contents == NULL ? NULL : hf_asprintf("file %s exists", check->argument);
     case FILE_ZERO:
     case FILE_NONZERO:
         good = (number_in(text, 10) == 0 && number_in(text, 0) == 0) == (check->file == FILE_ZERO);
@@ -43,6 +43,6 @@ char *file_check_judge(const struct check *check, const char *contents, int *wei
     if (good)
         return NULL;
     if (contents == NULL)
-        return hf_asprintf("there is no file %s", check->argument);
+        return hf_asprintf("file %s does not exist", check->argument);
     return hf_asprintf("%s has '%.*s'", check->argument, (int)strcspn(text, "\r\n"), text);
 }

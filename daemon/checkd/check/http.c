@@ -76,7 +76,7 @@ static void http_begin(struct protocol_state *dialogue)
         dialogue->http.digest = EVP_MD_CTX_new();
         if (dialogue->http.digest == NULL ||
             !EVP_DigestInit_ex(dialogue->http.digest, digest_kind(check->digest), NULL))
-            protocol_bad(dialogue, "this machine's OpenSSL does not make a digest such as '%s'",
+            protocol_bad(dialogue, "this machine's OpenSSL does not support the algorithm of digest '%s'",
                          check->digest);
     }
 }
@@ -187,7 +187,7 @@ static void end_head(struct protocol_state *dialogue, size_t length)
         return;
     }
     if (content_length != NULL && !isdigit((unsigned char)*content_length)) {
-        protocol_bad(dialogue, "the answer is not HTTP: its Content-Length is no number");
+        protocol_bad(dialogue, "the answer is not HTTP: its Content-Length is not a number");
         return;
     }
     dialogue->http.body = length;
@@ -320,7 +320,7 @@ static void http_take(struct protocol_state *dialogue, const char *bytes, size_t
 {
     size_t head;
 
-    dialogue->awaits = "no whole answer";
+    dialogue->awaits = "no complete answer";
     if (dialogue->step >= STEP_BODY) {
         if (length > 0 ||
             (!dialogue->http.endless && dialogue->http.left == 0 && dialogue->step == STEP_BODY))

@@ -330,7 +330,7 @@ void probe_begin(struct prober *prober, struct check_job *job)
 void probe_expire(struct prober *prober, struct check_job *job)
 {
     struct probe *probe = job->probe;
-    const char *what = probe->stage == STAGE_SCRIPT ? "did not end" : "no connection";
+    const char *what = probe->stage == STAGE_SCRIPT ? "did not finish" : "no connection";
 
     if (probe->stage != STAGE_SANDBOX) /* which reports its own timeouts */
         tell(prober, probe, PROBE_SILENT,

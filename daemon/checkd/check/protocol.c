@@ -140,7 +140,7 @@ void protocol_judge(struct protocol_state *dialogue, size_t body, bool whole)
     whole = whole || dialogue->in.length >= PROTOCOL_KEEPS;
     if (check->expect != NULL && !has_expected(dialogue)) {
         if (whole)
-            protocol_bad(dialogue, "the answer does not have '%s'", check->expect);
+            protocol_bad(dialogue, "the answer does not contain '%s'", check->expect);
         return;
     }
     if (!whole && (check->match != NULL || check->no_match != NULL))
@@ -182,7 +182,7 @@ static void plain_begin(struct protocol_state *dialogue)
 static void plain_take(struct protocol_state *dialogue, const char *bytes, size_t length)
 {
     hf_buf_add(&dialogue->in, bytes, length);
-    dialogue->awaits = "not the expected answer";
+    dialogue->awaits = "no matching answer";
     protocol_judge(dialogue, 0, length == 0 || dialogue->check->kind == CHECK_UDP);
 }
 

@@ -81,8 +81,7 @@ static void begin(struct trials *trials, const struct service *service)
         if (trial->server->check->kind == CHECK_NONE)
             settle(trials, trial, TRIAL_UP, NULL);
         else if (trial->server->check->via)
-            settle(trials, trial, TRIAL_IMPOSSIBLE,
-                   "the way through the service is there once the service runs");
+            settle(trials, trial, TRIAL_IMPOSSIBLE, "'via service' works only while the service is running");
     }
 }
 

@@ -123,7 +123,7 @@ char *script_verdict(const struct script *script, int *weight)
     if (said[0] != '\0')
         return hf_strdup(said);
     return WIFEXITED(script->status) ? hf_asprintf("exit status %d", code)
-                                     : hf_asprintf("ended by signal %d", WTERMSIG(script->status));
+                                     : hf_asprintf("killed by signal %d", WTERMSIG(script->status));
 }
 
 void script_kill(struct script *script)

@@ -100,10 +100,10 @@ static char *explain_certificate(SSL *ssl, X509 *certificate, int problem)
         return hf_asprintf("the certificate of %s is not valid before %s", subject, date);
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-        return hf_asprintf("the certificate is for %s, expected %s ('sni' names another)", subject,
+        return hf_asprintf("the certificate is for %s, expected %s (set the name with 'sni')", subject,
                            name == NULL ? "the server's address" : name);
     default:
-        return hf_asprintf("the certificate of %s is not good: %s", subject,
+        return hf_asprintf("the certificate of %s is not valid: %s", subject,
                            X509_verify_cert_error_string(problem));
     }
 }
@@ -319,7 +319,7 @@ char *check_tls_explain(SSL *ssl, int result)
     if (ERR_GET_REASON(code) == SSL_R_CERTIFICATE_VERIFY_FAILED && secure->refused != NULL)
         text = HF_STEAL(secure->refused);
     else if (ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER || ERR_GET_REASON(code) == SSL_R_HTTP_REQUEST)
-        text = hf_strdup("the server speaks no TLS at this port");
+        text = hf_strdup("the server does not use TLS on this port");
     else if (code != 0)
         text = hf_asprintf("TLS: %s", ERR_reason_error_string(code));
     else if (kind == SSL_ERROR_SYSCALL && failed != 0)

@@ -59,7 +59,7 @@ static struct hf_error *refusal(int error, const struct service *service, const 
         return hf_error_new(HF_REFUSED, "this kernel has no scheduler '%s' (module ip_vs_%s)",
                             service->scheduler, service->scheduler);
     if (error == EAFNOSUPPORT)
-        return hf_error_new(HF_REFUSED, "this kernel's IPVS has no IPv6");
+        return hf_error_new(HF_REFUSED, "this kernel's IPVS does not support IPv6");
     return hf_error_new(HF_REFUSED, "this kernel's IPVS refuses scheduler %s: %s", service->scheduler,
                         strerror(error));
 }
@@ -83,7 +83,7 @@ static struct hf_error *run_once_service(struct trial *trial, const struct servi
         if (tunnel->type != IP_VS_CONN_F_TUNNEL_TYPE_IPIP &&
             (i == 0 || tunnel->type != service->servers[i - 1].tunnel.type) &&
             service->key.at.family == AF_INET && !has_tunnel(trial, tunnel))
-            error = hf_error_new(HF_REFUSED, "this kernel's IPVS has no tunnels of kind %s",
+            error = hf_error_new(HF_REFUSED, "this kernel's IPVS does not support %s tunnels",
                                  tunnels[tunnel->type]);
     }
     change(trial, TABLE_REMOVE_SERVICE, NULL);

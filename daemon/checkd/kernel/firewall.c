@@ -98,10 +98,10 @@ static void look(void *context)
         return;
     error = load(firewall->rules);
     if (error == NULL)
-        repairs_add(firewall->repairs, time(NULL), "the rules of nftables' table " RULES_TABLE " %s",
-                    *now == '\0' ? "were missing" : "were others");
-    hf_warn("somebody else changed nftables' table " RULES_TABLE ": %s",
-            error == NULL ? "it is put right" : hf_error_text(error));
+        repairs_add(firewall->repairs, time(NULL), "the rules of nftables table " RULES_TABLE " %s",
+                    *now == '\0' ? "were missing" : "were changed");
+    hf_warn("another program changed nftables table " RULES_TABLE ": %s",
+            error == NULL ? "repaired it" : hf_error_text(error));
     hf_error_free(error);
 }
 

@@ -96,7 +96,7 @@ static void on_time(void *context)
     struct netlink *kernel = context;
 
     kernel->timer = 0;
-    begin_afresh(kernel, kernel->socket == NULL ? "IPVS went away" : "no answer");
+    begin_afresh(kernel, kernel->socket == NULL ? "IPVS is no longer available" : "no answer");
     arm(kernel);
 }
 
@@ -190,7 +190,7 @@ struct hf_error *netlink_open(qb_loop_t *loop, const struct request_queue_hooks 
     error = open_socket(kernel);
     if (error < 0) {
         free(kernel);
-        return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s), expected module ip_vs",
+        return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s); load the ip_vs module",
                             nl_geterror(error));
     }
     kernel->queue = request_queue_new(kernel->family, hooks, context);

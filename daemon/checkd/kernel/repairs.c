@@ -55,11 +55,11 @@ static char *describe(const struct comparison *comparison, enum table_change cha
         return hf_asprintf("%s had server %s with weight %u", comparison->name, address,
                            table_find_server(found, &server->at)->weight);
     case TABLE_REMOVE_SERVER:
-        return hf_asprintf("%s had a server %s more", comparison->name, address);
+        return hf_asprintf("%s had an extra server %s", comparison->name, address);
     case TABLE_REMOVE_SERVICE:
         break;
     }
-    return hf_asprintf("%s was there", comparison->name);
+    return hf_asprintf("%s was not configured", comparison->name);
 }
 
 static void take(void *context, enum table_change change, const struct table_service *service,

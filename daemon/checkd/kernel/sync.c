@@ -169,8 +169,8 @@ static void set_daemon(struct sync *sync, struct netlink_blocking *netlink, uint
     /* The first refusals are not logged.  They are expected while a service that is about to be removed has
      * servers of another address family. */
     if (error != 0 && error != (runs ? EEXIST : ESRCH) && ++sync->refusals == TELL_REFUSALS)
-        hf_warn("the kernel does not %s connections over %s: %s; it is tried again",
-                role == IP_VS_STATE_MASTER ? "tell" : "hear of", daemon.interface, strerror(error));
+        hf_warn("the kernel cannot %s connections over %s: %s; retrying",
+                role == IP_VS_STATE_MASTER ? "send" : "receive", daemon.interface, strerror(error));
     if (error != 0 && error != (runs ? EEXIST : ESRCH))
         return;
     if (runs)
@@ -251,10 +251,10 @@ static void follow(struct sync *sync)
         return;
     }
     sync->refusals = 0;
-    hf_notice("connections: this director %s", sync->now.state == ROLES                ? "tells and hears"
-                                               : sync->now.state == IP_VS_STATE_MASTER ? "tells the others"
-                                               : sync->now.state == 0 ? "neither tells nor hears"
-                                                                      : "hears of them");
+    hf_notice("connection sync: this director %s", sync->now.state == ROLES ? "sends and receives"
+                                                   : sync->now.state == IP_VS_STATE_MASTER ? "only sends"
+                                                   : sync->now.state == 0 ? "neither sends nor receives"
+                                                                          : "only receives");
 }
 
 /* --- notes --- */
@@ -319,7 +319,7 @@ static void open_notes(struct sync *sync, const char *interface)
         setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &group, sizeof(group)) != 0 ||
         setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &group, sizeof(group)) != 0 ||
         setsockopt(fd, IPPROTO_IP, IP_MULTICAST_LOOP, &no, sizeof(no)) != 0) {
-        hf_warn("cannot speak with other directors over %s: %s", interface, strerror(errno));
+        hf_warn("cannot communicate with other directors over %s: %s", interface, strerror(errno));
         if (fd >= 0)
             close(fd);
         return;
@@ -364,12 +364,12 @@ static void end_reading(struct sync *sync)
     if (reading == READ_TO_TELL) {
         send_message(sync);
         say(sync, NOTE_TOLD, sync->connections);
-        hf_notice("another director was told of %u connections", sync->connections);
+        hf_notice("sent %u connections to another director", sync->connections);
         return;
     }
     sync_bootstrap_counted(&sync->bootstrap, sync->connections, hf_monotonic_ms());
     if (sync->bootstrap.knows)
-        hf_notice("this director knows the %u connections of the others", sync->connections);
+        hf_notice("this director has all %u connections of the other directors", sync->connections);
 }
 
 /* The list may have a million lines: it is read in pieces. */
@@ -429,7 +429,8 @@ static void on_time(void *context)
     if (update.count)
         begin_reading(sync, READ_TO_COUNT);
     if (!knew && sync->bootstrap.late)
-        hf_warn("this director lacks %u connections of the others", sync_bootstrap_lacks(&sync->bootstrap));
+        hf_warn("this director lacks %u connections of the other directors",
+                sync_bootstrap_lacks(&sync->bootstrap));
     if ((sync->now.state & IP_VS_STATE_MASTER) != 0 && sync->here_at <= now) {
         say(sync, NOTE_HERE, 0);
         sync->here_at = now + HERE_MS;
@@ -489,10 +490,10 @@ struct hf_error *sync_check(const struct service *const *services, size_t count)
         if (strcmp(services[i]->sync, SYNC_AUTO) == 0 || strcmp(services[i]->sync, SYNC_NONE) == 0)
             continue;
         if (first != NULL && strcmp(first->sync, services[i]->sync) != 0)
-            return hf_error_new(HF_REFUSED,
-                                "one service has 'sync %s' and another 'sync %s', expected one "
-                                "interface for all of them",
-                                first->sync, services[i]->sync);
+            return hf_error_new(
+                HF_REFUSED,
+                "one service has 'sync %s' and another 'sync %s'; all services must use one interface",
+                first->sync, services[i]->sync);
         first = services[i];
     }
     return NULL;
@@ -582,10 +583,11 @@ void sync_serve(struct sync *sync, const struct service *const *services, size_t
         if (strcmp(services[i]->sync, SYNC_NONE) != 0)
             take_service(sync, services[i]);
         if (is_mixed(services[i]))
-            sync->why_not = "the kernel cannot while a service has servers of another address family";
+            sync->why_not =
+                "not supported by the kernel while a service has servers of another address family";
     }
     if (sync->why_not == NULL && sync->reached.count == 0 && !sync->marks)
-        sync->why_not = "no service wants it";
+        sync->why_not = "no service uses sync";
     if (count > 0)
         sync->now.id = id_of(&sync->reached);
     if (before == 0 && count > 0)
@@ -611,7 +613,7 @@ void sync_status(const struct sync *sync, struct hf_buf *out)
                   (sync->now.state & IP_VS_STATE_BACKUP) != 0 ? "true" : "false", sync->now.interface,
                   sync_bootstrap_lacks(&sync->bootstrap));
     hf_buf_xml(out, sync->why_not != NULL ? sync->why_not
-                    : sync->nowhere ? "no interface has the network of a service, expected 'sync INTERFACE'"
+                    : sync->nowhere ? "no interface is on the network of a service; add 'sync INTERFACE'"
                                     : "");
     hf_buf_puts(out, "'/>");
 }

@@ -31,10 +31,10 @@ const char *pool_mode_name(enum pool_mode mode)
 const char *pool_mode_text(enum pool_mode mode)
 {
     static const char *const texts[] = {
-        "servers are checked for the first time", "enough servers are up",
-        "too few servers are up; those that are up go on",
-        "too few servers are up; the sorry server has the clients",
-        "nearly all servers failed together; the check is doubted, and all have clients"};
+        "the first checks are running", "enough servers are up",
+        "too few servers are up; the remaining servers stay in use",
+        "too few servers are up; the sorry server is in use",
+        "nearly all servers failed together; the check may be faulty, so all stay in use"};
 
     return texts[mode];
 }

@@ -103,8 +103,7 @@ static struct hf_error *take_checksum(struct reader *reader)
         reader->part == PART_SERVER ? &last_server(reader)->tunnel : &reader->service->tunnel;
 
     if (tunnel->type == IP_VS_CONN_F_TUNNEL_TYPE_IPIP)
-        return hf_error_new(HF_USAGE, "'%s' is for 'gue PORT' and 'gre', and stands behind them",
-                            reader->words.word);
+        return hf_error_new(HF_USAGE, "'%s' must follow 'gue PORT' or 'gre'", reader->words.word);
     tunnel->flags =
         *reader->words.word == 'c' ? IP_VS_TUNNEL_ENCAP_FLAG_CSUM : IP_VS_TUNNEL_ENCAP_FLAG_REMCSUM;
     return NULL;
@@ -132,7 +131,7 @@ static struct hf_error *take_engine(struct reader *reader)
     if (error != NULL)
         return error;
     if (*name == '\0' || strlen(name) >= SCHEDULER_TEXT)
-        return hf_error_new(HF_USAGE, "engine '%s', expected a persistence engine such as sip", name);
+        return hf_error_new(HF_USAGE, "invalid engine '%s', expected a persistence engine such as sip", name);
     snprintf(reader->service->engine, SCHEDULER_TEXT, "%s", name);
     return NULL;
 }
@@ -145,7 +144,7 @@ static struct hf_error *take_sync(struct reader *reader)
     if (error != NULL)
         return error;
     if (*name == '\0' || strlen(name) >= INTERFACE_TEXT)
-        return hf_error_new(HF_USAGE, "sync '%s', expected an interface, auto or none", name);
+        return hf_error_new(HF_USAGE, "invalid sync '%s', expected an interface, auto or none", name);
     snprintf(reader->service->sync, INTERFACE_TEXT, "%s", name);
     return NULL;
 }
@@ -160,7 +159,7 @@ static struct hf_error *take_also(struct reader *reader)
     if (error != NULL)
         return error;
     if (reader->service->ranges.count == 0)
-        return hf_error_new(HF_USAGE, "'also' behind a mark: whoever gives the mark says what has it");
+        return hf_error_new(HF_USAGE, "'also' cannot be used with a firewall mark");
     error = address_group_add(&reader->service->ranges, text);
     reader->service->key = service_key_of(&reader->service->ranges);
     return error;
@@ -190,7 +189,7 @@ static struct hf_error *take_netmask(struct reader *reader)
     if (error != NULL)
         return error;
     if (reader->service->key.at.family == AF_INET && length > 32)
-        return hf_error_new(HF_USAGE, "netmask '%u', expected 1 to 32 for IPv4", length);
+        return hf_error_new(HF_USAGE, "invalid netmask '%u', expected 1 to 32 for IPv4", length);
     reader->service->netmask =
         reader->service->key.at.family == AF_INET6 ? length : htonl(length == 32 ? ~0U : ~(~0U >> length));
     return NULL;
@@ -211,8 +210,8 @@ static struct hf_error *take_flag(struct reader *reader)
         if (strcmp(flags[i].name, reader->words.word) != 0)
             continue;
         if (flags[i].scheduler != NULL && strcmp(flags[i].scheduler, reader->service->scheduler) != 0)
-            return hf_error_new(HF_USAGE, "'%s' is for scheduler %s, and stands behind it",
-                                reader->words.word, flags[i].scheduler);
+            return hf_error_new(HF_USAGE, "'%s' must follow scheduler %s", reader->words.word,
+                                flags[i].scheduler);
         reader->service->flags |= flags[i].flag;
     }
     return NULL;
@@ -222,7 +221,7 @@ static struct hf_error *take_flag(struct reader *reader)
 static struct hf_error *take_amount(struct reader *reader, uint32_t least, struct amount *amount)
 {
     char *text;
-    struct hf_error *error = words_argument(&reader->words, "a sum of weights, or percent of it", &text);
+    struct hf_error *error = words_argument(&reader->words, "a sum of weights or a percentage", &text);
     size_t length;
 
     if (error != NULL)
@@ -233,8 +232,9 @@ static struct hf_error *take_amount(struct reader *reader, uint32_t least, struc
         text[length - 1] = '\0';
     if (hf_ini_number(text, false, least, amount->percent ? 100 : UINT32_MAX, &amount->value))
         return NULL;
-    return hf_error_new(HF_USAGE, "%s '%s%s', expected a sum of weights such as 2, or a part such as 50%%",
-                        reader->words.word, text, amount->percent ? "%" : "");
+    return hf_error_new(
+        HF_USAGE, "invalid %s '%s%s', expected a sum of weights such as 2, or a percentage such as 50%%",
+        reader->words.word, text, amount->percent ? "%" : "");
 }
 
 static struct hf_error *take_quorum(struct reader *reader)
@@ -257,7 +257,7 @@ static struct hf_error *take_initial(struct reader *reader)
     reader->service->initial_up = strcmp(state, "up") == 0;
     if (reader->service->initial_up || strcmp(state, "down") == 0)
         return NULL;
-    return hf_error_new(HF_USAGE, "initial '%s', expected up or down", state);
+    return hf_error_new(HF_USAGE, "invalid initial '%s', expected up or down", state);
 }
 
 static struct hf_error *take_slow_start(struct reader *reader)
@@ -276,7 +276,7 @@ static struct hf_error *take_command(struct reader *reader)
     if (error != NULL)
         return error;
     if (*command == '\0' || strlen(command) > COMMAND_MOST)
-        return hf_error_new(HF_USAGE, "%s with a command of %zu bytes, expected 1 to %d", reader->words.word,
+        return hf_error_new(HF_USAGE, "%s has a command of %zu bytes, expected 1 to %d", reader->words.word,
                             strlen(command), COMMAND_MOST);
     if (reader->part == PART_SERVER)
         to = reader->service->servers[reader->service->count - 1].notify;
@@ -298,7 +298,7 @@ static struct hf_error *take_user(struct reader *reader, struct notify *notify)
         return hf_error_new(HF_USAGE, "'user' must follow a check, or come directly after the command of "
                                       "notify-up, notify-down, quorum-up or quorum-down");
     if (*user == '\0')
-        return hf_error_new(HF_USAGE, "user '', expected a user name");
+        return hf_error_new(HF_USAGE, "invalid user '', expected a user name");
     notify->user = hf_strdup(user);
     return NULL;
 }
@@ -338,7 +338,7 @@ static struct hf_error *take_on_down(struct reader *reader)
     reader->service->cut = strcasecmp(way, "cut") == 0;
     if (reader->service->cut || strcasecmp(way, "drain") == 0)
         return NULL;
-    return hf_error_new(HF_USAGE, "on-down '%s', expected cut or drain", way);
+    return hf_error_new(HF_USAGE, "invalid on-down '%s', expected cut or drain", way);
 }
 
 static struct hf_error *take_drain(struct reader *reader)
@@ -436,11 +436,11 @@ static struct hf_error *take_check(struct reader *reader)
     struct hf_error *error;
 
     if (own && reader->service->count == 0)
-        return hf_error_new(HF_USAGE, "'own-check' before the first server, expected behind 'to ADDRESS'");
+        return hf_error_new(HF_USAGE, "'own-check' must follow 'to ADDRESS'");
     if (own)
         to = &last_server(reader)->check;
     if (*to != NULL)
-        return hf_error_new(HF_USAGE, "'%s' again: there is a check already", reader->words.word);
+        return hf_error_new(HF_USAGE, "unexpected '%s': a check is already defined", reader->words.word);
     error = check_parse(&reader->words, to);
     reader->check = *to;
     reader->part = PART_CHECK;
@@ -540,20 +540,19 @@ static struct hf_error *take_word(struct reader *reader)
             continue;
         if ((words[i].parts & 1U << reader->part) != 0)
             return words[i].take(reader);
-        return hf_error_new(HF_USAGE, "'%s' stands in the description of %s, and belongs to %s",
-                            reader->words.word, part_names[reader->part],
+        return hf_error_new(HF_USAGE, "'%s' is not an option of %s; it belongs to %s", reader->words.word,
+                            part_names[reader->part],
                             part_names[words[i].parts & IN_SERVICE ? PART_SERVICE : PART_SERVER]);
     }
     if (check_has_word(reader->words.word))
-        return hf_error_new(HF_USAGE, "'%s' stands in the description of %s, and belongs to %s",
-                            reader->words.word, part_names[reader->part], part_names[PART_CHECK]);
+        return hf_error_new(HF_USAGE, "'%s' is not an option of %s; it belongs to %s", reader->words.word,
+                            part_names[reader->part], part_names[PART_CHECK]);
     if (reader->part == PART_SERVICE && reader->service->count == 0)
-        return hf_error_new(
-            HF_USAGE,
-            "'%s' is not known, expected a scheduler (rr wrr lc wlc sh mh ...), nat, dr, tun, "
-            "persist, quorum, sorry, check or 'to ADDRESS'",
-            reader->words.word);
-    return hf_error_new(HF_USAGE, "'%s' is not known in the description of %s", reader->words.word,
+        return hf_error_new(HF_USAGE,
+                            "unknown keyword '%s', expected a scheduler (rr wrr lc wlc sh mh ...), nat, dr, "
+                            "tun, persist, quorum, sorry, check or 'to ADDRESS'",
+                            reader->words.word);
+    return hf_error_new(HF_USAGE, "unknown keyword '%s' in the options of %s", reader->words.word,
                         part_names[reader->part]);
 }
 
@@ -566,16 +565,16 @@ static struct hf_error *server_fits(const struct service *service, const struct 
     endpoint_text(&server->at, text);
     if (server->forward != FORWARD_TUN && server->at.family != service->key.at.family)
         return hf_error_new(HF_USAGE,
-                            "server %s is of another address family than the service, expected 'tun'", text);
+                            "server %s and the service have different address families, which requires 'tun'",
+                            text);
     if (server->forward != FORWARD_NAT && service->key.mark == 0 && server->at.port != service->key.at.port)
-        return hf_error_new(HF_USAGE,
-                            "server %s: with dr and tun packets keep their port, expected %u, or 'nat'", text,
-                            service->key.at.port);
+        return hf_error_new(HF_USAGE, "server %s: dr and tun cannot change the port; use port %u, or 'nat'",
+                            text, service->key.at.port);
     if (server->check->via && service->ranges.count == 0)
-        return hf_error_new(HF_USAGE, "a check via service needs an address to go to, which a mark has not");
+        return hf_error_new(HF_USAGE, "'via service' cannot be used with a firewall mark");
     if (server->at.port == 0 && check_needs_port(server->check))
-        return hf_error_new(HF_USAGE,
-                            "server %s has no port to check, expected 'port NUMBER' behind the check", text);
+        return hf_error_new(HF_USAGE, "server %s has no port to check; add 'port NUMBER' after the check",
+                            text);
     return NULL;
 }
 
@@ -600,11 +599,12 @@ static struct hf_error *take_sums(struct reader *reader, uint64_t all)
         HF_CLEANUP(hf_freep)
         char *on_top = hysteresis == 0 ? hf_strdup("") : hf_asprintf(" and hysteresis %" PRIu64, hysteresis);
 
-        return hf_error_new(HF_USAGE, "quorum %" PRIu64 "%s, but all servers together weigh %" PRIu64, quorum,
-                            on_top, all);
+        return hf_error_new(
+            HF_USAGE, "quorum %" PRIu64 "%s cannot be reached: the total weight of the servers is %" PRIu64,
+            quorum, on_top, all);
     }
     if (hysteresis != 0 && hysteresis >= quorum)
-        return hf_error_new(HF_USAGE, "hysteresis %" PRIu64 ", expected less than the quorum of %" PRIu64,
+        return hf_error_new(HF_USAGE, "hysteresis %" PRIu64 " must be less than the quorum of %" PRIu64,
                             hysteresis, quorum);
     reader->service->enough = quorum == 0 ? 1 : (uint32_t)(quorum + hysteresis);
     reader->service->least = quorum == 0 ? 1 : (uint32_t)(quorum - hysteresis);
@@ -619,15 +619,15 @@ static struct hf_error *check_whole(struct reader *reader)
     char text[ENDPOINT_TEXT];
 
     if (service->key.mark == 0 && service->key.at.port == 0 && service->persist == 0)
-        return hf_error_new(HF_USAGE,
-                            "no port, expected one such as :80; only with 'persist TIME' it may be all");
+        return hf_error_new(
+            HF_USAGE,
+            "the service has no port; add one such as :80, or add 'persist TIME' to serve all ports");
     if (*service->engine != '\0' && service->persist == 0)
-        return hf_error_new(HF_USAGE, "engine %s without persistence, expected 'persist TIME' beside it",
-                            service->engine);
+        return hf_error_new(HF_USAGE, "engine %s requires 'persist TIME'", service->engine);
     if (service->netmask == 0)
         service->netmask = service->key.at.family == AF_INET6 ? 128 : ~0U;
     if (service->count == 0)
-        return hf_error_new(HF_USAGE, "no server, expected 'to ADDRESS'");
+        return hf_error_new(HF_USAGE, "the service has no servers; add 'to ADDRESS'");
     for (size_t i = 0; i < service->count; i++) {
         weight += service->servers[i].weight;
         if ((error = server_fits(service, &service->servers[i])) != NULL)
@@ -640,7 +640,7 @@ static struct hf_error *check_whole(struct reader *reader)
         if (!endpoint_equal(&service->servers[i - 1].at, &service->servers[i].at))
             continue;
         endpoint_text(&service->servers[i].at, text);
-        return hf_error_new(HF_USAGE, "server %s is there twice", text);
+        return hf_error_new(HF_USAGE, "server %s is listed twice", text);
     }
     return NULL;
 }
@@ -708,7 +708,7 @@ struct hf_error *service_parse_phrases(const char *statement, struct service **s
         begin = end;
     }
     if (error == NULL && reader.words.open)
-        error = hf_error_new(HF_USAGE, "a quote (\") has no end");
+        error = hf_error_new(HF_USAGE, "missing closing quote (\")");
     spread_check(&reader);
     apply_orders(&reader);
     if (error == NULL)

@@ -59,7 +59,7 @@ check "but not the result of the hidden check" hides refused as dora holdfast ip
 check "dora may not reload" exits 3 as dora /usr/sbin/holdfast-checkd reload
 check "dora drains the server" as dora holdfast ipvs drain lb 10.77.0.250
 as dora holdfast --force resource param lb set drained $'10.77.0.250\tto\t10.77.0.66' >/dev/null 2>&1
-within 60 "the agent refuses other words in that value" on n1 grep "'to' is no address" /run/holdfast/ipvs/lb.service.refused
+within 60 "the agent refuses other words in that value" on n1 grep "'to' is not an address" /run/holdfast/ipvs/lb.service.refused
 check "no server was added" hides 10.77.0.66 hf n1 ipvs status
 
 story "the metrics port applies the ACLs"

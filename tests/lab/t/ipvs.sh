@@ -58,7 +58,7 @@ check "a server is drained, until nobody is left" hf "$other" --wait=60 ipvs dra
 check "here" state "$owner" $one draining
 check "and there" state "$other" $one draining
 hf n1 --force resource param ipvs set scheduler nonsense >/dev/null
-within 30 "a bad change is refused, and status says what" sh -c "lab exec n1 holdfast status | grep -q \"'nonsense' is not known\""
+within 30 "a bad change is refused, and status says what" sh -c "lab exec n1 holdfast status | grep -q \"unknown keyword 'nonsense'\""
 check "the service goes on" state "$owner" $two up
 hf n1 resource param ipvs set scheduler wlc >/dev/null
 within 30 "the arbiter has a copy" arbiter_has_copy

@@ -62,7 +62,7 @@ change() { on n1 holdfast lock-key "$1" $keys && spread; } # add|use|prune
 reload() { for n in $2; do on $n pkill -HUP -x "$(printf %.15s "$1")" || return 1; sleep 0.3; done; } # DAEMON NODES
 came_anew() { # all servers have ended the connections with the old key, and have them again
     for n in n1 n2 arb; do
-        [ "$(on $n grep -c 'read keys and certificates anew' /var/log/holdfast/holdfast-arbiterd.log)" -ge 2 ] || return 1
+        [ "$(on $n grep -c 'reloaded keys and certificates' /var/log/holdfast/holdfast-arbiterd.log)" -ge 2 ] || return 1
     done
     says_status $a 'Lock servers: 3 of 3 answer' && says_status $b 'Lock servers: 3 of 3 answer'
 }

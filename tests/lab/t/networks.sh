@@ -115,7 +115,7 @@ if [ "$mode" = setup ]; then
     story "the arbiter's addresses change"
     check "the shared list of lock servers has one address each, as version 0.2.0 expects" \
         on n2 sh -c '! grep "^server.*," /var/lib/holdfast/lock-servers.conf'
-    check "an empty address is refused" says 'several with commas' hf n1 arbiter move 10.77.0.200,
+    check "an empty address is refused" says 'comma-separated list' hf n1 arbiter move 10.77.0.200,
     check "arbiter move removes the first address" hf n1 arbiter move 10.77.9.200
     for n in n1 n2; do
         within 30 "$n has no second path to the arbiter" paths_up $n 4
