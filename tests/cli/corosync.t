@@ -24,7 +24,7 @@ nodelist {
     }
 }
 $ holdfast corosync set quorum.two_node 1; holdfast corosync set totem.x '{'; holdfast corosync set totem.x y minus
-holdfast: there is no section 'quorum' (number 0), expected one to set 'quorum.two_node' in
+holdfast: there is no section 'quorum' (number 0) in which to set 'quorum.two_node'
 holdfast: a value cannot contain line breaks or brackets
 holdfast: found 'minus', expected the number of the entry, from 0
 [2]

@@ -28,7 +28,7 @@ $ holdfast ipvs drain web 10.0.0
 holdfast: '10.0.0' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80
 [2]
 $ holdfast ipvs status
-holdfast: holdfast-checkd does not run here, or is not for this user; a resource of ocf:holdfast:IPVS starts it
+holdfast: holdfast-checkd is not running on this node, or access was denied; an ocf:holdfast:IPVS resource starts it
 [1]
 $ holdfast ipvs drain webs 10.0.0.21 --for 2h; holdfast resource param web show drained | sed 's/@.*//'
 Server 10.0.0.21 will receive no new clients.
@@ -86,10 +86,10 @@ Set parameter scheduler=lc on resource marked.
 service="mark
 scheduler=lc
 $ holdfast configure ipvs 10.0.0.20:80 fast to 10.0.0.21
-holdfast: 'fast' is not known, expected a scheduler (rr wrr lc wlc sh mh ...), nat, dr, tun, persist, quorum, sorry, check or 'to ADDRESS'
+holdfast: unknown keyword 'fast', expected a scheduler (rr wrr lc wlc sh mh ...), nat, dr, tun, persist, quorum, sorry, check or 'to ADDRESS'
 [2]
 $ holdfast configure ipvs 10.0.0.20:80 dr to 10.0.0.21:8080
-holdfast: server 10.0.0.21:8080: with dr and tun packets keep their port, expected 80, or 'nat'
+holdfast: server 10.0.0.21:8080: dr and tun cannot change the port; use port 80, or 'nat'
 [2]
 $ holdfast configure ipvs id=vip 10.0.0.30:80 to 10.0.0.21
 holdfast: 'vip' already exists and is not an ocf:holdfast:IPVS service
@@ -111,7 +111,7 @@ $ holdfast configure ipvs id=mail 10.0.0.20:25 attribute=mx 'quorum-up=logger up
 uplink:-20 mx
 	params service=10.0.0.20:25 real_servers=10.0.0.21 options="attribute=mx quorum-up=\"logger up\"" check=smtp
 $ printf 'virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 { }\n real_server 10.0.0.1 { } }\n' | holdfast import - | grep 'not start'
-#   line 1: the service will not start as configured: server 10.0.0.1:80 is there twice
+#   line 1: the service will not start as configured: server 10.0.0.1:80 is listed twice
 $ holdfast configure ipvs id=db 10.0.0.40:3306 quorum-up /bin/true user root to 10.0.0.41 notify-down /bin/true user bob:staff check mysql user shop password "a word" primary proxy v2 >/dev/null; holdfast configure show db | tail -1
 	params service=10.0.0.40:3306 real_servers="10.0.0.41 notify-down /bin/true user bob:staff" check="mysql user shop password \"a word\" primary proxy v2" options="quorum-up /bin/true user root attribute db-quorum"
 $ holdfast configure ipvs id=db 10.0.0.40:3306 to 10.0.0.41 check command "curl -f x" >/dev/null

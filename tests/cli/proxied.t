@@ -50,7 +50,7 @@ holdfast: the address '192.0.2.15:443' must not include a port
 hint: use port=443
 [2]
 $ holdfast configure haproxy 192.0.2.14 to 192.0.2.21:http
-holdfast: '192.0.2.21:http': the port is 'http', expected 1 to 65535
+holdfast: '192.0.2.21:http': invalid port 'http', expected 1 to 65535
 [2]
 $ holdfast configure haproxy 192.0.2.14 to 192.0.2.21 port=0
 holdfast: found 'port=0', expected a port from 1 to 65535

@@ -263,7 +263,7 @@ refuses() { # WHAT NAME=VALUE...
 }
 before=$failed
 refuses 'VRID 9 on eth0 is already used by VIP web' ip=10.77.0.102/24 vrid=9
-refuses 'belongs to VIP web/1 already' ip=$vip/24 vrid=10
+refuses 'already belongs to VIP web/1' ip=$vip/24 vrid=10
 refuses 'expected addresses' ip=10.77.0.300
 refuses 'steps of 0.01' ip=10.77.0.102 advert_int=0.001
 refuses 'unknown VIP parameter' ip=10.77.0.102 foo=1

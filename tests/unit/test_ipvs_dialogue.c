@@ -88,7 +88,7 @@ static void http_answers(void **state)
         {"http /", "HTTP/1.1", "not HTTP"},
         {"http / expect fine", OK "\r\nfine", ""},
         {"http / expect X-Node", OK "X-Node: 1\r\n\r\n", ""},
-        {"http / expect better", OK "\r\nfine", "does not have 'better'"},
+        {"http / expect better", OK "\r\nfine", "does not contain 'better'"},
         {"http / match ^fine$", OK "X: fine\r\n\r\nfine", ""},
         {"http / match ^X", OK "X: fine\r\n\r\nfine", "does not match '^X'"},
         {"http / no-match fine", OK "\r\nfine", "matches 'fine'"},
