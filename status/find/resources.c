@@ -67,8 +67,8 @@ static bool is_served(const struct status_report *report, const struct sched_ser
 {
     if (vip == NULL || vip->n_nodes == 0)
         return service->node != NULL && (vip == NULL || has_guard(report, service->node));
-    if (vip->owner != NULL && has_guard(report, vip->owner->node))
-        return true;
+    if (vip->owner != NULL)
+        return has_guard(report, vip->owner->node);
     /* With lock=none, a sound backup means that a router outside the cluster is the master. */
     for (int i = 0; i < vip->n_nodes; i++)
         if (vip->nodes[i].online && strcmp(vip->nodes[i].right, "none") == 0 &&
