@@ -120,6 +120,7 @@ struct finding {
     char *remedy;            /* a command or a short instruction, or NULL */
     enum finding_code cause; /* another finding in the list that explains this one, or FINDING_NONE */
     size_t effect_length;    /* if not 0, the rest of the message only repeats that cause */
+    bool fails_check;        /* a risk of the design, which `holdfast check' rejects even at SEVERITY_INFO */
 };
 
 struct findings {

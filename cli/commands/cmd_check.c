@@ -21,7 +21,7 @@ static void check_this_machine(struct session *session)
     fresh.text = hf_buf_text(&survey.facts);
     observed_judge_without_cluster(&fresh, 1, &findings);
     check_write(session->writer, &findings, &fresh, 1, false);
-    session->verdict = findings_verdict(&findings) != VERDICT_HEALTHY;
+    session->verdict = !check_is_ready(&findings);
 }
 
 struct hf_error *run_check(struct session *session, int argc, char **argv)
@@ -41,6 +41,6 @@ struct hf_error *run_check(struct session *session, int argc, char **argv)
         return HF_STEAL(error);
     check_commands_beside_vips(snapshot.cib, &snapshot.report->findings);
     check_write(session->writer, &snapshot.report->findings, answers.list, answers.count, true);
-    session->verdict = snapshot.report->verdict != VERDICT_HEALTHY;
+    session->verdict = !check_is_ready(&snapshot.report->findings);
     return NULL;
 }

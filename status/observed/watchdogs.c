@@ -51,12 +51,13 @@ void observed_find_watchdogs(const struct observed *observed)
                                nodes.data);
     else if (ids.length > 0)
         finding = findings_add(
-            observed->findings, FINDING_NO_WATCHDOG, SEVERITY_DEGRADED, "", NULL,
+            observed->findings, FINDING_NO_WATCHDOG, SEVERITY_INFO, "", NULL,
             "without fencing or a watchdog on %s, a node that hangs may keep running %.*s%s after a failover",
             nodes.data, NAMES_LIMIT, ids.data, ids.length > NAMES_LIMIT ? "..." : "");
     else
         return;
     finding->nodes = hf_buf_take(&nodes);
+    finding->fails_check = observed->report != NULL;
     if (guards)
         finding_set_remedy(finding,
                            "%secho 'watchdog = /dev/watchdog' >>" GUARD_CONFIG

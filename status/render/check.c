@@ -40,6 +40,19 @@ static const char *check_group(const struct finding *finding)
     return groups[finding->code] != NULL ? groups[finding->code] : "trouble";
 }
 
+static bool is_serious(const struct finding *finding)
+{
+    return finding->severity != SEVERITY_INFO || finding->fails_check;
+}
+
+bool check_is_ready(const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        if (is_serious(&findings->item[i]))
+            return false;
+    return true;
+}
+
 /* In the released format, a missing remedy is "" rather than null. */
 static void check_write_finding(struct hf_writer *writer, struct finding finding)
 {
@@ -52,11 +65,24 @@ static void check_write_finding(struct hf_writer *writer, struct finding finding
         finding.remedy = (char *)"";
     hf_write_object(writer, NULL);
     hf_write_string(writer, "check", NULL, check_group(&finding));
-    hf_write_bool(writer, "serious", NULL, finding.severity != SEVERITY_INFO);
+    hf_write_bool(writer, "serious", NULL, is_serious(&finding));
     hf_write_string(writer, "nodes", NULL, nodes != NULL ? nodes : "");
     hf_write_string(writer, "text", NULL, finding.message);
     finding_write_members(writer, &finding);
     hf_write_end(writer);
+}
+
+static void check_write_section(struct hf_writer *writer, const struct findings *findings, bool serious,
+                                const char *heading)
+{
+    for (size_t i = 0; i < findings->count; i++) {
+        if (is_serious(&findings->item[i]) != serious)
+            continue;
+        if (heading != NULL)
+            hf_write_line(writer, "%s", heading);
+        heading = NULL;
+        check_write_finding(writer, findings->item[i]);
+    }
 }
 
 static void check_write_gap(struct hf_writer *writer, const char *what, const char *node, bool *headed)
@@ -96,20 +122,18 @@ void check_write(struct hf_writer *writer, const struct findings *findings,
                  const struct status_fresh_facts *fresh, size_t count, bool has_cluster)
 {
     enum verdict verdict = findings_verdict(findings);
+    bool ready = check_is_ready(findings);
+    HF_CLEANUP(hf_freep)
+    char *heading = hf_asprintf("Not ready (%s%s):", verdict_name(verdict),
+                                verdict == VERDICT_HEALTHY ? ", but unprotected" : "");
 
-    hf_write_bool(writer, "ready", NULL, verdict == VERDICT_HEALTHY);
+    hf_write_bool(writer, "ready", NULL, ready);
     hf_write_string(writer, "verdict", NULL, verdict_name(verdict));
-    if (verdict != VERDICT_HEALTHY)
-        hf_write_line(writer, "Not ready (%s):", verdict_name(verdict));
     hf_write_list(writer, "findings");
-    for (size_t i = 0; i < findings->count; i++) {
-        if (findings->item[i].severity == SEVERITY_INFO &&
-            (i == 0 || findings->item[i - 1].severity != SEVERITY_INFO))
-            hf_write_line(writer, "Worth knowing:");
-        check_write_finding(writer, findings->item[i]);
-    }
+    check_write_section(writer, findings, true, heading);
+    check_write_section(writer, findings, false, "Worth knowing:");
     hf_write_end(writer);
     check_write_unknown(writer, fresh, count, has_cluster);
-    if (verdict == VERDICT_HEALTHY)
+    if (ready)
         hf_write_line(writer, "Ready%s.", has_cluster ? "" : ", as far as this machine knows");
 }

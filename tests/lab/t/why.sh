@@ -124,8 +124,7 @@ equal "status has it" 1 "$(hf n1 status | grep -c 'cli-prefer-d')"
 check "it is cleared" hf n1 --wait=60 resource clear d
 equal "nothing is left" 0 "$(hf n1 configure show | grep -c cli-prefer)"
 within 30 "the notes are gone" eval '! is_retried'
-only_lacks_watchdog() { hf n1 --json cluster health | jq -e '[.findings[] | select(.severity != "info").code] - ["no-watchdog"] == []'; }
-within 30 "no resource has a problem any more" only_lacks_watchdog
+within 30 "the cluster is healthy" hf n1 cluster health
 
 story "a cleanup of a clone"
 hf n1 --wait=60 configure primitive web ocf:heartbeat:nginx params configfile=/etc/nginx/missing.conf >"$scratch/out" 2>&1
