@@ -50,7 +50,8 @@ SH
     on $n sh -c 'python3 -m http.server 8099 --directory / >/dev/null 2>&1 &'
     on $n sh -c 'rm -f /etc/systemd/system/*.wants/*.service' # ignore the host's enabled services
     for f in web1.conf web2.conf; do put $n /etc/nginx/$f <"$top/tests/lab/service/$f"; done
-    put $n /etc/haproxy/haproxy.cfg <"$top/tests/lab/service/haproxy.cfg"
+    # No web servers run here, so health checks would make the verdict "down".
+    sed /default-server/d "$top/tests/lab/service/haproxy.cfg" | put $n /etc/haproxy/haproxy.cfg
 done
 
 story "before anything is configured"
