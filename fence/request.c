@@ -408,7 +408,7 @@ static enum going run_agent(struct fencing *fencing, struct operation *operation
         return end_device(fencing, operation, false, state->device->id, NULL);
     }
     if (node == NULL) {
-        note_failure(operation, state->device->id, "has to run on the node itself, which is not there");
+        note_failure(operation, state->device->id, "must run on the target node, which is offline");
         return end_device(fencing, operation, false, state->device->id, NULL);
     }
     if (operation->done == 0)
@@ -445,9 +445,9 @@ static enum going watch_target(struct fencing *fencing, struct operation *operat
 
     if (operation->reset_ms < 0)
         return watchdog_failed(fencing, operation,
-                               "the node has none: expected lock servers, and 'watchdog' in its guard.conf");
+                               "the node has none: it needs lock servers and 'watchdog' in its guard.conf");
     if (seen == WATCH_MEMBER && operation->watch == WATCH_AWAY)
-        return watchdog_failed(fencing, operation, "the node was back before the time was over");
+        return watchdog_failed(fencing, operation, "the node rejoined before the timeout expired");
     if (seen == WATCH_MEMBER && operation->watch == WATCH_NOT_YET)
         order_reset(fencing, operation->record);
     if (seen != operation->watch || right_is_new)
@@ -457,7 +457,7 @@ static enum going watch_target(struct fencing *fencing, struct operation *operat
     if (fencing->now < operation->ready_at)
         return STAYS;
     if (seen == WATCH_MEMBER)
-        return watchdog_failed(fencing, operation, "the node was told to reset itself, and is still there");
+        return watchdog_failed(fencing, operation, "the node was told to reset itself but is still running");
     return end_device(fencing, operation, true, FENCE_WATCHDOG, operation->record->target);
 }
 
@@ -475,7 +475,7 @@ static enum going go_ahead(struct fencing *fencing, struct operation *operation)
     if (strcmp(device, FENCE_WATCHDOG) == 0 && fencing->config->watchdog_timeout_ms > 0)
         return watch_target(fencing, operation, right_is_new);
     if (state == NULL) {
-        note_failure(operation, device, "is not configured any more");
+        note_failure(operation, device, "is no longer configured");
         return end_device(fencing, operation, false, device, NULL);
     }
     if (state->device->action_limit >= 0 && state->running >= state->device->action_limit)
@@ -683,7 +683,7 @@ static void handle_request(struct fencing *fencing, const struct fence_event *ev
     }
     if (fencing_done_lately(fencing, event->target, event->action, event->tolerance_ms)) {
         emit_verdict(fencing, event->request, event->target, event->action, true,
-                     "it was done shortly before", NULL);
+                     "the node was fenced moments ago", NULL);
         return;
     }
     operation = find_same(fencing, event);
@@ -709,11 +709,11 @@ static void handle_confirm(struct fencing *fencing, const struct fence_event *ev
          heard = fencing_is_member(fencing, target) || strcasecmp(target, fencing->node) == 0;
     HF_CLEANUP(hf_freep)
     char *reason =
-        heard ? hf_asprintf("node '%s' is still heard: it is not down. Power it off, or fence it", target)
+        heard ? hf_asprintf("node '%s' is still reachable: it is not down\nhint: power it off or fence it", target)
               : NULL;
 
     if (*target == '\0')
-        reason = hf_strdup("expected a node's name");
+        reason = hf_strdup("a node name is required");
     for (size_t i = 0; reason == NULL && i < fencing->n_operations;) {
         struct operation *operation = fencing->operations[i];
 

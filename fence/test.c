@@ -267,8 +267,7 @@ struct hf_error *fence_test_new(const struct fence_test_spec *spec, struct fence
     }
     if (*spec->subject != '\0' && test->only_node == NULL && test->only_device == NULL) {
         fence_test_free(test);
-        return hf_error_new(HF_REFUSED, "found '%s', expected a node, or a fence device that is not disabled",
-                            spec->subject);
+        return hf_error_new(HF_REFUSED, "'%s' is not a node or an enabled fence device", spec->subject);
     }
     test->devices = hf_arena_alloc(test->arena, (test->config->n_devices + 1) * sizeof(*test->devices));
     for (size_t i = 0; i < test->config->n_devices; i++) {

@@ -51,9 +51,11 @@ static const char *board_problem(const struct finding *finding, const struct fen
             if (k != finding->target && fence_config_tries(test->config, other, test->nodes[k].name))
                 return other == device
                            ? hf_arena_printf(test->arena,
-                                             "it is one machine's board, but is used for %s, too",
+                                             "it controls a single machine but is also used for %s",
                                              test->nodes[k].name)
-                           : hf_arena_printf(test->arena, "it is the same board as %s, which is used for %s",
+                           : hf_arena_printf(test->arena,
+                                             "it controls the same machine as %s, which is used for "
+                                             "%s",
                                              other->id, test->nodes[k].name);
     }
     return NULL;
@@ -85,9 +87,9 @@ static const char *port_problem(const struct finding *finding, const struct test
     if (answer->kind == ANSWER_BAD)
         return hf_arena_printf(arena, "port %s: %s", port, answer->words);
     if (answer->kind == ANSWER_OFF && node->running)
-        return hf_arena_printf(arena, "it says that port %s is off, but %s is running", port, node->name);
+        return hf_arena_printf(arena, "it reports that port %s is off, but %s is running", port, node->name);
     if (sharer != NULL)
-        return hf_arena_printf(arena, "pcmk_host_map gives port %s to %s, too", port, sharer);
+        return hf_arena_printf(arena, "pcmk_host_map also assigns port %s to %s", port, sharer);
     return board_problem(finding, device);
 }
 
@@ -273,7 +275,7 @@ static bool report_node(const struct fence_test *test, size_t target, xmlNode *r
                     *problems != '\0' ? problems : "no fence device reaches it");
     else if (*problems != '\0')
         hf_xml_setf(finding.element, "trouble", "%s%s",
-                    finding.by_device ? "can be fenced, but not in every way: " : WORDS_WATCHDOG_ONLY,
+                    finding.by_device ? "can be fenced, but not by every method: " : WORDS_WATCHDOG_ONLY,
                     problems);
     return fenceable && *problems == '\0';
 }
@@ -289,7 +291,7 @@ xmlNode *fence_test_report(const struct fence_test *test)
     if (test->only_device != NULL && report->children == NULL) {
         passed = false;
         hf_xml_setf(hf_xml_add(report, "note"), "text",
-                    "%s is used for no node: see its pcmk_host_list and the fencing topology",
+                    "%s is not used for any node: check its pcmk_host_list and the fencing topology",
                     test->only_device->id);
     }
     set_bool(report, "passed", passed);

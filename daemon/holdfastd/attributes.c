@@ -47,7 +47,7 @@ void attributes_keep(const char *text)
     }
     if (write_whole(beside, text, strlen(text)) && rename(beside, ATTRIBUTES_PATH) == 0)
         return;
-    hf_warn("cannot keep this node's transient attributes in %s: %s", ATTRIBUTES_PATH, strerror(errno));
+    hf_warn("cannot save this node's transient attributes in %s: %s", ATTRIBUTES_PATH, strerror(errno));
     unlink(beside);
     unlink(ATTRIBUTES_PATH); /* old ones would be worse than none */
 }

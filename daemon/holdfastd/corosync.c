@@ -168,7 +168,7 @@ static void quorum_is_silent(void *data)
     link->quorum_wait = 0;
     if (settled(link))
         return;
-    hf_warn("corosync: no word about quorum for %d ms after a change of members: not quorate",
+    hf_warn("corosync: no quorum update for %d ms after a membership change; assuming no quorum",
             QUORUM_WAIT_MS);
     link->quorate = false;
     link->ring_changing = false;
@@ -533,7 +533,7 @@ static void start(void *data)
     link->reconnect = 0;
     try_connect(link);
     if (!link->connected)
-        hf_warn("corosync: not reachable: this node does nothing until corosync runs");
+        hf_warn("corosync: not reachable: this node is inactive until corosync starts");
 }
 
 struct corosync *corosync_open(qb_loop_t *loop, const struct corosync_handlers *handlers)

@@ -171,8 +171,8 @@ struct hf_error *discarded_store_read(const char *directory, uint64_t number, st
     return hf_error_new(
         HF_REFUSED,
         "there is no revision " GIVENUP_NAME "%" PRIu64
-        " on this node, which has %s: each node keeps its own, and 'holdfast status' says which did",
-        number, others.length > 0 ? hf_buf_text(&others) : "none of this kind");
+        " on this node, which has %s\nhint: 'holdfast status' shows which node saved the revision",
+        number, others.length > 0 ? hf_buf_text(&others) : "no discarded revisions");
 }
 
 /* --- writing --- */
@@ -215,8 +215,8 @@ static char *describe(const struct file *file, const struct cib_document *docume
     if (seconds != 0 && localtime_r(&seconds, &parts) != NULL)
         strftime(when, sizeof(when), "%F %T", &parts);
     return hf_asprintf(
-        "the cluster went on without a change of the configuration that this node had (%s, by %s): "
-        "'holdfast configure diff " GIVENUP_NAME "%" PRIu64 "' on this node shows what is missing",
+        "the cluster discarded a configuration change that this node had (%s, by %s): 'holdfast configure "
+        "diff " GIVENUP_NAME "%" PRIu64 "' on this node shows what is missing",
         when, hf_xml_get_or(cib_document_root(document), "update-user", "root"), file->number);
 }
 
@@ -236,9 +236,10 @@ char *discarded_store_trouble(const char *directory)
     error = load(directory, &files.list[i], &saved);
     text = error == NULL
                ? describe(&files.list[i], saved.document)
-               : hf_asprintf("the cluster went on without a change of the configuration that this node had, "
-                             "and what was kept of it cannot be read: %s",
-                             hf_error_text(error));
+               : hf_asprintf(
+                     "the cluster discarded a configuration change that this node had, and the saved copy "
+                     "cannot be read: %s",
+                     hf_error_text(error));
     hf_error_free(error);
     cib_saved_free(&saved);
     return text;

@@ -212,7 +212,7 @@ static void note_health(struct disk *disk, const struct job *job)
 
     HF_CLEANUP(hf_freep)
     char *text = hf_asprintf("its disk cannot be written: %s",
-                             job->error != NULL ? hf_error_text(job->error) : "there is no room left on it");
+                             job->error != NULL ? hf_error_text(job->error) : "no space left on device");
 
     disk->on.trouble(disk->on.context, text);
 }
@@ -220,7 +220,7 @@ static void note_health(struct disk *disk, const struct job *job)
 static void tell_given_up(struct disk *disk, const struct job *job)
 {
     if (job->error != NULL)
-        hf_error_log("a configuration that this node had, and the others have not, is lost: %s",
+        hf_error_log("a configuration that only this node had is lost: %s",
                      hf_error_text(job->error));
     disk->on.given_up(disk->on.context, job->bytes.length > 0 ? hf_buf_text(&job->bytes) : NULL);
 }

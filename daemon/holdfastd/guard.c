@@ -227,7 +227,7 @@ static void on_changed(void *context)
 
 static void on_refused(void *context, const char *text)
 {
-    hf_error_log("guard: it cannot follow an order: %s", text);
+    hf_error_log("guard: a request failed: %s", text);
 }
 
 static void on_extended(void *context, const char *lock, int64_t left_ns)
@@ -260,7 +260,7 @@ static void on_silence(void *data)
     struct guard_side *side = data;
 
     side->silence = 0;
-    hf_warn("guard: it has not been heard for a lease: no lock is owned here");
+    hf_warn("guard: no response for a full lease; this node no longer owns any lock");
     tell_own_locks(side);
 }
 
@@ -379,8 +379,8 @@ static uint32_t heartbeat_limit(const struct guard_config *config)
         return LIMIT_WATCHED_MS;
     if (limit < least)
         hf_warn(
-            "guard.conf: drain is %u ms, watchdog-timeout %u ms: without a fence device, expected a drain "
-            "that is at least %u ms longer, or another node may start what still runs here",
+            "guard.conf: drain is %u ms, watchdog-timeout %u ms: without a fence device, drain must be at least %u "
+            "ms longer, or a resource may run on two nodes",
             config->drain_ms, config->watchdog_ms, least);
     return limit < least ? least : limit > LIMIT_MAX_MS ? LIMIT_MAX_MS : limit;
 }

@@ -176,7 +176,7 @@ void inquiries_perform(struct inquiries *asked, const struct node_effect *effect
     question->next = asked->questions;
     asked->questions = question;
     if (number != 0) {
-        hf_warn("a node asks for '%.*s', which cannot be answered here: %s", (int)length, effect->bytes,
+        hf_warn("cannot answer a node's request for '%.*s': %s", (int)length, effect->bytes,
                 strerror(number));
         question->child = (struct hf_child){.output = -1, .errors = -1, .pidfd = -1};
         qb_loop_timer_add(asked->loop, QB_LOOP_MED, 0, question, answer, &question->timer);

@@ -92,11 +92,11 @@ static void say_trouble(struct lock_setup *arrange, const char *unreached)
     arrange->troubled = unreached != NULL;
     if (unreached != NULL)
         text = hf_asprintf(
-            "two nodes may answer for an address after a cut, because there is no lock server at %s: run "
-            "'systemctl enable --now holdfast-arbiterd' on each node%s, and let nodes reach TCP port 7433 of "
-            "each other%s",
+            "a partition can cause split-brain because there is no lock server at %s: run 'systemctl enable "
+            "--now "
+            "holdfast-arbiterd' on each node%s, and open TCP port 7433 on the nodes%s",
             unreached, guard_side_arbiter(arrange->guard) == NULL ? "" : ", 'holdfast join' on the arbiter",
-            guard_side_arbiter(arrange->guard) == NULL ? "" : " and of the arbiter");
+            guard_side_arbiter(arrange->guard) == NULL ? "" : " and the arbiter");
     event.trouble.name = "lock-servers";
     event.trouble.text = text;
     arrange->step(arrange->context, &event);

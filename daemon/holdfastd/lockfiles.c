@@ -109,7 +109,7 @@ struct hf_error *lockfiles_keep(const char *text)
     struct hf_error *error;
 
     if (*configuration == '\0')
-        return hf_error_new(HF_REFUSED, "what another node says of the lock servers is not understood");
+        return hf_error_new(HF_REFUSED, "cannot parse the lock server settings from another node");
     error = write_file(KEY_FILE, text, (size_t)(configuration - text), 0600, 0);
     return error != NULL ? error : write_file(GUARD_ARRANGED, configuration, strlen(configuration), 0644, 0);
 }
@@ -117,9 +117,8 @@ struct hf_error *lockfiles_keep(const char *text)
 void lockfiles_forget(void)
 {
     if (unlink(GUARD_ARRANGED) == 0)
-        hf_notice("guard.conf says which right to an address holds: the lock servers that the nodes had "
-                  "arranged are "
-                  "forgotten here");
+        hf_notice(
+            "guard.conf now determines VIP ownership; this node no longer uses the automatic lock servers");
     unlink(KEY_FILE);
 }
 
@@ -228,7 +227,7 @@ struct hf_error *lockfiles_serve(const char *text, bool is_new, uint64_t term)
      * missing. */
     error = is_new ? introduce(config.status_socket, lock_keys_identity(&entry.keys), term) : NULL;
     if (hf_error_kind(error) == HF_REFUSED) { /* an existing record is just as good */
-        hf_notice("the lock server here: %s", hf_error_text(error));
+        hf_notice("local lock server: %s", hf_error_text(error));
         hf_error_free(HF_STEAL(error));
     }
     if (error == NULL)

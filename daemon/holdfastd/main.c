@@ -532,7 +532,7 @@ static bool ask_disk(struct daemon *daemon, uint64_t client, const char *user, c
     if (strcmp(what, "revision") == 0 && given_up == 0 &&
         (!hf_parse_int64(hf_xml_get(root, "number"), &number) || number <= 0)) {
         HF_CLEANUP(hf_error_freep)
-        struct hf_error *wrong = hf_error_new(HF_USAGE, "query of a revision: expected its number");
+        struct hf_error *wrong = hf_error_new(HF_USAGE, "a revision query requires a revision number");
 
         reply(daemon, client, wrong, "");
         return true;

@@ -24,9 +24,7 @@ static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flag
     bool refused = flags == COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST && asked->busy(asked->context);
 
     if (refused)
-        hf_warn(
-            "corosync was told to end, and goes on: resources run on this node; 'holdfast cluster stop' ends "
-            "all in order");
+        hf_warn("refused to let corosync stop while resources run on this node; use 'holdfast cluster stop'");
     else
         hf_notice("corosync ends");
     corosync_cfg_replyto_shutdown(handle,
@@ -71,7 +69,7 @@ void shutdown_request_attach(struct shutdown_request *consent)
     if (corosync_cfg_fd_get(consent->handle, &consent->fd) != CS_OK ||
         corosync_cfg_trackstart(consent->handle, 0) != CS_OK ||
         qb_loop_poll_add(consent->loop, QB_LOOP_LOW, consent->fd, POLLIN, consent, on_ready) != 0) {
-        hf_warn("corosync does not ask this node before it ends (cfg)");
+        hf_warn("cannot register for corosync shutdown requests (cfg)");
         corosync_cfg_finalize(consent->handle);
         return;
     }

@@ -102,8 +102,7 @@ static void lose_patience(void *data)
 
     kept->timer_set = false;
     if (kept->held != NULL)
-        hf_warn("%s is not written after %d s: resources are started all the same", kept->path,
-                PATIENCE_MS / 1000);
+        hf_warn("%s is not written after %d s; starting resources anyway", kept->path, PATIENCE_MS / 1000);
     release(kept, NULL, false);
 }
 
@@ -152,9 +151,10 @@ static void written(void *context, struct hf_job *head)
     const struct job *job = (struct job *)head;
 
     if (job->error != 0 && !kept->complained)
-        hf_error_log("%s cannot be written: %s; what is running now may be left on this machine if its "
-                     "configuration changes while the machine is off",
-                     kept->path, strerror(job->error));
+        hf_error_log(
+            "%s cannot be written: %s; resources that are reconfigured while this node is down may not be "
+            "cleaned up",
+            kept->path, strerror(job->error));
     kept->complained = job->error != 0;
     kept->written = kept->writing;
     kept->writing = 0;
@@ -248,7 +248,7 @@ static void load(struct start_store *kept)
             set(kept, resource, record, size);
     }
     if (!known || in.failed)
-        hf_warn("%s cannot be read whole: some of what was started here may not be known", kept->path);
+        hf_warn("cannot read all of %s; some resources started on this node may be unknown", kept->path);
 }
 
 struct start_store *start_store_open(qb_loop_t *loop, const char *directory, start_store_send *send,

@@ -74,7 +74,7 @@ static void say(struct vote *vote)
     if (result == CS_ERR_MESSAGE_ERROR)
         return; /* the ring is another already: we are asked about that next */
     if (result != CS_OK) {
-        hf_warn("corosync does not take the lock's vote (votequorum: error %d)", (int)result);
+        hf_warn("corosync rejected the lock's vote (votequorum: error %d)", (int)result);
         disconnect(vote);
     }
 }
@@ -140,7 +140,7 @@ static void try_connect(struct vote *vote)
         return;
     }
     vote->connected = true;
-    hf_notice("the lock 'cluster' is told to votequorum as the quorum device '%s'", MODEL);
+    hf_notice("registered the lock 'cluster' with votequorum as the quorum device '%s'", MODEL);
     if (votequorum_trackstart(vote->handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
         disconnect(vote);
 }

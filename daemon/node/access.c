@@ -48,7 +48,7 @@ struct hf_error *access_status(const struct node *node, const struct hf_buf *upd
 static struct hf_error *refused(const struct node *node, const char *what, const char *whom,
                                 const char *expected)
 {
-    return hf_error_new(HF_REFUSED, "user %s may not %s%s%s, expected a role that permits to write %s",
+    return hf_error_new(HF_REFUSED, "user %s may not %s%s%s: write permission for %s is required",
                         node->asker, what, *whom != '\0' ? " " : "", whom, expected);
 }
 

@@ -83,16 +83,15 @@ void inquiries_begin(struct node *node, uint64_t client, const char *what)
     for (const struct inquiry *inquiry = node->inquiries; inquiry != NULL; inquiry = inquiry->next)
         waiting++;
     if (*what == '\0')
-        error = hf_error_new(HF_USAGE, "<ask> without what");
+        error = hf_error_new(HF_USAGE, "<ask> requires the attribute 'what'");
     else if (node->asker_acl != NULL)
-        error = hf_error_new(HF_REFUSED,
-                             "user %s may not ask the machines, expected one whose rights have no limits",
+        error = hf_error_new(HF_REFUSED, "user %s may not query the nodes: unrestricted access is required",
                              node->asker);
     else if (strncmp(what, "write-", strlen("write-")) == 0 && node->asker != NULL &&
              strcmp(node->asker, "root") != 0)
-        error = hf_error_new(HF_REFUSED, "only root may write files of the machines");
+        error = hf_error_new(HF_REFUSED, "only root may write files on the nodes");
     else if (waiting >= WAITING_MAX)
-        error = hf_error_new(HF_REFUSED, "the nodes are being asked already");
+        error = hf_error_new(HF_REFUSED, "another query of the nodes is in progress");
     if (error != NULL)
         node_reply(node, client, error, NULL, NULL);
     else

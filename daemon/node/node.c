@@ -110,7 +110,7 @@ static void take_action(struct node *node, cib_member sender, const struct opera
     if (sender == cib_replica_dc(node->replica) || strcmp(action->task, "notify") == 0)
         executor_perform(node, action);
     else
-        node_log(node, LOG_NOTICE, "%s of %s is not begun: %s ordered it before the members changed",
+        node_log(node, LOG_NOTICE, "%s of %s was not started: %s requested it before a membership change",
                  action->task, action->resource, node_name(node, cib_member_node(sender)));
 }
 
@@ -126,8 +126,9 @@ static void node_farewell(struct node *node)
     node_id_text(node->self, id);
     if (started_any(node)) {
         node_log(node, LOG_WARNING,
-                 "leaving, and what is not managed here goes on running: no other node starts it until this one "
-                 "is back, or somebody says that it is down (holdfast fence confirm %s)",
+                 "leaving with unmanaged resources still running; no other node starts them until this node "
+                 "returns or is confirmed down (holdfast fence confirm %s; confirming a running node can corrupt "
+                 "data)",
                  node_name(node, node->self));
         cib_status_set_attribute(&update, id, "maintenance", "true");
         cib_status_set_attribute(&update, id, NODE_LEFT_ALONE, "true");
@@ -276,7 +277,7 @@ static void begin_to_leave(struct node *node)
 
     if (node->leaving) {
         node_log(node, LOG_WARNING,
-                 "told to leave a second time: leaving at once, what runs here goes on unattended");
+                 "second shutdown request: leaving at once; running resources are no longer monitored");
         node_effect_add(node, NODE_EXIT);
         return;
     }

@@ -37,8 +37,9 @@ static void answer(struct node *node, struct cib_update *update)
         return;
     }
     if (update->error == NULL && update->configuration && quorum_is_blind(node))
-        update->error = hf_error_new(HF_TIMED_OUT, "most nodes left while this was on its way, and may go on "
-                                                   "without it: the outcome is unknown");
+        update->error =
+            hf_error_new(HF_TIMED_OUT, "most nodes left before acknowledging the change: the outcome "
+                                       "is unknown");
     if (update->error == NULL)
         attribute = hf_asprintf("version=\"%s\"", cib_version_text(update->version, version));
     node_reply(node, update->client, HF_STEAL(update->error), attribute, NULL);
@@ -73,7 +74,7 @@ static void contradict(struct node *node, const struct hf_buf *bytes)
     cib_status_update_each(bytes->data, bytes->length, look_for_mention, &mention);
     if (!mention.found)
         return;
-    node_log(node, LOG_NOTICE, "the status calls this node lost, which it is not: publishing it again");
+    node_log(node, LOG_NOTICE, "this node is wrongly marked as lost; publishing its status again");
     executor_publish_again(node);
 }
 
@@ -242,14 +243,14 @@ void replication_update(struct node *node, struct cib_update *update)
         unresponsive(node, update);
         break;
     case CIB_UPDATE_DIVERGED:
-        node_log(node, LOG_CRIT, "%s has a state that is not the group's and takes it over: %s", who,
+        node_log(node, LOG_CRIT, "%s is out of sync and is reloading the cluster's state: %s", who,
                  update->text);
         break;
     case CIB_UPDATE_EXPELLED:
         expelled(node, update->member);
         break;
     case CIB_UPDATE_PROTOCOL:
-        node_log(node, LOG_WARNING, "%s sent what cannot be understood: %s", who, update->text);
+        node_log(node, LOG_WARNING, "%s sent an invalid message: %s", who, update->text);
         break;
     }
 }

@@ -445,7 +445,7 @@ static void handle_confirm(struct node *node, uint64_t client, const xmlNode *re
     else
         error = find_node(node, request, &id);
     if (error == NULL)
-        error = access_node(node, "confirm the death of", node_name(node, id));
+        error = access_node(node, "confirm the fencing of", node_name(node, id));
     if (error == NULL && node_is_member(node, id))
         error = hf_error_new(HF_REFUSED, "node '%s' is a member of the cluster now: it is not down",
                              node_name(node, id));
@@ -564,7 +564,7 @@ static void handle_place(struct node *node, uint64_t client, const xmlNode *requ
     if (id == NULL)
         error = hf_error_new(HF_USAGE, "<place> without a resource");
     else if (vip == NULL)
-        error = hf_error_new(HF_REFUSED, "'%s' is no VIP (ocf:holdfast:VIP)", id);
+        error = hf_error_new(HF_REFUSED, "'%s' is not a VIP (ocf:holdfast:VIP)", id);
     else if (to != NULL)
         error = find_node(node, request, &number);
     if (error == NULL && !cib_replica_quorate(node->replica))
@@ -618,7 +618,7 @@ static struct hf_error *ticket_update(const struct node *node, const xmlNode *re
     bool grant = false, pause = false, drop = false;
 
     if (*id == '\0' || (granted != NULL) + (standby != NULL) + (forget != NULL) != 1)
-        return hf_error_new(HF_USAGE, "<ticket> wants an id, and one of granted, standby, forget");
+        return hf_error_new(HF_USAGE, "<ticket> requires an id and one of granted, standby, forget");
     if ((granted != NULL && !hf_parse_bool(granted, &grant)) ||
         (standby != NULL && !hf_parse_bool(standby, &pause)) ||
         (forget != NULL && !hf_parse_bool(forget, &drop)))
@@ -662,8 +662,8 @@ static void answer_unknown(struct node *node, size_t i)
 
     drop_question(node, i);
     node_reply(node, client,
-               hf_error_new(HF_TIMED_OUT, "the coordinator was lost meanwhile: the outcome is unknown; "
-                                          "'holdfast fence history' has what is known"),
+               hf_error_new(HF_TIMED_OUT, "the coordinator was lost: the outcome is unknown\nhint: check 'holdfast "
+                                          "fence history'"),
                NULL, NULL);
 }
 
@@ -692,7 +692,7 @@ void request_answered(struct node *node, const struct node_message *message)
 
         drop_question(node, i);
         if (tested && message->rc == HF_FAILED) /* it took the question for a malformed fencing */
-            text = "the coordinator is of an earlier version, which cannot test fencing: upgrade it first";
+            text = "the coordinator runs an earlier version, which cannot test fencing\nhint: upgrade it first";
         if (message->rc == HF_OK)
             node_reply(node, message->ticket, NULL, NULL, tested ? text : NULL);
         else
@@ -717,10 +717,12 @@ void request_tick(struct node *node)
                    hf_error_new(HF_TIMED_OUT, "%s",
                                 kind == NODE_MESSAGE_CONFIRM ? "the coordinator did not answer"
                                 : kind == NODE_MESSAGE_MOVE
-                                    ? "the coordinator did not answer; one of an earlier version moves a VIP "
-                                      "by a location constraint alone"
-                                : tested ? "the test goes on: 'holdfast status' will show what fails"
-                                : kind == NODE_MESSAGE_SHOOT ? "the fencing goes on: the outcome is unknown"
+                                    ? "the coordinator did not answer\nhint: if it runs an earlier version, move "
+                                      "the VIP with a location constraint"
+                                : tested ? "the test is still running\nhint: 'holdfast status' will show any "
+                                           "failures"
+                                : kind == NODE_MESSAGE_SHOOT ? "fencing is still in progress: the outcome is "
+                                                               "unknown"
                                                              : "the cluster still has work to do"),
                    NULL, NULL);
     }

@@ -285,7 +285,7 @@ static void tick(struct transition *t, int64_t now)
     for (int i = 0; i < t->executing.n;) {
         int index = t->executing.at[i];
         if (t->items[index].deadline <= now)
-            fail(t, index, TRANSITION_INFINITY, "an action was not heard of in time"); /* shrinks the list */
+            fail(t, index, TRANSITION_INFINITY, "an action timed out"); /* shrinks the list */
         else
             i++;
     }

@@ -259,7 +259,7 @@ static void tests_run_daily_and_after_a_change(struct report *report)
     expect(report, !cib_has(cluster, N2, "be fenced"), "a repair is noticed within the hour");
     expect_done(report, cluster, N1, "<change>" PAIR("pi", "pcmk_host_map", "n1:7;n2:7") "</change>");
     cluster_elapse(cluster, 8000);
-    expect(report, cib_has(cluster, N2, "gives port 7 to n2, too"), "a change to the device is tested");
+    expect(report, cib_has(cluster, N2, "assigns port 7 to n2"), "a change to the device is tested");
     expect_done(report, cluster, N1,
                 "<change><set id='o1'><attr name='value' value='false'/></set></change>");
     cluster_elapse(cluster, 8000);

@@ -249,7 +249,7 @@ static void what_was_just_done_is_not_done_again(void **state)
     ends(&s, 0);
     s.now += 4000;
     happen(&s, again);
-    EXPECT(&s, "verdict 2 done: it was done shortly before\n");
+    EXPECT(&s, "verdict 2 done: the node was fenced moments ago\n");
     s.now += 2000;
     happen(&s, again);
     EXPECT(&s, "run off n2 with apc on n1\n");
@@ -631,9 +631,9 @@ static void a_person_is_believed_only_if_the_node_is_silent(void **state)
 
     request(&s, 1, FENCE_OFF, "n2");
     happen(&s, (struct fence_event){.type = FENCE_CONFIRM, .target = "n3", .origin = "root"});
-    EXPECT(&s, "answer no: node 'n3' is still heard: it is not down. Power it off, or fence it\n");
+    EXPECT(&s, "answer no: node 'n3' is still reachable: it is not down\nhint: power it off or fence it\n");
     happen(&s, (struct fence_event){.type = FENCE_CONFIRM, .target = "n1", .origin = "root"});
-    EXPECT(&s, "answer no: node 'n1' is still heard: it is not down. Power it off, or fence it\n");
+    EXPECT(&s, "answer no: node 'n1' is still reachable: it is not down\nhint: power it off or fence it\n");
     happen(&s, (struct fence_event){.type = FENCE_CONFIRM, .target = "n2", .origin = "root"});
     EXPECT(&s, "forget apc\n"
                "verdict 1 done: confirmed by hand\n"
@@ -643,7 +643,7 @@ static void a_person_is_believed_only_if_the_node_is_silent(void **state)
     happen(&s, (struct fence_event){.type = FENCE_CONFIRM, .target = "n9", .origin = "root"});
     EXPECT(&s, "record n9 success manual\nanswer yes\n");
     happen(&s, (struct fence_event){.type = FENCE_CONFIRM, .origin = "root"});
-    EXPECT(&s, "answer no: expected a node's name\n");
+    EXPECT(&s, "answer no: a node name is required\n");
     end(&s);
 }
 
@@ -676,7 +676,7 @@ static void unfencing_runs_all_devices_on_the_node_itself(void **state)
     request(&s, 3, FENCE_ON, "n2");
     EXPECT(
         &s,
-        "verdict 3 failed: disk1: has to run on the node itself, which is not there\nrecord n2 failed -\n");
+        "verdict 3 failed: disk1: must run on the target node, which is offline\nrecord n2 failed -\n");
     end(&s);
 }
 

@@ -262,7 +262,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         return hf_error_new(HF_REFUSED, "a group message of unknown kind %d", (int)message->kind);
     }
     if (!hf_reader_done(in))
-        return hf_error_new(HF_REFUSED, "a group message of kind %d that is cut short or too long",
+        return hf_error_new(HF_REFUSED, "a group message of kind %d that is truncated or too long",
                             (int)message->kind);
     return NULL;
 }

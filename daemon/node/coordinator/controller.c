@@ -24,7 +24,7 @@ void controller_activate(struct node *node)
         node->controller->recovery = recovery_new();
         members_note_joiners(node);
         fencing_take_over(node);
-        controller_want(node, "a new coordinator");
+        controller_want(node, "a new coordinator took over");
     }
 }
 
@@ -66,7 +66,7 @@ static void leave_behind(struct node *node)
         return;
     counts = transition_counts(controller->walk);
     node_log(node, LOG_NOTICE,
-             "transition %d: %d of %d actions done, %d are under way: the others need not wait",
+             "transition %d: %d of %d actions done, %d are still running; rescheduling the rest",
              node->coordinator->transition, counts.confirmed, counts.total, counts.executing);
     transition_free(controller->walk);
     controller->walk = NULL;
@@ -109,7 +109,7 @@ static void end_lock(struct node *node)
         if (!controller_idle(node))
             return;
         if (sched_graph(controller->plan)->n_actions > 0) {
-            controller_want(node, "it must be seen whether all has stopped");
+            controller_want(node, "stopped resources must be verified");
             return;
         }
         controller->drained = true;
@@ -138,7 +138,7 @@ void controller_run(struct node *node)
     if (controller->recheck_at != 0 && controller->walk == NULL &&
         (controller->recheck_at <= node->wall || controller->recheck_by <= node->now)) {
         controller->recheck_at = 0;
-        controller_want(node, "time has come for a change");
+        controller_want(node, "a scheduled recheck is due");
     }
     if (controller->wanted && !controller->planning && controller->walk == NULL && !members_awaited(node) &&
         next_run(controller) <= node->now)

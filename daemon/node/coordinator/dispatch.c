@@ -97,7 +97,7 @@ static void perform_event(struct node *node, const struct graph_action *action, 
         node_send(node, &message);
         finish(node, action, 0, RUNNER_DONE);
     } else {
-        node_log(node, LOG_WARNING, "the transition asks for '%s', which is not done here", action->op.task);
+        node_log(node, LOG_WARNING, "the transition contains the unsupported action '%s'", action->op.task);
         finish(node, action, 0, RUNNER_DONE);
     }
 }
@@ -120,8 +120,7 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         return;
     }
     if (!node_is_member(node, (uint32_t)to)) {
-        node_log(node, LOG_WARNING, "%s cannot be done: %s is not a member", action->op.key,
-                 action->node_name);
+        node_log(node, LOG_WARNING, "cannot run %s: %s is not a member", action->op.key, action->node_name);
         node_record(node, (struct event_record){.kind = RECORD_DETAIL});
         finish(node, action, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED);
         return;
@@ -166,8 +165,8 @@ void controller_fenced(struct node *node, uint64_t request, bool done, int failu
         return;
     if (!done && too_many(node, failures)) {
         node_log(node, LOG_ERR,
-                 "fencing failed %d times in a row (stonith-max-attempts): it is tried again when something "
-                 "changes, or after cluster-recheck-interval",
+                 "fencing failed %d times in a row (stonith-max-attempts); retrying after the next change or "
+                 "cluster-recheck-interval",
                  failures);
         controller->gave_up = true;
     }
@@ -181,7 +180,7 @@ void controller_confirm(struct node *node, uint32_t from, const struct node_mess
         .to = from,
         .ticket = message->ticket,
         .rc = HF_REFUSED,
-        .text = "its machine is still heard, only its daemon is gone: start holdfastd there",
+        .text = "the node is reachable, but its daemon is not running: start holdfastd there",
     };
 
     if (node->controller == NULL)

@@ -254,7 +254,8 @@ void fence_tests_yield(struct node *node)
     struct fence_tests *tests = node->coordinator->fence_tests;
 
     cancel(node);
-    answer(node, NULL, HF_REFUSED, "a node is being fenced, which goes first: see 'holdfast fence history'");
+    answer(node, NULL, HF_REFUSED,
+           "a node is being fenced, which takes priority: see 'holdfast fence history'");
     if (tests->due < node->now + AFTER_CHANGE_MS)
         tests->due = node->now + AFTER_CHANGE_MS;
 }

@@ -169,7 +169,7 @@ void fencing_request(struct node *node, const struct graph_action *action, uint6
         begin_request(node, &held);
         return;
     }
-    node_log(node, LOG_NOTICE, "%s is being fenced already, by order of the coordinator that was lost",
+    node_log(node, LOG_NOTICE, "%s is already being fenced at the request of the previous coordinator",
              action->node_name);
     held.target = hf_strdup(held.target);
     hf_grow(&controller->fencings, &controller->fencings_capacity, controller->n_fencings + 1,
@@ -367,7 +367,7 @@ static void run_here(struct node *node, uint32_t requester, const struct node_me
 
     if (device == NULL || action >= FENCE_N_ACTIONS) {
         HF_CLEANUP(hf_freep)
-        char *why = hf_asprintf("there is no fence device '%s' that can be used here", order->fencing.device);
+        char *why = hf_asprintf("fence device '%s' is not available on this node", order->fencing.device);
 
         cannot_run(node, requester, order, why);
     } else {
@@ -411,7 +411,7 @@ void fencing_ordered(struct node *node, cib_member sender, const struct node_mes
     if (order->fencing.forget || sender == cib_replica_dc(node->replica))
         run_for(node, cib_member_node(sender), order);
     else
-        cannot_run(node, cib_member_node(sender), order, "it was ordered before the members changed");
+        cannot_run(node, cib_member_node(sender), order, "the request predates a membership change");
 }
 
 /* --- what the machine wants --- */
@@ -586,7 +586,7 @@ static void log_record(struct node *node, const struct fence_record *record)
     const char *action = fence_action_name(record->action), *reason = or_empty(record->reason);
 
     if (record->outcome == FENCE_PENDING)
-        node_log(node, LOG_WARNING, "fencing %s (%s), asked for by %s", record->target, action, record->origin);
+        node_log(node, LOG_WARNING, "fencing %s (%s), requested by %s", record->target, action, record->origin);
     else
         node_log(node, record->outcome == FENCE_SUCCESS ? LOG_NOTICE : LOG_ERR, "fencing %s (%s): %s%s%s",
                  record->target, action, record->outcome == FENCE_SUCCESS ? "done" : "failed",
@@ -639,7 +639,7 @@ void fencing_take_over(struct node *node)
             continue;
         copy = xmlCopyNode(event, 2);
         hf_xml_set(copy, "state", "failed");
-        hf_xml_set(copy, "reason", "the coordinator was lost before it ended: the outcome is unknown");
+        hf_xml_set(copy, "reason", "the coordinator was lost during fencing: the outcome is unknown");
         cib_status_put_fencing(&update, copy);
     }
     node_status_update(node, &update, 0);

@@ -109,7 +109,9 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
         return; /* with two nodes, only the other one can have held the lock */
     if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
         return;
-    node_log(node, LOG_NOTICE, "%s is heard without its daemon: what may run there is started nowhere else",
+    node_log(node, LOG_NOTICE,
+             "%s is reachable, but holdfastd is not running there; its resources will not be "
+             "started elsewhere",
              peer->name);
     cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
     cib_status_set_node(update, id, "join", "down"); /* a daemon that joins meanwhile contradicts this */

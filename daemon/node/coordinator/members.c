@@ -91,7 +91,7 @@ void controller_machines(struct node *node)
         lost_note(node, id);
         drain_machine_lost(node, id);
         absences->away[i--] = absences->away[--absences->n_away];
-        controller_want(node, "a machine is not heard any more");
+        controller_want(node, "a node became unreachable");
     }
 }
 
@@ -131,8 +131,8 @@ static void give_up_on(struct node *node, const char *name, const char *id, stru
         cib_status_set_node(update, id, "join", "down");
     } else {
         node_log(node, LOG_ERR,
-                 "%s: its daemon did not come back, and without fencing nothing of it can be taken over: "
-                 "its resources are left alone until the daemon runs again",
+                 "%s: its daemon did not come back; without fencing, its resources cannot be recovered until "
+                 "holdfastd runs again",
                  name);
         cib_status_set_attribute(update, id, "maintenance", "true");
         cib_status_set_attribute(update, id, NODE_LEFT_ALONE, "true");
@@ -181,7 +181,7 @@ static bool left_something(struct node *node, const xmlNode *state, const char *
     if (!runs_anything(state))
         return false;
     node_log(node, LOG_WARNING,
-             "%s has left, and what is not managed there goes on running: no other node starts it", name);
+             "%s has left with unmanaged resources still running; no other node will start them", name);
     cib_status_set_node(update, id, "crmd", "online");
     cib_status_set_node(update, id, "join", "member");
     cib_status_set_attribute(update, id, "maintenance", "true");

@@ -56,11 +56,11 @@ static void put_properties(struct node *node, const xmlNode *configuration, stru
 
 static void log_renamed(void *context, const char *from, const char *to)
 {
-    node_log(context, LOG_NOTICE,
-             "corosync.conf calls node %s %s, and so does the configuration from now on; what fence devices "
-             "call it "
-             "(pcmk_host_list, pcmk_host_map) is left alone",
-             from, to);
+    node_log(
+        context, LOG_NOTICE,
+        "renamed node %s to %s to match corosync.conf; pcmk_host_list and pcmk_host_map of fence devices are "
+        "unchanged",
+        from, to);
 }
 
 /* A node that runs publishes its state under the name that it knew at its start. */

@@ -72,14 +72,14 @@ static struct hf_error *replay_entry(struct planner *planner, struct hf_reader *
     }
     bytes = hf_get_bytes(in, &length);
     if (in->failed)
-        return hf_error_new(HF_FAILED, "a journal that is cut off");
+        return hf_error_new(HF_FAILED, "truncated journal");
     if (entry == ENTRY_WHOLE) {
         cib_document_free(planner->document);
         planner->document = NULL;
         return cib_document_parse(NULL, bytes, length, "CIB", false, &planner->document);
     }
     if (planner->document == NULL)
-        return hf_error_new(HF_FAILED, "a change of what is not there");
+        return hf_error_new(HF_FAILED, "change to an element that does not exist");
     return entry == ENTRY_CHANGE ? replay_change(planner, bytes, length)
                                  : cib_document_status_update(planner->document, bytes, length);
 }

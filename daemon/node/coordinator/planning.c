@@ -110,7 +110,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     controller->recheck_by = node->now + (controller->recheck_at - node->wall) * 1000;
     node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->coordinator->transition,
              sched_graph(controller->plan)->n_actions,
-             controller->why == NULL ? "of an abort" : controller->why);
+             controller->why == NULL ? "the previous transition was aborted" : controller->why);
     note_failures(node);
     lost_planned(node, controller->plan);
     vip_distribute(node, controller->plan);
@@ -184,13 +184,13 @@ void controller_planned(struct node *node, struct planner_result *result)
     }
     controller->planning = false;
     if (result->lost) {
-        node_log(node, LOG_ERR, "the scheduler's copy of the CIB was wrong: it gets a new one");
+        node_log(node, LOG_ERR, "the scheduler's copy of the CIB is out of sync; sending a new one");
         node->coordinator->mirrored = false;
         controller_want(node, "the scheduler had no copy of the CIB");
     } else if (controller->outdated || members_awaited(node)) {
         planner_result_clear(result);
         controller->discarded++;
-        controller_want(node, "things changed while the scheduler ran");
+        controller_want(node, "the cluster changed while the scheduler ran");
     } else {
         adopt(node, HF_STEAL(result->plan), HF_STEAL(result->error));
     }

@@ -98,7 +98,7 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
     if ((status > 0 || rc != key.target_rc) && !is_untried(op, status))
         count_failure(node, node_id, resource, op);
     if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {
-        controller_want(node, "the result of an operation that is not of the present transition");
+        controller_want(node, "an operation outside the current transition finished");
         return;
     }
 

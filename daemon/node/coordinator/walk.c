@@ -42,12 +42,12 @@ static void ended(struct node *node, const struct transition_update *update)
 
     node_log(node, LOG_NOTICE, "transition %d: %d of %d actions done, %d failed%s%s",
              node->coordinator->transition, counts.confirmed, counts.total, counts.failed,
-             update->reason != NULL ? ", given up because " : "",
+             update->reason != NULL ? ", aborted because " : "",
              update->reason != NULL ? update->reason : "");
     if (controller_must_run_again(controller, update->then))
         controller->wanted = true;
     else if (recovery_tried(controller->recovery))
-        controller_want(node, "what had failed was tried again");
+        controller_want(node, "a failed action was retried");
     transition_free(controller->walk);
     controller->walk = NULL;
 }

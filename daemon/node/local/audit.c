@@ -154,7 +154,7 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
     audit->differed = false;
     audit->at = node->now + LOOK_MS;
     node_log(node, LOG_WARNING,
-             "the CIB does not say of this node what its agent runner does: publishing it again");
+             "this node's status in the CIB differs from the agent runner's; publishing it again");
     return true;
 }
 

@@ -337,7 +337,7 @@ static void outdated(struct node *node, const struct operation_result *result)
 {
     if (!vip_monitors_anew(node, result))
         executor_cancel(node, &result->op);
-    node_log(node, LOG_INFO, "%s of %s every %" PRIu32 " ms was meant for its former role: it ends",
+    node_log(node, LOG_INFO, "%s of %s every %" PRIu32 " ms belongs to the previous role and is cancelled",
              result->op.task, result->op.resource, result->op.interval_ms);
     end_unrecorded(node, result, result->op.target_rc, RUNNER_DONE);
 }
@@ -345,7 +345,7 @@ static void outdated(struct node *node, const struct operation_result *result)
 /* The coordinator learns that the promotion did not happen; it is no failure of the resource. */
 static void lost_race(struct node *node, const struct operation_result *result)
 {
-    node_log(node, LOG_NOTICE, "%s of %s: another node has taken it meanwhile", result->op.task,
+    node_log(node, LOG_NOTICE, "%s of %s: another node has taken over the resource", result->op.task,
              result->op.resource);
     vip_not_promoted(node, result->op.resource);
     end_unrecorded(node, result, result->rc, result->status);
@@ -440,7 +440,7 @@ void executor_ask_history(struct node *node)
 
 void executor_attached(struct node *node)
 {
-    node_log(node, LOG_INFO, "the agent runner is there");
+    node_log(node, LOG_INFO, "connected to the agent runner");
     node->local->executor.attached = true;
     node->local->executor.published = false;
     node->local->executor.listing = false;
@@ -451,7 +451,7 @@ void executor_attached(struct node *node)
 void executor_detached(struct node *node)
 {
     node_log(node, LOG_WARNING,
-             "the connection to the agent runner was lost: nothing can be done here until it is back");
+             "the connection to the agent runner was lost; operations cannot run until it is restored");
     node->local->executor.attached = false;
 }
 
@@ -709,7 +709,7 @@ static void cancel(struct node *node, const struct operation *action)
 
     if (recurring.task == NULL || !hf_parse_int64(interval, &interval_ms)) {
         executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_INVALID,
-                      "a cancel without operation and interval");
+                      "a cancel request requires an operation and an interval");
         return;
     }
     hf_grow(&executor->cancelling, &executor->cancelling_capacity, executor->n_cancelling + 1,
@@ -823,7 +823,7 @@ void executor_perform(struct node *node, const struct operation *action)
     }
     if (!node->local->executor.known) {
         executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
-                      "it was decided before the state of this node was known");
+                      "the action was scheduled before the state of this node was known");
         return;
     }
     if (!node->local->executor.attached) {

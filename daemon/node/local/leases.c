@@ -297,18 +297,17 @@ static char *obstacle(const struct node *node, const struct operation *action)
         if (userdata_keeps(action->params[i].name))
             size += strlen(action->params[i].name) + strlen(action->params[i].value) + 8;
     if (!quorum_own_lock(node)->configured)
-        return hf_asprintf("it has requires=lease, and this node knows no lock servers: expected "
-                           "/etc/holdfast/guard.conf, see holdfast-guard(8)");
+        return hf_asprintf("requires=lease is set, but this node has no lock servers in /etc/holdfast/guard.conf; "
+                           "see holdfast-guard(8)");
     if (action->everywhere)
-        return hf_asprintf("it has requires=lease, and runs on several nodes: expected a resource that is no "
-                           "clone, or a promotable or globally unique one");
+        return hf_asprintf("requires=lease is not supported for a clone unless it is promotable or globally "
+                           "unique");
     if (!frame_name_ok(name))
         return hf_asprintf(
-            "it has requires=lease, and its id cannot name a lock: expected at most %zu letters, "
-            "digits and . _ - : @ /",
+            "requires=lease limits the resource id to at most %zu letters, digits and . _ - : @ /",
             FRAME_NAME_MAX - strlen(LOCK_PREFIX));
     if (size > PARAMS_BYTES_MAX)
-        return hf_asprintf("it has requires=lease, and its parameters are %zu bytes: expected at most %d",
+        return hf_asprintf("the parameters are %zu bytes, but requires=lease allows at most %d",
                            size, PARAMS_BYTES_MAX);
     return NULL;
 }
@@ -347,7 +346,7 @@ bool leases_take(struct node *node, const struct operation *action)
     if (action->interval_ms > 0)
         return false;
     if (tenant != NULL && tenant->waiting != NULL && changes_state(action->task, 0))
-        give_up_waiting(node, tenant, "something else was ordered meanwhile");
+        give_up_waiting(node, tenant, "another operation superseded it");
     leases_classify(&op);
     if (!op.leased || !gains(&op, op.task))
         return false;

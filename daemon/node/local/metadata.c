@@ -76,7 +76,8 @@ void metadata_reload(struct node *node, const struct operation *action)
 
 void metadata_restart(struct node *node, const struct operation *op)
 {
-    node_log(node, LOG_NOTICE, "%s: its agent cannot reload: it is to be restarted", op->resource);
+    node_log(node, LOG_NOTICE, "%s: its agent cannot reload, so the resource will be restarted",
+             op->resource);
     executor_record_start(node, op);
 }
 
@@ -119,7 +120,7 @@ void metadata_result(struct node *node, const struct operation_result *result)
 
     if (!agent_info_read(agent, result->output, strlen(result->output)) && !agent->known)
         node_log(node, LOG_WARNING,
-                 "%s:%s:%s gave no meta-data that can be read: its parameters are taken to need a restart",
+                 "%s:%s:%s returned no valid meta-data; any parameter change will cause a restart",
                  result->op.class, result->op.provider, result->op.type);
     agent->known = true;
     node_effect_add(node, NODE_FORGET)->resource = hf_strdup(result->op.resource);

@@ -393,8 +393,8 @@ static void searched(struct node *node, const struct operation_result *result)
     } else if (started != NULL) {
         node_log(node, LOG_NOTICE,
                  is_configured(node, result->op.resource)
-                     ? "%s: its agent is here again, and so is the resource"
-                     : "%s is not configured any more, and still here",
+                     ? "%s: its agent is available again, and the resource is still present on this node"
+                     : "%s is no longer configured but is still present on this node",
                  result->op.resource);
         search(node, started, false);
     }

@@ -834,7 +834,7 @@ void vip_run(struct node *node)
                      (vip->contested_until != 0 && vip->contested_until <= node->now);
     }
     if (vips->wait_until != 0 && vips->wait_until <= node->now) {
-        node_log(node, LOG_WARNING, "the guard is not there: going on without what it knows of VIPs");
+        node_log(node, LOG_WARNING, "the guard is unreachable; continuing without its VIP state");
         vips->wait_until = 0;
         executor_publish(node);
     }

@@ -43,7 +43,7 @@ static void witness_close_question(struct witness *witness)
 
 static void witness_refuse(struct node *node, const struct operation *action)
 {
-    node_log(node, LOG_NOTICE, "%s of %s is not begun: the other nodes may not know of it", action->task,
+    node_log(node, LOG_NOTICE, "%s of %s was not started: the other nodes may not know of it", action->task,
              action->resource);
     executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
                   "the other nodes may not know of it");

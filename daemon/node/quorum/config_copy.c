@@ -303,8 +303,9 @@ void copies_settle(struct node *node)
 struct hf_error *copies_accept_loss(struct node *node)
 {
     if (!node->quorum->copies->said)
-        return hf_error_new(HF_REFUSED, "nothing is waited for here: there is no loss to accept");
-    node_log(node, LOG_WARNING, "%s accepts the loss of what other nodes changed while this one was away",
+        return hf_error_new(HF_REFUSED,
+                            "this node is not waiting for other nodes: there is no loss to accept");
+    node_log(node, LOG_WARNING, "%s accepts the loss of changes made while this node was offline",
              node->asker == NULL ? "root" : node->asker);
     node->quorum->copies->accepts_loss = true;
     node->quorum->copies->again_at = 0;
@@ -388,7 +389,7 @@ void copies_heard(struct node *node, const struct node_copy *copy)
         copies->state = COPY_CLOSED;
         copies->again_at = node->now + AGAIN_MS;
         if (is_needed(node)) {
-            text = hf_asprintf("the configuration cannot be kept at the lock servers: %s", copy->why);
+            text = hf_asprintf("cannot store the configuration on the lock servers: %s", copy->why);
             say(node, text);
         } else if (!copies->learned) { /* these members have every acknowledged change */
             copies->learned = true;

@@ -75,8 +75,8 @@ static void decide(struct node *node, size_t i, enum cib_past_verdict verdict)
         struct node_effect *effect;
 
         node_log(node, LOG_WARNING,
-                 "the configuration that this node had is kept: its change %" PRIu64
-                 " is not in that of the group",
+                 "saved this node's previous configuration: its change %" PRIu64
+                 " is missing from the cluster's configuration",
                  candidate->number);
         effect = node_effect_add(node, NODE_GIVE_UP);
         effect->length = candidate->length;

@@ -97,8 +97,7 @@ static void take(struct node *node, const char *text)
 
     if (!node->quorum->servers->taking)
         node_log(node, LOG_NOTICE,
-                 "the nodes become lock servers for each other: the right to an address is a lease "
-                 "from now on");
+                 "the nodes become lock servers for each other: VIP ownership now requires a lease");
     node->quorum->servers->taking = true;
     vip_quorum(node);
     effect = node_effect_add(node, NODE_TAKE_SERVERS);
@@ -113,7 +112,8 @@ void servers_heard(struct node *node, const struct node_message *message)
 
     if (*servers->kept != '\0' && strcmp(servers->kept, message->text) != 0) {
         node_log(node, LOG_ERR,
-                 "this node uses other lock servers than the others: is its disk from another cluster?");
+                 "this node's lock servers differ from those of the other nodes: is its disk from another "
+                 "cluster?");
         return;
     }
     if (*servers->kept == '\0' && (servers->flags & NODE_SERVERS_TAKES) != 0)

@@ -201,10 +201,11 @@ static void look_for_guard(struct node *node)
     node->quorum->guard_said = say;
     problems_take(node, "guard",
                   say > 0 ? NULL
-                          : "there is no " HF_SYSCONFDIR "/holdfast/guard.conf here, and this cluster goes by locks: this node "
-                            "serves no address, and cut off from the others it may start what they run. Copy the file and its "
-                            "key from another node, with this node's name behind 'node =', then 'systemctl restart "
-                            "holdfast-guard holdfastd'");
+                          : "there is no " HF_SYSCONFDIR "/holdfast/guard.conf here, but this cluster uses lock "
+                                                         "servers: this node serves no address, and a partition "
+                                                         "can cause split-brain. Copy the file and its key from "
+                                                         "another node, set 'node =' to this node's name, then run "
+                                                         "'systemctl restart holdfast-guard holdfastd'");
 }
 
 /* Once in each view, and not to members of the first release, which would complain of it. */
@@ -236,9 +237,9 @@ void quorum_look(struct node *node)
     quorum_changed(node);
     if (blind) {
         names = silent_daemons(node);
-        text = hf_asprintf("only %zu of %zu nodes run holdfastd, and others may know of changes that these do not: "
-                           "nothing is started or changed. Start it on %s, or go on without them by 'holdfast "
-                           "cluster accept-loss'",
+        text = hf_asprintf("only %zu of %zu nodes run holdfastd, and the others may have a newer configuration: "
+                           "nothing is started or changed. Start it on %s, or run 'holdfast cluster accept-loss', "
+                           "which may discard their changes",
                            node->n_members, node->n_names, names);
     }
     problems_take(node, "daemons", text);
@@ -246,7 +247,7 @@ void quorum_look(struct node *node)
 
 void quorum_accept_loss(struct node *node)
 {
-    node_log(node, LOG_WARNING, "%s accepts the loss of what other nodes changed while this one was away",
+    node_log(node, LOG_WARNING, "%s accepts the loss of changes made while this node was offline",
              node->asker == NULL ? "root" : node->asker);
     node->quorum->accepts_loss = true;
 }

@@ -29,7 +29,7 @@ int64_t selffence_reset_ms(const struct node *node, uint32_t target)
 
 void selffence_ordered(struct node *node, uint32_t by)
 {
-    node_log(node, LOG_CRIT, "%s fences this node: the watchdog is not fed any more", node_name(node, by));
+    node_log(node, LOG_CRIT, "%s is fencing this node: the watchdog is no longer fed", node_name(node, by));
     node->quorum->must_reset = true;
 }
 

@@ -55,10 +55,10 @@ check "a resource that a node keeps when it is cut off" configure "$(board n1)" 
 
 story "IPMI: a line that was copied from the other node's"
 check "it has the wrong address" hf n1 resource param board-n2 set ip "$(board_address n1)"
-fails_test "board-n2: FAILED: it is the same board as board-n1, which is used for n1"
+fails_test "board-n2: FAILED: it controls the same machine as board-n1, which is used for n1"
 check "no drill resets the wrong machine" says "n2 cannot be fenced" hf n1 fence test --really n2
 check "a board for both nodes" configure "$(board n2 | sed 's/list=n2/list="n1 n2"/')"
-fails_test "board-n2: FAILED: it is one machine's board, but is used for n1, too"
+fails_test "board-n2: FAILED: it controls a single machine but is also used for n1"
 check "all is put right" configure "$(board n2)"
 equal "nothing was switched" "" "$(orders)"
 

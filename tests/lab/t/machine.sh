@@ -36,7 +36,7 @@ corosync_gone() { ! on "$1" pidof corosync >/dev/null; }
 within 20 "it does where nothing runs" corosync_gone n2
 check "it goes on where a resource runs" on n1 pidof corosync
 check "which has not stopped" dummy_on n1
-check "the log says why" sh -c "lab log n1 holdfastd | grep 'corosync was told to end, and goes on: resources run'"
+check "the log says why" sh -c "lab log n1 holdfastd | grep 'refused to let corosync stop while resources run'"
 lab start n2
 within 30 "both are there again" online n1 n1 n2
 
