@@ -54,10 +54,10 @@ void problems_take(struct node *node, const char *name, const char *text)
     const struct problem *problem = problem_named(node, name);
 
     if (text != NULL) {
-        node_log(node, LOG_ERR, "this node has a trouble: %s", text);
+        node_log(node, LOG_ERR, "problem on this node: %s", text);
         node_record(node, (struct event_record){.kind = RECORD_DETAIL});
     } else if (problem->text != NULL) {
-        node_log(node, LOG_NOTICE, "this trouble is over: %s", problem->text);
+        node_log(node, LOG_NOTICE, "resolved: %s", problem->text);
     }
     problems_set(node, name, text);
 }

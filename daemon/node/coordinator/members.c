@@ -51,7 +51,7 @@ void controller_view(struct node *node, const struct node_event *event)
         if (!node_left_cleanly(node, left->id))
             measures_lost(&node->measures, node->now);
         node_log(node, LOG_NOTICE, "%s left: %s", node_name(node, left->id),
-                 left->machine_lost ? "its machine is not heard any more" : "its daemon ended");
+                 left->machine_lost ? "its machine is unreachable" : "its daemon exited");
         node_record(node, (struct event_record){.kind = departure_kind(node, left),
                                                 .node = node_name(node, left->id)});
         if (left->machine_lost) {
@@ -85,7 +85,7 @@ void controller_machines(struct node *node)
 
         if (node_is_heard(node, id))
             continue;
-        node_log(node, LOG_NOTICE, "%s: its machine is not heard any more", node_name(node, id));
+        node_log(node, LOG_NOTICE, "%s: its machine is unreachable", node_name(node, id));
         node_record(node, (struct event_record){.kind = RECORD_LOST, .node = node_name(node, id)});
         vip_hint(node, node_name(node, id), false);
         lost_note(node, id);

@@ -274,10 +274,10 @@ static void adopt(struct node *node, struct vip *vip, const xmlNode *lrm_resourc
     if (task == NULL)
         return;
     if (vip->promoted)
-        node_log(node, LOG_NOTICE, "%s: the guard promoted it by itself, term %" PRIu64, vip->resource,
+        node_log(node, LOG_NOTICE, "%s: the guard took over this VIP, term %" PRIu64, vip->resource,
                  term_of(node, vip));
     else
-        node_log(node, LOG_NOTICE, "%s: the guard demoted it by itself", vip->resource);
+        node_log(node, LOG_NOTICE, "%s: the guard released this VIP", vip->resource);
     cancel_monitors(node, lrm_resource);
     executor_record_move(node, lrm_resource, op, task, scratch);
 }
