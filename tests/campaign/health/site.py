@@ -106,6 +106,10 @@ def form_cluster(machines):
     machines.must_run("n1", "corosync-cfgtool", "-R")
     if absent := wait_for(60 * PATIENCE, lambda: [node for node in machines.nodes if not machines.has_joined(node)]):
         raise CampaignError("these nodes did not join the cluster: " + ", ".join(absent))
+    # Like every lab, the campaign begins only when the arbiter has its first copy of the configuration.
+    find_copy = "find", "/var/lib/holdfast-arbiter/", "-name", "web.copy", "-size", "+100c"
+    if options.locks and wait_for(60 * PATIENCE, lambda: not machines.run("arb", *find_copy).output.endswith("web.copy\n")):
+        raise CampaignError("the arbiter has no copy of the configuration")
 
 
 def configure(machines):
