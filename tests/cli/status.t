@@ -332,8 +332,8 @@ $ holdfast --complete 'status --'
 --nagios
 $ holdfast --complete 'cluster stop --a'
 --all
-$ holdfast node standby n1 --for 2h --reason 'a new disk'; holdfast status | sed -n '/^Nodes in/,$p' | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
-Node n1 is now in standby mode until 2026-12-27 09:11:33Z.
+$ holdfast node standby n1 --for 2h --reason 'a new disk' | sed 's/until .*Z/until WHEN/'; holdfast status | sed -n '/^Nodes in/,$p' | sed 's/until [-0-9: ]*Z/until WHEN/; s/, by [^:]*:/, by WHO:/'
+Node n1 is now in standby mode until WHEN.
 Nodes in Standby or Maintenance:
   * n1 is in standby until WHEN, by WHO: a new disk
     hint: holdfast node online n1
