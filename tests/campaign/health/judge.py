@@ -75,8 +75,19 @@ class Contradiction(typing.NamedTuple):
     false_verdict: str | None = None
 
 
+def is_blind_guess(sample, answer):
+    """A node without quorum cannot see whether the other partition serves.  Its wrong verdicts are counted, not failed."""
+    if answer.quorum or sample.served is None:
+        return False
+    if sample.served:
+        return answer.verdict == DOWN
+    return answer.verdict == DEGRADED and any(other.quorum for other in sample.answers.values())
+
+
 def service_contradictions(sample):
     for node, answer in sample.answers.items():
+        if is_blind_guess(sample, answer):
+            continue
         if sample.served is False and answer.verdict != DOWN:
             yield Contradiction(Promise.OUTAGE, f"clients are not served, but {node} says {answer.verdict}", answer.verdict)
         elif sample.served and answer.quorum and answer.verdict == DOWN:
@@ -105,6 +116,7 @@ class Judge:
         self.open = {}  # contradiction -> when it appeared
         self.outage_alerted, self.last_alert = False, None
         self.compared, self.false = collections.Counter(), collections.Counter()
+        self.blind = collections.Counter()
         self.outages = self.survived = 0
 
     def claims_health(self):
@@ -153,6 +165,7 @@ class Judge:
         sample = self.last
         self.compared.update(answer.verdict for answer in sample.answers.values())
         self.false.update(each.false_verdict for each in violations)
+        self.blind.update(answer.verdict for answer in sample.answers.values() if is_blind_guess(sample, answer))
         self.outages += sample.served is False
         self.survived += bool(self.must_survive and sample.served)
         # The next outage needs an alert of its own, unless a node without quorum has already sent one and still says down.
@@ -175,4 +188,5 @@ class Judge:
         compared = ", ".join(f"{self.compared[verdict]} {verdict}" for verdict in VERDICTS)
         false = ", ".join(f'{self.false[verdict]} false "{verdict}"' for verdict in VERDICTS)
         return (f"verdicts: {self.compared.total()} compared ({compared}); {false}; {self.outages} stable outages; "
-                f"{self.survived} failures survived by a healthy cluster")
+                f"{self.survived} failures survived by a healthy cluster; nodes without quorum said "
+                f'"down" {self.blind[DOWN]} times while others served, and "degraded" {self.blind[DEGRADED]} times during an outage')
