@@ -7,7 +7,7 @@
 . "$top/tests/lab/three.sh"
 
 says_for_how_long() { hf n1 status | grep -E 'A partition can cause split-brain for [0-9.]+ s'; }
-says_what_ends_it() { hf n1 status | grep "Without 'right = quorum' in guard.conf"; }
+says_what_ends_it() { hf n1 status | grep "remove 'right = quorum' from guard.conf"; }
 
 story "three nodes, and quorum asked for by name"
 check "the lab is up" lab up --nodes 3 --quorum
