@@ -16,8 +16,8 @@
  * `arbiter = ADDRESS,...' and its `key' add an external lock server to a two-node cluster.
  *
  * With neither `server' nor `right = quorum', the guard uses the servers that the nodes have arranged among
- * themselves (daemon/node/quorum/lock_servers.c).  holdfastd writes them to GUARD_ARRANGED, in the same format.
- * Until that file exists, VIP ownership follows quorum. */
+ * themselves (daemon/node/quorum/lock_servers.c).  holdfastd writes them to GUARD_ARRANGED, in the same
+ * format. Until that file exists, VIP ownership follows quorum. */
 #ifndef HF_PROTO_CONF_GUARD_CONF_H
 #define HF_PROTO_CONF_GUARD_CONF_H
 

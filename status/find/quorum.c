@@ -11,8 +11,10 @@ static void find_no_quorum(const struct status_report *report, struct findings *
     struct finding *finding;
 
     if (holder != NULL) {
-        finding = findings_add(findings, FINDING_QUORUM_ELSEWHERE, SEVERITY_DEGRADED, "", NULL,
-                               "this node has no quorum, but %s holds the cluster lock", holder);
+        finding =
+            findings_add(findings, FINDING_QUORUM_ELSEWHERE, SEVERITY_DEGRADED, "", NULL,
+                         "%s has no quorum, but %s holds the cluster lock",
+                         report->input.local_node != NULL ? report->input.local_node : "this node", holder);
         finding_set_remedy(finding, "run 'holdfast status' on %s, and check the network between the nodes",
                            holder);
         return;
