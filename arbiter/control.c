@@ -108,8 +108,11 @@ static void print_cluster(void *context, const struct table_cluster_status *stat
                       status->cluster, status->connected, status->nodes, status->locks, status->top);
         if (!status->known)
             hf_buf_puts(printer->out,
-                        "    NO RECORD: grants no locks until it learns the term, from a node that reaches a "
-                        "majority of the other servers or from the 'teach' or 'new' command\n");
+                        "    NO RECORD: grants no locks until it learns the term from a node that reaches "
+                        "most other servers\n"
+                        "    hint: if most servers have no record, use the 'teach' or 'new' command\n"
+                        "    hint: with too low a term, or 'new' for a cluster that has had a lock, two nodes can "
+                        "own one lock\n");
         if (status->ready > 0)
             hf_buf_printf(printer->out, "    waits another %.1f s before it grants locks\n",
                           (double)status->ready / 1e9);

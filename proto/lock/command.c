@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -209,6 +210,20 @@ static int finish(struct hf_error *error)
     return status;
 }
 
+/* Like finish(), but prints the result message on success. */
+HF_PRINTF(2, 3) static int report(struct hf_error *error, const char *format, ...)
+{
+    va_list arguments;
+
+    if (error == NULL) {
+        va_start(arguments, format);
+        vprintf(format, arguments);
+        va_end(arguments);
+        putchar('\n');
+    }
+    return finish(error);
+}
+
 static int usage(const char *text)
 {
     fprintf(stderr, "usage: %s\n", text);
@@ -242,21 +257,21 @@ int arbiter_command(int argc, char **argv)
         argc -= 2;
     }
     if (argc == 3 && strcmp(argv[0], "teach") == 0)
-        return finish(arbiter_teach(path, argv[1], argv[2]));
+        return report(arbiter_teach(path, argv[1], argv[2]), ARBITER_TEACH_RESULT, argv[1], argv[2]);
     if (argc == 2 && strcmp(argv[0], "new") == 0)
-        return finish(arbiter_new_cluster(path, argv[1]));
+        return report(arbiter_new_cluster(path, argv[1]), ARBITER_NEW_RESULT, argv[1]);
     return usage("status [--json] | teach CLUSTER TERM | new CLUSTER; each with [--socket PATH]");
 }
 
 int lock_key_command(int argc, char **argv)
 {
     if (argc == 3 && strcmp(argv[0], "new") == 0)
-        return finish(lock_key_new(argv[2], argv[1]));
+        return report(lock_key_new(argv[2], argv[1]), LOCK_KEY_NEW_RESULT, argv[2], argv[1]);
     if (argc == 2 && strcmp(argv[0], "add") == 0)
-        return finish(lock_key_add(argv[1]));
+        return report(lock_key_add(argv[1]), LOCK_KEY_ADD_RESULT, argv[1]);
     if (argc == 2 && strcmp(argv[0], "use") == 0)
-        return finish(lock_key_use(argv[1]));
+        return report(lock_key_use(argv[1]), LOCK_KEY_USE_RESULT, argv[1]);
     if (argc == 2 && strcmp(argv[0], "prune") == 0)
-        return finish(lock_key_prune(argv[1]));
+        return report(lock_key_prune(argv[1]), LOCK_KEY_PRUNE_RESULT, argv[1]);
     return usage("lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE");
 }

@@ -10,6 +10,14 @@
 #include "lib/error.h"
 #include "proto/lock/summary.h"
 
+/* The result messages, which are the same in all programs. */
+#define ARBITER_TEACH_RESULT "Told the lock server that cluster %s has reached term %s."
+#define ARBITER_NEW_RESULT "Told the lock server that cluster %s has never had a lock."
+#define LOCK_KEY_NEW_RESULT "Created %s for cluster %s."
+#define LOCK_KEY_ADD_RESULT "Added a key to %s. It is not in use yet."
+#define LOCK_KEY_USE_RESULT "Selected the newest key in %s for use."
+#define LOCK_KEY_PRUNE_RESULT "Removed all unused keys from %s."
+
 /* Prints the status of the lock server on this machine, for people or as one JSON object.
  * socket_path: NULL for the usual one. */
 struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out) HF_MUST_CHECK;
