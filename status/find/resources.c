@@ -117,7 +117,8 @@ static void find_waiting(const struct sched_trouble *trouble, bool is_fence_devi
     evidence_explain(findings, finding, &trouble->reason);
     if (trouble->reason.kind == SCHED_CAUSE_TAKEOVER)
         finding_set_remedy(finding,
-                           "wait; only if %s is certainly powered off, run 'holdfast fence confirm %s'",
+                           "wait, or power off %s and run 'holdfast fence confirm %s'; "
+                           "confirming a running node can corrupt data",
                            trouble->node, trouble->node);
 }
 
@@ -156,7 +157,7 @@ static const char *start_obstacle(const struct status_report *report, const stru
     if (findings_find(&report->findings, FINDING_TOO_FEW_DAEMONS, NULL, NULL) != NULL)
         return "too few nodes run holdfastd";
     if (awaits_lost_node(report))
-        return "its start waits until a lost node must have stopped it";
+        return "it cannot start until a lost node has had time to stop it";
     if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL, service->coming_to) != NULL)
         return "its start waits for a daemon that is not running";
     if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||

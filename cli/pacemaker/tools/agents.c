@@ -121,6 +121,8 @@ int tool_agents(struct tool *tool, int argc, char **argv)
     case OPT_METADATA:
         return print_metadata(tool, optarg);
     default:
-        return tool_fail(tool, TOOL_USAGE, "`holdfast resource' does what is not done here");
+        return tool_fail(
+            tool, TOOL_USAGE,
+            "invalid or unsupported option\nhint: see 'holdfast help resource' for other operations");
     }
 }

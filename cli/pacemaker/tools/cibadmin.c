@@ -126,9 +126,10 @@ static struct hf_error *create(const struct cibadmin *admin, xmlNode *configurat
         return error;
     }
     if (section == NULL || !is_section(section))
-        return hf_error_new(HF_USAGE, "a <%s> belongs into no section, expected --scope SECTION", name);
+        return hf_error_new(HF_USAGE, "cannot determine the section for <%s>\nhint: use --scope SECTION",
+                            name);
     if (find_by_id(configuration, input) != NULL)
-        return hf_error_new(HF_REFUSED, "there is a <%s id=\"%s\"> already", name,
+        return hf_error_new(HF_REFUSED, "<%s id=\"%s\"> already exists", name,
                             hf_xml_get_or(input, "id", ""));
     xmlAddChild(hf_xml_ensure(configuration, section),
                 xmlDocCopyNode((xmlNode *)input, configuration->doc, 1));
@@ -271,7 +272,9 @@ int tool_cibadmin(struct tool *tool, int argc, char **argv)
 
     while ((option = getopt_long(argc, argv, "uECMPRDdaft:slcX:x:po:A:V", known, NULL)) != -1) {
         if (option == '?')
-            return tool_fail(tool, TOOL_USAGE, "`holdfast configure' does what is not done here");
+            return tool_fail(
+                tool, TOOL_USAGE,
+                "invalid or unsupported option\nhint: see 'holdfast help configure' for other operations");
         take_option(&admin, option);
     }
     if (admin.command == 0)
@@ -279,7 +282,8 @@ int tool_cibadmin(struct tool *tool, int argc, char **argv)
             tool, TOOL_USAGE,
             "expected one of --query, --create, --modify, --patch, --replace, --delete, --erase");
     if (!admin.force && (admin.all || admin.command == 'E'))
-        return tool_fail(tool, TOOL_UNSAFE, "this can destroy the configuration: --force is needed for it");
+        return tool_fail(tool, TOOL_UNSAFE,
+                         "this command can destroy the configuration\nhint: add --force to confirm");
     if (admin.command == 'a')
         puts("<cib admin_epoch=\"0\" epoch=\"0\" num_updates=\"0\" validate-with=\"pacemaker-3.9\">\n"
              "  <configuration>\n    <crm_config/>\n    <nodes/>\n    <resources/>\n    <constraints/>\n"

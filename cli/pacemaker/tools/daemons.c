@@ -38,7 +38,7 @@ static void add_device_options(xmlNode *parameters)
                                         "pcmk_action_limit",  "priority"};
     static const char *const actions[] = {"off", "on", "reboot", "status", "list", "monitor"};
     static const char *const settings[] = {"action", "timeout", "retries"};
-    const char *text = "Of every fence device: see doc/fencing.md";
+    const char *text = "Applies to all fence devices; see doc/fencing.md";
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
         add_parameter(parameters, names[i], text, NULL);
@@ -62,7 +62,9 @@ int tool_daemon(struct tool *tool, int argc, char **argv)
         return TOOL_OK;
     }
     if (argc != 2 || strcmp(argv[1], "metadata") != 0)
-        return tool_fail(tool, TOOL_USAGE, "expected metadata or version: the daemon here is holdfastd");
+        return tool_fail(
+            tool, TOOL_USAGE,
+            "only 'metadata' and 'version' are supported\nhint: the cluster manager is holdfastd");
     hf_xml_set(agent, "name", tool->name);
     if (strcmp(tool->name, "pacemaker-schedulerd") == 0)
         add_cluster_options(parameters);

@@ -46,7 +46,7 @@ struct hf_error *tool_read_xml(const char *text, const char *file, xmlDoc **docu
     if (text != NULL)
         return hf_xml_parse(text, strlen(text), "--xml-text", document);
     if (file == NULL)
-        return hf_error_new(HF_USAGE, "no XML, expected --xml-text, --xml-file or --xml-pipe");
+        return hf_error_new(HF_USAGE, "no XML was specified\nhint: use --xml-text, --xml-file or --xml-pipe");
     error = session_read_text(file, SESSION_FILE_LIMIT, &read, &length);
     return error != NULL
                ? error
@@ -71,8 +71,7 @@ static int run(struct tool *tool, int argc, char **argv)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++)
         if (strcmp(commands[i].name, tool->name) == 0)
             return commands[i].run(tool, argc, argv);
-    return tool_fail(tool, TOOL_USAGE,
-                     "expected to be called as one of Pacemaker's commands, such as cibadmin");
+    return tool_fail(tool, TOOL_USAGE, "must be invoked as one of Pacemaker's commands, such as cibadmin");
 }
 
 int main(int argc, char **argv)

@@ -23,7 +23,7 @@ static struct hf_error *write_copy(const char *path, const xmlDoc *cib)
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(cib), true), *copy = hf_strdup(path);
 
     if (mkdir(dirname(copy), 0750) != 0 && errno != EEXIST && errno != ENOENT)
-        return hf_error_errno(errno, "cannot make the folder of %s", path);
+        return hf_error_errno(errno, "cannot create the directory for %s", path);
     return session_write_text(path, text);
 }
 
@@ -89,7 +89,7 @@ static int perform(struct tool *tool, int command, const char *name, bool force)
     bool there = access(path, F_OK) == 0;
 
     if (*name == '\0' || strchr(name, '/') != NULL)
-        return tool_fail(tool, TOOL_USAGE, "'%s' is no name of a shadow CIB", name);
+        return tool_fail(tool, TOOL_USAGE, "invalid shadow CIB name '%s'", name);
     if (strchr("ce", command) != NULL && there && !force)
         return tool_fail(tool, TOOL_EXISTS,
                          "A shadow instance '%s' already exists. To overwrite it use --force", name);
@@ -147,6 +147,7 @@ int tool_shadow(struct tool *tool, int argc, char **argv)
         return tool_fail(tool, TOOL_USAGE,
                          "expected one of --create, --commit, --delete, --reset, --diff NAME");
     if (name == NULL)
-        return tool_fail(tool, TOOL_NO_SUCH, "no shadow CIB is in use: CIB_shadow names none");
+        return tool_fail(tool, TOOL_NO_SUCH,
+                         "no shadow CIB is in use\nhint: set CIB_shadow to the name of a shadow CIB");
     return perform(tool, command, name, force);
 }
