@@ -38,7 +38,7 @@ struct witness {
     const struct logged *loss; /* when it last lost another machine */
 };
 
-/* What was last said about something. */
+/* The most recent statement about a subject. */
 struct statement {
     const char *text;
     size_t chapter;

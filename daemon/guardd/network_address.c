@@ -279,15 +279,15 @@ static int settle_address(struct network *network, int ifindex, const struct gat
                           uint8_t prefix)
 {
     struct held_address *held;
-    bool anew;
+    bool stale;
 
     ask_held(network);
     held = find_held(network, ifindex, address, prefix);
     if (held == NULL)
         return 0;
-    anew = guard_address_is_ipv4(address) ? may_be_source(network, held)
-                                          : (held->flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)) != 0;
-    if (anew) {
+    stale = guard_address_is_ipv4(address) ? may_be_source(network, held)
+                                           : (held->flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)) != 0;
+    if (stale) {
         remove_address(network, ifindex, address, prefix);
         return add_address(network, ifindex, address, prefix);
     }

@@ -13,7 +13,7 @@ struct guard_agent;
  * HF_FAILED, with what to do, if there is none within timeout_ms. */
 struct hf_error *guard_agent_open(const char *socket, const char *id, int timeout_ms,
                                   struct guard_agent **agent) HF_MUST_CHECK;
-/* What was ordered stays. NULL is fine. */
+/* The orders stay in effect.  Accepts NULL. */
 void guard_agent_close(struct guard_agent *agent);
 
 /* Gives an order (VIP_START to VIP_TRACK) and waits for its answer.  *refusal: why not, the caller's;
@@ -27,8 +27,8 @@ struct hf_error *guard_agent_post(struct guard_agent *agent, const struct guard_
 
 /* What the guard said of a VIP when it was connected; NULL if it has no such VIP.  Borrowed. */
 const struct vip_state *guard_agent_vip(const struct guard_agent *agent, const char *id);
-/* What is wrong with its addresses (one could not be put on its interface, a gate could not be opened), "" if
- * nothing. Borrowed. */
+/* Returns the reason why one of the VIP's addresses could not be added or its gate opened, or "".  The string
+ * is borrowed. */
 const char *guard_agent_address_fault(const struct guard_agent *agent, const char *id);
 /* All of them; *count is how many.  Borrowed. */
 const struct vip_state *guard_agent_vips(const struct guard_agent *agent, size_t *count);

@@ -66,7 +66,7 @@ XML
     *)
         (eval "$typed") >out 2>&1 || { fail "the remedy is refused: $(cat out)"; return; }
         settle || { fail "it cannot be simulated: $(tail -3 simulated)"; return; }
-        holdfast resource locate "$resource" | grep -qE "^${node:-n[12]}$" || { fail "the remedy does not mend it"; return; }
+        holdfast resource locate "$resource" | grep -qE "^${node:-n[12]}$" || { fail "the remedy does not fix it"; return; }
         ;;
     esac
     passed=$((passed + 1))

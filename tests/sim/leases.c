@@ -95,7 +95,7 @@ static void none_before_the_last_is_upgraded(struct report *report)
 
     for (unsigned i = 0; i < 3; i++) {
         cluster_elapse(cluster, LONG);
-        expect(report, none_uses(cluster), "quorum is the right while one is of the first release");
+        expect(report, none_uses(cluster), "ownership follows quorum while a node runs 0.1.0");
         cluster_upgrade(cluster, i);
     }
     cluster_elapse(cluster, 1000);
@@ -133,7 +133,7 @@ static void strike(struct cluster *cluster, enum trouble trouble, unsigned node)
         cluster_crash(cluster, node, 700);
 }
 
-static void mend(struct cluster *cluster, enum trouble trouble, unsigned node)
+static void end_trouble(struct cluster *cluster, enum trouble trouble, unsigned node)
 {
     if (trouble == CUT)
         cluster_heal(cluster);
@@ -154,7 +154,7 @@ static void it_is_broken_off_and_goes_on(struct report *report)
         strike(cluster, trouble, node);
         cluster_elapse(cluster, LONG);
         expect(report, none_uses(cluster) || grants(cluster), "the others have one right or the other");
-        mend(cluster, trouble, node);
+        end_trouble(cluster, trouble, node);
         cluster_elapse(cluster, 5000);
         expect(report, all_use(cluster), "in the end all have leases");
         expect_settled(report, cluster);

@@ -178,7 +178,7 @@ static void maintenance_outlives_the_others(struct report *report)
         cluster_power_off(cluster, other);
         cluster_power_on(cluster, other);
         cluster_elapse(cluster, 60000);
-        expect(report, cluster_where(cluster, "slow") == where, "also by who begins anew");
+        expect(report, cluster_where(cluster, "slow") == where, "even after a fresh start");
         cluster_heal(cluster);
         expect_settled(report, cluster);
         expect(report, cluster_where(cluster, "slow") == where, "and goes on there");
@@ -297,7 +297,7 @@ static void a_dead_daemon_is_remembered_until_its_machine_is_off(struct report *
         cluster_elapse(cluster, 90000);
         expect(report, cluster_where(cluster, "slow") == (int)owner, "it is left to its machine");
         expect(report, status_advises(cluster, !owner, "systemctl start holdfastd"),
-               "status says what mends it");
+               "status shows the remedy");
         cluster_power_off(cluster, owner);
         cluster_elapse(cluster, 8000);
         expect(report, cluster_where(cluster, "slow") < 0, "the wait for a lost machine begins only now");

@@ -87,6 +87,6 @@ for tls, options in (True, "--listen all"), (False, ""):
     serve(waiting, 3)
     first, last = change(waiting, 1)
     memory = total("smaps_rollup", r"^Pss: +(\d+)") / 1024
-    print(f"{CLIENTS} clients that ask anew each {WAIT} s: {memory:.0f} MB PSS, {share:.1f} % of a core; a change reaches the first after {first:.0f} ms, the last after {last:.0f}")
+    print(f"{CLIENTS} clients that ask again every {WAIT} s: {memory:.0f} MB PSS, {share:.1f} % of a core; a change reaches the first after {first:.0f} ms, the last after {last:.0f}")
     for key in list(waiting.get_map().values()):
         key.fileobj.close()

@@ -143,7 +143,7 @@ def power_off():
     lab("on", "arb")
     power_on(owner)
 
-    story("the node that answers is not heard")
+    story("the node that serves the page is unreachable")
     lab("cut", other, "client")
     within(20, "the page does not pass for live", text("#link"), "this node has been unreachable")
     within(5, "and withdraws its verdict", lambda: browser.title + text("h1")(), "^Status unknown.*Status unknown$")

@@ -13,7 +13,7 @@ def shown():
     return html.unescape(re.sub(r"<small>.*?</small>|<[^>]*>", "", section.replace("<li ", "\n<li ").replace("<code>", "$ ")))
 
 
-def trouble(name, pattern, mended, value="", by_hand=""):
+def trouble(name, pattern, fixed, value="", by_hand=""):
     """by_hand: what the cause tells a person to do on the machines; no command of the cluster's could."""
     wanted = pattern + (r".*\$ .*" if by_hand else r".*\$ (holdfast|ssh) .*")
     line = re.search(wanted, within(60, name, shown, lambda page: re.search(wanted, page)))
@@ -26,7 +26,7 @@ def trouble(name, pattern, mended, value="", by_hand=""):
     everywhere(by_hand)
     if remote or command.startswith("holdfast "):
         on(*(remote.groups() if remote else ("n1", command)))
-    within(60, "  its command mends it", mended)
+    within(60, "  its command fixes it", fixed)
     within(60, "  and it leaves the page", shown, lambda page: not re.search(pattern, page))
 
 

@@ -28,7 +28,7 @@ check "another name is refused" says "defines the cluster 'shop'" hf n1 setup we
 check "a# holdfast setup" hf n1 setup --arbiter arb
 check "b# holdfast join" hf n2 join "$(token node)"
 check "c# holdfast join" hf arb join "$(token arbiter)"
-for n in n1 n2; do within 60 "the right to an address is a lease, on $n" leased $n; done
+for n in n1 n2; do within 60 "VIP ownership requires a lease on $n" leased $n; done
 check "corosync was not restarted" test "$before $other" = "$(corosync_of n1) $(corosync_of n2)"
 check "without a fence device" hf n1 configure property stonith-enabled=false
 check "an address" hf n1 --wait=60 configure vip $vip/24

@@ -42,17 +42,17 @@ check "c# holdfast join" hf n4 join "$(token n1 arbiter move n4)"
 for n in n1 n2; do within 90 "$n has three lock servers" asks $n 10.77.0.1 10.77.0.2 n4; done
 within 60 "the address has one owner" one_owner n1 n2
 
-story "arbiter move is broken off"
+story "arbiter move is interrupted"
 line=$(token n1 arbiter move arb)
 trip n1
 check "the new arbiter is told so" says 'run the command again' hf arb join "$line"
 within 30 "the nodes have different lock servers" differ n1 n2
 within 60 "the address has one owner" one_owner n1 n2
-check "it is said again, on the other node" hf arb join "$(token n2 arbiter move arb)"
+check "the command is repeated, on the other node" hf arb join "$(token n2 arbiter move arb)"
 lab off n4 >/dev/null
 for n in n1 n2; do within 120 "$n asks the new arbiter" asks $n 10.77.0.1 10.77.0.2 arb; done
 
-story "replace is broken off"
+story "replace is interrupted"
 lab off n2 >/dev/null
 within 60 "n2 is gone" online n1 n1
 within 60 "somebody knows that it is off" hf n1 --force fence confirm n2
@@ -62,11 +62,11 @@ on n3 hostname n2
 check "the new machine joins" hf n3 join "$line"
 within 60 "the nodes have different lock servers" differ n1 n3
 within 60 "the address has one owner" one_owner n1 n3
-check "it is said again" hf n1 replace n2
+check "the command is repeated" hf n1 replace n2
 for n in n1 n3; do within 120 "$n asks the new machine" asks $n 10.77.0.1 10.77.0.3 arb; done
 check "a third time there is nothing to replace" says 'n2 is still running' hf n1 replace n2
 
-story "leave is broken off, on both sides"
+story "leave is interrupted, on both sides"
 forgetter() { on n1 pgrep -xf '/usr/libexec/holdfast/holdfast-join --forget n2'; }
 { await 60 forgetter && on n1 kill -KILL "$(forgetter)"; } &
 refute "it is killed while it puts its files away" \
@@ -75,7 +75,7 @@ wait $!
 check "half of them are there" on n3 ls /etc/holdfast/guard.conf.left /etc/corosync/corosync.conf
 check "the other node knows it still" on n1 grep -q 'name: n2' /etc/corosync/corosync.conf
 within 60 "the address has one owner" one_owner n1 n3
-check "it is said again" hf n3 leave
+check "the command is repeated" hf n3 leave
 refute "the machine is in no cluster" on n3 test -e /etc/corosync/corosync.conf
 within 60 "and on the other node" hf n1 leave n2
 equal "which is alone" n1 "$(hf n1 node list | xargs)"

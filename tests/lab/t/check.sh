@@ -22,7 +22,7 @@ PY
 }
 # Runs the suggested command on the nodes that the finding names.  scp works between the lab's machines, which have no
 # systemd.
-mend() { # CHECK, which was found
+apply_remedy() { # CHECK, which was found
     python3 -c '
 import json, sys
 for f in json.load(sys.stdin)["findings"]:
@@ -68,7 +68,7 @@ primitive db ocf:heartbeat:Dummy
 CRM
 within 30 "no device: nothing starts" found fencing ""
 check "exit status for scripts" exits 1 hf n1 check
-check "it is mended" mend fencing
+check "the remedy fixes it" apply_remedy fencing
 within 60 "HAProxy runs" runs n1 haproxy.cfg
 check "neither device nor watchdog, and a resource that must run once" found fencing "n1, n2"
 check "a fence device" hf n1 --wait=60 configure load update - <<'CRM'
@@ -81,7 +81,7 @@ within 30 "the cluster is ready" exits 0 hf n1 check
 story "what systemd starts, too"
 on n2 systemctl enable haproxy >/dev/null 2>&1
 check "it is named" found service n2
-check "it is mended" mend service
+check "the remedy fixes it" apply_remedy service
 check "it is gone" gone service
 
 story "HAProxy's configuration"
@@ -89,7 +89,7 @@ on n1 cp -p /etc/haproxy/haproxy.cfg /root/good.cfg
 on n1 sh -c 'sed -i "/^frontend/,\$d; /^listen/,\$d" /etc/haproxy/haproxy.cfg; touch -d "1 hour ago" /etc/haproxy/haproxy.cfg'
 check "no frontend" found haproxy n1
 check "not the same on both nodes" found file n1
-check "it is mended" mend file
+check "the remedy fixes it" apply_remedy file
 check "neither is left: the difference" gone file
 check "and the frontend" gone haproxy
 check "the files are the same" test "$(on n1 sha256sum /etc/haproxy/haproxy.cfg)" = "$(on n2 sha256sum /etc/haproxy/haproxy.cfg)"
@@ -97,11 +97,11 @@ check "the files are the same" test "$(on n1 sha256sum /etc/haproxy/haproxy.cfg)
 story "the network"
 on n2 ip link set dev eth0 mtu 1400
 check "another MTU" found mtu n1
-check "it is mended" mend mtu
+check "the remedy fixes it" apply_remedy mtu
 check "it is gone" gone mtu
 on n1 ip link set dev eth0 multicast off
 check "no multicast" found multicast n1
-check "it is mended" mend multicast
+check "the remedy fixes it" apply_remedy multicast
 check "it is gone" gone multicast
 on n2 nft -f - <<'NFT'
 table inet filter {
@@ -117,7 +117,7 @@ table inet filter {
 NFT
 check "VRRP and the lock server are shut out" found firewall n2
 equal "both are named" 2 "$(hf n1 check | grep -c 'the firewall drops')"
-check "it is mended" mend firewall
+check "the remedy fixes it" apply_remedy firewall
 check "it is gone" gone firewall
 
 story "a guard without its configuration"
@@ -149,7 +149,7 @@ insert rule inet filter input iif != lo udp dport 5405 drop
 NFT
 within 60 "the other node is missed" found node n2
 within 60 "the firewall is named where it is" found firewall n2 n2
-check "it is mended" mend firewall
+check "the remedy fixes it" apply_remedy firewall
 within 60 "the nodes hear each other" online n1 n1 n2
 within 60 "it is gone" gone firewall n2
 

@@ -23,7 +23,7 @@ lab off arb
 lab on arb --wipe
 within 30 "it has a copy again" arbiter_has_copy
 
-story "cables alone are cut and mended"
+story "cables alone are cut and repaired"
 lab cut n1 n2
 lab cut n1 arb
 within 20 "n2 goes on" alone n2

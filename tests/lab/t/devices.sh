@@ -43,7 +43,7 @@ is_switched_off() { # DEVICE
 
 is_rebooted() { # DEVICE
     within 60 "n1 takes the resource over" marked n1
-    within 30 "n2 has booted anew" rebooted
+    within 30 "n2 has rebooted" rebooted
     equal "by these orders" "$1 off n2,$1 on n2" "$(orders)"
 }
 
@@ -87,7 +87,7 @@ is_rebooted board-n2
 
 begin "IPMI: a drill" "$(board n2)"
 check "fence test --really" hf n1 --force fence test --really n2
-within 30 "n2 has booted anew" rebooted
+within 30 "n2 has rebooted" rebooted
 equal "by these orders" "board-n2 off n2,board-n2 on n2" "$(orders)"
 
 begin "IPMI: a board that says yes and does nothing" "$(board n2 power_timeout=5 pcmk_off_retries=1)" "property stonith-action=off"

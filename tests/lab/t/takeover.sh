@@ -26,7 +26,7 @@ on "$a" rm /run/marker-slow
 
 story "its machine loses power, and somebody says so"
 before=$(started_on "$a")
-refute "not while it is heard" hf "$a" fence confirm "$b"
+refute "not while it is reachable" hf "$a" fence confirm "$b"
 power_off "$b"
 within 15 "it is waited for" says_when "$a" "$b"
 equal "nobody starts it meanwhile" "$before" "$(started_on "$a")"
