@@ -1,7 +1,7 @@
 /* answers.c - answers an agent's order once it has succeeded or can no longer succeed. */
 #include "daemon/guard/private.h"
 
-/* How long a promotion without a lock waits while another node is MASTER. */
+/* How long a promotion without a lock, or with a fault, waits while another node is MASTER. */
 enum { PATIENCE_MS = 1000 };
 
 struct request *answers_expect(struct guard *guard, const struct guard_event *order)
@@ -34,7 +34,8 @@ void answers_refuse(struct request *request, const char *format, ...)
 }
 
 /* Without a lock, nothing forces the other node to yield.  Fail early so that the coordinator can demote
- * it. */
+ * it.  A node with a fault also fails early, because the promotion holds up the monitor that would notice its
+ * recovery. */
 bool answers_overtaken(struct guard *guard, const struct vip *vip)
 {
     int64_t patience = PATIENCE_MS * MS + vip->config.preempt_delay_ms * MS;
@@ -46,7 +47,8 @@ bool answers_overtaken(struct guard *guard, const struct vip *vip)
         if (request->type != GUARD_VIP_PROMOTE || strcmp(request->vip, vip->config.id) != 0)
             continue;
         waits = true;
-        if (vip->group->right != VRRP_RIGHT_LOCK && guard->now - request->begun >= patience)
+        if ((vip->group->right != VRRP_RIGHT_LOCK || !vip->health.sound) &&
+            guard->now - request->begun >= patience)
             request->until = guard->now;
     }
     return waits;

@@ -238,6 +238,22 @@ static void a_promotion_that_cannot_be_says_why(void **state)
     says(ANSWER.text, "no VIP other");
 }
 
+static void a_faulty_node_gives_up_a_lost_promotion(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_SCRIPT, "check", 0};
+    rig_rival(rig, "vip/web", true);
+    start(config);
+    order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "check"}});
+    promote("web");
+    hear(200);
+    assert_string_equal(ANSWER.text, "");
+    rig_elapse(rig, SECOND);
+    hear(200);
+    says(ANSWER.text, "which is tracked, is down");
+}
+
 static void who_hears_a_master_is_there_to_fall_back_on(void **state)
 {
     make_backup_of_node2();
@@ -1211,6 +1227,7 @@ int main(void)
         STORY(the_owner_says_priorities),
         STORY(without_a_carrier_the_lock_is_offered),
         STORY(what_is_tracked_has_weight),
+        STORY(a_faulty_node_gives_up_a_lost_promotion),
         STORY(a_restarted_guard_goes_on),
         STORY(peers_may_name_this_node),
         STORY(vips_of_a_group_move_together),
