@@ -6,6 +6,7 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -493,6 +494,8 @@ static int dispatch(int argc, char **argv)
         command.successor = NULL;
     if (hf_duration_ms(timeout, HF_BARE_SECONDS, &timeout_ms) && timeout_ms <= INT32_MAX)
         command.timeout_ms = (int)timeout_ms;
+    else if (strtod(timeout, NULL) > 0 && strtod(timeout, NULL) <= INT32_MAX / 1000.0)
+        command.timeout_ms = (int)(strtod(timeout, NULL) * 1000); /* version 0.2.0 accepted "5seconds" */
     if (optind == argc || command.timeout_ms <= 0)
         return misuse();
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {
