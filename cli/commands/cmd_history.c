@@ -16,6 +16,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
+#include "proto/transition_log.h"
 
 static struct hf_error *run_revisions(struct session *session, int argc, char **argv)
 {
@@ -166,13 +167,15 @@ static struct hf_error *run_info(struct session *session, int argc, char **argv)
 
 /* --- events, log --- */
 
+static bool is_transition(const struct event *event, const void *context);
+
 /* What an operator would want to know of: no line of the daily round. */
 static bool is_important(const struct event *event, const void *context)
 {
     return event->source != EVENT_LOG ||
            (strcmp(event->level, "info") != 0 && strcmp(event->level, "debug") != 0 &&
             strcmp(event->level, "trace") != 0) ||
-           strstr(event->text, "holdfastd: transition ") != NULL;
+           is_transition(event, NULL);
 }
 
 static struct hf_error *run_events(struct session *session, int argc, char **argv)
@@ -307,7 +310,7 @@ static int transition_number(const char *text, const char **rest)
 {
     int number, used = 0;
 
-    if (sscanf(text, "holdfastd: transition %d: %n", &number, &used) != 1 || used == 0)
+    if (sscanf(text, "holdfastd: " TRANSITION_LOG_PREFIX "%n", &number, &used) != 1 || used == 0)
         return -1;
     *rest = text + used;
     return number;
@@ -333,12 +336,13 @@ static void find_transition(const struct events *events, int wanted, size_t *fro
 
     *from = *to = events->count;
     for (size_t i = 0; i < events->count; i++) {
+        int done, total;
         int number =
             events->event[i].source == EVENT_LOG ? transition_number(events->event[i].text, &rest) : -1;
 
         if (number < 0 || (wanted >= 0 && number != wanted))
             continue;
-        if (strstr(rest, " done") == NULL) {
+        if (sscanf(rest, TRANSITION_LOG_END, &done, &total) != 2) {
             *from = i;
             *to = events->count - 1;
         } else if (*from < events->count && *to == events->count - 1) {

@@ -6,6 +6,7 @@
  * graph in hand ends its walk and asks for the next run.  Nothing of this is kept elsewhere: a new
  * coordinator starts from the CIB. */
 #include "daemon/node/coordinator/private.h"
+#include "proto/transition_log.h"
 
 enum {
     GAP_MS = 30,            /* between two runs, so that a burst of changes costs one */
@@ -66,7 +67,7 @@ static void leave_behind(struct node *node)
         return;
     counts = transition_counts(controller->walk);
     node_log(node, LOG_NOTICE,
-             "transition %d: %d of %d actions done, %d are still running; rescheduling the rest",
+             TRANSITION_LOG_PREFIX TRANSITION_LOG_END ", %d are still running; rescheduling the rest",
              node->coordinator->transition, counts.confirmed, counts.total, counts.executing);
     transition_free(controller->walk);
     controller->walk = NULL;

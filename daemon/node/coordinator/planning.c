@@ -1,6 +1,7 @@
 /* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
 #include "daemon/node/coordinator/private.h"
 #include "daemon/node/coordinator/rename.h"
+#include "proto/transition_log.h"
 
 enum {
     PATIENCE = 3,    /* consecutive outdated plans before one is made synchronously */
@@ -108,7 +109,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     log_warnings(node);
     controller->recheck_at = next_recheck(node);
     controller->recheck_by = node->now + (controller->recheck_at - node->wall) * 1000;
-    node_log(node, LOG_INFO, "transition %d: %d actions, because %s", node->coordinator->transition,
+    node_log(node, LOG_INFO, TRANSITION_LOG_PREFIX "%d actions, because %s", node->coordinator->transition,
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "the previous transition was aborted" : controller->why);
     note_failures(node);

@@ -1,5 +1,6 @@
 /* walk.c - advances or aborts the current transition. */
 #include "daemon/node/coordinator/private.h"
+#include "proto/transition_log.h"
 
 void controller_want(struct node *node, const char *why)
 {
@@ -40,7 +41,7 @@ static void ended(struct node *node, const struct transition_update *update)
     struct controller *controller = node->controller;
     struct transition_counts counts = transition_counts(controller->walk);
 
-    node_log(node, LOG_NOTICE, "transition %d: %d of %d actions done, %d failed%s%s",
+    node_log(node, LOG_NOTICE, TRANSITION_LOG_PREFIX TRANSITION_LOG_END ", %d failed%s%s",
              node->coordinator->transition, counts.confirmed, counts.total, counts.failed,
              update->reason != NULL ? ", aborted because " : "",
              update->reason != NULL ? update->reason : "");
