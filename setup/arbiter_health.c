@@ -72,6 +72,17 @@ static void write_clusters(struct hf_writer *writer, const struct lock_summary *
     hf_write_end(writer);
 }
 
+static void write_check_json(struct hf_writer *writer, const struct findings *findings)
+{
+    hf_write_string(writer, "verdict", NULL, verdict_name(findings_verdict(findings)));
+    hf_write_list(writer, "findings");
+    for (size_t i = 0; i < findings->count; i++)
+        finding_write_check_json(writer, findings->item[i]);
+    hf_write_end(writer);
+    hf_write_list(writer, "unknown");
+    hf_write_end(writer);
+}
+
 int arbiter_health_write(struct hf_writer *writer, enum arbiter_view view)
 {
     HF_CLEANUP(lock_summary_clear) struct lock_summary server = {0};
@@ -82,7 +93,10 @@ int arbiter_health_write(struct hf_writer *writer, enum arbiter_view view)
     hf_write_string(writer, "role", NULL, "arbiter");
     if (view == ARBITER_VIEW_NAGIOS)
         return nagios_write(writer, "the arbiter", &findings, "");
-    findings_write_json(writer, &findings);
+    if (view == ARBITER_VIEW_CHECK)
+        write_check_json(writer, &findings);
+    else
+        findings_write_json(writer, &findings);
     if (view == ARBITER_VIEW_BRIEF) {
         hf_write_bool(writer, "well", NULL, healthy);
         hf_write_line(writer, "%s: this arbiter is %s", healthy ? "Well" : "TROUBLE", verdict_name(verdict));

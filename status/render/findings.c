@@ -1,9 +1,11 @@
 /* findings.c - see findings.h. */
 #include "status/render/findings.h"
 
+#include <string.h>
+
 enum { SECTION_FINDINGS = 8 };
 
-void finding_write_members(struct hf_writer *writer, const struct finding *finding)
+static void finding_write_members(struct hf_writer *writer, const struct finding *finding)
 {
     hf_write_string(writer, "code", NULL, finding_code_name(finding->code));
     hf_write_string(writer, "severity", NULL, finding_severity_name(finding->severity));
@@ -29,6 +31,61 @@ void findings_write_json(struct hf_writer *writer, const struct findings *findin
         finding_write_members(writer, &findings->item[i]);
         hf_write_end(writer);
     }
+    hf_write_end(writer);
+}
+
+/* Returns the value of the JSON member "check", which version 0.2.0 had instead of codes. */
+static const char *check_group(const struct finding *finding)
+{
+    static const char *const groups[FINDING_CODE_END] = {
+        [FINDING_GUARD_CONFIG_INVALID] = "guard",
+        [FINDING_NO_FENCE_DEVICE] = "fencing",
+        [FINDING_FENCING_DISABLED] = "fencing",
+        [FINDING_NO_WATCHDOG] = "fencing",
+        [FINDING_UNIT_ALSO_ENABLED] = "service",
+        [FINDING_STARTED_BY_SYSTEMD] = "service",
+        [FINDING_NODE_OFFLINE] = "node",
+        [FINDING_NODE_UNCLEAN] = "node",
+        [FINDING_COROSYNC_CONFIG_INVALID] = "corosync",
+        [FINDING_HOST_UNKNOWN] = "name",
+        [FINDING_LOCK_SERVER_UNREACHABLE] = "lock-server",
+        [FINDING_LOCK_PATH_DOWN] = "lock-path",
+        [FINDING_PORT_BLOCKED] = "firewall",
+        [FINDING_MULTICAST_DISABLED] = "multicast",
+        [FINDING_MTU_MISMATCH] = "mtu",
+        [FINDING_PROXY_CONFIG_REFUSED] = "haproxy",
+        [FINDING_FILE_DIFFERS] = "file",
+        [FINDING_FILE_MISSING] = "file",
+        [FINDING_CLOCK_SKEW] = "clock",
+        [FINDING_CLOCK_UNSYNCHRONIZED] = "clock",
+        [FINDING_HOOK_CANNOT_RUN] = "hooks",
+        [FINDING_COMMAND_FOLLOWS_VIP] = "hooks",
+        [FINDING_MIXED_VERSIONS] = "version",
+    };
+
+    if (finding->code == FINDING_DAEMON_NOT_RUNNING && strcmp(finding->subject, "holdfastd") == 0)
+        return "node";
+    return groups[finding->code] != NULL ? groups[finding->code] : "trouble";
+}
+
+bool finding_fails_check(const struct finding *finding)
+{
+    return finding->severity != SEVERITY_INFO || finding->fails_check;
+}
+
+/* In the released format, a missing remedy is "" rather than null. */
+void finding_write_check_json(struct hf_writer *writer, struct finding finding)
+{
+    const char *nodes = finding.node != NULL ? finding.node : finding.nodes;
+
+    if (finding.remedy == NULL)
+        finding.remedy = (char *)"";
+    hf_write_object(writer, NULL);
+    hf_write_string(writer, "check", NULL, check_group(&finding));
+    hf_write_bool(writer, "serious", NULL, finding_fails_check(&finding));
+    hf_write_string(writer, "nodes", NULL, nodes != NULL ? nodes : "");
+    hf_write_string(writer, "text", NULL, finding.message);
+    finding_write_members(writer, &finding);
     hf_write_end(writer);
 }
 

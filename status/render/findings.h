@@ -5,8 +5,10 @@
 #include "lib/writer.h"
 #include "status/finding.h"
 
-/* JSON only: adds a finding's members to the open object. */
-void finding_write_members(struct hf_writer *writer, const struct finding *finding);
+/* Whether `holdfast check' calls the finding serious. */
+bool finding_fails_check(const struct finding *finding);
+/* Writes one JSON object that also has the members which `holdfast check' had in version 0.2.0. */
+void finding_write_check_json(struct hf_writer *writer, struct finding finding);
 /* JSON only: adds "verdict" and "findings" to the open object. */
 void findings_write_json(struct hf_writer *writer, const struct findings *findings);
 /* Text only: the most important problems, with their remedies. */

@@ -28,6 +28,12 @@ within 60 "it answers" on client ping -c 1 -W 1 10.77.0.100
 within 60 "the cluster is healthy" hf n1 cluster health
 [ "$failed" = 0 ] || finish
 
+check "holdfast-vip accepts a timeout that version 0.2.0 accepted" on n1 holdfast-vip --timeout 60seconds status
+printf '2026-11-20T17:00:0%s+00:00 n1 holdfastd[1]: transition 3: %s\n' 1 '1 actions, because done changed' \
+    2 '1 of 1 actions done, 0 failed' | put n1 /root/log
+equal "the word 'done' in its reason does not hide a transition" 2 \
+    "$(on n1 env HOLDFAST_LOG=/root/log holdfast history transition 3 | grep -c 'transition 3:')"
+
 story "the arbiter reports on itself"
 within 30 "check passes" hf arb check
 check "status lists the cluster" prints 'cluster web: 2 of 2 nodes connected' hf arb status
@@ -36,6 +42,8 @@ check "JSON has the verdict" prints '"verdict": *"healthy"' hf arb --json status
 check "cluster disable" hf arb cluster disable
 check "a disabled unit is a warning" nagios arb 1 'holdfast-arbiterd.*boot'
 refute "check fails" hf arb check
+equal "its JSON has the keys of version 0.2.0" "check findings nodes ready remedy serious text unknown" \
+    "$(hf arb --json check | grep -oE '"(check|findings|nodes|ready|remedy|serious|text|unknown)":' | tr -d '":' | sort -u | xargs)"
 check "cluster enable" hf arb cluster enable
 on arb nft 'add table inet fw; add chain inet fw in { type filter hook input priority 0; policy drop; }
     add rule inet fw in ct state established accept'
