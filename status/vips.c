@@ -8,6 +8,7 @@
 #include "daemon/sched/history.h"
 #include "lib/alloc.h"
 #include "proto/attributes.h"
+#include "proto/facts/facts.h"
 #include "proto/vip_attribute.h"
 
 static char *word(struct hf_arena *arena, const char *line, const char *name)
@@ -44,8 +45,29 @@ static struct status_vip_node parse_line(struct hf_arena *arena, const char *lin
                                     .lease_ms = number(line, "lease")};
 }
 
+static bool guard_is_down(const xmlNode *state)
+{
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+
+    facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_GUARD)));
+    facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_DAEMONS)));
+    return facts_find(&facts, FACT_DAEMON, "holdfast-guard", NULL) != NULL;
+}
+
+/* Without locks all terms are equal, so a dead guard's last report must not hide its successor's. */
+static const struct status_vip_node *owner_of(const struct status_vip *vip)
+{
+    const struct status_vip_node *owner = NULL;
+
+    for (const struct status_vip_node *node = vip->nodes; node < vip->nodes + vip->n_nodes; node++)
+        if (node->online && node->master && node->has_right &&
+            (owner == NULL || node->term > owner->term || (node->term == owner->term && owner->guard_down)))
+            owner = node;
+    return owner != NULL && !owner->guard_down ? owner : NULL;
+}
+
 static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
-                       struct status_vip *vip)
+                       const bool *guard_down, struct status_vip *vip)
 {
     struct status_vip_node *nodes = hf_arena_alloc(arena, ((size_t)model->n_nodes + 1) * sizeof(*nodes));
     const char *attribute = hf_arena_printf(arena, NODE_VIP_ATTRIBUTE "%s", vip->id);
@@ -64,10 +86,9 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
         node->node = model->nodes[i].name;
         node->online = model->nodes[i].online;
         node->unfit = cib_transient(state, unfit) != NULL;
-        if (node->online && node->master && node->has_right &&
-            (vip->owner == NULL || node->term > vip->owner->term))
-            vip->owner = node;
+        node->guard_down = guard_down[i];
     }
+    vip->owner = owner_of(vip);
 }
 
 static bool is_vip(const xmlNode *primitive)
@@ -96,14 +117,17 @@ struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
                                     const struct status_model *model)
 {
     struct status_vips vips = {0};
+    bool *guard_down = hf_arena_alloc(arena, ((size_t)model->n_nodes + 1) * sizeof(*guard_down));
 
+    for (int i = 0; i < model->n_nodes; i++)
+        guard_down[i] = guard_is_down(cib_node_state(cib, model->nodes[i].name));
     collect(cib_section(cib, "resources"), &vips);
     for (size_t i = 0; i < vips.count; i++) {
         struct status_vip *vip = &vips.item[i];
         size_t length = vip->ip != NULL ? strcspn(vip->ip, "/, ") : 0;
 
         vip->name = length > 0 ? hf_arena_strndup(arena, vip->ip, length) : vip->id;
-        read_nodes(arena, cib, model, vip);
+        read_nodes(arena, cib, model, guard_down, vip);
     }
     return vips;
 }

@@ -61,16 +61,6 @@ static bool has_guard(const struct status_report *report, const char *node)
     return findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) == NULL;
 }
 
-/* Without locks all terms are equal, so a dead guard's last report may hide its successor's. */
-static bool has_live_owner(const struct status_report *report, const struct status_vip *vip)
-{
-    for (const struct status_vip_node *at = vip->nodes; at < vip->nodes + vip->n_nodes; at++)
-        if (at->online && at->master && at->has_right && at->term == vip->owner->term &&
-            has_guard(report, at->node))
-            return true;
-    return false;
-}
-
 /* For a VIP, the guards know better than the operation history. */
 static bool is_served(const struct status_report *report, const struct sched_service *service,
                       const struct status_vip *vip)
@@ -78,10 +68,10 @@ static bool is_served(const struct status_report *report, const struct sched_ser
     if (vip == NULL || vip->n_nodes == 0)
         return service->node != NULL && (vip == NULL || has_guard(report, service->node));
     if (vip->owner != NULL)
-        return has_live_owner(report, vip);
+        return true;
     /* With lock=none, a sound backup means that a router outside the cluster is the master. */
     for (int i = 0; i < vip->n_nodes; i++)
-        if (vip->nodes[i].online && strcmp(vip->nodes[i].right, "none") == 0 &&
+        if (vip->nodes[i].online && !vip->nodes[i].guard_down && strcmp(vip->nodes[i].right, "none") == 0 &&
             strcmp(vip->nodes[i].state, "BACKUP") == 0 && vip->nodes[i].priority > 0)
             return true;
 

@@ -31,7 +31,9 @@ static void write_node_text(struct hf_writer *writer, const struct status_vip_no
                   strcmp(node->interface, "?") == 0 ? "no interface" : node->interface, node->priority);
     if (node->priority == 0)
         hf_buf_puts(&line, " (no automatic takeover)");
-    if (node->master && !node->has_right)
+    if (node->master && node->guard_down)
+        hf_buf_puts(&line, ", NOT SERVING: the guard is down");
+    else if (node->master && !node->has_right)
         hf_buf_printf(&line, ", NOT SERVING: no %s", node->right);
     if (node->contested)
         hf_buf_puts(&line, ", CONTESTED: another router also advertises this address");
@@ -77,7 +79,7 @@ static void write_vip(struct hf_writer *writer, const struct status_vip *vip)
     bool with_netmask = vip->netmask != NULL && (vip->ip == NULL || strchr(vip->ip, '/') == NULL);
 
     for (int i = 0; i < vip->n_nodes; i++)
-        if (vip->nodes[i].master)
+        if (vip->nodes[i].master && !vip->nodes[i].guard_down)
             hf_buf_printf(&owners, "%s%s", owners.length > 0 ? " " : "", vip->nodes[i].node);
     hf_write_object(writer, NULL);
     hf_write_string(writer, "id", NULL, vip->id);
