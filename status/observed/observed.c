@@ -1,6 +1,8 @@
 /* observed.c - see observed.h: gathers each node's facts, and runs the finders of this directory. */
 #include "status/observed/observed.h"
 
+#include <strings.h>
+
 #include "status/find/finders.h"
 #include "status/observed/private.h"
 
@@ -34,6 +36,25 @@ bool observed_is_within(const xmlNode *resource, const char *id)
     return false;
 }
 
+/* A ban from one role leaves the resource running in the other. */
+static bool bans_every_role(const xmlNode *location)
+{
+    const char *role = hf_xml_get_or(location, "role", "");
+
+    return strcmp(hf_xml_get_or(location, "score", ""), "-INFINITY") == 0 &&
+           strcasecmp(role, "Promoted") != 0 && strcasecmp(role, "Master") != 0;
+}
+
+/* Patterns, sets, tags and templates are not expanded, so they are assumed to include the resource. */
+static bool may_apply(const xmlNode *location, const xmlNode *resource)
+{
+    const char *id = hf_xml_get(location, "rsc");
+
+    return id == NULL || observed_is_within(resource, id) ||
+           strcmp(id, hf_xml_get_or(resource, "template", "")) == 0 ||
+           hf_xml_child_by_id(cib_section(resource, "tags"), "tag", id) != NULL;
+}
+
 bool observed_matters(const struct observed *observed, const struct machine *machine, const char *id)
 {
     const xmlNode *resource;
@@ -46,12 +67,13 @@ bool observed_matters(const struct observed *observed, const struct machine *mac
         return false;
     hf_parse_bool(cib_property(observed->cib, "symmetric-cluster"), &allowed);
     HF_XML_EACH (location, cib_section(observed->cib, "constraints"), "rsc_location") {
-        if (strcmp(hf_xml_get_or(location, "node", ""), machine->name) != 0 ||
-            !observed_is_within(resource, hf_xml_get(location, "rsc")))
+        /* A constraint without a node has a rule, which may select any node. */
+        if (strcmp(hf_xml_get_or(location, "node", machine->name), machine->name) != 0)
             continue;
-        if (strcmp(hf_xml_get_or(location, "score", ""), "-INFINITY") == 0)
+        if (!bans_every_role(location))
+            allowed = allowed || may_apply(location, resource);
+        else if (observed_is_within(resource, hf_xml_get(location, "rsc")))
             return false;
-        allowed = true;
     }
     return allowed;
 }

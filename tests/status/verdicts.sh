@@ -27,6 +27,7 @@ attribute() { sed -i "/<instance_attributes id=\"status-${1#n}\">/a <nvpair id=\
 guard() { sed -i "/id=\"$1-guard\"/s/value=\"[^\"]*\"/value=\"state=$2 right=$3 vrid=1 priority=100 fault=${4:-}\"/" cib.xml; }
 fault() { guard "$1" FAULT lock-missing 'eth0 is down' && attribute "$1" holdfast-unfit-vip 'no eth0 is down'; }
 offline() { sed -i "/<node_state id=\"${1#n}\"/s/in_ccm=.*join=\"member\"/in_ccm=\"false\" crmd=\"offline\" join=\"down\"/" cib.xml; }
+fact() { attribute "$1" "holdfast-private-#facts-$2" "$(printf '%s\\&#9;' "${@:3}")"; } # NODE SOURCE FIELD...
 constraint() { sed -i "s|</constraints>|<$1 id=\"extra\"/>&|" cib.xml; }
 forget() { sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/<lrm_resource id=\"$2\"/,/<\/lrm_resource>/d}" cib.xml; }
 fail_start() { forget "$1" "$2" && settle --op-fail "$2_start_0@$1=1"; }
@@ -58,6 +59,7 @@ situation() { # NAME 'VERDICT CODE...' STEPS
     actual=$(from_json status)
     same "the findings" "$2" "$actual"
     same "the other lists" "$actual|$actual|$actual" "$(from_json status --brief)|$(from_json cluster health)|$(from_metrics)"
+    same "the findings of check" "$actual" "$(from_json check)"
     brief=$(holdfast status --brief)
     health=$(holdfast cluster health); health_exit=$?
     nagios=$(holdfast status --nagios); nagios_exit=$?
@@ -65,6 +67,7 @@ situation() { # NAME 'VERDICT CODE...' STEPS
     same "the texts" "Health: $verdict|Health: $verdict" "${health%%$'\n'*}|$(holdfast status | grep ^Health)"
     printf '== %s\n%s\n' "$name" "$brief"
 }
+owner() { holdfast status | sed -n 's|.*(192.0.2.10/24): ||p'; }
 says() { [[ $brief == *"$1"* ]]; same "the brief status contains '$1'" 0 $?; }
 
 cat "$top/tests/status/cluster.xml" >cib.xml
@@ -97,7 +100,11 @@ situation "the VIP is promoted nowhere" 'down vip-not-served' \
     'sed -i "/n[12]-score/s/100/-1000000/" cib.xml && guard n1 BACKUP lock-missing && settle'
 situation "the owner has lost the lock" 'down vip-not-served' 'guard n1 MASTER lock-missing'
 situation "the owner's guard is stopped" 'down vip-not-served daemon-not-running' \
-    'attribute n1 "holdfast-private-#facts-guard" "daemon\&#9;holdfast-guard"'
+    'fact n1 guard daemon holdfast-guard'
+same "the owner" nowhere "$(owner)"
+situation "the backup took over from a hung guard" 'degraded daemon-not-running' \
+    'guard n1 MASTER none && guard n2 MASTER none && fact n1 daemons daemon holdfast-guard hung'
+same "the owner" n2 "$(owner)"
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"
@@ -128,6 +135,21 @@ situation "the fence test failed" 'degraded fence-test-failed' \
     'device "n1 n2" && attribute n1 holdfast-trouble-fencing-n2 "cannot be fenced: pdu: no route"'
 situation "fencing fails" 'down resource-waiting node-unclean fencing-failed' 'device "n1 n2" && offline n2 &&
     sed -i "s|</status>|<fence-history><fence-event target=\"n2\" state=\"failed\" reason=\"pdu: no route\"/></fence-history>&|" cib.xml'
+
+situation "a fence device is unused" 'degraded fencing-disabled' 'device "n1 n2" && holdfast configure property stonith-enabled=false'
+
+situation "all backends are down in an opt-in cluster" 'down all-backends-down' \
+    'holdfast configure property symmetric-cluster=false &&
+     holdfast configure location anywhere "/.*/" rule 0: defined "#uname" && fact n1 backends backend proxy web 0 2 0'
+situation "an agent is missing where only promotion is banned" 'degraded agent-missing no-failover' \
+    'constraint "rsc_location rsc=\"vip-clone\" role=\"Promoted\" node=\"n2\" score=\"-INFINITY\"" && fact n2 machine agent-missing vip VIP'
+situation "a node reports faults of its machine" \
+    'degraded corosync-config-invalid host-unknown hook-cannot-run multicast-disabled observation-failed' \
+    'fact n1 machine corosync.conf invalid && fact n2 machine unknown-host corosync.conf n1 && fact n1 proxies hook vip missing &&
+     fact n1 links link 0 eth0 1500 no && fact n2 daemons unobserved files timeout'
+situation "holdfastd reports problems" \
+    'degraded guard-not-configured too-few-daemons lock-servers-not-ready configuration-not-copied changes-discarded' \
+    'for problem in guard daemons lock-servers copy given-up; do attribute n1 holdfast-trouble-$problem text; done'
 
 name="Nagios"
 unknown() { local line; line=$(holdfast "$@" 2>&1); echo "$? ${line:0:16} $(wc -l <<<"$line")"; }
