@@ -83,7 +83,7 @@ check "n2 is, in order" replaced n2
 check "and starts" lab start n2
 within 60 "it is a member again" online n1 n1 n2
 if [ "$released" = 0.1.0 ]; then
-    check "'check' names whom it cannot ask" eval 'new n2 check | grep "n1: it does not answer, or its holdfastd is older"'
+    check "'check' names whom it cannot ask" eval 'new n2 check | grep "n1: the node did not answer"'
 else
     within 60 "'check' names both versions" eval 'new n2 check | grep -F "$released on n1, $(today) on n2"'
 fi
