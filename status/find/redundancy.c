@@ -97,11 +97,9 @@ static void find_for_service(const struct status_report *report, const struct sc
         find_no_spare(service, subject, name, findings);
 }
 
-static int recent_failcount(const struct status_report *report, const struct status_failure *failure)
+static int recent_failcount(const struct status_report *report, const struct status_failure *failure,
+                            const struct sched_failcount *list, int count)
 {
-    int count = 0;
-    const struct sched_failcount *list = sched_failcounts(report->plan, failure->node, &count);
-
     for (int i = 0; i < count; i++)
         if (strcmp(list[i].resource, failure->resource) == 0 && evidence_is_recent(report, list[i].last))
             return list[i].count;
@@ -109,10 +107,8 @@ static int recent_failcount(const struct status_report *report, const struct sta
 }
 
 /* A failure that the cluster has recovered from affects the verdict only while it keeps recurring. */
-static void find_past_failure(const struct status_report *report, const struct status_failure *failure,
-                              struct findings *findings)
+static void find_past_failure(const struct status_failure *failure, int count, struct findings *findings)
 {
-    int count = recent_failcount(report, failure);
     bool flapping = count >= FLAPPING_FAILURES && count < FAILCOUNT_INFINITY;
     bool has_reason = failure->exit_reason != NULL && *failure->exit_reason != '\0';
     struct finding *finding =
@@ -129,6 +125,30 @@ static void find_past_failure(const struct status_report *report, const struct s
                        failure->resource);
 }
 
+/* sched_failcounts() examines every resource, so it is called only once for each node. */
+static void find_past_failures(const struct status_report *report, struct findings *findings)
+{
+    const struct status_model *model = report->model;
+    struct node_failcounts {
+        const struct sched_failcount *list;
+        int count;
+        bool known;
+    };
+    HF_CLEANUP(hf_freep)
+    struct node_failcounts *cache = hf_calloc((size_t)model->n_nodes + 1, sizeof(*cache));
+
+    for (int i = 0; i < model->n_failures; i++) {
+        const struct status_failure *failure = &model->failures[i];
+        const struct status_node *node = status_report_node(report, failure->node);
+        struct node_failcounts *own = &cache[node != NULL ? node - model->nodes : model->n_nodes];
+
+        if (!own->known || node == NULL)
+            own->list = sched_failcounts(report->plan, failure->node, &own->count);
+        own->known = true;
+        find_past_failure(failure, recent_failcount(report, failure, own->list, own->count), findings);
+    }
+}
+
 void find_redundancy_problems(const struct status_report *report, struct findings *findings)
 {
     if (evidence_quorum_is_elsewhere(report))
@@ -138,6 +158,5 @@ void find_redundancy_problems(const struct status_report *report, struct finding
     for (int i = 0; i < report->n_services; i++)
         if (report->services[i].node != NULL)
             find_for_service(report, &report->services[i], findings);
-    for (int i = 0; i < report->model->n_failures; i++)
-        find_past_failure(report, &report->model->failures[i], findings);
+    find_past_failures(report, findings);
 }
