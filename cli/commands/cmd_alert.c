@@ -58,7 +58,7 @@ static struct hf_error *run_test(struct session *session, int argc, char **argv)
 
 static const struct command commands[] = {
     {"test", "[ID]", "Send a test message from this node through all alerts, or through one", "mail",
-     run_test, 0, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+     run_test, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
 };
 
 const struct command_area area_alert = {"alert", "Mail, webhooks and alert agents", commands,

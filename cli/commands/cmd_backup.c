@@ -14,6 +14,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
 #include "cli/backup/node_files.h"
@@ -346,8 +347,12 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
                             "hint: use --node with one of: %.*s",
                             node, (int)strcspn(hf_buf_text(&names), "\n"), hf_buf_text(&names));
     }
+    if (session->dry_run)
+        return result_add(session, NULL, "The files of node %s would be restored on this machine.", node);
     putting = (struct putting){0};
-    error = put_files(files, own);
+    error = command_confirm(session, "Replace this machine's cluster files with those of node %s?", node);
+    if (error == NULL)
+        error = put_files(files, own);
     if (error == NULL)
         error = put_files(own, NULL);
     if (error != NULL)
@@ -366,8 +371,11 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
     char *argv[] = {(char *)"load", (char *)"xml", (char *)"replace", path, NULL};
-    struct hf_error *error = command_named(&area_configure, "load")->run(session, 4, argv);
+    struct hf_error *error =
+        command_confirm(session, "Replace the running cluster's configuration with the backup?");
 
+    if (error == NULL)
+        error = command_named(&area_configure, "load")->run(session, 4, argv);
     if (error == NULL)
         hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "
                                        "history' for the previous one.");

@@ -145,10 +145,15 @@ static struct hf_error *run_commit(struct session *session, int argc, char **arg
         error = shadow_read(name, &cib, &base);
     if (error != NULL)
         return error;
-    session_stop_collecting(session);
+    if (session->dry_run)
+        session_discard(session);
+    else
+        session_stop_collecting(session);
     session->file = session->live;
     error = session_change_step(session, configuration_of(base), configuration_of(cib), &changed);
     session->file = file;
+    if (session->dry_run)
+        return error;
     if (collecting)
         session_collect(session);
     if (error == NULL)
@@ -191,19 +196,19 @@ static struct hf_error *run_list(struct session *session, int argc, char **argv)
 
 static const struct command commands[] = {
     {"new", "NAME [empty] [force]", "Create a shadow CIB as a copy of the cluster's CIB, and switch to it",
-     "trial", run_new, 1, 4, 0, COMPLETE_NOTHING},
-    {"use", "[NAME|live]", "Switch to a shadow CIB, or back to the live cluster", "trial", run_use, 0, 1, 0,
+     "trial", run_new, "[empty|force|withstatus...] NAME [empty|force|withstatus...]", 0, COMPLETE_NOTHING},
+    {"use", "[NAME|live]", "Switch to a shadow CIB, or back to the live cluster", "trial", run_use, NULL, 0,
      COMPLETE_SHADOWS},
-    {"reset", "[NAME]", "Replace a shadow CIB with the cluster's current CIB", "trial", run_reset, 0, 1, 0,
+    {"reset", "[NAME]", "Replace a shadow CIB with the cluster's current CIB", "trial", run_reset, NULL, 0,
      COMPLETE_SHADOWS},
     {"diff", "[NAME]", "Show the differences between the cluster's CIB and a shadow CIB", "trial", run_diff,
-     0, 1, 0, COMPLETE_SHADOWS},
+     NULL, 0, COMPLETE_SHADOWS},
     {"commit", "[NAME]", "Apply the changes in a shadow CIB to the cluster, in one transaction", "trial",
-     run_commit, 0, 1, 0, COMPLETE_SHADOWS},
+     run_commit, NULL, COMMAND_DRY_RUN, COMPLETE_SHADOWS},
     {"import", "FILE [NAME]", "Create a shadow CIB from a file, and switch to it", "cib.xml trial",
-     run_import, 1, 2, 0, COMPLETE_FILES},
-    {"list", "", "List the shadow CIBs", "", run_list, 0, 0, 0, COMPLETE_NOTHING},
-    {"delete", "NAME", "Delete a shadow CIB", "trial", run_delete, 1, 1, 0, COMPLETE_SHADOWS},
+     run_import, NULL, 0, COMPLETE_FILES},
+    {"list", "", "List the shadow CIBs", "", run_list, NULL, 0, COMPLETE_NOTHING},
+    {"delete", "NAME", "Delete a shadow CIB", "trial", run_delete, NULL, 0, COMPLETE_SHADOWS},
 };
 
 const struct command_area area_cib = {

@@ -267,8 +267,6 @@ struct hf_error *run_failcount(struct session *session, int argc, char **argv)
         return clean(session, argv[1], node, false);
     if (argc == 5 && strcmp(argv[2], "set") == 0)
         return set_failcount(session, argv[1], argv[3], argv[4]);
-    if (argc == 5 || (argc > 2 && strcmp(argv[2], "show") != 0))
-        return hf_error_new(HF_USAGE, "found '%s', expected show, delete or set NODE COUNT", argv[2]);
     error = session_cib(session, &cib);
     if (error != NULL)
         return error;

@@ -9,6 +9,7 @@
 #include "cli/shell/command.h"
 #include "lib/clock.h"
 #include "cli/simulate/outage.h"
+#include "daemon/cib/query.h"
 #include "setup/machine.h"
 #include "setup/units.h"
 #include "lib/print.h"
@@ -163,10 +164,24 @@ static struct hf_error *stop_all(struct session *session)
 
     if (error == NULL)
         hf_print_message("holdfast: warning: this takes the service down: all nodes stop their managed resources\n");
+    if (error == NULL)
+        error = command_confirm(session, "Stop the whole cluster?");
     HF_XML_EACH (member, node, "member")
         if (error == NULL && strcmp(hf_xml_get_or(member, "name", ""), self) != 0)
             error = shut_down(session, hf_xml_get_or(member, "name", ""));
     return error != NULL ? error : shut_down(session, self);
+}
+
+/* A misspelled name must be found before the first node is stopped. */
+static struct hf_error *check_nodes(struct session *session, int count, char **names)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    for (int i = 0; i < count && error == NULL; i++)
+        if (cib_node(xmlDocGetRootElement(cib), names[i]) == NULL)
+            error = hf_error_new(HF_REFUSED, "node '%s' does not exist", names[i]);
+    return error;
 }
 
 static struct hf_error *run_stop(struct session *session, int argc, char **argv)
@@ -175,16 +190,22 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
 
     if (argc == 2 && strcmp(argv[1], "--all") == 0)
         return stop_all(session);
-    outage_warn(session, argc > 1 ? ABSENCE_RESOURCES : ABSENCE_VOTE, argv + 1, argc - 1);
+    for (int i = 1; i < argc; i++)
+        if (strcmp(argv[i], "--all") == 0)
+            return hf_error_new(HF_USAGE, "--all cannot be combined with node names");
+    error = argc > 2 ? check_nodes(session, argc - 1, argv + 1) : NULL;
+    if (error == NULL)
+        error = outage_confirm(session, argc > 1 ? ABSENCE_RESOURCES : ABSENCE_VOTE, argv + 1, argc - 1);
     for (int i = 1; i < argc && error == NULL; i++)
         error = shut_down(session, argv[i]);
-    return argc > 1 ? error : change_units(session, UNITS_STOP, "Stopped");
+    return argc > 1 || error != NULL ? error : change_units(session, UNITS_STOP, "Stopped");
 }
 
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)
 {
-    outage_warn(session, ABSENCE_VOTE, NULL, 0);
-    return bring_up(session, UNITS_RESTART, "Restarted");
+    struct hf_error *error = outage_confirm(session, ABSENCE_VOTE, NULL, 0);
+
+    return error != NULL ? error : bring_up(session, UNITS_RESTART, "Restarted");
 }
 
 static struct hf_error *run_enable(struct session *session, int argc, char **argv)
@@ -214,28 +235,28 @@ static struct hf_error *run_accept_loss(struct session *session, int argc, char 
 }
 
 static const struct command commands[] = {
-    {"status", "", "Print the members, the quorum state and the coordinator", "", run_status, 0, 0,
+    {"status", "", "Print the members, the quorum state and the coordinator", "", run_status, NULL,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"settle", "", "Wait until the cluster has no actions left", "--wait=60", run_settle, 0, 0,
+    {"settle", "", "Wait until the cluster has no actions left", "--wait=60", run_settle, NULL,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"health", "", "Print the health verdict and all findings; exit with status 1 unless healthy", "",
-     run_health, 0, 0, 0, COMPLETE_NOTHING},
+     run_health, NULL, 0, COMPLETE_NOTHING},
     {"accept-loss", "",
      "Discard the configuration changes that only a permanently lost node had, and continue", "",
-     run_accept_loss, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+     run_accept_loss, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"start", "", "Start the cluster services on this machine; --wait waits until it has joined and settled",
-     "--wait", run_start, 0, 0, COMMAND_CLUSTER, COMPLETE_NOTHING},
+     "--wait", run_start, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"stop", "[--all|NODE...]",
      "Stop the cluster services on this machine, or move resources off nodes and stop their daemons", "node2",
-     run_stop, 0, -1, COMMAND_CLUSTER, COMPLETE_NODES},
-    {"restart", "", "Restart the cluster services on this machine", "", run_restart, 0, 0, COMMAND_CLUSTER,
+     run_stop, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
+    {"restart", "", "Restart the cluster services on this machine", "", run_restart, NULL, COMMAND_CLUSTER,
      COMPLETE_NOTHING},
-    {"enable", "", "Start the cluster services on this machine at boot", "", run_enable, 0, 0,
+    {"enable", "", "Start the cluster services on this machine at boot", "", run_enable, NULL,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"disable", "", "Do not start the cluster services on this machine at boot", "", run_disable, 0, 0,
+    {"disable", "", "Do not start the cluster services on this machine at boot", "", run_disable, NULL,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"wait_for_startup", "[SECONDS]", "Wait until this machine's daemon has joined the cluster", "30",
-     run_wait, 0, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+     run_wait, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
 };
 
 const struct command_area area_cluster = {

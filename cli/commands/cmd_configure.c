@@ -105,6 +105,23 @@ static struct hf_error *run_property(struct session *session, int argc, char **a
     return argc == 1 ? list_options(session) : run_statement(session, argc, argv);
 }
 
+/* Refuses a further statement, and options that the parser would take for names. */
+static struct hf_error *check_sole_statement(struct crm_lexer *lexer, const struct crm_words *words)
+{
+    const char *option = statements_find_option(words);
+    struct crm_words next = {0};
+    struct hf_error *error;
+    bool more;
+
+    if (option != NULL)
+        return hf_error_new(HF_USAGE, "unexpected option '%s' inside the statement", option);
+    error = crm_lex(lexer, &next, &more);
+    crm_words_free(&next);
+    return error != NULL || !more ? error
+                                  : hf_error_new(HF_USAGE, "the argument contains more than one statement\n"
+                                                           "hint: use 'holdfast configure load update FILE'");
+}
+
 /* A statement as one text. */
 static struct hf_error *run_statement_text(struct session *session, int argc, char **argv)
 {
@@ -117,6 +134,8 @@ static struct hf_error *run_statement_text(struct session *session, int argc, ch
     error = crm_lex(&lexer, &words, &more);
     if (error == NULL && !more)
         error = hf_error_new(HF_USAGE, "the statement is empty");
+    if (error == NULL)
+        error = check_sole_statement(&lexer, &words);
     if (error == NULL && !words.word[0].quoted) {
         const char *whole = command_expand(&area_configure, words.word[0].text, &error);
         char *kept = words.word[0].text;
@@ -610,8 +629,6 @@ static struct hf_error *run_load(struct session *session, int argc, char **argv)
     file = argv[argc - 1];
     if (argc == 3 && (strcmp(argv[1], "replace") == 0 || strcmp(argv[1], "push") == 0))
         edit.scope = STATEMENTS_REPLACE;
-    else if (argc == 3 && strcmp(argv[1], "update") != 0)
-        return hf_error_new(HF_USAGE, "found '%s', expected one of replace, update, push", argv[1]);
     source = strcmp(file, "-") == 0 ? "standard input" : file;
     error = session_read_text(file, SESSION_TEXT_LIMIT, &text, &length);
     if (error == NULL)
@@ -693,7 +710,7 @@ static struct hf_error *run_edit(struct session *session, int argc, char **argv)
 
         error = edit_text(session, text, &edited, &length);
         if (error != NULL || (length == strlen(text) && memcmp(text, edited, length) == 0))
-            return result_add(session, error, "Nothing changed.");
+            return session->dry_run ? error : result_add(session, error, "Nothing changed.");
         error = configure_apply_text(session, cib, edited, length, argv + 1, (size_t)argc - 1);
         if (error == NULL || !session->interactive)
             return error;
@@ -907,7 +924,7 @@ static struct hf_error *run_erase(struct session *session, int argc, char **argv
             "unexpected argument '%s': nodes cannot be erased\n"
             "hint: to remove a node that has left permanently, run 'holdfast node delete NODE'",
             argv[1]);
-    if (!session->force && !ask_yes(session, "delete the whole configuration?"))
+    if (!session->force && !session->dry_run && !ask_yes(session, "delete the whole configuration?"))
         return hf_error_new(HF_REFUSED,
                             "'configure erase' deletes the whole configuration and stops all resources\n"
                             "hint: add --force to confirm");
@@ -1138,7 +1155,8 @@ static struct hf_error *run_rollback(struct session *session, int argc, char **a
 
 #define STATEMENT(name_, arguments_, summary_, example_)                                                     \
     {                                                                                                        \
-        name_, arguments_, summary_, example_, run_statement, 0, -1, 0, COMPLETE_STATEMENT                   \
+        name_, arguments_, summary_, example_, run_statement, "[WORD...]", COMMAND_DRY_RUN,                  \
+            COMPLETE_STATEMENT                                                                               \
     }
 
 static const struct command commands[] = {
@@ -1146,22 +1164,23 @@ static const struct command commands[] = {
               "ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]",
               "Define a resource", "app systemd:myapp op monitor interval=10s"),
     {"vip", "ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]",
-     "Create a virtual IP address (VIP): a primitive and its promotable clone", "192.0.2.10/24", run_vip, 1,
-     -1, 0, COMPLETE_VIP},
+     "Create a virtual IP address (VIP): a primitive and its promotable clone", "192.0.2.10/24", run_vip,
+     "WORD...", COMMAND_DRY_RUN, COMPLETE_VIP},
     {"haproxy", "ADDRESS[/PREFIX]... [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME]",
      "Create a VIP with HAProxy, which uses the given servers or its own configuration file",
-     "192.0.2.10/24 to 192.0.2.21 192.0.2.22", run_haproxy, 1, -1, COMMAND_WHOLE, COMPLETE_NOTHING},
+     "192.0.2.10/24 to 192.0.2.21 192.0.2.22", run_haproxy, "WORD...", COMMAND_WHOLE | COMMAND_DRY_RUN,
+     COMPLETE_NOTHING},
     {"ipvs", "ADDRESS:PORT [SCHEDULER] [nat|dr|tun] to SERVER [weight N]... [check KIND] [WORD...] [id=NAME]",
      "Create or change an IPVS service, which distributes clients over real servers",
-     "192.0.2.10:80 wlc dr to 192.0.2.21 to 192.0.2.22 check http /health", run_ipvs, 1, -1, COMMAND_IPVS,
-     COMPLETE_NOTHING},
+     "192.0.2.10:80 wlc dr to 192.0.2.21 to 192.0.2.22 check http /health", run_ipvs, "WORD...",
+     COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_NOTHING},
     STATEMENT("group", "ID PRIMITIVE... [meta ...]",
               "Define a group of primitives that run on the same node and start in order", "shop db web"),
     STATEMENT("clone", "ID RESOURCE [meta ...]", "Run a primitive or group on several nodes",
               "web-clone web"),
     STATEMENT("ms", "ID RESOURCE [meta ...]", "Define a promotable clone", "db-clone db meta notify=true"),
-    {"master", "ID RESOURCE [meta ...]", "An older name for ms", "db-clone db", run_statement, 0, -1,
-     COMMAND_ALIAS, COMPLETE_STATEMENT},
+    {"master", "ID RESOURCE [meta ...]", "An older name for ms", "db-clone db", run_statement, "[WORD...]",
+     COMMAND_ALIAS | COMMAND_DRY_RUN, COMPLETE_STATEMENT},
     STATEMENT("bundle", "ID docker|podman ... [network ...] [storage ...] [primitive ID]",
               "Run a resource in containers", "httpd podman image=localhost/httpd replicas=2"),
     STATEMENT("rsc_template", "ID [CLASS:[PROVIDER:]]TYPE [params ...] [meta ...] [op NAME ...]",
@@ -1172,14 +1191,15 @@ static const struct command commands[] = {
     STATEMENT("colocation", "ID SCORE: RESOURCE[:ROLE] RESOURCE[:ROLE]",
               "Keep resources on the same node, or apart with a negative score", "web-with-db inf: web db"),
     {"collocation", "ID SCORE: RESOURCE[:ROLE] RESOURCE[:ROLE]", "An older name for colocation",
-     "web-with-db inf: web db", run_statement, 0, -1, COMMAND_ALIAS, COMPLETE_STATEMENT},
+     "web-with-db inf: web db", run_statement, "[WORD...]", COMMAND_ALIAS | COMMAND_DRY_RUN,
+     COMPLETE_STATEMENT},
     STATEMENT("order", "ID [KIND:] FIRST[:ACTION] THEN[:ACTION]", "Start resources in order",
               "db-before-web Mandatory: db web"),
     STATEMENT("rsc_ticket", "ID TICKET: RESOURCE[:ROLE]... [loss-policy=POLICY]",
               "Make resources depend on a ticket", "db-needs-site site-a: db loss-policy=stop"),
     {"property", "[SET-ID:] NAME=VALUE...",
      "Set or list cluster options; 'property NAME --help' describes an option", "no-quorum-policy=stop",
-     run_property, 0, -1, COMMAND_HELPS, COMPLETE_STATEMENT},
+     run_property, "[WORD...]", COMMAND_HELPS | COMMAND_DRY_RUN, COMPLETE_STATEMENT},
     STATEMENT("rsc_defaults", "[SET-ID:] NAME=VALUE...", "Set defaults for all resources",
               "resource-stickiness=100"),
     STATEMENT("op_defaults", "[SET-ID:] NAME=VALUE...", "Set defaults for all operations", "timeout=30s"),
@@ -1195,60 +1215,65 @@ static const struct command commands[] = {
               "observer read xpath:/cib"),
     STATEMENT("acl_target", "USER ROLE...", "Assign roles to a user", "monitoring viewer"),
     STATEMENT("acl_group", "GROUP ROLE...", "Assign roles to a group of users", "staff viewer"),
-    {"user", "USER role:ROLE...", "An older name for acl_target", "monitoring role:viewer", run_statement, 0,
-     -1, COMMAND_ALIAS, COMPLETE_STATEMENT},
+    {"user", "USER role:ROLE...", "An older name for acl_target", "monitoring role:viewer", run_statement,
+     "[WORD...]", COMMAND_ALIAS | COMMAND_DRY_RUN, COMPLETE_STATEMENT},
     STATEMENT("monitor", "RESOURCE[:ROLE] INTERVAL[:TIMEOUT]", "Add a monitor operation to a primitive",
               "web 30s:20s"),
     STATEMENT("xml", "ELEMENT", "Define an object in XML", "'<tag id=\"shop\"><obj_ref id=\"web\"/></tag>'"),
     {"statement", "TEXT", "Run a statement that is given as a single argument", "'group shop db web'",
-     run_statement_text, 1, 1, 0, COMPLETE_NOTHING},
+     run_statement_text, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
     {"show", "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...]",
-     "Print the configuration or selected objects", "type:primitive", run_show, 0, -1, 0, COMPLETE_OBJECTS},
-    {"edit", "[ID...]", "Edit the configuration or selected objects in an editor", "web", run_edit, 0, -1, 0,
+     "Print the configuration or selected objects", "type:primitive", run_show, "[ID...]", 0,
      COMPLETE_OBJECTS},
+    {"edit", "[ID...]", "Edit the configuration or selected objects in an editor", "web", run_edit, NULL,
+     COMMAND_DRY_RUN, COMPLETE_OBJECTS},
     {"load", "[xml] [replace|update|push] FILE", "Load statements or XML from a file (- is standard input)",
-     "update site.crm", run_load, 1, 3, 0, COMPLETE_FILES},
+     "update site.crm", run_load,
+     "[xml] [replace|update|push] FILE | replace|update|push xml FILE | [replace|update|push] FILE xml",
+     COMMAND_DRY_RUN, COMPLETE_FILES},
     {"save", "[xml] [ID|type:TYPE...] FILE", "Write the configuration or selected objects to a file",
-     "site.crm", run_save, 1, -1, 0, COMPLETE_FILES},
-    {"delete", "ID...", "Delete objects", "web", run_delete, 1, -1, 0, COMPLETE_OBJECTS},
+     "site.crm", run_save, "[ID...] FILE", 0, COMPLETE_FILES},
+    {"delete", "ID...", "Delete objects", "web", run_delete, NULL, COMMAND_DRY_RUN, COMPLETE_OBJECTS},
     {"rename", "ID NEW-ID", "Change an object's id, and update all references to it", "web frontend",
-     run_rename, 2, 2, 0, COMPLETE_OBJECTS},
+     run_rename, NULL, COMMAND_DRY_RUN, COMPLETE_OBJECTS},
     {"modgroup", "GROUP add ID [before|after ID] | GROUP remove ID",
-     "Add a resource to a group, or remove it", "backend add db", run_modgroup, 3, 5, 0, COMPLETE_RESOURCES},
+     "Add a resource to a group, or remove it", "backend add db", run_modgroup, NULL, COMMAND_DRY_RUN,
+     COMPLETE_RESOURCES},
     {"unset", "property|rsc_defaults|op_defaults NAME...", "Remove cluster options or defaults",
-     "property no-quorum-policy", run_unset, 2, -1, 0, COMPLETE_NOTHING},
+     "property no-quorum-policy", run_unset, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
     {"get_property", "[-t] [NAME...]", "An older name for get-property", "stonith-enabled", run_get_property,
-     0, -1, COMMAND_ALIAS, COMPLETE_NOTHING},
+     "[-t] [--true] [NAME...]", COMMAND_ALIAS, COMPLETE_NOTHING},
     {"get-property", "[-t] [NAME...]", "Print the values of cluster options, or their defaults",
-     "stonith-enabled", run_get_property, 0, -1, 0, COMPLETE_NOTHING},
+     "stonith-enabled", run_get_property, "[-t] [--true] [NAME...]", 0, COMPLETE_NOTHING},
     {"set", "ID.[OPERATION.[INTERVAL.]]NAME VALUE",
      "Change an existing value, such as a parameter or an operation's timeout", "web.monitor.timeout 40s",
-     run_set_value, 2, 2, 0, COMPLETE_NOTHING},
+     run_set_value, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
     {"filter", "COMMAND [ID...]",
      "Change the configuration by piping it through a program, one statement per line",
-     "'sed s/interval=10s/interval=5s/' web", run_filter, 1, -1, 0, COMPLETE_NOTHING},
+     "'sed s/interval=10s/interval=5s/' web", run_filter, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
     {"validate-all", "RESOURCE", "Check a resource's parameters with its agent on this machine", "web",
-     run_validate_all, 1, 1, 0, COMPLETE_RESOURCES},
+     run_validate_all, NULL, 0, COMPLETE_RESOURCES},
     {"ptest", "[scores] [utilization]",
-     "Show what the cluster would do if the pending changes were committed", "scores", run_ptest, 0, -1, 0,
-     COMPLETE_NOTHING},
+     "Show what the cluster would do if the pending changes were committed", "scores", run_ptest,
+     "[VALUE...]", 0, COMPLETE_NOTHING},
     {"simulate", "[scores] [utilization] | OPTION...",
-     "Like ptest, but also accepts the options of 'holdfast simulate'", "scores", run_ptest, 0, -1, 0,
+     "Like ptest, but also accepts the options of 'holdfast simulate'", "scores", run_ptest, "[VALUE...]", 0,
      COMPLETE_NOTHING},
     {"schema", "[VERSION]", "Print the version of the schema that the CIB is validated against", "",
-     run_schema, 0, 1, 0, COMPLETE_NOTHING},
-    {"upgrade", "[force]", "Convert a CIB of an older version to the current syntax", "", run_upgrade, 0, 1,
-     0, COMPLETE_NOTHING},
-    {"erase", "", "Delete everything except the nodes", "", run_erase, 0, 1, 0, COMPLETE_NOTHING},
-    {"verify", "", "Check the configuration, including uncommitted changes", "", run_verify_pending, 0, 0, 0,
+     run_schema, NULL, 0, COMPLETE_NOTHING},
+    {"upgrade", "[force]", "Convert a CIB of an older version to the current syntax", "", run_upgrade, NULL,
+     COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"erase", "", "Delete everything except the nodes", "", run_erase, "[nodes]", COMMAND_DRY_RUN,
+     COMPLETE_NOTHING},
+    {"verify", "", "Check the configuration, including uncommitted changes", "", run_verify_pending, NULL, 0,
      COMPLETE_NOTHING},
     {"diff", "[REVISION [REVISION]]",
      "Show the uncommitted changes, the changes since a revision, or those between two revisions", "",
-     run_diff, 0, 2, 0, COMPLETE_NOTHING},
-    {"history", "", "List the revisions of the configuration", "", run_history, 0, 0, COMMAND_CLUSTER,
+     run_diff, NULL, 0, COMPLETE_NOTHING},
+    {"history", "", "List the revisions of the configuration", "", run_history, NULL, COMMAND_CLUSTER,
      COMPLETE_NOTHING},
-    {"rollback", "REVISION", "Restore the configuration of an earlier revision", "41", run_rollback, 1, 1,
-     COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"rollback", "REVISION", "Restore the configuration of an earlier revision", "41", run_rollback, NULL,
+     COMMAND_CLUSTER | COMMAND_DRY_RUN, COMPLETE_NOTHING},
 };
 
 const struct command_area area_configure = {"configure", "The configuration, in the crm shell's language",

@@ -84,6 +84,10 @@ static struct hf_error *run_set(struct session *session, int argc, char **argv)
         error = corosync_conf_check(text);
     if (error == NULL)
         error = corosync_conf_set(text, argv[1], argv[2], (int)index, &changed);
+    if (error == NULL && session->dry_run)
+        return strcmp(text, changed) == 0
+                   ? NULL
+                   : result_add(session, NULL, "%s would be set to %s in %s.", argv[1], argv[2], conf_path());
     if (error == NULL)
         error = session_write_text(conf_path(), changed);
     if (error == NULL)
@@ -179,16 +183,16 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
 }
 
 static const struct command commands[] = {
-    {"show", "", "Print this machine's corosync.conf", "", run_show, 0, 0, 0, COMPLETE_NOTHING},
+    {"show", "", "Print this machine's corosync.conf", "", run_show, NULL, 0, COMPLETE_NOTHING},
     {"get", "PATH", "Print the values at a path in this machine's corosync.conf", "totem.cluster_name",
-     run_get, 1, 1, 0, COMPLETE_NOTHING},
+     run_get, NULL, 0, COMPLETE_NOTHING},
     {"set", "PATH VALUE [NUMBER]", "Set a value in this machine's corosync.conf", "totem.token 3000", run_set,
-     2, 3, 0, COMPLETE_NOTHING},
-    {"edit", "", "Edit this machine's corosync.conf in an editor", "", run_edit, 0, 0, 0, COMPLETE_NOTHING},
-    {"reload", "", "Make corosync on every node reload its configuration file", "", run_reload, 0, 0, 0,
+     NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"edit", "", "Edit this machine's corosync.conf in an editor", "", run_edit, NULL, 0, COMPLETE_NOTHING},
+    {"reload", "", "Make corosync on every node reload its configuration file", "", run_reload, NULL, 0,
      COMPLETE_NOTHING},
     {"status", "[ring|quorum|cpg|qdevice|qnetd]", "Print the state of the links and the quorum", "quorum",
-     run_status, 0, 1, 0, COMPLETE_NOTHING},
+     run_status, NULL, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_corosync = {

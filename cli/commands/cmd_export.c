@@ -31,8 +31,6 @@ struct hf_error *run_export(struct session *session, int argc, char **argv)
     for (int i = 1; i < argc; i++)
         if (strcmp(argv[i], "--plain") == 0)
             plain = true;
-        else if (strncmp(argv[i], "--", 2) == 0 || file != NULL)
-            return hf_error_new(HF_USAGE, "found '%s', expected one file and --plain", argv[i]);
         else
             file = argv[i];
     error = session_cib(session, &cib);

@@ -75,17 +75,17 @@ static struct hf_error *run_clear(struct session *session, int argc, char **argv
 }
 
 static const struct command commands[] = {
-    {"history", "[NODE]", "List the fencing actions and their results", "node2", run_history, 0, 1, 0,
+    {"history", "[NODE]", "List the fencing actions and their results", "node2", run_history, NULL, 0,
      COMPLETE_NODES},
     {"node", "NODE [reboot|off|on]", "Fence a node immediately, even if it is healthy", "node2 reboot",
-     run_fence, 1, 2, COMMAND_CLUSTER, COMPLETE_NODES},
+     run_fence, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"confirm", "NODE",
      "Declare that an unreachable node is off. Warning: if it is still running, data can be corrupted",
-     "node2", run_confirm, 1, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+     "node2", run_confirm, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"test", "[DEVICE|NODE] | --really NODE",
-     "Check whether nodes could be fenced now; --really resets the node", "node2", run_fence_test, 0, 2,
-     COMMAND_CLUSTER, COMPLETE_NODES},
-    {"clear", "[NODE]", "Clear the fencing history", "node2", run_clear, 0, 1, COMMAND_CLUSTER,
+     "Check whether nodes could be fenced now; --really resets the node", "node2", run_fence_test,
+     "[--really] [DEVICE|NODE]", COMMAND_CLUSTER, COMPLETE_NODES},
+    {"clear", "[NODE]", "Clear the fencing history", "node2", run_clear, NULL, COMMAND_CLUSTER,
      COMPLETE_NODES},
 };
 

@@ -309,14 +309,14 @@ struct hf_error *run_load_files(struct session *session, int argc, char **argv)
 static const struct command commands[] = {
     {"status", "[RESOURCE]",
      "Print the servers as this node sees them, with the reason for each server that is down", "", run_status,
-     0, 1, 0, COMPLETE_RESOURCES},
+     NULL, 0, COMPLETE_RESOURCES},
     {"drain", "BACKEND/SERVER [RESOURCE]",
-     "Stop sending new clients to a server; existing clients stay connected", "app/web1", run_order, 1, 2, 0,
-     COMPLETE_NOTHING},
-    {"ready", "BACKEND/SERVER [RESOURCE]", "Return a server to service", "app/web1", run_order, 1, 2, 0,
-     COMPLETE_NOTHING},
+     "Stop sending new clients to a server; existing clients stay connected", "app/web1", run_order, NULL,
+     COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"ready", "BACKEND/SERVER [RESOURCE]", "Return a server to service", "app/web1", run_order, NULL,
+     COMMAND_DRY_RUN, COMPLETE_NOTHING},
     {"weight", "BACKEND/SERVER N|N% [RESOURCE]", "Set a server's weight; 100% restores the configured weight",
-     "app/web1 50%", run_order, 2, 3, 0, COMPLETE_NOTHING},
+     "app/web1 50%", run_order, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
 };
 
 const struct command_area area_haproxy = {"haproxy", "The servers behind HAProxy", commands,

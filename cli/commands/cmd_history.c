@@ -426,8 +426,6 @@ static struct hf_error *run_story(struct session *session, int argc, char **argv
     struct timeline_input input = {0};
     struct hf_error *error = take_period(&argc, argv, &period);
 
-    if (error == NULL && argc > 1)
-        error = hf_error_new(HF_USAGE, "unknown argument '%s'\nhint: use since=TIME or until=TIME", argv[1]);
     if (error != NULL)
         return error;
     error = machine_ask(session, "chronicle", &reply);
@@ -452,25 +450,26 @@ static struct hf_error *run_story(struct session *session, int argc, char **argv
 static const struct command commands[] = {
     {"story", "[since=TIME] [until=TIME]",
      "Print a timeline of events from all nodes, with causes, decisions and the length of outages",
-     "since=2h", run_story, 0, 2, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"revisions", "", "List the revisions of the configuration", "", run_revisions, 0, 0, COMMAND_CLUSTER,
+     "since=2h", run_story, "[since=TIME|until=TIME...]", COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"revisions", "", "List the revisions of the configuration", "", run_revisions, NULL, COMMAND_CLUSTER,
      COMPLETE_NOTHING},
-    {"info", "", "Show which records are available, and how far back they go", "", run_info, 0, 0, 0,
+    {"info", "", "Show which records are available, and how far back they go", "", run_info, NULL, 0,
      COMPLETE_NOTHING},
     {"events", "[since=TIME] [until=TIME]",
      "Print configuration changes, operations, fencing actions and logged warnings", "since=2h until=1h",
-     run_events, 0, 2, 0, COMPLETE_NOTHING},
+     run_events, "[since=TIME|until=TIME...]", 0, COMPLETE_NOTHING},
     {"resource", "RESOURCE... [since=TIME] [until=TIME]", "Print the events of resources", "web since=1d",
-     run_resource, 1, -1, 0, COMPLETE_RESOURCES},
-    {"node", "NODE... [since=TIME] [until=TIME]", "Print the events of nodes", "node1 since=1d", run_node, 1,
-     -1, 0, COMPLETE_NODES},
-    {"log", "[since=TIME] [until=TIME]", "Print this machine's cluster log", "since=10m", run_log, 0, -1, 0,
-     COMPLETE_NOTHING},
+     run_resource, NULL, 0, COMPLETE_RESOURCES},
+    {"node", "NODE... [since=TIME] [until=TIME]", "Print the events of nodes", "node1 since=1d", run_node,
+     NULL, 0, COMPLETE_NODES},
+    {"log", "[since=TIME] [until=TIME]", "Print this machine's cluster log", "since=10m", run_log,
+     "[since=TIME|until=TIME...] [NODE] [since=TIME|until=TIME...]", 0, COMPLETE_NOTHING},
     {"transitions", "[since=TIME] [until=TIME]",
      "List the transitions (sets of actions that the coordinator planned) and their results", "since=1h",
-     run_transitions, 0, 2, 0, COMPLETE_NOTHING},
+     run_transitions, "[since=TIME|until=TIME...]", 0, COMPLETE_NOTHING},
     {"transition", "[NUMBER] [since=TIME] [until=TIME]",
-     "Print the events of one transition, by default the last", "12", run_transition, 0, 4, 0,
+     "Print the events of one transition, by default the last", "12", run_transition,
+     "[since=TIME|until=TIME...] [log] [since=TIME|until=TIME...] [NUMBER] [since=TIME|until=TIME...]", 0,
      COMPLETE_NOTHING},
 };
 

@@ -229,7 +229,8 @@ static struct hf_error *confirm(struct session *session, const struct import *im
 
     session->result.prints_data = true;
     import_doubts(import, &count);
-    asks = count > 0 && session->interactive && !session->force && *import_statements(import) != '\0';
+    asks = count > 0 && session->interactive && !session->force && !session->dry_run &&
+           *import_statements(import) != '\0';
     if (session->json && !asks)
         return NULL;
     if (session->json) {

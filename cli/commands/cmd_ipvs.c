@@ -264,9 +264,6 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     struct hf_error *error = take_for(&argc, argv, &for_ms);
     bool ready = strcmp(argv[0], "ready") == 0;
 
-    if (error == NULL && (argc != 3 || (ready && for_ms > 0)))
-        error = hf_error_new(HF_USAGE, "usage: ipvs %s SERVICE|all SERVER%s", argv[0],
-                             ready ? "" : " [--for TIME] [--wait]");
     if (error != NULL)
         return error;
     order.service = argv[1];
@@ -304,8 +301,6 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
 
     if (argc == 1)
         return ipvs_write_status(session->writer);
-    if (strcmp(argv[1], "--watch") != 0)
-        return hf_error_new(HF_USAGE, "found '%s', expected --watch or nothing", argv[1]);
     do {
         error = ipvs_write_status(session->writer);
         if (error == NULL && session->interactive)
@@ -357,16 +352,16 @@ struct hf_error *run_ipvs(struct session *session, int argc, char **argv)
 static const struct command commands[] = {
     {"status", "[--watch]",
      "Print services and servers as this node sees them, with the reason for each server that is down", "",
-     run_status, 0, 1, COMMAND_IPVS, COMPLETE_NOTHING},
+     run_status, NULL, COMMAND_IPVS, COMPLETE_NOTHING},
     {"drain", "SERVICE|all SERVER [--for TIME]",
      "Stop sending new clients to a server; --wait waits until its connections have ended",
-     "all 192.0.2.21 --for 30min", run_order, 2, 4, COMMAND_IPVS, COMPLETE_RESOURCES},
+     "all 192.0.2.21 --for 30min", run_order, NULL, COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"maintenance", "SERVICE|all SERVER [--for TIME]",
-     "Like drain, but mark the server as being under maintenance", "all 192.0.2.21 --for 2h", run_order, 2, 4,
-     COMMAND_IPVS, COMPLETE_RESOURCES},
-    {"ready", "SERVICE|all SERVER", "Return a server to service", "all 192.0.2.21", run_order, 2, 2,
-     COMMAND_IPVS, COMPLETE_RESOURCES},
-    {"save", "", "Print the configured services as rules for ipvsadm -R", "", run_ipvs_save, 0, 0,
+     "Like drain, but mark the server as being under maintenance", "all 192.0.2.21 --for 2h", run_order, NULL,
+     COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"ready", "SERVICE|all SERVER", "Return a server to service", "all 192.0.2.21", run_order, NULL,
+     COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"save", "", "Print the configured services as rules for ipvsadm -R", "", run_ipvs_save, NULL,
      COMMAND_IPVS, COMPLETE_NOTHING},
 };
 

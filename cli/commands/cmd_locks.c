@@ -22,22 +22,25 @@ static struct hf_error *run_teach(struct session *session, int argc, char **argv
 
 static struct hf_error *run_new_cluster(struct session *session, int argc, char **argv)
 {
-    return result_add(session, arbiter_new_cluster(NULL, argv[1]),
+    struct hf_error *error = command_confirm(
+        session, "Warning: if cluster %s has ever had a lock, two nodes can own one lock.\nIs the cluster new?", argv[1]);
+
+    return result_add(session, error != NULL ? error : arbiter_new_cluster(NULL, argv[1]),
                       "Told the lock server that cluster %s has never had a lock.", argv[1]);
 }
 
 static const struct command arbiter_commands[] = {
-    {"status", "[SOCKET]", "Print this lock server's clusters, locks and refused clients", "", run_status, 0,
-     1, 0, COMPLETE_FILES},
+    {"status", "[SOCKET]", "Print this lock server's clusters, locks and refused clients", "", run_status,
+     NULL, 0, COMPLETE_FILES},
     {"move", "HOST,...",
      "Replace or add the arbiter; run this on a node, and the printed command on the new arbiter",
-     "192.0.2.3", run_move_arbiter, 1, 1, COMMAND_CLUSTER, COMPLETE_NOTHING},
+     "192.0.2.3", run_move_arbiter, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"teach", "CLUSTER TERM",
      "Tell a lock server that has lost its disk the highest term that a cluster has reached", "shop 42",
-     run_teach, 2, 2, 0, COMPLETE_NOTHING},
+     run_teach, NULL, 0, COMPLETE_NOTHING},
     {"new", "CLUSTER",
      "Declare that a cluster has never had a lock. Warning: if it has, two nodes can own one lock", "shop",
-     run_new_cluster, 1, 1, 0, COMPLETE_NOTHING},
+     run_new_cluster, NULL, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_arbiter = {"arbiter", "The lock server on this machine", arbiter_commands,
@@ -63,16 +66,19 @@ static struct hf_error *run_use(struct session *session, int argc, char **argv)
 
 static struct hf_error *run_prune(struct session *session, int argc, char **argv)
 {
-    return result_add(session, lock_key_prune(argv[1]), "Removed all unused keys from %s.", argv[1]);
+    struct hf_error *error = command_confirm(session, "Permanently delete the unused keys in %s?", argv[1]);
+
+    return result_add(session, error != NULL ? error : lock_key_prune(argv[1]),
+                      "Removed all unused keys from %s.", argv[1]);
 }
 
 static const struct command key_commands[] = {
-    {"new", "CLUSTER FILE", "Create a key file for a cluster", "shop shop.key", run_new_key, 2, 2, 0,
+    {"new", "CLUSTER FILE", "Create a key file for a cluster", "shop shop.key", run_new_key, NULL, 0,
      COMPLETE_FILES},
-    {"add", "FILE", "Add a key, which is accepted but not used yet", "shop.key", run_add, 1, 1, 0,
+    {"add", "FILE", "Add a key, which is accepted but not used yet", "shop.key", run_add, NULL, 0,
      COMPLETE_FILES},
-    {"use", "FILE", "Start using the most recently added key", "shop.key", run_use, 1, 1, 0, COMPLETE_FILES},
-    {"prune", "FILE", "Remove all keys except the one in use", "shop.key", run_prune, 1, 1, 0,
+    {"use", "FILE", "Start using the most recently added key", "shop.key", run_use, NULL, 0, COMPLETE_FILES},
+    {"prune", "FILE", "Remove all keys except the one in use", "shop.key", run_prune, NULL, 0,
      COMPLETE_FILES},
 };
 

@@ -174,6 +174,9 @@ static struct hf_error *place(struct session *session, const char *id, const cha
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
     struct hf_error *error;
 
+    *known = true;
+    if (session->dry_run)
+        return NULL;
     hf_buf_puts(&request, "<place resource=\"");
     hf_buf_xml(&request, id);
     if (node != NULL) {
@@ -319,6 +322,11 @@ static struct hf_error *move_vip(struct session *session, const xmlDoc *cib, con
         error = place_vip(session, &move, done);
     if (error != NULL || !*done)
         return error;
+    if (session->dry_run)
+        return cib_node(xmlDocGetRootElement(cib), move.node) == NULL
+                   ? hf_error_new(HF_REFUSED, "node '%s' does not exist", move.node)
+                   : result_add(session, NULL, "%s would move to node %s, without a constraint.", move.id,
+                                move.node);
     if (session->wait_ms >= 0)
         return result_add(session, move_check_done(session, &move),
                           "%s is now on node %s. The move left no constraint.", move.id, move.node);
@@ -460,22 +468,18 @@ static struct hf_error *move_or_ban(struct session *session, int argc, char **ar
 {
     struct request request = {.wanted.move.away = ban,
                               .ban = ban,
-                              .live = session->file == NULL && !session_is_collecting(session)};
+                              .live = session->file == NULL &&
+                                      (session->dry_run || !session_is_collecting(session))};
     int64_t wait_ms = session->wait_ms;
     struct until until;
     struct hf_error *error = until_take(&argc, argv, time(NULL), &until);
 
     argc = command_force(session, argc, argv);
-    if (error == NULL && argc > 4)
-        error = hf_error_new(HF_USAGE,
-                             "wrong number of arguments for 'resource %s' (%d given)\n"
-                             "hint: usage: resource %s RESOURCE [NODE] [LIFETIME]",
-                             argv[0], argc - 1, argv[0]);
     if (error == NULL)
         error = session_cib(session, &request.before);
     request.wanted.note = until.note;
     snprintf(request.wanted.until, sizeof(request.wanted.until), "%s", until.end);
-    request.waits = !ban && request.live && wait_ms < 0;
+    request.waits = !ban && request.live && wait_ms < 0 && !session->dry_run;
     if (request.waits)
         session->wait_ms = MOVE_WAIT_MS;
     if (error == NULL)
@@ -521,7 +525,8 @@ struct hf_error *run_unmove(struct session *session, int argc, char **argv)
     if (error == NULL && session->file == NULL && resource_is_vip(resource) && is_placed(cib, resource))
         error = place(session, argv[1], NULL, &placed);
     if (placed)
-        error = result_add(session, error, "Cleared the manual placement of %s.", argv[1]);
+        error = result_add(session, error, "%s the manual placement of %s.",
+                           session->dry_run ? "Would clear" : "Cleared", argv[1]);
     if (error == NULL)
         error = session_change(session, &edit, NULL);
     if (error == NULL && wanted.cleared == 0 && !placed)

@@ -80,16 +80,10 @@ static struct hf_error *set_mode_until(struct session *session, int argc, char *
     bool lifetime_alone = argc == 2 && (strcmp(argv[1], "reboot") == 0 || strcmp(argv[1], "forever") == 0);
     HF_CLEANUP(hf_freep) char *node = node_argument(lifetime_alone ? 1 : argc, argv, 1);
     const char *lifetime = lifetime_alone ? argv[1] : argc > 2 ? argv[2] : "forever";
+    struct hf_error *error = strcmp(name, "standby") == 0 ? outage_confirm(session, ABSENCE_RESOURCES, &node, 1) : NULL;
 
-    if (argc > 3)
-        return hf_error_new(HF_USAGE,
-                            "wrong number of arguments for 'node %s' (%d given)\n"
-                            "hint: usage: node %s [NODE] [reboot|forever]",
-                            argv[0], argc - 1, argv[0]);
-    if (strcmp(lifetime, "reboot") != 0 && strcmp(lifetime, "forever") != 0)
-        return hf_error_new(HF_USAGE, "found '%s', expected reboot or forever", lifetime);
-    if (strcmp(name, "standby") == 0)
-        outage_warn(session, ABSENCE_RESOURCES, &node, 1);
+    if (error != NULL)
+        return error;
     if (strcmp(lifetime, "forever") == 0)
         return result_replace(session, change_mode(session, node, name, until),
                               "Node %s is now in %s mode%s%s.", node, name,
@@ -212,9 +206,7 @@ static struct hf_error *run_status_attribute(struct session *session, int argc, 
         return show_transient(session, argv[1], argc == 4 ? argv[3] : NULL);
     if (argc == 5 && strcmp(argv[2], "set") == 0)
         return set_transient(session, argv[1], argv[3], argv[4]);
-    if (argc == 4 && strcmp(argv[2], "delete") == 0)
-        return set_transient(session, argv[1], argv[3], NULL);
-    return command_wrong_action(argc, argv, "NODE show [NAME] | set NAME VALUE | delete NAME");
+    return set_transient(session, argv[1], argv[3], NULL);
 }
 
 static struct hf_error *run_attribute(struct session *session, int argc, char **argv)
@@ -232,11 +224,7 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
         return error != NULL ? hf_error_wrap(error, "refused (--force overrides)")
                              : change_attribute(session, argv[1], true, set, argv[3], argv[4]);
     }
-    if (argc == 4 && strcmp(argv[2], "delete") == 0)
-        return remove_attribute(session, argv[1], true, set, argv[3]);
-    return command_wrong_action(argc, argv,
-                                argv[0][0] == 'a' ? "NODE show [NAME] | set NAME VALUE [reboot] | delete NAME"
-                                                  : "NODE show [NAME] | set NAME VALUE | delete NAME");
+    return remove_attribute(session, argv[1], true, set, argv[3]);
 }
 
 /* --- show, list --- */
@@ -322,8 +310,10 @@ static struct hf_error *run_shutdown(struct session *session, int argc, char **a
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_buf request = {0};
-    struct hf_error *error;
+    struct hf_error *error = outage_confirm(session, ABSENCE_RESOURCES, argv + 1, argc - 1);
 
+    if (error != NULL)
+        return error;
     hf_buf_puts(&request, "<shutdown");
     if (argc > 1) {
         hf_buf_puts(&request, " node=\"");
@@ -367,40 +357,44 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
                              "node '%s' is still a cluster member\n"
                              "hint: stop holdfastd on that node first",
                              argv[1]);
+    if (error == NULL && cib != NULL)
+        error = command_confirm(session, "Delete node %s and its attributes from the configuration?", argv[1]);
     return error != NULL ? error : session_change(session, &edit, NULL);
 }
 
 static const struct command commands[] = {
     {"standby", "[NODE] [reboot|forever|--for TIME] [--reason TEXT]", "Move all resources off a node",
-     "node1 --for 2h --reason 'kernel update'", run_standby, 0, 6, 0, COMPLETE_NODES},
-    {"online", "[NODE]", "End standby, so that a node can run resources again", "node1", run_online, 0, 1, 0,
-     COMPLETE_NODES},
+     "node1 --for 2h --reason 'kernel update'", run_standby, NULL, COMMAND_DRY_RUN, COMPLETE_NODES},
+    {"online", "[NODE]", "End standby, so that a node can run resources again", "node1", run_online, NULL,
+     COMMAND_DRY_RUN, COMPLETE_NODES},
     {"maintenance", "[NODE] [reboot|forever|--for TIME] [--reason TEXT]",
      "Put a node in maintenance mode: its resources are not started, stopped or monitored",
-     "node1 --for 30min", run_maintenance, 0, 6, 0, COMPLETE_NODES},
-    {"ready", "[NODE]", "End a node's maintenance mode", "node1", run_ready, 0, 1, 0, COMPLETE_NODES},
-    {"show", "[NODE]", "Print the state of nodes", "node1", run_show, 0, 1, 0, COMPLETE_NODES},
-    {"status", "[NODE]", "An older name for show", "node1", run_show, 0, 1, COMMAND_ALIAS, COMPLETE_NODES},
-    {"server", "[NODE...]", "Print the name or address at which each node is reached", "node1", run_server, 0,
-     -1, 0, COMPLETE_NODES},
-    {"list", "", "List the configured nodes", "", run_list, 0, 0, 0, COMPLETE_NOTHING},
+     "node1 --for 30min", run_maintenance, NULL, COMMAND_DRY_RUN, COMPLETE_NODES},
+    {"ready", "[NODE]", "End a node's maintenance mode", "node1", run_ready, NULL, COMMAND_DRY_RUN,
+     COMPLETE_NODES},
+    {"show", "[NODE]", "Print the state of nodes", "node1", run_show, NULL, 0, COMPLETE_NODES},
+    {"status", "[NODE]", "An older name for show", "node1", run_show, NULL, COMMAND_ALIAS, COMPLETE_NODES},
+    {"server", "[NODE...]", "Print the name or address at which each node is reached", "node1", run_server,
+     NULL, 0, COMPLETE_NODES},
+    {"list", "", "List the configured nodes", "", run_list, NULL, 0, COMPLETE_NOTHING},
     {"attribute", "NODE [show [NAME] | set NAME VALUE [reboot] | delete NAME]",
-     "Show, set or delete a node's attributes", "node1 set rack 2", run_attribute, 1, 5, 0, COMPLETE_NODES},
+     "Show, set or delete a node's attributes", "node1 set rack 2", run_attribute, NULL, COMMAND_DRY_RUN,
+     COMPLETE_NODES},
     {"status-attr", "NODE [show [NAME] | set NAME VALUE | delete NAME]",
      "Show, set or delete transient attributes, which are lost when the node restarts", "node1 show",
-     run_status_attribute, 1, 4, 0, COMPLETE_NODES},
+     run_status_attribute, NULL, 0, COMPLETE_NODES},
     {"utilization", "NODE [show [NAME] | set NAME VALUE | delete NAME]",
-     "Show, set or delete a node's capacities", "node1 set memory 16384", run_attribute, 1, 4, 0,
-     COMPLETE_NODES},
-    {"shutdown", "[NODE]", "Move all resources off a node, and stop its daemon", "node2", run_shutdown, 0, 1,
+     "Show, set or delete a node's capacities", "node1 set memory 16384", run_attribute, NULL,
+     COMMAND_DRY_RUN, COMPLETE_NODES},
+    {"shutdown", "[NODE]", "Move all resources off a node, and stop its daemon", "node2", run_shutdown, NULL,
      COMMAND_CLUSTER, COMPLETE_NODES},
     {"fence", "NODE [reboot|off|on]", "Fence a node immediately, even if it is healthy", "node2 reboot",
-     run_fence, 1, 2, COMMAND_CLUSTER, COMPLETE_NODES},
+     run_fence, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"clearstate", "NODE",
      "Declare that an unreachable node is off. Warning: if it is still running, data can be corrupted",
-     "node2", run_confirm, 1, 1, COMMAND_CLUSTER, COMPLETE_NODES},
+     "node2", run_confirm, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"delete", "NODE", "Delete a node from the configuration after it has left the cluster permanently",
-     "node2", run_delete, 1, 1, 0, COMPLETE_NODES},
+     "node2", run_delete, NULL, COMMAND_DRY_RUN, COMPLETE_NODES},
 };
 
 const struct command_area area_node = {

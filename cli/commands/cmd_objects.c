@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cli/config/agents.h"
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/config/constraints.h"
 #include "cli/crm/print.h"
@@ -317,6 +318,8 @@ static struct hf_error *upgrade_file(struct session *session, bool *done)
     if (!*done)
         return NULL;
     write_upgraded(session->writer, hf_buf_text(&said));
+    if (session->dry_run)
+        return result_add(session, NULL, "%s would be converted.", session->file);
     return session_write_text(session->file, upgraded);
 }
 
@@ -325,8 +328,6 @@ struct hf_error *run_upgrade(struct session *session, int argc, char **argv)
     struct hf_error *error = NULL;
     bool done = false;
 
-    if (argc > 1 && strcmp(argv[1], "force") != 0)
-        return hf_error_new(HF_USAGE, "found '%s', expected force or nothing", argv[1]);
     if (session->file != NULL)
         error = upgrade_file(session, &done);
     if (error == NULL && !done)

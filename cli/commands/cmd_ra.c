@@ -58,6 +58,8 @@ static struct hf_error *run_list(struct session *session, int argc, char **argv)
 {
     char *class = argv[1], *provider = strchr(class, ':');
 
+    if (provider != NULL && argc > 2)
+        return hf_error_new(HF_USAGE, "unexpected argument '%s'", argv[2]);
     if (provider != NULL)
         *provider++ = '\0';
     else if (argc > 2)
@@ -217,18 +219,18 @@ static struct hf_error *run_validate(struct session *session, int argc, char **a
 }
 
 static const struct command commands[] = {
-    {"classes", "", "List the agent classes and the OCF providers", "", run_classes, 0, 0, 0,
+    {"classes", "", "List the agent classes and the OCF providers", "", run_classes, NULL, 0,
      COMPLETE_NOTHING},
-    {"list", "CLASS[:PROVIDER]", "List the agents of a class", "ocf:heartbeat", run_list, 1, 2, 0,
-     COMPLETE_NOTHING},
+    {"list", "CLASS[:PROVIDER]", "List the agents of a class", "ocf:heartbeat", run_list, "CLASS [PROVIDER]",
+     0, COMPLETE_NOTHING},
     {"providers", "TYPE", "List the OCF providers that have an agent of this name", "IPaddr2", run_providers,
-     1, 1, 0, COMPLETE_NOTHING},
-    {"meta", "[CLASS:[PROVIDER:]]TYPE", "An older name for info", "ocf:holdfast:VIP", run_info, 1, 1,
+     NULL, 0, COMPLETE_NOTHING},
+    {"meta", "[CLASS:[PROVIDER:]]TYPE", "An older name for info", "ocf:holdfast:VIP", run_info, NULL,
      COMMAND_ALIAS, COMPLETE_NOTHING},
     {"validate", "[CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]", "Check parameters with an agent on this machine",
-     "ocf:holdfast:haproxy config=/etc/haproxy/haproxy.cfg", run_validate, 1, -1, 0, COMPLETE_NOTHING},
+     "ocf:holdfast:haproxy config=/etc/haproxy/haproxy.cfg", run_validate, NULL, 0, COMPLETE_NOTHING},
     {"info", "[CLASS:[PROVIDER:]]TYPE", "Print an agent's description, parameters and actions",
-     "ocf:holdfast:VIP", run_info, 1, 1, 0, COMPLETE_NOTHING},
+     "ocf:holdfast:VIP", run_info, NULL, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_ra = {

@@ -163,9 +163,26 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     return hf_error_wrap(error, "'%s' did not stop, so the restart was cancelled", argv[1]);
 }
 
+/* A misspelled name must be found before the first resource is restarted. */
+static struct hf_error *check_resources(struct session *session, int count, char **ids)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+    struct crm_edit look;
+
+    if (error != NULL)
+        return error;
+    crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    for (int i = 0; i < count && error == NULL; i++)
+        if (resource_find(&look, ids[i]) == NULL)
+            error = resource_missing(&look, ids[i]);
+    crm_edit_end(&look);
+    return error;
+}
+
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)
 {
-    struct hf_error *error = NULL;
+    struct hf_error *error = argc > 2 ? check_resources(session, argc - 1, argv + 1) : NULL;
 
     for (int i = 1; i < argc && error == NULL; i++) {
         error = restart_one(session, argv + i - 1);
@@ -326,9 +343,7 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
         return error != NULL ? hf_error_wrap(error, "refused (--force overrides)")
                              : change_attribute(session, argv[1], false, set, argv[3], argv[4]);
     }
-    if (argc == 4 && strcmp(argv[2], "delete") == 0)
-        return remove_attribute(session, argv[1], false, set, argv[3]);
-    return command_wrong_action(argc, argv, "RESOURCE show [NAME] | set NAME VALUE | delete NAME");
+    return remove_attribute(session, argv[1], false, set, argv[3]);
 }
 
 /* --- locate, status, list --- */
@@ -453,71 +468,75 @@ static struct hf_error *run_list(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"start", "RESOURCE...", "Start resources", "web", run_start, 1, -1, 0, COMPLETE_RESOURCES},
-    {"stop", "RESOURCE...", "Stop resources and keep them stopped", "web", run_stop, 1, -1, 0,
+    {"start", "RESOURCE...", "Start resources", "web", run_start, NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"stop", "RESOURCE...", "Stop resources and keep them stopped", "web", run_stop, NULL, COMMAND_DRY_RUN,
      COMPLETE_RESOURCES},
-    {"restart", "RESOURCE...", "Restart resources, one at a time", "web", run_restart, 1, -1, COMMAND_CLUSTER,
+    {"restart", "RESOURCE...", "Restart resources, one at a time", "web", run_restart, NULL, COMMAND_CLUSTER,
      COMPLETE_RESOURCES},
-    {"promote", "RESOURCE", "Allow a promotable clone to be promoted", "pgsql-clone", run_promote, 1, 1, 0,
-     COMPLETE_RESOURCES},
-    {"demote", "RESOURCE", "Keep a promotable clone unpromoted", "pgsql-clone", run_demote, 1, 1, 0,
-     COMPLETE_RESOURCES},
+    {"promote", "RESOURCE", "Allow a promotable clone to be promoted", "pgsql-clone", run_promote, NULL,
+     COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"demote", "RESOURCE", "Keep a promotable clone unpromoted", "pgsql-clone", run_demote, NULL,
+     COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"move", "RESOURCE [NODE] [LIFETIME|--for TIME] [--reason TEXT]",
      "Move a resource to a node, or off its current node; the move is undone if it fails to start",
-     "web node2 --for 1h", run_move, 1, 8, 0, COMPLETE_RESOURCES},
+     "web node2 --for 1h", run_move, "RESOURCE [NODE] [LIFETIME] [force] [--for TIME] [--reason TEXT]",
+     COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"ban", "RESOURCE [NODE] [LIFETIME|--for TIME] [--reason TEXT]", "Keep a resource away from a node",
-     "web node1 --for 2h --reason 'slow disk'", run_ban, 1, 8, 0, COMPLETE_RESOURCES},
-    {"clear", "RESOURCE", "Undo move and ban", "web", run_unmove, 1, 1, 0, COMPLETE_RESOURCES},
-    {"unban", "RESOURCE", "An older name for clear", "web", run_unmove, 1, 1, COMMAND_ALIAS,
+     "web node1 --for 2h --reason 'slow disk'", run_ban,
+     "RESOURCE [NODE] [LIFETIME] [force] [--for TIME] [--reason TEXT]", COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"clear", "RESOURCE", "Undo move and ban", "web", run_unmove, NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"unban", "RESOURCE", "An older name for clear", "web", run_unmove, NULL, COMMAND_ALIAS | COMMAND_DRY_RUN,
      COMPLETE_RESOURCES},
-    {"migrate", "RESOURCE [NODE] [LIFETIME]", "An older name for move", "web node2", run_move, 1, 8,
-     COMMAND_ALIAS, COMPLETE_RESOURCES},
-    {"unmove", "RESOURCE", "An older name for clear", "web", run_unmove, 1, 1, COMMAND_ALIAS,
+    {"migrate", "RESOURCE [NODE] [LIFETIME]", "An older name for move", "web node2", run_move,
+     "RESOURCE [NODE] [LIFETIME] [force] [--for TIME] [--reason TEXT]", COMMAND_ALIAS | COMMAND_DRY_RUN,
      COMPLETE_RESOURCES},
-    {"unmigrate", "RESOURCE", "An older name for clear", "web", run_unmove, 1, 1, COMMAND_ALIAS,
-     COMPLETE_RESOURCES},
+    {"unmove", "RESOURCE", "An older name for clear", "web", run_unmove, NULL,
+     COMMAND_ALIAS | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"unmigrate", "RESOURCE", "An older name for clear", "web", run_unmove, NULL,
+     COMMAND_ALIAS | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"cleanup", "[RESOURCE [NODE]]", "Clear the recorded failures, and check the resource's state again",
-     "web", run_cleanup, 0, 3, COMMAND_CLUSTER, COMPLETE_RESOURCES},
+     "web", run_cleanup, "[RESOURCE [NODE] [force]]", COMMAND_CLUSTER, COMPLETE_RESOURCES},
     {"refresh", "[RESOURCE [NODE]]",
-     "Clear the whole operation history, and check the resource's state again", "web node1", run_cleanup, 0,
-     3, COMMAND_CLUSTER, COMPLETE_RESOURCES},
+     "Clear the whole operation history, and check the resource's state again", "web node1", run_cleanup,
+     "[RESOURCE [NODE] [force]]", COMMAND_CLUSTER, COMPLETE_RESOURCES},
     {"reload", "RESOURCE", "Make HAProxy or nginx load changed files and certificates now, on every node",
-     "haproxy", run_load_files, 1, 1, COMMAND_CLUSTER, COMPLETE_RESOURCES},
-    {"manage", "RESOURCE...", "Allow the cluster to start and stop resources", "web", run_manage, 1, -1, 0,
-     COMPLETE_RESOURCES},
+     "haproxy", run_load_files, NULL, COMMAND_CLUSTER, COMPLETE_RESOURCES},
+    {"manage", "RESOURCE...", "Allow the cluster to start and stop resources", "web", run_manage, NULL,
+     COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"unmanage", "RESOURCE...", "Keep monitoring resources, but do not start or stop them", "web",
-     run_unmanage, 1, -1, 0, COMPLETE_RESOURCES},
+     run_unmanage, NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"maintenance", "RESOURCE [on|off]",
      "Turn maintenance mode on or off; while on, the resource is not started, stopped or monitored", "web on",
-     run_maintenance, 1, 2, 0, COMPLETE_RESOURCES},
-    {"locate", "RESOURCE...", "Print the nodes on which resources are running", "web", run_locate, 1, -1, 0,
+     run_maintenance, "RESOURCE [BOOLEAN]", COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"locate", "RESOURCE...", "Print the nodes on which resources are running", "web", run_locate, NULL, 0,
      COMPLETE_RESOURCES},
-    {"status", "[RESOURCE...]", "Print the state of resources", "web", run_status, 0, -1, 0,
+    {"status", "[RESOURCE...]", "Print the state of resources", "web", run_status, NULL, 0,
      COMPLETE_RESOURCES},
-    {"show", "[RESOURCE...]", "An older name for status", "web", run_status, 0, -1, COMMAND_ALIAS,
+    {"show", "[RESOURCE...]", "An older name for status", "web", run_status, NULL, COMMAND_ALIAS,
      COMPLETE_RESOURCES},
-    {"list", "", "List the configured resources", "", run_list, 0, 0, 0, COMPLETE_NOTHING},
+    {"list", "", "List the configured resources", "", run_list, NULL, 0, COMPLETE_NOTHING},
     {"param", "RESOURCE [show [NAME] | set NAME VALUE | delete NAME]",
-     "Show, set or delete a resource's parameters", "web show", run_attribute, 1, 4, 0, COMPLETE_RESOURCES},
+     "Show, set or delete a resource's parameters", "web show", run_attribute, NULL, COMMAND_DRY_RUN,
+     COMPLETE_RESOURCES},
     {"meta", "RESOURCE [show [NAME] | set NAME VALUE | delete NAME]",
-     "Show, set or delete a resource's meta attributes", "web set migration-threshold 3", run_attribute, 1, 4,
-     0, COMPLETE_RESOURCES},
+     "Show, set or delete a resource's meta attributes", "web set migration-threshold 3", run_attribute, NULL,
+     COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"utilization", "RESOURCE [show [NAME] | set NAME VALUE | delete NAME]",
-     "Show, set or delete the capacities that a resource needs", "db set memory 4096", run_attribute, 1, 4, 0,
-     COMPLETE_RESOURCES},
+     "Show, set or delete the capacities that a resource needs", "db set memory 4096", run_attribute, NULL,
+     COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"failcount", "RESOURCE [show|delete [NODE] | set NODE COUNT]",
-     "Show, reset or set a resource's failure count", "web show node1", run_failcount, 1, 4, 0,
+     "Show, reset or set a resource's failure count", "web show node1", run_failcount, NULL, 0,
      COMPLETE_RESOURCES},
-    {"constraints", "RESOURCE", "Print the constraints on a resource", "web", run_constraints, 1, 1, 0,
+    {"constraints", "RESOURCE", "Print the constraints on a resource", "web", run_constraints, NULL, 0,
      COMPLETE_RESOURCES},
     {"operations", "[RESOURCE [NODE]]", "Print the operations that ran on each node, with their results",
-     "web node1", run_operations, 0, 2, 0, COMPLETE_RESOURCES},
-    {"scores", "[RESOURCE]", "Print each resource's score on each node", "web", run_scores, 0, 1, 0,
+     "web node1", run_operations, NULL, 0, COMPLETE_RESOURCES},
+    {"scores", "[RESOURCE]", "Print each resource's score on each node", "web", run_scores, NULL, 0,
      COMPLETE_RESOURCES},
     {"trace", "RESOURCE [OPERATION [INTERVAL]]", "Make a resource's agent write a trace of its operations",
-     "web start", run_trace, 1, 3, 0, COMPLETE_RESOURCES},
+     "web start", run_trace, NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"untrace", "RESOURCE [OPERATION [INTERVAL]]", "Stop tracing a resource's operations", "web start",
-     run_trace, 1, 3, 0, COMPLETE_RESOURCES},
+     run_trace, NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
 };
 
 const struct command_area area_resource = {"resource", "Start, stop, move and inspect resources", commands,

@@ -130,7 +130,10 @@ struct hf_error *run_setup(struct session *session, int argc, char **argv)
 
 struct hf_error *run_replace(struct session *session, int argc, char **argv)
 {
-    return grant(session, &(struct setup_wish){.replaced = argv[1]});
+    struct hf_error *error = command_confirm(
+        session, "Is node %s permanently lost, and should a new machine replace it?", argv[1]);
+
+    return error != NULL ? error : grant(session, &(struct setup_wish){.replaced = argv[1]});
 }
 
 struct hf_error *run_move_arbiter(struct session *session, int argc, char **argv)
@@ -197,7 +200,10 @@ struct hf_error *run_leave(struct session *session, int argc, char **argv)
     struct hf_error *error;
 
     outage_warn(session, ABSENCE_VOTE, argv + 1, argc - 1);
-    error = argc > 1 ? leave_for(argv[1], session->force) : leave_cluster(session->force);
+    error = command_confirm(session, "Remove %s from the cluster permanently?",
+                            argc > 1 ? argv[1] : "this machine");
+    if (error == NULL)
+        error = argc > 1 ? leave_for(argv[1], session->force) : leave_cluster(session->force);
     if (error == NULL && argc > 1)
         hf_write_line(session->writer, "Removed node %s from the cluster.", argv[1]);
     else if (error == NULL)

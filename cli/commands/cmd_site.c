@@ -112,9 +112,9 @@ struct hf_error *run_tickets(struct session *session, int argc, char **argv)
 
 static const struct command commands[] = {
     {"ticket", "grant|revoke|standby|activate|show|time|delete TICKET",
-     "Grant a ticket to this cluster, revoke it, or print its state", "grant site-a", run_ticket, 2, 2, 0,
+     "Grant a ticket to this cluster, revoke it, or print its state", "grant site-a", run_ticket, NULL, 0,
      COMPLETE_NOTHING},
-    {"list", "", "List the tickets", "", run_tickets, 0, 0, 0, COMPLETE_NOTHING},
+    {"list", "", "List the tickets", "", run_tickets, NULL, 0, COMPLETE_NOTHING},
 };
 
 const struct command_area area_site = {
@@ -155,8 +155,9 @@ static struct hf_error *run_off(struct session *session, int argc, char **argv)
 static const struct command maintenance_commands[] = {
     {"on", "[RESOURCE]",
      "Turn on maintenance mode: all resources, or one, are not started, stopped or monitored", "web", run_on,
-     0, 1, 0, COMPLETE_RESOURCES},
-    {"off", "[RESOURCE]", "Turn off maintenance mode", "web", run_off, 0, 1, 0, COMPLETE_RESOURCES},
+     NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"off", "[RESOURCE]", "Turn off maintenance mode", "web", run_off, NULL, COMMAND_DRY_RUN,
+     COMPLETE_RESOURCES},
 };
 
 const struct command_area area_maintenance = {

@@ -134,8 +134,6 @@ struct hf_error *run_tools(struct session *session, int argc, char **argv)
     char **names;
     int count;
 
-    if (!on && strcmp(argv[1], "off") != 0)
-        return hf_error_new(HF_USAGE, "found '%s', expected on or off", argv[1]);
     count = scandir(TOOLS, &found, is_tool, alphasort);
     if (count < 0)
         return hf_error_errno(errno, "cannot read %s", TOOLS);

@@ -171,11 +171,6 @@ static struct hf_error *run_token(struct session *session, int argc, char **argv
     uint8_t bytes[TOKEN_BYTES];
     struct hf_error *error;
 
-    if (strcmp(argv[2], "read") != 0 && strcmp(argv[2], "operate") != 0)
-        return hf_error_new(HF_USAGE,
-                            "unknown role '%s'\n"
-                            "hint: use read or operate",
-                            argv[2]);
     if (argc > 3 && (argc != 5 || strcmp(argv[3], "--for") != 0 || !parse_lifetime_s(argv[4], &seconds)))
         return hf_error_new(HF_USAGE, "found '%s', expected --for TIME, such as 2h or 90d, and at most %dd",
                             argv[argc - 1], MOST_DAYS);
@@ -278,21 +273,24 @@ static const struct command commands[] = {
      "[--listen ADDRESS|all] [--port N] [--name HOST] [--public] [--certificate FILE --key FILE] [--dns-port "
      "N] [--domain DOMAIN]",
      "Serve the web page, API and endpoints on all nodes: on localhost, or on other addresses with TLS",
-     "--listen all", run_on, 0, -1, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
-    {"off", "", "Stop serving the web page, API and endpoints", "", run_order, 0, 0,
+     "--listen all", run_on,
+     "[--listen ADDRESS] [--port N] [--name HOST] [--public[=BOOLEAN]] [--certificate FILE] [--key FILE] "
+     "[--dns-port N] [--domain DOMAIN]",
      COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
-    {"status", "", "Print where each node listens, and the fingerprint of its certificate", "", run_order, 0,
-     0, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
+    {"off", "", "Stop serving the web page, API and endpoints", "", run_order, NULL,
+     COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
+    {"status", "", "Print where each node listens, and the fingerprint of its certificate", "", run_order,
+     NULL, COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
     {"token", "NAME read|operate [--for TIME]",
      "Create and print an API token that is valid on all nodes, by default for 30 days",
-     "dashboard read --for 90d", run_token, 2, 4, COMMAND_WEB, COMPLETE_NOTHING},
-    {"tokens", "", "List the tokens with their roles and expiry times", "", run_tokens, 0, 0, COMMAND_WEB,
+     "dashboard read --for 90d", run_token, NULL, COMMAND_WEB | COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"tokens", "", "List the tokens with their roles and expiry times", "", run_tokens, NULL, COMMAND_WEB,
      COMPLETE_NOTHING},
-    {"revoke", "NAME", "Revoke a token immediately", "dashboard", run_revoke, 1, 1, COMMAND_WEB,
-     COMPLETE_NOTHING},
+    {"revoke", "NAME", "Revoke a token immediately", "dashboard", run_revoke, NULL,
+     COMMAND_WEB | COMMAND_DRY_RUN, COMPLETE_NOTHING},
     {"zone", "NAME [NETWORK...]",
      "Assign the endpoints in these networks to a zone; without a network, delete the zone",
-     "east 192.0.2.0/24", run_zone, 1, -1, COMMAND_WEB, COMPLETE_NOTHING},
+     "east 192.0.2.0/24", run_zone, NULL, COMMAND_WEB | COMMAND_DRY_RUN, COMPLETE_NOTHING},
 };
 
 const struct command_area area_web = {"web", "The web page, the HTTP API and server lists for clients",

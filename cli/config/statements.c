@@ -680,6 +680,18 @@ static bool take_force(struct crm_words *words)
     return found;
 }
 
+const char *statements_find_option(const struct crm_words *words)
+{
+    for (size_t i = 1; i < words->count; i++) {
+        const struct crm_word *word = &words->word[i];
+
+        if (!word->quoted && strncmp(word->text, "--", 2) == 0 && word->text[2] >= 'a' &&
+            strcmp(word->text, "--force") != 0)
+            return word->text;
+    }
+    return NULL;
+}
+
 struct hf_error *statements_change_words(struct session *session, struct crm_words *words, const char *raw)
 {
     struct crm_statement statement = {0};

@@ -37,4 +37,7 @@ struct hf_error *statements_place_error(struct session *session, const char *tex
 struct hf_error *statements_change_words(struct session *session, struct crm_words *words,
                                          const char *raw) HF_MUST_CHECK;
 
+/* Returns the first word that is an option, or NULL. --force does not count, because a statement accepts it. */
+const char *statements_find_option(const struct crm_words *words);
+
 #endif

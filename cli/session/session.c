@@ -138,6 +138,11 @@ static struct hf_error *read_document(struct session *session, struct cib_docume
 
 /* --- the daemon --- */
 
+static struct hf_error *refuse_dry_run(void)
+{
+    return hf_error_new(HF_USAGE, "--dry-run cannot preview this change; nothing was changed");
+}
+
 struct hf_error *session_call(struct session *session, const char *request, int64_t timeout_ms,
                               xmlDoc **reply)
 {
@@ -145,6 +150,8 @@ struct hf_error *session_call(struct session *session, const char *request, int6
     if (session->file != NULL)
         return hf_error_new(HF_USAGE, "this needs a running cluster, but --file (or CIB_file) names %s",
                             session->file);
+    if (session->dry_run && strncmp(request, "<query ", strlen("<query ")) != 0)
+        return refuse_dry_run();
     if (session->control == NULL) {
         const char *name = session->socket != NULL ? session->socket : HF_CONTROL_NAME;
         struct hf_error *error = hf_control_connect_to(name, &session->control);
@@ -348,6 +355,8 @@ static struct hf_error *send_change(struct session *session, const char *change)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
 
+    if (session->dry_run)
+        return refuse_dry_run();
     if (session->file != NULL)
         return without_line(change_file(session, change));
     return without_line(session_call(session, change, SESSION_CALL_MS, &reply));
@@ -591,6 +600,46 @@ void session_stop_collecting(struct session *session)
     session_discard(session);
     free(session->pending);
     session->pending = NULL;
+}
+
+struct session_pending *session_begin_trial(struct session *session)
+{
+    struct session_pending *outer = session->pending;
+
+    session->pending = hf_calloc(1, sizeof(*session->pending));
+    if (outer != NULL && outer->count > 0) {
+        session->pending->base = xmlCopyDoc(outer->working, 1);
+        session->pending->working = xmlCopyDoc(outer->working, 1);
+    }
+    return outer;
+}
+
+void session_end_trial(struct session *session, struct session_pending *outer)
+{
+    session_stop_collecting(session);
+    session->pending = outer;
+}
+
+struct hf_error *session_check_change(struct session *session, xmlDoc *before, xmlDoc *after, bool *changes)
+{
+    HF_CLEANUP(hf_freep) char *change = change_text(session, before, after);
+    HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(before), false);
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *request = NULL;
+    struct cib_document *document = NULL;
+    struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
+
+    *changes = change != NULL;
+    if (error != NULL || change == NULL)
+        return error;
+    error = hf_xml_parse(change, strlen(change), "change", &request);
+    if (error == NULL)
+        error = cib_document_read(session_schema(session), text, strlen(text), "the CIB", false, NULL, &document);
+    if (error == NULL)
+        error = cib_document_change(document, xmlDocGetRootElement(request));
+    if (error == NULL)
+        review_warn(configuration_of(before), configuration_of(after));
+    cib_document_free(document);
+    return without_line(error);
 }
 
 struct hf_error *session_commit(struct session *session, bool *changed)

@@ -40,6 +40,7 @@ struct session {
     char *shadow, *shadow_file; /* the shadow CIB in use, and its file (shadow.h); owned, or NULL */
     bool borrowed;              /* that one was named for this command only */
     bool json, force;
+    bool dry_run;       /* --dry-run: only queries reach the daemon, and the CIB file is not written */
     bool help;          /* --help: what the command is for, instead of it */
     bool once;          /* the program ends with this command */
     bool interactive;   /* a person at a terminal: questions may be asked */
@@ -108,6 +109,14 @@ struct hf_error *session_commit(struct session *session, bool *changed) HF_MUST_
 void session_discard(struct session *session);
 /* Stops collecting; what was not committed is lost. */
 void session_stop_collecting(struct session *session);
+
+/* Collects further edits on top of the pending ones, until session_end_trial() discards them. Pass the result
+ * to that function. */
+struct session_pending *session_begin_trial(struct session *session);
+void session_end_trial(struct session *session, struct session_pending *outer);
+/* Gives the errors and warnings that the change from one CIB to the other would get, without making it. */
+struct hf_error *session_check_change(struct session *session, xmlDoc *before, xmlDoc *after,
+                                      bool *changes) HF_MUST_CHECK;
 
 /* Tells on standard error, line by line, what old words of a configuration were changed to. */
 void session_tell_upgraded(const char *lines);

@@ -2,12 +2,15 @@
 #include "cli/shell/command.h"
 
 #include <errno.h>
+#include <stdarg.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/session/result.h"
+#include "cli/shell/dry_run.h"
 #include "cli/shell/foreign.h"
+#include "cli/shell/syntax.h"
 #include "cli/session/shadow.h"
 #include "lib/duration.h"
 #include "lib/print.h"
@@ -153,6 +156,8 @@ static struct hf_error *take_option(struct session *session, int argc, char **ar
         session->json = true;
     } else if (strcmp(word, "--force") == 0) {
         session->force = true;
+    } else if (strcmp(word, "--dry-run") == 0) {
+        session->dry_run = true;
     } else if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0) {
         session->help = true;
     } else if (strcmp(word, "--wait") == 0) {
@@ -185,8 +190,8 @@ static struct hf_error *take_option(struct session *session, int argc, char **ar
 
 /* Takes the options out of argv, up to "--" or a command that takes all as it is.  After a wrong one it goes
  * on:
- * --json may stand behind it, and says how the error is to be told. */
-static struct hf_error *take_options(struct session *session, int *argc, char **argv)
+ * --json may stand behind it, and says how the error is to be told. *literal: the words after "--". */
+static struct hf_error *take_options(struct session *session, int *argc, char **argv, int *literal)
 {
     const struct command *command = NULL;
     struct hf_error *first = NULL;
@@ -200,6 +205,7 @@ static struct hf_error *take_options(struct session *session, int *argc, char **
         if (!done && strcmp(argv[i], "--") == 0) {
             done = true;
             i++;
+            *literal = *argc - i;
             continue;
         }
         error = done ? NULL : take_option(session, *argc, argv, i, &used);
@@ -232,19 +238,23 @@ struct hf_error *command_check_features(unsigned flags)
 }
 
 static struct hf_error *check_arguments(const struct session *session, const struct command *command,
-                                        const struct command_area *area, int count)
+                                        const struct command_area *area, int argc, char **argv, int literal)
 {
+    HF_CLEANUP(hf_freep)
+    char *name = hf_asprintf("%s%s%s", area->name, area->name[0] != '\0' ? " " : "", command->name);
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *wrong =
+        syntax_check(command->syntax != NULL ? command->syntax : command->arguments, argc - 1, argv + 1, literal);
+
+    if (wrong != NULL)
+        return hf_error_new(HF_USAGE, "wrong usage of '%s': %s\nhint: usage: %s%s%s", name, hf_error_text(wrong),
+                            name, command->arguments[0] != '\0' ? " " : "", command->arguments);
+    if (session->dry_run && (command->flags & COMMAND_DRY_RUN) == 0)
+        return hf_error_new(HF_USAGE, "'%s' does not support --dry-run, and was not run", name);
     if ((command->flags & COMMAND_CLUSTER) != 0 && session->file != NULL)
-        return hf_error_new(HF_USAGE, "'%s%s%s' needs a running cluster, but --file (or CIB_file) names %s",
-                            area->name, area->name[0] != '\0' ? " " : "", command->name, session->file);
-    if (count >= command->least && (command->most < 0 || count <= command->most))
-        return NULL;
-    return hf_error_new(HF_USAGE,
-                        "wrong usage of '%s%s%s' (%d argument%s given)\n"
-                        "hint: usage: %s%s%s %s",
-                        area->name, area->name[0] != '\0' ? " " : "", command->name, count,
-                        count == 1 ? "" : "s", area->name, area->name[0] != '\0' ? " " : "", command->name,
-                        command->arguments);
+        return hf_error_new(HF_USAGE, "'%s' needs a running cluster, but --file (or CIB_file) names %s", name,
+                            session->file);
+    return NULL;
 }
 
 /* --help: of a command, of an area (command NULL), or of the program. */
@@ -262,7 +272,7 @@ static struct hf_error *run_help(struct session *session, const struct command_a
 }
 
 static struct hf_error *run_command(struct session *session, const struct command_area *area,
-                                    const struct command *command, int argc, char **argv)
+                                    const struct command *command, int argc, char **argv, int literal)
 {
     struct hf_buf origin = {0};
     struct hf_error *error;
@@ -271,13 +281,13 @@ static struct hf_error *run_command(struct session *session, const struct comman
         return run_help(session, area, command);
     error = command_check_features(command->flags);
     if (error == NULL)
-        error = check_arguments(session, command, area, argc - 1);
+        error = check_arguments(session, command, area, argc, argv, literal);
     if (error != NULL)
         return error;
     hf_buf_printf(&origin, "%s%s", area->name, area->name[0] != '\0' ? " " : "");
     hf_secret_put_words(&origin, argc, argv);
     session->origin = hf_buf_text(&origin);
-    error = command->run(session, argc, argv);
+    error = session->dry_run ? dry_run_command(session, command, argc, argv) : command->run(session, argc, argv);
     session->origin = NULL;
     hf_buf_free(&origin);
     return error;
@@ -309,7 +319,8 @@ struct hf_error *command_dispatch(struct session *session, const struct command_
 {
     const struct command_area *area = level;
     const struct command *command;
-    struct hf_error *error = take_options(session, &argc, argv);
+    int literal = 0;
+    struct hf_error *error = take_options(session, &argc, argv, &literal);
 
     for (int i = 0; i < argc && error == NULL; i++)
         if (!crm_is_text(argv[i]))
@@ -354,11 +365,11 @@ struct hf_error *command_dispatch(struct session *session, const struct command_
     if (command == NULL && area == &area_configure && argc == 1 && strpbrk(argv[0], " \t\n") != NULL) {
         char *statement[] = {(char *)"statement", argv[0], NULL}; /* a whole statement as one argument */
 
-        return run_command(session, area, command_named(area, "statement"), 2, statement);
+        return run_command(session, area, command_named(area, "statement"), 2, statement, literal);
     }
     if (command == NULL)
         return command_unknown(area == &area_main ? level : area, argv[0]);
-    return run_command(session, area, command, argc, argv);
+    return run_command(session, area, command, argc, argv, literal);
 }
 
 struct hf_error *command_flush(struct session *session)
@@ -419,6 +430,7 @@ int command_run(struct session *session, const struct command_area *level, int a
     session->json = json;
     session->force = force;
     session->help = false;
+    session->dry_run = false;
     session->wait_ms = wait_ms;
     session->file = session->home;
     if (session->borrowed)
@@ -482,22 +494,6 @@ struct hf_error *remove_attribute(struct session *session, const char *id, bool 
     return error;
 }
 
-struct hf_error *command_wrong_action(int argc, char **argv, const char *usage)
-{
-    static const char *const actions[] = {"set", "show", "delete"};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(actions); i++)
-        if (strcmp(argv[2], actions[i]) == 0)
-            return hf_error_new(HF_USAGE,
-                                "wrong usage (%d argument%s after '%s')\n"
-                                "hint: usage: %s %s",
-                                argc - 3, argc == 4 ? "" : "s", argv[2], argv[0], usage);
-    return hf_error_new(HF_USAGE,
-                        "unknown action '%s'\n"
-                        "hint: usage: %s %s",
-                        argv[2], argv[0], usage);
-}
-
 bool ask_yes(struct session *session, const char *question)
 {
     char answer[16];
@@ -507,6 +503,19 @@ bool ask_yes(struct session *session, const char *question)
     printf("%s [y/n] ", question);
     fflush(stdout);
     return fgets(answer, sizeof(answer), stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
+}
+
+struct hf_error *command_confirm(struct session *session, const char *format, ...)
+{
+    HF_CLEANUP(hf_freep) char *question = NULL;
+    va_list arguments;
+
+    if (!session->interactive || session->force || session->dry_run)
+        return NULL;
+    va_start(arguments, format);
+    question = hf_vasprintf(format, arguments);
+    va_end(arguments);
+    return ask_yes(session, question) ? NULL : hf_error_new(HF_REFUSED, "cancelled; nothing was changed");
 }
 
 struct hf_error *edit_possible(const struct session *session)

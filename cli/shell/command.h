@@ -19,6 +19,7 @@ enum command_flags {
     COMMAND_WEB = 1 << 4,      /* refused in a build with --disable-web */
     COMMAND_IPVS = 1 << 5,     /* refused in a build with --disable-ipvs */
     COMMAND_ALIAS = 1 << 6,    /* an older name of another command, which `help AREA` does not list */
+    COMMAND_DRY_RUN = 1 << 7,  /* changes the configuration, and accepts --dry-run (dry_run.h) */
 };
 
 /* What an argument can be completed to. */
@@ -42,7 +43,7 @@ struct command {
     const char *summary;   /* one sentence, no full stop */
     const char *example;   /* the arguments of the example that --help prints: "web node2" */
     command_function *run;
-    int least, most; /* number of arguments; most -1: any */
+    const char *syntax; /* the words that are accepted (syntax.h); NULL if `arguments' states them exactly */
     unsigned flags;
     enum command_completion completion;
 };
@@ -138,8 +139,6 @@ struct attribute_edit {
     bool changed; /* out */
 };
 session_editor attribute_editor;
-/* COMMAND OBJECT ACTION ...: what is wrong with the action, or with the number of its arguments. */
-struct hf_error *command_wrong_action(int argc, char **argv, const char *usage) HF_MUST_CHECK;
 /* That edit, carried out. Prints nothing. */
 struct hf_error *change_attribute(struct session *session, const char *id, bool node, const char *set,
                                   const char *name, const char *value);
@@ -155,5 +154,8 @@ struct hf_error *edit_text(struct session *session, const char *text, char **edi
 bool parse_duration(const char *text, int64_t *ms);
 /* In a terminal: asks, true for yes.  Elsewhere: false, without asking. */
 bool ask_yes(struct session *session, const char *question);
+/* Asks before a destructive step, and returns HF_REFUSED unless the answer is yes. Does not ask without a
+ * terminal, or with --force or --dry-run. */
+struct hf_error *command_confirm(struct session *session, const char *format, ...) HF_PRINTF(2, 3) HF_MUST_CHECK;
 
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/shell/command.h"
 #include "cli/simulate/simulate_change.h"
 #include "lib/print.h"
 #include "lib/xml.h"
@@ -77,12 +78,12 @@ static void warn_if_degraded(const struct status_report *report, const char *nod
     }
 }
 
-static void warn(const struct status_report *report, enum node_absence absence, struct simulate_list nodes)
+static bool warn(const struct status_report *report, enum node_absence absence, struct simulate_list nodes)
 {
     const struct status_node *first = status_report_node(report, nodes.at[0]);
 
     if (nodes.n == 1 && (first == NULL || !first->online))
-        return;
+        return false;
 
     bool no_quorum = absence == ABSENCE_VOTE && loses_quorum(report->model, nodes.n);
     const struct simulate_changes changes = {.node_standby = nodes, .quorum = no_quorum ? "false" : NULL};
@@ -96,9 +97,10 @@ static void warn(const struct status_report *report, enum node_absence absence, 
                          "hint: 'holdfast status' shows why the other nodes cannot take over\n",
                          names, no_quorum ? "the cluster loses quorum and stops" : "no node can run",
                          stopped);
+    return stopped != NULL;
 }
 
-void outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count)
+bool outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *reply = NULL;
     HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
@@ -114,10 +116,18 @@ void outage_warn(struct session *session, enum node_absence absence, char *const
     if (error == NULL)
         error = status_report_build(&input, &report);
     if (error != NULL)
-        return;
+        return false;
 
     const char *self = hf_xml_get_or(input.node, "name", "");
 
-    warn(report, absence,
-         count > 0 ? (struct simulate_list){(const char **)nodes, count} : (struct simulate_list){&self, 1});
+    return warn(report, absence,
+                count > 0 ? (struct simulate_list){(const char **)nodes, count}
+                          : (struct simulate_list){&self, 1});
+}
+
+struct hf_error *outage_confirm(struct session *session, enum node_absence absence, char *const *nodes,
+                                int count)
+{
+    return outage_warn(session, absence, nodes, count) ? command_confirm(session, "Take the service down?")
+                                                       : NULL;
 }

@@ -10,7 +10,11 @@ enum node_absence {
 };
 
 /* Prints a warning if resources that run now could run nowhere without these nodes. A count of 0 means this
- * machine's node. The function prints nothing if it cannot read the cluster's state. */
-void outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count);
+ * machine's node. The function prints nothing if it cannot read the cluster's state. Returns whether the
+ * service would go down. */
+bool outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count);
+/* Like outage_warn(), but on a terminal it also asks before the service goes down. */
+struct hf_error *outage_confirm(struct session *session, enum node_absence absence, char *const *nodes,
+                                int count) HF_MUST_CHECK;
 
 #endif

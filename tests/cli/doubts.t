@@ -132,12 +132,12 @@ Set parameter ip=10.0.0.2 on resource e.
 Nothing changed: 'e' has no setting 'door'.
 Nothing changed: 'n1' has no setting 'door'.
 $ holdfast resource meta e set; holdfast node attribute n1 set a; holdfast resource meta e frob x
-holdfast: wrong usage (0 arguments after 'set')
-hint: usage: meta RESOURCE show [NAME] | set NAME VALUE | delete NAME
-holdfast: wrong usage (1 argument after 'set')
-hint: usage: attribute NODE show [NAME] | set NAME VALUE [reboot] | delete NAME
-holdfast: unknown action 'frob'
-hint: usage: meta RESOURCE show [NAME] | set NAME VALUE | delete NAME
+holdfast: wrong usage of 'resource meta': an argument is missing
+hint: usage: resource meta RESOURCE [show [NAME] | set NAME VALUE | delete NAME]
+holdfast: wrong usage of 'node attribute': an argument is missing
+hint: usage: node attribute NODE [show [NAME] | set NAME VALUE [reboot] | delete NAME]
+holdfast: wrong usage of 'resource meta': unexpected argument 'frob'
+hint: usage: resource meta RESOURCE [show [NAME] | set NAME VALUE | delete NAME]
 [2]
 $ holdfast ra providers Good; holdfast ra providers Nobody
 test

@@ -96,10 +96,12 @@ mail: omitted, because Pacemaker has no built-in mail or webhook alerts
   <status/>
 </cib>
 $ holdfast export one two
-holdfast: found 'two', expected one file and --plain
+holdfast: wrong usage of 'export': unexpected argument 'two'
+hint: usage: export [FILE] [--plain]
 [2]
 $ holdfast export --nothing
-holdfast: found '--nothing', expected one file and --plain
+holdfast: wrong usage of 'export': unknown option '--nothing'
+hint: usage: export [FILE] [--plain]
 [2]
 $ cp cib.xml before.xml
 $ echo '<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>' >cib.xml

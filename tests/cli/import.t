@@ -119,14 +119,15 @@ clone ipvs-192.0.2.10-80-clone ipvs-192.0.2.10-80 meta interleave=true
 $ printf '\xef\xbb\xbfvrrp_instance V {\r\n virtual_ipaddress {\r\n 192.0.2.1\r\n }\r\n}\r\n' | holdfast import - | grep params
     params ip=192.0.2.1/32 garp_master_refresh=0 \
 $ holdfast import
-holdfast: wrong usage of 'import' (0 arguments given)
+holdfast: wrong usage of 'import': an argument is missing
 hint: usage: import FILE [--peer FILE] [--explain] [--apply]
 [2]
 $ holdfast import nothing.conf
 holdfast: cannot open nothing.conf: No such file or directory
 [1]
 $ holdfast import pair.conf --pear x
-holdfast: found '--pear', expected one file, --peer FILE, --explain or --apply
+holdfast: wrong usage of 'import': unknown option '--pear'
+hint: usage: import FILE [--peer FILE] [--explain] [--apply]
 [2]
 $ printf 'vrrp_instance crm {\n virtual_ipaddress { 192.0.2.1 label eth0:1 scope global } }\n' | holdfast import - | grep 'line 2'
 #   line 2: label: labels are not supported: 'ip address' shows the address, but ifconfig does not

@@ -84,14 +84,15 @@ $ holdfast node status-attr n9
 holdfast: node 'n9' does not exist
 [3]
 $ holdfast node status-attr n1 sett pingd 1
-holdfast: unknown action 'sett'
-hint: usage: status-attr NODE show [NAME] | set NAME VALUE | delete NAME
+holdfast: wrong usage of 'node status-attr': unexpected argument 'sett'
+hint: usage: node status-attr NODE [show [NAME] | set NAME VALUE | delete NAME]
 [2]
 $ holdfast node status-attr n1 set pingd 1
 holdfast: this needs a running cluster, but --file (or CIB_file) names cib.xml
 [2]
 $ holdfast resource failcount a set n1
-holdfast: found 'set', expected show, delete or set NODE COUNT
+holdfast: wrong usage of 'resource failcount': an argument is missing
+hint: usage: resource failcount RESOURCE [show|delete [NODE] | set NODE COUNT]
 [2]
 $ holdfast resource failcount a set n1 many
 holdfast: found 'many', expected a number, or INFINITY

@@ -38,7 +38,7 @@ holdfast: invalid time 'tomorrow' for --for
 hint: use a time such as 30min or 2h
 [2]
 $ holdfast ipvs ready web 10.0.0.21 --for 2h
-holdfast: wrong usage of 'ipvs ready' (4 arguments given)
+holdfast: wrong usage of 'ipvs ready': unknown option '--for'
 hint: usage: ipvs ready SERVICE|all SERVER
 [2]
 $ holdfast --force resource param web set drained "10.0.0.22@2020-01-01T00:00:00Z 10.0.0.21"; holdfast ipvs ready web 10.0.0.21; holdfast resource param web show drained

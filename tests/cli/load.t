@@ -61,7 +61,8 @@ $ holdfast configure load replace no-such-file
 holdfast: cannot open no-such-file: No such file or directory
 [1]
 $ holdfast configure load nonsense site.crm
-holdfast: found 'nonsense', expected one of replace, update, push
+holdfast: wrong usage of 'configure load': unexpected argument 'site.crm'
+hint: usage: configure load [xml] [replace|update|push] FILE
 [2]
 $ printf '<cib><configuration>' >broken.xml; holdfast configure load replace broken.xml
 holdfast: broken.xml:1: not well-formed XML: Premature end of data in tag configuration line 1
@@ -184,7 +185,7 @@ holdfast: line 1, column 10: found 'rol:x', expected one of role:ROLE, read, wri
 [2]
 $ printf 'node\ncd ..\ncd configure\nprimitive cd1 Dummy\ncd ..\nresource\ncd\nls\n' | holdfast | head -2; holdfast configure show cd1; printf 'resource\nls\n' | holdfast | head -1
 Created resource cd1.
-Usage: holdfast [--json] [--force] [--wait[=SECONDS]] [--file CIB] COMMAND
+Usage: holdfast [--json] [--force] [--dry-run] [--wait[=SECONDS]] [--file CIB] COMMAND
        holdfast                   (start a shell, or read commands from standard input)
 primitive cd1 ocf:heartbeat:Dummy
 Start, stop, move and inspect resources:

@@ -22,7 +22,7 @@ holdfast: resource 'aa' does not exist
 hint: 'holdfast resource list' lists the resources
 [3]
 $ holdfast resource stop
-holdfast: wrong usage of 'resource stop' (0 arguments given)
+holdfast: wrong usage of 'resource stop': an argument is missing
 hint: usage: resource stop RESOURCE...
 [2]
 $ holdfast resource promote p; holdfast resource meta p

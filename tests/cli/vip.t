@@ -84,7 +84,7 @@ holdfast: line 1: primitive vip already exists
 hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
 [3]
 $ holdfast configure vip
-holdfast: wrong usage of 'configure vip' (0 arguments given)
+holdfast: wrong usage of 'configure vip': an argument is missing
 hint: usage: configure vip ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]
 [2]
 $ holdfast resource move vip n2; holdfast configure show type:location; holdfast resource clear vip

@@ -100,7 +100,7 @@ $ holdfast configure primitive --help; holdfast configure location x y --help | 
 $ holdfast configure --help | head -2; holdfast --help | head -1; holdfast resource move --help --json | grep name; holdfast frob --help
 The configuration, in the crm shell's language:
   configure primitive ID [CLASS:[PROVIDER:]]TYPE|@TEMPLATE [params ...] [meta ...] [utilization ...] [op NAME ...]
-Usage: holdfast [--json] [--force] [--wait[=SECONDS]] [--file CIB] COMMAND
+Usage: holdfast [--json] [--force] [--dry-run] [--wait[=SECONDS]] [--file CIB] COMMAND
       "name": "move",
 holdfast: 'frob' is not a command
 hint: 'holdfast help' lists the commands
