@@ -12,9 +12,11 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "daemon/guardd/guardd.h"
+#include "daemon/guardd/log_thread.h"
 #include "proto/guard/report.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -23,6 +25,7 @@
 #define NAME "holdfast-guard"
 
 #define LOG_STACK_BYTES 262144 /* qb_log formats a line of at most 4 KiB */
+#define LOG_FLUSH_MS 100 /* a stuck syslog must not hold up a restart */
 
 /* Locks the memory and selects real-time scheduling.  A failure is only logged. */
 static void become_real_time(const struct guard_config *config)
@@ -119,14 +122,22 @@ static void keep_stacks_small(void)
     pthread_attr_destroy(&attributes);
 }
 
+static void write_syslog(int priority, const char *line)
+{
+    syslog(priority, "%s", line);
+}
+
 /* The logging thread has no real-time priority and must not receive signals. */
 static void open_log(const struct options *options)
 {
     guardd_block_signals();
     hf_daemon_begin(NAME, options->foreground, options->verbose);
-    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_THREADED, QB_TRUE);
     keep_stacks_small();
-    if (qb_log_thread_start() != 0)
+    if (options->foreground)
+        return;
+    if (log_thread_start(write_syslog, options->verbose))
+        openlog(NAME, LOG_PID, LOG_DAEMON);
+    else
         hf_warn("log lines are written by the guard itself: a stuck syslog may delay it");
 }
 
@@ -166,6 +177,7 @@ int main(int argc, char **argv)
     } else {
         open_log(&options);
         code = serve(&guardd);
+        log_thread_stop(LOG_FLUSH_MS);
         hf_log_close();
     }
     guard_config_free(&guardd.config);
