@@ -11,6 +11,7 @@
 
 #include "proto/conf/corosync_conf.h"
 #include "proto/conf/guard_conf.h"
+#include "lib/control.h"
 #include "lib/log.h"
 #include "setup/arbiter_paths.h"
 #include "setup/channel.h"
@@ -36,7 +37,8 @@ struct question {
     struct channel *channel;
     struct channel_word hello;
     struct plan_joiner joiner;
-    char *known; /* the joiner's existing name in corosync.conf, or NULL */
+    bool completes; /* this join provides the last lock server that the cluster needs for leases */
+    char *known;    /* the joiner's existing name in corosync.conf, or NULL */
 };
 
 static struct hf_error *check_token(struct question *question, const struct given_token **result)
@@ -151,6 +153,7 @@ static struct hf_error *say_node(struct question *question, const char *cluster,
     channel_put(&plan, "cluster", cluster);
     channel_put(&plan, "corosync-conf", conf);
     channel_put(&plan, "guard-conf", its);
+    channel_put(&plan, "completes", question->completes ? "yes" : "no");
     put_file(&plan, "corosync-key", key_file);
     return say(question, &plan);
 }
@@ -162,6 +165,7 @@ static struct hf_error *say_arbiter(struct question *question, const struct guar
 
     channel_put(&plan, "cluster", guard->cluster);
     channel_put(&plan, "arbiter-key", key);
+    channel_put(&plan, "completes", question->completes ? "yes" : "no");
     channel_put(&plan, "anew", moves ? "yes" : "no");
     channel_put(&plan, "waits", waits ? "yes" : "no");
     channel_put(&plan, "new", access(GUARD_ARRANGED, F_OK) == 0 ? "no" : "yes");
@@ -211,7 +215,7 @@ static struct hf_error *check_place(const struct question *question, const char 
 {
     if (strcmp(question->joiner.name, replaced) != 0)
         return hf_error_new(HF_REFUSED,
-                            "the token is for the replacement of %s, but this machine is called %s\n"
+                            "the token is for the replacement of %s, but the new machine is called %s\n"
                             "hint: run 'hostnamectl hostname %s' first",
                             replaced, question->joiner.name, replaced);
     return down_check(replaced);
@@ -321,6 +325,18 @@ static struct hf_error *join_in(struct question *question, const struct guard_co
     return error;
 }
 
+static struct hf_error *check_daemon(const struct question *question)
+{
+    HF_CLEANUP(hf_control_closep) struct hf_control *control = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = hf_control_connect(&control);
+
+    return error == NULL ? NULL
+                         : hf_error_new(HF_REFUSED,
+                                        "holdfastd is not running on %s\n"
+                                        "hint: run 'holdfast cluster start' on %s, then repeat this command",
+                                        question->self, question->self);
+}
+
 static struct hf_error *take_node(struct question *question, const struct guard_config *guard,
                                   const char *replaced)
 {
@@ -336,6 +352,8 @@ static struct hf_error *take_node(struct question *question, const struct guard_
             : *replaced != '\0' ? check_place(question, replaced)
                                 : check_name(question, change.before);
 
+    if (error == NULL)
+        error = check_daemon(question);
     if (error == NULL)
         error = plan_change(question, replaced, &change);
     if (error == NULL)
@@ -405,6 +423,27 @@ static struct hf_error *await_turn(void)
                                               : hf_error_errno(errno, "cannot lock " HF_RUNDIR "/join.lock");
 }
 
+/* The nodes switch to leases once all of them run, and there are three lock servers. */
+static bool completes_cluster(const struct question *question, const struct given_token *token,
+                              const struct guard_config *guard)
+{
+    HF_CLEANUP(hf_freep) char *conf = machine_conf();
+    int nodes = token->role == SETUP_NODE;
+    bool has_arbiter = token->role == SETUP_ARBITER;
+
+    if (conf == NULL || guard->server_count > 0 || token->replaced[0] != '\0')
+        return false;
+    for (size_t i = 0; i < question->tokens.count; i++)
+        has_arbiter |=
+            question->tokens.list[i].role == SETUP_ARBITER && question->tokens.list[i].user[0] != '\0';
+    for (int i = 0; i < plan_count(conf); i++) {
+        HF_CLEANUP(hf_freep) char *node = plan_node(conf, i);
+
+        nodes += node != NULL && machine_hears(node);
+    }
+    return nodes >= plan_count(conf) && nodes + has_arbiter >= 3;
+}
+
 static struct hf_error *serve(struct question *question)
 {
     const struct given_token *token = NULL;
@@ -427,6 +466,7 @@ static struct hf_error *serve(struct question *question)
     if (error != NULL || token == NULL)
         return error;
     error = machine_guard(&guard);
+    question->completes = error == NULL && completes_cluster(question, token, &guard);
     if (error == NULL && token->role == SETUP_NODE) {
         error = take_node(question, &guard, token->replaced);
     } else if (error == NULL) {
@@ -434,7 +474,15 @@ static struct hf_error *serve(struct question *question)
                                                           : take_arbiter(question, &guard, token->replaced);
     }
     guard_config_free(&guard);
-    return error != NULL ? error : tokens_use(token->key.id, question->joiner.name);
+    if (error == NULL)
+        error = tokens_use(token->key.id, question->joiner.name);
+    /* The guards restart for the switch to leases, which would fail a VIP that the user's next command
+     * creates. */
+    if (error == NULL && question->completes) {
+        servers_await_leases();
+        hf_error_free(say_go(question));
+    }
+    return error;
 }
 
 void answer_join(int fd, const char *key_id, const char *address)
@@ -444,8 +492,12 @@ void answer_join(int fd, const char *key_id, const char *address)
 
     if (error == NULL)
         error = serve(&question);
-    if (error != NULL)
-        hf_error_free(channel_tell(question.channel, "refused", hf_error_text(error)));
+    if (error != NULL) {
+        HF_CLEANUP(hf_freep)
+        char *text = hf_asprintf("node %s reports: %s", question.self, hf_error_text(error));
+
+        hf_error_free(channel_tell(question.channel, "refused", text));
+    }
     channel_free(question.channel);
     if (error != NULL)
         hf_warn("%s (%s) did not join: %s", question.joiner.name != NULL ? question.joiner.name : "somebody",

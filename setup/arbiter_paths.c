@@ -1,6 +1,7 @@
 /* arbiter_paths.c - see arbiter_paths.h. */
 #include "setup/arbiter_paths.h"
 
+#include <netdb.h>
 #include <string.h>
 
 #include "proto/lock/config.h"
@@ -35,6 +36,25 @@ struct hf_error *arbiter_paths_read(const char *text, char **list)
     if (error == NULL)
         *list = server_paths_join(&paths, 0);
     return error;
+}
+
+char *arbiter_paths_unresolved(const char *list)
+{
+    struct server_paths paths HF_CLEANUP(server_paths_free) = {0};
+
+    hf_error_free(server_paths_parse(list, &paths));
+    for (unsigned i = 0; i < paths.count; i++) {
+        HF_CLEANUP(hf_error_freep) struct hf_error *invalid = check_host(paths.addresses[i]);
+        struct addrinfo *found;
+        char host[256], port[8];
+
+        if (invalid != NULL || !arbiter_address_parse(paths.addresses[i], host, port))
+            continue;
+        if (getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0)
+            return hf_strdup(host);
+        freeaddrinfo(found);
+    }
+    return NULL;
 }
 
 bool arbiter_paths_overlap(const char *list, const struct guard_config *guard)

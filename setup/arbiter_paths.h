@@ -17,4 +17,7 @@ struct hf_error *arbiter_paths_give(const char *conf, const char *present, const
 /* Each node runs this for arbiter_paths_give(), with "NODE LIST" on standard input. */
 struct hf_error *arbiter_paths_take(void) HF_MUST_CHECK;
 
+/* Returns the first valid host name in the list that has no address, or NULL. The caller frees the result. */
+char *arbiter_paths_unresolved(const char *list);
+
 #endif

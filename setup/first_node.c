@@ -2,6 +2,7 @@
 #include "setup/first_node.h"
 
 #include <fcntl.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/random.h>
 #include <unistd.h>
@@ -20,6 +21,11 @@
 #include "setup/servers.h"
 #include "setup/succession.h"
 #include "setup/tokens.h"
+
+/* Exists from the time that the files are written until the node runs. It contains NEW_COROSYNC if corosync
+ * must be restarted for a new configuration. */
+#define UNFINISHED HF_SYSCONFDIR "/holdfast/setup.unfinished"
+#define NEW_COROSYNC "new\n"
 
 enum { COROSYNC_KEY_BYTES = 256, USUAL_NODES = 2 };
 
@@ -88,33 +94,91 @@ static void add_readable(struct files *files, const char *conf)
     close(fd);
 }
 
-static struct hf_error *start(struct files *files, const char *cluster, bool has_arbiter, bool afresh)
+/* Postpones Ctrl-C and similar signals during steps that must happen together. */
+static sigset_t hold_signals(void)
 {
-    struct hf_error *error = files_place(files);
-    bool cleared = false;
+    sigset_t held, before;
 
-    if (error != NULL)
-        return error;
-    if (has_arbiter) {
+    sigemptyset(&held);
+    sigaddset(&held, SIGINT);
+    sigaddset(&held, SIGQUIT);
+    sigaddset(&held, SIGTERM);
+    sigaddset(&held, SIGHUP);
+    sigprocmask(SIG_BLOCK, &held, &before);
+    return before;
+}
+
+static void release_signals(const sigset_t *before)
+{
+    sigprocmask(SIG_SETMASK, before, NULL);
+}
+
+static struct hf_error *install(struct files *files, const char *cluster, bool has_arbiter, bool afresh)
+{
+    sigset_t signals = hold_signals();
+    struct hf_error *error = files_place(files);
+
+    if (error == NULL && has_arbiter) {
         unlink(ARBITER_KEY);
         error = lock_key_new(ARBITER_KEY, cluster);
     }
-    if (error == NULL && afresh) {
+    if (error == NULL && afresh)
         error = old_files_move_state();
-        cleared = error == NULL;
+    if (error != NULL && files->placed > 0) {
+        unlink(ARBITER_KEY);
+        files_undo(files);
     }
-    if (error == NULL)
-        error = machine_start_node(afresh);
-    if (error == NULL)
-        error = machine_wait(1);
-    if (error == NULL)
-        return NULL;
+    release_signals(&signals);
+    return error;
+}
+
+static void uninstall(struct files *files, bool afresh)
+{
+    sigset_t signals = hold_signals();
+
     machine_stop_node(afresh);
-    if (cleared)
+    if (afresh)
         old_files_undo();
     unlink(ARBITER_KEY);
     files_undo(files);
+    release_signals(&signals);
+}
+
+static struct hf_error *start_services(bool afresh)
+{
+    struct hf_error *error = machine_start_node(afresh);
+
+    if (error == NULL)
+        error = machine_wait(1);
+    if (error == NULL)
+        unlink(UNFINISHED);
+    return error;
+}
+
+static struct hf_error *start(struct files *files, const char *cluster, bool has_arbiter, bool afresh)
+{
+    struct hf_error *error = install(files, cluster, has_arbiter, afresh);
+
+    if (error == NULL) {
+        error = start_services(afresh);
+        if (error != NULL)
+            uninstall(files, afresh);
+    }
     return hf_error_wrap(error, "nothing was changed");
+}
+
+/* Completes an interrupted setup. A node that has come up in the meantime may run resources, so it is not
+ * restarted. */
+static struct hf_error *resume(const char *node)
+{
+    HF_CLEANUP(hf_freep) char *unfinished = files_read(UNFINISHED);
+
+    if (unfinished == NULL)
+        return NULL;
+    if (!machine_serves_at_boot() || !machine_hears(node))
+        return start_services(strcmp(unfinished, NEW_COROSYNC) == 0);
+    unlink(UNFINISHED);
+    return machine_wait(1);
 }
 
 static struct hf_error *make(const struct setup_wish *wish, const char *had)
@@ -147,6 +211,7 @@ static struct hf_error *make(const struct setup_wish *wish, const char *had)
         error = find_self(had, host, &own, &node);
     if (error != NULL)
         return error;
+    add_text(&files, UNFINISHED, had == NULL ? NEW_COROSYNC : "adopted\n", 0644);
     if (had == NULL) {
         conf = plan_conf(cluster, host, &own);
         sample = files_read(COROSYNC_CONF);
@@ -292,6 +357,46 @@ static char *list_arbiter(const struct guard_config *guard)
     return guard_config_addresses(guard->arbiter != NULL ? guard->arbiter : "", guard->arbiter_others);
 }
 
+static bool names_other_arbiter(const struct setup_wish *wish, const struct guard_config *guard)
+{
+    HF_CLEANUP(hf_freep) char *arbiter = list_arbiter(guard);
+
+    return wish->arbiter != NULL && strcmp(wish->arbiter, arbiter) != 0 &&
+           (guard->arbiter == NULL || strcmp(wish->arbiter, guard->arbiter) != 0);
+}
+
+/* The arbiter's name is only a line in guard.conf until a second node has joined. */
+static bool can_correct_arbiter(const struct setup_wish *wish, const struct guard_config *guard)
+{
+    HF_CLEANUP(hf_freep) char *conf = machine_conf();
+
+    return *wish->arbiter != '\0' && guard->arbiter != NULL && guard->server_count == 0 && conf != NULL &&
+           plan_count(conf) == 1;
+}
+
+static struct hf_error *correct_arbiter(const char *list, struct guard_config *guard)
+{
+    HF_CLEANUP(hf_freep) char *old = files_read(GUARD_CONF), *text = NULL;
+    struct hf_error *error;
+    sigset_t signals;
+
+    if (old == NULL)
+        return hf_error_new(HF_FAILED, "cannot read " GUARD_CONF);
+    text = plan_guard_set(old, "arbiter", list);
+    signals = hold_signals();
+    /* The new name may belong to another machine, which then needs a token. */
+    error = tokens_forget_used(SETUP_ARBITER);
+    if (error == NULL)
+        error = files_write(GUARD_CONF, text, strlen(text), 0644);
+    if (error == NULL)
+        error = machine_run("sh", HF_LIBEXECDIR "/restart", NULL);
+    release_signals(&signals);
+    if (error != NULL)
+        return error;
+    guard_config_free(guard);
+    return machine_guard(guard);
+}
+
 /* Rejects options that conflict with the existing setup. */
 static struct hf_error *compare(const struct setup_wish *wish, const struct guard_config *guard)
 {
@@ -304,10 +409,11 @@ static struct hf_error *compare(const struct setup_wish *wish, const struct guar
                             "the cluster '%s' already has a lease of %u ms\n"
                             "hint: see holdfast-guard(8) for how to change it",
                             guard->cluster, guard->lease_ms);
-    if (wish->arbiter != NULL && strcmp(wish->arbiter, arbiter) != 0 &&
-        (guard->arbiter == NULL || strcmp(wish->arbiter, guard->arbiter) != 0))
-        return hf_error_new(HF_REFUSED, "the cluster '%s' has %s%s%s", guard->cluster,
-                            *arbiter == '\0' ? "no arbiter" : "the arbiter '", arbiter,
+    if (names_other_arbiter(wish, guard) && !can_correct_arbiter(wish, guard))
+        return hf_error_new(HF_REFUSED,
+                            "the cluster '%s' has %s%s%s\n"
+                            "hint: to change that, run 'holdfast arbiter move HOST'",
+                            guard->cluster, *arbiter == '\0' ? "no arbiter" : "the arbiter '", arbiter,
                             *arbiter == '\0' ? "" : "'");
     return NULL;
 }
@@ -396,6 +502,10 @@ static struct hf_error *begin(const struct setup_wish *wish, struct setup_state 
         error = guard_config_read(GUARD_CONF, &guard);
     if (error == NULL)
         error = compare(wish, &guard);
+    if (error == NULL)
+        error = resume(guard.node);
+    if (error == NULL && names_other_arbiter(wish, &guard))
+        error = correct_arbiter(wish->arbiter, &guard);
     if (error == NULL)
         error = check_move(wish, had, &guard);
     if (error == NULL && wish->moved_to != NULL && arbiter_paths_overlap(wish->moved_to, &guard)) {

@@ -1,9 +1,11 @@
 /* join.c - the joining machine's side of `holdfast join'; see join.h. */
 #include "setup/join.h"
 
+#include <fcntl.h>
 #include <libgen.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "proto/lock/command.h"
@@ -16,6 +18,7 @@
 #include "lib/hex.h"
 #include "setup/lock_server.h"
 #include "setup/machine.h"
+#include "setup/receipt.h"
 
 enum { PLAN_S = 120, OTHERS_S = 120 };
 
@@ -200,6 +203,7 @@ static struct hf_error *prepare_records(const struct channel_word *plan, const s
 /* What the user is told after an arbiter has joined. */
 struct arbiter_result {
     char identity[FRAME_NAME_MAX + 1]; /* "": the cluster's name */
+    char *key_file;
     bool unsupervised;
 };
 
@@ -227,6 +231,7 @@ static struct hf_error *become_arbiter(const struct channel_word *plan, struct a
         error = lock_server_start(&result->unsupervised); /* also lets the lock server's user read the key */
     if (error != NULL && is_new)
         unlink(entry.path);
+    result->key_file = hf_strdup(entry.path);
     memcpy(result->identity, entry.keys.identity, sizeof(result->identity));
     return error;
 }
@@ -292,6 +297,8 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
 
     if (error == NULL)
         error = channel_hear(channel, PLAN_S, &plan);
+    if (hf_error_kind(error) == HF_FAILED)
+        return hf_error_wrap(error, "no answer from the node at %s", token->addresses);
     if (error != NULL)
         return error;
     /* A node of version 0.2.0 does not check the role, but its plan shows what the token is for. */
@@ -307,6 +314,13 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
         error = hf_error_wrap(await_nodes(channel, &plan, &arbiter.unsupervised),
                               "the nodes have not applied the change yet\n"
                               "hint: run the command again");
+    /* The machine has joined even if these two steps fail. */
+    if (error == NULL)
+        hf_error_free(receipt_add(token, channel_get(&plan, "cluster"),
+                                  token->role == SETUP_NODE ? GUARD_CONF : arbiter.key_file));
+    if (error == NULL && strcmp(channel_get(&plan, "completes"), "yes") == 0)
+        hf_error_free(hear_any(channel));
+    free(arbiter.key_file);
     if (error == NULL && token->role == SETUP_ARBITER)
         printf("This machine is an arbiter of the cluster %s.\n", channel_get(&plan, "cluster"));
     else if (error == NULL)
@@ -321,6 +335,26 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
     return error;
 }
 
+/* After Ctrl-C, the earlier holdfast-join finishes in the background. The lock is held until this process
+ * ends. */
+static void await_earlier_join(void)
+{
+    int fd = open("/run/holdfast-joining.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+
+    if (fd >= 0)
+        flock(fd, LOCK_EX);
+}
+
+static bool report_earlier_join(const struct setup_token *token)
+{
+    HF_CLEANUP(hf_freep) char *cluster = receipt_find(token);
+
+    if (cluster != NULL)
+        printf("This machine is already %s of the cluster %s. Nothing changed.\n",
+               token->role == SETUP_NODE ? "a node" : "an arbiter", cluster);
+    return cluster != NULL;
+}
+
 struct hf_error *join_cluster(const struct setup_token *token)
 {
     char name[FRAME_NAME_MAX + 1];
@@ -329,7 +363,11 @@ struct hf_error *join_cluster(const struct setup_token *token)
 
     if (error == NULL)
         error = machine_name(name);
-    if (error == NULL)
-        error = dial_begin(token, name, &dial);
+    if (error != NULL)
+        return error;
+    await_earlier_join();
+    if (report_earlier_join(token))
+        return NULL;
+    error = dial_begin(token, name, &dial);
     return error != NULL ? error : converse(dial.channel, token, name);
 }

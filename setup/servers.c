@@ -190,7 +190,25 @@ struct hf_error *servers_blank(void)
     return error;
 }
 
-enum { GUARD_ANSWERS_MS = 2000 };
+enum { GUARD_ANSWERS_MS = 2000, SWITCH_MS = 30000 };
+
+static bool reaches_all_servers(void)
+{
+    struct guard_status status = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_ask(NULL, GUARD_ANSWERS_MS, &status);
+    bool all = error == NULL && status.server_count > 0;
+
+    for (size_t i = 0; i < status.server_count; i++)
+        all = all && status.servers[i].up;
+    guard_status_clear(&status);
+    return all;
+}
+
+void servers_await_leases(void)
+{
+    for (int64_t end = hf_monotonic_ms() + SWITCH_MS; !reaches_all_servers() && hf_monotonic_ms() < end;)
+        hf_sleep_ms(LOOK_MS);
+}
 
 /* Describes why this node cannot get a lock, or returns NULL. The caller frees the result. */
 static char *locks_trouble(void)

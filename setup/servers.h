@@ -38,4 +38,8 @@ struct hf_error *servers_restart_guard(void) HF_MUST_CHECK;
 /* Stops the local lock server from serving the cluster that has this key. */
 struct hf_error *servers_end(const char *key_file) HF_MUST_CHECK;
 
+/* Waits until this node's guard uses lock servers and reaches all of them. Gives up silently after 30 s,
+ * because `holdfast status' reports a missing server. */
+void servers_await_leases(void);
+
 #endif

@@ -115,6 +115,19 @@ const struct given_token *tokens_find(const struct given_tokens *tokens, const c
     return NULL;
 }
 
+struct hf_error *tokens_forget_used(enum setup_role role)
+{
+    struct given_tokens tokens;
+    size_t kept = 0;
+
+    tokens_load(&tokens);
+    for (size_t i = 0; i < tokens.count; i++)
+        if (tokens.list[i].role != role || tokens.list[i].user[0] == '\0')
+            tokens.list[kept++] = tokens.list[i];
+    tokens.count = kept;
+    return tokens_save(&tokens);
+}
+
 struct hf_error *tokens_use(const char *key_id, const char *user)
 {
     struct given_tokens tokens;

@@ -37,6 +37,8 @@ struct given_token *tokens_give(struct given_tokens *tokens, enum setup_role rol
                                 int skip);
 /* The token whose key has this id, or NULL.  Borrowed. */
 const struct given_token *tokens_find(const struct given_tokens *tokens, const char *key_id);
+/* Removes the record of which machines have joined in this role. */
+struct hf_error *tokens_forget_used(enum setup_role role) HF_MUST_CHECK;
 /* Marks one as used. */
 struct hf_error *tokens_use(const char *key_id, const char *user) HF_MUST_CHECK;
 

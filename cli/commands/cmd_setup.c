@@ -7,7 +7,9 @@
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/ini.h"
+#include "lib/print.h"
 #include "setup/address.h"
+#include "setup/arbiter_paths.h"
 #include "setup/first_node.h"
 #include "setup/leave.h"
 #include "setup/token_input.h"
@@ -105,10 +107,28 @@ static void write_rekeyed(struct hf_writer *writer, const struct setup_state *st
     hf_write_line(writer, "hint: set crypto_cipher and crypto_hash; see corosync.conf(5)");
 }
 
+/* This is only a warning, because the name may be added to DNS later. */
+static struct hf_error *check_arbiter(struct session *session, const char *list)
+{
+    HF_CLEANUP(hf_freep) char *name = list != NULL ? arbiter_paths_unresolved(list) : NULL;
+
+    if (name == NULL)
+        return NULL;
+    hf_print_message(
+        "holdfast: warning: cannot resolve the arbiter's name '%s'\n"
+        "hint: add it to DNS or to /etc/hosts on every node, or repeat this command with the correct name\n",
+        name);
+    return command_confirm(session, "Use this name anyway?");
+}
+
 static struct hf_error *grant(struct session *session, const struct setup_wish *wish)
 {
     struct setup_state state = {0};
-    struct hf_error *error = setup_begin(wish, &state);
+    struct hf_error *error = check_arbiter(session, wish->moved_to != NULL ? wish->moved_to : wish->arbiter);
+
+    if (error != NULL)
+        return error;
+    error = setup_begin(wish, &state);
 
     if (error == NULL && wish->rekeys)
         write_rekeyed(session->writer, &state);

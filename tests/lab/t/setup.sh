@@ -8,6 +8,27 @@ two_online() { hf "$1" status | grep -F 'Online: [ n1 n2 ]'; }
 leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
 answers() { on client ping -c 1 -W 1 "$vip"; }
 
+misspelled="holdfast setup web --arbiter arbb.invalid --lease 400ms"
+interrupted() { # PATH: setup gets Ctrl-C as soon as this file exists
+    on n1 python3 -c '
+import os, signal, subprocess, sys, time
+setup = subprocess.Popen(sys.argv[1].split(), preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+while setup.poll() is None and not os.path.lexists(sys.argv[2]):
+    time.sleep(0.002)
+setup.send_signal(signal.SIGINT)
+sys.exit(setup.wait() not in (0, -signal.SIGINT))' "$misspelled" "$1"
+}
+fingerprint() { # the files and processes of all machines
+    local n
+    for n in n1 n2 arb; do
+        on $n sh -c 'find /etc/corosync /etc/holdfast -type f -printf "%p %T@\n" | sort
+            systemctl show -p MainPID corosync holdfastd holdfast-guard holdfast-arbiterd'
+    done
+}
+declined() { # QUESTION COMMAND: on a terminal the command asks, and stops if the answer is no
+    on n1 sh -c "echo n | script -qec 'holdfast $2' /dev/null" | tr -d '\r\n' | grep "$1.*cancelled"
+}
+
 story "bare machines"
 check "the lab is up" lab up --nodes 3 --arbiter --systemd
 put n1 /etc/corosync/corosync.conf <<'CONF'
@@ -26,13 +47,20 @@ CONF
 
 story "three commands"
 check "too short a lease is refused" says 'from 100ms to 60s' hf n1 setup web --lease 99ms
-check "a# holdfast setup, over Debian's sample of a corosync.conf" hf n1 setup web --arbiter arb --lease 400ms
+check "setup is interrupted when it has written its first file" interrupted /etc/holdfast/setup.unfinished
+check "and again when it has enabled the units" interrupted /etc/systemd/system/multi-user.target.wants/holdfastd.service
+check "the next attempt warns about the misspelled arbiter" on n1 sh -c "$misspelled 2>&1 | grep 'cannot resolve.*arbb.invalid'"
+check "and starts the node" on n1 systemctl is-active holdfastd
+check "a# holdfast setup, with the correct name" hf n1 setup web --arbiter arb --lease 400ms
 check "the sample is kept beside" on n1 grep -q 127.0.0.1 /etc/corosync/corosync.conf.sample
 node=$(token n1 node) arbiter=$(token n1 arbiter)
 wrong=${node%?}0
 [ "$wrong" != "$node" ] || wrong=${node%?}1
 check "a slip is told" says 'the token is mistyped' hf n2 join "$wrong"
 check "an arbiter's token is for an arbiter: c# holdfast join" hf arb join "$arbiter"
+on n1 systemctl stop holdfastd
+check "an error from the other machine names it" says 'node n1 reports: holdfastd is not running on n1' hf n2 join "$node"
+check "its hint helps" hf n1 --wait cluster start
 check "b# holdfast join, in capitals" hf n2 join "${node^^}"
 within 60 "both nodes are there" two_online n1
 within 60 "the right to an address is a lease, on one" leased n1
@@ -44,10 +72,27 @@ check "the messages between them are encrypted" on n2 grep -q 'crypto_cipher: ae
 check "no key is to be read by others" on n2 sh -c '! find /etc/corosync/authkey /etc/holdfast /var/lib/holdfast -name "*key*" -type f -perm /007 | grep .'
 check "said twice, setup says what there is" sh -c "lab exec n1 holdfast setup | grep -x 'Cluster web: n1, n2, arbiter arb'"
 
+story "repeating the commands"
+before=$(fingerprint)
+check "setup succeeds again" hf n1 setup web --arbiter arb --lease 400ms
+check "so does the node's join" hf n2 join "$node"
+check "and the arbiter's" hf arb join "$arbiter"
+check "another arbiter now needs a move" says 'holdfast arbiter move' hf n1 setup --arbiter n3
+check "leave asks on a terminal" declined 'Remove this machine' leave
+check "so does stopping the cluster" declined 'service down.*Stop the whole cluster' 'cluster stop --all'
+check "leave has no dry run" says 'does not support --dry-run' hf n1 leave --dry-run
+check "nor has a transient change" says 'cannot preview' hf n1 node standby n1 reboot --dry-run
+check "a misspelled node stops no other" says "'n9' does not exist" hf n1 cluster stop n2 n9
+equal "nothing has changed" "$before" "$(fingerprint)"
+
 story "an address"
 check "without a fence device" hf n1 configure property stonith-enabled=false
 check "one command" hf n1 --wait=60 configure vip $vip/24
 within 60 "it answers" answers
+before=$(hf n1 configure show)
+check "a dry run shows the change" on n1 sh -c 'holdfast --wait --dry-run resource stop vip | grep "^+.*target-role=Stopped"'
+check "also for a move" on n1 sh -c 'holdfast --dry-run resource move vip n2 | grep "would move to node n2"'
+equal "and changes nothing" "$before" "$(hf n1 configure show)"
 within 60 "the arbiter has a copy" on arb sh -c 'find /var/lib/holdfast-arbiter -name "*.copy" -size +100c | grep .'
 lab off n1 >/dev/null
 within 60 "also when its owner lost power" answers
