@@ -111,8 +111,6 @@ static struct hf_error *read_options(int argc, char **argv, struct options *opti
                     (argv[i][length] == '\0' || argv[i][length] == '=');
             if (!taken)
                 continue;
-            if (argv[i][length] == '\0' && i + 1 == argc)
-                return hf_error_new(HF_USAGE, "%s needs a value", values[n].name);
             *values[n].value = argv[i][length] == '=' ? argv[i] + length + 1 : argv[++i];
         }
         if (pair != NULL)
@@ -124,9 +122,6 @@ static struct hf_error *read_options(int argc, char **argv, struct options *opti
             options->explain = true;
         else if (strcmp(argv[i], "--apply") == 0)
             options->apply = true;
-        else if (strncmp(argv[i], "--", 2) == 0 || options->file != NULL)
-            return hf_error_new(HF_USAGE, "found '%s', expected one file, --peer FILE, --explain or --apply",
-                                argv[i]);
         else
             options->file = argv[i];
     }

@@ -163,6 +163,14 @@ static bool parse_lifetime_s(const char *text, int64_t *seconds)
     return *seconds > 0 && *seconds <= (int64_t)MOST_DAYS * DAY_S;
 }
 
+/* Returns the value of the --for that follows the name and the role, or "" if it is elsewhere. */
+static const char *lifetime_option(int argc, char **argv)
+{
+    if (argc == 4 && strncmp(argv[3], "--for=", 6) == 0)
+        return argv[3] + 6;
+    return argc == 5 && strcmp(argv[3], "--for") == 0 ? argv[4] : "";
+}
+
 static struct hf_error *run_token(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_freep) char *secret = NULL, *value = NULL;
@@ -171,7 +179,7 @@ static struct hf_error *run_token(struct session *session, int argc, char **argv
     uint8_t bytes[TOKEN_BYTES];
     struct hf_error *error;
 
-    if (argc > 3 && (argc != 5 || strcmp(argv[3], "--for") != 0 || !parse_lifetime_s(argv[4], &seconds)))
+    if (argc > 3 && !parse_lifetime_s(lifetime_option(argc, argv), &seconds))
         return hf_error_new(HF_USAGE, "found '%s', expected --for TIME, such as 2h or 90d, and at most %dd",
                             argv[argc - 1], MOST_DAYS);
     hf_random(bytes, sizeof(bytes));

@@ -65,11 +65,11 @@ static struct hf_error *collect_operands(const char *syntax, int count, char *co
             operands->word[operands->count++] = word;
             operands->first_literal += i < count - literal;
         } else if (equals != NULL && !value_follows(option) && !begins(option, "[=")) {
-            return hf_error_new(HF_USAGE, "%.*s takes no value", (int)(equals - word), word);
+            return hf_error_new(HF_USAGE, "option '%.*s' takes no value", (int)(equals - word), word);
         } else if (equals == NULL && value_follows(option)) {
             i++;
             if (i == count || find_option(syntax, words[i]) != NULL)
-                return hf_error_new(HF_USAGE, "%s needs a value", word);
+                return hf_error_new(HF_USAGE, "option '%s' needs a value", word);
         }
     }
     return NULL;

@@ -23,11 +23,11 @@ holdfast: wrong usage of 'history events': unexpected argument '2h'
 hint: usage: history events [since=TIME] [until=TIME]
 [2]
 $ holdfast node standby --for --reason x
-holdfast: wrong usage of 'node standby': --for needs a value
+holdfast: wrong usage of 'node standby': option '--for' needs a value
 hint: usage: node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
 [2]
 $ holdfast import a.crm --apply=no
-holdfast: wrong usage of 'import': --apply takes no value
+holdfast: wrong usage of 'import': option '--apply' takes no value
 hint: usage: import FILE [--peer FILE] [--explain] [--apply]
 [2]
 $ holdfast configure save -n

@@ -363,8 +363,8 @@ $ holdfast node standby n1 --for 2x; holdfast node standby n1 reboot --for 2h; h
 holdfast: invalid time '2x' for --for
 hint: use a time such as 30min, 2h or 1d
 holdfast: 'reboot' cannot be combined with --for or --reason
-holdfast: wrong usage of 'node standby': --reason needs a value
+holdfast: wrong usage of 'node standby': option '--reason' needs a value
 hint: usage: node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
-holdfast: wrong usage of 'resource ban': --for needs a value
+holdfast: wrong usage of 'resource ban': option '--for' needs a value
 hint: usage: resource ban RESOURCE [NODE] [LIFETIME|--for TIME] [--reason TEXT]
 [2]
