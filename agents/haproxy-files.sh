@@ -22,8 +22,29 @@ read_environment() { # FILE
     done <"$1"
 }
 
+# Prints where relative paths start, without a trailing slash.  HAProxy's option -C changes it.
+working_directory() {
+    start=$PWD previous=
+    for option in $OCF_RESKEY_options; do
+        [ "$previous" != -C ] || case $option in /*) start=$option ;; *) start=${PWD%/}/$option ;; esac
+        previous=$option
+    done
+    printf '%s\n' "${start%/}"
+}
+
+from_working_directory() {
+    while IFS= read -r name; do
+        case $name in
+        /* | '') printf '%s\n' "$name" ;;
+        *) printf '%s/%s\n' "$(working_directory)" "$name" ;;
+        esac
+    done
+}
+
 # Lists the configuration files and directories in HAProxy's order: first from `options`, then from `config`.
-configurations() {
+configurations() { configuration_names | from_working_directory; }
+
+configuration_names() {
     # Word splitting is intended.
     # shellcheck disable=SC2086
     set -- $OCF_RESKEY_options
@@ -47,16 +68,30 @@ configurations() {
     [ -z "${config_directory:-}" ] || printf '%s\n' "$config_directory"
 }
 
+# A comment before each file gives its name, which `default-path` needs.
 configuration_text() {
     configurations | while IFS= read -r name; do
-        if [ -d "$name" ]; then cat "$name"/*.cfg; else cat "$name"; fi
-        echo
+        if [ -d "$name" ]; then set -- "${name%/}"/*.cfg; else set -- "$name"; fi
+        for part; do
+            printf '\n#holdfast-file %s\n' "$part"
+            cat "$part"
+        done
     done 2>/dev/null
 }
 
 # Certificates, lists, maps, scripts, error pages: the files and directories that the configuration names.
 referenced() {
-    configuration_text | awk '
+    references | while IFS= read -r name; do
+        case $name in
+        \?*) [ ! -f "${name#?}" ] || printf '%s\n' "${name#?}" ;;
+        *) printf '%s\n' "$name" ;;
+        esac
+    done
+}
+
+# Prints absolute paths.  A leading question mark means that the word may not be a file name.
+references() {
+    configuration_text | awk -v start="$(working_directory)" '
         function expanded(word,    name, before) {
             gsub(/["'\'']/, "", word)
             while (match(word, /\$\{[A-Za-z0-9_]+\}/)) {
@@ -66,15 +101,28 @@ referenced() {
             }
             return before word
         }
-        function refer(word, base) {
-            word = expanded(word)
-            if (word !~ /^\// && base != "") word = base "/" word
-            print word
-            return word
+        function absolute(word,    directory) {
+            if (word ~ /^\//) return word
+            directory = policy == "config" ? here : policy == "parent" ? here "/.." : policy == "origin" ? origin : start
+            sub(/\/$/, "", directory)
+            return directory "/" word
         }
-        function refer_list(list,    line, entry) {
-            while ((getline line <list) > 0)
-                if (split(line, entry) > 0 && entry[1] !~ /^#/) refer(entry[1], certificates)
+        function refer(word, base, certain) {
+            word = expanded(word)
+            if (word == "" || word ~ /^@/) return ""
+            if (word !~ /^\// && base != "") word = base "/" word
+            print (certain || word ~ /^\// ? "" : "?") absolute(word)
+            return absolute(word)
+        }
+        function refer_list(list,    line, entry, count, j) {
+            while (list != "" && (getline line <list) > 0) {
+                gsub(/\[|\]|\r/, " ", line)
+                count = split(line, entry)
+                if (count == 0 || entry[1] ~ /^#/) continue
+                refer(entry[1], certificates, 1)
+                for (j = 2; j < count; j++)
+                    if (entry[j] in based) refer(entry[j + 1], authorities, 1)
+            }
             close(list)
         }
         BEGIN {
@@ -83,16 +131,26 @@ referenced() {
             split("-f lua-load lua-load-per-thread ssl-dh-param-file file lf-file config", n)
             for (i in n) plain[n[i]] = 1
         }
-        /^[ \t]*#/ { next }
+        $1 == "#holdfast-file" {
+            here = substr($0, length($1) + 2)
+            sub(/\/[^\/]*$/, "", here)
+        }
+        { sub(/\r$/, ""); sub(/(^|[ \t])#.*/, "") }
+        $1 == "default-path" {
+            policy = ""
+            origin = absolute(expanded($3))
+            policy = $2
+            next
+        }
         $1 == "crt-base" { certificates = expanded($2) }
         $1 == "ca-base" { authorities = expanded($2) }
-        $1 == "errorfile" { refer($3, "") }
+        $1 == "errorfile" { refer($3, "", 1) }
         {
             for (i = 1; i < NF; i++)
                 if ($i == "crt-list") {
-                    refer_list(refer($(i + 1), certificates))
+                    refer_list(refer($(i + 1), "", 1))
                 } else if ($i in based)
-                    refer($(i + 1), $i ~ /^crt/ ? certificates : authorities)
+                    refer($(i + 1), $i == "crt" ? certificates : authorities, $1 == "bind")
                 else if ($i in plain)
                     refer($(i + 1), "")
             rest = $0

@@ -20,6 +20,7 @@
 #    pid                        the process group
 #    loaded                     the digest of the files in use
 #    refused                    the digest of the refused files, and the reason
+#    requested                  exists from `holdfast resource reload` until the reload begins
 
 program_name=$(basename "$OCF_RESKEY_binary")
 
@@ -27,7 +28,12 @@ program_name=$(basename "$OCF_RESKEY_binary")
 # count.
 master_pid() {
     group=$(cat "$dir/pid" 2>/dev/null) && is_number "$group" || group=$(unrecorded_group) || return 1
-    pgrep -g "$group" -r R,S,D,T,t -x "$program_name" >/dev/null && echo "$group"
+    pgrep -g "$group" -r R,S,D,T,t -x "$program_name" >/dev/null
+    case $? in
+    0) echo "$group" ;;
+    1) return 1 ;;
+    *) kill -s 0 -- "-$group" 2>/dev/null && echo "$group" ;; # pgrep itself failed
+    esac
 }
 
 lives() { # PID: succeeds if the process exists and is not a zombie
@@ -178,12 +184,25 @@ take_config() { # sets reason, and passing=true if the failure may be temporary
     return $OCF_SUCCESS
 }
 
-validate_config() {
-    as_wanted take_config && return
-    status=$?
-    exit_reason "$reason"
-    return $status
+# A test must not touch the files of the running proxy.
+use_scratch_directory() {
+    scratch=$(mktemp -d) || exit $OCF_ERR_GENERIC
+    trap 'rm -rf "$scratch"' EXIT
+    case $OCF_RESKEY_config in "$dir"/*) OCF_RESKEY_config=$scratch/${OCF_RESKEY_config##*/} ;; esac
+    dir=$scratch
 }
+
+validate_config() {
+    mkdir -p "${dir%/*}" && as_wanted validate_in_scratch
+}
+
+validate_in_scratch() (
+    use_scratch_directory
+    take_config && exit
+    status=$?
+    exit_reason "$(printf %s "$reason" | sed "s|$scratch/||g")"
+    exit $status
+)
 
 # Waits until the program answers or dies.  The action's timeout limits the wait.
 launch() {
@@ -314,17 +333,40 @@ stop() { # [SECONDS for open connections]
 
 # --- changes ---
 
-# Loads the configuration if it differs from the one in use.
+# For `holdfast resource reload`, which then triggers the monitor.  The monitor should reload, because it never overlaps
+# with another action.  A background process does it if no monitor runs, as in maintenance mode.  holdfast-facts sets AGENT.
+request_reload() {
+    [ -n "$(master_pid)" ] || return $OCF_NOT_RUNNING
+    touch "$dir/requested" 2>&1 || return $OCF_ERR_PERM
+    # shellcheck disable=SC2016
+    AGENT=${AGENT:-$0} setsid -w sh -c '. "$AGENT" &' sh await-reload </dev/null >/dev/null 2>&1
+}
+
+await_reload() {
+    for _ in 1 2 3 4 5; do
+        sleep 1
+        [ -e "$dir/requested" ] || return 0
+    done
+    ! answers || ! claim_request || reload
+}
+
+claim_request() { [ -e "$dir/requested" ] && rm "$dir/requested" 2>/dev/null; }
+
+# Loads the configuration if it differs from the one in use, or if a reload was requested.
 follow_files() {
+    if claim_request; then
+        load_files "$(digest)"
+        return
+    fi
     now=$(digest)
+    if [ -e "$dir/refused" ] && [ "$now" = "$(head -1 "$dir/refused")" ]; then
+        exit_reason "$(tail -1 "$dir/refused")"
+        return $OCF_DEGRADED
+    fi
     [ "$now" != "$(cat "$dir/loaded" 2>/dev/null)" ] || {
         rm -f "$dir/refused"
         return $OCF_SUCCESS
     }
-    if [ "$now" = "$(head -1 "$dir/refused" 2>/dev/null)" ]; then
-        exit_reason "$(tail -1 "$dir/refused")"
-        return $OCF_DEGRADED
-    fi
     load_files "$now"
 }
 
@@ -405,10 +447,7 @@ has_program() { # NAME: sets found to its path, or reports that it is missing
 
 # Tests the configuration that the next start would use, in a directory of its own.  Sets reason if it is refused.
 test_next_start() {
-    scratch=$(mktemp -d) || exit $OCF_ERR_GENERIC
-    trap 'rm -rf "$scratch"' EXIT
-    case $OCF_RESKEY_config in "$dir"/*) OCF_RESKEY_config=$scratch/${OCF_RESKEY_config##*/} ;; esac
-    dir=$scratch
+    use_scratch_directory
     # Under its own name, the test would look like a running proxy to whatever tracks processes.
     if [ "$(head -c 2 "$found")" != '#!' ] && ln -s "$found" "$dir/config-test"; then
         OCF_RESKEY_binary=$dir/config-test
@@ -440,7 +479,12 @@ perform() { # ACTION, other than meta-data and usage
     validate
     status=$?
     if [ $status != $OCF_SUCCESS ]; then
-        # A program that is not installed cannot be running, so a probe or a stop must not fail.
+        # A running proxy still serves if its program file or a tool of the monitor is missing.
+        if [ $status = $OCF_ERR_INSTALLED ] && [ "$1" = monitor ] && [ -n "$(master_pid)" ]; then
+            is_probe && return $OCF_SUCCESS
+            return $OCF_DEGRADED
+        fi
+        # Otherwise a program that is not installed is not running, so a probe or a stop must not fail.
         [ $status = $OCF_ERR_INSTALLED ] && is_probe && return $OCF_NOT_RUNNING
         [ "$1" != stop ] || { stop; return; }
         return $status

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
 #include "lib/duration.h"
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/hooks_client.h"
@@ -35,6 +36,7 @@ enum {
 };
 
 enum { CHECK_MS = 1000 /* timeout of optional checks */ };
+enum { RETRY_MS = 100 };
 /* Makes a node with a fault the last choice. */
 enum { POOR_WEIGHT = -1000 };
 
@@ -157,15 +159,33 @@ static struct hf_error *read_options(const struct command *command, struct vip_o
 
 /* --- commands --- */
 
+/* Repeats the order if the guard restarts before it answers.  Every order names a state, so that is safe. */
+static struct hf_error *deliver(const struct command *command, const struct guard_frame *frame,
+                                char **refusal)
+{
+    int64_t until = hf_monotonic_ms() + command->timeout_ms;
+
+    for (int left = command->timeout_ms;;) {
+        struct guard_agent *agent = NULL;
+        struct hf_error *error = guard_agent_open(command->socket, command->id, left, &agent);
+
+        if (error != NULL)
+            return error;
+        error = guard_agent_order(agent, frame, left, refusal);
+        guard_agent_close(agent);
+        left = (int)(until - hf_monotonic_ms()) - RETRY_MS;
+        if (error == NULL || hf_error_kind(error) != HF_FAILED || left <= 0)
+            return error;
+        hf_error_free(error);
+        hf_sleep_ms(RETRY_MS);
+    }
+}
+
 static int give_order(const struct command *command, struct guard_frame *frame)
 {
-    struct guard_agent *agent = NULL;
     char *refusal HF_CLEANUP(hf_freep) = NULL;
-    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms, &agent);
+    struct hf_error *error = deliver(command, frame, &refusal);
 
-    if (error == NULL)
-        error = guard_agent_order(agent, frame, command->timeout_ms, &refusal);
-    guard_agent_close(agent);
     if (error != NULL)
         return complain(OCF_ERR_GENERIC, error);
     if (refusal == NULL)

@@ -163,6 +163,9 @@ static char **make_environment(const struct operation *call, enum runner_class c
     set_stack(&environment);
     if (class == RUNNER_OCF || class == RUNNER_STONITH)
         set_ocf(&environment, call, places);
+    /* A probe also runs in maintenance mode, so it must not change the unit. */
+    if (class == RUNNER_SYSTEMD && strcmp(call->task, "monitor") == 0 && call->interval_ms == 0)
+        environment_set(&environment, "HOLDFAST_PROBE", "1");
     return environment.entries;
 }
 

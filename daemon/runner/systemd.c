@@ -19,6 +19,14 @@
 
 #define MANAGER "org.freedesktop.systemd1", "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager"
 
+#define DROP_IN "50-holdfast.conf"
+/* This link to the drop-in sorts after the override.conf of `systemctl edit', which may set Restart=. */
+#define LAST_DROP_IN "zz-holdfast.conf"
+
+/* Takes the place of an exit code if systemd did not answer, which says nothing about the unit. */
+enum { ASK_AGAIN = -1 };
+enum { RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
+
 static const char drop_in[] = "[Unit]\n"
                               "Description=Cluster Controlled %s\n"
                               "Before=holdfastd.service holdfast-runner.service\n"
@@ -54,11 +62,26 @@ static int complain(int code, const char *what, const char *why)
     return code;
 }
 
+/* Whether a call failed because systemd or D-Bus is restarting or overloaded. */
+static bool is_unanswered(const sd_bus_error *error, int number)
+{
+    static const int numbers[] = {ECONNRESET, ECONNREFUSED, ENOTCONN, EPIPE, ETIMEDOUT, ENOBUFS, EAGAIN, EINTR};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(numbers); i++)
+        if (number == -numbers[i])
+            return true;
+    return sd_bus_error_has_name(error, SD_BUS_ERROR_SERVICE_UNKNOWN) ||
+           sd_bus_error_has_name(error, SD_BUS_ERROR_NAME_HAS_NO_OWNER) ||
+           sd_bus_error_has_name(error, "org.freedesktop.DBus.Error.Spawn.ChildExited");
+}
+
 static int bus_failure(const char *what, const sd_bus_error *error, int number)
 {
     const char *why =
         sd_bus_error_is_set(error) && error->message != NULL ? error->message : strerror(-number);
 
+    if (is_unanswered(error, number))
+        return ASK_AGAIN;
     if (sd_bus_error_has_name(error, "org.freedesktop.systemd1.NoSuchUnit") ||
         sd_bus_error_has_name(error, "org.freedesktop.systemd1.LoadFailed"))
         return complain(RUNNER_OCF_NOT_INSTALLED, what, why);
@@ -89,24 +112,41 @@ static const char *unit_root(void)
     return root == NULL ? "/run/systemd/system" : root;
 }
 
-static void reload(sd_bus *bus)
+/* Returns 0 or ASK_AGAIN. */
+static int reload(sd_bus *bus)
 {
     sd_bus_error error = SD_BUS_ERROR_NULL;
+    int number = sd_bus_call_method(bus, MANAGER, "Reload", &error, NULL, "");
+    int code = number < 0 && is_unanswered(&error, number) ? ASK_AGAIN : 0;
 
     /* Without it the drop-in counts later; the start itself does not depend on it. */
-    if (sd_bus_call_method(bus, MANAGER, "Reload", &error, NULL, "") < 0)
+    if (number < 0 && code == 0)
         fprintf(stderr, "systemd did not reload: %s\n", error.message);
     sd_bus_error_free(&error);
+    return code;
 }
 
-static void put_drop_in(sd_bus *bus, const char *unit)
+static char *drop_in_path(const char *unit, const char *name)
 {
-    HF_CLEANUP(hf_freep) char *folder = hf_asprintf("%s/%s.d", unit_root(), unit);
-    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/50-holdfast.conf", folder);
+    return hf_asprintf("%s/%s.d/%s", unit_root(), unit, name);
+}
+
+static bool has_drop_in(const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *last = drop_in_path(unit, LAST_DROP_IN);
+
+    return access(last, F_OK) == 0;
+}
+
+/* Returns 0 or ASK_AGAIN. */
+static int put_drop_in(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *folder = drop_in_path(unit, "");
+    HF_CLEANUP(hf_freep) char *path = drop_in_path(unit, DROP_IN), *last = drop_in_path(unit, LAST_DROP_IN);
 
     if (mkdir(folder, 0755) != 0 && errno != EEXIST) {
         fprintf(stderr, "%s: %s\n", folder, strerror(errno));
-        return;
+        return 0;
     }
 
     FILE *file = fopen(path, "w");
@@ -115,14 +155,20 @@ static void put_drop_in(sd_bus *bus, const char *unit)
         fprintf(stderr, "%s: %s\n", path, strerror(errno));
     if (file != NULL)
         fclose(file);
-    reload(bus);
+    if (symlink(DROP_IN, last) != 0 && errno != EEXIST)
+        fprintf(stderr, "%s: %s\n", last, strerror(errno));
+    if (reload(bus) == 0)
+        return 0;
+    unlink(last); /* The next attempt must not take the drop-in for loaded. */
+    return ASK_AGAIN;
 }
 
 static void remove_drop_in(sd_bus *bus, const char *unit)
 {
-    HF_CLEANUP(hf_freep) char *folder = hf_asprintf("%s/%s.d", unit_root(), unit);
-    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/50-holdfast.conf", folder);
+    HF_CLEANUP(hf_freep) char *folder = drop_in_path(unit, "");
+    HF_CLEANUP(hf_freep) char *path = drop_in_path(unit, DROP_IN), *last = drop_in_path(unit, LAST_DROP_IN);
 
+    unlink(last);
     if (unlink(path) != 0)
         return;
     if (rmdir(folder) != 0 && errno != ENOTEMPTY && errno != EEXIST)
@@ -132,8 +178,8 @@ static void remove_drop_in(sd_bus *bus, const char *unit)
 
 /* --- the unit's state --- */
 
-/* ActiveState of the unit in *state (the caller's). 0 or an exit code. */
-static int active_state(sd_bus *bus, const char *unit, char **state)
+/* A property of the unit in *state (the caller's). 0, ASK_AGAIN or an exit code. */
+static int unit_state(sd_bus *bus, const char *unit, const char *property, char **state)
 {
     sd_bus_error error = SD_BUS_ERROR_NULL;
     sd_bus_message *reply = NULL;
@@ -145,7 +191,7 @@ static int active_state(sd_bus *bus, const char *unit, char **state)
         number = sd_bus_message_read(reply, "o", &path);
     if (number >= 0)
         number = sd_bus_get_property_string(bus, "org.freedesktop.systemd1", path,
-                                            "org.freedesktop.systemd1.Unit", "ActiveState", &error, state);
+                                            "org.freedesktop.systemd1.Unit", property, &error, state);
     if (number < 0)
         code = bus_failure(unit, &error, number);
     sd_bus_message_unref(reply);
@@ -153,25 +199,32 @@ static int active_state(sd_bus *bus, const char *unit, char **state)
     return code;
 }
 
-/* Waits until the unit is neither on its way up nor down; the runner's timeout bounds it. */
+/* Waits until the unit is neither on its way up nor down; the runner's timeout bounds it.  A unit that waits
+ * for an automatic restart has failed.  It does not count as stopped, because systemd will start it again. */
 static int settled_state(sd_bus *bus, const char *unit, char **state)
 {
     while (true) {
-        int code = active_state(bus, unit, state);
+        HF_CLEANUP(hf_freep) char *detail = NULL;
+        int code = unit_state(bus, unit, "ActiveState", state);
 
         if (code != 0 || (strcmp(*state, "activating") != 0 && strcmp(*state, "deactivating") != 0))
             return code;
-        free(*state);
+        free(HF_STEAL(*state));
+        code = unit_state(bus, unit, "SubState", &detail);
+        if (code != 0)
+            return code;
+        if (strcmp(detail, "auto-restart") == 0 || strcmp(detail, "auto-restart-queued") == 0)
+            return complain(RUNNER_OCF_ERROR, unit, "it exited, and systemd is about to restart it");
         hf_sleep_ms(100);
     }
 }
 
 static bool is_active(const char *state)
 {
-    return strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0;
+    return strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0 || strcmp(state, "refreshing") == 0;
 }
 
-static int monitor(sd_bus *bus, const char *unit)
+static int probe(sd_bus *bus, const char *unit)
 {
     HF_CLEANUP(hf_freep) char *state = NULL;
     int code = settled_state(bus, unit, &state);
@@ -179,6 +232,14 @@ static int monitor(sd_bus *bus, const char *unit)
     if (code != 0)
         return code;
     return is_active(state) ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING;
+}
+
+/* A unit that was already running when it became a resource gets its drop-in from the first monitor. */
+static int monitor(sd_bus *bus, const char *unit)
+{
+    int code = probe(bus, unit);
+
+    return code == RUNNER_OCF_OK && !has_drop_in(unit) ? put_drop_in(bus, unit) : code;
 }
 
 /* --- jobs --- */
@@ -202,7 +263,8 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
     sd_bus_error error = SD_BUS_ERROR_NULL;
     sd_bus_message *reply = NULL;
     const char *path;
-    int number = sd_bus_match_signal(bus, NULL, "org.freedesktop.systemd1", "/org/freedesktop/systemd1",
+    const char *sender = sd_bus_is_bus_client(bus) > 0 ? "org.freedesktop.systemd1" : NULL;
+    int number = sd_bus_match_signal(bus, NULL, sender, "/org/freedesktop/systemd1",
                                      "org.freedesktop.systemd1.Manager", "JobRemoved", job_removed, job);
 
     if (number >= 0)
@@ -217,8 +279,10 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
     /* Signals that came meanwhile are kept by the library until they are processed, here. */
     while (number >= 0 && job->result == NULL) {
         number = sd_bus_process(bus, NULL);
-        if (number == 0)
-            number = sd_bus_wait(bus, UINT64_MAX);
+        /* Through D-Bus, the signal can be lost while the connection stays open. */
+        if (number == 0 && (number = sd_bus_wait(bus, sender != NULL ? SIGNAL_WAIT_US : UINT64_MAX)) == 0 &&
+            sender != NULL)
+            number = -ETIMEDOUT;
     }
 
     int code = 0;
@@ -237,10 +301,10 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
 
 static int start(sd_bus *bus, const char *unit, struct job *job)
 {
-    put_drop_in(bus, unit);
+    int code = put_drop_in(bus, unit);
 
-    int code = run_job(bus, "StartUnit", unit, job);
-
+    if (code == 0)
+        code = run_job(bus, "StartUnit", unit, job);
     if (code != 0)
         return code;
 
@@ -260,19 +324,33 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
 
     if (code != 0)
         return code;
-    code = monitor(bus, unit);
+    code = probe(bus, unit);
     return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK
            : code == RUNNER_OCF_OK        ? complain(RUNNER_OCF_ERROR, unit, "is still active")
                                           : code;
 }
 
-static int act(const char *action, const char *unit)
+/* Like systemctl, this prefers systemd's own socket, which also works while D-Bus is down. */
+static int connect_to_systemd(sd_bus **bus)
+{
+    if (geteuid() == 0 && getenv("DBUS_SYSTEM_BUS_ADDRESS") == NULL && sd_bus_new(bus) >= 0) {
+        if (sd_bus_set_address(*bus, "unix:path=/run/systemd/private") >= 0 && sd_bus_start(*bus) >= 0)
+            return 0;
+        *bus = sd_bus_unref(*bus);
+    }
+    return sd_bus_open_system(bus);
+}
+
+static int attempt(const char *action, const char *unit)
 {
     sd_bus *bus = NULL;
     struct job job = {0};
-    int number = sd_bus_open_system(&bus);
+    int number = connect_to_systemd(&bus);
     int code;
 
+    /* The directory exists if systemd booted this machine. */
+    if (number < 0 && number != -EACCES && access(unit_root(), F_OK) == 0)
+        return ASK_AGAIN;
     if (number < 0)
         return complain(RUNNER_OCF_NOT_INSTALLED, "cannot connect to systemd on this machine",
                         strerror(-number));
@@ -280,11 +358,28 @@ static int act(const char *action, const char *unit)
         code = start(bus, unit, &job);
     else if (strcmp(action, "stop") == 0)
         code = stop(bus, unit, &job);
+    else if (getenv("HOLDFAST_PROBE") != NULL)
+        code = probe(bus, unit);
     else
         code = monitor(bus, unit);
-    sd_bus_flush_close_unref(bus);
+    sd_bus_close(bus);
+    sd_bus_unref(bus);
     free(job.path);
     free(job.result);
+    return code;
+}
+
+/* Every action can be repeated safely.  The runner's timeout bounds the attempts. */
+static int act(const char *action, const char *unit)
+{
+    int code = attempt(action, unit);
+
+    if (code == ASK_AGAIN)
+        fprintf(stderr, "systemd did not answer; retrying\n");
+    while (code == ASK_AGAIN) {
+        hf_sleep_ms(RETRY_MS);
+        code = attempt(action, unit);
+    }
     return code;
 }
 

@@ -36,13 +36,29 @@ equal "a stop that succeeds" "0 " "$(with active done stop web)"
 refute "the drop-in is gone" test -e "$dir/web.service.d"
 equal "a stop that times out says so" "1 ocf-exit-reason:web.service: timeout" "$(with active timeout stop web)"
 
+story "a unit that was already running"
+equal "a probe finds it" "0 " "$(HOLDFAST_PROBE=1 with active done monitor old)"
+refute "and changes nothing" test -e "$dir/old.service.d"
+equal "a monitor finds it" "0 " "$(with active done monitor old)"
+check "and adds the drop-in" grep -qx 'Restart=no' "$dir/old.service.d/zz-holdfast.conf"
+with active done monitor old >/dev/null
+refute "the next monitor does not reload systemd" grep Reload "$dir/calls"
+
+story "systemd is unreachable for a while"
+DBUS_SYSTEM_BUS_ADDRESS=unix:path=$dir/late HOLDFAST_SYSTEMD_RUN=$dir timeout 120 "$build/holdfast-systemd" monitor old 2>"$dir/out" &
+monitor=$!
+within 30 "the monitor retries" grep -q retrying "$dir/out"
+"$build/tests/runner/fake_systemd" "$dir/late" active done >/dev/null
+wait $monitor
+equal "and succeeds when systemd is back" 0 $?
+
 story "a unit that is not there"
 equal "cannot start" "5 ocf-exit-reason:missing.service: Unit missing.service not found." \
     "$(with inactive done start missing)"
 equal "is stopped" "0 " "$(with inactive done stop missing)"
 
 story "a machine without systemd"
-out=$(DBUS_SYSTEM_BUS_ADDRESS=unix:path=$dir/nothing "$build/holdfast-systemd" monitor web 2>&1)
+out=$(DBUS_SYSTEM_BUS_ADDRESS=unix:path=$dir/nothing HOLDFAST_SYSTEMD_RUN=$dir/nothing "$build/holdfast-systemd" monitor web 2>&1)
 equal "is not installed" 5 $?
 equal "and says why" "ocf-exit-reason:cannot connect to systemd on this machine: No such file or directory" "$out"
 out=$("$build/holdfast-systemd" promote web 2>&1)
