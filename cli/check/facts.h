@@ -67,6 +67,10 @@ bool survey_unit_is_generated(const char *name);
 
 /* Only holdfast-facts has the following, because they need libcrypto. */
 void survey_proxies(struct survey *survey);
+/* Runs an action of the agent "haproxy" or "nginx" with the primitive's parameters. argument may be NULL. */
+struct program_result;
+struct hf_error *facts_run_proxy_agent(const xmlNode *primitive, const char *agent, const char *action,
+                                       const char *argument, struct program_result *result) HF_MUST_CHECK;
 /* Reports the certificate in a file if it has expired or expires soon. primitive may be NULL. */
 void survey_certificate(struct survey *survey, const char *path, const xmlNode *primitive);
 /* The same for the certificates of the guard and the web page. */

@@ -52,14 +52,14 @@ static const char *own_parameter(const char *name)
 
 /* The agent runs as an argument of sh. Its process would otherwise be named like the proxy, and deceive a VIP
  * that tracks that name. */
-static struct hf_error *proxy_inspect(const xmlNode *primitive, const char *agent,
-                                      struct program_result *result)
+struct hf_error *facts_run_proxy_agent(const xmlNode *primitive, const char *agent, const char *action,
+                                       const char *argument, struct program_result *result)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf(HF_OCF_ROOT "/resource.d/holdfast/%s", agent);
     HF_CLEANUP(cib_values_free) struct cib_values values = {0};
     HF_CLEANUP(strings_clear) struct strings environment = {0};
-    char *argv[] = {(char *)"/bin/sh", (char *)"-c",      (char *)". \"$AGENT\"",
-                    (char *)"sh",      (char *)"inspect", NULL};
+    char *argv[] = {(char *)"/bin/sh", (char *)"-c", (char *)". \"$AGENT\"", (char *)"sh", (char *)action,
+                    (char *)argument,  NULL};
 
     for (const xmlNode *owner = primitive; !hf_xml_is(owner, "resources"); owner = owner->parent)
         cib_values_add(&values, owner, CIB_PARAMETERS, NULL);
@@ -183,7 +183,7 @@ static void look_at_proxy(struct survey *survey, const xmlNode *primitive)
         SURVEY_FACT(survey, FACT_UNREAD, text);
         return;
     }
-    error = proxy_inspect(primitive, agent, &result);
+    error = facts_run_proxy_agent(primitive, agent, "inspect", NULL, &result);
     if (error != NULL || result.code != 0) {
         text = hf_asprintf("the configuration of %s could not be tested", id);
         SURVEY_FACT(survey, FACT_UNOBSERVED, id, text);

@@ -1,11 +1,12 @@
 /* main.c - holdfast-facts, which prints this machine's answer to a query of all nodes. Its argument is the
  * query: `check' (the default), `chronicle', `report' or `settings'. With `observe-machine' and
- * `observe-proxies', it prints the facts that holdfastd publishes. */
+ * `observe-proxies', it prints the facts that holdfastd publishes. proxy_orders.h has two more queries. */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "cli/check/facts.h"
+#include "cli/check/proxy_orders.h"
 #include "cli/history/machine.h"
 #include "cli/backup/node_files.h"
 #include "cli/session/session.h"
@@ -63,6 +64,10 @@ int main(int argc, char **argv)
         machine_settings(&text, input_is(NODE_FILES_ENCODED));
     else if (strcmp(what, "report") == 0)
         machine_report(&session, &text);
+    else if (strcmp(what, "reload-proxy") == 0)
+        proxy_order_reload(&session, &text);
+    else if (strcmp(what, "write-proxy-file") == 0)
+        proxy_order_file(&session, &text);
     else if (strcmp(what, "observe-machine") == 0)
         status = print_facts(&session, true, true, false);
     else if (strcmp(what, "observe-proxies") == 0)

@@ -187,9 +187,18 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
     struct crm_statements statements;
     struct statements_edit edit = {.session = session, .statements = &statements, .scope = STATEMENTS_CREATE};
     struct hf_error *error = session_cib(session, &cib);
+    const char *old_vip, *old_proxy;
 
-    if (error == NULL)
-        error = haproxies_statements(configuration_of(cib), argc - 1, argv + 1, &statements, &proxy);
+    if (error != NULL)
+        return error;
+    error = haproxies_statements(configuration_of(cib), argc - 1, argv + 1, &statements, &proxy);
+    if (error != NULL && haproxies_exist(configuration_of(cib), argc - 1, argv + 1, &old_vip, &old_proxy)) {
+        hf_error_free(error);
+        hf_write_string(session->writer, "vip", NULL, old_vip);
+        hf_write_string(session->writer, "clone", NULL, old_proxy);
+        session->result.attempted = !session_is_collecting(session);
+        return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : NULL;
+    }
     if (error != NULL)
         return error;
     error = statements_change(&edit, NULL);
@@ -1166,7 +1175,9 @@ static const struct command commands[] = {
     {"vip", "ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE...]",
      "Create a virtual IP address (VIP): a primitive and its promotable clone", "192.0.2.10/24", run_vip,
      "WORD...", COMMAND_DRY_RUN, COMPLETE_VIP},
-    {"haproxy", "ADDRESS[/PREFIX]... [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME]",
+    {"haproxy",
+     "ADDRESS[/PREFIX]... [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [certificate=FILE] [check=/PATH] "
+     "[timeout=DURATION] [id=NAME]",
      "Create a VIP with HAProxy, which uses the given servers or its own configuration file",
      "192.0.2.10/24 to 192.0.2.21 192.0.2.22", run_haproxy, "WORD...", COMMAND_WHOLE | COMMAND_DRY_RUN,
      COMPLETE_NOTHING},

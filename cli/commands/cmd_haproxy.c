@@ -1,5 +1,4 @@
-/* cmd_haproxy.c - `holdfast haproxy', which enables and disables backend servers on all nodes, and `resource
- * reload'.
+/* cmd_haproxy.c - `holdfast haproxy', which adds, removes and drains backend servers on all nodes.
  *
  * An order, such as "drain", is stored as a resource parameter. The agent applies it to HAProxy at every
  * start and reload. */
@@ -9,44 +8,12 @@
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/edit.h"
+#include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "lib/xml.h"
 
-enum { PROXIES_MOST = 100, COLUMNS = 6 };
-
-/* --- the resources --- */
-
-static bool proxy_is(const xmlNode *element, const char *type)
-{
-    return hf_xml_is(element, "primitive") &&
-           strcmp(hf_xml_get_or(element, "provider", ""), "holdfast") == 0 &&
-           strcmp(hf_xml_get_or(element, "type", ""), type) == 0;
-}
-
-/* Collects the HAProxy primitives in an element, in document order. */
-static size_t proxies_find(const xmlNode *element, const xmlNode **found, size_t count)
-{
-    if (proxy_is(element, "haproxy") && count < PROXIES_MOST)
-        found[count++] = element;
-    HF_XML_EACH_ANY (child, element)
-        count = proxies_find(child, found, count);
-    return count;
-}
-
-/* Collects the HAProxy primitives in the resource id, or all of them if id is NULL. */
-static struct hf_error *proxies_named(const xmlDoc *cib, const char *id, const xmlNode **found, size_t *count)
-{
-    const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
-    const xmlNode *within = id == NULL ? hf_xml_child(configuration, "resources") : resource_in(cib, id);
-
-    *count = proxies_find(within, found, 0);
-    if (*count > 0)
-        return NULL;
-    return id == NULL ? hf_error_new(HF_REFUSED, "no ocf:holdfast:haproxy resource is configured")
-                      : hf_error_new(HF_REFUSED,
-                                     "'%s' neither is nor contains an ocf:holdfast:haproxy resource", id);
-}
+enum { COLUMNS = 6 };
 
 /* --- the servers, as the HAProxy of this node has them --- */
 
@@ -73,15 +40,37 @@ static char *servers_ask(const xmlNode *proxy)
     return text;
 }
 
-static bool servers_have(const char *answer, const char *server)
+static const char *list_of(const xmlNode *proxy, const char *parameter)
 {
-    HF_CLEANUP(hf_freep) char *copy = hf_strdup(answer);
-    char *rest = copy, *line, *column[COLUMNS];
+    const char *list = cib_parameter(proxy, parameter);
 
-    while ((line = strsep(&rest, "\n")) != NULL)
-        if (server_read(line, column) && strcmp(column[0], server) == 0)
-            return true;
-    return false;
+    return list != NULL ? list : "";
+}
+
+/* Returns the full names of the servers, or NULL if they are unknown on this node. The caller frees them. */
+static char *servers_list(const xmlNode *proxy)
+{
+    HF_CLEANUP(hf_freep) char *answer = NULL;
+    struct hf_buf names = {0};
+    char *column[COLUMNS];
+
+    if (proxy_is_generated(proxy))
+        return proxy_server_names(proxy, list_of(proxy, "servers"));
+    answer = servers_ask(proxy);
+    if (answer == NULL)
+        return NULL;
+    for (char *rest = answer, *line; (line = strsep(&rest, "\n")) != NULL;)
+        if (server_read(line, column))
+            hf_buf_printf(&names, "%s ", column[0]);
+    return hf_buf_take(&names);
+}
+
+static struct hf_error *server_missing(const char *word)
+{
+    return hf_error_new(HF_REFUSED,
+                        "there is no server %s\n"
+                        "hint: 'holdfast haproxy status' lists the servers",
+                        word);
 }
 
 static void servers_write(struct hf_writer *writer, char *answer)
@@ -187,122 +176,217 @@ static char *list_edited(const char *list, const char *server, const char *item)
     return hf_buf_take(&out);
 }
 
-static struct hf_error *order_give(struct session *session, const xmlNode *proxy, char **argv)
+static struct hf_error *order_give(struct session *session, const xmlNode *proxy, const char *server,
+                                   char **argv)
 {
     bool weight = strcmp(argv[0], "weight") == 0;
-    const char *name = weight ? "weights" : "drained";
-    const char *before = cib_parameter(proxy, name);
-    HF_CLEANUP(hf_freep) char *pair = weight ? hf_asprintf("%s=%s", argv[1], argv[2]) : NULL;
-    const char *item = strcmp(argv[0], "drain") == 0            ? argv[1]
+    const char *name = weight ? "weights" : "drained", *before = list_of(proxy, name);
+    HF_CLEANUP(hf_freep) char *pair = weight ? hf_asprintf("%s=%s", server, argv[2]) : NULL;
+    const char *item = strcmp(argv[0], "drain") == 0            ? server
                        : weight && strcmp(argv[2], "100%") != 0 ? pair
                                                                 : NULL;
-    HF_CLEANUP(hf_freep) char *after = list_edited(before != NULL ? before : "", argv[1], item);
+    HF_CLEANUP(hf_freep) char *after = list_edited(before, server, item);
 
-    if (strcmp(after, before != NULL ? before : "") == 0)
+    if (strcmp(after, before) == 0)
         return NULL;
     return change_attribute(session, hf_xml_get_or(proxy, "id", ""), false, "instance_attributes", name,
                             *after == '\0' ? NULL : after);
 }
 
-/* COMMAND BACKEND/SERVER [WEIGHT] [RESOURCE]. The server's name cannot be verified if HAProxy does not answer
- * on this node. */
-static struct hf_error *run_order(struct session *session, int argc, char **argv)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    bool weight = strcmp(argv[0], "weight") == 0;
-    const char *id = argc > (weight ? 3 : 2) ? argv[argc - 1] : NULL;
-    const xmlNode *proxies[PROXIES_MOST], *meant[PROXIES_MOST];
-    size_t count = 0, n_meant = 0, silent = 0;
-    struct hf_error *error = NULL;
+/* The proxies that an order may concern. */
+struct targets {
+    const xmlNode *proxy[PROXIES_MOST];
+    char *server[PROXIES_MOST]; /* the server's full name, or NULL if that proxy does not have it */
+    size_t count;
+};
 
-    if (!server_is_one(argv[1]))
+static void targets_clear(struct targets *targets)
+{
+    for (size_t i = 0; i < targets->count; i++)
+        free(targets->server[i]);
+}
+
+/* A full name is accepted unverified if HAProxy does not answer on this node. */
+static struct hf_error *targets_find(struct targets *targets, const char *word, bool named, bool force)
+{
+    size_t found = 0, silent = 0;
+
+    for (size_t i = 0; i < targets->count; i++) {
+        const xmlNode *proxy = targets->proxy[i];
+        HF_CLEANUP(hf_freep) char *known = servers_list(proxy);
+        /* An order can be withdrawn even after its server was removed. */
+        HF_CLEANUP(hf_freep)
+        char *names = hf_asprintf("%s %s %s", known != NULL ? known : "", list_of(proxy, "drained"),
+                                  list_of(proxy, "weights"));
+        struct hf_error *error = proxy_server_find(names, word, &targets->server[i]);
+
+        if (error != NULL)
+            return error;
+        silent += known == NULL;
+        found += targets->server[i] != NULL;
+    }
+    if (found > 0)
+        return NULL;
+    if (!server_is_one(word) && (silent == targets->count || strchr(word, '/') != NULL))
         return hf_error_new(HF_USAGE,
                             "invalid server name '%s'\n"
                             "hint: use BACKEND/SERVER, with the names from HAProxy's configuration",
-                            argv[1]);
+                            word);
+    if (server_is_one(word) && ((named && force) || (silent == targets->count && (named || silent == 1)))) {
+        for (size_t i = 0; i < targets->count; i++)
+            targets->server[i] = hf_strdup(word);
+        return NULL;
+    }
+    if (silent > 0)
+        return hf_error_new(HF_REFUSED,
+                            "no reachable HAProxy on this node has a server %s\n"
+                            "hint: add the name of the HAProxy resource",
+                            word);
+    return server_missing(word);
+}
+
+/* COMMAND SERVER [WEIGHT] [RESOURCE] */
+static struct hf_error *run_order(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(targets_clear) struct targets targets = {0};
+    bool weight = strcmp(argv[0], "weight") == 0;
+    const char *id = argc > (weight ? 3 : 2) ? argv[argc - 1] : NULL;
+    struct hf_error *error = NULL;
+
     if (weight && !weight_is_one(argv[2]))
         return hf_error_new(
             HF_USAGE, "found '%s', expected a weight from 0 to 256, or a percentage of the configured one",
             argv[2]);
     error = session_cib(session, &cib);
     if (error == NULL)
-        error = proxies_named(cib, id, proxies, &count);
+        error = proxies_named(cib, id, targets.proxy, &targets.count);
+    if (error == NULL)
+        error = targets_find(&targets, argv[1], id != NULL, session->force);
     if (error != NULL)
         return error;
-    for (size_t i = 0; i < count; i++) {
-        HF_CLEANUP(hf_freep) char *answer = servers_ask(proxies[i]);
-
-        silent += answer == NULL;
-        if (answer == NULL ? count == 1 : servers_have(answer, argv[1]))
-            meant[n_meant++] = proxies[i];
-    }
-    if (n_meant == 0 && (session->force || silent == count) && id != NULL)
-        for (; n_meant < count; n_meant++)
-            meant[n_meant] = proxies[n_meant];
-    if (n_meant == 0 && silent > 0)
-        return hf_error_new(HF_REFUSED,
-                            "no reachable HAProxy on this node has a server %s\n"
-                            "hint: add the name of the HAProxy resource",
-                            argv[1]);
-    if (n_meant == 0)
-        return hf_error_new(HF_REFUSED,
-                            "there is no server %s\n"
-                            "hint: 'holdfast haproxy status' lists the servers",
-                            argv[1]);
     session->result.attempted = !session_is_collecting(session);
-    for (size_t i = 0; i < n_meant && error == NULL; i++)
-        error = order_give(session, meant[i], argv);
+    for (size_t i = 0; i < targets.count && error == NULL; i++)
+        if (targets.server[i] != NULL)
+            error = order_give(session, targets.proxy[i], targets.server[i], argv);
     if (weight)
         return result_replace(session, error, "Set the weight of server %s to %s.", argv[1], argv[2]);
     return result_replace(session, error, "Server %s is %s.", argv[1],
                           strcmp(argv[0], "drain") == 0 ? "set to drain" : "no longer drained");
 }
 
-/* --- resource reload --- */
+/* --- add and remove --- */
 
-/* Whether the resource contains an agent whose monitor reloads changed files. */
-static bool follows_files(const xmlNode *resource)
+struct server_edit {
+    const char *resource;
+    char **words;
+    int count;
+    bool add;
+    struct hf_buf done; /* the servers that were added or removed */
+};
+
+static void forget_orders(struct crm_edit *edit, xmlNode *proxy, const char *name)
 {
-    if (proxy_is(resource, "haproxy") || proxy_is(resource, "nginx"))
-        return true;
-    HF_XML_EACH_ANY (child, resource)
-        if (follows_files(child))
-            return true;
-    return false;
+    static const char *const parameters[] = {"drained", "weights"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(parameters); i++) {
+        HF_CLEANUP(hf_freep) char *rest = list_edited(list_of(proxy, parameters[i]), name, NULL);
+
+        crm_edit_set_attribute(edit, proxy, CIB_PARAMETERS, parameters[i], *rest == '\0' ? NULL : rest);
+    }
 }
 
-struct hf_error *run_load_files(struct session *session, int argc, char **argv)
+/* Returns the entry of the parameter `servers' that has this full name, or NULL. The caller frees it. */
+static char *entry_named(const xmlNode *proxy, const char *name)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *reply = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
-    struct hf_error *error = session_cib(session, &cib);
-    const xmlNode *resource = cib == NULL ? NULL : resource_in(cib, argv[1]);
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(list_of(proxy, "servers"));
+
+    for (char *rest = copy, *entry; (entry = strsep(&rest, " \t\n")) != NULL;) {
+        HF_CLEANUP(hf_freep) char *own = proxy_server_names(proxy, entry);
+
+        if (strcmp(own, name) == 0)
+            return hf_strdup(entry);
+    }
+    return NULL;
+}
+
+static struct hf_error *server_add(struct crm_edit *edit, xmlNode *proxy, const char *word,
+                                   struct hf_buf *done)
+{
+    HF_CLEANUP(hf_freep) char *entry = NULL, *name = NULL, *present = NULL, *list = NULL;
+    struct hf_error *error = proxy_server_entry(word, proxy_default_port(proxy), &entry);
 
     if (error != NULL)
         return error;
-    if (resource == NULL) {
-        struct crm_edit look;
+    name = proxy_server_names(proxy, entry);
+    present = entry_named(proxy, name);
+    if (present != NULL)
+        return NULL;
+    list = list_edited(list_of(proxy, "servers"), entry, entry);
+    crm_edit_set_attribute(edit, proxy, CIB_PARAMETERS, "servers", list);
+    forget_orders(edit, proxy, name);
+    hf_buf_printf(done, "%s%s", done->length > 0 ? ", " : "", entry);
+    return NULL;
+}
 
-        crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
-        error = resource_missing(&look, argv[1]);
-        crm_edit_end(&look);
+static struct hf_error *server_remove(struct crm_edit *edit, xmlNode *proxy, const char *word,
+                                      struct hf_buf *done)
+{
+    HF_CLEANUP(hf_freep) char *names = proxy_server_names(proxy, list_of(proxy, "servers"));
+    HF_CLEANUP(hf_freep) char *name = NULL, *entry = NULL, *list = NULL;
+    struct hf_error *error = proxy_server_find(names, word, &name);
+
+    if (error != NULL)
         return error;
-    }
-    if (!follows_files(resource))
-        return hf_error_new(
-            HF_REFUSED,
-            "cannot reload '%s': only ocf:holdfast:haproxy and ocf:holdfast:nginx support this\n"
-            "hint: run 'holdfast resource restart %s'",
-            argv[1], argv[1]);
-    hf_buf_puts(&request, "<hurry resource=\"");
-    hf_buf_xml(&request, argv[1]);
-    hf_buf_puts(&request, "\"/>");
-    error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
+    entry = name == NULL ? NULL : entry_named(proxy, name);
+    if (entry == NULL)
+        return server_missing(word);
+    list = list_edited(list_of(proxy, "servers"), entry, NULL);
+    if (*list == '\0')
+        return hf_error_new(HF_REFUSED,
+                            "%s is the last server of %s\n"
+                            "hint: add another server first, or drain this one",
+                            entry, hf_xml_get_or(proxy, "id", ""));
+    crm_edit_set_attribute(edit, proxy, CIB_PARAMETERS, "servers", list);
+    forget_orders(edit, proxy, name);
+    hf_buf_printf(done, "%s%s", done->length > 0 ? ", " : "", entry);
+    return NULL;
+}
+
+static struct hf_error *server_editor(struct crm_edit *edit, void *context)
+{
+    struct server_edit *wanted = context;
+    xmlNode *proxy = resource_find(edit, wanted->resource);
+    struct hf_error *error = NULL;
+
+    if (proxy == NULL || !proxy_is_generated(proxy))
+        return hf_error_new(HF_CONFLICT, "%s no longer has a list of servers", wanted->resource);
+    hf_buf_reset(&wanted->done);
+    for (int i = 0; i < wanted->count && error == NULL; i++)
+        error = (wanted->add ? server_add : server_remove)(edit, proxy, wanted->words[i], &wanted->done);
+    return error;
+}
+
+static struct hf_error *run_add_or_remove(struct session *session, int argc, char **argv)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct server_edit wanted = {.words = argv + 1, .count = argc - 1, .add = strcmp(argv[0], "add") == 0};
+    const xmlNode *proxy = NULL;
+    const char *id = NULL;
+    struct hf_error *error = session_cib(session, &cib);
+
+    if (error == NULL && wanted.count > 1 && resource_in(cib, argv[argc - 1]) != NULL)
+        id = wanted.words[--wanted.count];
     if (error == NULL)
-        hf_write_line(session->writer,
-                      "Asked '%s' to load its changed files on every node. 'holdfast status' reports any "
-                      "that it rejects.",
-                      argv[1]);
+        error = proxy_find_generated(cib, id, &proxy);
+    if (error != NULL)
+        return error;
+    wanted.resource = hf_xml_get_or(proxy, "id", "");
+    error =
+        session_change(session, &(struct session_edit){.editor = server_editor, .context = &wanted}, NULL);
+    error = result_replace(session, error, wanted.add ? "Added %s to %s." : "Removed %s from %s.",
+                           hf_buf_text(&wanted.done), wanted.resource);
+    hf_buf_free(&wanted.done);
     return error;
 }
 
@@ -310,13 +394,20 @@ static const struct command commands[] = {
     {"status", "[RESOURCE]",
      "Print the servers as this node sees them, with the reason for each server that is down", "", run_status,
      NULL, 0, COMPLETE_RESOURCES},
-    {"drain", "BACKEND/SERVER [RESOURCE]",
-     "Stop sending new clients to a server; existing clients stay connected", "app/web1", run_order, NULL,
-     COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"ready", "BACKEND/SERVER [RESOURCE]", "Return a server to service", "app/web1", run_order, NULL,
-     COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"weight", "BACKEND/SERVER N|N% [RESOURCE]", "Set a server's weight; 100% restores the configured weight",
+    {"drain", "SERVER [RESOURCE]", "Stop sending new clients to a server; existing clients stay connected",
+     "app/web1", run_order, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"ready", "SERVER [RESOURCE]", "Return a server to service", "app/web1", run_order, NULL, COMMAND_DRY_RUN,
+     COMPLETE_NOTHING},
+    {"weight", "SERVER N|N% [RESOURCE]", "Set a server's weight; 100% restores the configured weight",
      "app/web1 50%", run_order, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"add", "SERVER... [RESOURCE]", "Add servers to a proxy that has no configuration file",
+     "192.0.2.23:8080", run_add_or_remove, "SERVER...", COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"remove", "SERVER... [RESOURCE]", "Remove servers from a proxy that has no configuration file",
+     "192.0.2.23", run_add_or_remove, "SERVER...", COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"eject", "[RESOURCE] [--to FILE]",
+     "Write the generated configuration to a file on every node, and switch to that file",
+     "--to /etc/haproxy/shop.cfg", run_eject, NULL, COMMAND_WHOLE | COMMAND_CLUSTER | COMMAND_DRY_RUN,
+     COMPLETE_RESOURCES},
 };
 
 const struct command_area area_haproxy = {"haproxy", "The servers behind HAProxy", commands,

@@ -499,7 +499,7 @@ static const struct command commands[] = {
     {"refresh", "[RESOURCE [NODE]]",
      "Clear the whole operation history, and check the resource's state again", "web node1", run_cleanup,
      "[RESOURCE [NODE] [force]]", COMMAND_CLUSTER, COMPLETE_RESOURCES},
-    {"reload", "RESOURCE", "Make HAProxy or nginx load changed files and certificates now, on every node",
+    {"reload", "RESOURCE", "Make HAProxy or nginx reload its files and certificates now, on every node",
      "haproxy", run_load_files, NULL, COMMAND_CLUSTER, COMPLETE_RESOURCES},
     {"manage", "RESOURCE...", "Allow the cluster to start and stop resources", "web", run_manage, NULL,
      COMMAND_DRY_RUN, COMPLETE_RESOURCES},

@@ -6,13 +6,22 @@
 #include "daemon/cib/query.h"
 #include "proto/checkd/endpoint.h"
 #include "cli/config/hosts.h"
+#include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "cli/config/sentence.h"
 #include "cli/config/vips.h"
 #include "lib/buf.h"
+#include "lib/duration.h"
 #include "lib/xml.h"
 
-enum { PORT = 80 };
+enum { PORT = 80, TLS_PORT = 443, TIMEOUT_MAX_MS = 24 * 24 * 3600 * 1000 };
+
+/* The options that become agent parameters of the same name. */
+static const struct {
+    const char *name;
+    bool is_path; /* otherwise a duration */
+} settings[] = {{"certificate", true},     {"check", true},           {"timeout", false},
+                {"timeout_client", false}, {"timeout_server", false}, {"timeout_connect", false}};
 
 /* The parsed arguments. The strings in vip are borrowed, and the array has room for all arguments. The
  * buffers are owned. */
@@ -21,7 +30,8 @@ struct request {
     int n_vip, n_addresses;
     struct hf_buf servers, bind;
     const char *mode;
-    uint16_t port; /* 0: not given */
+    const char *setting[HF_ARRAY_LENGTH(settings)]; /* NAME=VALUE, or NULL */
+    uint16_t port;                                  /* 0: not given */
     /* The last address's family, to catch a forgotten `to' before a server's address becomes a VIP. */
     uint16_t family;
 };
@@ -33,10 +43,48 @@ static void request_clear(struct request *request)
     hf_buf_free(&request->bind);
 }
 
+/* Returns the index of NAME or NAME=VALUE in settings, or -1. */
+static int setting_index(const char *word)
+{
+    size_t length = strcspn(word, "=");
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(settings); i++)
+        if (strlen(settings[i].name) == length && strncmp(settings[i].name, word, length) == 0)
+            return (int)i;
+    return -1;
+}
+
+static const char *setting_of(const struct request *request, const char *name)
+{
+    int index = setting_index(name);
+
+    return index < 0 ? NULL : request->setting[index];
+}
+
+static struct hf_error *take_setting(struct request *request, int index, const char *word)
+{
+    const char *value = word + strlen(settings[index].name) + 1;
+    int64_t ms;
+
+    if (settings[index].is_path && (*value != '/' || strpbrk(value, " \t\r\n\"'\\#$") != NULL))
+        return hf_error_new(HF_USAGE,
+                            "invalid path in '%s'\n"
+                            "hint: begin it with /, and use no spaces, quotes, backslashes, # or $",
+                            word);
+    if (!settings[index].is_path &&
+        (!hf_duration_ms(value, HF_BARE_SECONDS, &ms) || ms < 1 || ms > TIMEOUT_MAX_MS))
+        return hf_error_new(HF_USAGE, "found '%s', expected a duration from 1ms to 24d", word);
+    request->setting[index] = word;
+    return NULL;
+}
+
 static struct hf_error *take_option(struct request *request, char *word)
 {
+    int index = setting_index(word);
     int64_t port;
 
+    if (index >= 0)
+        return take_setting(request, index, word);
     if (strncmp(word, "mode=", 5) == 0) {
         request->mode = word + 5;
         if (strcmp(request->mode, "http") != 0 && strcmp(request->mode, "tcp") != 0)
@@ -51,23 +99,29 @@ static struct hf_error *take_option(struct request *request, char *word)
     return NULL;
 }
 
+static bool serves_https(const struct request *request)
+{
+    return setting_of(request, "certificate") != NULL &&
+           (request->mode == NULL || strcmp(request->mode, "http") == 0);
+}
+
+static uint16_t listener_port(const struct request *request)
+{
+    if (request->port != 0)
+        return request->port;
+    return setting_of(request, "certificate") != NULL ? TLS_PORT : PORT;
+}
+
 /* Adds a default port, because HAProxy needs one for each server. */
 static struct hf_error *take_server(struct request *request, const char *word)
 {
-    HF_CLEANUP(hf_freep) char *address = NULL;
-    char text[ENDPOINT_TEXT];
-    struct endpoint at;
-    struct hf_error *error = hosts_address(word, &address);
+    HF_CLEANUP(hf_freep) char *entry = NULL;
+    struct hf_error *error =
+        proxy_server_entry(word, serves_https(request) ? PORT : listener_port(request), &entry);
 
     if (error == NULL)
-        error = endpoint_parse(address, &at);
-    if (error != NULL)
-        return error;
-    if (at.port == 0)
-        at.port = request->port == 0 ? PORT : request->port;
-    endpoint_text(&at, text);
-    hf_buf_printf(&request->servers, "%s%s", request->servers.length > 0 ? " " : "", text);
-    return NULL;
+        hf_buf_printf(&request->servers, "%s%s", request->servers.length > 0 ? " " : "", entry);
+    return error;
 }
 
 static struct hf_error *take_listener(struct request *request, const char *word)
@@ -92,7 +146,7 @@ static struct hf_error *take_listener(struct request *request, const char *word)
     if (error != NULL)
         return error;
     request->family = at.family;
-    at.port = request->port == 0 ? PORT : request->port;
+    at.port = listener_port(request);
     endpoint_text(&at, text);
     hf_buf_printf(&request->bind, "%s%s", request->bind.length > 0 ? " " : "", text);
     return NULL;
@@ -125,6 +179,12 @@ static struct hf_error *read_request(struct request *request, int count, char *c
         error = hf_error_new(HF_USAGE,
                              "port= and mode= require 'to SERVER...'\n"
                              "hint: without servers, set the port and mode in HAProxy's configuration file");
+    for (size_t i = 0; error == NULL && to == count && i < HF_ARRAY_LENGTH(settings); i++)
+        if (request->setting[i] != NULL)
+            error = hf_error_new(HF_USAGE,
+                                 "%s= requires 'to SERVER...'\n"
+                                 "hint: without servers, set it in HAProxy's configuration file",
+                                 settings[i].name);
     return error;
 }
 
@@ -186,6 +246,9 @@ static struct hf_error *say_proxy(const struct request *request, const char *id,
         sentence_say(&sentence, bind);
         if (request->mode != NULL)
             sentence_say(&sentence, mode);
+        for (size_t i = 0; i < HF_ARRAY_LENGTH(settings); i++)
+            if (request->setting[i] != NULL)
+                sentence_say(&sentence, request->setting[i]);
     }
     sentence_say_all(&sentence, operations, HF_ARRAY_LENGTH(operations));
     error = sentence_end(&sentence, statements);
@@ -250,4 +313,74 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, int count, c
         free(HF_STEAL(*proxy));
     }
     return error;
+}
+
+/* --- a repeated command --- */
+
+static bool same_parameter(const xmlNode *wanted, const xmlNode *present, const char *name)
+{
+    const char *one = cib_own_value(wanted, CIB_PARAMETERS, name), *other = cib_parameter(present, name);
+
+    return strcmp(one != NULL ? one : "", other != NULL ? other : "") == 0;
+}
+
+static bool has_proxy(const xmlNode *resource, const xmlNode *wanted)
+{
+    if (proxy_is(resource, "haproxy")) {
+        for (const char *const *name = proxy_generated_parameters; *name != NULL; name++)
+            if (!same_parameter(wanted, resource, *name))
+                return false;
+        return same_parameter(wanted, resource, "config");
+    }
+    HF_XML_EACH_ANY (child, resource)
+        if (has_proxy(child, wanted))
+            return true;
+    return false;
+}
+
+static const xmlNode *find_same_vip(const xmlNode *configuration, const xmlNode *wanted, int count,
+                                    char *const *words)
+{
+    const char *addresses = cib_own_value(wanted, CIB_PARAMETERS, "ip");
+    HF_CLEANUP(hf_freep) char *first = hf_strndup(addresses, strcspn(addresses, " "));
+    const xmlNode *vip = vips_find(hf_xml_child(configuration, "resources"), first);
+
+    if (vip == NULL)
+        return NULL;
+    for (int i = 0; i < count; i++)
+        if (strncmp(words[i], "id=", 3) == 0 && strcmp(words[i] + 3, hf_xml_get_or(vip, "id", "")) != 0)
+            return NULL;
+    CIB_EACH_PAIR (pair, wanted, CIB_PARAMETERS)
+        if (!same_parameter(wanted, vip, pair.name))
+            return NULL;
+    return vip;
+}
+
+bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
+                     const char **proxy_id)
+{
+    static const char nothing[] =
+        "<configuration><crm_config/><nodes/><resources/><constraints/></configuration>";
+    enum { VIP, VIP_CLONE, PROXY }; /* the first statements */
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *empty = NULL;
+    HF_CLEANUP(crm_statements_free) struct crm_statements wanted = {0};
+    HF_CLEANUP(hf_freep) char *clone = NULL;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = hf_xml_parse(nothing, strlen(nothing), "configuration", &empty);
+    const xmlNode *vip = NULL;
+
+    if (error == NULL)
+        error = haproxies_statements(xmlDocGetRootElement(empty), count, words, &wanted, &clone);
+    if (error == NULL)
+        vip = find_same_vip(configuration, wanted.statement[VIP].element, count, words);
+    if (vip == NULL)
+        return false;
+    *vip_id = hf_xml_get_or(vip, "id", "");
+    HF_XML_EACH (colocation, hf_xml_child(configuration, "constraints"), "rsc_colocation") {
+        *proxy_id = hf_xml_get_or(colocation, "with-rsc", "");
+        if (resource_related(vip, hf_xml_get_or(colocation, "rsc", "")) &&
+            has_proxy(resource_in(configuration->doc, *proxy_id), wanted.statement[PROXY].element))
+            return true;
+    }
+    return false;
 }

@@ -9,6 +9,7 @@
 /* Generates the statements for a VIP with HAProxy from these arguments:
  *
  *   ADDRESS[/PREFIX] [ADDRESS[/PREFIX]] [to SERVER[:PORT]...] [port=N] [mode=http|tcp] [id=NAME]
+ *   [certificate=FILE] [check=/PATH] [timeout[_client|_server|_connect]=DURATION]
  *
  * Without servers, HAProxy uses its configuration file, and an existing resource for that file is reused.
  * Fencing is disabled unless it has been configured. The first statement is the VIP's primitive, and *proxy
@@ -16,5 +17,10 @@
  * vips_statements() for the errors. */
 struct hf_error *haproxies_statements(const xmlNode *configuration, int count, char *const *words,
                                       struct crm_statements *statements, char **proxy) HF_MUST_CHECK;
+
+/* Whether the configuration already has the VIP and the proxy that these arguments describe. If so, the two
+ * ids are set, and borrowed from the configuration. */
+bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
+                     const char **proxy_id);
 
 #endif

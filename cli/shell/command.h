@@ -105,7 +105,7 @@ command_function run_setup, run_join, run_leave, run_replace, run_move_arbiter, 
 command_function run_endpoints;  /* cmd_web.c */
 command_function run_metrics;    /* cmd_metrics.c */
 command_function run_backup, run_restore; /* cmd_backup.c */
-command_function run_load_files;     /* `resource reload', cmd_haproxy.c */
+command_function run_load_files, run_eject; /* `resource reload' and `haproxy eject', cmd_proxy_files.c */
 command_function run_realserver; /* cmd_realserver.c */
 command_function run_ipvs;   /* `configure ipvs', cmd_ipvs.c */
 command_function run_ipvs_save; /* ipvs_save.c */

@@ -24,6 +24,8 @@ static const struct answer {
                {"chronicle", HF_LIBEXECDIR "/holdfast-facts", "chronicle"},
                {"report", HF_LIBEXECDIR "/holdfast-facts", "report"},
                {"settings", HF_LIBEXECDIR "/holdfast-facts", "settings"},
+               {"reload-proxy", HF_LIBEXECDIR "/holdfast-facts", "reload-proxy"},
+               {"write-proxy-file", HF_LIBEXECDIR "/holdfast-facts", "write-proxy-file"},
                {"servers", HF_SBINDIR "/holdfast-webd", "--servers"},
                {"write-web", HF_SBINDIR "/holdfast-webd", "--switch"},
                {"write-corosync-conf", HF_LIBEXECDIR "/holdfast-join", "--take"},

@@ -77,9 +77,42 @@ check "resource reload" hf n2 resource reload proxy
 within 10 "a file that HAProxy refuses is named" eval "hf n2 status | grep \"not loaded: haproxy refuses.*'bogus'\""
 equal "what runs goes on" web1 "$(pages)"
 
-story "a pair of nginx"
+story "a generated configuration is changed and ejected"
+site=10.77.0.102 file=/etc/haproxy/shop.cfg state=/run/resource-agents/holdfast-haproxy-haproxy
+masters() { for n in n1 n2; do on $n cat $state/pid; done; }
+worker() { echo "show info" | on "$1" socat -t 5 - UNIX-CONNECT:$state/stats.sock | grep '^Pid'; } # NODE
+has_new_worker() { worker "$1" | grep -vxF "$2"; }                                                  # NODE OLD
+check "a second proxy" hf n2 --wait=60 configure haproxy $site/24 to 10.77.0.31 check=/ timeout=2min
+check "eject needs all nodes" says "on n1: the node is offline" hf n2 haproxy eject --to $file
 check "n1 boots" lab on n1
 within 30 "n1 is online" online n2 n1 n2
+within 60 "and runs the proxy" worker n1
+check "a server is added" hf n2 --wait=60 haproxy add 10.77.0.32
+check "the first one is drained" hf n2 --wait=60 haproxy drain 10.77.0.31
+within 30 "the new one answers" serves $site/ web2
+before=$(masters)
+check "another resource's file is refused" says "belongs to resource proxy" hf n2 haproxy eject
+echo mine | put n1 $file
+check "so is a file that exists on one node" says "on n1: the file already exists" hf n2 haproxy eject --to $file
+on n1 rm $file
+check "a dry run" hf n2 haproxy eject --to $file --dry-run
+refute "nothing was written so far" on n2 test -e $file
+on client sh -c "for _ in \$(seq 3000); do curl -sS -m 30 http://$site/; [ ! -e /root/enough ] || break; sleep 0.05; done" >"$scratch/answers" 2>&1 &
+client=$!
+check "eject" hf n2 --wait=60 haproxy eject --to $file
+on client touch /root/enough
+wait $client
+equal "every request was answered, and the drain held" web2 "$(sort -u "$scratch/answers")"
+equal "HAProxy was not restarted" "$before" "$(masters)"
+old=$(worker n1)
+check "a reload without a change" hf n2 resource reload haproxy
+within 30 "reaches the other node" has_new_worker n1 "$old"
+for n in n1 n2; do check "$n has the file" on $n sed -i 's/ 10.77.0.32:80 check/ 10.77.0.31:80 check/' $file; done
+within 30 "a change to it is loaded" serves $site/ web1
+check "servers keep their short names" hf n2 haproxy ready 10.77.0.31
+check "the proxy is stopped" hf n2 --wait=60 resource stop haproxy-clone
+
+story "a pair of nginx"
 for n in n1 n2; do
     put $n /etc/nginx/nginx.conf <<CONF
 pid /run/nginx.pid;
