@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/apply/shorten.h"
 #include "cli/config/balancers.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
@@ -593,6 +594,15 @@ static bool take_xml(int *argc, char **argv)
     return false;
 }
 
+static void show_short(struct hf_writer *writer, xmlDoc *cib)
+{
+    HF_CLEANUP(hf_freep) char *text = shorten_configuration(configuration_of(cib));
+
+    hf_writer_show_secrets(writer);
+    hf_write_string(writer, "description", NULL, text);
+    hf_write_raw(writer, text);
+}
+
 static struct hf_error *run_show(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -601,6 +611,14 @@ static struct hf_error *run_show(struct session *session, int argc, char **argv)
 
     if (error != NULL)
         return error;
+    for (int i = 1; i < argc; i++) {
+        if (strcmp(argv[i], "--short") != 0)
+            continue;
+        if (xml || argc > 2)
+            return hf_error_new(HF_USAGE, "--short prints the whole configuration, and takes no other arguments");
+        show_short(session->writer, cib);
+        return NULL;
+    }
     return show(session, cib, argv + 1, (size_t)argc - 1, xml);
 }
 
@@ -1185,6 +1203,9 @@ static const struct command commands[] = {
      "Create or change an IPVS service, which distributes clients over real servers",
      "192.0.2.10:80 wlc dr to 192.0.2.21 to 192.0.2.22 check http /health", run_ipvs, "WORD...",
      COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_NOTHING},
+    {"service", "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [requires=quorum]",
+     "Run a systemd service or timer on the node that has a VIP", "myapp with vip", run_service,
+     "UNIT with VIP [OPTION...]", COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     STATEMENT("group", "ID PRIMITIVE... [meta ...]",
               "Define a group of primitives that run on the same node and start in order", "shop db web"),
     STATEMENT("clone", "ID RESOURCE [meta ...]", "Run a primitive or group on several nodes",
@@ -1233,8 +1254,8 @@ static const struct command commands[] = {
     STATEMENT("xml", "ELEMENT", "Define an object in XML", "'<tag id=\"shop\"><obj_ref id=\"web\"/></tag>'"),
     {"statement", "TEXT", "Run a statement that is given as a single argument", "'group shop db web'",
      run_statement_text, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"show", "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...]",
-     "Print the configuration or selected objects", "type:primitive", run_show, "[ID...]", 0,
+    {"show", "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...] | --short",
+     "Print the configuration or selected objects", "type:primitive", run_show, "[ID...] [--short]", 0,
      COMPLETE_OBJECTS},
     {"edit", "[ID...]", "Edit the configuration or selected objects in an editor", "web", run_edit, NULL,
      COMMAND_DRY_RUN, COMPLETE_OBJECTS},

@@ -14,6 +14,7 @@
 #include "cli/config/moves.h"
 #include "cli/import/nodes.h"
 #include "cli/config/options.h"
+#include "cli/config/review.h"
 #include "cli/config/rules.h"
 #include "cli/simulate/simulate.h"
 #include "cli/config/statements.h"
@@ -226,6 +227,8 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
 
             if (error == NULL)
                 error = rule_check(element);
+            if (error == NULL)
+                error = review_colocation(element);
             if (error == NULL && strcmp(name, "resources") == 0)
                 error = role_check(element);
             write_doubt(writer, error);
@@ -514,6 +517,9 @@ static const struct command commands[] = {
      run_simulate, "[VALUE...]", COMMAND_RAW, COMPLETE_FILES},
     {"explain", "RESOURCE[@NODE]", "Explain why a resource is or is not running on a node", "web@node2",
      run_explain, NULL, 0, COMPLETE_RESOURCES},
+    {"apply", "FILE... [--check] [--rollback-after TIME]",
+     "Make the configuration match the files; --check only prints what would change", "site.crm",
+     run_apply, NULL, COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_FILES},
     {"backup", "FILE [--passphrase FILE]",
      "Write the cluster's configuration, keys and settings to a file, encrypted with a passphrase",
      "shop.backup", run_backup, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},

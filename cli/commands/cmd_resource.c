@@ -17,7 +17,32 @@ struct meta_edit {
     char **ids;
     int count;
     const char *name, *value;
+    bool shallow; /* members keep their own target-role */
 };
+
+/* A member's own value, or that of its template, would take precedence over its container's. */
+static void override_members(struct crm_edit *edit, const xmlNode *container, const char *name, const char *value)
+{
+    HF_XML_EACH_ANY (member, container) {
+        const char *own = cib_value(member, CIB_META, name, NULL);
+
+        if (!crm_is_resource(member))
+            continue;
+        if (own != NULL && strcasecmp(own, value) != 0) {
+            crm_edit_set_attribute(edit, member, CIB_META, name, NULL);
+            if (cib_value(member, CIB_META, name, NULL) != NULL)
+                crm_edit_set_attribute(edit, member, CIB_META, name, value);
+        }
+        override_members(edit, member, name, value);
+    }
+}
+
+static void set_on_resource(struct crm_edit *edit, xmlNode *resource, const struct meta_edit *wanted)
+{
+    crm_edit_set_attribute(edit, resource, CIB_META, wanted->name, wanted->value);
+    if (!wanted->shallow && strcmp(wanted->name, "target-role") == 0)
+        override_members(edit, resource, wanted->name, wanted->value);
+}
 
 static struct hf_error *meta_editor(struct crm_edit *edit, void *context)
 {
@@ -28,7 +53,7 @@ static struct hf_error *meta_editor(struct crm_edit *edit, void *context)
         bool any = false;
 
         if (found != NULL && crm_is_resource(found)) {
-            crm_edit_set_attribute(edit, found, "meta_attributes", wanted->name, wanted->value);
+            set_on_resource(edit, found, wanted);
             continue;
         }
         /* A tag stands for the resources that it names. */
@@ -36,7 +61,7 @@ static struct hf_error *meta_editor(struct crm_edit *edit, void *context)
             xmlNode *tagged = resource_find(edit, hf_xml_get_or(reference, "id", ""));
 
             if (tagged != NULL)
-                crm_edit_set_attribute(edit, tagged, "meta_attributes", wanted->name, wanted->value);
+                set_on_resource(edit, tagged, wanted);
             any = any || tagged != NULL;
         }
         if (!any)
@@ -94,7 +119,7 @@ static struct hf_error *role_editor(struct crm_edit *edit, void *context)
         return resource_missing(edit, wanted->ids[0]);
     for (; resource != NULL && crm_is_resource(resource); resource = resource->parent)
         if (cib_is_promotable(resource)) {
-            crm_edit_set_attribute(edit, resource, "meta_attributes", "target-role", wanted->value);
+            set_on_resource(edit, resource, wanted);
             return NULL;
         }
     return hf_error_new(HF_REFUSED, "'%s' is not a promotable clone (meta promotable=true)", wanted->ids[0]);
@@ -102,7 +127,7 @@ static struct hf_error *role_editor(struct crm_edit *edit, void *context)
 
 static struct hf_error *set_role(struct session *session, char **argv, const char *role)
 {
-    struct meta_edit wanted = {.ids = argv + 1, .count = 1, .value = role};
+    struct meta_edit wanted = {.ids = argv + 1, .count = 1, .name = "target-role", .value = role};
     struct session_edit edit = {.editor = role_editor, .context = &wanted};
 
     return session_change(session, &edit, NULL);
@@ -125,6 +150,15 @@ static const char *role_of(const xmlNode *resource)
     const char *role = cib_own_value(resource, CIB_META, "target-role");
 
     return role != NULL ? role : "";
+}
+
+/* A restart must not start the members that were stopped on purpose. */
+static struct hf_error *set_own_role(struct session *session, char **id, const char *role)
+{
+    struct meta_edit wanted = {.ids = id, .count = 1, .name = "target-role", .value = role, .shallow = true};
+    struct session_edit edit = {.editor = meta_editor, .context = &wanted};
+
+    return session_change(session, &edit, NULL);
 }
 
 /* Stops, waits, and puts back what was said before. */
@@ -155,8 +189,8 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     if (error != NULL)
         return error;
     session->wait_ms = wait_ms;
-    error = set_meta(session, argv + 1, 1, "target-role", "Stopped");
-    back = set_meta(session, argv + 1, 1, "target-role", before);
+    error = set_own_role(session, argv + 1, "Stopped");
+    back = set_own_role(session, argv + 1, before);
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but did not start again", argv[1]);
     hf_error_free(back);

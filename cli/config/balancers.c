@@ -6,6 +6,7 @@
 
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
+#include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "lib/process/program.h"
 #include "cli/config/sentence.h"
@@ -18,16 +19,9 @@
 
 enum { LIMIT_MS = 10000, LIMIT_BYTES = 4 * 1024 * 1024 };
 
-static bool is_of(const xmlNode *element, const char *type)
-{
-    return hf_xml_is(element, "primitive") &&
-           strcmp(hf_xml_get_or(element, "provider", ""), "holdfast") == 0 &&
-           strcmp(hf_xml_get_or(element, "type", ""), type) == 0;
-}
-
 bool balancer_is(const xmlNode *element)
 {
-    return is_of(element, "IPVS");
+    return resource_is_own(element, "IPVS");
 }
 
 const char *balancer_parameter(const xmlNode *primitive, const char *name)
@@ -178,7 +172,7 @@ void balancer_clear(struct balancer *balancer)
 
 /* --- the configuration --- */
 
-static const xmlNode *find_service(const xmlNode *element, const struct service_key *key)
+const xmlNode *balancers_find(const xmlNode *element, const struct service_key *key)
 {
     HF_XML_EACH_ANY (child, element) {
         struct service_key other;
@@ -186,7 +180,7 @@ static const xmlNode *find_service(const xmlNode *element, const struct service_
         struct hf_error *error;
 
         if (!balancer_is(child)) {
-            found = find_service(child, key);
+            found = balancers_find(child, key);
         } else {
             error = service_key_parse(balancer_parameter(child, "service"), &other);
             if (error == NULL && service_key_compare(&other, key) == 0)
@@ -315,7 +309,7 @@ static void untrack_vip(struct crm_edit *edit, xmlNode *vip, const char *before,
 static void untrack_below(struct crm_edit *edit, const xmlNode *element, const char *before, const char *now)
 {
     HF_XML_EACH_ANY (child, element) {
-        if (is_of(child, "VIP"))
+        if (resource_is_own(child, "VIP"))
             untrack_vip(edit, (xmlNode *)child, before, now);
         else
             untrack_below(edit, child, before, now);
@@ -345,7 +339,7 @@ static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer)
     if (vip == NULL)
         return;
     balancer->vip = hf_strdup(hf_xml_get_or(vip, "id", ""));
-    balancer->follows = is_of(vip, "VIP");
+    balancer->follows = resource_is_own(vip, "VIP");
     if (balancer->follows) {
         const char *tracked = balancer_parameter(vip, "track_attribute");
         HF_CLEANUP(hf_freep)
@@ -361,7 +355,7 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
     struct balancer *balancer = context;
     const xmlNode *resources = hf_xml_child(edit->configuration, "resources");
     const xmlNode *found =
-        balancer->named ? crm_edit_find(edit, balancer->id) : find_service(resources, &balancer->key);
+        balancer->named ? crm_edit_find(edit, balancer->id) : balancers_find(resources, &balancer->key);
     HF_CLEANUP(hf_freep) char *attributes = balancers_attributes(edit);
     struct hf_error *error = NULL;
 
@@ -373,10 +367,10 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
         free(balancer->id);
         balancer->id = found != NULL ? hf_strdup(hf_xml_get_or(found, "id", "")) : free_id(edit);
     }
-    if (found == NULL && find_service(resources, &balancer->key) != NULL)
+    if (found == NULL && balancers_find(resources, &balancer->key) != NULL)
         return hf_error_new(HF_REFUSED, "service %s already belongs to resource %s",
                             value_of(balancer, "service"),
-                            hf_xml_get_or(find_service(resources, &balancer->key), "id", "?"));
+                            hf_xml_get_or(balancers_find(resources, &balancer->key), "id", "?"));
     if (found == NULL)
         error = create(edit, balancer);
     if (error != NULL)

@@ -10,6 +10,9 @@ bool balancer_is(const xmlNode *element);
 /* Returns "" if the parameter is not set. */
 const char *balancer_parameter(const xmlNode *primitive, const char *name);
 
+/* Returns the primitive below element that provides the service, or NULL. */
+const xmlNode *balancers_find(const xmlNode *element, const struct service_key *key);
+
 /* A parsed `configure ipvs' command. */
 struct balancer {
     char *id;          /* of the resource */

@@ -66,6 +66,13 @@ const xmlNode *resource_agent(const xmlNode *primitive)
     return template == NULL ? primitive : hf_xml_child_by_id(section, "template", template);
 }
 
+bool resource_is_own(const xmlNode *element, const char *type)
+{
+    return hf_xml_is(element, "primitive") &&
+           strcmp(hf_xml_get_or(element, "provider", ""), "holdfast") == 0 &&
+           strcmp(hf_xml_get_or(element, "type", ""), type) == 0;
+}
+
 bool resource_is_vip(const xmlNode *resource)
 {
     while (resource != NULL && !hf_xml_is(resource, "primitive"))

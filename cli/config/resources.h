@@ -20,6 +20,8 @@ const xmlNode *resource_promotable(const xmlNode *resource);
 const xmlNode *resource_member(const xmlNode *resource);
 /* Returns the element that names the agent: the primitive or its template. */
 const xmlNode *resource_agent(const xmlNode *primitive);
+/* Whether the element, which may be NULL, is a primitive with the agent ocf:holdfast:TYPE. */
+bool resource_is_own(const xmlNode *element, const char *type);
 /* Whether the resource is or contains an ocf:holdfast:VIP primitive. */
 bool resource_is_vip(const xmlNode *resource);
 /* Whether an id from the history or the scheduler ("web:1", "proxy-docker-0") is the resource or a part of

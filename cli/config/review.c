@@ -7,6 +7,7 @@
 
 #include "daemon/cib/query.h"
 #include "proto/checkd/words.h"
+#include "cli/config/resources.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
@@ -148,6 +149,56 @@ static struct hf_error *warn(const xmlNode *before, const xmlNode *primitive)
     return NULL;
 }
 
+/* --- colocations --- */
+
+static struct hf_error *review_role(const xmlNode *colocation, const char *id, const char *role)
+{
+    const xmlNode *clone;
+
+    if (id == NULL || (role != NULL && strcmp(role, "Started") != 0))
+        return NULL;
+    clone = hf_xml_child_by_id(cib_section(colocation, "resources"), "clone", id);
+    if (clone == NULL || !cib_is_promotable(clone) || !resource_is_vip(clone))
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "colocation %s: %s runs on every node; use %s:Promoted for the node that has the VIP",
+                        hf_xml_get_or(colocation, "id", ""), id, id);
+}
+
+struct hf_error *review_colocation(const xmlNode *element)
+{
+    struct hf_error *error;
+
+    if (!hf_xml_is(element, "rsc_colocation"))
+        return NULL;
+    error = review_role(element, hf_xml_get(element, "with-rsc"), hf_xml_get(element, "with-rsc-role"));
+    if (error == NULL)
+        error = review_role(element, hf_xml_get(element, "rsc"), hf_xml_get(element, "rsc-role"));
+    HF_XML_EACH (set, element, "resource_set")
+        HF_XML_EACH (member, set, "resource_ref")
+            if (error == NULL)
+                error = review_role(element, hf_xml_get(member, "id"), hf_xml_get(set, "role"));
+    return error;
+}
+
+static void warn_colocations(const xmlNode *before, const xmlNode *after)
+{
+    xmlHashTable *known = xmlHashCreate(64);
+
+    HF_XML_EACH (old, hf_xml_child(before, "constraints"), "rsc_colocation")
+        xmlHashAddEntry(known, (const xmlChar *)hf_xml_get_or(old, "id", ""), old);
+    HF_XML_EACH (colocation, hf_xml_child(after, "constraints"), "rsc_colocation") {
+        const xmlNode *old = xmlHashLookup(known, (const xmlChar *)hf_xml_get_or(colocation, "id", ""));
+        HF_CLEANUP(hf_error_freep) struct hf_error *warning = NULL;
+
+        if (old == NULL || !crm_same(old, colocation, true, NULL))
+            warning = review_colocation(colocation);
+        if (warning != NULL)
+            fprintf(stderr, "holdfast: warning: %s\n", hf_error_text(warning));
+    }
+    xmlHashFree(known, NULL);
+}
+
 /* --- alerts --- */
 
 static void warn_alert(const xmlNode *alert, const char *problem, const char *hint)
@@ -213,6 +264,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     crm_acl_rules_warn(before, after, &warnings);
     fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));
+    warn_colocations(before, after);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);
 }

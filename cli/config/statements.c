@@ -420,13 +420,38 @@ static void keep_numbers(const struct crm_edit *edit, const struct crm_statement
     }
 }
 
+/* before: the constraints that had no meaning already, or NULL to check no constraints. */
+static struct hf_error *check_applied(const struct statements_edit *wanted, const struct crm_edit *edit,
+                                      xmlHashTable *before)
+{
+    struct written written = {stated_constraints(wanted->statements),
+                              mentions(wanted->statements, "fencing-topology")};
+    struct hf_error *error = before != NULL ? check_constraints(wanted, edit, written.constraints, before) : NULL;
+
+    if (error == NULL && !wanted->session->force)
+        error = check_topology(wanted, edit);
+    if (error == NULL)
+        cib_configuration_each_absent(edit->configuration, tell_absent, &written);
+    xmlHashFree(written.constraints, NULL);
+    if (error == NULL && !wanted->session->force)
+        error = check_agents(wanted, edit);
+    return error;
+}
+
+struct hf_error *statements_check(const struct statements_edit *wanted, const struct crm_edit *edit)
+{
+    xmlHashTable *known = meaningless_constraints(edit);
+    struct hf_error *error = check_applied(wanted, edit, known);
+
+    xmlHashFree(known, NULL);
+    return error;
+}
+
 static struct hf_error *statements_editor(struct crm_edit *edit, void *context)
 {
     const struct statements_edit *wanted = context;
     bool ties = mentions(wanted->statements, "constraints") || mentions(wanted->statements, "resources");
     xmlHashTable *before = ties && !wanted->session->force ? meaningless_constraints(edit) : NULL;
-    struct written written = {stated_constraints(wanted->statements),
-                              mentions(wanted->statements, "fencing-topology")};
     struct crm_statements copies;
     struct hf_error *error = NULL;
 
@@ -442,16 +467,9 @@ static struct hf_error *statements_editor(struct crm_edit *edit, void *context)
         error =
             crm_edit_apply_all(edit, &copies, wanted->scope == STATEMENTS_UPDATE ? CRM_UPDATE : CRM_CREATE);
     crm_statements_free(&copies);
-    if (error == NULL && before != NULL)
-        error = check_constraints(wanted, edit, written.constraints, before);
-    if (error == NULL && !wanted->session->force)
-        error = check_topology(wanted, edit);
     if (error == NULL)
-        cib_configuration_each_absent(edit->configuration, tell_absent, &written);
-    xmlHashFree(written.constraints, NULL);
+        error = check_applied(wanted, edit, before);
     xmlHashFree(before, NULL);
-    if (error == NULL && !wanted->session->force)
-        error = check_agents(wanted, edit);
     return error;
 }
 
@@ -487,12 +505,8 @@ static void upgrade_statement(const struct crm_statement *statement, struct hf_b
             dash_names(set, OPTION_META, said);
 }
 
-struct hf_error *statements_change(const struct statements_edit *wanted, bool *changed)
+struct hf_error *statements_prepare(const struct statements_edit *wanted)
 {
-    struct session_edit edit = {.editor = statements_editor,
-                                .context = (void *)wanted,
-                                .anew = wanted->scope == STATEMENTS_REPLACE,
-                                .seen = wanted->seen};
     HF_CLEANUP(hf_buf_free) struct hf_buf said = {0};
     struct hf_error *error = NULL;
 
@@ -504,8 +518,17 @@ struct hf_error *statements_change(const struct statements_edit *wanted, bool *c
             error = hosts_resource(wanted->statements->statement[i].element, wanted->foreign || wanted->session->force);
     if (error == NULL && !wanted->session->force)
         error = check_options(wanted);
-    if (error == NULL)
-        error = check_twice(wanted->statements);
+    return error != NULL ? error : check_twice(wanted->statements);
+}
+
+struct hf_error *statements_change(const struct statements_edit *wanted, bool *changed)
+{
+    struct session_edit edit = {.editor = statements_editor,
+                                .context = (void *)wanted,
+                                .anew = wanted->scope == STATEMENTS_REPLACE,
+                                .seen = wanted->seen};
+    struct hf_error *error = statements_prepare(wanted);
+
     return error != NULL ? error : session_change(wanted->session, &edit, changed);
 }
 

@@ -25,6 +25,10 @@ struct statements_edit {
 
 /* Makes the change; agents are checked unless session->force. */
 struct hf_error *statements_change(const struct statements_edit *edit, bool *changed) HF_MUST_CHECK;
+/* The checks of statements_change(), for a caller that applies the statements itself.  The first function also
+ * replaces old words and host names in the statements.  The second one needs the finished edit. */
+struct hf_error *statements_prepare(const struct statements_edit *wanted) HF_MUST_CHECK;
+struct hf_error *statements_check(const struct statements_edit *wanted, const struct crm_edit *edit) HF_MUST_CHECK;
 /* Reads a text: crm statements, or XML (<cib>, <configuration> or one object) if it begins with '<'. */
 bool statements_are_xml(const char *text, size_t length);
 struct hf_error *statements_read(const char *text, size_t length, const char *source,

@@ -238,7 +238,7 @@ void session_tell_upgraded(const char *lines)
 }
 
 /* Old words may come in with a dump of "configure show", or stand there already: neither is in the way. */
-static void upgrade(xmlNode *configuration)
+void session_upgrade(xmlNode *configuration)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf said = {0};
 
@@ -263,7 +263,7 @@ static struct hf_error *run_editor(xmlDoc *cib, const struct session_edit *edit)
         error = crm_edit_finish(&work);
     crm_edit_end(&work);
     if (error == NULL)
-        upgrade(configuration);
+        session_upgrade(configuration);
     return error;
 }
 

@@ -120,6 +120,8 @@ struct hf_error *session_check_change(struct session *session, xmlDoc *before, x
 
 /* Tells on standard error, line by line, what old words of a configuration were changed to. */
 void session_tell_upgraded(const char *lines);
+/* Replaces the old words in a <configuration>, and reports that on standard error. */
+void session_upgrade(xmlNode *configuration);
 /* A text that the user names ("-": standard input), at most limit bytes; the caller's. HF_REFUSED above. */
 struct hf_error *session_read_text(const char *path, size_t limit, char **text, size_t *length) HF_MUST_CHECK;
 /* Writes a file as a whole or not at all. "-" is standard output. */

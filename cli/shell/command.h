@@ -97,6 +97,8 @@ int command_force(struct session *session, int argc, char **argv);
 /* Parts of `configure` that have a file of their own, cmd_objects.c. */
 command_function run_set_value, run_filter, run_validate_all, run_ptest, run_schema, run_upgrade;
 command_function run_report;     /* cmd_report.c */
+command_function run_apply;      /* cmd_apply.c */
+command_function run_service;    /* `configure service', cmd_service.c */
 command_function run_check;      /* cmd_check.c */
 command_function run_import_foreign; /* cmd_import.c */
 command_function run_export;         /* cmd_export.c */

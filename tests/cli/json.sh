@@ -28,6 +28,11 @@ table() {
 2 json history story
 2 json alert test
 0 json metrics
+3 json apply /dev/null
+0 json --force apply /dev/null
+1 no --force apply --check /dev/null
+0 json configure show --short
+3 json --force configure service myapp with nobody
 2 json backup web.backup
 2 json restore web.backup
 2 json setup web x y

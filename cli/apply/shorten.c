@@ -1,0 +1,259 @@
+/* shorten.c - see shorten.h.
+ *
+ * A proposer guesses a resource's short form, and removes the objects that it should stand for from a copy of
+ * the configuration.  The guess is used only if expanding it restores the configuration.  A change to a
+ * generator can therefore make the output longer, but not wrong.  Forms are tried in the reverse order of
+ * their expansion. */
+#include "cli/apply/shorten.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/apply/equivalence.h"
+#include "cli/apply/operational.h"
+#include "cli/apply/short_form.h"
+#include "cli/config/resources.h"
+#include "cli/crm/print.h"
+#include "daemon/cib/query.h"
+#include "lib/xml.h"
+
+/* Returns false if it has no guess. */
+typedef bool proposer(struct crm_edit *edit, xmlNode *primitive, struct hf_buf *line);
+
+struct shortening {
+    xmlNode *rest; /* the <configuration> without the objects that the lines stand for */
+    char *lines;
+    bool has_haproxy;
+};
+
+static void put_option(struct hf_buf *line, const char *name, const char *value)
+{
+    if (value == NULL)
+        return;
+    hf_buf_putc(line, ' ');
+    crm_print_pair(line, name, value);
+}
+
+static void put_id(struct hf_buf *line, const xmlNode *primitive, const char *usual)
+{
+    if (strcmp(hf_xml_get_or(primitive, "id", ""), usual) != 0)
+        put_option(line, "id", hf_xml_get(primitive, "id"));
+}
+
+static void put_text(struct hf_buf *line, const char *before, const char *text)
+{
+    if (text != NULL && *text != '\0')
+        hf_buf_printf(line, "%s%s", before, text);
+}
+
+/* --- proposers --- */
+
+static bool propose_service(struct crm_edit *edit, xmlNode *primitive, struct hf_buf *line)
+{
+    const char *vip = unit_service_detach(edit, hf_xml_get_or(primitive, "id", ""), NULL);
+    const char *unit = hf_xml_get_or(primitive, "type", "");
+
+    hf_buf_puts(line, "service ");
+    crm_print_word(line, unit);
+    put_text(line, " with ", vip);
+    put_id(line, primitive, unit);
+    put_option(line, "start-timeout", unit_service_timeout(primitive, "start"));
+    put_option(line, "stop-timeout", unit_service_timeout(primitive, "stop"));
+    put_option(line, "requires", cib_own_value(primitive, CIB_META, "requires"));
+    crm_edit_remove(edit, primitive);
+    return vip != NULL;
+}
+
+static bool propose_ipvs(struct crm_edit *edit, xmlNode *primitive, struct hf_buf *line)
+{
+    HF_CLEANUP(hf_freep) char *attributes = balancers_attributes(edit);
+    HF_CLEANUP(hf_freep)
+    char *implied = hf_asprintf(" attribute %s-quorum", hf_xml_get_or(primitive, "id", ""));
+    HF_CLEANUP(hf_freep) char *options = hf_asprintf(" %s", balancer_parameter(primitive, "options"));
+    HF_CLEANUP(hf_freep) char *servers = hf_strdup(balancer_parameter(primitive, "real_servers"));
+    char *suffix = strstr(options, implied);
+
+    if (suffix != NULL && strcmp(suffix, implied) == 0)
+        *suffix = '\0';
+    hf_buf_printf(line, "ipvs %s", balancer_parameter(primitive, "service"));
+    put_text(line, " ", cib_parameter(primitive, "scheduler"));
+    put_text(line, " ", cib_parameter(primitive, "method"));
+    hf_buf_puts(line, options);
+    put_text(line, " sorry ", cib_parameter(primitive, "sorry_server"));
+    for (char *rest = servers, *server; (server = strsep(&rest, ",")) != NULL;)
+        put_text(line, " to ", server + strspn(server, " "));
+    put_text(line, " check ", cib_parameter(primitive, "check"));
+    put_id(line, primitive, "ipvs");
+    crm_edit_remove(edit, primitive->parent);
+    balancers_untrack(edit, attributes);
+    return true;
+}
+
+static void put_addresses(struct hf_buf *line, const char *keyword, const xmlNode *vip)
+{
+    hf_buf_puts(line, keyword);
+    put_text(line, " ", cib_parameter(vip, "ip"));
+    put_text(line, "/", cib_parameter(vip, "cidr_netmask"));
+}
+
+static void put_vip_options(struct hf_buf *line, const xmlNode *vip)
+{
+    CIB_EACH_PAIR (pair, vip, CIB_PARAMETERS)
+        if (strcmp(pair.name, "ip") != 0 && strcmp(pair.name, "cidr_netmask") != 0)
+            put_option(line, pair.name, pair.value);
+    put_id(line, vip, "vip");
+}
+
+static bool propose_vip(struct crm_edit *edit, xmlNode *vip, struct hf_buf *line)
+{
+    put_addresses(line, "vip", vip);
+    put_vip_options(line, vip);
+    crm_edit_remove(edit, vip->parent);
+    return true;
+}
+
+static bool has_vip(const xmlNode *proxy)
+{
+    const xmlNode *constraint;
+
+    HF_XML_EACH (clone, cib_section(proxy, "resources"), "clone")
+        if (resource_is_vip(clone) && short_form_proxy(resource_member(clone), &constraint) == proxy)
+            return true;
+    return false;
+}
+
+static bool propose_haproxy(struct crm_edit *edit, xmlNode *vip, struct hf_buf *line)
+{
+    const xmlNode *constraint = NULL, *proxy = short_form_proxy(vip, &constraint);
+    const char *bind = cib_parameter(proxy, "bind"), *port = bind != NULL ? strrchr(bind, ':') : NULL;
+
+    if (proxy == NULL)
+        return false;
+    put_addresses(line, "haproxy", vip);
+    put_text(line, " to ", cib_parameter(proxy, "servers"));
+    if (port != NULL && strcmp(port, cib_parameter(proxy, "certificate") != NULL ? ":443" : ":80") != 0)
+        put_option(line, "port", port + 1);
+    CIB_EACH_PAIR (pair, proxy, CIB_PARAMETERS)
+        if (strcmp(pair.name, "servers") != 0 && strcmp(pair.name, "bind") != 0)
+            put_option(line, pair.name, pair.value);
+    put_vip_options(line, vip);
+    crm_edit_remove(edit, (xmlNode *)constraint);
+    crm_edit_remove(edit, vip->parent);
+    if (!has_vip(proxy))
+        crm_edit_remove(edit, proxy->parent);
+    return true;
+}
+
+/* --- verifying --- */
+
+static bool restores(const char *line, xmlNode *reduced, const xmlNode *whole)
+{
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *expanded = xmlDocCopyNode(reduced, NULL, 1);
+    HF_CLEANUP(crm_words_free) struct crm_words words = {0};
+    HF_CLEANUP(short_form_clear) struct short_form form = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    struct crm_lexer lexer;
+    struct crm_edit edit;
+    bool more;
+
+    crm_lexer_init(&lexer, line, strlen(line));
+    error = crm_lex(&lexer, &words, &more);
+    if (error == NULL)
+        error = short_form_read(&form, &words);
+    if (error != NULL || lexer.at != lexer.end)
+        return false;
+    crm_edit_begin(&edit, expanded);
+    error = short_form_expand(&form, &edit, NULL);
+    crm_edit_end(&edit);
+    return error == NULL && equivalence_holds(whole, expanded);
+}
+
+static bool attempt(struct shortening *shortening, const xmlNode *primitive, proposer *propose)
+{
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *reduced = xmlDocCopyNode(shortening->rest, NULL, 1);
+    HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
+    struct crm_edit edit;
+
+    crm_edit_begin(&edit, reduced);
+
+    xmlNode *own = resource_find(&edit, hf_xml_get_or(primitive, "id", ""));
+    bool proposed = own != NULL && propose(&edit, own, &line);
+
+    crm_edit_end(&edit);
+    if (!proposed || !restores(hf_buf_text(&line), reduced, shortening->rest))
+        return false;
+    hf_buf_printf(&line, "\n%s", shortening->lines);
+    free(shortening->lines);
+    shortening->lines = hf_buf_take(&line);
+    xmlFreeNode(shortening->rest);
+    shortening->rest = HF_STEAL(reduced);
+    return true;
+}
+
+static void shorten_resources(struct shortening *shortening, xmlNode *resources)
+{
+    xmlNode *last = xmlLastElementChild(resources);
+
+    for (xmlNode *at = last; at != NULL; at = xmlPreviousElementSibling(at))
+        if (strcmp(hf_xml_get_or(at, "class", ""), "systemd") == 0)
+            attempt(shortening, at, propose_service);
+    for (xmlNode *at = last; at != NULL; at = xmlPreviousElementSibling(at))
+        if (resource_is_own(resource_member(at), "IPVS"))
+            attempt(shortening, resource_member(at), propose_ipvs);
+    for (xmlNode *at = last; at != NULL; at = xmlPreviousElementSibling(at)) {
+        if (!resource_is_own(resource_member(at), "VIP"))
+            continue;
+        if (attempt(shortening, resource_member(at), propose_haproxy))
+            shortening->has_haproxy = true;
+        else
+            attempt(shortening, resource_member(at), propose_vip);
+    }
+}
+
+/* --- the remaining statements --- */
+
+/* The form haproxy disables fencing if there is no fence device. */
+static void omit_implied_property(xmlNode *configuration)
+{
+    const xmlNode *section = hf_xml_child(configuration, "crm_config"), *set = hf_xml_child(section, NULL);
+    struct crm_edit edit;
+
+    if (strcmp(hf_xml_get_or(set, "id", ""), "cib-bootstrap-options") != 0 ||
+        hf_xml_next(set, NULL) != NULL ||
+        strcmp(hf_xml_get_or(cib_own_pair(section, CIB_PROPERTIES, "stonith-enabled"), "value", ""),
+               "false") != 0)
+        return;
+    crm_edit_begin(&edit, configuration);
+    operational_set_property(&edit, "stonith-enabled", NULL);
+    if (resource_fencing_is_settled(configuration))
+        operational_set_property(&edit, "stonith-enabled", "false");
+    crm_edit_end(&edit);
+}
+
+static void omit_plain_nodes(const xmlNode *nodes)
+{
+    for (xmlNode *node = hf_xml_child(nodes, "node"), *next; node != NULL; node = next) {
+        next = hf_xml_next(node, "node");
+        if (hf_xml_child(node, NULL) == NULL && hf_xml_get(node, "description") == NULL)
+            hf_xml_remove(node);
+    }
+}
+
+char *shorten_configuration(const xmlNode *configuration)
+{
+    struct shortening shortening = {.rest = xmlDocCopyNode((xmlNode *)configuration, NULL, 1),
+                                    .lines = hf_strdup("")};
+    struct hf_buf text = {0};
+
+    operational_remove(shortening.rest);
+    shorten_resources(&shortening, hf_xml_child(configuration, "resources"));
+    if (shortening.has_haproxy)
+        omit_implied_property(shortening.rest);
+    omit_plain_nodes(hf_xml_child(shortening.rest, "nodes"));
+    hf_buf_puts(&text, shortening.lines);
+    crm_print_configuration(&text, shortening.rest);
+    xmlFreeNode(shortening.rest);
+    free(shortening.lines);
+    return hf_buf_take(&text);
+}

@@ -1,0 +1,229 @@
+/* services.c - see services.h. */
+#include "cli/config/services.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/config/resources.h"
+#include "cli/config/sentence.h"
+#include "cli/config/vips.h"
+#include "daemon/cib/query.h"
+#include "lib/duration.h"
+#include "lib/xml.h"
+
+enum { LONGEST_UNIT = 150 };
+
+/* --- arguments --- */
+
+static char *short_unit(const char *name)
+{
+    const char *suffix = strrchr(name, '.');
+
+    return suffix != NULL && strcmp(suffix, ".service") == 0 ? hf_strndup(name, (size_t)(suffix - name))
+                                                             : hf_strdup(name);
+}
+
+static bool is_unit(const char *name)
+{
+    size_t length = strlen(name);
+
+    for (size_t i = 0; i < length; i++)
+        if (!isalnum((unsigned char)name[i]) && strchr("_.@\\-", name[i]) == NULL)
+            return false;
+    return length > 0 && length <= LONGEST_UNIT && name[length - 1] != '@';
+}
+
+static const char *option_value(const char *word, const char *name)
+{
+    size_t length = strlen(name);
+
+    return strncmp(word, name, length) == 0 && word[length] == '=' ? word + length + 1 : NULL;
+}
+
+static struct hf_error *read_timeout(const char *word, const char **timeout)
+{
+    int64_t ms = 0;
+
+    *timeout = strchr(word, '=') + 1;
+    if (!hf_duration_ms(*timeout, HF_BARE_SECONDS, &ms) || ms == 0)
+        return hf_error_new(HF_USAGE, "found '%s', expected a time such as 10s", word);
+    return NULL;
+}
+
+static struct hf_error *read_option(struct unit_service *service, const char *word)
+{
+    if (option_value(word, "start-timeout") != NULL)
+        return read_timeout(word, &service->start_timeout);
+    if (option_value(word, "stop-timeout") != NULL)
+        return read_timeout(word, &service->stop_timeout);
+    if (strcmp(word, "requires=quorum") == 0) {
+        service->requirement = "quorum";
+        return NULL;
+    }
+    if (option_value(word, "id") == NULL)
+        return hf_error_new(
+            HF_USAGE, "found '%s', expected id=, start-timeout=, stop-timeout= or requires=quorum", word);
+    free(service->id);
+    service->id = hf_strdup(option_value(word, "id"));
+    return NULL;
+}
+
+struct hf_error *unit_service_read(struct unit_service *service, int count, char *const *words)
+{
+    static const char prefix[] = "systemd:";
+    struct hf_error *error = NULL;
+
+    *service = (struct unit_service){0};
+    if (count < 3 || strcmp(words[1], "with") != 0)
+        return hf_error_new(HF_USAGE, "a service needs a unit and a VIP, as in 'service myapp with vip'");
+    service->unit =
+        short_unit(words[0] + (strncmp(words[0], prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0));
+    service->vip = words[2];
+    if (!is_unit(service->unit))
+        return hf_error_new(HF_USAGE,
+                            "'%.60s' is not the name of a systemd unit\n"
+                            "hint: use a name such as myapp, myapp@blue or report.timer",
+                            words[0]);
+    service->id = hf_strdup(service->unit);
+    for (char *at = service->id; (at = strpbrk(at, "@\\")) != NULL;)
+        *at = '-';
+    for (int i = 3; i < count && error == NULL; i++)
+        error = read_option(service, words[i]);
+    if (error == NULL && (!crm_is_id(service->id) || strlen(service->id) > LONGEST_UNIT))
+        error = hf_error_new(HF_USAGE, "'%.60s' is not a valid resource id\nhint: choose one with id=NAME",
+                             service->id);
+    return error;
+}
+
+void unit_service_clear(struct unit_service *service)
+{
+    free(service->unit);
+    free(service->id);
+    *service = (struct unit_service){0};
+}
+
+/* --- the configuration --- */
+
+static struct hf_error *define(struct crm_edit *edit, const char *const *words, size_t count)
+{
+    HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
+    struct sentence sentence = {0};
+    struct hf_error *error;
+
+    sentence_say_all(&sentence, words, count);
+    error = sentence_end(&sentence, &statements);
+    return error != NULL ? error : crm_edit_apply(edit, &statements.statement[0], CRM_UPDATE);
+}
+
+/* The constraints are named after the VIP's primitive, even if the user names its clone. */
+static const char *vip_name(const xmlNode *resource)
+{
+    return hf_xml_get_or(cib_is_promotable(resource) ? resource_member(resource) : resource, "id", "");
+}
+
+static struct hf_error *attach(struct crm_edit *edit, const char *id, const xmlNode *vip)
+{
+    const char *target = hf_xml_get_or(vip, "id", "");
+    bool promotable = cib_is_promotable(vip);
+    HF_CLEANUP(hf_freep) char *colocation_id = hf_asprintf("%s-with-%s", id, vip_name(vip));
+    HF_CLEANUP(hf_freep) char *order_id = hf_asprintf("%s-before-%s", vip_name(vip), id);
+    HF_CLEANUP(hf_freep) char *owner = hf_asprintf("%s%s", target, promotable ? ":Promoted" : "");
+    HF_CLEANUP(hf_freep) char *first = hf_asprintf("%s:%s", target, promotable ? "promote" : "start");
+    HF_CLEANUP(hf_freep) char *then = hf_asprintf("%s:start", id);
+    const char *const colocation[] = {"colocation", colocation_id, "inf:", id, owner};
+    const char *const order[] = {"order", order_id, "Mandatory:", first, then};
+    struct hf_error *error = define(edit, colocation, HF_ARRAY_LENGTH(colocation));
+
+    return error != NULL ? error : define(edit, order, HF_ARRAY_LENGTH(order));
+}
+
+const char *unit_service_detach(struct crm_edit *edit, const char *id, const char *kept)
+{
+    HF_XML_EACH (colocation, hf_xml_child(edit->configuration, "constraints"), "rsc_colocation") {
+        const xmlNode *vip = resource_find(edit, hf_xml_get_or(colocation, "with-rsc", ""));
+
+        if (vip == NULL || (!resource_is_vip(vip) && cib_parameter(vip, "ip") == NULL))
+            continue;
+
+        const char *name = vip_name(vip);
+        HF_CLEANUP(hf_freep) char *colocation_id = hf_asprintf("%s-with-%s", id, name);
+        HF_CLEANUP(hf_freep) char *order_id = hf_asprintf("%s-before-%s", name, id);
+        xmlNode *order = crm_edit_find(edit, order_id);
+
+        if (crm_edit_find(edit, colocation_id) != colocation || (kept != NULL && strcmp(name, kept) == 0))
+            continue;
+        crm_edit_remove(edit, colocation);
+        if (hf_xml_is(order, "rsc_order"))
+            crm_edit_remove(edit, order);
+        return name;
+    }
+    return NULL;
+}
+
+static struct hf_error *ensure_primitive(struct crm_edit *edit, const struct unit_service *service)
+{
+    const xmlNode *old = crm_edit_find(edit, service->id);
+    HF_CLEANUP(hf_freep) char *agent = hf_asprintf("systemd:%s", service->unit);
+    HF_CLEANUP(hf_freep) char *old_unit = short_unit(hf_xml_get_or(old, "type", ""));
+    const char *const words[] = {"primitive", service->id, agent, "op", "monitor", "interval=5s"};
+
+    if (old == NULL || hf_xml_is(old, "node"))
+        return define(edit, words, HF_ARRAY_LENGTH(words));
+    if (strcmp(hf_xml_get_or(old, "class", ""), "systemd") != 0 || strcmp(old_unit, service->unit) != 0)
+        return hf_error_new(HF_REFUSED,
+                            "'%s' already exists and is not %s\nhint: choose another name with id=NAME",
+                            service->id, agent);
+    if (!hf_xml_is(old->parent, "resources"))
+        return hf_error_new(HF_REFUSED, "'%s' is already in %s %s", service->id,
+                            (const char *)old->parent->name, hf_xml_get_or(old->parent, "id", ""));
+    return NULL;
+}
+
+/* Finds the resource that the constraints must name. */
+static struct hf_error *find_vip(const struct crm_edit *edit, const char *name, const xmlNode **vip)
+{
+    *vip = resource_find(edit, name);
+    if (*vip == NULL)
+        *vip = vips_find(hf_xml_child(edit->configuration, "resources"), name);
+    if (*vip == NULL)
+        return hf_error_new(
+            HF_REFUSED, "there is no VIP '%s'\nhint: give the id or the address of a configured VIP", name);
+    if (resource_is_vip(*vip) && resource_promotable(*vip) != NULL)
+        *vip = resource_promotable(*vip);
+    else if (cib_parameter(*vip, "ip") == NULL)
+        return hf_error_new(HF_REFUSED, "resource '%s' is not a VIP", name);
+    return NULL;
+}
+
+struct hf_error *unit_service_edit(struct crm_edit *edit, void *context)
+{
+    const struct unit_service *service = context;
+    const xmlNode *vip;
+    struct hf_error *error = find_vip(edit, service->vip, &vip);
+
+    if (error == NULL)
+        error = ensure_primitive(edit, service);
+    if (error != NULL)
+        return error;
+
+    xmlNode *primitive = crm_edit_find(edit, service->id);
+
+    if (service->start_timeout != NULL)
+        hf_xml_set(crm_edit_operation(edit, primitive, "start", NULL), "timeout", service->start_timeout);
+    if (service->stop_timeout != NULL)
+        hf_xml_set(crm_edit_operation(edit, primitive, "stop", NULL), "timeout", service->stop_timeout);
+    if (service->requirement != NULL)
+        crm_edit_set_attribute(edit, primitive, CIB_META, "requires", service->requirement);
+    unit_service_detach(edit, service->id, vip_name(vip));
+    return attach(edit, service->id, vip);
+}
+
+const char *unit_service_timeout(const xmlNode *primitive, const char *operation)
+{
+    HF_XML_EACH (op, hf_xml_child(primitive, "operations"), "op")
+        if (strcmp(hf_xml_get_or(op, "name", ""), operation) == 0)
+            return hf_xml_get(op, "timeout");
+    return NULL;
+}

@@ -1,0 +1,26 @@
+/* services.h - a systemd unit that runs on the node that has a VIP (`configure service'). */
+#ifndef HF_CLI_CONFIG_SERVICES_H
+#define HF_CLI_CONFIG_SERVICES_H
+
+#include "cli/crm/edit.h"
+
+/* The const members are borrowed from the arguments.  An option that was not given is NULL. */
+struct unit_service {
+    char *unit; /* without ".service" */
+    char *id;
+    const char *vip; /* a resource or an address */
+    const char *start_timeout, *stop_timeout, *requirement;
+};
+
+/* Parses UNIT with VIP [NAME=VALUE...].  The caller clears the service, even after an error. */
+struct hf_error *unit_service_read(struct unit_service *service, int count, char *const *words) HF_MUST_CHECK;
+void unit_service_clear(struct unit_service *service);
+/* A session_editor that creates or updates the resource and its two constraints. */
+struct hf_error *unit_service_edit(struct crm_edit *edit, void *service) HF_MUST_CHECK;
+/* Removes the constraints that unit_service_edit() made for the resource, except those for the VIP `kept',
+ * which may be NULL.  Returns the id of the VIP that they named, or NULL. */
+const char *unit_service_detach(struct crm_edit *edit, const char *id, const char *kept);
+/* Returns the timeout that the primitive sets for an operation, or NULL. */
+const char *unit_service_timeout(const xmlNode *primitive, const char *operation);
+
+#endif
