@@ -635,7 +635,9 @@ static struct hf_error *run_save(struct session *session, int argc, char **argv)
         return hf_error_new(HF_USAGE, "no file was specified\n"
                                       "hint: run 'configure save [xml] [ID...] FILE'");
     error = shown_text(session, cib, argv + 1, (size_t)argc - 2, xml, &text);
-    return error != NULL ? error : session_write_text(argv[argc - 1], text);
+    return error != NULL ? error
+                         : result_save(session, argc > 2 ? "the selected objects" : "the configuration",
+                                       argv[argc - 1], text);
 }
 
 /* --- load, edit --- */

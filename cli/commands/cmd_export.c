@@ -4,6 +4,7 @@
 
 #include "cli/shell/command.h"
 #include "cli/config/export.h"
+#include "cli/session/result.h"
 #include "lib/print.h"
 #include "lib/xml.h"
 
@@ -42,7 +43,7 @@ struct hf_error *run_export(struct session *session, int argc, char **argv)
     tree = hf_xml_text(xmlDocGetRootElement(cib), true);
     text = hf_asprintf("%s\n", tree);
     if (file != NULL)
-        return session_write_text(file, text);
+        return result_save(session, "a CIB for Pacemaker", file, text);
     hf_write_string(session->writer, "cib", NULL, text);
     if (!session->json)
         hf_write_raw(session->writer, text);

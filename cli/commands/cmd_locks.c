@@ -17,7 +17,7 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
 static struct hf_error *run_teach(struct session *session, int argc, char **argv)
 {
     return result_add(session, arbiter_teach(NULL, argv[1], argv[2]),
-                      "Told the lock server that cluster %s has reached term %s.", argv[1], argv[2]);
+                      ARBITER_TEACH_RESULT, argv[1], argv[2]);
 }
 
 static struct hf_error *run_new_cluster(struct session *session, int argc, char **argv)
@@ -26,7 +26,7 @@ static struct hf_error *run_new_cluster(struct session *session, int argc, char 
         session, "Warning: if cluster %s has ever had a lock, two nodes can own one lock.\nIs the cluster new?", argv[1]);
 
     return result_add(session, error != NULL ? error : arbiter_new_cluster(NULL, argv[1]),
-                      "Told the lock server that cluster %s has never had a lock.", argv[1]);
+                      ARBITER_NEW_RESULT, argv[1]);
 }
 
 static const struct command arbiter_commands[] = {
@@ -50,18 +50,18 @@ const struct command_area area_arbiter = {"arbiter", "The lock server on this ma
 
 static struct hf_error *run_new_key(struct session *session, int argc, char **argv)
 {
-    return result_add(session, lock_key_new(argv[2], argv[1]), "Created %s for cluster %s.", argv[2],
+    return result_add(session, lock_key_new(argv[2], argv[1]), LOCK_KEY_NEW_RESULT, argv[2],
                       argv[1]);
 }
 
 static struct hf_error *run_add(struct session *session, int argc, char **argv)
 {
-    return result_add(session, lock_key_add(argv[1]), "Added a key to %s. It is not in use yet.", argv[1]);
+    return result_add(session, lock_key_add(argv[1]), LOCK_KEY_ADD_RESULT, argv[1]);
 }
 
 static struct hf_error *run_use(struct session *session, int argc, char **argv)
 {
-    return result_add(session, lock_key_use(argv[1]), "Selected the newest key in %s for use.", argv[1]);
+    return result_add(session, lock_key_use(argv[1]), LOCK_KEY_USE_RESULT, argv[1]);
 }
 
 static struct hf_error *run_prune(struct session *session, int argc, char **argv)
@@ -69,7 +69,7 @@ static struct hf_error *run_prune(struct session *session, int argc, char **argv
     struct hf_error *error = command_confirm(session, "Permanently delete the unused keys in %s?", argv[1]);
 
     return result_add(session, error != NULL ? error : lock_key_prune(argv[1]),
-                      "Removed all unused keys from %s.", argv[1]);
+                      LOCK_KEY_PRUNE_RESULT, argv[1]);
 }
 
 static const struct command key_commands[] = {

@@ -3,6 +3,8 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
 
 static void HF_PRINTF(2, 0) add_line(struct session *session, const char *format, va_list arguments)
 {
@@ -34,6 +36,17 @@ struct hf_error *result_replace(struct session *session, struct hf_error *error,
     add_line(session, format, arguments);
     va_end(arguments);
     return NULL;
+}
+
+struct hf_error *result_save(struct session *session, const char *what, const char *path, const char *text)
+{
+    struct hf_error *error = session_write_text(path, text);
+    struct stat status;
+
+    /* A device or pipe may be standard output, where the sentence would corrupt the data. */
+    if (strcmp(path, "-") == 0 || stat(path, &status) != 0 || !S_ISREG(status.st_mode))
+        return error;
+    return result_add(session, error, "Saved %s to %s.", what, path);
 }
 
 /* A write error is ignored, because the exit code must say that the change was made. */

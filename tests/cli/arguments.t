@@ -86,4 +86,5 @@ primitive b ocf:heartbeat:Dummy
 $ holdfast resource param a set state --verbose
 Set parameter state=--verbose on resource a.
 $ holdfast configure save -- -n && ls ./-n
+Saved the configuration to -n.
 ./-n

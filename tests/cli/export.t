@@ -23,6 +23,7 @@ vip: Pacemaker cannot run ocf:holdfast:VIP; use --plain to convert it
 proxy: Pacemaker cannot run ocf:holdfast:haproxy without Holdfast's package; use --plain to convert it
 balancer: Pacemaker cannot run ocf:holdfast:IPVS without Holdfast's package
 mail: Pacemaker has no built-in mail or webhook alerts
+Saved a CIB for Pacemaker to same.xml.
 $ holdfast export --plain
 proxies: requires=lease is omitted: Pacemaker has no leases, and needs fencing instead
 vip: exported as IPaddr2, without vrid: only fencing keeps it on one node

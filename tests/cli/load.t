@@ -20,6 +20,7 @@ Created node n1, node n2, resource web2, group front, resource vip (10.0.0.1), c
 Disabled fencing (stonith-enabled=false).
 Set resource default resource-stickiness=100.
 $ holdfast configure save saved.crm && cat saved.crm
+Saved the configuration to saved.crm.
 node 1: n1
 node 2: n2 \
 	attributes standby=on
@@ -41,6 +42,7 @@ $ cp cib.xml before.xml; holdfast configure load replace saved.crm; diff before.
 Nothing changed.
 unchanged
 $ holdfast configure save xml saved.xml; holdfast configure load replace saved.xml; diff before.xml cib.xml && echo unchanged
+Saved the configuration to saved.xml.
 Nothing changed.
 unchanged
 $ printf 'primitive web2 Dummy meta priority=5\nprimitive web3 Dummy\n' >more.crm; holdfast configure load update more.crm; holdfast configure show web2 web3

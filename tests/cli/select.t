@@ -48,7 +48,10 @@ tag t: web db
 Created resource n.
 $ holdfast configure show nobody; holdfast configure show 'nobody*'
 holdfast: 'nobody' does not exist
+$ holdfast configure save web2 -
+primitive web2 ocf:heartbeat:Dummy
 $ holdfast configure save type:tag or web2 part.crm; cat part.crm
+Saved the selected objects to part.crm.
 primitive web2 ocf:heartbeat:Dummy
 tag t: web db
 $ holdfast configure set web.fake open; holdfast configure set web.priority 2; holdfast configure set web.start.timeout 40s; holdfast configure set web.monitor.10s.interval 15s; holdfast configure show web

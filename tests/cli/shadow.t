@@ -85,6 +85,7 @@ hint: run 'commit' to apply them, or 'refresh' to discard them
 holdfast: stopped at line 3; the pending changes were discarded
 [3]
 $ holdfast configure save xml out.xml; holdfast cib import out.xml other; holdfast --cib other status | head -1; holdfast cib list --json
+Saved the configuration to out.xml.
 Created shadow CIB other from out.xml.
 Cluster Summary:
 {
