@@ -154,6 +154,14 @@ static bool is_eligible(const struct resource *rsc, const struct node *node)
     return placement != NULL && placement->score >= 0;
 }
 
+/* A missing score usually means an outdated replica.  This agent, however, elects a successor only when the
+ * primary is gone. */
+static bool scores_late(const struct resource *instance)
+{
+    return sc_ieq(instance->provider, "heartbeat") && sc_ieq(instance->type, "mariadb") &&
+           instance->promotion_wish > -SC_INFINITY;
+}
+
 static bool can_promote(const struct resource *clone, const struct node *node)
 {
     for (int i = 0; i < clone->children.n; i++) {
@@ -161,7 +169,8 @@ static bool can_promote(const struct resource *clone, const struct node *node)
 
         if (sc_will_be_on(instance, node))
             return instance->fitness != VIP_UNFIT &&
-                   (instance->promotion_wish >= 0 || (instance->unscored && is_coming(instance, node)));
+                   (instance->promotion_wish >= 0 ||
+                    (instance->unscored && (is_coming(instance, node) || scores_late(instance))));
     }
     return false;
 }

@@ -33,6 +33,10 @@ forget() { sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/<lrm_resource i
 fail_start() { forget "$1" "$2" && settle --op-fail "$2_start_0@$1=1"; }
 crash() { settle --op-inject app_monitor_10000@n2=7; }
 third_node() { sed -i 's|</nodes>|<node id="3" uname="n3"/>&|' cib.xml; }
+replicated() { # AGENT
+    holdfast --force configure primitive sql "ocf:heartbeat:$1" && holdfast --force configure clone sqls sql meta promotable=true &&
+        attribute n1 master-sql 100 && settle
+}
 device() { # HOSTS
     holdfast --force configure primitive pdu stonith:fence_pdu params pcmk_host_list="$1" &&
         holdfast configure property stonith-enabled=true && settle
@@ -116,6 +120,8 @@ situation "the group is not critical" 'healthy (no-failover) (no-failover)' \
 situation "a mandatory colocation" 'healthy (not-on-preferred-node)' \
     'constraint "rsc_colocation rsc=\"shop\" with-rsc=\"vip-clone\" with-rsc-role=\"Promoted\" score=\"INFINITY\"" &&
      holdfast configure set vip-on-n1.score 500 && settle'
+situation "a replica has no promotion score" 'degraded no-failover' 'replicated pgsql'
+situation "MariaDB's replicas never have one" healthy 'replicated mariadb'
 situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
 situation "a recovered failure" 'healthy (operation-failed)' crash
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
