@@ -50,6 +50,9 @@ static void add_finding(struct brief *brief, const struct status_report *report,
     enum brief_level level = finding->severity == SEVERITY_INFO ? BRIEF_NOTE : BRIEF_BAD;
     struct brief_item *item;
 
+    /* A permanent property of the design would drown out the news. The full status and `check' show it. */
+    if (finding->fails_check && finding->severity == SEVERITY_INFO)
+        return;
     if (is_node_state(finding->code)) {
         add(brief, BRIEF_NODE, level, finding->node,
             describe_node(report, status_report_node(report, finding->node)));
