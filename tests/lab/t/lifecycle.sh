@@ -26,6 +26,7 @@ check "fencing is disabled" hf n1 configure property stonith-enabled=false
 check "a VIP is configured" hf n1 configure vip 10.77.0.100/24
 within 60 "it answers" on client ping -c 1 -W 1 10.77.0.100
 within 60 "the cluster is healthy" hf n1 cluster health
+refute "the new cluster has not warned about its lock key" on n1 sh -c 'journalctl -p warning -u holdfastd -u holdfast-guard | grep "lock key"'
 [ "$failed" = 0 ] || finish
 
 check "holdfast-vip accepts a timeout that version 0.2.0 accepted" on n1 holdfast-vip --timeout 60seconds status
@@ -65,6 +66,15 @@ check "cluster enable" hf n2 cluster enable
 equal "the units are enabled" enabled "$(units n2 is-enabled holdfast-guard holdfastd corosync)"
 check "cluster start" hf n2 cluster start
 equal "the daemons run" active "$(units n2 is-active holdfast-{guard,arbiterd,runner} holdfastd corosync)"
+within 90 "the cluster is healthy" hf n1 cluster health
+
+story "restore enables the daemons"
+check "a backup is made" on n2 sh -c 'echo "a long passphrase" | holdfast backup /root/backup --passphrase -'
+check "n2 stops" hf n2 cluster stop
+check "everything is disabled" on n2 systemctl disable --now holdfast-guard holdfastd corosync
+check "restore" on n2 sh -c 'echo "a long passphrase" | holdfast restore /root/backup --passphrase -'
+equal "the units are enabled" enabled "$(units n2 is-enabled holdfast-guard holdfastd corosync)"
+check "cluster restart" hf n2 cluster restart
 within 90 "the cluster is healthy" hf n1 cluster health
 
 story "--wait fails when a clone fails on one node"
