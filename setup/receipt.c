@@ -30,8 +30,7 @@ static char *receipt_id(const struct setup_token *token)
 struct hf_error *receipt_add(const struct setup_token *token, const char *cluster, const char *proof)
 {
     HF_CLEANUP(hf_freep)
-    char *path = receipt_path(token->role),
-         *id = receipt_id(token), *old = files_read(path);
+    char *path = receipt_path(token->role), *id = receipt_id(token), *old = files_read(path);
     HF_CLEANUP(hf_freep) char *text = hf_asprintf("%s%s %s %s\n", old != NULL ? old : "", id, cluster, proof);
 
     return files_write(path, text, strlen(text), 0600);
@@ -40,8 +39,7 @@ struct hf_error *receipt_add(const struct setup_token *token, const char *cluste
 char *receipt_find(const struct setup_token *token)
 {
     HF_CLEANUP(hf_freep)
-    char *path = receipt_path(token->role),
-         *id = receipt_id(token), *text = files_read(path);
+    char *path = receipt_path(token->role), *id = receipt_id(token), *text = files_read(path);
     char *rest = text, *line;
 
     while ((line = strsep(&rest, "\n")) != NULL) {

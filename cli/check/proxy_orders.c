@@ -19,7 +19,7 @@ static struct hf_error *run_action(const xmlNode *resource, const char *action, 
     HF_CLEANUP(program_result_free) struct program_result result = {0};
     struct hf_error *error = NULL;
 
-    if (!proxy_is(resource, "haproxy") && !proxy_is(resource, "nginx")) {
+    if (!resource_is_own(resource, "haproxy") && !resource_is_own(resource, "nginx")) {
         HF_XML_EACH_ANY (child, resource)
             if (error == NULL)
                 error = run_action(child, action, argument);

@@ -66,7 +66,7 @@ static void request_reload(struct session *session, const char *id)
 /* Whether the resource contains an agent whose monitor reloads changed files. */
 static bool follows_files(const xmlNode *resource)
 {
-    if (proxy_is(resource, "haproxy") || proxy_is(resource, "nginx"))
+    if (resource_is_own(resource, "haproxy") || resource_is_own(resource, "nginx"))
         return true;
     HF_XML_EACH_ANY (child, resource)
         if (follows_files(child))

@@ -326,7 +326,7 @@ static bool same_parameter(const xmlNode *wanted, const xmlNode *present, const 
 
 static bool has_proxy(const xmlNode *resource, const xmlNode *wanted)
 {
-    if (proxy_is(resource, "haproxy")) {
+    if (resource_is_own(resource, "haproxy")) {
         for (const char *const *name = proxy_generated_parameters; *name != NULL; name++)
             if (!same_parameter(wanted, resource, *name))
                 return false;

@@ -21,17 +21,10 @@ const char *const proxy_generated_parameters[] = {
 
 /* --- the resources --- */
 
-bool proxy_is(const xmlNode *element, const char *type)
-{
-    return hf_xml_is(element, "primitive") &&
-           strcmp(hf_xml_get_or(resource_agent(element), "provider", ""), "holdfast") == 0 &&
-           strcmp(hf_xml_get_or(resource_agent(element), "type", ""), type) == 0;
-}
-
 /* Collects the HAProxy primitives in an element, in document order. */
 static size_t proxies_find(const xmlNode *element, const xmlNode **found, size_t count)
 {
-    if (proxy_is(element, "haproxy") && count < PROXIES_MOST)
+    if (resource_is_own(element, "haproxy") && count < PROXIES_MOST)
         found[count++] = element;
     HF_XML_EACH_ANY (child, element)
         count = proxies_find(child, found, count);

@@ -18,8 +18,6 @@ enum { PROXIES_MOST = 100 };
 /* The parameters that describe a generated configuration.  The array ends with NULL. */
 extern const char *const proxy_generated_parameters[];
 
-/* Whether the element is a primitive with the agent ocf:holdfast:TYPE. */
-bool proxy_is(const xmlNode *element, const char *type);
 /* Whether the HAProxy primitive has a list of servers instead of a file. */
 bool proxy_is_generated(const xmlNode *proxy);
 /* Collects up to PROXIES_MOST HAProxy primitives in the resource id, or in all resources if id is NULL. */

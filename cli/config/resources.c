@@ -69,8 +69,8 @@ const xmlNode *resource_agent(const xmlNode *primitive)
 bool resource_is_own(const xmlNode *element, const char *type)
 {
     return hf_xml_is(element, "primitive") &&
-           strcmp(hf_xml_get_or(element, "provider", ""), "holdfast") == 0 &&
-           strcmp(hf_xml_get_or(element, "type", ""), type) == 0;
+           strcmp(hf_xml_get_or(resource_agent(element), "provider", ""), "holdfast") == 0 &&
+           strcmp(hf_xml_get_or(resource_agent(element), "type", ""), type) == 0;
 }
 
 bool resource_is_vip(const xmlNode *resource)
