@@ -264,9 +264,13 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
     for (int i = 0; node == NULL && i < run->by_name.n; i++)
         if (serves_on(rsc, run->by_name.at[i], service.is_promotable))
             node = run->by_name.at[i];
-    for (int i = 0; service.is_coming && service.coming_to == NULL && i < run->by_name.n; i++)
-        if (is_coming(rsc, run->by_name.at[i]))
-            service.coming_to = run->by_name.at[i]->name;
+    for (int i = 0; service.is_coming && service.coming_to == NULL && i < run->by_name.n; i++) {
+        const struct node *candidate = run->by_name.at[i];
+        const char *name = candidate->name;
+
+        if (is_coming(rsc, candidate))
+            service.coming_to = name;
+    }
     inspect_instances(run, rsc, &service);
     service.node = node != NULL ? node->name : NULL;
     if (node != NULL && sc_will_run(rsc, service.is_promotable)) {
