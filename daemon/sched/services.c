@@ -266,10 +266,9 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
             node = run->by_name.at[i];
     for (int i = 0; service.is_coming && service.coming_to == NULL && i < run->by_name.n; i++) {
         const struct node *candidate = run->by_name.at[i];
-        const char *name = candidate->name;
 
-        if (is_coming(rsc, candidate))
-            service.coming_to = name;
+        if (candidate != NULL && is_coming(rsc, candidate))
+            service.coming_to = candidate->name;
     }
     inspect_instances(run, rsc, &service);
     service.node = node != NULL ? node->name : NULL;
