@@ -175,11 +175,20 @@ def kill_proxy(machines, node):
     return Fault()
 
 
+broken_files = []  # A node is listed once for each fault that has broken its file.
+
+
 @kind(1, nodes)
 def break_file(machines, node):
     """The running proxy keeps its old configuration, but cannot start again."""
     machines.put(node, site.PROXY_FILE, site.PROXY_CONFIGURATION + "    no-such-keyword\n")
-    return Fault(lambda: machines.put(node, site.PROXY_FILE, site.PROXY_CONFIGURATION), always)
+    broken_files.append(node)
+
+    def repair():
+        broken_files.remove(node)
+        if node not in broken_files:
+            machines.put(node, site.PROXY_FILE, site.PROXY_CONFIGURATION)
+    return Fault(repair, always)
 
 
 @kind(2, nodes)
