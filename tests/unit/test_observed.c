@@ -115,6 +115,11 @@ static void assert_found(const char *a, const char *b, size_t count, const char 
     assert_fresh(a, b, NULL, count, part);
 }
 
+/* The build passes the full path. */
+#ifndef FACTS_FIXTURE
+#define FACTS_FIXTURE "tests/fuzz/corpus-facts/0.3.0"
+#endif
+
 static void test_fixture(void **state)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
