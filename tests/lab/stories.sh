@@ -97,7 +97,11 @@ service_up() {
 }
 
 # Fetches in the background until fetching_ended; then $fetched, $missed and $gap (ms) are set.
-fetching() { lab exec client lab-fetch "$vip" 80 >"$scratch/fetch" & fetcher=$!; sleep 0.5; }
+fetching() {
+    lab exec client lab-fetch "$vip" 80 --patience $((1000 * ${HOLDFAST_PATIENCE:-1})) >"$scratch/fetch" &
+    fetcher=$!
+    sleep 0.5
+}
 fetching_ended() {
     on client pkill -TERM -f lab-fetch
     wait "$fetcher"
@@ -105,12 +109,12 @@ fetching_ended() {
     read -r _ fetched _ missed _ gap < <(tail -1 "$scratch/fetch")
 }
 
-# Processes whose restart would mean that something moved: number and start time of each. By program, since
-# an agent's script is called haproxy, too.
-identity() { # NODE
-    on "$1" sh -c 'for p in /proc/[0-9]*; do
-        case $(readlink $p/exe) in */nginx | */haproxy) cut -d" " -f1,22 $p/stat ;; esac
-    done' | sort
+# The command lines of masters and workers. Monitors and the health report run the same programs at any time, as in
+# `nginx -V` and `haproxy -c`, and the agents' scripts have the same names.
+serving_haproxy='^[^ ]*haproxy (.* )?-W ' serving_nginx='^nginx: '
+
+identity() { # NODE: the name, process ID and start time of each process that serves clients
+    on "$1" sh -c 'for pid in $(pgrep -f "$0"); do cut -d" " -f1,2,22 /proc/$pid/stat; done' "$serving_haproxy|$serving_nginx"
 }
 
 # --- writers: what was acknowledged must be there at the end ---

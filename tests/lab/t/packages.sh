@@ -117,6 +117,7 @@ story "an upgrade while it serves"
 for n in n1 n2; do
     programs $n >"$scratch/$n.programs"
     identity $n >"$scratch/$n.identity"
+    check "haproxy runs on $n" test -s "$scratch/$n.identity"
 done
 fetching
 check "the arbiter is upgraded" install_on arb "$built" holdfast-arbiter

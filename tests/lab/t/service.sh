@@ -3,7 +3,7 @@
 . "$(dirname "$0")/../stories.sh"
 
 story "two nodes start, and a service on them"
-check "the lab is up" lab up --nodes 2
+check "the lab is up" lab up --nodes 2 --token 1000
 check "the configuration is taken and the cluster settles" service_up n1 n2
 check "the service is on n1, where it prefers to be, and not on n2" alone_on n1 n2
 check "web1 runs on n1" runs n1 web1.conf
@@ -16,7 +16,7 @@ check "verify has nothing to object" hf n1 verify
 
 story "a resource fails: it is started again where it is"
 counted() { hf n1 resource failcount proxy show n1 | grep -qw "$1"; } # NUMBER
-on n1 pkill -KILL -f haproxy.cfg
+on n1 pkill -KILL -f "$serving_haproxy"
 within 20 "the failure is counted" counted 1 # before that haproxy may only not be gone yet
 within 20 "haproxy is back on n1" runs n1 haproxy.cfg
 check "settled" settled n1
@@ -29,7 +29,7 @@ check "nothing is counted any more" sh -c '! lab exec n1 holdfast resource failc
 story "it fails as often as it may: it moves"
 check "migration-threshold=2" hf n1 --wait resource meta proxy set migration-threshold 2
 for i in 1 2; do
-    on n1 pkill -KILL -f haproxy.cfg
+    on n1 pkill -KILL -f "$serving_haproxy"
     await 20 counted $i >/dev/null
     [ $i = 2 ] || await 20 runs n1 haproxy.cfg >/dev/null
     settled n1 >/dev/null
@@ -43,7 +43,7 @@ story "it fails, and its node is to be empty after that"
 owner=$(has_vip n1 && echo n1 || echo n2)
 other=$([ $owner = n1 ] && echo n2 || echo n1)
 check "on-fail=standby" hf n1 --wait configure filter 'sed "s/op monitor/& on-fail=standby/"' proxy
-on $owner pkill -KILL -f haproxy.cfg
+on $owner pkill -KILL -f "$serving_haproxy"
 within 30 "the whole service is on $other" alone_on $other $owner
 settled n1 >/dev/null
 refute "no web server is left on $owner" runs $owner 'nginx.*web'
@@ -84,7 +84,7 @@ check "it runs" web1_runs
 story "maintenance: the cluster looks on"
 owner=$(has_vip n1 && echo n1 || echo n2)
 check "maintenance for $owner" hf n1 --wait node maintenance $owner
-on $owner pkill -KILL -f haproxy.cfg
+on $owner pkill -KILL -f "$serving_haproxy"
 sleep 5
 refute "what fails is left alone" runs $owner haproxy.cfg
 check "the address stays" has_vip $owner
@@ -98,7 +98,7 @@ within 10 "pages" served_all
 story "an unmanaged resource"
 check "unmanage web2" hf n1 --wait resource unmanage web2
 web2_on=$(runs n1 '^nginx: master.*web2.conf' && echo n1 || echo n2)
-on $web2_on pkill -TERM -f web2.conf # (killed hard, its workers would keep the port)
+on $web2_on pkill -TERM -f '^nginx: master.*web2.conf' # (killed hard, its workers would keep the port)
 sleep 7
 refute "it is not restarted" runs $web2_on '^nginx: master.*web2.conf'
 check "manage web2" hf n1 --wait resource manage web2
@@ -108,7 +108,8 @@ hf n1 --wait resource cleanup >/dev/null
 
 story "holdfastd is killed on both nodes, one after the other: nothing moves"
 settled n1 >/dev/null
-before="$(identity n1) $(identity n2)"
+before=$(identity n1; identity n2)
+equal "HAProxy and both web servers have a master and a worker" 6 "$(wc -l <<<"$before")"
 fetching
 for n in n1 n2; do
     on $n pkill -KILL -x holdfastd
@@ -119,26 +120,27 @@ for n in n1 n2; do
 done
 fetching_ended
 equal "no client missed a page" 0 "$missed"
-equal "every process is the one it was" "$before" "$(identity n1) $(identity n2)"
+equal "every process is the one it was" "$before" "$(identity n1; identity n2)"
 check "both have the same configuration" same_configuration n1 n2
 
 story "holdfastd and its runner are killed together"
-before="$(identity n1) $(identity n2)"
+before=$(identity n1; identity n2)
 on n1 pkill -KILL 'holdfast'
 sleep 1
 lab start n1
 within 20 "they are back" online n1 n1 n2
 settled n1 >/dev/null
-equal "every process is the one it was" "$before" "$(identity n1) $(identity n2)"
+equal "every process is the one it was" "$before" "$(identity n1; identity n2)"
 
 story "the runner alone is killed"
 # the daemon that asked for all monitors lives: their end is no news of what they looked at
 for n in n1 n2; do
+    old=$(on $n pgrep -ox holdfast-runner)
     on $n pkill -KILL -x holdfast-runner
-    within 20 "$n has another" on $n pgrep -x holdfast-runner
+    within 20 "$n has another" on $n sh -c "pgrep -ox holdfast-runner | grep -vx $old"
     settled n1 >/dev/null
 done
-equal "every process is the one it was" "$before" "$(identity n1) $(identity n2)"
+equal "every process is the one it was" "$before" "$(identity n1; identity n2)"
 
 story "a rolling restart of both nodes"
 for n in n1 n2; do
