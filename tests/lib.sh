@@ -44,8 +44,16 @@ need() {
     for tool; do command -v "$tool" >/dev/null || { fail "$tool is installed (tests/packages)"; finish; }; done
 }
 
+# The differing lines come first, because the summary of tests/check shows only the beginning of each failure.
 equal() { # CLAIM EXPECTED GOT
-    if [ "$2" = "$3" ]; then pass "$1"; else fail "$1" "expected '$2', got '$3'"; fi
+    if [ "$2" = "$3" ]; then
+        pass "$1"
+    elif [[ $2$3 != *$'\n'* ]]; then
+        fail "$1" "expected '$2', got '$3'"
+    else
+        fail "$1" "$(diff -a --old-line-format='missing:    %L' --new-line-format='unexpected: %L' --unchanged-line-format= \
+            <(printf '%s\n' "$2") <(printf '%s\n' "$3"))"$'\n'"expected '$2', got '$3'"
+    fi
 }
 
 # Where other tests run beside, a state may come later: HOLDFAST_PATIENCE says how many times.
