@@ -11,6 +11,7 @@
 
 #include <stdbool.h>
 
+#include "cli/pacemaker/api.h"
 #include "daemon/cib/pairs.h"
 #include "lib/buf.h"
 #include "lib/control.h"
@@ -37,9 +38,17 @@ struct compat {
     xmlDoc *cib; /* fetched when first asked for */
     xmlDoc *state_cib;
     struct sched_output *state; /* of state_cib, when first asked for */
+    xmlNode *result;            /* with --output-as=xml: the <pacemaker-result>, which main() prints */
 };
 
-/* Prints "name: message" to standard error and returns code. */
+/* Handles --output-as=FORMAT.  Returns COMPAT_OK, or the code to exit with. */
+int compat_output_as(struct compat *compat, const char *format, int argc, char **argv);
+/* Handles --output-to=PATH in the same way. */
+int compat_output_to(const struct compat *compat, const char *path);
+/* Reports that getopt_long() rejected an option, and returns COMPAT_USAGE. */
+int compat_bad_option(const struct compat *compat);
+
+/* Prints "name: message" to standard error, or adds it to the XML result, and returns code. */
 int compat_fail(const struct compat *compat, int code, const char *format, ...) HF_PRINTF(3, 4);
 /* The same for an error, which is freed; its kind chooses the code. */
 int compat_fail_error(const struct compat *compat, struct hf_error *error);

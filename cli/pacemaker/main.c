@@ -1,5 +1,6 @@
 /* main.c - which of the commands it is called as, and what they share; see compat.h. */
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,8 +23,39 @@ int compat_fail(const struct compat *compat, int code, const char *format, ...)
     va_start(arguments, format);
     text = hf_vasprintf(format, arguments);
     va_end(arguments);
-    hf_print_message("%s: %s\n", compat->name, text);
+
+    HF_CLEANUP(hf_freep) char *message = hf_asprintf("%s: %s", compat->name, text);
+
+    if (compat->result != NULL)
+        api_result_error(compat->result, message);
+    else
+        hf_print_message("%s\n", message);
     return code;
+}
+
+int compat_output_as(struct compat *compat, const char *format, int argc, char **argv)
+{
+    if (strcmp(format, "xml") != 0 && strcmp(format, "text") != 0)
+        return compat_fail(compat, COMPAT_ERROR, "unsupported output format '%s'\nhint: use text or xml", format);
+    xmlFreeNode(compat->result);
+    compat->result = strcmp(format, "xml") == 0 ? api_result_new(compat->name, argc, argv) : NULL;
+    return COMPAT_OK;
+}
+
+int compat_output_to(const struct compat *compat, const char *path)
+{
+    int fd = strcmp(path, "-") == 0 ? dup(STDOUT_FILENO) : creat(path, 0666);
+
+    if (fd < 0)
+        return compat_fail(compat, COMPAT_ERROR, "cannot write %s: %s", path, strerror(errno));
+    dup2(fd, STDOUT_FILENO);
+    close(fd);
+    return COMPAT_OK;
+}
+
+int compat_bad_option(const struct compat *compat)
+{
+    return compat_fail(compat, COMPAT_USAGE, "invalid or unsupported option\nhint: see '%s --help'", compat->name);
 }
 
 int compat_fail_error(const struct compat *compat, struct hf_error *error)
@@ -37,7 +69,7 @@ int compat_fail_error(const struct compat *compat, struct hf_error *error)
 
     if (compat->control == NULL)
         code = COMPAT_DISCONNECTED;
-    hf_print_message("%s: %s\n", compat->name, hf_error_text(error));
+    compat_fail(compat, code, "%s", hf_error_text(error));
     hf_error_free(error);
     return code;
 }
@@ -224,6 +256,9 @@ int main(int argc, char **argv)
 
         int code = run_with_text(&compat, commands[i].run, argc, words);
 
+        if (compat.result != NULL)
+            api_result_print(compat.result, code);
+        xmlFreeNode(compat.result);
         compat_forget(&compat);
         return code;
     }
