@@ -150,7 +150,7 @@ struct hf_error *agent_find(const struct agent_name *name, char **path)
     if (strcmp(name->class, "lsb") == 0)
         return find_program("/etc/init.d", name->type, what, path);
     if (strcmp(name->class, "systemd") == 0 || strcmp(name->class, "service") == 0) {
-        /* Of class service a script comes before a unit, as where it is run (daemon/runner/agent.h). */
+        /* Of class service a script comes before a unit, as where it is run (proto/runner/agent.h). */
         if (strcmp(name->class, "service") == 0) {
             struct hf_error *none = find_program("/etc/init.d", name->type, what, path);
 

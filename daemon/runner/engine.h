@@ -6,7 +6,7 @@
 
 #include <qb/qbloop.h>
 
-#include "daemon/runner/agent.h"
+#include "proto/runner/agent.h"
 #include "daemon/runner/queue.h"
 
 struct runner_engine;

@@ -2,7 +2,7 @@
 #ifndef HF_RUNNER_REPORT_H
 #define HF_RUNNER_REPORT_H
 
-#include "daemon/runner/agent.h"
+#include "proto/runner/agent.h"
 
 /* The result as one JSON object, without the user data. Appended to buf. */
 void runner_result_json(struct hf_buf *buf, const struct operation_result *result);

@@ -4,7 +4,7 @@
 
 #include <qb/qbloop.h>
 
-#include "daemon/runner/agent.h"
+#include "proto/runner/agent.h"
 #include "lib/error.h"
 
 struct runner_server;

@@ -1,4 +1,4 @@
-/* test_runner_agent.c - unit tests of daemon/runner/agent.c and capture.c: how agents are called, what their
+/* test_runner_agent.c - unit tests of proto/runner/agent.c and capture.c: how agents are called, what their
  * exits mean, what is kept of what they print. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,7 +11,7 @@
 
 #include <errno.h>
 
-#include "daemon/runner/agent.h"
+#include "proto/runner/agent.h"
 #include "daemon/runner/capture.h"
 
 static const struct runner_places places = {.ocf_root = "/ocf",

@@ -1,5 +1,5 @@
 /* agent.c - how agents are called; see agent.h. */
-#include "daemon/runner/agent.h"
+#include "proto/runner/agent.h"
 
 #include <errno.h>
 #include <string.h>
