@@ -262,6 +262,18 @@ static bool is_value(const struct option *option, const char *value)
     return true;
 }
 
+const char *option_ocf_type(enum option_kind kind, size_t n, const char **choices)
+{
+    static const char *const names[] = {
+        [BOOLEAN] = "boolean",    [INTEGER] = "integer",       [SCORE] = "integer", [TIME] = "time",
+        [SIGNED_TIME] = "string", [PERCENTAGE] = "percentage", [CHOICE] = "select", [TEXT] = "string"};
+    size_t count;
+    const struct option *option = &table(kind, &count)[n];
+
+    *choices = option->choice;
+    return names[option->type];
+}
+
 const char *option_values(enum option_kind kind, const char *name)
 {
     size_t count;

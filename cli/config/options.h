@@ -24,6 +24,8 @@ void option_tell_name(enum option_kind kind, const char *name);
 const char *option_values(enum option_kind kind, const char *name);
 /* The name of the nth known option, NULL behind the last. */
 const char *option_name(enum option_kind kind, size_t n);
+/* The type of the nth option in OCF meta-data.  For "select", *choices has the values, separated by '|'. */
+const char *option_ocf_type(enum option_kind kind, size_t n, const char **choices);
 
 struct option_help {
     const char *name, *other_name; /* Pacemaker has two words for some */

@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "lib/buf.h"
 #include "lib/print.h"
@@ -59,6 +61,24 @@ void api_result_print(xmlNode *result, int code)
     hf_print_data("%s\n", text);
 }
 
+static void remove_newer_attributes(xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (!hf_xml_is(child, "node")) {
+            hf_xml_set(child, "maintenance", NULL);
+            hf_xml_set(child, "description", NULL);
+        }
+        remove_newer_attributes(child);
+    }
+}
+
+/* pcs validates each result, and the schema of Pacemaker 2.1.5 lacks two attributes that later ones have. */
+void api_fit_status(xmlNode *parent)
+{
+    if (access("/usr/share/pacemaker/api/resources-2.29.rng", F_OK) != 0)
+        remove_newer_attributes(parent);
+}
+
 const char *api_exit_text(int code)
 {
     static const char *const texts[] = {
@@ -91,6 +111,56 @@ const char *api_exit_text(int code)
     bool known = code >= 0 && code < (int)HF_ARRAY_LENGTH(texts) && texts[code] != NULL;
 
     return known ? texts[code] : "Error occurred";
+}
+
+const char *api_agent_text(int rc)
+{
+    static const char *const texts[] = {"ok",
+                                        "error",
+                                        "invalid parameter",
+                                        "unimplemented feature",
+                                        "insufficient privileges",
+                                        "not installed",
+                                        "not configured",
+                                        "not running",
+                                        "promoted",
+                                        "promoted (failed)"};
+
+    return rc >= 0 && rc < (int)HF_ARRAY_LENGTH(texts) ? texts[rc] : "unknown";
+}
+
+const char *api_execution_text(int status)
+{
+    static const char *const texts[] = {"pending",           "complete",
+                                        "Cancelled",         "Timed Out",
+                                        "Not supported",     "Error",
+                                        "Hard error",        "Fatal error",
+                                        "Not installed",     "Internal communication failure",
+                                        "Cannot execute now"};
+
+    return status >= -1 && status < (int)HF_ARRAY_LENGTH(texts) - 1 ? texts[status + 1] : "unknown";
+}
+
+const char *api_time_text(int64_t when, char text[API_TIME_SIZE])
+{
+    time_t seconds = (time_t)when;
+    struct tm parts;
+
+    if (localtime_r(&seconds, &parts) == NULL ||
+        strftime(text, API_TIME_SIZE, "%a %b %e %H:%M:%S %Y", &parts) == 0)
+        text[0] = '\0';
+    return text;
+}
+
+const char *api_utc_text(int64_t when, char text[API_TIME_SIZE])
+{
+    time_t seconds = (time_t)when;
+    struct tm parts;
+
+    if (gmtime_r(&seconds, &parts) == NULL ||
+        strftime(text, API_TIME_SIZE, "%Y-%m-%d %H:%M:%SZ", &parts) == 0)
+        text[0] = '\0';
+    return text;
 }
 
 bool api_help(const char *name, int argc, char **argv, const struct option *options)

@@ -9,6 +9,9 @@
 /* The release of Pacemaker whose commands these imitate. */
 #define API_RELEASE "2.1.5"
 
+enum { API_EXIT_INVALID = 2, API_EXIT_UNSAFE = 107, API_EXIT_EXISTS = 108, API_EXIT_MULTIPLE = 109 };
+enum { API_TIME_SIZE = 64 };
+
 /* Returns an empty <pacemaker-result> for this command line. Free it with xmlFreeNode(). */
 xmlNode *api_result_new(const char *name, int argc, char **argv);
 /* Appends an element that contains text. */
@@ -20,8 +23,16 @@ void api_result_finish(xmlNode *result, int code);
 /* Finishes the result and prints it on standard output. */
 void api_result_print(xmlNode *result, int code);
 
-/* The description of an exit code. */
+/* Removes the attributes of resources that the installed schema would reject. */
+void api_fit_status(xmlNode *parent);
+
+/* The descriptions of a command's exit code, an agent's exit code and an operation's execution status. */
 const char *api_exit_text(int code);
+const char *api_agent_text(int rc);
+const char *api_execution_text(int status);
+/* These return text: local time in the format of ctime(), and UTC in ISO 8601. */
+const char *api_time_text(int64_t when, char text[API_TIME_SIZE]);
+const char *api_utc_text(int64_t when, char text[API_TIME_SIZE]);
 
 /* Prints the options and returns true if the first argument is --help or --help-TOPIC. pcs searches this
  * text to learn what a command supports. */

@@ -66,6 +66,12 @@ struct hf_error *compat_cib(struct compat *compat, xmlNode **root) HF_MUST_CHECK
 struct hf_error *compat_state(struct compat *compat, struct sched_output **output) HF_MUST_CHECK;
 /* A resource at any depth, the first instance of a clone's; or NULL. */
 const struct status_resource *compat_find_resource(const struct sched_output *output, const char *id);
+/* Counts the active primitives in all instances of a resource, on one node or (NULL) on all. */
+int compat_count_active(const struct sched_output *output, const char *id, const char *node);
+/* Waits until the cluster has nothing left to do. */
+struct hf_error *compat_settle(struct compat *compat, int64_t ms) HF_MUST_CHECK;
+/* Adds the <fence_event> that describes an entry of the CIB's fencing history. */
+void compat_add_fence_event(xmlNode *list, const xmlNode *event);
 /* Frees what was fetched; it is fetched anew when it is asked for the next time. */
 void compat_forget(struct compat *compat);
 /* The <node> element of <query what="node"/>; *reply owns it. */
@@ -90,6 +96,8 @@ int compat_run_tools(const struct compat *compat, char **argv);
 int compat_print_version(void);
 
 /* One command: argc and argv as main() got them. */
+int compat_run_admin(struct compat *compat, int argc, char **argv);
+int compat_run_dates(struct compat *compat, int argc, char **argv);
 int compat_run_node(struct compat *compat, int argc, char **argv);
 int compat_run_attribute(struct compat *compat, int argc, char **argv);
 int compat_run_failcount(struct compat *compat, int argc, char **argv);

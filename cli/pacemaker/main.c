@@ -2,12 +2,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/pacemaker/compat.h"
 #include "cli/pacemaker/shadow_path.h"
+#include "daemon/sched/inspect.h"
 #include "lib/print.h"
 #include "lib/program.h"
 #include "lib/secret.h"
@@ -175,17 +178,23 @@ xmlNode *compat_find_state(xmlNode *root, const char *name)
     return find_by_uname(hf_xml_child(root, "status"), "node_state", name);
 }
 
-/* crm_simulate is `holdfast simulate`, which has its options and its text. */
+/* crm_simulate is `holdfast simulate`, which has its options and its text, but other exit codes. */
 static int run_simulate(struct compat *compat, int argc, char **argv)
 {
-    char **arguments = hf_calloc((size_t)argc + 2, sizeof(*arguments));
+    HF_CLEANUP(hf_freep) char **arguments = hf_calloc((size_t)argc + 2, sizeof(*arguments));
+    int number, status;
+    pid_t child;
 
-    arguments[0] = hf_strdup("holdfast");
-    arguments[1] = hf_strdup("simulate");
+    arguments[0] = (char *)"holdfast";
+    arguments[1] = (char *)"simulate";
     for (int i = 1; i < argc; i++)
-        arguments[i + 1] = argv[i];
-    execv(HF_BINDIR "/holdfast", arguments);
-    return compat_fail(compat, COMPAT_ERROR, "cannot run %s: %s", HF_BINDIR "/holdfast", strerror(errno));
+        arguments[i + 1] = strcmp(argv[i], "--help-all") == 0 ? (char *)"--help" : argv[i];
+    number = posix_spawn(&child, HF_BINDIR "/holdfast", NULL, NULL, arguments, environ);
+    if (number != 0)
+        return compat_fail(compat, COMPAT_ERROR, "cannot run %s: %s", HF_BINDIR "/holdfast", strerror(number));
+    if (waitpid(child, &status, 0) < 0 || !WIFEXITED(status))
+        return COMPAT_ERROR;
+    return WEXITSTATUS(status) == HF_USAGE ? COMPAT_USAGE : WEXITSTATUS(status);
 }
 
 int compat_run_tools(const struct compat *compat, char **argv)
@@ -205,7 +214,7 @@ int compat_run_tools(const struct compat *compat, char **argv)
 
 int compat_print_version(void)
 {
-    printf("Pacemaker 2.1.5 (Holdfast %s)\n", HF_VERSION);
+    printf("Pacemaker " API_RELEASE " (Holdfast %s)\n", HF_VERSION);
     return COMPAT_OK;
 }
 
@@ -213,10 +222,18 @@ int compat_print_version(void)
  * is what `uname -n` says. */
 static int run_pacemakerd(struct compat *compat, int argc, char **argv)
 {
-    if (argc == 2 && (strcmp(argv[1], "-$") == 0 || strcmp(argv[1], "--version") == 0))
-        return compat_print_version();
+    static const struct option known[] = {
+        {"version", no_argument, NULL, '$'}, {"features", no_argument, NULL, 'F'}, {NULL, 0, NULL, 0}};
+
+    if (api_help(compat->name, argc, argv, known))
+        return COMPAT_OK;
+    if (argc == 2 && getopt_long(argc, argv, "F", known, NULL) == 'F') {
+        compat_print_version();
+        puts(" Supporting v" SCHED_FEATURE_SET ": corosync-ge-2 lsb monotonic service systemd");
+        return COMPAT_OK;
+    }
     return compat_fail(compat, COMPAT_USAGE,
-                       "only --version is supported\n"
+                       "only --version and --features are supported\n"
                        "hint: the cluster manager is holdfastd");
 }
 
@@ -243,11 +260,14 @@ int main(int argc, char **argv)
         {"cibadmin", compat_run_cibadmin},    {"crm_mon", compat_run_mon},
         {"crm_simulate", run_simulate},       {"stonith_admin", compat_run_stonith},
         {"pacemakerd", run_pacemakerd},       {"crm_failcount", compat_run_failcount},
+        {"crmadmin", compat_run_admin},       {"iso8601", compat_run_dates},
     };
     HF_CLEANUP(hf_freep) char **words = hf_secret_take_words(argc, argv);
     const char *slash = strrchr(argv[0], '/');
     struct compat compat = {.name = slash == NULL ? argv[0] : slash + 1};
 
+    if (argc == 2 && (strcmp(words[1], "-$") == 0 || strcmp(words[1], "--version") == 0))
+        return compat_print_version();
     hf_xml_init();
     shadow_use_named();
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {

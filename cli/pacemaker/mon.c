@@ -35,16 +35,17 @@ static const struct {
     {"failures", MON_FAILURES},
     {"failcounts", MON_FAILCOUNTS},
     {"fencing", MON_FENCING},
-    {"fencing-failed", MON_FENCING},
-    {"fencing-pending", MON_FENCING},
-    {"fencing-succeeded", MON_FENCING},
+    {"fencing-failed", MON_FENCING_FAILED},
+    {"fencing-pending", MON_FENCING_PENDING},
+    {"fencing-succeeded", MON_FENCING_SUCCEEDED},
+    {"maint-mode", MON_MAINTENANCE},
     {"nodes", MON_NODES},
     {"none", 0},
     {"operations", MON_OPERATIONS},
     {"options", MON_OPTIONS},
     {"resources", MON_RESOURCES},
     {"stack", MON_STACK},
-    {"summary", MON_SUMMARY},
+    {"summary", (MON_SUMMARY & ~MON_OPTIONS) | MON_MAINTENANCE},
     {"tickets", MON_TICKETS},
     {"times", MON_TIMES},
 };
@@ -96,6 +97,10 @@ static const struct option known[] = {
     {"output-to", required_argument, NULL, OPT_OUTPUT_TO},
     {"html-title", required_argument, NULL, OPT_TITLE},
     {"text-fancy", no_argument, NULL, OPT_IGNORED},
+    {"pending", no_argument, NULL, 'j'},
+    {"node", required_argument, NULL, OPT_NODE},
+    {"resource", required_argument, NULL, OPT_RESOURCE},
+    {"brief", no_argument, NULL, 'b'},
     {"include", required_argument, NULL, 'I'},
     {"exclude", required_argument, NULL, 'U'},
     {"group-by-node", no_argument, NULL, 'n'},
@@ -119,8 +124,6 @@ static const struct option known[] = {
     {"disable-ncurses", no_argument, NULL, 'N'},
     {"quiet", no_argument, NULL, 'Q'},
     {"verbose", no_argument, NULL, 'V'},
-    {"version", no_argument, NULL, '$'},
-    {"help", no_argument, NULL, '?'},
     {NULL, 0, NULL, 0},
 };
 
@@ -135,7 +138,6 @@ static bool take_view_option(struct mon_view *view, int option)
                 {'t', MON_OPERATIONS | MON_FAILCOUNTS},
                 {'c', MON_TICKETS},
                 {'A', MON_ATTRIBUTES},
-                {'m', MON_FENCING},
                 {'L', MON_BANS}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(adds); i++) {
@@ -144,21 +146,40 @@ static bool take_view_option(struct mon_view *view, int option)
         view->sections |= adds[i].sections;
         if (option == 'L')
             view->ban_prefix = optarg;
+        view->timing = view->timing || option == 't';
         return true;
     }
     if (option == 'n')
         view->by_node = true;
     else if (option == 'r')
         view->inactive = true;
+    else if (option == 'b')
+        view->brief = true;
+    else if (option == OPT_NODE)
+        view->node = optarg;
+    else if (option == OPT_RESOURCE)
+        view->resource = optarg;
     else if (option == 'R')
         view->detail = true;
     else if (option == 'D')
-        view->sections &= ~MON_SUMMARY;
+        view->sections &= ~(MON_SUMMARY | MON_MAINTENANCE);
     else if (option == 'Q')
         view->sections &= ~MON_TIMES;
     else
         return false;
     return true;
+}
+
+static int take_fence_level(const struct compat *compat, struct mon_view *view, const char *text)
+{
+    int64_t level = 2;
+
+    if (text != NULL && (!hf_parse_int64(text, &level) || level < 0 || level > 3))
+        return compat_fail(compat, COMPAT_USAGE, "--fence-history must be between 0 and 3");
+    view->sections &= ~MON_FENCING;
+    if (level > 0)
+        view->sections |= level == 1 ? MON_FENCING_FAILED | MON_FENCING_PENDING : MON_FENCING;
+    return COMPAT_OK;
 }
 
 /* COMPAT_OK, or the code to end with. */
@@ -210,12 +231,15 @@ static int take_option(struct compat *compat, struct options *options, int optio
     case 'p':
         options->pid_file = optarg;
         break;
+    case 'm':
+        return take_fence_level(compat, view, optarg);
+    case 'j': /* pending operations are always shown */
     case 'N':
     case 'V':
     case OPT_IGNORED:
         break;
     default:
-        return take_view_option(view, option) ? COMPAT_OK : COMPAT_USAGE;
+        return take_view_option(view, option) ? COMPAT_OK : compat_bad_option(compat);
     }
     return COMPAT_OK;
 }
@@ -241,6 +265,8 @@ static int show(struct compat *compat, const struct options *options)
     int code = COMPAT_OK;
     struct hf_error *error = mon_print(compat, &options->view, &text, &code);
 
+    if (error != NULL && options->view.format == MON_XML && !options->daemon)
+        compat->result = xmlCopyNode(options->view.envelope, 1);
     if (error != NULL)
         return compat_fail_error(compat, error);
     if (options->output_to != NULL && strcmp(options->output_to, "-") != 0)
@@ -271,34 +297,40 @@ static _Noreturn void show_for_ever(struct compat *compat, const struct options 
     }
 }
 
-static char *command_line(int argc, char **argv)
+static int parse(struct compat *compat, struct options *options, int argc, char **argv)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    int option, code = COMPAT_OK;
 
-    for (int i = 0; i < argc; i++)
-        hf_buf_printf(&text, "%s%s", i > 0 ? " " : "", i == 0 ? "crm_mon" : argv[i]);
-    return hf_strdup(hf_buf_text(&text));
+    optind = 0;
+    while (code == COMPAT_OK &&
+           (option = getopt_long(argc, argv, "+I:U:nrfotcm::L::ADRbjsi:1dp:h:XNQV", known, NULL)) != -1) {
+        /* Pacemaker also takes an optional value from the next word. */
+        if ((option == 'm' || option == 'L') && optarg == NULL && optind < argc && argv[optind][0] != '-')
+            optarg = argv[optind++];
+        code = take_option(compat, options, option);
+    }
+    /* crmsh 4 passes a stray "2", which Pacemaker ignores. */
+    if (code == COMPAT_OK && optind < argc && (optind + 1 < argc || strcmp(argv[optind], "2") != 0))
+        return compat_fail(compat, COMPAT_USAGE, "unexpected argument '%s'", argv[optind]);
+    return code;
 }
 
 int compat_run_mon(struct compat *compat, int argc, char **argv)
 {
-    HF_CLEANUP(hf_freep) char *request = command_line(argc, argv);
-    struct options options = {.view = {.sections = MON_USUAL, .request = request}, .interval_ms = EVERY_MS};
-    int option, code = COMPAT_OK;
-    bool chosen = false;
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *envelope = api_result_new(compat->name, argc, argv);
+    struct options options = {.view = {.sections = MON_USUAL, .envelope = envelope}, .interval_ms = EVERY_MS};
+    int code;
 
-    while (code == COMPAT_OK &&
-           (option = getopt_long(argc, argv, "I:U:nrfotcm::L::ADRsi:1dp:h:XNQV$", known, NULL)) != -1) {
-        if (option == '$')
-            return compat_print_version();
-        chosen = chosen || option == 'I' || option == 'U';
-        code = take_option(compat, &options, option);
+    if (api_help(compat->name, argc, argv, known))
+        return COMPAT_OK;
+    code = parse(compat, &options, argc, argv);
+    /* XML starts with all sections, so the options must be applied again once the format is known. */
+    if (code == COMPAT_OK && (options.view.format == MON_XML || options.view.format == MON_OLD_XML)) {
+        options.view.sections = MON_ALL;
+        code = parse(compat, &options, argc, argv);
     }
     if (code != COMPAT_OK)
         return code;
-    /* XML has everything unless something was chosen. */
-    if (!chosen && (options.view.format == MON_XML || options.view.format == MON_OLD_XML))
-        options.view.sections = MON_ALL;
     if (options.daemon && options.output_to == NULL)
         return compat_fail(compat, COMPAT_USAGE, "--daemonize requires --output-to");
     options.view.refresh_s = (int)(options.interval_ms / 1000);

@@ -3,6 +3,7 @@
 #define HF_CLI_PACEMAKER_MON_H
 
 #include "cli/pacemaker/compat.h"
+#include "cli/pacemaker/lookup.h"
 
 enum mon_format { MON_TEXT, MON_XML, MON_OLD_XML, MON_HTML, MON_LINE };
 
@@ -22,23 +23,49 @@ enum mon_section {
     MON_TICKETS = 1 << 10,
     MON_BANS = 1 << 11,
     MON_FAILURES = 1 << 12,
-    MON_FENCING = 1 << 13,
-    MON_ALL = (1 << 14) - 1,
-    MON_USUAL = (MON_SUMMARY & ~MON_OPTIONS) | MON_NODES | MON_RESOURCES | MON_FAILURES,
+    MON_FENCING_FAILED = 1 << 13,
+    MON_FENCING_PENDING = 1 << 14,
+    MON_FENCING_SUCCEEDED = 1 << 15,
+    MON_FENCING = MON_FENCING_FAILED | MON_FENCING_PENDING | MON_FENCING_SUCCEEDED,
+    MON_MAINTENANCE = 1 << 16,
+    MON_ALL = (1 << 17) - 1,
+    MON_USUAL = (MON_SUMMARY & ~MON_OPTIONS) | MON_MAINTENANCE | MON_NODES | MON_RESOURCES | MON_FAILURES |
+                MON_FENCING_FAILED | MON_FENCING_PENDING,
 };
 
 struct mon_view {
     enum mon_format format;
     unsigned sections;
-    bool inactive, by_node, detail;
-    const char *ban_prefix; /* only constraints whose ids begin like this; NULL: all */
-    const char *title;      /* of an HTML page */
-    const char *request;    /* the command line */
-    int refresh_s;          /* reload interval of an HTML page; 0: none */
+    bool inactive, by_node, detail, brief, timing;
+    const char *node, *resource; /* see struct filter */
+    const char *ban_prefix;      /* only constraints whose ids begin like this; NULL: all */
+    const char *title;           /* of an HTML page */
+    xmlNode *envelope;           /* an empty <pacemaker-result> */
+    int refresh_s;               /* reload interval of an HTML page; 0: none */
 };
 
 /* Prints the cluster's state.  *code is the exit code for --simple-status, and otherwise COMPAT_OK. */
 struct hf_error *mon_print(struct compat *compat, const struct mon_view *view, struct hf_buf *out,
                            int *code) HF_MUST_CHECK;
+
+/* The layout of text and HTML: headings with nested lists. */
+struct outline {
+    const struct mon_view *view;
+    struct hf_buf *out;
+    unsigned sections; /* which of the scheduler's sections are being added */
+    int open_lists;    /* in HTML */
+};
+
+/* Adds a heading if depth is 0, and otherwise a list item. */
+void outline_add(struct outline *outline, int depth, const char *format, ...) HF_PRINTF(3, 4);
+/* Adds a heading that may follow other content. */
+void outline_section(struct outline *outline, const char *title);
+
+/* mon_history.c; history is a <node_history> or a <fence_history>, and may be NULL. */
+void mon_restrict_history(xmlNode *history, const struct filter *filter);
+void mon_outline_history(struct outline *outline, const xmlNode *history, const xmlNode *cib);
+void mon_add_fencing(xmlNode *parent, const struct mon_view *view, const xmlNode *cib);
+void mon_outline_fencing(struct outline *outline, const xmlNode *history, unsigned sections,
+                         const char *title);
 
 #endif

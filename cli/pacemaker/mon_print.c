@@ -7,7 +7,8 @@
 
 #include "cli/pacemaker/mon.h"
 #include "daemon/cib/query.h"
-#include "daemon/sched/sched.h"
+#include "daemon/sched/inspect.h"
+#include "lib/duration.h"
 #include "lib/program.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
@@ -16,20 +17,11 @@ struct state {
     const struct mon_view *view;
     const xmlNode *root; /* <cib> */
     struct sched_output *output;
-    const struct status_model *model;
+    const struct status_model *model; /* of the whole cluster; sched_status() has only the selection */
+    struct filter filter;
     const char *dc_version;
     time_t now;
 };
-
-/* Uses the format of ctime(). */
-static void time_text(time_t when, char text[64])
-{
-    struct tm parts;
-
-    text[0] = '\0';
-    if (localtime_r(&when, &parts) != NULL)
-        strftime(text, 64, "%a %b %e %H:%M:%S %Y", &parts);
-}
 
 /* Converts the time of the last configuration change from ISO 8601 to the format of ctime(). */
 static void last_change(const struct state *state, char text[64])
@@ -42,7 +34,7 @@ static void last_change(const struct state *state, char text[64])
     if (blank != NULL)
         *blank = 'T';
     if (sched_parse_time(iso, state->now, &when))
-        time_text((time_t)when, text);
+        api_time_text(when, text);
     else
         snprintf(text, 64, "%s", written);
 }
@@ -65,12 +57,6 @@ static const char *dc_id(const struct state *state)
 
 /* --- the layout of text and HTML: headings with nested lists --- */
 
-struct outline {
-    const struct mon_view *view;
-    struct hf_buf *out;
-    int open_lists; /* in HTML */
-};
-
 static void outline_nest(struct outline *outline, int depth)
 {
     for (; outline->open_lists > depth; outline->open_lists--)
@@ -79,8 +65,7 @@ static void outline_nest(struct outline *outline, int depth)
         hf_buf_puts(outline->out, "<ul>\n");
 }
 
-/* Adds a heading if depth is 0, and otherwise a list item. */
-static HF_PRINTF(3, 4) void outline_add(struct outline *outline, int depth, const char *format, ...)
+void outline_add(struct outline *outline, int depth, const char *format, ...)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
     va_list arguments;
@@ -98,10 +83,9 @@ static HF_PRINTF(3, 4) void outline_add(struct outline *outline, int depth, cons
     hf_buf_puts(outline->out, depth > 0 ? "</li>\n" : "</h2>\n");
 }
 
-/* Adds a heading that follows other content. */
-static void outline_section(struct outline *outline, const char *title)
+void outline_section(struct outline *outline, const char *title)
 {
-    if (outline->view->format != MON_HTML)
+    if (outline->view->format != MON_HTML && outline->out->length > 0)
         hf_buf_putc(outline->out, '\n');
     outline_add(outline, 0, "%s", title);
 }
@@ -130,7 +114,7 @@ static void outline_times(struct outline *outline, const struct state *state)
     HF_CLEANUP(hf_buf_free) struct hf_buf origin = {0};
     char text[64];
 
-    time_text(state->now, text);
+    api_time_text(state->now, text);
     outline_add(outline, 1, "Last updated: %s", text);
     last_change(state, text);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
@@ -149,6 +133,9 @@ static void outline_summary(struct outline *outline, const struct state *state)
         outline_add(outline, 1, "Stack: %s", model->stack != NULL ? model->stack : "corosync");
     if ((sections & MON_DC) && model->dc == NULL)
         outline_add(outline, 1, "Current DC: NONE");
+    else if ((sections & MON_DC) && state->view->detail)
+        outline_add(outline, 1, "Current DC: %s (%s) (version %s) - partition %s quorum", model->dc,
+                    dc_id(state), state->dc_version, model->have_quorum ? "with" : "WITHOUT");
     else if (sections & MON_DC)
         outline_add(outline, 1, "Current DC: %s (version %s) - partition %s quorum", model->dc,
                     state->dc_version, model->have_quorum ? "with" : "WITHOUT");
@@ -160,10 +147,16 @@ static void outline_summary(struct outline *outline, const struct state *state)
         outline_add(outline, 1, "Fencing: %s", model->fencing_enabled ? "enabled" : "disabled");
         outline_add(outline, 1, "No quorum policy: %s", model->no_quorum_policy);
     }
-    if (model->maintenance_mode) {
-        outline_section(outline, "              *** Resource management is DISABLED ***");
-        outline_add(outline, 0, "  The cluster will not attempt to start, stop or recover services");
-    }
+}
+
+static void outline_maintenance(struct outline *outline, const struct status_model *model)
+{
+    if (!model->maintenance_mode && !model->stop_all)
+        return;
+    outline_section(outline, "              *** Resource management is DISABLED ***");
+    outline_add(outline, 0, "  The cluster will %s",
+                model->maintenance_mode ? "not attempt to start, stop or recover services"
+                                        : "keep all resources stopped");
 }
 
 static void outline_status_item(void *context, enum sched_section section, int depth, const char *text)
@@ -175,9 +168,9 @@ static void outline_status_item(void *context, enum sched_section section, int d
     };
     struct outline *outline = context;
 
-    if ((outline->view->sections & sections[section]) == 0)
+    if ((outline->view->sections & outline->sections & sections[section]) == 0)
         return;
-    if (depth == 0 && outline->out->length > 0)
+    if (depth == 0)
         outline_section(outline, text);
     else
         outline_add(outline, depth, "%s", text);
@@ -194,42 +187,75 @@ static void outline_tickets(struct outline *outline, const struct status_model *
 {
     if (model->n_tickets > 0)
         outline_section(outline, "Tickets:");
-    for (int i = 0; i < model->n_tickets; i++)
-        outline_add(outline, 1, "%s\t%s%s", model->tickets[i].id,
-                    model->tickets[i].granted ? "granted" : "revoked",
-                    model->tickets[i].standby ? " [standby]" : "");
+    for (int i = 0; i < model->n_tickets; i++) {
+        const struct status_ticket *ticket = &model->tickets[i];
+        char text[API_TIME_SIZE];
+        HF_CLEANUP(hf_freep)
+        char *since = hf_asprintf(" last-granted=\"%s\"", api_time_text(ticket->last_granted, text));
+
+        outline_add(outline, 1, "%s:\t%s%s%s", ticket->id, ticket->granted ? "granted" : "revoked",
+                    ticket->standby ? " [standby]" : "", ticket->last_granted > 0 ? since : "");
+    }
 }
 
 static void outline_bans(struct outline *outline, const struct state *state)
 {
-    const struct status_model *model = state->model;
+    const struct status_model *model = sched_status(state->output);
 
     if (model->n_bans > 0)
         outline_section(outline, "Negative Location Constraints:");
     for (int i = 0; i < model->n_bans; i++)
         if (ban_counts(state, &model->bans[i]))
             outline_add(outline, 1, "%s\tprevents %s from running %son %s", model->bans[i].constraint,
-                        model->bans[i].resource, model->bans[i].promoted_only ? "as Promoted " : "",
+                        model->bans[i].resource, model->bans[i].promoted_only ? "in Promoted role " : "",
                         model->bans[i].node);
+}
+
+/* Adds the sections from <nodes> to <fence_history>. */
+static void add_status(const struct state *state, xmlNode *root)
+{
+    unsigned sections = state->view->sections;
+
+    sched_print_xml(state->output,
+                    (sections & MON_ATTRIBUTES ? STATUS_SHOW_ATTRIBUTES : 0U) |
+                        (sections & MON_OPERATIONS ? STATUS_SHOW_OPERATIONS : 0U) |
+                        (sections & MON_FAILCOUNTS ? STATUS_SHOW_FAILCOUNTS : 0U) |
+                        (sections & MON_FAILURES ? STATUS_SHOW_FAILED : 0U),
+                    root);
+    mon_restrict_history(hf_xml_child(root, "node_history"), &state->filter);
+    mon_add_fencing(root, state->view, state->root);
+    api_fit_status(root);
 }
 
 static void print_outline(const struct state *state, struct hf_buf *out)
 {
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *xml = xmlNewNode(NULL, (const xmlChar *)"status");
     const struct mon_view *view = state->view;
-    struct outline outline = {.view = view, .out = out};
-    unsigned flags = (view->inactive ? STATUS_SHOW_INACTIVE : 0U) | (view->detail ? STATUS_SHOW_DETAIL : 0U) |
-                     (view->by_node ? STATUS_BY_NODE : 0U) |
-                     (view->sections & MON_ATTRIBUTES ? STATUS_SHOW_ATTRIBUTES : 0U) |
-                     (view->sections & MON_FAILCOUNTS ? STATUS_SHOW_FAILCOUNTS : 0U) |
-                     (view->sections & MON_FAILURES ? STATUS_SHOW_FAILED : 0U) | STATUS_SHOW_PENDING;
+    struct outline outline = {.view = view, .out = out, .sections = MON_ALL};
+    unsigned flags = (view->inactive ? STATUS_SHOW_INACTIVE : 0U) |
+                     (view->detail ? STATUS_SHOW_DETAIL | STATUS_SHOW_TECHNICAL | STATUS_NODE_DETAIL : 0U) |
+                     (view->by_node ? STATUS_BY_NODE : 0U) | (view->brief ? STATUS_BRIEF : 0U) |
+                     STATUS_SHOW_PENDING;
 
+    add_status(state, xml);
     if (view->sections & MON_SUMMARY)
         outline_summary(&outline, state);
-    sched_outline(state->output, flags, outline_status_item, &outline);
+    if (view->sections & MON_MAINTENANCE)
+        outline_maintenance(&outline, state->model);
+    sched_outline(state->output, flags | STATUS_SHOW_ATTRIBUTES, outline_status_item, &outline);
+    mon_outline_history(&outline, hf_xml_child(xml, "node_history"), state->root);
+    outline.sections = MON_FAILURES;
+    if (state->model->n_failures > 0)
+        sched_outline(state->output, flags | STATUS_SHOW_FAILED, outline_status_item, &outline);
+    mon_outline_fencing(&outline, hf_xml_child(xml, "fence_history"), MON_FENCING_FAILED,
+                        "Failed Fencing Actions:");
     if (view->sections & MON_TICKETS)
         outline_tickets(&outline, state->model);
     if (view->sections & MON_BANS)
         outline_bans(&outline, state);
+    mon_outline_fencing(
+        &outline, hf_xml_child(xml, "fence_history"), MON_FENCING_PENDING | MON_FENCING_SUCCEEDED,
+        (view->sections & MON_FENCING_SUCCEEDED) ? "Fencing History:" : "Pending Fencing Actions:");
     outline_nest(&outline, 0);
 }
 
@@ -258,7 +284,7 @@ static void xml_times(const struct state *state, xmlNode *summary)
     HF_CLEANUP(hf_freep) char *client = hf_secret_masked(hf_xml_get_or(state->root, "update-client", ""));
     char text[64];
 
-    time_text(state->now, text);
+    api_time_text(state->now, text);
     hf_xml_set(xml, "time", text);
     xml = hf_xml_add(summary, "last_change");
     last_change(state, text);
@@ -268,12 +294,19 @@ static void xml_times(const struct state *state, xmlNode *summary)
     hf_xml_set(xml, "origin", hf_xml_get_or(state->root, "update-origin", ""));
 }
 
+static void set_milliseconds(xmlNode *element, const char *name, const char *duration, int64_t ms)
+{
+    hf_duration_ms_lenient(duration, HF_BARE_SECONDS, &ms);
+    hf_xml_setf(element, name, "%lld", (long long)ms);
+}
+
 static void xml_options(const struct state *state, xmlNode *summary)
 {
     const struct status_model *model = state->model;
     const xmlNode *options = hf_xml_child(hf_xml_child(state->root, "configuration"), "crm_config");
     const char *symmetric = cib_any_value(options, CIB_PROPERTIES, "symmetric-cluster");
     xmlNode *xml = hf_xml_add(summary, "cluster_options");
+    const char *timeout = cib_property(state->root, "fencing-timeout");
     bool everywhere = true;
 
     hf_parse_bool(symmetric, &everywhere);
@@ -282,6 +315,10 @@ static void xml_options(const struct state *state, xmlNode *summary)
     hf_xml_set(xml, "no-quorum-policy", model->no_quorum_policy);
     set_bool(xml, "maintenance-mode", model->maintenance_mode);
     set_bool(xml, "stop-all-resources", model->stop_all);
+    set_milliseconds(xml, "stonith-timeout-ms",
+                     timeout != NULL ? timeout : cib_property(state->root, "stonith-timeout"), 60000);
+    set_milliseconds(xml, "priority-fencing-delay-ms", cib_property(state->root, "priority-fencing-delay"),
+                     0);
 }
 
 static void xml_summary(const struct state *state, xmlNode *root)
@@ -317,8 +354,9 @@ static void xml_summary(const struct state *state, xmlNode *root)
 
 static void xml_rest(const struct state *state, xmlNode *root)
 {
-    const struct status_model *model = state->model;
+    const struct status_model *model = sched_status(state->output);
     xmlNode *list = NULL;
+    char text[API_TIME_SIZE];
 
     for (int i = 0; (state->view->sections & MON_TICKETS) && i < model->n_tickets; i++) {
         list = i == 0 ? hf_xml_add(root, "tickets") : list;
@@ -326,6 +364,8 @@ static void xml_rest(const struct state *state, xmlNode *root)
         hf_xml_set(xml, "id", model->tickets[i].id);
         hf_xml_set(xml, "status", model->tickets[i].granted ? "granted" : "revoked");
         set_bool(xml, "standby", model->tickets[i].standby);
+        if (model->tickets[i].last_granted > 0)
+            hf_xml_set(xml, "last-granted", api_time_text(model->tickets[i].last_granted, text));
     }
     list = NULL;
     for (int i = 0; (state->view->sections & MON_BANS) && i < model->n_bans; i++) {
@@ -342,44 +382,42 @@ static void xml_rest(const struct state *state, xmlNode *root)
     }
 }
 
+/* Copies each primitive below parent into the nodes where it runs. */
+static void xml_group_by_node(xmlNode *nodes, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (resource, parent) {
+        if (!hf_xml_is(resource, "resource"))
+            xml_group_by_node(nodes, resource);
+        HF_XML_EACH (place, resource, "node") {
+            xmlNode *node = hf_xml_child_by_id(nodes, "node", hf_xml_get_or(place, "id", ""));
+
+            if (node != NULL)
+                xmlAddChild(node, xmlCopyNode(resource, 1));
+        }
+    }
+}
+
 static void print_xml(const struct state *state, struct hf_buf *out)
 {
-    static const struct {
-        unsigned section;
-        const char *elements[2];
-    } parts[] = {
-        {MON_NODES, {"nodes", NULL}},
-        {MON_RESOURCES, {"resources", NULL}},
-    };
     const struct mon_view *view = state->view;
     bool old = view->format == MON_OLD_XML;
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *doc = xmlNewDoc((const xmlChar *)"1.0");
-    xmlNode *root = xmlNewDocNode(doc, NULL, (const xmlChar *)(old ? "crm_mon" : "pacemaker-result"), NULL);
+    HF_CLEANUP(hf_xml_node_freep)
+    xmlNode *root = old ? xmlNewNode(NULL, (const xmlChar *)"crm_mon") : xmlCopyNode(view->envelope, 1);
 
-    xmlDocSetRootElement(doc, root);
-    if (old) {
+    if (old)
         hf_xml_set(root, "version", HF_VERSION);
-    } else {
-        hf_xml_set(root, "api-version", "2.30");
-        hf_xml_set(root, "request", view->request);
-    }
     if (view->sections & MON_SUMMARY)
         xml_summary(state, root);
-    sched_print_xml(state->output,
-                    (view->sections & MON_ATTRIBUTES ? STATUS_SHOW_ATTRIBUTES : 0U) |
-                        (view->sections & MON_OPERATIONS ? STATUS_SHOW_OPERATIONS : 0U) |
-                        (view->sections & MON_FAILCOUNTS ? STATUS_SHOW_FAILCOUNTS : 0U) |
-                        (view->sections & MON_FAILURES ? STATUS_SHOW_FAILED : 0U),
-                    root);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++)
-        if ((view->sections & parts[i].section) == 0)
-            hf_xml_remove(hf_xml_child(root, parts[i].elements[0]));
+    add_status(state, root);
+    if (view->by_node)
+        xml_group_by_node(hf_xml_child(root, "nodes"), hf_xml_child(root, "resources"));
+    if ((view->sections & MON_NODES) == 0)
+        hf_xml_remove(hf_xml_child(root, "nodes"));
+    if ((view->sections & MON_RESOURCES) == 0)
+        hf_xml_remove(hf_xml_child(root, "resources"));
     xml_rest(state, root);
-    if (!old) {
-        xmlNode *status = hf_xml_add(root, "status");
-        hf_xml_set(status, "code", "0");
-        hf_xml_set(status, "message", "OK");
-    }
+    if (!old)
+        api_result_finish(root, COMPAT_OK);
 
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(root, true);
 
@@ -426,6 +464,7 @@ struct hf_error *mon_print(struct compat *compat, const struct mon_view *view, s
     struct state state = {.view = view, .now = time(NULL)};
     struct hf_error *error = compat_state(compat, &state.output);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct status_model whole;
     xmlNode *node = NULL;
 
     if (error != NULL)
@@ -436,7 +475,12 @@ struct hf_error *mon_print(struct compat *compat, const struct mon_view *view, s
         return error;
     state.dc_version = node == NULL ? HF_VERSION : hf_xml_get_or(node, "dc-version", "unknown");
     state.root = xmlDocGetRootElement(compat->state_cib);
-    state.model = sched_status(state.output);
+    if (view->sections & MON_BANS)
+        sched_read_constraints(state.output);
+    whole = *sched_status(state.output);
+    state.model = &whole;
+    state.filter = (struct filter){state.root, view->node, view->resource};
+    filter_apply(&state.filter, state.output);
     *code = COMPAT_OK;
     if (view->format == MON_LINE)
         *code = print_line(&state, out);

@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "cli/pacemaker/resource.h"
 #include "daemon/sched/sched.h"
@@ -50,46 +49,54 @@ static size_t first_active(const xmlNode *const *ops, size_t count)
     return start < stop ? count : start == 0 ? 0 : start - 1;
 }
 
-static const char *status_text(const xmlNode *op)
+static xmlNode *describe_operation(const struct status_resource *resource, const char *node,
+                                   const xmlNode *op)
 {
-    static const char *const texts[] = {"pending",           "complete",
-                                        "Cancelled",         "Timed Out",
-                                        "Not supported",     "Error",
-                                        "Hard error",        "Fatal error",
-                                        "Not installed",     "Internal communication failure",
-                                        "Cannot execute now"};
-    long status = strtol(hf_xml_get_or(op, "op-status", "0"), NULL, 10);
+    xmlNode *xml = xmlNewNode(NULL, (const xmlChar *)"operation");
+    int64_t when = 0, status = 0;
+    char text[API_TIME_SIZE];
 
-    return status >= -1 && status < (long)HF_ARRAY_LENGTH(texts) - 1 ? texts[status + 1] : "unknown";
+    hf_parse_int64(hf_xml_get(op, "op-status"), &status);
+    hf_xml_set(xml, "op", hf_xml_get_or(op, "operation_key", hf_xml_get_or(op, "id", "")));
+    hf_xml_set(xml, "node", node);
+    hf_xml_set(xml, "call", hf_xml_get_or(op, "call-id", "-1"));
+    hf_xml_set(xml, "rc", hf_xml_get_or(op, "rc-code", ""));
+    hf_xml_set(xml, "status", api_execution_text((int)status));
+    if (resource != NULL) {
+        hf_xml_set(xml, "rsc", resource->id);
+        hf_xml_set(xml, "agent", resource->agent);
+    }
+    if (hf_parse_int64(hf_xml_get(op, "last-rc-change"), &when) && when > 0) {
+        hf_xml_set(xml, "last-rc-change", api_time_text(when, text));
+        hf_xml_set(xml, "exec-time", hf_xml_get_or(op, "exec-time", "0"));
+    }
+    return xml;
 }
 
-static void print_operation(const struct sched_output *output, const char *node, const xmlNode *history,
-                            const xmlNode *op)
+static void print_operation(const struct compat *compat, const char *node, const xmlNode *op)
 {
-    const char *id = hf_xml_get_or(history, "id", "");
-    const struct status_resource *resource = compat_find_resource(output, id);
-    int64_t when = 0;
-    char text[64] = "";
-    struct tm parts;
+    const char *id = hf_xml_get_or(op->parent, "id", "");
+    const struct status_resource *resource = compat_find_resource(compat->state, id);
+    xmlNode *xml = describe_operation(resource, node, op);
 
+    if (compat->result != NULL) {
+        xmlAddChild(hf_xml_ensure(compat->result, "operations"), xml);
+        return;
+    }
     if (resource == NULL)
         printf("Unknown resource %s", id);
     else
         printf("%s\t(%s):\t %s", id, resource->agent, resource->state);
-    printf(": %s (node=%s, call=%s, rc=%s", hf_xml_get_or(op, "operation_key", hf_xml_get_or(op, "id", "")),
-           node, hf_xml_get_or(op, "call-id", "-1"), hf_xml_get_or(op, "rc-code", ""));
-    if (hf_parse_int64(hf_xml_get(op, "last-rc-change"), &when) && when > 0) {
-        time_t seconds = (time_t)when;
-
-        if (localtime_r(&seconds, &parts) != NULL)
-            strftime(text, sizeof(text), "%a %b %e %H:%M:%S %Y", &parts);
-        printf(", last-rc-change='%s', exec=%sms", text, hf_xml_get_or(op, "exec-time", "0"));
-    }
-    printf("): %s\n", status_text(op));
+    printf(": %s (node=%s, call=%s, rc=%s", hf_xml_get(xml, "op"), node, hf_xml_get(xml, "call"),
+           hf_xml_get(xml, "rc"));
+    if (hf_xml_get(xml, "last-rc-change") != NULL)
+        printf(", last-rc-change='%s', exec=%sms", hf_xml_get(xml, "last-rc-change"),
+               hf_xml_get(xml, "exec-time"));
+    printf("): %s\n", hf_xml_get(xml, "status"));
+    xmlFreeNode(xml);
 }
 
-static void print_history(const struct sched_output *output, const char *node, const xmlNode *history,
-                          bool all)
+static void print_history(const struct compat *compat, const char *node, const xmlNode *history, bool all)
 {
     size_t count = 0, capacity = 0;
     HF_CLEANUP(hf_freep) const xmlNode **ops = NULL;
@@ -102,28 +109,19 @@ static void print_history(const struct sched_output *output, const char *node, c
         return;
     qsort(ops, count, sizeof(*ops), by_call);
     for (size_t i = all ? 0 : first_active(ops, count); i < count; i++)
-        print_operation(output, node, history, ops[i]);
+        print_operation(compat, node, ops[i]);
 }
 
-struct hf_error *resource_list_operations(struct compat *compat, const char *resource, const char *node,
-                                          bool all)
+int resource_list_operations(struct compat *compat, const struct resource_options *options)
 {
-    struct sched_output *output;
-    xmlNode *root;
-    struct hf_error *error = compat_state(compat, &output);
-
-    if (error == NULL)
-        error = compat_cib(compat, &root);
-    if (error != NULL)
-        return error;
-    HF_XML_EACH (state, hf_xml_child(root, "status"), "node_state") {
+    HF_XML_EACH (state, hf_xml_child(options->cib, "status"), "node_state") {
         const char *name = hf_xml_get_or(state, "uname", "");
 
-        if (node != NULL && strcmp(node, name) != 0)
+        if (options->node != NULL && strcmp(options->node, name) != 0)
             continue;
         HF_XML_EACH (history, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
-            if (resource == NULL || strcmp(hf_xml_get_or(history, "id", ""), resource) == 0)
-                print_history(output, name, history, all);
+            if (options->resource == NULL || strcmp(hf_xml_get_or(history, "id", ""), options->resource) == 0)
+                print_history(compat, name, history, options->command == 'o');
     }
-    return NULL;
+    return COMPAT_OK;
 }

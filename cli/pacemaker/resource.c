@@ -1,360 +1,342 @@
-/* resource.c - crm_resource: its options, and its questions: what there is, where it runs, how it is configured.  See
- * resource.h. */
-#include <getopt.h>
+/* resource.c - the command line of crm_resource; see resource.h. */
+#include "cli/pacemaker/resource.h"
+
+#include <ctype.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
-#include "cli/pacemaker/resource.h"
-#include "daemon/cib/query.h"
-#include "daemon/sched/sched.h"
+#include "lib/duration.h"
 #include "lib/print.h"
 
-static bool is_resource(const xmlNode *element)
-{
-    static const char *const names[] = {"primitive", "group", "clone", "master", "bundle"};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
-        if (hf_xml_is(element, names[i]))
-            return true;
-    return false;
-}
-
-/* The resource of this id, at any depth, or NULL. */
-static xmlNode *find_resource(xmlNode *parent, const char *id)
-{
-    HF_XML_EACH_ANY (child, parent) {
-        if (!is_resource(child))
-            continue;
-        if (strcmp(hf_xml_get_or(child, "id", ""), id) == 0)
-            return child;
-
-        xmlNode *below = find_resource(child, id);
-
-        if (below != NULL)
-            return below;
-    }
-    return NULL;
-}
-
-static xmlNode *resources_of(xmlNode *root)
-{
-    xmlNode *configuration = hf_xml_child(root, "configuration");
-
-    return configuration == NULL ? NULL : hf_xml_child(configuration, "resources");
-}
-
-/* --- where it runs --- */
-
-/* Whether this history is of an instance of the resource: "web", or "web:3". */
-static bool history_of(const xmlNode *history, const char *resource)
-{
-    const char *id = hf_xml_get_or(history, "id", "");
-    size_t length = strlen(resource);
-
-    return strncmp(id, resource, length) == 0 && (id[length] == '\0' || id[length] == ':');
-}
-
-struct role {
-    long newest; /* call id */
-    bool active, promoted;
+enum {
+    OPT_AGENTS = 256, /* holdfast-tools answers these */
+    OPT_WAIT,
+    OPT_RESTART,
+    OPT_DIGESTS,
+    OPT_VALIDATE,
+    OPT_FORCE_START,
+    OPT_FORCE_STOP,
+    OPT_FORCE_CHECK,
+    OPT_FORCE_PROMOTE,
+    OPT_FORCE_DEMOTE,
+    OPT_PROMOTED,
+    OPT_RECURSIVE,
+    OPT_CLASS,
+    OPT_PROVIDER,
+    OPT_AGENT,
+    OPT_OPTION,
+    OPT_OUTPUT_AS,
+    OPT_OUTPUT_TO,
 };
 
-/* What one completed operation says, if it is the newest so far. */
-static void take_operation(const xmlNode *op, struct role *role)
-{
-    long call = strtol(hf_xml_get_or(op, "call-id", "-1"), NULL, 10);
-    const char *operation = hf_xml_get_or(op, "operation", "");
-    const char *rc = hf_xml_get_or(op, "rc-code", "");
-    bool good = strcmp(rc, "0") == 0 || strcmp(rc, "190") == 0;
-    bool promoted = strcmp(rc, "8") == 0 || strcmp(rc, "191") == 0;
-
-    if (call < role->newest || strcmp(hf_xml_get_or(op, "op-status", "0"), "0") != 0)
-        return;
-    if (strcmp(operation, "stop") == 0 && good)
-        *role = (struct role){.newest = call};
-    else if (strcmp(operation, "monitor") == 0 && (good || promoted || strcmp(rc, "7") == 0))
-        *role = (struct role){
-            .newest = call, .active = good || promoted, .promoted = promoted || (good && role->promoted)};
-    else if (good && strcmp(operation, "promote") == 0)
-        *role = (struct role){.newest = call, .active = true, .promoted = true};
-    else if (good && (strcmp(operation, "start") == 0 || strcmp(operation, "demote") == 0 ||
-                      strcmp(operation, "migrate_from") == 0))
-        *role = (struct role){.newest = call, .active = true};
-}
-
-static long call_id(const xmlNode *op)
-{
-    return strtol(hf_xml_get_or(op, "call-id", "-1"), NULL, 10);
-}
-
-/* Operations in the order of their call ids, each looked at once; histories are short. */
-static struct role role_of(const xmlNode *history)
-{
-    struct role role = {.newest = -1};
-    long done = -1;
-
-    while (true) {
-        const xmlNode *next = NULL;
-
-        HF_XML_EACH (op, history, "lrm_rsc_op")
-            if (call_id(op) > done && (next == NULL || call_id(op) < call_id(next)))
-                next = op;
-        if (next == NULL)
-            return role;
-        done = call_id(next);
-        take_operation(next, &role);
-    }
-}
-
-static bool print_places(xmlNode *root, const struct resource_options *options, const char *primitive)
-{
-    bool found = false;
-
-    HF_XML_EACH (state, hf_xml_child(root, "status"), "node_state") {
-        xmlNode *lrm = hf_xml_child(state, "lrm");
-        xmlNode *histories = lrm == NULL ? NULL : hf_xml_child(lrm, "lrm_resources");
-        const char *node = hf_xml_get_or(state, "uname", "");
-
-        if (histories == NULL || strcmp(hf_xml_get_or(state, "crmd", "online"), "offline") == 0)
-            continue;
-        HF_XML_EACH (history, histories, "lrm_resource") {
-            if (!history_of(history, primitive))
-                continue;
-
-            struct role role = role_of(history);
-
-            if (role.active && options->quiet)
-                printf("%s\n", node);
-            else if (role.active)
-                printf("resource %s is running on: %s%s\n", options->resource, node,
-                       role.promoted ? " Promoted" : "");
-            found = found || role.active;
-        }
-    }
-    return found;
-}
-
-/* Every primitive in it (itself, if it is one). */
-static bool print_all_places(xmlNode *root, const struct resource_options *options, xmlNode *resource)
-{
-    bool found = false;
-
-    if (hf_xml_is(resource, "primitive"))
-        return print_places(root, options, hf_xml_get_or(resource, "id", ""));
-    HF_XML_EACH_ANY (child, resource)
-        if (is_resource(child))
-            found = print_all_places(root, options, child) || found;
-    return found;
-}
-
-/* --- parameters --- */
-
-/* A parameter as it counts: also of the template, and meta-attributes of what is around it and the defaults. */
-static const char *find_parameter(xmlNode *root, const struct resource_options *options, xmlNode *resource)
-{
-    bool meta = strcmp(options->element, "meta_attributes") == 0;
-    const char *value = NULL;
-
-    for (xmlNode *at = resource; at != NULL && value == NULL && is_resource(at);
-         at = meta ? at->parent : NULL)
-        value = cib_any_value(at, options->element, options->name);
-    if (value == NULL && meta)
-        value = cib_any_value(cib_section(root, "rsc_defaults"), CIB_META, options->name);
-    return value;
-}
-
-static int print_parameter(struct compat *compat, const struct resource_options *options, xmlNode *root,
-                           xmlNode *resource)
-{
-    const char *value = find_parameter(root, options, resource);
-
-    if (value == NULL)
-        return compat_fail(compat, COMPAT_NO_SUCH, "Attribute '%s' not found for '%s'", options->name,
-                           options->resource);
-    hf_print_data("%s\n", value);
-    return COMPAT_OK;
-}
-
-/* --- commands --- */
-
-static void list_ids(xmlNode *parent)
-{
-    HF_XML_EACH_ANY (child, parent) {
-        if (hf_xml_is(child, "primitive"))
-            printf("%s\n", hf_xml_get_or(child, "id", ""));
-        else if (is_resource(child))
-            list_ids(child);
-    }
-}
-
-static void print_listed(void *context, enum sched_section section, int depth, const char *text)
-{
-    if (section == SCHED_SECTION_RESOURCES)
-        printf("%*s%s%s\n", depth * 2, "", depth > 0 ? "* " : "", text);
-}
-
-static int print_all(struct compat *compat)
-{
-    struct sched_output *output;
-    struct hf_error *error = compat_state(compat, &output);
-
-    if (error != NULL)
-        return compat_fail_error(compat, error);
-    sched_outline(output, STATUS_SHOW_INACTIVE | STATUS_SHOW_PENDING, print_listed, NULL);
-    return COMPAT_OK;
-}
-
-static int print_configuration(xmlNode *resource)
-{
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(resource, true);
-
-    hf_print_data("Resource XML:\n%s\n", text);
-    return COMPAT_OK;
-}
-
-static int with_resource(struct compat *compat, const struct resource_options *options, xmlNode *root)
-{
-    xmlNode *resources = resources_of(root);
-    xmlNode *resource = resources == NULL ? NULL : find_resource(resources, options->resource);
-
-    if (resource == NULL)
-        return compat_fail(compat, COMPAT_NO_SUCH, "Resource '%s' not found", options->resource);
-    switch (options->command) {
-    case 'W':
-        if (!print_all_places(root, options, resource) && !options->quiet)
-            hf_print_message("resource %s is NOT running\n", options->resource);
-        return COMPAT_OK;
-    case 'g':
-        return print_parameter(compat, options, root, resource);
-    case 'q':
-        return print_configuration(resource);
-    case 'B':
-    case 'M':
-        return resource_move(compat, options);
-    case 'U':
-        return resource_clear(compat, options);
-    default:
-        return resource_change_parameter(compat, options, resource);
-    }
-}
-
-static int perform(struct compat *compat, const struct resource_options *options)
-{
-    struct hf_error *error;
-    xmlNode *root;
-
-    if (options->command == 'L')
-        return print_all(compat);
-    if (options->command == 'C' || options->command == 'R')
-        error = resource_clean_up(compat, options);
-    else if (options->command == 'O' || options->command == 'o')
-        error = resource_list_operations(compat, options->resource, options->node, options->command == 'o');
-    else
-        error = compat_cib(compat, &root);
-    if (error != NULL)
-        return compat_fail_error(compat, error);
-    if (strchr("CROo", options->command) != NULL)
-        return COMPAT_OK;
-    if (options->command == 'l') {
-        xmlNode *resources = resources_of(root);
-
-        if (resources != NULL)
-            list_ids(resources);
-        return COMPAT_OK;
-    }
-    if (options->resource == NULL)
-        return compat_fail(compat, COMPAT_USAGE, "Must supply a resource id with -r");
-    return with_resource(compat, options, root);
-}
-
+static const char letters[] = "r:LlOoWqwaAYg:p:d:v:BMUeu:mzs:CRPn:I:Dt:T:N:H:x:QVf";
 static const struct option known[] = {
-    {"resource", required_argument, NULL, 'r'},
     {"list", no_argument, NULL, 'L'},
     {"list-raw", no_argument, NULL, 'l'},
     {"list-operations", no_argument, NULL, 'O'},
     {"list-all-operations", no_argument, NULL, 'o'},
+    {"list-standards", no_argument, NULL, OPT_AGENTS},
+    {"list-ocf-providers", no_argument, NULL, OPT_AGENTS},
+    {"list-ocf-alternatives", required_argument, NULL, OPT_AGENTS},
+    {"list-agents", required_argument, NULL, OPT_AGENTS},
+    {"list-options", required_argument, NULL, OPT_AGENTS},
+    {"all", no_argument, NULL, OPT_AGENTS},
+    {"show-metadata", required_argument, NULL, OPT_AGENTS},
     {"locate", no_argument, NULL, 'W'},
     {"query-xml", no_argument, NULL, 'q'},
     {"query-xml-raw", no_argument, NULL, 'w'},
+    {"constraints", no_argument, NULL, 'a'},
+    {"stack", no_argument, NULL, 'A'},
+    {"why", no_argument, NULL, 'Y'},
+    {"digests", no_argument, NULL, OPT_DIGESTS},
     {"get-parameter", required_argument, NULL, 'g'},
     {"set-parameter", required_argument, NULL, 'p'},
     {"delete-parameter", required_argument, NULL, 'd'},
-    {"parameter-value", required_argument, NULL, 'v'},
     {"ban", no_argument, NULL, 'B'},
     {"move", no_argument, NULL, 'M'},
     {"clear", no_argument, NULL, 'U'},
-    {"lifetime", required_argument, NULL, 'u'},
-    {"promoted", no_argument, NULL, 'P'},
-    {"master", no_argument, NULL, 'P'},
+    {"cleanup", no_argument, NULL, 'C'},
+    {"refresh", no_argument, NULL, 'R'},
+    {"reprobe", no_argument, NULL, 'P'},
+    {"delete", no_argument, NULL, 'D'},
+    {"wait", no_argument, NULL, OPT_WAIT},
+    {"restart", no_argument, NULL, OPT_RESTART},
+    {"validate", optional_argument, NULL, OPT_VALIDATE},
+    {"force-start", no_argument, NULL, OPT_FORCE_START},
+    {"force-stop", no_argument, NULL, OPT_FORCE_STOP},
+    {"force-check", optional_argument, NULL, OPT_FORCE_CHECK},
+    {"force-promote", no_argument, NULL, OPT_FORCE_PROMOTE},
+    {"force-demote", no_argument, NULL, OPT_FORCE_DEMOTE},
+    {"resource", required_argument, NULL, 'r'},
+    {"resource-type", required_argument, NULL, 't'},
+    {"node", required_argument, NULL, 'N'},
+    {"host-uname", required_argument, NULL, 'N'},
+    {"parameter-value", required_argument, NULL, 'v'},
     {"meta", no_argument, NULL, 'm'},
     {"utilization", no_argument, NULL, 'z'},
     {"set-name", required_argument, NULL, 's'},
-    {"cleanup", no_argument, NULL, 'C'},
-    {"refresh", no_argument, NULL, 'R'},
-    {"node", required_argument, NULL, 'N'},
-    {"host-uname", required_argument, NULL, 'N'},
+    {"lifetime", required_argument, NULL, 'u'},
+    {"expired", no_argument, NULL, 'e'},
+    {"promoted", no_argument, NULL, OPT_PROMOTED},
+    {"master", no_argument, NULL, OPT_PROMOTED},
+    {"recursive", no_argument, NULL, OPT_RECURSIVE},
+    {"operation", required_argument, NULL, 'n'},
+    {"interval", required_argument, NULL, 'I'},
+    {"class", required_argument, NULL, OPT_CLASS},
+    {"provider", required_argument, NULL, OPT_PROVIDER},
+    {"agent", required_argument, NULL, OPT_AGENT},
+    {"option", required_argument, NULL, OPT_OPTION},
+    {"timeout", required_argument, NULL, 'T'},
+    {"xml-file", required_argument, NULL, 'x'},
+    {"output-as", required_argument, NULL, OPT_OUTPUT_AS},
+    {"output-to", required_argument, NULL, OPT_OUTPUT_TO},
     {"quiet", no_argument, NULL, 'Q'},
     {"verbose", no_argument, NULL, 'V'},
     {"force", no_argument, NULL, 'f'},
     {NULL, 0, NULL, 0},
 };
 
-static void take_option(struct resource_options *options, int option)
+enum {
+    NEEDS_RESOURCE = 1 << 0,
+    NEEDS_STATE = 1 << 1,
+    TAKES_OVERRIDES = 1 << 2, /* arguments of the form NAME=VALUE */
+    TAKES_ORPHAN = 1 << 3,    /* a resource that is only in the history */
+    AGENT_CALL = NEEDS_RESOURCE | NEEDS_STATE | TAKES_OVERRIDES,
+};
+
+static const struct command {
+    int option;
+    unsigned flags;
+    resource_command *run;
+} commands[] = {
+    {'L', NEEDS_STATE, resource_list},
+    {'l', NEEDS_STATE, resource_list_ids},
+    {'O', NEEDS_STATE | TAKES_ORPHAN, resource_list_operations},
+    {'o', NEEDS_STATE | TAKES_ORPHAN, resource_list_operations},
+    {'W', NEEDS_RESOURCE, resource_locate},
+    {'q', NEEDS_RESOURCE | NEEDS_STATE, resource_show_xml},
+    {'w', NEEDS_RESOURCE | NEEDS_STATE, resource_show_xml},
+    {'a', NEEDS_RESOURCE | NEEDS_STATE, resource_show_constraints},
+    {'A', NEEDS_RESOURCE | NEEDS_STATE, resource_show_constraints},
+    {'Y', NEEDS_STATE, resource_why},
+    {'g', NEEDS_RESOURCE, resource_get_parameter},
+    {'p', NEEDS_RESOURCE, resource_change_parameter},
+    {'d', NEEDS_RESOURCE, resource_change_parameter},
+    {'B', NEEDS_RESOURCE | NEEDS_STATE, resource_move},
+    {'M', NEEDS_RESOURCE | NEEDS_STATE, resource_move},
+    {'U', NEEDS_STATE, resource_clear},
+    {'C', NEEDS_STATE | TAKES_ORPHAN, resource_clean_up},
+    {'R', NEEDS_STATE | TAKES_ORPHAN, resource_clean_up},
+    {'P', NEEDS_STATE | TAKES_ORPHAN, resource_clean_up},
+    {'D', NEEDS_RESOURCE, resource_delete},
+    {OPT_WAIT, 0, resource_wait},
+    {OPT_RESTART, NEEDS_RESOURCE | NEEDS_STATE, resource_restart},
+    {OPT_DIGESTS, AGENT_CALL, resource_show_digests},
+    {OPT_VALIDATE, AGENT_CALL, resource_run_agent},
+    {OPT_FORCE_START, AGENT_CALL, resource_run_agent},
+    {OPT_FORCE_STOP, AGENT_CALL, resource_run_agent},
+    {OPT_FORCE_CHECK, AGENT_CALL, resource_run_agent},
+    {OPT_FORCE_PROMOTE, AGENT_CALL, resource_run_agent},
+    {OPT_FORCE_DEMOTE, AGENT_CALL, resource_run_agent},
+};
+
+void resource_say(const struct compat *compat, const struct resource_options *options, const char *format, ...)
 {
-    if (strchr("LlOoWqwgpdBMUCR", option) != NULL)
-        options->command = option == 'w' ? 'q' : option;
-    if (strchr("gpd", option) != NULL)
-        options->name = optarg;
-    switch (option) {
-    case 'r':
-        options->resource = optarg;
-        break;
-    case 'v':
-        options->value = optarg;
-        break;
-    case 'm':
-        options->element = "meta_attributes";
-        break;
-    case 'z':
-        options->element = "utilization";
-        break;
-    case 's':
-        options->set = optarg;
-        break;
-    case 'N':
-    case 'H':
-        options->node = optarg;
-        break;
-    case 'u':
-        options->lifetime = optarg;
-        break;
-    case 'P':
-        options->promoted = true;
-        break;
-    case 'Q':
-        options->quiet = true;
-        break;
-    case 'f':
-        options->force = true;
-        break;
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    va_list arguments;
+
+    if (options->quiet || compat->result != NULL)
+        return;
+    va_start(arguments, format);
+    text = hf_vasprintf(format, arguments);
+    va_end(arguments);
+    hf_print_data("%s", text);
+}
+
+/* --- options --- */
+
+static const struct command *find_command(int option)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++)
+        if (commands[i].option == option)
+            return &commands[i];
+    return NULL;
+}
+
+static int take_override(const struct compat *compat, struct resource_options *options, const char *word)
+{
+    size_t length = strcspn(word, "=");
+    HF_CLEANUP(hf_freep) char *name = hf_strndup(word, length);
+
+    if (length == 0 || word[length] == '\0')
+        return compat_fail(compat, COMPAT_USAGE, "'%s' is not of the form NAME=VALUE", word);
+    operation_add_param(&options->overrides, name, word + length + 1);
+    return COMPAT_OK;
+}
+
+/* Timeouts are passed on as an int, so a longer one is reduced to about twelve days. */
+static int take_duration(const struct compat *compat, int64_t *ms)
+{
+    if (!hf_duration_ms(optarg, HF_BARE_SECONDS, ms))
+        return compat_fail(compat, COMPAT_USAGE, "invalid duration '%s'", optarg);
+    *ms = *ms < INT_MAX / 2 ? *ms : INT_MAX / 2;
+    return COMPAT_OK;
+}
+
+/* Handles the options that only set a member. */
+static bool take_plain_option(struct resource_options *options, int option)
+{
+    const struct {
+        int option;
+        const char **text;
+        bool *flag;
+    } members[] = {
+        {'r', &options->resource, NULL},
+        {'t', &options->type, NULL},
+        {'N', &options->node, NULL},
+        {'H', &options->node, NULL},
+        {'v', &options->value, NULL},
+        {'s', &options->set, NULL},
+        {'u', &options->lifetime, NULL},
+        {'n', &options->operation, NULL},
+        {OPT_CLASS, &options->class, NULL},
+        {OPT_PROVIDER, &options->provider, NULL},
+        {OPT_AGENT, &options->agent, NULL},
+        {OPT_PROMOTED, NULL, &options->promoted},
+        {OPT_RECURSIVE, NULL, &options->recursive},
+        {'e', NULL, &options->expired},
+        {'Q', NULL, &options->quiet},
+        {'f', NULL, &options->force},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(members); i++) {
+        if (members[i].option != option)
+            continue;
+        if (members[i].text != NULL)
+            *members[i].text = optarg;
+        else
+            *members[i].flag = true;
+        return true;
     }
+    return false;
+}
+
+static int take_option(struct compat *compat, struct resource_options *options, int option)
+{
+    switch (option) {
+    case 'm':
+    case 'z':
+        options->element = option == 'm' ? CIB_META : CIB_UTILIZATION;
+        return COMPAT_OK;
+    case 'V':
+        options->verbosity++;
+        return COMPAT_OK;
+    case 'x':
+        setenv("CIB_file", optarg, 1);
+        return COMPAT_OK;
+    case 'T':
+        return take_duration(compat, &options->timeout_ms);
+    case 'I':
+        return take_duration(compat, &options->interval_ms);
+    case OPT_OPTION:
+        return take_override(compat, options, optarg);
+    case OPT_OUTPUT_TO:
+        return compat_output_to(compat, optarg);
+    default:
+        return take_plain_option(options, option) ? COMPAT_OK : compat_bad_option(compat);
+    }
+}
+
+static int parse(struct compat *compat, struct resource_options *options, int argc, char **argv)
+{
+    int option, index = 0, code = COMPAT_OK;
+
+    while (code == COMPAT_OK && (option = getopt_long(argc, argv, letters, known, &index)) != -1) {
+        if (find_command(option) != NULL || option == OPT_AGENTS) {
+            options->command = option;
+            options->action = option >= OPT_AGENTS ? known[index].name : NULL;
+            options->name = optarg;
+            /* Pacemaker also takes the level of a check from the next word. */
+            if ((option == OPT_VALIDATE || option == OPT_FORCE_CHECK) && optarg == NULL && optind < argc && isdigit((unsigned char)argv[optind][0]))
+                options->name = argv[optind++];
+        } else if (option == OPT_OUTPUT_AS) {
+            code = compat_output_as(compat, optarg, argc, argv);
+        } else {
+            code = take_option(compat, options, option);
+        }
+    }
+    for (int i = optind; code == COMPAT_OK && i < argc; i++) {
+        const struct command *command = find_command(options->command);
+
+        code = command != NULL && (command->flags & TAKES_OVERRIDES)
+                   ? take_override(compat, options, argv[i])
+                   : compat_fail(compat, COMPAT_USAGE, "unexpected argument '%s'", argv[i]);
+    }
+    return code;
+}
+
+/* --- running a command --- */
+
+/* Replaces the node's name with its configured spelling. */
+static int look_up_node(const struct compat *compat, struct resource_options *options)
+{
+    const struct status_model *model = sched_status(options->state);
+
+    for (int i = 0; i < model->n_nodes; i++)
+        if (strcasecmp(model->nodes[i].name, options->node) == 0) {
+            options->node = model->nodes[i].name;
+            return COMPAT_OK;
+        }
+    return compat_fail(compat, COMPAT_NO_SUCH, "Node '%s' not found", options->node);
+}
+
+static int look_up(struct compat *compat, struct resource_options *options, unsigned flags)
+{
+    struct hf_error *error = compat_cib(compat, &options->cib);
+
+    if (error == NULL && (flags & NEEDS_STATE))
+        error = compat_state(compat, &options->state);
+    if (error != NULL)
+        return compat_fail_error(compat, error);
+    if (options->resource != NULL) {
+        options->xml = lookup_resource(options->cib, options->resource);
+        if (options->xml == NULL && !((flags & TAKES_ORPHAN) && sched_knows_resource(options->state, options->resource)))
+            return compat_fail(compat, COMPAT_NO_SUCH, "Resource '%s' not found", options->resource);
+    }
+    return options->node != NULL && options->state != NULL ? look_up_node(compat, options) : COMPAT_OK;
+}
+
+static int perform(struct compat *compat, struct resource_options *options)
+{
+    const struct command *command = find_command(options->command);
+    bool names_agent = options->class != NULL || options->provider != NULL || options->agent != NULL;
+    int code = COMPAT_OK;
+
+    if (options->expired && command->run != resource_clear)
+        return compat_fail(compat, COMPAT_USAGE, "--expired requires --clear");
+    if (options->recursive && command->run != resource_show_constraints)
+        return compat_fail(compat, COMPAT_USAGE, "--recursive is supported only with --constraints");
+    if (names_agent && (command->run != resource_run_agent || options->resource != NULL))
+        return compat_fail(compat, COMPAT_USAGE, "--class, --provider and --agent require --validate without --resource");
+    if (!names_agent && (command->flags & NEEDS_RESOURCE) && options->resource == NULL)
+        return compat_fail(compat, COMPAT_USAGE, "Must supply a resource id with -r");
+    if (!names_agent && command->flags != 0)
+        code = look_up(compat, options, command->flags);
+    return code != COMPAT_OK ? code : command->run(compat, options);
 }
 
 int compat_run_resource(struct compat *compat, int argc, char **argv)
 {
-    struct resource_options options = {.command = 'L', .element = "instance_attributes"};
-    int option;
+    struct resource_options options = {.command = 'L', .element = CIB_PARAMETERS};
+    int code;
 
-    for (int i = 1; i < argc; i++) /* questions about agents */
-        if (strncmp(argv[i], "--list-s", 8) == 0 || strncmp(argv[i], "--list-ocf", 10) == 0 ||
-            strncmp(argv[i], "--list-ag", 9) == 0 || strncmp(argv[i], "--show-m", 8) == 0)
-            return compat_run_tools(compat, argv);
-    while ((option = getopt_long(argc, argv, "r:LlOoWqwg:p:d:v:BMUu:mzs:CRN:H:QVf", known, NULL)) != -1) {
-        if (option == '?')
-            return compat_fail(compat, COMPAT_USAGE,
-                               "invalid or unsupported option\n"
-                               "hint: see 'holdfast help resource' for other operations");
-        take_option(&options, option);
-    }
-    return perform(compat, &options);
+    if (api_help(compat->name, argc, argv, known))
+        return COMPAT_OK;
+    code = parse(compat, &options, argc, argv);
+    if (code == COMPAT_OK)
+        code = options.command == OPT_AGENTS ? compat_run_tools(compat, argv) : perform(compat, &options);
+    operation_clear(&options.overrides);
+    return code;
 }

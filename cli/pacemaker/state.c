@@ -3,7 +3,7 @@
 #include <time.h>
 
 #include "cli/pacemaker/compat.h"
-#include "daemon/sched/sched.h"
+#include "cli/pacemaker/lookup.h"
 #include "lib/zone.h"
 
 struct hf_error *compat_state(struct compat *compat, struct sched_output **output)
@@ -40,7 +40,7 @@ void compat_forget(struct compat *compat)
 static const struct status_resource *find(const struct status_resource *resources, int count, const char *id)
 {
     for (int i = 0; i < count; i++) {
-        if (strcmp(resources[i].id, id) == 0)
+        if (lookup_names(resources[i].id, id))
             return &resources[i];
 
         const struct status_resource *below = find(resources[i].children, resources[i].n_children, id);
@@ -56,4 +56,33 @@ const struct status_resource *compat_find_resource(const struct sched_output *ou
     const struct status_model *model = sched_status(output);
 
     return find(model->resources, model->n_resources, id);
+}
+
+static int count_active(const struct status_resource *resources, int count, const char *id, const char *node)
+{
+    int active = 0;
+
+    for (int i = 0; i < count; i++) {
+        const struct status_resource *each = &resources[i];
+        bool wanted = id == NULL || lookup_names(each->id, id);
+
+        active += count_active(each->children, each->n_children, wanted ? NULL : id, node);
+        for (int n = 0; wanted && each->kind == STATUS_PRIMITIVE && n < each->n_nodes; n++)
+            active += node == NULL || strcmp(each->nodes[n], node) == 0;
+    }
+    return active;
+}
+
+int compat_count_active(const struct sched_output *output, const char *id, const char *node)
+{
+    const struct status_model *model = sched_status(output);
+
+    return count_active(model->resources, model->n_resources, id, node);
+}
+
+struct hf_error *compat_settle(struct compat *compat, int64_t ms)
+{
+    HF_CLEANUP(hf_freep) char *request = hf_asprintf("<settle timeout=\"%lld\"/>", (long long)ms);
+
+    return compat_call_for(compat, request, ms, NULL);
 }

@@ -31,7 +31,7 @@ static void time_text(const xmlNode *event, char text[64])
         text[0] = '\0';
 }
 
-static void xml_event(xmlNode *list, const xmlNode *event)
+void compat_add_fence_event(xmlNode *list, const xmlNode *event)
 {
     const char *state = hf_xml_get_or(event, "state", "");
     xmlNode *xml = hf_xml_add(list, "fence_event");
@@ -89,7 +89,7 @@ static int history(struct compat *compat, const struct stonith_options *options,
             continue;
         count++;
         if (options->xml)
-            xml_event(list, event);
+            compat_add_fence_event(list, event);
         else
             print_event(event);
     }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/pacemaker/api.h"
 #include "cli/simulate/simulate_run.h"
 #include "status/render/status.h"
 #include "lib/writer.h"
@@ -43,7 +44,6 @@ static void xml_status(const struct simulation *s, xmlNode *root, const char *na
 static void xml_note(xmlNode *root, const struct simulate_note *note)
 {
     static const char *const elements[] = {
-        [NOTE_QUORUM] = "modifications",      [NOTE_WATCHDOG] = "modifications",
         [NOTE_NODE] = "modify_node",          [NOTE_TICKET] = "modify_ticket",
         [NOTE_OPERATION] = "inject_spec",     [NOTE_ATTRIBUTE] = "inject_attr",
         [NOTE_FILE] = "modify_configuration",
@@ -53,8 +53,8 @@ static void xml_note(xmlNode *root, const struct simulate_note *note)
         [NOTE_ATTRIBUTE] = "cib_node", [NOTE_FILE] = "file",
     };
     bool option = note->kind == NOTE_QUORUM || note->kind == NOTE_WATCHDOG;
-    xmlNode *xml =
-        option ? hf_xml_ensure(root, elements[note->kind]) : hf_xml_add(root, elements[note->kind]);
+    xmlNode *list = hf_xml_ensure(root, "modifications");
+    xmlNode *xml = option ? list : hf_xml_add(list, elements[note->kind]);
 
     if (option) {
         hf_xml_set(xml, note->kind == NOTE_QUORUM ? "quorum" : "watchdog", note->value);
@@ -176,7 +176,7 @@ static void xml_changes(xmlNode *root, struct sched_output *decision)
             hf_xml_setf(xml, "node", "%s (resource: %s)", changes[i].to, changes[i].launcher);
         else
             hf_xml_set(xml, "node", changes[i].to);
-        hf_xml_set(xml, "reason", changes[i].reason);
+        hf_xml_set(xml, "reason", changes[i].reason != NULL ? changes[i].reason : "");
     }
 }
 
@@ -228,22 +228,18 @@ static void xml_round(const struct simulation *s, xmlNode *root, const struct si
 
 char *simulate_xml(struct simulation *s, int argc, char **argv, int code)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *doc = xmlNewDoc((const xmlChar *)"1.0");
-    xmlNode *root = xmlNewDocNode(doc, NULL, (const xmlChar *)"pacemaker-result", NULL), *status;
-    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *root = api_result_new(argv[0], argc, argv);
 
-    xmlDocSetRootElement(doc, root);
-    for (int i = 0; i < argc; i++)
-        hf_buf_printf(&request, "%s%s", i > 0 ? " " : "", argv[i]);
-    hf_xml_set(root, "api-version", "2.30");
-    hf_xml_set(root, "request", hf_buf_text(&request));
     xml_status(s, root, "cluster_status", s->before);
     for (int i = 0; !s->options->quiet && i < s->notes.n; i++)
         xml_note(root, &s->notes.at[i]);
     for (int i = 0; i < s->n_rounds; i++)
         xml_round(s, root, &s->rounds[i]);
     xml_status(s, root, "revised_cluster_status", s->after);
-    status = hf_xml_add(root, "status");
+    /* Pacemaker's schema has no place for it. */
+    hf_xml_remove(hf_xml_child(hf_xml_child(root, "revised_cluster_status"), "node_history"));
+    api_fit_status(root);
+    xmlNode *status = hf_xml_add(root, "status");
     hf_xml_setf(status, "code", "%d", code);
     hf_xml_set(status, "message", code == HF_OK ? "OK" : "Error occurred");
     char *text = hf_xml_text(root, true), *whole = hf_asprintf("%s\n", text);

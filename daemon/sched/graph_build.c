@@ -1,8 +1,7 @@
 /* graph_build.c - writes down what is left to do: the actions that are required and possible, and for each
  * those that come before it. */
 #include "daemon/sched/model.h"
-
-#define FEATURE_SET "3.20.5"
+#include "daemon/sched/inspect.h"
 
 /* --- which actions --- */
 
@@ -324,7 +323,7 @@ static void fill_attrs(struct run *run, struct graph_action *out, const struct a
     struct operation_param few[32];
     struct attr_list list = {.at = few, .capacity = HF_ARRAY_LENGTH(few)};
 
-    add_attr(run, &list, "crm_feature_set", FEATURE_SET);
+    add_attr(run, &list, "crm_feature_set", SCHED_FEATURE_SET);
     add_params(run, &list, action);
     if (node_info && action->node != NULL) {
         add_meta(run, &list, "on_node", action->node->name);

@@ -56,8 +56,10 @@ static void display_name(const struct printer *p, const struct status_node *node
         hf_buf_printf(out, " (%s)", node->id);
 }
 
-static bool has_own_line(const struct status_node *node)
+static bool has_own_line(const struct printer *p, const struct status_node *node)
 {
+    if (p->flags & STATUS_NODE_DETAIL)
+        return true;
     return node->unclean || node->pending || (node->standby_onfail && node->online) || node->standby ||
            node->maintenance || node->health <= 0;
 }
@@ -65,13 +67,16 @@ static bool has_own_line(const struct status_node *node)
 static void print_node(struct printer *p, const struct status_node *node)
 {
     static const char *const kinds[] = {"Node", "RemoteNode", "GuestNode"};
-    HF_CLEANUP(hf_buf_free) struct hf_buf name = {0};
+    HF_CLEANUP(hf_buf_free) struct hf_buf name = {0}, features = {0};
 
     display_name(p, node, &name);
-    linef(p, "%s %s: %s%s", kinds[node->type], hf_buf_text(&name), node->state,
+    if ((p->flags & STATUS_NODE_DETAIL) && node->feature_set != NULL)
+        hf_buf_printf(&features, ", feature set %s", *node->feature_set == '\0' ? "<3.15.1" : node->feature_set);
+    linef(p, "%s %s: %s%s%s", kinds[node->type], hf_buf_text(&name), node->state,
           node->health < 0    ? " (health is RED)"
           : node->health == 0 ? " (health is YELLOW)"
-                              : "");
+                              : "",
+          hf_buf_text(&features));
 }
 
 static void print_nodes_of(struct printer *p, const char *title, enum status_node_type type, bool online)
@@ -80,7 +85,7 @@ static void print_nodes_of(struct printer *p, const char *title, enum status_nod
 
     for (int i = 0; i < p->model->n_nodes; i++) {
         const struct status_node *node = &p->model->nodes[i];
-        if (has_own_line(node) || node->type != type || node->online != online)
+        if (has_own_line(p, node) || node->type != type || node->online != online)
             continue;
         hf_buf_putc(&names, ' ');
         display_name(p, node, &names);
@@ -96,7 +101,7 @@ static void print_nodes(struct printer *p)
     begin_section(p, SCHED_SECTION_NODES, "Node List:");
     p->depth++;
     for (int i = 0; i < p->model->n_nodes; i++)
-        if (has_own_line(&p->model->nodes[i]))
+        if (has_own_line(p, &p->model->nodes[i]))
             print_node(p, &p->model->nodes[i]);
     print_nodes_of(p, "Online", STATUS_NODE_CLUSTER, true);
     print_nodes_of(p, "OFFLINE", STATUS_NODE_CLUSTER, false);
@@ -191,6 +196,41 @@ static void print_primitive(struct printer *p, const struct status_resource *rsc
     line(p, hf_buf_text(&text));
 }
 
+/* Counts the primitives of an agent that are active on a node, or (NULL) all of them. */
+static int count_of_agent(const struct status_resource *list, int n, const char *agent, const char *node)
+{
+    int count = 0;
+
+    for (int i = 0; i < n; i++) {
+        if (list[i].kind != STATUS_PRIMITIVE || strcmp(list[i].agent, agent) != 0)
+            continue;
+        count += node == NULL;
+        for (int k = 0; node != NULL && k < list[i].n_nodes; k++)
+            count += strcmp(list[i].nodes[k], node) == 0;
+    }
+    return count;
+}
+
+static void print_brief(struct printer *p, const struct status_resource *list, int n, bool totals)
+{
+    for (int i = 0; i < n; i++) {
+        const char *agent = list[i].agent;
+        if (list[i].kind != STATUS_PRIMITIVE || count_of_agent(list, i, agent, NULL) > 0)
+            continue;
+        int total = count_of_agent(list, n, agent, NULL), before = p->lines;
+        for (int k = 0; k < p->model->n_nodes; k++) {
+            const char *node = p->model->nodes[k].name;
+            int active = count_of_agent(list, n, agent, node);
+            if (active > 0 && totals)
+                linef(p, "%d/%d\t(%s):\tActive %s", active, total, agent, node);
+            else if (active > 0)
+                linef(p, "%d\t(%s):\tActive %s", active, agent, node);
+        }
+        if (p->lines == before && totals)
+            linef(p, "0/%d\t(%s):\tActive", total, agent);
+    }
+}
+
 /* --- collectives --- */
 
 static void print_resource(struct printer *p, const struct status_resource *rsc);
@@ -231,7 +271,9 @@ static void print_group(struct printer *p, const struct status_resource *rsc)
     hf_buf_printf(&title, "Resource Group: %s", rsc->id);
     print_header(p, hf_buf_text(&title), &words);
     p->depth++;
-    for (int i = 0; i < rsc->n_children; i++)
+    if (p->flags & STATUS_BRIEF)
+        print_brief(p, rsc->children, rsc->n_children, true);
+    for (int i = 0; !(p->flags & STATUS_BRIEF) && i < rsc->n_children; i++)
         if (rsc->children[i].partly_active || (p->flags & STATUS_SHOW_INACTIVE))
             print_resource(p, &rsc->children[i]);
     p->depth--;
@@ -417,6 +459,7 @@ static void print_resources(struct printer *p)
 {
     bool all = p->flags & STATUS_SHOW_INACTIVE;
     bool rest = p->flags & STATUS_BY_NODE; /* what is active was under its node */
+    bool brief = (p->flags & STATUS_BRIEF) && !rest;
     int before;
 
     begin_section(p, SCHED_SECTION_RESOURCES,
@@ -425,11 +468,14 @@ static void print_resources(struct printer *p)
                         : "Active Resources:");
     before = p->lines;
     p->depth++;
+    if (brief)
+        print_brief(p, p->model->resources, p->model->n_resources, all);
     for (int i = 0; i < p->model->n_resources; i++) {
         const struct status_resource *rsc = &p->model->resources[i];
         if ((rsc->removed && !rsc->active) || (!all && !rsc->partly_active) || (rest && rsc->active))
             continue;
-        print_resource(p, rsc);
+        if (!brief || rsc->kind != STATUS_PRIMITIVE)
+            print_resource(p, rsc);
     }
     if (p->lines == before)
         line(p, rest ? "No inactive resources" : all ? "No resources" : "No active resources");
@@ -545,7 +591,10 @@ static void print_attributes(struct printer *p, struct sched_output *output)
             begin_section(p, SCHED_SECTION_ATTRIBUTES, "Node Attributes:");
         any = true;
         p->depth++;
-        linef(p, "Node: %s:", p->model->nodes[i].name);
+        if (p->flags & STATUS_NODE_DETAIL)
+            linef(p, "Node: %s (%s):", p->model->nodes[i].name, p->model->nodes[i].id);
+        else
+            linef(p, "Node: %s:", p->model->nodes[i].name);
         p->depth++;
         for (int a = 0; a < n; a++)
             print_attribute(p, &at[a]);

@@ -63,9 +63,8 @@ static void xml_primitive(xmlNode *parent, const struct status_model *model,
     hf_xml_set(xml, "target_role", rsc->target_role);
     set_bool(xml, "active", rsc->active);
     set_bool(xml, "orphaned", rsc->removed);
-    set_bool(xml, "removed", rsc->removed);
     set_bool(xml, "blocked", rsc->blocked);
-    set_bool(xml, "maintenance", rsc->maintenance);
+    hf_xml_set(xml, "maintenance", rsc->maintenance ? "true" : NULL);
     set_bool(xml, "managed", rsc->managed);
     set_bool(xml, "failed", rsc->failed);
     set_bool(xml, "failure_ignored", rsc->failure_ignored);
@@ -92,7 +91,7 @@ static void xml_collective(xmlNode *xml, const struct status_resource *rsc)
         set_bool(xml, "multi_state", rsc->promotable);
     if (rsc->kind != STATUS_GROUP)
         set_bool(xml, "unique", rsc->unique);
-    set_bool(xml, "maintenance", rsc->maintenance);
+    hf_xml_set(xml, "maintenance", rsc->maintenance ? "true" : NULL);
     set_bool(xml, "managed", rsc->managed);
     if (rsc->kind != STATUS_BUNDLE)
         set_bool(xml, "disabled", rsc->disabled);
@@ -212,7 +211,6 @@ static void xml_failcounts(xmlNode *parent, struct sched_output *output)
             char last[64];
             hf_xml_set(history, "id", at[f].resource);
             set_bool(history, "orphan", false);
-            set_bool(history, "removed", false);
             hf_xml_setf(history, "migration-threshold", "%d", at[f].threshold);
             hf_xml_setf(history, "fail-count", "%d", at[f].count);
             time_text(output, at[f].last, false, last);
@@ -242,10 +240,8 @@ static void xml_failures(xmlNode *parent, const struct sched_output *output)
             continue;
         time_text(output, failure->last_change, true, when);
         hf_xml_set(xml, "last-rc-change", when);
-        if (failure->timed) {
-            hf_xml_setf(xml, "queued", "%lld", (long long)failure->queue_ms);
-            hf_xml_setf(xml, "exec", "%lld", (long long)failure->exec_ms);
-        }
+        hf_xml_setf(xml, "queued", "%lld", (long long)failure->queue_ms);
+        hf_xml_setf(xml, "exec", "%lld", (long long)failure->exec_ms);
         hf_xml_setf(xml, "interval", "%lld", (long long)failure->interval_ms);
         hf_xml_set(xml, "task", failure->operation);
     }
@@ -323,7 +319,7 @@ static void xml_history(struct sched_output *output, xmlNode *node, const xmlNod
     set_bool(xml, "orphan", rsc == NULL);
     if (rsc != NULL)
         hf_xml_setf(xml, "migration-threshold", "%d", rsc->ban_after_failures);
-    for (int i = 0; i < n; i++) {
+    for (int i = 0; rsc != NULL && i < n; i++) {
         if (strcmp(failures[i].resource, id) != 0)
             continue;
         char last[64];

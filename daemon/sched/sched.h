@@ -260,6 +260,8 @@ enum {
     STATUS_SHOW_OPERATIONS = 1 << 7, /* XML: what was done with each resource */
     STATUS_BY_NODE = 1 << 8,         /* text: what runs under each node, and then what does not */
     STATUS_HEADINGS = 1 << 9,        /* text: the titles of sections are no list items */
+    STATUS_NODE_DETAIL = 1 << 10,    /* text: a line for each node, with its feature set */
+    STATUS_BRIEF = 1 << 11,          /* text: primitives are counted by agent instead of listed */
     STATUS_SIMULATE = STATUS_SHOW_PENDING | STATUS_SHOW_INACTIVE, /* what crm_simulate shows */
 };
 

@@ -172,13 +172,15 @@ $ holdfast simulate -x up.xml -d n2 -R -s -A -c --output-as=xml
       <node name="n2" id="2" online="true" standby="false" standby_onfail="false" maintenance="false" pending="false" unclean="false" health="green" feature_set="&lt;3.15.1" shutdown="false" expected_up="true" is_dc="false" resources_running="0" type="member"/>
     </nodes>
     <resources>
-      <resource id="db" resource_agent="ocf:pacemaker:Dummy" role="Started" active="true" orphaned="false" removed="false" blocked="false" maintenance="false" managed="true" failed="false" failure_ignored="false" nodes_running_on="1">
+      <resource id="db" resource_agent="ocf:pacemaker:Dummy" role="Started" active="true" orphaned="false" blocked="false" managed="true" failed="false" failure_ignored="false" nodes_running_on="1">
         <node name="n1" id="1" cached="true"/>
       </resource>
     </resources>
     <node_history/>
   </cluster_status>
-  <modify_node action="Offline" node="n2"/>
+  <modifications>
+    <modify_node action="Offline" node="n2"/>
+  </modifications>
   <allocations>
     <node_weight function="pcmk__primitive_assign" node="n1" score="0" id="db"/>
     <node_weight function="pcmk__primitive_assign" node="n2" score="0" id="db"/>

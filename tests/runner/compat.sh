@@ -145,7 +145,7 @@ equal "makes its set" '<change origin="crm_resource"><create into="db"><utilizat
 check "deleting what is not there" crm_resource --resource=db --utilization --delete-parameter=mem
 check "cleanup" crm_resource -C -r ip -N n1
 equal "is the daemon's" '<cleanup resource="ip" node="n1"/>' "$(tail -1 "$dir/log")"
-equal "what is not done here" 64 "$(code crm_resource --force-start -r ip)"
+equal "what is not done here" 64 "$(code crm_resource --fail -r ip -N n1)"
 
 story "crm_resource reads the value that the scheduler uses"
 cat >"$dir/sets.xml" <<'EOS'

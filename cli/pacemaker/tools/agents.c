@@ -1,94 +1,194 @@
-/* agents.c - the options of crm_resource that list agents and show their meta-data. */
+/* agents.c - the options of crm_resource and crm_attribute that list agents and options, or show meta-data.
+ */
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "cli/config/agents.h"
+#include "cli/pacemaker/api.h"
 #include "cli/pacemaker/tools/tools.h"
 #include "lib/print.h"
 #include "lib/xml.h"
 
-enum { OPT_STANDARDS = 256, OPT_PROVIDERS, OPT_ALTERNATIVES, OPT_AGENTS, OPT_METADATA };
+enum { OPT_STANDARDS = 256, OPT_PROVIDERS, OPT_ALTERNATIVES, OPT_AGENTS, OPT_METADATA, OPT_OPTIONS };
 
-static int print_all(char **list)
+static const char *const standards[] = {"lsb", "ocf", "service", "stonith", "systemd"};
+
+/* Each query builds its XML result, and prints the text as well unless XML was requested. */
+struct query {
+    const struct tool *tool;
+    xmlNode *result;
+    bool xml;
+};
+
+static xmlNode *add_item(const struct query *query, xmlNode *list, const char *element, const char *text)
 {
-    for (char **name = list; *name != NULL; name++)
-        puts(*name);
-    agent_list_free(list);
+    if (!query->xml)
+        hf_print_data("%s\n", text);
+    return api_add_text(list, element, text);
+}
+
+static int list_standards(const struct query *query)
+{
+    xmlNode *list = hf_xml_add(query->result, "list");
+
+    hf_xml_set(list, "name", "standards");
+    hf_xml_setf(list, "count", "%zu", HF_ARRAY_LENGTH(standards));
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(standards); i++)
+        hf_xml_set(add_item(query, list, "item", standards[i]), "name", "standard");
     return TOOL_OK;
 }
+
+struct names {
+    char **at;
+    size_t count, capacity;
+};
 
 static int by_name(const void *one, const void *other)
 {
     return strcmp(*(char *const *)one, *(char *const *)other);
 }
 
-/* Prints each agent type of a class once, even if several OCF providers have it. */
-static int print_types(const char *class, const char *provider)
+static void collect_types(struct names *names, const char *class, const char *provider)
 {
-    char **providers, **types = NULL;
-    size_t count = 0, capacity = 0;
+    bool all = provider == NULL && strcmp(class, "ocf") == 0;
+    char **found = all ? agent_providers() : agent_types(class, provider);
 
-    if (provider != NULL || strcmp(class, "ocf") != 0)
-        return print_all(agent_types(class, provider));
-    providers = agent_providers();
-    for (char **each = providers; *each != NULL; each++) {
-        char **some = agent_types(class, *each);
-
-        for (char **type = some; *type != NULL; type++) {
-            hf_grow(&types, &capacity, count + 1, sizeof(*types));
-            types[count++] = hf_strdup(*type);
+    for (char **each = found; *each != NULL; each++) {
+        if (all) {
+            collect_types(names, class, *each);
+            continue;
         }
-        agent_list_free(some);
+        hf_grow(&names->at, &names->capacity, names->count + 1, sizeof(*names->at));
+        names->at[names->count++] = hf_strdup(*each);
     }
-    agent_list_free(providers);
-    if (count > 0)
-        qsort((void *)types, count, sizeof(*types), by_name);
-    for (size_t i = 0; i < count; i++) {
-        if (i + 1 == count || strcmp(types[i], types[i + 1]) != 0)
-            puts(types[i]);
+    agent_list_free(found);
+}
+
+/* Lists each agent type of a class once, even if several OCF providers have it. */
+static int list_types(const struct query *query, const char *wanted)
+{
+    HF_CLEANUP(hf_freep) char *class = hf_strndup(wanted, strcspn(wanted, ":"));
+    const char *colon = strchr(wanted, ':'), *provider = colon != NULL ? colon + 1 : NULL;
+    struct names names = {0};
+    xmlNode *list;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(standards); i++)
+        if (strcmp(class, standards[i]) == 0)
+            collect_types(&names, class, provider);
+    if (names.at == NULL)
+        return tool_fail(query->tool, TOOL_ERROR, "no agents found for '%s'", wanted);
+    list = hf_xml_add(query->result, "agents");
+    hf_xml_set(list, "standard", class);
+    hf_xml_set(list, "provider", provider);
+    qsort((void *)names.at, names.count, sizeof(*names.at), by_name);
+    for (size_t i = 0; i < names.count; i++) {
+        if (i + 1 == names.count || strcmp(names.at[i], names.at[i + 1]) != 0)
+            add_item(query, list, "agent", names.at[i]);
+        free(names.at[i]);
     }
-    for (size_t i = 0; i < count; i++)
-        free(types[i]);
-    free((void *)types);
+    free((void *)names.at);
     return TOOL_OK;
 }
 
-/* Prints the providers of this type, or all providers if type is NULL. */
-static int print_providers(const char *type)
+/* Lists the providers of this type, or all providers if type is NULL. */
+static int list_providers(const struct query *query, const char *type)
 {
     char **providers = agent_providers();
+    xmlNode *list = hf_xml_add(query->result, "providers");
 
+    hf_xml_set(list, type != NULL ? "for" : "standard", type != NULL ? type : "ocf");
     for (char **provider = providers; *provider != NULL; provider++) {
         char **types = agent_types("ocf", *provider);
 
         for (char **each = types; *each != NULL; each++)
             if (type == NULL || strcmp(*each, type) == 0) {
-                puts(*provider);
+                add_item(query, list, "provider", *provider);
                 break;
             }
         agent_list_free(types);
     }
     agent_list_free(providers);
-    return TOOL_OK;
+    return list->children != NULL ? TOOL_OK : tool_fail(query->tool, TOOL_ERROR, "no OCF providers found");
 }
 
-static int print_metadata(struct tool *tool, const char *agent)
+/* Units and init scripts have no meta-data, but pcs requires some and takes the default operations from it.
+ */
+static xmlNode *describe_service(const struct agent_name *name)
+{
+    static const char *const tasks[] = {"start", "stop", "status", "monitor", "meta-data"};
+    HF_CLEANUP(hf_freep) char *text = hf_asprintf("The system service %s", name->type);
+    xmlNode *agent = tool_new_metadata(name->type, text), *actions = hf_xml_add(agent, "actions");
+    bool script = strcmp(name->class, "lsb") == 0;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(tasks); i++) {
+        xmlNode *action = hf_xml_add(actions, "action");
+
+        hf_xml_set(action, "name", tasks[i]);
+        hf_xml_set(action, "timeout", script ? "15" : "100");
+        if (strcmp(tasks[i], "monitor") == 0)
+            hf_xml_set(action, "interval", script ? "15" : "60");
+    }
+    return agent;
+}
+
+static int show_metadata(const struct query *query, const char *agent)
 {
     HF_CLEANUP(hf_freep) char *words = hf_strdup(agent), *text = NULL;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *metadata = NULL;
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *generated = NULL;
     const struct agent_name name = agent_split(words);
     struct hf_error *error = agent_metadata(&name, &metadata);
 
     if (error != NULL)
-        return tool_end(tool, error);
+        return tool_end(query->tool, error);
     if (metadata == NULL)
-        return tool_fail(tool, TOOL_NO_SUCH, "%s has no meta-data", agent);
-    text = hf_xml_text(xmlDocGetRootElement(metadata), true);
-    hf_print_data("<?xml version=\"1.0\"?>\n%s\n", text);
+        generated = describe_service(&name);
+    text = hf_xml_text(generated != NULL ? generated : xmlDocGetRootElement(metadata), true);
+    if (!query->xml)
+        puts("<?xml version=\"1.0\"?>");
+    add_item(query, query->result, "metadata", text);
     return TOOL_OK;
 }
 
+static int list_options(const struct query *query, const char *kind)
+{
+    xmlNode *agent = tool_describe_options(kind);
+
+    if (agent == NULL)
+        return tool_fail(query->tool, TOOL_USAGE,
+                         "unknown kind of options '%s'\nhint: use cluster, fencing or primitive", kind);
+    xmlAddChild(query->result, agent);
+    HF_XML_EACH (parameter, query->xml ? NULL : hf_xml_child(agent, "parameters"), "parameter") {
+        xmlChar *text = xmlNodeGetContent(hf_xml_child(parameter, "shortdesc"));
+
+        printf("  * %s: %s\n", hf_xml_get(parameter, "name"), (const char *)text);
+        xmlFree(text);
+    }
+    return TOOL_OK;
+}
+
+static int answer(const struct query *query, int command, const char *argument)
+{
+    switch (command) {
+    case OPT_STANDARDS:
+        return list_standards(query);
+    case OPT_PROVIDERS:
+    case OPT_ALTERNATIVES:
+        return list_providers(query, command == OPT_PROVIDERS ? NULL : argument);
+    case OPT_AGENTS:
+        return list_types(query, argument);
+    case OPT_METADATA:
+        return show_metadata(query, argument);
+    case OPT_OPTIONS:
+        return list_options(query, argument);
+    default:
+        return tool_fail(query->tool, TOOL_USAGE, "invalid or unsupported option\nhint: see '%s --help'",
+                         query->tool->name);
+    }
+}
+
+/* holdfast-compat has already checked --output-as and opened --output-to. */
 int tool_agents(struct tool *tool, int argc, char **argv)
 {
     static const struct option known[] = {
@@ -97,32 +197,29 @@ int tool_agents(struct tool *tool, int argc, char **argv)
         {"list-ocf-alternatives", required_argument, NULL, OPT_ALTERNATIVES},
         {"list-agents", required_argument, NULL, OPT_AGENTS},
         {"show-metadata", required_argument, NULL, OPT_METADATA},
+        {"list-options", required_argument, NULL, OPT_OPTIONS},
+        {"all", no_argument, NULL, 'a'}, /* no option is hidden as advanced */
+        {"output-as", required_argument, NULL, 'f'},
+        {"output-to", required_argument, NULL, 'o'},
+        {"quiet", no_argument, NULL, 'Q'},
         {"verbose", no_argument, NULL, 'V'},
         {NULL, 0, NULL, 0},
     };
-    HF_CLEANUP(hf_freep) char *class = NULL;
-    const char *provider;
-    int option;
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *result = api_result_new(tool->name, argc, argv);
+    struct query query = {.tool = tool, .result = result};
+    const char *argument = "";
+    int option, command = 0, code;
 
-    while ((option = getopt_long(argc, argv, "V", known, NULL)) == 'V')
-        continue;
-    switch (option) {
-    case OPT_STANDARDS:
-        puts("lsb\nocf\nservice\nstonith\nsystemd");
-        return TOOL_OK;
-    case OPT_PROVIDERS:
-        return print_providers(NULL);
-    case OPT_ALTERNATIVES:
-        return print_providers(optarg);
-    case OPT_AGENTS:
-        provider = strchr(optarg, ':');
-        class = hf_strndup(optarg, strcspn(optarg, ":"));
-        return print_types(class, provider == NULL ? NULL : provider + 1);
-    case OPT_METADATA:
-        return print_metadata(tool, optarg);
-    default:
-        return tool_fail(
-            tool, TOOL_USAGE,
-            "invalid or unsupported option\nhint: see 'holdfast help resource' for other operations");
+    while (command != '?' && (option = getopt_long(argc, argv, "aQV", known, NULL)) != -1) {
+        if (option == 'f') {
+            query.xml = strcmp(optarg, "xml") == 0;
+        } else if (option == '?' || option >= OPT_STANDARDS) {
+            command = option;
+            argument = optarg;
+        }
     }
+    code = answer(&query, command, argument);
+    if (query.xml)
+        api_result_print(result, code);
+    return code;
 }

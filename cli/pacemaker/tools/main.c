@@ -58,11 +58,11 @@ static int run(struct tool *tool, int argc, char **argv)
     static const struct {
         const char *name;
         int (*run)(struct tool *tool, int argc, char **argv);
-    } commands[] = {{"cibadmin", tool_cibadmin},          {"crm_diff", tool_diff},
-                    {"crm_shadow", tool_shadow},          {"crm_verify", tool_verify},
-                    {"crm_resource", tool_agents},        {"pacemaker-based", tool_daemon},
-                    {"pacemaker-controld", tool_daemon},  {"pacemaker-fenced", tool_daemon},
-                    {"pacemaker-schedulerd", tool_daemon}};
+    } commands[] = {{"cibadmin", tool_cibadmin},           {"crm_diff", tool_diff},
+                    {"crm_shadow", tool_shadow},           {"crm_verify", tool_verify},
+                    {"crm_resource", tool_agents},         {"pacemaker-based", tool_daemon},
+                    {"pacemaker-controld", tool_daemon},   {"pacemaker-fenced", tool_daemon},
+                    {"pacemaker-schedulerd", tool_daemon}, {"crm_attribute", tool_agents}};
 
     if (argc == 2 && (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-$") == 0)) {
         puts("Pacemaker " TOOL_VERSION);

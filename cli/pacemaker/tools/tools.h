@@ -43,4 +43,9 @@ int tool_verify(struct tool *tool, int argc, char **argv);
 int tool_agents(struct tool *tool, int argc, char **argv);
 int tool_daemon(struct tool *tool, int argc, char **argv);
 
+/* Both return a <resource-agent>, which the caller frees. The first has no parameters. The second describes
+ * the options of the kind "cluster", "primitive" or "fencing", and is NULL for any other kind. */
+xmlNode *tool_new_metadata(const char *name, const char *description);
+xmlNode *tool_describe_options(const char *kind);
+
 #endif
