@@ -367,7 +367,14 @@ follow_files() {
         rm -f "$dir/refused"
         return $OCF_SUCCESS
     }
-    load_files "$now"
+    # During `holdfast file push`, the nodes reload in turn.
+    [ -e /run/holdfast/files/changing ] || load_files "$now"
+}
+
+# For `holdfast file push`: reloads unless the proxy already uses these files.
+load_changes() {
+    [ -n "$(master_pid)" ] || return $OCF_NOT_RUNNING
+    [ ! -e "$dir/refused" ] && [ "$(digest)" = "$(cat "$dir/loaded" 2>/dev/null)" ] || reload
 }
 
 load_files() { # DIGEST
@@ -462,11 +469,12 @@ test_next_start() {
 }
 
 # Prints facts for holdfast-facts (doc/cib.md).  It may run during any other action, so it changes nothing.
-inspect() {
+inspect() { # [next-start]: ignores an earlier failure to reload
     shown=${OCF_RESKEY_config#"$dir"/} reason='' unloaded=
     list_files
     printf 'watch\t%s\n' "$dir/refused"
     if [ -s "$dir/refused" ] && [ "$(head -1 "$dir/refused")" = "$(digest)" ]; then unloaded=$(tail -1 "$dir/refused"); fi
+    [ "${1:-}" != next-start ] || unloaded=
     ! has_program "$OCF_RESKEY_binary" || test_next_start
     [ -z "$reason$unloaded" ] || printf 'haproxy\t%s\t%s\n' "$shown" "$(printf %s "${reason:-$unloaded}" | tr '\n\t' '  ')"
     return $OCF_SUCCESS

@@ -42,8 +42,10 @@
     X(UNIT_NOT_ENABLED, "unit-not-enabled")                                                                  \
     X(AGENT_MISSING, "agent-missing")                                                                        \
     X(PROGRAM_MISSING, "program-missing")                                                                    \
+    X(FILES_OUTDATED, "files-outdated")                                                                      \
     X(FILE_MISSING, "file-missing")                                                                          \
     X(PROXY_CONFIG_REFUSED, "proxy-config-refused")                                                          \
+    X(FILE_MODIFIED, "file-modified")                                                                        \
     X(FILE_DIFFERS, "file-differs")                                                                          \
     X(ALL_BACKENDS_DOWN, "all-backends-down")                                                                \
     X(BACKEND_DOWN, "backend-down")                                                                          \

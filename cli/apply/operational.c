@@ -14,6 +14,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "proto/conf/web_settings.h"
+#include "proto/files.h"
 
 #define BOOTSTRAP "cib-bootstrap-options"
 
@@ -29,6 +30,7 @@ static const struct setting {
     {"crm_config", CIB_PROPERTIES, "cluster-infrastructure", false},
     {"crm_config", CIB_PROPERTIES, "cluster-name", false},
     {"crm_config", CIB_PROPERTIES, "dc-version", false},
+    {"crm_config", CIB_PROPERTIES, FILES_PROPERTY, false},
     {"crm_config", CIB_PROPERTIES, "last-lrm-refresh", false},
     {"crm_config", CIB_PROPERTIES, "stop-all-resources", true},
     {NULL, CIB_META, "maintenance", false},

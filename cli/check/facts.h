@@ -45,6 +45,8 @@ void survey_file_set(struct survey *survey, const char *directory, char *const *
                      const xmlNode *primitive);
 /* Describes a file by the part of its content that matters, which must not be secret. */
 void survey_file_text(struct survey *survey, const char *path, const char *text);
+/* Reports the managed files that differ from their current version. */
+void survey_managed_files(struct survey *survey);
 /* Stores the digest of a regular file's content. Returns 0 or an errno value. */
 int survey_digest(const char *path, char digest[HF_SHA256_TEXT]);
 
@@ -67,6 +69,8 @@ bool survey_unit_is_generated(const char *name);
 
 /* Only holdfast-facts has the following, because they need libcrypto. */
 void survey_proxies(struct survey *survey);
+/* False if the proxy's files depend on a rule or on a modified unit. */
+bool facts_can_inspect_proxy(const xmlNode *primitive, const char *agent);
 /* Runs an action of the agent "haproxy" or "nginx" with the primitive's parameters. argument may be NULL. */
 struct program_result;
 struct hf_error *facts_run_proxy_agent(const xmlNode *primitive, const char *agent, const char *action,

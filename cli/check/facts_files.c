@@ -11,6 +11,8 @@
 #include <unistd.h>
 
 #include "cli/check/facts.h"
+#include "cli/files/disk.h"
+#include "cli/files/steps.h"
 #include "daemon/cib/query.h"
 
 enum { PUBLISHED_DIGITS = 16, KEY_ID_DIGITS = 8 };
@@ -125,6 +127,24 @@ void survey_file_set(struct survey *survey, const char *directory, char *const *
     }
     hf_sha256_end_text(hash, all.digest);
     content_write(survey, directory, &all, primitive);
+}
+
+void survey_managed_files(struct survey *survey)
+{
+    HF_CLEANUP(manifest_clear) struct manifest manifest = {0};
+
+    survey_watch(survey, FILES_STORE "/current");
+    survey_watch(survey, FILES_JOURNAL);
+    if (access(FILES_JOURNAL, F_OK) == 0)
+        return;
+    store_current(FILES_STORE, &manifest);
+    MANIFEST_EACH (entry, &manifest) {
+        const char *difference = disk_compare(entry);
+
+        survey_watch(survey, entry->path);
+        if (difference != NULL)
+            SURVEY_FACT(survey, FACT_FILE_MODIFIED, entry->path, difference);
+    }
 }
 
 void survey_file_text(struct survey *survey, const char *path, const char *text)

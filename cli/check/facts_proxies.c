@@ -167,6 +167,11 @@ static bool has_custom_unit(const xmlNode *primitive, const char *agent)
     return custom;
 }
 
+bool facts_can_inspect_proxy(const xmlNode *primitive, const char *agent)
+{
+    return !has_parameter_rules(primitive) && !has_custom_unit(primitive, agent);
+}
+
 static void look_at_proxy(struct survey *survey, const xmlNode *primitive)
 {
     const char *agent = facts_proxy_agent(hf_xml_get_or(resource_agent(primitive), "type", "")),
@@ -178,7 +183,7 @@ static void look_at_proxy(struct survey *survey, const xmlNode *primitive)
 
     if (agent == NULL)
         return;
-    if (has_parameter_rules(primitive) || has_custom_unit(primitive, agent)) {
+    if (!facts_can_inspect_proxy(primitive, agent)) {
         text = hf_asprintf("the files of %s, which depend on a rule or a modified unit", id);
         SURVEY_FACT(survey, FACT_UNREAD, text);
         return;

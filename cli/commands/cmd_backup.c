@@ -5,6 +5,7 @@
  *
  *   configuration.xml
  *   files/        /etc/corosync and /etc/holdfast of the node that made the backup, with the shared keys
+ *   managed/      the managed files (cli/files/backup.h)
  *   nodes/NAME/   each node's own settings, without keys, because they are sent through the daemons */
 #include <errno.h>
 #include <ftw.h>
@@ -18,6 +19,7 @@
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
 #include "cli/backup/node_files.h"
+#include "cli/files/backup.h"
 #include "lib/process/program.h"
 #include "lib/durable.h"
 #include "lib/xml.h"
@@ -195,6 +197,8 @@ static struct hf_error *save_all(struct session *session, const char *folder)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(saved) && error == NULL; i++)
         if (access(saved[i], F_OK) == 0)
             error = CALL((char *)"cp", (char *)"-a", (char *)"--parents", (char *)saved[i], files);
+    if (error == NULL)
+        error = files_backup_save(session, folder);
     return error != NULL ? error : save_nodes(session, folder);
 }
 
@@ -360,6 +364,7 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
     hf_write_line(session->writer, "Restored %d files of node %s.%s", putting.placed, node,
                   putting.kept > 0 ? " The files that they replace were renamed with the suffix " KEPT "."
                                    : "");
+    files_backup_install(session, folder);
     error = machine_has_systemd() ? enable_units(session) : NULL;
     if (error == NULL)
         hf_write_line(session->writer, "Next, run 'holdfast cluster restart' on every restored node.\n"
@@ -373,12 +378,18 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
     char *argv[] = {(char *)"load", (char *)"xml", (char *)"replace", path, NULL};
     struct hf_error *error =
         command_confirm(session, "Replace the running cluster's configuration with the backup?");
+    /* The restored resources need their files. If a present resource rejects them, they are pushed
+     * afterwards. */
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *postponed = error == NULL ? files_backup_push(session, folder) : NULL;
 
     if (error == NULL)
         error = command_named(&area_configure, "load")->run(session, 4, argv);
     if (error == NULL)
         hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "
                                        "history' for the previous one.");
+    if (error == NULL && postponed != NULL)
+        error = hf_error_wrap(files_backup_push(session, folder), "cannot restore the managed files");
     return error;
 }
 

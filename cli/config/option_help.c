@@ -75,6 +75,7 @@ static const struct option_help texts[] = {
     {"cluster-name", NULL, NULL, "The cluster's name; set by the cluster, from corosync.conf"},
     {"cluster-infrastructure", NULL, NULL, "The software that provides membership; set by the cluster"},
     {"dc-version", NULL, NULL, "The coordinator's version; set by the cluster"},
+    {"holdfast-files", NULL, NULL, "The version of the managed files; set by 'holdfast file'"},
     {"last-lrm-refresh", NULL, NULL,
      "When a refresh of all resources was last requested; set by older tools"},
 };

@@ -79,6 +79,7 @@ static const struct option cluster_options[] = {
     {"cluster-name", TEXT, NULL},
     {"cluster-infrastructure", TEXT, NULL},
     {"dc-version", TEXT, NULL},
+    {"holdfast-files", TEXT, NULL},
     {"last-lrm-refresh", TEXT, NULL},
 };
 

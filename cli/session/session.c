@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/apply/operational.h"
 #include "cli/session/changes.h"
 #include "cli/session/merge.h"
 #include "cli/session/outcome.h"
@@ -24,6 +25,7 @@
 #include "lib/print.h"
 #include "lib/text.h"
 #include "lib/xml.h"
+#include "proto/files.h"
 
 struct session_pending {
     xmlDoc *base;    /* the CIB the edits were made on; NULL: not yet read */
@@ -430,6 +432,20 @@ static struct hf_error *retry_with_sets(struct session *session, xmlDoc *before,
 
 static session_editor step_editor;
 
+/* An older or foreign configuration must not change which managed files are current. */
+static void keep_files_property(xmlDoc *before, xmlDoc *after)
+{
+    const char *old = cib_property(configuration_of(before), FILES_PROPERTY);
+    const char *new = cib_property(configuration_of(after), FILES_PROPERTY);
+    struct crm_edit edit;
+
+    if (old == NULL ? new == NULL : new != NULL && strcmp(old, new) == 0)
+        return;
+    crm_edit_begin(&edit, configuration_of(after));
+    operational_set_property(&edit, FILES_PROPERTY, old);
+    crm_edit_end(&edit);
+}
+
 /* Reads, edits and sends once. *again: somebody was faster, and the next try may succeed. */
 static struct hf_error *change_once(struct session *session, const struct session_edit *edit, bool *changed,
                                     bool *again)
@@ -443,6 +459,8 @@ static struct hf_error *change_once(struct session *session, const struct sessio
         return error;
     after = xmlCopyDoc(before, 1);
     error = edit_copy(after, edit);
+    if (error == NULL && session->file == NULL)
+        keep_files_property(before, after);
     if (error == NULL)
         error = review_refuse(configuration_of(before), configuration_of(after));
     if (error != NULL)

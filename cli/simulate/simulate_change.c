@@ -7,6 +7,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
+#include "proto/files.h"
 
 /* --- notes --- */
 
@@ -200,6 +201,17 @@ static xmlNode *add_set(xmlNode *parent, const char *name, const char *id)
     return set;
 }
 
+/* A node that comes online soon has the current managed files. */
+static void bring_online(xmlNode *cib, const char *name)
+{
+    xmlNode *state = set_state(cib, name, true);
+    const char *stamp = cib_property(cib, FILES_PROPERTY);
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("status-%s", node_id(cib, name));
+
+    if (stamp != NULL)
+        cib_pair_set(add_set(add_set(state, "transient_attributes", node_id(cib, name)), CIB_ATTRIBUTES, id), FILES_ATTRIBUTE, stamp);
+}
+
 static void standby(xmlNode *cib, const char *name)
 {
     HF_XML_EACH (node, hf_xml_child(hf_xml_child(cib, "configuration"), "nodes"), "node")
@@ -253,7 +265,7 @@ static void change_nodes(xmlNode *cib, const struct simulate_changes *changes, s
 {
     for (int i = 0; i < changes->node_up.n; i++) {
         note(notes, NOTE_NODE, "Online", changes->node_up.at[i], NULL, NULL);
-        set_state(cib, changes->node_up.at[i], true);
+        bring_online(cib, changes->node_up.at[i]);
     }
     for (int i = 0; i < changes->node_down.n; i++) {
         note(notes, NOTE_NODE, "Offline", changes->node_down.at[i], NULL, NULL);

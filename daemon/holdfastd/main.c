@@ -24,6 +24,7 @@
 #include "daemon/holdfastd/corosync.h"
 #include "daemon/holdfastd/disk.h"
 #include "daemon/holdfastd/discarded_store.h"
+#include "daemon/holdfastd/file_sync.h"
 #include "daemon/holdfastd/guard.h"
 #include "daemon/holdfastd/start_store.h"
 #include "daemon/holdfastd/networks.h"
@@ -67,6 +68,7 @@ struct daemon {
     struct networks *networks;
     struct lock_setup *arrange; /* NULL until there is a node */
     struct observer *observer;
+    struct file_sync *file_sync;
     struct copies *copies;
     struct cib_schema *schema;
     struct cib_store *store;
@@ -270,6 +272,7 @@ static void step(struct daemon *daemon, struct node_event *event)
         perform(daemon, &effects[i]);
     guard_side_duty(daemon->guard, node_duty(daemon->node));
     vote_refresh(daemon->vote);
+    file_sync_check(daemon->file_sync);
     arm_timer(daemon);
 }
 
@@ -334,6 +337,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     config.copy_keys = copy_keys = copykeys_load(daemon->options.state_directory);
     hf_notice("this node is %s (id %" PRIu32 ")", config.name, config.self);
     daemon->node = node_new(&config, &daemon->saved);
+    daemon->file_sync = file_sync_new(daemon->loop, daemon->node, config.self);
     daemon->runner = runner_client_new(daemon->loop, &settings, &runner_hooks, daemon);
     daemon->copies = copies_start(daemon->loop, daemon->schema, daemon->options.guard_config, on_event, daemon);
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
@@ -780,6 +784,7 @@ static void finish(struct daemon *daemon)
     client_access_free(daemon->readers);
     disk_stop(daemon->disk);
     hf_control_unlisten(daemon->control);
+    file_sync_free(daemon->file_sync);
     node_free(daemon->node);
     cib_saved_free(&daemon->saved);
     cib_store_close(daemon->store);

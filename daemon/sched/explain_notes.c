@@ -1,5 +1,6 @@
 /* explain_notes.c - turns the notes recorded during scheduling (reasons.c) into sentences. */
 #include "daemon/sched/explain.h"
+#include "proto/files.h"
 
 /* The notes that always have the same words. */
 static const struct wording {
@@ -124,6 +125,12 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
             run->arena, "an administrator %s this node%s (constraint %s)",
             reason->score < 0 ? "banned the resource from" : "moved the resource to", rule, id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast resource clear %s", sc_top(rsc)->xml_id);
+        return true;
+    }
+    if (sc_eq(reason->id, FILES_PROPERTY)) {
+        reason->kind = SCHED_CAUSE_NODE_JOINING;
+        reason->root_resource = NULL;
+        reason->cause = "the node does not have the current managed files";
         return true;
     }
     if (is_health(reason->id)) {

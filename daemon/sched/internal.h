@@ -202,6 +202,7 @@ void sc_build_graph(struct run *run);
 void sc_unpack_health(struct run *run);
 int sc_node_health(const struct run *run, const struct node *node);
 void sc_apply_health(struct run *run);
+void sc_apply_files(struct run *run); /* files.c */
 
 /* --- instances.c --- */
 int sc_compare_number(const void *a, const void *b, void *context);

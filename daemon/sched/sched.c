@@ -39,6 +39,7 @@ static void unpack(struct run *run)
 static void decide(struct run *run)
 {
     sc_apply_health(run);
+    sc_apply_files(run);
     sc_find_sync_groups(run);
     sc_unpack_constraints(run);
     sc_apply_criteria(run);

@@ -46,6 +46,7 @@ enum fact_source {
     X(COROSYNC_CONF, "corosync.conf", 1)                                                                     \
     X(DAEMON, "daemon", 1)                                                                                   \
     X(FILE, "file", 2)                                                                                       \
+    X(FILE_MODIFIED, "file-modified", 1)                                                                     \
     X(FILES_LISTED, "files-listed", 0)                                                                       \
     X(FIREWALL, "firewall", 0)                                                                               \
     X(GUARD, "guard", 0)                                                                                     \

@@ -38,10 +38,16 @@ static const struct copy *best_copy(const struct copy *copies, size_t count)
     return best;
 }
 
-/* The remedy is run as root, so a name with special characters gets an instruction instead of a command. */
-static void set_copy_remedy(struct finding *finding, const char *from, const char *path)
+bool observed_is_plain_path(const char *path)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@";
+
+    return *path == '/' && path[strspn(path, plain)] == '\0';
+}
+
+/* The remedy is run as root, so a name with special characters gets an instruction instead of a command. */
+static void set_copy_remedy(struct finding *finding, const char *from, const char *path, bool of_resource)
+{
     static const char *const activations[][2] = {
         {"/etc/corosync/corosync.conf", " && holdfast corosync reload"},
         {"/etc/corosync/authkey", " && systemctl restart corosync holdfastd"},
@@ -51,7 +57,7 @@ static void set_copy_remedy(struct finding *finding, const char *from, const cha
     for (size_t i = 0; i < HF_ARRAY_LENGTH(activations); i++)
         if (strncmp(path, activations[i][0], strlen(activations[i][0])) == 0)
             then = activations[i][1];
-    if (*path != '/' || path[strspn(path, plain)] != '\0')
+    if (!observed_is_plain_path(path))
         finding_set_remedy(finding, "copy the file from %s", from);
     else if (strcmp(path, GUARD_CONFIG) == 0)
         finding_set_remedy(finding,
@@ -61,6 +67,8 @@ static void set_copy_remedy(struct finding *finding, const char *from, const cha
     else if (path[strlen(path) - 1] == '/')
         finding_set_remedy(finding, "list the differences with 'rsync -rLcni --delete root@%s:%s %s'", from,
                            path, path);
+    else if (of_resource)
+        finding_set_remedy(finding, "holdfast file add %s --node %s", path, from);
     else
         finding_set_remedy(finding, "scp -p root@%s:%s %s%s", from, path, path, then);
 }
@@ -79,7 +87,7 @@ static void compare_copy(const struct observed *observed, const struct copy *cop
         finding = findings_add(observed->findings, FINDING_FILE_DIFFERS, SEVERITY_DEGRADED, path, node,
                                "%s on %s differs from the copy on %s", path, node, source);
     if (finding != NULL)
-        set_copy_remedy(finding, source, path);
+        set_copy_remedy(finding, source, path, !fact_is(best->fact, RESOURCE, ""));
 }
 
 /* Only the first machine that lists a file starts its comparison. */
@@ -101,6 +109,8 @@ static void compare_file(const struct observed *observed, const struct machine *
             observed_matters(observed, machine, resource))
             copies[count++] = (struct copy){machine, fact};
     }
+    if (*resource != '\0' && observed_explains_difference(observed, path))
+        return;
     best = best_copy(copies, count);
     for (size_t i = 0; best != NULL && i < count; i++)
         compare_copy(observed, &copies[i], best);
@@ -125,7 +135,8 @@ static void add_certificate(const struct observed *observed, const struct fact *
                            "the certificate %s on %s %s at %s", path, nodes.data,
                            expired ? "expired" : "expires", fact->field[2]);
     finding->nodes = hf_buf_take(&nodes);
-    finding_set_remedy(finding, "renew the certificate, and install it on every node");
+    finding_set_remedy(finding,
+                       "renew the certificate, and install it on every node with 'holdfast file add'");
 }
 
 void observed_find_files(const struct observed *observed)

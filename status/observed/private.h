@@ -36,6 +36,11 @@ bool observed_matters(const struct observed *observed, const struct machine *mac
 /* Appends a name to a comma-separated list. */
 void observed_list(struct hf_buf *list, const char *name);
 
+/* Whether the path can appear in a shell command without quotes. */
+bool observed_is_plain_path(const char *path);
+/* Whether a push, or a finding about managed files, accounts for a file that differs between nodes. */
+bool observed_explains_difference(const struct observed *observed, const char *path);
+
 struct lock_host {
     const char *name; /* NULL if no node has said which machine it is */
     bool is_arbiter;
@@ -47,6 +52,7 @@ void observed_find_backends(const struct observed *observed);
 void observed_find_daemons(const struct observed *observed);
 void observed_find_files(const struct observed *observed);
 void observed_find_lock_servers(const struct observed *observed);
+void observed_find_managed_files(const struct observed *observed);
 void observed_find_network(const struct observed *observed);
 void observed_find_services(const struct observed *observed);
 void observed_find_software(const struct observed *observed);

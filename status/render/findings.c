@@ -55,6 +55,8 @@ static const char *check_group(const struct finding *finding)
         [FINDING_MTU_MISMATCH] = "mtu",
         [FINDING_PROXY_CONFIG_REFUSED] = "haproxy",
         [FINDING_FILE_DIFFERS] = "file",
+        [FINDING_FILE_MODIFIED] = "file",
+        [FINDING_FILES_OUTDATED] = "file",
         [FINDING_FILE_MISSING] = "file",
         [FINDING_CLOCK_SKEW] = "clock",
         [FINDING_CLOCK_UNSYNCHRONIZED] = "clock",

@@ -180,7 +180,11 @@ static void test_files(void **state)
     assert_findings(&findings, 1, "/x on b differs from the copy on c");
     assert_found(FILE_X, FILE_X, 0, "");
     assert_found(FILE_X, "file\t/x\t22\t300\tproxy\tkey\n", 1,
-                 "/x on a differs from the copy on b [scp -p root@b:/x /x]");
+                 "/x on a differs from the copy on b [holdfast file add /x --node b]");
+    assert_found("file\t/x\t1\t1\n", "file\t/x\t2\t2\n", 1, "[scp -p root@b:/x /x]");
+    assert_found(FILE_X, "file\t/x\t22\t300\tproxy\tkey\nfile-modified\t/x\tmodified\n", 1,
+                 "the managed file /x is modified on b");
+    assert_found("file-modified\t/a;b\tmissing\n", "", 1, "[holdfast file restore PATH]");
     assert_found(FILE_X, "file\t/x\t22\t300\tproxy\tother-key\n", 0, "");
     assert_found(FILE_X, "file\t/x\t-\t0\tproxy\n", 1, "/x is missing on b");
     assert_found(FILE_X, "files-listed\tproxy\n", 1, "/x is missing or unused on b");

@@ -91,6 +91,7 @@ refute "who does not know the question does not complain" eval 'lab log n1 | gre
 within 60 "and in sync" online n2 n1 n2
 check "status shows both versions" shows_versions n2 n1="$released" n2="$(today)"
 check "and that of the coordinator" names_dc n1 "$released"
+check "managed files need all nodes upgraded" says 'upgrade all nodes' new n2 file add /etc/issue
 refute "with another program" [ "$(program n1)" = "$(program n2)" ]
 within 60 "what ran there does again" is_here n1:a n2:b
 for n in n1 n2; do for say in old new; do talk $say $n; done; done
