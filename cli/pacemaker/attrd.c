@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/pacemaker/arguments.h"
+#include "cli/pacemaker/attribute.h"
 #include "cli/pacemaker/compat.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
@@ -13,8 +15,8 @@
 #include "lib/print.h"
 
 struct attrd_request {
-    int command; /* U, D, Q, or R for a command that does nothing */
-    const char *name, *value, *node;
+    int command; /* U, D, Q or R */
+    const char *name, *pattern, *value, *node;
     int64_t dampening_ms;
     bool is_private, all;
 };
@@ -41,17 +43,24 @@ static const char *newest(const xmlNode *state, const char *name)
     return state == NULL ? NULL : stored(state, "", name);
 }
 
-static void print(const char *name, const char *node, const char *value)
+static void print(const struct compat *compat, const char *name, const char *node, const char *value)
 {
-    hf_print_data("name=\"%s\" host=\"%s\" value=\"%s\"\n", name, node, value);
+    if (compat->result != NULL) {
+        xmlNode *xml = hf_xml_add(compat->result, "attribute");
+
+        hf_xml_set(xml, "name", name);
+        hf_xml_set(xml, "value", value);
+        hf_xml_set(xml, "host", node);
+    } else {
+        hf_print_data("name=\"%s\" host=\"%s\" value=\"%s\"\n", name, node, value);
+    }
 }
 
 /* A query for one node prints an empty value if only other nodes have the attribute. */
 static int query(struct compat *compat, const struct attrd_request *request)
 {
-    const char *here = getenv("OCF_RESKEY_CRM_meta_on_node");
-    const char *node = request->node != NULL ? request->node : here;
-    bool one = !request->all && node != NULL && node[0] != '\0', found = false;
+    const char *node = request->node;
+    bool one = !request->all, found = false;
     xmlNode *root;
     struct hf_error *error = compat_cib(compat, &root);
 
@@ -61,7 +70,7 @@ static int query(struct compat *compat, const struct attrd_request *request)
         const char *value = newest(state, request->name);
 
         if (value != NULL && !one)
-            print(request->name, hf_xml_get_or(state, "uname", ""), value);
+            print(compat, request->name, hf_xml_get_or(state, "uname", ""), value);
         found = found || value != NULL;
     }
     if (!found)
@@ -70,7 +79,7 @@ static int query(struct compat *compat, const struct attrd_request *request)
     if (one) {
         const char *value = newest(compat_find_state(root, node), request->name);
 
-        print(request->name, node, value == NULL ? "" : value);
+        print(compat, request->name, node, value == NULL ? "" : value);
     }
     return COMPAT_OK;
 }
@@ -105,16 +114,12 @@ static struct hf_error *send(struct compat *compat, const struct attrd_request *
 
 static struct hf_error *update(struct compat *compat, const struct attrd_request *request)
 {
-    HF_CLEANUP(hf_freep) char *node = NULL;
+    const char *node = request->node;
     HF_CLEANUP(hf_freep) char *value = NULL;
     xmlNode *root;
     struct hf_error *error = NULL;
 
-    if (request->node != NULL)
-        node = hf_strdup(request->node);
-    else
-        error = compat_local_name(compat, &node);
-    if (error == NULL && request->command == 'U' && strncmp(request->value, "value", strlen("value")) == 0) {
+    if (request->command == 'U' && strncmp(request->value, "value", strlen("value")) == 0) {
         error = compat_cib(compat, &root);
         if (error == NULL)
             value = compat_expand(request->value, newest(compat_find_state(root, node), request->name));
@@ -133,13 +138,46 @@ static struct hf_error *update(struct compat *compat, const struct attrd_request
     return error;
 }
 
+/* Returns the name that users know, or NULL if the attribute is also stored under that name. */
+static const char *public_name(const xmlNode *state, const char *name)
+{
+    static const char *const prefixes[] = {HISTORY_PRIVATE, HISTORY_DAMPENED};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++) {
+        size_t length = strlen(prefixes[i]);
+
+        if (strncmp(name, prefixes[i], length) == 0)
+            return cib_transient(state, name + length) == NULL ? name + length : NULL;
+    }
+    return name;
+}
+
+static int update_matching(struct compat *compat, struct attrd_request request)
+{
+    regex_t pattern;
+    int code = attribute_compile(compat, request.pattern, &pattern);
+    xmlNode *root, *state;
+    struct hf_error *error;
+
+    if (code != COMPAT_OK)
+        return code;
+    error = compat_cib(compat, &root);
+    state = error == NULL ? cib_node_state(root, request.node) : NULL;
+    CIB_EACH_TRANSIENT (pair, state, "") {
+        request.name = public_name(state, pair.name);
+        if (error == NULL && request.name != NULL && regexec(&pattern, request.name, 0, NULL, 0) == 0)
+            error = update(compat, &request);
+    }
+    regfree(&pattern);
+    return error == NULL ? COMPAT_OK : compat_fail_error(compat, error);
+}
+
 /* --- options --- */
 
 static const struct option known[] = {
     {"name", required_argument, NULL, 'n'},
     {"update", required_argument, NULL, 'U'},
     {"update-both", required_argument, NULL, 'B'},
-    {"update-delay", no_argument, NULL, 'Y'},
     {"query", no_argument, NULL, 'Q'},
     {"delete", no_argument, NULL, 'D'},
     {"refresh", no_argument, NULL, 'R'},
@@ -151,62 +189,76 @@ static const struct option known[] = {
     {"private", no_argument, NULL, 'p'},
     {"quiet", no_argument, NULL, 'q'},
     {"section", required_argument, NULL, 'S'},
-    {"verbose", no_argument, NULL, 'V'},
+    {"pattern", required_argument, NULL, 'P'},
+    {"wait", required_argument, NULL, 'W'},
     {NULL, 0, NULL, 0},
 };
 
-/* Returns false for an unknown option or an invalid time. */
-static bool take_option(struct attrd_request *request, int option)
+static int take_option(struct compat *compat, void *context, int option)
 {
+    struct attrd_request *request = context;
+
     switch (option) {
     case 'n':
         request->name = optarg;
-        return true;
+        break;
     case 'N':
         request->node = optarg;
-        return true;
+        break;
     case 'U':
     case 'B':
     case 'v':
         request->command = 'U';
         request->value = optarg;
-        return true;
+        break;
     case 'Q':
     case 'D':
+    case 'R':
         request->command = option;
-        return true;
-    case 'Y': /* each update names its own delay */
-    case 'R': /* nothing waits to be sent again */
-        request->command = 'R';
-        return true;
+        break;
+    case 'P':
+        request->pattern = optarg;
+        break;
     case 'A':
         request->all = true;
-        return true;
+        break;
     case 'p':
         request->is_private = true;
-        return true;
+        break;
     case 'd':
-        return sched_parse_interval(optarg, &request->dampening_ms);
-    default:
-        return option != '?';
+        if (!sched_parse_interval(optarg, &request->dampening_ms))
+            return compat_fail(compat, COMPAT_USAGE, "invalid delay '%s'", optarg);
+        break;
+    case 'W':
+        return attribute_check_wait(compat, optarg);
     }
+    return COMPAT_OK;
 }
 
 int compat_run_attrd(struct compat *compat, int argc, char **argv)
 {
+    const struct arguments arguments = {argc, argv, "n:U:B:v:QDRd:s:N:Al:pqS:P:W:", known, take_option};
     struct attrd_request request = {.command = 'Q'};
+    HF_CLEANUP(hf_freep) char *here = NULL;
     struct hf_error *error;
-    int option;
+    int code;
 
-    while ((option = getopt_long(argc, argv, "n:U:B:v:YQDRd:s:N:Al:pqS:V", known, NULL)) != -1)
-        if (!take_option(&request, option))
-            return compat_fail(compat, COMPAT_USAGE, "invalid or unsupported option");
-    if (request.command == 'R')
+    if (!arguments_read(compat, &arguments, &request, &code))
+        return code;
+    if (request.command == 'R') /* the CIB is the only store, so it is always up to date */
         return COMPAT_OK;
-    if (request.name == NULL)
+    if (request.name == NULL && (request.pattern == NULL || request.command == 'Q'))
         return compat_fail(compat, COMPAT_USAGE, "Command requires --name argument");
+    if (request.node == NULL) {
+        error = compat_local_name(compat, &here);
+        if (error != NULL)
+            return compat_fail_error(compat, error);
+        request.node = here;
+    }
     if (request.command == 'Q')
         return query(compat, &request);
+    if (request.name == NULL)
+        return update_matching(compat, request);
     error = update(compat, &request);
     return error == NULL ? COMPAT_OK : compat_fail_error(compat, error);
 }

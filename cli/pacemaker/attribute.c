@@ -1,362 +1,201 @@
-/* attribute.c - crm_attribute, crm_master and crm_standby: node attributes and cluster properties. See compat.h. */
-#include <getopt.h>
-#include <stdio.h>
+/* attribute.c - the command lines of crm_attribute, crm_master and crm_standby; see attribute.h. */
+#include "cli/pacemaker/attribute.h"
+
+#include <stdlib.h>
 #include <string.h>
 
-#include "cli/pacemaker/compat.h"
-#include "daemon/cib/pairs.h"
-#include "lib/print.h"
+#include "cli/pacemaker/arguments.h"
 
-enum place { PLACE_STATUS, PLACE_NODES, PLACE_CRM_CONFIG };
-
-struct request {
-    enum { QUERY, UPDATE, DELETE } what;
-    enum place place;
-    char *node; /* owned; NULL for PLACE_CRM_CONFIG */
-    char *name; /* owned */
-    const char *value;
-    char *expanded;      /* owned: what value is if it was computed */
-    const char *missing; /* what to print if there is no such attribute */
-    const char *set;     /* the id of the only set that counts, or NULL */
-    bool quiet, utilization;
-};
-
-static const char *const place_names[] = {"status", "nodes", "crm_config"};
-
-static void request_clear(struct request *request)
-{
-    free(request->node);
-    free(request->name);
-    free(request->expanded);
-}
-
-/* --- what is asked for --- */
-
-/* The set's element name and its parent for what a request is about. */
-static xmlNode *parent_of(xmlNode *root, const struct request *request, const char **set)
-{
-    xmlNode *configuration = hf_xml_child(root, "configuration");
-
-    *set = request->utilization ? "utilization" : "instance_attributes";
-    if (request->place == PLACE_NODES)
-        return compat_find_node(root, request->node);
-    if (request->place == PLACE_CRM_CONFIG) {
-        *set = "cluster_property_set";
-        return configuration == NULL ? NULL : hf_xml_child(configuration, "crm_config");
-    }
-
-    xmlNode *state = compat_find_state(root, request->node);
-
-    return state == NULL ? NULL : hf_xml_child(state, "transient_attributes");
-}
-
-static struct hf_error *look_up(struct compat *compat, const struct request *request, const char **value)
-{
-    xmlNode *root;
-    struct cib_pair_place pair = {.set = request->set, .name = request->name};
-    struct hf_error *error = compat_cib(compat, &root);
-
-    if (error != NULL)
-        return error;
-    pair.owner = parent_of(root, request, &pair.kind);
-
-    const xmlNode *found = cib_pair_find(&pair);
-
-    *value = found == NULL ? NULL : hf_xml_get_or(found, "value", "");
-    return NULL;
-}
-
-static int query(struct compat *compat, const struct request *request)
-{
-    const char *value;
-    struct hf_error *error = look_up(compat, request, &value);
-
-    if (error != NULL)
-        return compat_fail_error(compat, error);
-    if (value == NULL && request->missing == NULL)
-        return compat_fail(compat, COMPAT_NO_SUCH, "Error performing operation: No such device or address");
-    if (value == NULL)
-        value = request->missing;
-    if (request->quiet)
-        hf_print_data("%s\n", value);
-    else
-        hf_print_data("scope=%s  name=%s value=%s\n", place_names[request->place], request->name, value);
-    return COMPAT_OK;
-}
-
-/* --- changes --- */
-
-static void put(struct hf_buf *buf, const char *name, const char *value)
-{
-    hf_buf_printf(buf, " %s=\"", name);
-    hf_buf_xml(buf, value);
-    hf_buf_putc(buf, '"');
-}
-
-/* A node attribute; the daemon knows where it goes. */
-static struct hf_error *change_attribute(struct compat *compat, const struct request *request)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf buf = {0};
-
-    hf_buf_puts(&buf, "<attribute");
-    put(&buf, "node", request->node);
-    put(&buf, "name", request->name);
-    if (request->what == UPDATE)
-        put(&buf, "value", request->value);
-    put(&buf, "lifetime", request->place == PLACE_STATUS ? "reboot" : "forever");
-    hf_buf_puts(&buf, "/>");
-    return compat_call(compat, hf_buf_text(&buf), NULL);
-}
-
-/* A cluster property, or a node's utilization. */
-static struct hf_error *change_configuration(struct compat *compat, const struct request *request)
-{
-    bool node = request->place == PLACE_NODES;
-    xmlNode *root;
-    struct cib_pair_place pair = {.set = request->set, .name = request->name};
-    struct hf_error *error = compat_cib(compat, &root);
-
-    if (error != NULL)
-        return error;
-    pair.owner = parent_of(root, request, &pair.kind);
-    if (pair.owner == NULL && node)
-        return hf_error_new(HF_REFUSED, "there is no node '%s'", request->node);
-    pair.owner_id = node ? hf_xml_get_or(pair.owner, "id", "") : "crm_config";
-
-    HF_CLEANUP(hf_freep)
-    char *new_set = node
-                        ? hf_asprintf("nodes-%s%s", pair.owner_id, request->utilization ? "-utilization" : "")
-                        : hf_strdup("cib-bootstrap-options");
-
-    pair.new_set = new_set;
-    return compat_change_pair(compat, &pair, request->what == UPDATE ? request->value : NULL);
-}
-
-/* "value++" counts on. */
-static struct hf_error *expand(struct compat *compat, struct request *request)
-{
-    const char *now;
-    struct hf_error *error;
-
-    if (request->what != UPDATE || strncmp(request->value, "value", strlen("value")) != 0)
-        return NULL;
-    error = look_up(compat, request, &now);
-    if (error == NULL)
-        request->value = request->expanded = compat_expand(request->value, now);
-    return error;
-}
-
-/* "Deleted nodes attribute: id=... name=...", the caller's; NULL if nothing of the configuration is deleted. */
-static char *describe_deletion(struct compat *compat, const struct request *request)
-{
-    struct cib_pair_place pair = {.set = request->set, .name = request->name};
-    const xmlNode *found = NULL;
-    xmlNode *root;
-
-    if (request->what != DELETE || request->quiet || request->place == PLACE_STATUS)
-        return NULL;
-    struct hf_error *error = compat_cib(compat, &root);
-
-    if (error == NULL) {
-        pair.owner = parent_of(root, request, &pair.kind);
-        found = cib_pair_find(&pair);
-    }
-    hf_error_free(error); /* the deletion says so */
-    return found == NULL ? NULL
-                         : hf_asprintf("Deleted %s %s: id=%s name=%s", place_names[request->place],
-                                       request->place == PLACE_CRM_CONFIG ? "option" : "attribute",
-                                       hf_xml_get_or(found, "id", ""), request->name);
-}
-
-static int perform(struct compat *compat, struct request *request)
-{
-    HF_CLEANUP(hf_freep) char *deleted = describe_deletion(compat, request);
-    struct hf_error *error;
-
-    if (request->what == QUERY)
-        return query(compat, request);
-    error = expand(compat, request);
-    if (error != NULL)
-        return compat_fail_error(compat, error);
-    if (request->place == PLACE_CRM_CONFIG || request->utilization)
-        error = change_configuration(compat, request);
-    else
-        error = change_attribute(compat, request);
-    if (error == NULL && deleted != NULL)
-        puts(deleted);
-    return error == NULL ? COMPAT_OK : compat_fail_error(compat, error);
-}
-
-/* --- crm_attribute, crm_master, crm_standby --- */
-
-/* "reboot", "forever", or a section's name. False for anything else. */
-static bool parse_place(const char *text, enum place *place)
-{
-    static const struct {
-        const char *word;
-        enum place place;
-    } words[] = {{"reboot", PLACE_STATUS}, {"status", PLACE_STATUS}, {"forever", PLACE_NODES},
-                 {"nodes", PLACE_NODES},   {"node", PLACE_NODES},    {"crm_config", PLACE_CRM_CONFIG},
-                 {"state", PLACE_STATUS}};
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++) {
-        if (strcmp(words[i].word, text) == 0) {
-            *place = words[i].place;
-            return true;
-        }
-    }
-    return false;
-}
+enum { OPTION_SCORE = 256 };
 
 struct options {
-    struct request request;
+    struct attribute_request request;
+    char **argv;
     const char *resource; /* for promotion scores */
-    bool promotion, placed, acted;
+    bool promotion, placed, acted, list;
 };
 
-static void score_of(struct options *options, const char *resource)
-{
-    options->promotion = true;
-    if (resource != NULL)
-        options->resource = resource;
-}
+static const struct option known[] = {
+    {"name", required_argument, NULL, 'n'},
+    {"attr-name", required_argument, NULL, 'n'},
+    {"node", required_argument, NULL, 'N'},
+    {"node-uname", required_argument, NULL, 'N'},
+    {"uname", required_argument, NULL, 'N'},
+    {"update", required_argument, NULL, 'v'},
+    {"attr-value", required_argument, NULL, 'v'},
+    {"query", no_argument, NULL, 'G'},
+    {"get-value", no_argument, NULL, 'G'},
+    {"delete", no_argument, NULL, 'D'},
+    {"delete-attr", no_argument, NULL, 'D'},
+    {"lifetime", required_argument, NULL, 'l'},
+    {"type", required_argument, NULL, 't'},
+    {"default", required_argument, NULL, 'd'},
+    {"promotion", optional_argument, NULL, 'p'},
+    {"resource", required_argument, NULL, 'r'},
+    {"utilization", no_argument, NULL, 'z'},
+    {"quiet", no_argument, NULL, 'q'},
+    {"id", required_argument, NULL, 'i'},
+    {"attr-id", required_argument, NULL, 'i'},
+    {"set-name", required_argument, NULL, 's'},
+    {"pattern", required_argument, NULL, 'P'},
+    {"wait", required_argument, NULL, 'W'},
+    {"score", no_argument, NULL, OPTION_SCORE},
+    {"all", no_argument, NULL, 'a'},
+    {"list-options", required_argument, NULL, 'L'},
+    {NULL, 0, NULL, 0},
+};
 
-/* One option of crm_attribute's. 0, or the code to exit with. */
-static int take_option(struct compat *compat, struct options *options, int option)
+/* Where an option that only stores its value keeps it, or NULL. */
+static const char **field_of(struct attribute_request *request, int option)
 {
-    struct request *request = &options->request;
-
     switch (option) {
     case 'n':
-        free(request->name);
-        request->name = hf_strdup(optarg);
-        break;
+        return &request->name;
     case 'N':
     case 'U':
-        free(request->node);
-        request->node = hf_strdup(optarg);
-        break;
+        return &request->node;
+    case 'P':
+        return &request->pattern;
+    case 'd':
+        return &request->missing;
+    case 's':
+        return &request->set;
+    case 'i':
+        return &request->id;
+    default:
+        return NULL;
+    }
+}
+
+static int take_option(struct compat *compat, void *context, int option)
+{
+    struct options *options = context;
+    struct attribute_request *request = &options->request;
+    const char **field = field_of(request, option), *next = options->argv[optind];
+
+    if (field != NULL)
+        *field = optarg;
+    switch (option) {
     case 'v':
-        request->what = UPDATE;
+    case 'D':
+        request->what = option == 'v' ? ATTRIBUTE_UPDATE : ATTRIBUTE_DELETE;
         request->value = optarg;
         options->acted = true;
         break;
     case 'G':
-        if (!options->acted)
-            request->what = QUERY;
-        options->acted = true;
-        break;
-    case 'D':
-        request->what = DELETE;
         options->acted = true;
         break;
     case 'l':
     case 't':
         options->placed = true;
-        if (!parse_place(optarg, &request->place))
-            return compat_fail(compat, COMPAT_USAGE,
-                               "'%s': expected reboot, forever, nodes, status or crm_config", optarg);
-        break;
-    case 'd':
-        request->missing = optarg;
+        if (!attribute_parse_place(optarg, &request->place))
+            return compat_fail(
+                compat, COMPAT_USAGE,
+                "invalid lifetime or section '%s'\n"
+                "hint: use reboot, forever, nodes, status, crm_config, rsc_defaults or op_defaults",
+                optarg);
         break;
     case 'p':
-        score_of(options, optarg);
-        break;
     case 'r':
-        score_of(options, optarg);
-        break;
-    case 's':
-        request->set = optarg;
+        options->promotion = true;
+        if (optarg != NULL)
+            options->resource = optarg;
+        else if (next != NULL && *next != '-')
+            options->resource = options->argv[optind++];
         break;
     case 'z':
         request->utilization = true;
         break;
     case 'q':
+    case 'Q':
         request->quiet = true;
         break;
-    case '?':
-        return COMPAT_USAGE;
+    case 'L':
+        options->list = true;
+        break;
+    case 'W':
+        return attribute_check_wait(compat, optarg);
     }
-    return 0;
+    return COMPAT_OK;
 }
 
-static int parse_attribute(struct compat *compat, int argc, char **argv, struct options *options)
+/* Without a lifetime, crm_standby deletes both attributes, and shows the permanent one if it exists. */
+static int run_standby(struct compat *compat, struct attribute_request request)
 {
-    static const struct option known[] = {
-        {"name", required_argument, NULL, 'n'},       {"attr-name", required_argument, NULL, 'n'},
-        {"node", required_argument, NULL, 'N'},       {"node-uname", required_argument, NULL, 'N'},
-        {"uname", required_argument, NULL, 'N'},      {"update", required_argument, NULL, 'v'},
-        {"attr-value", required_argument, NULL, 'v'}, {"query", no_argument, NULL, 'G'},
-        {"get-value", no_argument, NULL, 'G'},        {"delete", no_argument, NULL, 'D'},
-        {"delete-attr", no_argument, NULL, 'D'},      {"lifetime", required_argument, NULL, 'l'},
-        {"type", required_argument, NULL, 't'},       {"default", required_argument, NULL, 'd'},
-        {"promotion", optional_argument, NULL, 'p'},  {"resource", required_argument, NULL, 'r'},
-        {"utilization", no_argument, NULL, 'z'},      {"quiet", no_argument, NULL, 'q'},
-        {"id", required_argument, NULL, 'i'},         {"set-name", required_argument, NULL, 's'},
-        {"verbose", no_argument, NULL, 'V'},          {NULL, 0, NULL, 0},
-    };
-    int option, code = 0;
+    int code = COMPAT_OK;
 
-    while (code == 0 &&
-           (option = getopt_long(argc, argv, "n:N:U:v:GDl:t:d:p::r:zqQi:s:V!", known, NULL)) != -1)
-        code = take_option(compat, options, option == 'Q' ? 'q' : option);
-    /* A bare value is accepted where Pacemaker accepts it. */
-    if (code == 0 && optind < argc && !options->acted) {
-        options->request.what = UPDATE;
-        options->request.value = argv[optind];
+    if (request.what == ATTRIBUTE_DELETE) {
+        code = attribute_perform(compat, request);
+        request.place = PLACE_STATUS;
+    } else if (request.what == ATTRIBUTE_QUERY) {
+        xmlNode *cib;
+        struct hf_error *error = compat_cib(compat, &cib);
+
+        if (error != NULL)
+            return compat_fail_error(compat, error);
+        if (cib_node_attribute(cib_node(cib, request.node), request.name) == NULL)
+            request.place = PLACE_STATUS;
     }
-    return code;
+    return code != COMPAT_OK ? code : attribute_perform(compat, request);
 }
 
-static int complete(struct compat *compat, struct options *options)
+static enum attribute_place usual_place(const struct compat *compat, const struct options *options)
 {
-    struct request *request = &options->request;
-    const char *resource = options->resource != NULL ? options->resource : getenv("OCF_RESOURCE_INSTANCE");
+    if (strcmp(compat->name, "crm_attribute") != 0 || options->request.utilization)
+        return PLACE_NODES;
+    if (options->promotion)
+        return PLACE_STATUS;
+    return options->request.node == NULL ? PLACE_CRM_CONFIG : PLACE_NODES;
+}
 
-    if (options->promotion) {
-        if (resource == NULL)
-            return compat_fail(compat, COMPAT_USAGE,
-                               "no resource specified, and OCF_RESOURCE_INSTANCE is not set");
-        free(request->name);
-        request->name = hf_asprintf("master-%s", resource);
-        if (!options->placed)
-            request->place = PLACE_STATUS;
-    } else if (!options->placed) {
-        /* As Pacemaker has it: a node's attribute lasts, and without a node it is the cluster's. */
-        request->place = request->node == NULL && !request->utilization ? PLACE_CRM_CONFIG : PLACE_NODES;
-    }
-    if (request->name == NULL)
+/* Fills in what the command line leaves out, and performs the request. */
+static int run(struct compat *compat, const struct options *options, bool standby)
+{
+    struct attribute_request request = options->request;
+    HF_CLEANUP(hf_freep) char *score = NULL, *here = NULL;
+
+    if (options->promotion && options->resource == NULL)
         return compat_fail(compat, COMPAT_USAGE,
-                           "no attribute specified\n"
-                           "hint: use --name NAME");
-    if (request->place == PLACE_CRM_CONFIG || request->node != NULL)
-        return 0;
+                           "no resource specified, and OCF_RESOURCE_INSTANCE is not set");
+    if (options->promotion)
+        request.name = score = hf_asprintf("master-%s", options->resource);
+    if (!options->placed)
+        request.place = usual_place(compat, options);
+    if (request.what != ATTRIBUTE_QUERY && request.name == NULL && request.pattern == NULL)
+        return compat_fail(compat, COMPAT_USAGE, "no attribute specified\nhint: use --name or --pattern");
+    if (request.utilization && request.place != PLACE_NODES)
+        return compat_fail(compat, COMPAT_USAGE, "--utilization is only supported with --lifetime forever");
+    if (request.place != PLACE_STATUS && request.place != PLACE_NODES) {
+        request.node = NULL;
+    } else if (request.node == NULL) {
+        struct hf_error *error = compat_local_name(compat, &here);
 
-    struct hf_error *error = compat_local_name(compat, &request->node);
-
-    return error == NULL ? 0 : compat_fail_error(compat, error);
+        if (error != NULL)
+            return compat_fail_error(compat, error);
+        request.node = here;
+    }
+    return standby && !options->placed ? run_standby(compat, request) : attribute_perform(compat, request);
 }
 
 int compat_run_attribute(struct compat *compat, int argc, char **argv)
 {
-    struct options options = {.request = {.what = QUERY}};
+    const struct arguments arguments = {argc, argv, "n:N:U:v:GDl:t:d:p::r:zqQi:s:P:W:L:a!", known,
+                                        take_option};
+    struct options options = {.argv = argv,
+                              .resource = getenv("OCF_RESOURCE_INSTANCE"),
+                              .promotion = strcmp(compat->name, "crm_master") == 0};
+    bool standby = strcmp(compat->name, "crm_standby") == 0;
+    int code;
 
-    if (strcmp(compat->name, "crm_master") == 0)
-        options.promotion = true;
-    if (strcmp(compat->name, "crm_standby") == 0) {
-        options.request.name = hf_strdup("standby");
-        options.request.place = PLACE_NODES;
-        options.request.missing = "off";
-        options.placed = true;
+    if (standby)
+        options.request = (struct attribute_request){.name = "standby", .missing = "off"};
+    if (!arguments_read(compat, &arguments, &options, &code))
+        return code;
+    if (options.list)
+        return compat_run_tools(compat, argv);
+    if (optind < argc && !options.acted) {
+        options.request.what = ATTRIBUTE_UPDATE;
+        options.request.value = argv[optind];
     }
-
-    int code = parse_attribute(compat, argc, argv, &options);
-
-    if (code == 0)
-        code = complete(compat, &options);
-    if (code == 0)
-        code = perform(compat, &options.request);
-    request_clear(&options.request);
-    return code;
+    return run(compat, &options, standby);
 }

@@ -24,9 +24,16 @@ struct status_resource;
 enum compat_exit {
     COMPAT_OK = 0,
     COMPAT_ERROR = 1,
+    COMPAT_UNIMPLEMENTED = 3,
+    COMPAT_DENIED = 4,
     COMPAT_USAGE = 64,
+    COMPAT_BAD_DATA = 65,
+    COMPAT_NO_HOST = 68,
     COMPAT_DISCONNECTED = 102, /* no daemon */
     COMPAT_NO_SUCH = 105,      /* no such attribute, resource or node */
+    COMPAT_UNSAFE = 107,
+    COMPAT_EXPIRED = 110,
+    COMPAT_NOT_YET = 111,
     COMPAT_NO_QUORUM = 115,
     COMPAT_TIMEOUT = 124,
 };
@@ -101,6 +108,8 @@ int compat_run_dates(struct compat *compat, int argc, char **argv);
 int compat_run_node(struct compat *compat, int argc, char **argv);
 int compat_run_attribute(struct compat *compat, int argc, char **argv);
 int compat_run_failcount(struct compat *compat, int argc, char **argv);
+int compat_run_ticket(struct compat *compat, int argc, char **argv);
+int compat_run_rule(struct compat *compat, int argc, char **argv);
 int compat_run_attrd(struct compat *compat, int argc, char **argv);
 int compat_run_resource(struct compat *compat, int argc, char **argv);
 int compat_run_cibadmin(struct compat *compat, int argc, char **argv);

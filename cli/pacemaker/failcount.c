@@ -1,44 +1,52 @@
 /* failcount.c - crm_failcount, which shows or clears a resource's failcount on a node; see compat.h. */
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/pacemaker/arguments.h"
 #include "cli/pacemaker/compat.h"
 #include "daemon/cib/query.h"
+#include "daemon/sched/sched.h"
 
 enum { INFINITE = 1000000 };
 
-/* Sums the failcounts of one operation, or of all if operation is NULL. */
-static int64_t count_failures(const xmlNode *state, const char *resource, const char *operation)
+struct failcount_request {
+    int command;
+    const char *resource, *operation, *node;
+    int64_t interval_ms;
+    bool quiet;
+};
+
+/* Sums the attribute with this name and those for its operations, which are called NAME#OPERATION. */
+static int64_t count_failures(const xmlNode *state, const char *name)
 {
-    HF_CLEANUP(hf_freep)
-    char *prefix = hf_asprintf("fail-count-%s#%s%s", resource, operation == NULL ? "" : operation,
-                               operation == NULL ? "" : "_");
     int64_t sum = 0, one;
 
-    CIB_EACH_TRANSIENT (pair, state, prefix) {
+    CIB_EACH_TRANSIENT (pair, state, name) {
+        if (*pair.suffix != '\0' && *pair.suffix != '#')
+            continue;
         if (strcmp(pair.value, "INFINITY") == 0)
             sum = INFINITE;
         else if (hf_parse_int64(pair.value, &one) && one > 0)
-            sum = sum + one < INFINITE ? sum + one : INFINITE;
+            sum = one < INFINITE - sum ? sum + one : INFINITE;
     }
     return sum;
 }
 
-static int query(struct compat *compat, const char *resource, const char *operation, const char *node,
-                 bool quiet)
+static int query(struct compat *compat, const struct failcount_request *request)
 {
+    HF_CLEANUP(hf_buf_free) struct hf_buf name = {0};
     xmlNode *root;
     struct hf_error *error = compat_cib(compat, &root);
     int64_t count;
 
     if (error != NULL)
         return compat_fail_error(compat, error);
-    count = compat_find_state(root, node) == NULL
-                ? 0
-                : count_failures(compat_find_state(root, node), resource, operation);
-    if (!quiet)
-        printf("scope=status  name=fail-count-%s value=", resource);
+    hf_buf_printf(&name, "fail-count-%s", request->resource);
+    if (request->operation != NULL)
+        hf_buf_printf(&name, "#%s_%lld", request->operation, (long long)request->interval_ms);
+    count = count_failures(cib_node_state(root, request->node), hf_buf_text(&name));
+    if (!request->quiet)
+        printf("scope=status  name=%s value=", hf_buf_text(&name));
     if (count >= INFINITE)
         puts("INFINITY");
     else
@@ -46,59 +54,81 @@ static int query(struct compat *compat, const char *resource, const char *operat
     return COMPAT_OK;
 }
 
-static int forget(struct compat *compat, const char *resource, const char *node)
+/* Clearing a failcount is the same as crm_resource --cleanup. */
+static int clear(struct compat *compat, const struct failcount_request *request)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
-    struct hf_error *error;
+    HF_CLEANUP(hf_freep) char *interval = hf_asprintf("%lldms", (long long)request->interval_ms);
+    const char *words[12] = {"crm_resource",    "--cleanup", "--resource",
+                             request->resource, "--node",    request->node};
+    int count = 6;
 
-    hf_buf_puts(&request, "<cleanup resource=\"");
-    hf_buf_xml(&request, resource);
-    hf_buf_puts(&request, "\" node=\"");
-    hf_buf_xml(&request, node);
-    hf_buf_puts(&request, "\"/>");
-    error = compat_call(compat, hf_buf_text(&request), NULL);
-    return error == NULL ? COMPAT_OK : compat_fail_error(compat, error);
+    if (request->quiet)
+        words[count++] = "--quiet";
+    if (request->operation != NULL) {
+        words[count++] = "--operation";
+        words[count++] = request->operation;
+        words[count++] = "--interval";
+        words[count++] = interval;
+    }
+    optind = 0;
+    return compat_run_resource(compat, count, (char **)words);
+}
+
+static int take_option(struct compat *compat, void *context, int option)
+{
+    struct failcount_request *request = context;
+
+    if (option == 'v' && strcmp(optarg, "0") != 0)
+        return compat_fail(compat, COMPAT_USAGE, "a failcount can only be set to 0");
+    if (option == 'I' && !sched_parse_interval(optarg, &request->interval_ms))
+        return compat_fail(compat, COMPAT_USAGE, "invalid interval '%s'", optarg);
+    if (strchr("GDv", option) != NULL)
+        request->command = option;
+    else if (option == 'r')
+        request->resource = optarg;
+    else if (option == 'n')
+        request->operation = optarg;
+    else if (option == 'N' || option == 'U')
+        request->node = optarg;
+    else if (option == 'q' || option == 'Q')
+        request->quiet = true;
+    return COMPAT_OK;
 }
 
 int compat_run_failcount(struct compat *compat, int argc, char **argv)
 {
     static const struct option known[] = {
         {"query", no_argument, NULL, 'G'},
+        {"get-value", no_argument, NULL, 'G'},
         {"delete", no_argument, NULL, 'D'},
+        {"delete-attr", no_argument, NULL, 'D'},
         {"resource", required_argument, NULL, 'r'},
+        {"resource-id", required_argument, NULL, 'r'},
         {"node", required_argument, NULL, 'N'},
+        {"uname", required_argument, NULL, 'N'},
         {"operation", required_argument, NULL, 'n'},
         {"interval", required_argument, NULL, 'I'},
+        {"attr-value", required_argument, NULL, 'v'},
         {"quiet", no_argument, NULL, 'q'},
-        {"verbose", no_argument, NULL, 'V'},
         {NULL, 0, NULL, 0},
     };
-    const char *resource = NULL, *operation = NULL;
-    HF_CLEANUP(hf_freep) char *node = NULL;
-    struct hf_error *error = NULL;
-    int option, command = 0;
-    bool quiet = false;
+    const struct arguments arguments = {argc, argv, "GDr:N:U:n:I:v:qQ", known, take_option};
+    struct failcount_request request = {0};
+    HF_CLEANUP(hf_freep) char *here = NULL;
+    int code;
 
-    while ((option = getopt_long(argc, argv, "GDr:N:n:I:qQV", known, NULL)) != -1) {
-        if (option == '?')
-            return COMPAT_USAGE;
-        if (option == 'G' || option == 'D')
-            command = option;
-        else if (option == 'r')
-            resource = optarg;
-        else if (option == 'n')
-            operation = optarg;
-        else if (option == 'N') {
-            free(node);
-            node = hf_strdup(optarg);
-        }
-        quiet = quiet || option == 'q' || option == 'Q';
-    }
-    if (command == 0 || resource == NULL)
+    if (!arguments_read(compat, &arguments, &request, &code))
+        return code;
+    if (compat->result != NULL)
+        return compat_fail(compat, COMPAT_USAGE, "XML output is not supported");
+    if (request.command == 0 || request.resource == NULL)
         return compat_fail(compat, COMPAT_USAGE, "--resource and either --query or --delete are required");
-    if (node == NULL)
-        error = compat_local_name(compat, &node);
-    if (error != NULL)
-        return compat_fail_error(compat, error);
-    return command == 'G' ? query(compat, resource, operation, node, quiet) : forget(compat, resource, node);
+    if (request.node == NULL) {
+        struct hf_error *error = compat_local_name(compat, &here);
+
+        if (error != NULL)
+            return compat_fail_error(compat, error);
+        request.node = here;
+    }
+    return request.command == 'G' ? query(compat, &request) : clear(compat, &request);
 }

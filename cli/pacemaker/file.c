@@ -1,30 +1,21 @@
 /* file.c - applies changes to the file that CIB_file names, instead of the cluster; see compat.h. */
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "daemon/cib/document.h"
+#include "cli/pacemaker/cib_file.h"
 #include "cli/pacemaker/compat.h"
 #include "daemon/cib/pairs.h"
 
 enum { FILE_LIMIT = 256 << 20 };
 
-static struct hf_error *write_file(const char *path, const xmlNode *root)
+static struct hf_error *set_ticket(struct cib_document *document, const xmlNode *request)
 {
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(root, true), *beside = hf_asprintf("%s.new", path);
-    int fd = open(beside, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
-    struct stat old;
-    bool written = file != NULL && fprintf(file, "%s\n", text) > 0;
+    HF_CLEANUP(hf_buf_free) struct hf_buf update = {0};
 
-    if (written && stat(path, &old) == 0)
-        written = fchmod(fileno(file), old.st_mode & 07777) == 0;
-    if (file != NULL && fclose(file) != 0)
-        written = false;
-    return written && rename(beside, path) == 0 ? NULL : hf_error_errno(errno, "cannot write %s", path);
+    HF_XML_EACH (attribute, request, "attr")
+        cib_status_set_ticket(&update, hf_xml_get(request, "id"), hf_xml_get(attribute, "name"),
+                              hf_xml_get(attribute, "value"));
+    return cib_document_status_update(document, update.data, update.length);
 }
 
 /* Handles <attribute> as the daemon does: a transient attribute goes into the status section. */
@@ -66,7 +57,8 @@ struct hf_error *compat_change_file(struct compat *compat, const char *path, con
     struct hf_error *error = hf_xml_parse(text, strlen(text), "request", &request);
     const xmlNode *root = xmlDocGetRootElement(request);
 
-    if (error == NULL && !hf_xml_is(root, "change") && !hf_xml_is(root, "attribute"))
+    if (error == NULL && !hf_xml_is(root, "change") && !hf_xml_is(root, "attribute") &&
+        !hf_xml_is(root, "ticket"))
         error = hf_error_new(HF_USAGE, "%s is a file, but '%s' requires a running cluster", path,
                              (const char *)root->name);
     if (error == NULL)
@@ -76,9 +68,10 @@ struct hf_error *compat_change_file(struct compat *compat, const char *path, con
     whole = hf_xml_text(xmlDocGetRootElement(cib), false);
     error = cib_document_read(NULL, whole, strlen(whole), path, false, NULL, &document);
     if (error == NULL)
-        error = hf_xml_is(root, "change") ? cib_document_change(document, root)
-                                          : set_attribute(compat, document, root);
+        error = hf_xml_is(root, "change")   ? cib_document_change(document, root)
+                : hf_xml_is(root, "ticket") ? set_ticket(document, root)
+                                            : set_attribute(compat, document, root);
     if (error == NULL)
-        error = write_file(path, cib_document_root(document));
+        error = cib_file_write(path, cib_document_root(document));
     return error;
 }

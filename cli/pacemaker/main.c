@@ -68,9 +68,12 @@ int compat_fail_error(const struct compat *compat, struct hf_error *error)
         [HF_REFUSED] = COMPAT_NO_SUCH, [HF_NO_QUORUM] = COMPAT_NO_QUORUM, [HF_TIMED_OUT] = COMPAT_TIMEOUT,
         [HF_CONFLICT] = COMPAT_ERROR,
     };
+    const char *file = getenv("CIB_file");
     int code = codes[hf_error_kind(error)];
 
-    if (compat->control == NULL)
+    if (file != NULL && *file != '\0')
+        code = access(file, F_OK) == 0 ? code : COMPAT_NO_SUCH;
+    else if (compat->control == NULL)
         code = COMPAT_DISCONNECTED;
     compat_fail(compat, code, "%s", hf_error_text(error));
     hf_error_free(error);
@@ -240,7 +243,8 @@ static int run_pacemakerd(struct compat *compat, int argc, char **argv)
 /* A value that XML cannot represent would be stored with question marks. */
 static int run_with_text(struct compat *compat, int (*run)(struct compat *, int, char **), int argc, char **argv)
 {
-    bool stores = run == compat_run_attribute || run == compat_run_attrd || run == compat_run_resource;
+    bool stores = run == compat_run_attribute || run == compat_run_attrd || run == compat_run_resource ||
+                  run == compat_run_ticket;
 
     for (int i = 1; stores && i < argc; i++)
         if (!hf_utf8_is_valid(argv[i], HF_CHARS_ANY))
@@ -254,6 +258,7 @@ int main(int argc, char **argv)
         const char *name;
         int (*run)(struct compat *compat, int argc, char **argv);
     } commands[] = {
+        {"crm_ticket", compat_run_ticket},    {"crm_rule", compat_run_rule},
         {"crm_node", compat_run_node},        {"crm_attribute", compat_run_attribute},
         {"crm_master", compat_run_attribute}, {"crm_standby", compat_run_attribute},
         {"attrd_updater", compat_run_attrd},  {"crm_resource", compat_run_resource},

@@ -479,6 +479,25 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     return error;
 }
 
+struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after, bool bump)
+{
+    HF_CLEANUP(hf_freep) char *change = change_text(session, before, after);
+    struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
+
+    if (change == NULL && bump) {
+        const xmlNode *root = xmlDocGetRootElement(before);
+        HF_CLEANUP(hf_freep) char *whole = hf_xml_text(configuration_of(after), false);
+
+        change = hf_asprintf("<change expect=\"%s.%s\" origin=\"new epoch\"><load>%s</load></change>",
+                             hf_xml_get_or(root, "admin_epoch", "0"), hf_xml_get_or(root, "epoch", "0"), whole);
+    }
+    if (error == NULL)
+        error = change != NULL ? send_change(session, change) : change_nothing(session, before);
+    if (error == NULL)
+        review_warn(configuration_of(before), configuration_of(after));
+    return error;
+}
+
 /* From one <configuration> to another: a shadow CIB, or what the shell has collected. */
 struct step {
     const xmlNode *before, *after;

@@ -90,6 +90,10 @@ struct hf_error *session_change_step(struct session *session, const xmlNode *bef
 /* *changed (may be NULL): whether something was changed, also if the wait for the cluster then failed. */
 struct hf_error *session_change(struct session *session, const struct session_edit *edit,
                                 bool *changed) HF_MUST_CHECK;
+/* Changes the cluster's CIB from before to after without merging: HF_CONFLICT unless before is still the current
+ * version.  With bump, a new epoch starts even if no object changes. */
+struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after,
+                                        bool bump) HF_MUST_CHECK;
 /* Waits until the cluster has nothing left to do, at most wait_ms; nothing for a file. */
 struct hf_error *session_settle(struct session *session, int64_t wait_ms) HF_MUST_CHECK;
 

@@ -38,10 +38,8 @@ static void put(struct hf_buf *buf, const char *name, const char *value)
     hf_buf_putc(buf, '"');
 }
 
-void cib_pair_print(struct hf_buf *text, const char *set_id, const char *name, const char *value)
+static void put_pair(struct hf_buf *text, const char *id, const char *name, const char *value)
 {
-    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s-%s", set_id, name);
-
     hf_buf_puts(text, "<nvpair");
     put(text, "id", id);
     put(text, "name", name);
@@ -49,10 +47,29 @@ void cib_pair_print(struct hf_buf *text, const char *set_id, const char *name, c
     hf_buf_puts(text, "/>");
 }
 
+void cib_pair_print(struct hf_buf *text, const char *set_id, const char *name, const char *value)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s-%s", set_id, name);
+
+    /* Names such as #health-disk and master-db:0 contain characters that an id cannot have. */
+    for (char *at = id; *at != '\0'; at++)
+        if (*at == '#' || *at == ':')
+            *at = '.';
+    put_pair(text, id, name, value);
+}
+
 xmlNode *cib_pair_find(const struct cib_pair_place *place)
 {
     xmlNode *pair;
 
+    if (place->id != NULL) {
+        HF_XML_EACH (set, place->owner, place->kind) {
+            pair = hf_xml_child_by_id(set, "nvpair", place->id);
+            if (pair != NULL && pair == cib_pair_in(set, place->name))
+                return pair;
+        }
+        return NULL;
+    }
     if (place->set != NULL)
         return cib_pair_in(hf_xml_child_by_id(place->owner, place->kind, place->set), place->name);
     pair = cib_own_pair(place->owner, place->kind, place->name);
@@ -87,7 +104,10 @@ static void put_create(struct hf_buf *buf, const struct cib_pair_place *place, c
         put(buf, "id", set_id);
         hf_buf_puts(buf, ">");
     }
-    cib_pair_print(buf, set_id, place->name, value);
+    if (place->id != NULL)
+        put_pair(buf, place->id, place->name, value);
+    else
+        cib_pair_print(buf, set_id, place->name, value);
     if (set == NULL)
         hf_buf_printf(buf, "</%s>", place->kind);
     hf_buf_puts(buf, "</create>");

@@ -22,6 +22,7 @@ struct cib_pair_place {
     const char *kind;
     const char *set;     /* the id of the only set to consider, or NULL */
     const char *new_set; /* the id to use if a set must be created */
+    const char *id;      /* the id that the pair has or will get, or NULL */
     const char *name;
 };
 

@@ -607,6 +607,20 @@ static const xmlNode *find_ticket(const struct node *node, const char *id)
     return hf_xml_child_by_id(tickets, "ticket_state", id);
 }
 
+static struct hf_error *ticket_attributes(const char *id, const xmlNode *request, struct hf_buf *update)
+{
+    HF_XML_EACH_ANY (attribute, request) {
+        const char *name = hf_xml_get_or(attribute, "name", "");
+
+        /* The name becomes that of an XML attribute, and xmlns would declare a namespace. */
+        if (!hf_xml_is(attribute, "attr") || xmlValidateNCName((const xmlChar *)name, 0) != 0 ||
+            strcmp(name, "id") == 0 || strcmp(name, "xmlns") == 0)
+            return hf_error_new(HF_USAGE, "invalid ticket attribute '%s'", name);
+        cib_status_set_ticket(update, id, name, hf_xml_get(attribute, "value"));
+    }
+    return NULL;
+}
+
 /* A ticket is granted or revoked, put in standby or made active, or forgotten with all that is known of
  * it. */
 static struct hf_error *ticket_update(const struct node *node, const xmlNode *request, struct hf_buf *update)
@@ -615,10 +629,12 @@ static struct hf_error *ticket_update(const struct node *node, const xmlNode *re
                *standby = hf_xml_get(request, "standby"), *forget = hf_xml_get(request, "forget");
     HF_CLEANUP(hf_freep) char *now = hf_asprintf("%" PRId64, node->wall);
     const xmlNode *ticket = find_ticket(node, id);
-    bool grant = false, pause = false, drop = false;
+    bool grant = false, pause = false, drop = false, listed = hf_xml_child(request, NULL) != NULL;
 
-    if (*id == '\0' || (granted != NULL) + (standby != NULL) + (forget != NULL) != 1)
-        return hf_error_new(HF_USAGE, "<ticket> requires an id and one of granted, standby, forget");
+    if (*id == '\0' || (granted != NULL) + (standby != NULL) + (forget != NULL) + listed != 1)
+        return hf_error_new(HF_USAGE, "<ticket> requires an id and one of granted, standby, forget, <attr>");
+    if (listed)
+        return ticket_attributes(id, request, update);
     if ((granted != NULL && !hf_parse_bool(granted, &grant)) ||
         (standby != NULL && !hf_parse_bool(standby, &pause)) ||
         (forget != NULL && !hf_parse_bool(forget, &drop)))
@@ -781,7 +797,7 @@ static const struct request requests[] = {
     {"fence-test", "subject timeout", false, handle_fence_test},
     {"forget-fencing", "node", false, handle_forget_fencing},
     {"place", "resource node", false, handle_place},
-    {"ticket", "id granted standby forget", false, handle_ticket},
+    {"ticket", "id granted standby forget", true, handle_ticket},
 };
 
 static bool in_list(const char *list, const char *word)

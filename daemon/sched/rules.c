@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "daemon/sched/dates.h"
+
 /* Remembers the earliest future time at which an expression may turn. */
 static void note_change(struct rule_input *input, int64_t when)
 {
@@ -34,18 +36,24 @@ static bool in_range(const char *range, int64_t value)
     return value >= low && (end[1] == '\0' || value <= strtoll(end + 1, NULL, 10));
 }
 
-static bool date_spec_matches(const xmlNode *spec, const struct rule_input *input)
+static enum sched_date date_spec_state(const xmlNode *spec, const struct rule_input *input)
 {
     struct calendar c;
 
     sc_calendar(input->run->now, input->run->input->utc_offset, &c);
-    return in_range(hf_xml_get(spec, "years"), c.year) && in_range(hf_xml_get(spec, "months"), c.month) &&
-           in_range(hf_xml_get(spec, "monthdays"), c.day) && in_range(hf_xml_get(spec, "hours"), c.hour) &&
-           in_range(hf_xml_get(spec, "minutes"), c.minute) &&
-           in_range(hf_xml_get(spec, "seconds"), c.second) &&
-           in_range(hf_xml_get(spec, "yeardays"), c.yearday) &&
-           in_range(hf_xml_get(spec, "weekyears"), c.weekyear) &&
-           in_range(hf_xml_get(spec, "weeks"), c.week) && in_range(hf_xml_get(spec, "weekdays"), c.weekday);
+    const struct {
+        const char *name;
+        int64_t value;
+    } fields[] = {{"years", c.year},       {"months", c.month},       {"monthdays", c.day},
+                  {"hours", c.hour},       {"minutes", c.minute},     {"seconds", c.second},
+                  {"yeardays", c.yearday}, {"weekyears", c.weekyear}, {"weeks", c.week},
+                  {"weekdays", c.weekday}};
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(fields); i++) {
+        const char *range = hf_xml_get(spec, fields[i].name);
+        if (!in_range(range, fields[i].value))
+            return fields[i].value < strtoll(range, NULL, 10) ? SCHED_DATE_FUTURE : SCHED_DATE_PAST;
+    }
+    return SCHED_DATE_CURRENT;
 }
 
 /* The time that attribute name holds; false if it is there but is no time. */
@@ -109,7 +117,7 @@ static bool date_matches(const xmlNode *expression, struct rule_input *input)
         return in_date_range(expression, input);
     if (sc_ieq(operation, "date_spec")) {
         const xmlNode *spec = hf_xml_child(expression, "date_spec");
-        return spec != NULL && date_spec_matches(spec, input);
+        return spec != NULL && date_spec_state(spec, input) == SCHED_DATE_CURRENT;
     }
     if (sc_ieq(operation, "gt")) {
         if (!time_attr(expression, "start", input, &given, &when) || !given)
@@ -128,6 +136,24 @@ static bool date_matches(const xmlNode *expression, struct rule_input *input)
         return true;
     }
     return false;
+}
+
+enum sched_date sched_date_state(const xmlNode *expression, int64_t now, int utc_offset)
+{
+    struct sched_input clock = {.now = now, .utc_offset = utc_offset};
+    struct run run = {.now = now, .input = &clock};
+    struct rule_input input = {.run = &run};
+
+    if (sc_ieq(hf_xml_get(expression, "operation"), "date_spec"))
+        return date_spec_state(hf_xml_child(expression, "date_spec"), &input);
+    if (date_matches(expression, &input))
+        return SCHED_DATE_CURRENT;
+    return input.next_change != 0 ? SCHED_DATE_FUTURE : SCHED_DATE_PAST;
+}
+
+bool sched_date_parse(const char *text, int64_t now, int utc_offset, int64_t *epoch)
+{
+    return sc_time_parse(text, now, utc_offset, epoch);
 }
 
 /* %0 to %9 stand for what the parentheses of a resource pattern matched. */

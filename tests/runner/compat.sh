@@ -54,7 +54,7 @@ equal "-q" 1 "$(crm_node -q)"
 equal "-p" "n1 n2 " "$(crm_node -p)"
 equal "-l" "1 n1 member|2 n2 member|3 n3 lost|" "$(crm_node -l | tr '\n' '|')"
 equal "--name-for-id" n2 "$(crm_node --name-for-id 2)"
-equal "an id that nobody has" 105 "$(code crm_node -N 9)"
+equal "an id that nobody has" 68 "$(code crm_node -N 9)"
 equal "nothing asked" 64 "$(code crm_node)"
 if [ -e /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs ]; then
     equal "agents call the node as corosync does, and not by its host name" n1 \
@@ -68,13 +68,13 @@ export OCF_RESOURCE_INSTANCE=db
 check "a score" crm_master -l reboot -v 100
 equal "is the attribute master-RESOURCE of this node" 100 \
     "$(crm_attribute -l reboot -N n1 -n master-db -G -q)"
-equal "quietly asked for" 100 "$(crm_master -Q -G)"
+equal "quietly asked for" 100 "$(crm_master -l reboot -Q -G)"
 equal "asked for" "scope=status  name=master-db value=100" "$(crm_master -l reboot -G)"
 check "another node's" crm_attribute --promotion -N n2 -v 5
 equal "is there" "5" "$(crm_attribute --promotion=db --node n2 --query --quiet)"
 check "deleted" crm_master -D -l reboot
-equal "is gone" 105 "$(code crm_master -G -Q)"
-OCF_RESKEY_CRM_meta_on_node=n2 crm_master -v 7
+equal "is gone" 105 "$(code crm_master -l reboot -G -Q)"
+OCF_RESKEY_CRM_meta_on_node=n2 crm_master -l reboot -v 7
 equal "where the agent's environment says" 7 "$(crm_attribute -N n2 -l reboot -n master-db -G -q)"
 unset OCF_RESOURCE_INSTANCE
 equal "without a resource" 64 "$(code crm_master -v 1)"
@@ -88,7 +88,7 @@ equal "which is also what is meant without a node" false "$(crm_attribute --type
 check "setting a property" crm_attribute -t crm_config -n stonith-enabled -v true
 equal "changes its nvpair" '<change origin="crm_attribute"><set id="opts-stonith"><attr name="value" value="true"/></set></change>' "$(tail -1 "$dir/log")"
 check "a new property" crm_attribute --name no-quorum-policy --update freeze
-equal "goes into the set" '<change origin="crm_attribute"><create into="opts"><nvpair id="opts-no-quorum-policy" name="no-quorum-policy" value="freeze"/></create></change>' "$(tail -1 "$dir/log")"
+equal "goes into the set that pcs reads" '<change origin="crm_attribute"><create into="crm_config"><cluster_property_set id="cib-bootstrap-options"><nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="freeze"/></cluster_property_set></create></change>' "$(tail -1 "$dir/log")"
 check "a lasting attribute" crm_attribute -l forever -N n2 -n 'site' -v 'a<b"'
 equal "is the daemon's to place" '<attribute node="n2" name="site" value="a&lt;b&quot;" lifetime="forever"/>' "$(tail -1 "$dir/log")"
 check "utilization" crm_attribute -z -t nodes -N n2 -n cpu -v 4
@@ -311,7 +311,7 @@ COMMANDS
     CIB_shadow=mine check "is changed" cibadmin -C -o nodes -X '<node id="1" uname="n1"/>'
     equal "and the cluster is not" '<node id="1" uname="n1"/>' "$(CIB_shadow=mine cibadmin -Q --xpath //node)"
     check "it is deleted" crm_shadow -b -D mine --force
-    equal "and gone" 105 "$(code crm_shadow -b -D mine --force)"
+    equal "and gone" 105 "$(code crm_shadow -b -s mine)"
 else
     skip "the same answers as Pacemaker's own" "it is not installed"
 fi

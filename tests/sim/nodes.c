@@ -1892,6 +1892,9 @@ static void a_ticket_lets_its_resource_run(struct report *report)
                 {"<ticket id='T' standby='false'/>", HF_OK, true},
                 {"<ticket id='T' granted='false'/>", HF_OK, false},
                 {"<ticket id='T' granted='true'/>", HF_OK, true},
+                {"<ticket id='T'><attr name='granted'/><attr name='xmlns' value='x'/></ticket>", HF_USAGE, true},
+                {"<ticket id='T'><attr name='owner' value='7'/><attr name='granted'/></ticket>", HF_OK, false},
+                {"<ticket id='T'><attr name='granted' value='true'/></ticket>", HF_OK, true},
                 {"<ticket id='T' forget='true'/>", HF_OK, false},
                 {"<ticket id='T' forget='true'/>", HF_REFUSED, false}};
 

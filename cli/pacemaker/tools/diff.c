@@ -2,20 +2,21 @@
 #include <getopt.h>
 #include <stdio.h>
 
+#include "cli/pacemaker/api.h"
 #include "cli/pacemaker/tools/patch.h"
 #include "cli/pacemaker/tools/tools.h"
-#include "lib/print.h"
 #include "lib/xml.h"
 
 struct source {
     const char *text, *file;
 };
 
-static void print(const xmlDoc *document)
+static void copy_version(const xmlNode *from, xmlNode *to)
 {
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(document), true);
+    static const char *const numbers[] = {"admin_epoch", "epoch", "num_updates"};
 
-    hf_print_data("%s\n", text);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(numbers); i++)
+        hf_xml_set(to, numbers[i], hf_xml_get(from, numbers[i]));
 }
 
 static int compare(struct tool *tool, xmlDoc *before, const struct source *newer, bool versions)
@@ -24,11 +25,13 @@ static int compare(struct tool *tool, xmlDoc *before, const struct source *newer
     struct hf_error *error = tool_read_xml(newer->text, newer->file, &after);
 
     if (error != NULL)
-        return tool_end(tool, error);
+        return tool_end_with(tool, TOOL_BAD_DATA, error);
+    if (!versions)
+        copy_version(xmlDocGetRootElement(before), xmlDocGetRootElement(after));
     diff = patch_between(xmlDocGetRootElement(before), xmlDocGetRootElement(after), versions);
     if (diff == NULL)
         return TOOL_OK;
-    print(diff);
+    tool_print_xml(diff);
     return TOOL_ERROR; /* as diff(1): they differ */
 }
 
@@ -37,11 +40,12 @@ static int apply(struct tool *tool, xmlDoc *before, const char *patch)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *diff = NULL;
     struct hf_error *error = tool_read_xml(NULL, patch, &diff);
 
+    if (error != NULL)
+        return tool_end_with(tool, TOOL_BAD_DATA, error);
+    error = patch_apply(before, xmlDocGetRootElement(diff));
     if (error == NULL)
-        error = patch_apply(before, xmlDocGetRootElement(diff));
-    if (error == NULL)
-        print(before);
-    return tool_end(tool, error);
+        tool_print_xml(before);
+    return tool_end_with(tool, TOOL_ERROR, error);
 }
 
 int tool_diff(struct tool *tool, int argc, char **argv)
@@ -56,10 +60,12 @@ int tool_diff(struct tool *tool, int argc, char **argv)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL;
     struct source older = {0}, newer = {0};
     const char *patch = NULL;
-    bool versions = true;
+    bool versions = true, as_cib = false;
     struct hf_error *error;
     int option;
 
+    if (api_help(tool->name, argc, argv, known))
+        return TOOL_OK;
     while ((option = getopt_long(argc, argv, "o:O:n:N:p:csuV", known, NULL)) != -1)
         switch (option) {
         case 'o':
@@ -80,16 +86,21 @@ int tool_diff(struct tool *tool, int argc, char **argv)
         case 'p':
             patch = optarg;
             break;
+        case 'c':
+            as_cib = true;
+            break;
         case 'u':
             versions = false;
             break;
         case '?':
-            return TOOL_USAGE;
+            return tool_bad_option(tool);
         default:
             break;
         }
+    if (as_cib && !versions && patch == NULL)
+        return tool_fail(tool, TOOL_USAGE, "--cib and --no-version cannot be used together");
     error = tool_read_xml(older.text, older.file, &before);
     if (error != NULL)
-        return tool_end(tool, error);
+        return tool_end_with(tool, TOOL_BAD_DATA, error);
     return patch != NULL ? apply(tool, before, patch) : compare(tool, before, &newer, versions);
 }

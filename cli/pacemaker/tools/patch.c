@@ -42,6 +42,19 @@ static xmlNode *counterpart(const xmlNode *parent, const xmlNode *element)
     return NULL;
 }
 
+static uint64_t number_of(const xmlNode *element, const char *name)
+{
+    int64_t number;
+
+    return hf_parse_int64(hf_xml_get(element, name), &number) && number > 0 ? (uint64_t)number : 0;
+}
+
+struct cib_version patch_version(const xmlNode *element)
+{
+    return (struct cib_version){.admin_epoch = number_of(element, "admin_epoch"),
+                                .epoch = number_of(element, "epoch")};
+}
+
 /* --- the difference --- */
 
 static void put_path(struct hf_buf *path, const xmlNode *element)
@@ -227,6 +240,8 @@ static struct hf_error *apply_change(xmlDoc *cib, const xmlNode *change, bool by
     if ((creates || moves) != by_place)
         return NULL;
     element = find(cib, path);
+    if (element == NULL && strcmp(operation, "delete") == 0)
+        return NULL;
     if (element == NULL)
         return hf_error_new(HF_REFUSED, "there is no %s to %s", path, operation);
     hf_parse_int64(hf_xml_get(change, "position"), &position);

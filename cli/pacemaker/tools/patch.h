@@ -5,7 +5,12 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "daemon/cib/document.h"
 #include "lib/error.h"
+
+/* The version in a <cib>, or in a patch's <source>. num_updates is 0, because it only counts status updates.
+ */
+struct cib_version patch_version(const xmlNode *element);
 
 /* Returns the <diff> between two <cib> elements, or NULL if they are equal. If versions is set, it includes
  * both version numbers. The caller frees the result. */

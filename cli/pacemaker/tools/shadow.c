@@ -1,120 +1,149 @@
 /* shadow.c - crm_shadow: copies of the CIB to try changes on, in files where crmsh looks for them. */
 #include <errno.h>
 #include <getopt.h>
-#include <libgen.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cli/pacemaker/tools/patch.h"
+#include "cli/pacemaker/api.h"
+#include "cli/pacemaker/cib_file.h"
 #include "cli/pacemaker/shadow_path.h"
-#include "cli/pacemaker/tools/tools.h"
-#include "lib/print.h"
-#include "lib/xml.h"
+#include "cli/pacemaker/tools/commit.h"
+#include "cli/pacemaker/tools/patch.h"
 
-#define EMPTY                                                                                                \
-    "<cib admin_epoch=\"0\" epoch=\"0\" num_updates=\"0\" "                                                  \
-    "validate-with=\"pacemaker-3.9\"><configuration><crm_config/>"                                           \
-    "<nodes/><resources/><constraints/></configuration><status/></cib>"
+struct shadow {
+    int command;
+    const char *name, *path, *schema;
+    bool force, batch;
+};
 
-static struct hf_error *write_copy(const char *path, const xmlDoc *cib)
+/* /var/lib/pacemaker does not exist unless Pacemaker's packages are installed. */
+static struct hf_error *create_directories(const char *file)
 {
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(cib), true), *copy = hf_strdup(path);
+    for (const char *slash = strchr(file + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+        HF_CLEANUP(hf_freep) char *directory = hf_strndup(file, (size_t)(slash - file));
 
-    if (mkdir(dirname(copy), 0750) != 0 && errno != EEXIST && errno != ENOENT)
-        return hf_error_errno(errno, "cannot create the directory for %s", path);
-    return session_write_text(path, text);
+        if (mkdir(directory, 0750) != 0 && errno != EEXIST)
+            return hf_error_errno(errno, "cannot create %s", directory);
+    }
+    return NULL;
 }
 
-/* Reads the live CIB, ignoring CIB_shadow. */
-static struct hf_error *read_live(struct tool *tool, xmlDoc **cib)
+/* A user at a terminal expects the next commands to change the shadow CIB, so they get a new shell. */
+static int start_using(struct tool *tool, const struct shadow *shadow)
 {
-    if (tool->shadow != NULL)
-        tool->session.file = NULL;
-    return session_fresh(&tool->session, cib);
+    const char *shell = getenv("SHELL");
+
+    if (shadow->batch || shell == NULL || !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)) {
+        if (shadow->command != 's')
+            printf("A new shadow instance was created. To begin using it, enter this into your shell:\n\t");
+        printf("export CIB_shadow=%s\n", shadow->name);
+        return TOOL_OK;
+    }
+    printf(
+        "Starting a shell in which Pacemaker's commands use the shadow CIB '%s'. Type 'exit' to leave it.\n",
+        shadow->name);
+    fflush(stdout);
+    hf_control_close(HF_STEAL(tool->session.control));
+    unsetenv("CIB_file");
+    setenv("CIB_shadow", shadow->name, 1);
+    execl(shell, shell, NULL);
+    return tool_fail(tool, TOOL_ERROR, "cannot run %s: %s", shell, strerror(errno));
 }
 
-static int create(struct tool *tool, const char *name, const char *path, bool empty)
+static int create(struct tool *tool, const struct shadow *shadow)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error =
-        empty ? hf_xml_parse(EMPTY, strlen(EMPTY), "an empty CIB", &cib) : read_live(tool, &cib);
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = shadow->command == 'e' ? cib_file_empty(shadow->schema) : NULL;
+    int code = cib != NULL ? TOOL_OK : tool_read_cib(tool, &cib);
 
-    if (error == NULL)
-        error = write_copy(path, cib);
-    if (error == NULL)
-        printf("A new shadow instance was created. To begin using it, enter this into your shell:\n"
-               "\texport CIB_shadow=%s\n",
-               name);
-    return tool_end(tool, error);
+    if (code == TOOL_OK)
+        code = tool_end(tool, create_directories(shadow->path));
+    if (code == TOOL_OK)
+        code = tool_end(tool, cib_file_write(shadow->path, xmlDocGetRootElement(cib)));
+    if (code != TOOL_OK || (tool->shadow != NULL && strcmp(tool->shadow, shadow->name) == 0))
+        return code;
+    return start_using(tool, shadow);
 }
 
 static int commit(struct tool *tool, const char *path)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *live = NULL, *copy = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *copy = NULL;
     struct hf_error *error = tool_read_xml(NULL, path, &copy);
+    const struct edit edit = {.command = EDIT_REPLACE,
+                              .input = hf_xml_child(xmlDocGetRootElement(copy), "configuration")};
 
-    if (error == NULL)
-        error = read_live(tool, &live);
-    if (error == NULL)
-        error = session_change_step(&tool->session, hf_xml_child(xmlDocGetRootElement(live), "configuration"),
-                                    hf_xml_child(xmlDocGetRootElement(copy), "configuration"), NULL);
-    return tool_end(tool, error);
+    if (error != NULL)
+        return tool_end(tool, error);
+    return edit.input == NULL ? tool_fail(tool, TOOL_CONFIG, "%s has no <configuration>", path)
+                              : commit_edit(tool, &edit);
 }
 
 static int show(struct tool *tool, const char *path, bool difference)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *live = NULL, *copy = NULL, *diff = NULL;
-    HF_CLEANUP(hf_freep) char *text = NULL;
-    struct hf_error *error = tool_read_xml(NULL, path, &copy);
+    int code = tool_end(tool, tool_read_xml(NULL, path, &copy));
 
-    if (error == NULL && difference)
-        error = read_live(tool, &live);
-    if (error != NULL)
-        return tool_end(tool, error);
+    if (code == TOOL_OK && difference)
+        code = tool_read_cib(tool, &live);
+    if (code != TOOL_OK)
+        return code;
     if (difference) {
         diff = patch_between(xmlDocGetRootElement(live), xmlDocGetRootElement(copy), true);
         if (diff == NULL)
             return TOOL_OK;
     }
-    text = hf_xml_text(xmlDocGetRootElement(difference ? diff : copy), true);
-    hf_print_data("%s\n", text);
+    tool_print_xml(difference ? diff : copy);
     return difference ? TOOL_ERROR : TOOL_OK;
 }
 
-static int perform(struct tool *tool, int command, const char *name, bool force)
+static int run_editor(const struct tool *tool, const char *path)
 {
-    HF_CLEANUP(hf_freep) char *path = shadow_path(name);
+    const char *editor = getenv("EDITOR");
+
+    if (editor == NULL)
+        return tool_fail(tool, TOOL_ERROR, "no editor specified\nhint: set EDITOR");
+    execlp(editor, editor, path, NULL);
+    return tool_fail(tool, TOOL_ERROR, "cannot run %s: %s", editor, strerror(errno));
+}
+
+static int perform(struct tool *tool, const struct shadow *shadow)
+{
+    const char *name = shadow->name, *path = shadow->path;
     bool there = access(path, F_OK) == 0;
 
     if (*name == '\0' || strchr(name, '/') != NULL)
         return tool_fail(tool, TOOL_USAGE, "invalid shadow CIB name '%s'", name);
-    if (strchr("ce", command) != NULL && there && !force)
-        return tool_fail(tool, TOOL_EXISTS,
-                         "A shadow instance '%s' already exists. To overwrite it use --force", name);
-    if (strchr("ce", command) == NULL && !there)
+    if (strchr("CD", shadow->command) != NULL && !shadow->force)
+        return tool_fail(tool, TOOL_USAGE, "this command %s\nhint: add --force to confirm",
+                         shadow->command == 'C' ? "replaces the cluster's configuration"
+                                                : "deletes the shadow CIB");
+    if (strchr("ce", shadow->command) != NULL && there && !shadow->force)
+        return tool_fail(tool, TOOL_CANNOT_CREATE,
+                         "shadow CIB '%s' already exists\nhint: add --force to overwrite it", name);
+    if (strchr("ceDwF", shadow->command) == NULL && !there)
         return tool_fail(tool, TOOL_NO_SUCH, "there is no shadow CIB '%s'", name);
-    switch (command) {
+    switch (shadow->command) {
     case 'C':
         return commit(tool, path);
     case 'D':
-        return unlink(path) == 0 ? TOOL_OK
-                                 : tool_fail(tool, TOOL_ERROR, "cannot remove %s: %s", path, strerror(errno));
+        return unlink(path) == 0 || errno == ENOENT
+                   ? TOOL_OK
+                   : tool_fail(tool, TOOL_ERROR, "cannot remove %s: %s", path, strerror(errno));
     case 's':
-        printf("export CIB_shadow=%s\n", name);
-        return TOOL_OK;
+        return start_using(tool, shadow);
     case 'w':
-        puts(name);
-        return TOOL_OK;
     case 'F':
-        puts(path);
+        puts(shadow->command == 'w' ? name : path);
         return TOOL_OK;
+    case 'E':
+        return run_editor(tool, path);
     case 'd':
     case 'p':
-        return show(tool, path, command == 'd');
+        return show(tool, path, shadow->command == 'd');
     default:
-        return create(tool, name, path, command == 'e');
+        return create(tool, shadow);
     }
 }
 
@@ -126,28 +155,37 @@ int tool_shadow(struct tool *tool, int argc, char **argv)
         {"create", required_argument, NULL, 'c'}, {"create-empty", required_argument, NULL, 'e'},
         {"commit", required_argument, NULL, 'C'}, {"delete", required_argument, NULL, 'D'},
         {"reset", required_argument, NULL, 'r'},  {"switch", required_argument, NULL, 's'},
+        {"edit", no_argument, NULL, 'E'},         {"validate-with", required_argument, NULL, 'v'},
         {"force", no_argument, NULL, 'f'},        {"batch", no_argument, NULL, 'b'},
         {"verbose", no_argument, NULL, 'V'},      {NULL, 0, NULL, 0},
     };
-    const char *name = tool->shadow;
-    int option, command = 0;
-    bool force = false;
+    struct shadow shadow = {.name = tool->shadow};
+    HF_CLEANUP(hf_freep) char *path = NULL;
+    int option;
 
-    while ((option = getopt_long(argc, argv, "wpdFc:e:C:D:r:s:fbV", known, NULL)) != -1) {
+    if (api_help(tool->name, argc, argv, known))
+        return TOOL_OK;
+    while ((option = getopt_long(argc, argv, "wpdFEc:e:C:D:r:s:v:fbV", known, NULL)) != -1) {
         if (option == '?')
-            return TOOL_USAGE;
-        force = force || option == 'f' || option == 'r';
-        if (strchr("fbV", option) != NULL)
+            return tool_bad_option(tool);
+        shadow.force = shadow.force || option == 'f';
+        shadow.batch = shadow.batch || option == 'b';
+        if (option == 'v')
+            shadow.schema = optarg;
+        if (strchr("vfbV", option) != NULL)
             continue;
-        command = option;
+        shadow.command = option;
         if (optarg != NULL)
-            name = optarg;
+            shadow.name = optarg;
     }
-    if (command == 0)
+    if (shadow.command == 0)
         return tool_fail(tool, TOOL_USAGE,
-                         "expected one of --create, --commit, --delete, --reset, --diff NAME");
-    if (name == NULL)
+                         "no command specified\nhint: use --create, --commit, --delete, --reset or --diff");
+    if (shadow.name == NULL)
         return tool_fail(tool, TOOL_NO_SUCH,
                          "no shadow CIB is in use\nhint: set CIB_shadow to the name of a shadow CIB");
-    return perform(tool, command, name, force);
+    if (tool->shadow != NULL) /* here the session stands for the live CIB */
+        tool->session.file = NULL;
+    shadow.path = path = shadow_path(shadow.name);
+    return perform(tool, &shadow);
 }

@@ -14,8 +14,14 @@
 enum tool_exit {
     TOOL_OK = 0,
     TOOL_ERROR = 1,
+    TOOL_UNIMPLEMENTED = 3,
+    TOOL_DENIED = 4,
     TOOL_USAGE = 64,
+    TOOL_BAD_DATA = 65,
+    TOOL_CANNOT_CREATE = 73,
     TOOL_CONFIG = 78,
+    TOOL_DISCONNECTED = 102,
+    TOOL_OLD = 103,
     TOOL_NO_SUCH = 105,
     TOOL_UNSAFE = 107,
     TOOL_EXISTS = 108,
@@ -32,6 +38,15 @@ struct tool {
 int tool_fail(const struct tool *tool, int code, const char *format, ...) HF_PRINTF(3, 4);
 /* Prints and frees the error, and returns the exit code for its kind. Returns TOOL_OK for NULL. */
 int tool_end(const struct tool *tool, struct hf_error *error);
+/* Like tool_end(), but every error gives this code. */
+int tool_end_with(const struct tool *tool, int code, struct hf_error *error);
+/* These print a standard message and return its exit code. */
+int tool_bad_option(const struct tool *tool);
+int tool_refuse_old(const struct tool *tool);
+
+/* Reads the CIB of the cluster or of CIB_file. Returns TOOL_OK, or the code to exit with. */
+int tool_read_cib(struct tool *tool, xmlDoc **cib);
+void tool_print_xml(const xmlDoc *document);
 
 /* Parses the XML from --xml-text, --xml-file or standard input ("-"). */
 struct hf_error *tool_read_xml(const char *text, const char *file, xmlDoc **document) HF_MUST_CHECK;

@@ -4,50 +4,111 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/pacemaker/api.h"
+#include "cli/pacemaker/cib_file.h"
 #include "cli/pacemaker/tools/tools.h"
 #include "daemon/cib/document.h"
 #include "daemon/sched/sched.h"
 #include "lib/print.h"
 #include "lib/xml.h"
 
-static struct hf_error *tell_warnings(const struct cib_document *document)
+enum { OUTPUT_AS = 256 };
+
+struct verification {
+    const char *file, *text, *save, *format;
+    bool live, quiet;
+    xmlNode *result; /* NULL unless the output is XML */
+    int problems;
+};
+
+static void tell(const struct verification *verification, const char *text)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlNewDoc((const xmlChar *)"1.0");
+    if (verification->result != NULL)
+        api_result_error(verification->result, text);
+    else if (!verification->quiet)
+        hf_print_message("%s\n", text);
+}
+
+static void add_problem(struct verification *verification, const char *text)
+{
+    HF_CLEANUP(hf_freep) char *line = hf_asprintf("error: %s", text);
+
+    verification->problems++;
+    tell(verification, line);
+}
+
+static struct hf_error *ask_scheduler(struct verification *verification, const struct cib_document *document)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc(cib_document_root(document)->doc, 1);
+    xmlNode *root = xmlDocGetRootElement(cib);
     const struct sched_input input = {.now = (int64_t)time(NULL)};
     struct sched_output *output;
     struct hf_error *error;
     const char *const *warning;
     int count;
 
-    xmlDocSetRootElement(cib, xmlDocCopyNode((xmlNode *)cib_document_root(document), cib, 1));
+    /* The status can mention removed nodes, which does not make the configuration invalid. */
+    hf_xml_remove(hf_xml_child(root, "status"));
+    hf_xml_add(root, "status");
     error = sched_run(cib, &input, &output);
     if (error != NULL)
         return error;
     warning = sched_warnings(output, &count);
     for (int i = 0; i < count; i++)
-        hf_print_message("warning: %s\n", warning[i]);
+        add_problem(verification, warning[i]);
     sched_output_free(output);
     return NULL;
 }
 
-static int verify(struct tool *tool, xmlDoc *cib, const char *source, bool verbose)
+static int verify(struct tool *tool, struct verification *verification, const xmlNode *cib)
 {
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(cib), true);
+    HF_CLEANUP(hf_freep) char *text = hf_xml_text(cib, true);
     HF_CLEANUP(cib_document_freep) struct cib_document *document = NULL;
-    struct hf_error *error =
-        cib_document_read(session_schema(&tool->session), text, strlen(text), source, true, NULL, &document);
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
 
-    if (error == NULL && verbose)
-        error = tell_warnings(document);
+    error = cib_document_read(session_schema(&tool->session), text, strlen(text),
+                              verification->file != NULL ? verification->file : "CIB", true, NULL, &document);
     if (error == NULL)
+        error = ask_scheduler(verification, document);
+    if (error != NULL)
+        add_problem(verification, hf_error_text(error));
+    if (verification->problems == 0)
         return TOOL_OK;
-    if (verbose)
-        hf_print_message("error: %s\n", hf_error_text(error));
-    hf_error_free(error);
-    fprintf(stderr, "Errors found during check: config not valid\n");
-    if (!verbose)
-        fprintf(stderr, "-V may provide more detail\n");
+    tell(verification, "Errors found during check: config not valid");
     return TOOL_CONFIG;
+}
+
+static int read_and_verify(struct tool *tool, struct verification *verification)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    int code;
+
+    if (!verification->live && verification->file == NULL && verification->text == NULL)
+        return tool_fail(
+            tool, TOOL_ERROR,
+            "no configuration specified\nhint: use --live-check, --xml-file, --xml-pipe or --xml-text");
+    code = verification->live
+               ? tool_read_cib(tool, &cib)
+               : tool_end_with(tool, TOOL_ERROR, tool_read_xml(verification->text, verification->file, &cib));
+    if (code == TOOL_OK && verification->save != NULL)
+        code = tool_end(tool, cib_file_write(verification->save, xmlDocGetRootElement(cib)));
+    return code != TOOL_OK ? code : verify(tool, verification, xmlDocGetRootElement(cib));
+}
+
+static void take_option(struct verification *verification, int option)
+{
+    verification->live = verification->live || option == 'L';
+    verification->quiet = verification->quiet || option == 'q';
+    if (option == 'x')
+        verification->file = optarg;
+    else if (option == 'p')
+        verification->file = "-";
+    else if (option == 'X')
+        verification->text = optarg;
+    else if (option == 'S')
+        verification->save = optarg;
+    else if (option == OUTPUT_AS)
+        verification->format = optarg;
 }
 
 int tool_verify(struct tool *tool, int argc, char **argv)
@@ -57,36 +118,30 @@ int tool_verify(struct tool *tool, int argc, char **argv)
         {"xml-file", required_argument, NULL, 'x'},
         {"xml-text", required_argument, NULL, 'X'},
         {"xml-pipe", no_argument, NULL, 'p'},
+        {"save-xml", required_argument, NULL, 'S'},
+        {"output-as", required_argument, NULL, OUTPUT_AS},
         {"verbose", no_argument, NULL, 'V'},
         {"quiet", no_argument, NULL, 'q'},
         {NULL, 0, NULL, 0},
     };
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    const char *file = NULL, *text = NULL;
-    bool live = false, verbose = false;
-    struct hf_error *error;
-    int option;
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *result = NULL;
+    struct verification verification = {.format = "text"};
+    int option, code;
 
-    while ((option = getopt_long(argc, argv, "Lx:X:pVq", known, NULL)) != -1) {
+    if (api_help(tool->name, argc, argv, known))
+        return TOOL_OK;
+    while ((option = getopt_long(argc, argv, "Lx:X:pS:Vq", known, NULL)) != -1) {
         if (option == '?')
-            return TOOL_USAGE;
-        live = live || option == 'L';
-        verbose = verbose || option == 'V';
-        if (option == 'x')
-            file = optarg;
-        else if (option == 'p')
-            file = "-";
-        else if (option == 'X')
-            text = optarg;
+            return tool_bad_option(tool);
+        take_option(&verification, option);
     }
-    if (!live && file == NULL && text == NULL)
-        return tool_fail(tool, TOOL_USAGE,
-                         "No configuration source specified. Use --help for usage information.");
-    error = live ? session_fresh(&tool->session, &cib) : tool_read_xml(text, file, &cib);
-    return error != NULL ? tool_end(tool, error)
-                         : verify(tool, cib,
-                                  live           ? "the cluster's CIB"
-                                  : file != NULL ? file
-                                                 : "--xml-text",
-                                  verbose);
+    if (strcmp(verification.format, "xml") == 0)
+        verification.result = result = api_result_new(tool->name, argc, argv);
+    else if (strcmp(verification.format, "text") != 0)
+        return tool_fail(tool, TOOL_ERROR, "unsupported output format '%s'\nhint: use text or xml",
+                         verification.format);
+    code = read_and_verify(tool, &verification);
+    if (result != NULL)
+        api_result_print(result, code);
+    return code;
 }
