@@ -116,12 +116,17 @@ if [ -d /run/systemd/system ]; then
     # An upgrade restarts the daemons. Their resources keep running.
     if [ "$1" -gt 1 ]; then %{_libexecdir}/holdfast/restart || :; fi
 fi
+# If Pacemaker's commands are enabled, add those that are new in this version.
+if [ "$(readlink /usr/sbin/crm_mon)" = %{_libexecdir}/holdfast/compat/crm_mon ]; then
+    %{_bindir}/holdfast tools on >/dev/null || :
+fi
 
 # holdfastd moves or stops its resources before the guard ends. The gates outlive the guard and are removed last.
 %preun
 if [ "$1" = 0 ]; then
     if [ -d /run/systemd/system ]; then systemctl stop %{node_units} || :; fi
     systemctl --quiet --no-reload disable %{node_units} || :
+    %{_bindir}/holdfast tools off >/dev/null || :
     %{_sbindir}/holdfast-guard --clear >/dev/null 2>&1 || :
 fi
 

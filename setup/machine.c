@@ -208,7 +208,8 @@ struct hf_error *machine_check(bool is_node)
                             "hint: %s",
                             hint);
     }
-    if (succeeds(machine_run("systemctl", "is-active", "pacemaker", NULL)))
+    if (succeeds(machine_run("systemctl", "is-active", "pacemaker", NULL)) &&
+        !succeeds(machine_run("systemctl", "is-active", "holdfast-pacemaker", NULL)))
         return hf_error_new(HF_REFUSED,
                             "Pacemaker is running on this machine and would start the same services\n"
                             "hint: run 'systemctl disable --now pacemaker' first");

@@ -191,9 +191,11 @@ static bool has_address(const xmlNode *element, const char *text)
 static void look_for_rivals(struct survey *survey, const xmlNode *resources)
 {
     HF_CLEANUP(hf_freep) char *pacemaker = program_find("pacemakerd"), *text = NULL;
+    HF_CLEANUP(hf_freep) char *program = pacemaker != NULL ? realpath(pacemaker, NULL) : NULL;
     size_t length;
 
-    if (pacemaker != NULL && is_enabled("pacemaker"))
+    /* After `holdfast tools on', pacemakerd is Holdfast's own program. */
+    if (program != NULL && strcmp(strrchr(program, '/'), "/holdfast-compat") != 0 && is_enabled("pacemaker"))
         SURVEY_FACT(survey, FACT_RIVAL, "pacemaker");
     if (!is_enabled("keepalived") || access(KEEPALIVED_CONF, R_OK) != 0)
         return;

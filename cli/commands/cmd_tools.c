@@ -5,12 +5,17 @@
 #include <dirent.h>
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/commands/tools_unit.h"
 #include "cli/shell/command.h"
 
 #define TOOLS HF_LIBEXECDIR "/compat"
 #define USUAL "/usr/sbin"
+
+/* pcs runs Pacemaker's daemons by their full path, which depends on the distribution. */
+static const char *const daemon_directories[] = {"/usr/lib/pacemaker", "/usr/libexec/pacemaker"};
 
 enum place { PLACE_OURS, PLACE_FREE, PLACE_TAKEN };
 
@@ -63,6 +68,49 @@ static struct hf_error *take(const char *folder, const char *name, bool *taken)
     *taken = look(folder, name) == PLACE_OURS &&
              (strcmp(folder, USUAL) != 0 || strcmp(name, "attrd_updater") != 0);
     return !*taken || unlink(path) == 0 ? NULL : hf_error_errno(errno, "cannot remove %s", path);
+}
+
+static struct hf_error *link_daemon(const char *name)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(daemon_directories); i++)
+        if (look(daemon_directories[i], name) == PLACE_TAKEN)
+            return NULL;
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(daemon_directories) && error == NULL; i++) {
+        mkdir(daemon_directories[i], 0755);
+        error = put(daemon_directories[i], name);
+    }
+    return error;
+}
+
+static struct hf_error *unlink_daemon(const char *name)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(daemon_directories) && error == NULL; i++) {
+        bool taken;
+
+        error = take(daemon_directories[i], name, &taken);
+        if (taken)
+            rmdir(daemon_directories[i]); /* succeeds after the last link */
+    }
+    return error;
+}
+
+/* Installs or removes what pcs and crmsh expect outside PATH. */
+static struct hf_error *switch_system(struct session *session, bool on, char **names)
+{
+    struct hf_error *error = NULL;
+    mode_t before = umask(022);
+
+    for (char **name = names; *name != NULL && error == NULL; name++)
+        if (strncmp(*name, "pacemaker-", strlen("pacemaker-")) == 0)
+            error = on ? link_daemon(*name) : unlink_daemon(*name);
+    if (error == NULL)
+        error = on ? tools_unit_install(session->writer) : tools_unit_remove(session->writer);
+    umask(before);
+    return error;
 }
 
 static void write_names(struct session *session, const char *key, const struct hf_buf *names,
@@ -141,6 +189,8 @@ struct hf_error *run_tools(struct session *session, int argc, char **argv)
     for (int i = 0; i < count; i++)
         names[i] = found[i]->d_name;
     error = on ? turn_on(session, folder, names, count) : turn_off(session, folder, names, count);
+    if (error == NULL && strcmp(folder, USUAL) == 0)
+        error = switch_system(session, on, names);
     for (int i = 0; i < count; i++)
         free(found[i]);
     free((void *)found);

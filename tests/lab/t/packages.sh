@@ -53,6 +53,7 @@ check "boot" lab up --systemd --peer none --nodes 2 --arbiter --token 3000
 for n in n1 n2 arb; do
     on $n rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists # the first blocks service starts, the second slows apt down
     on $n systemctl start systemd-journald
+    [ $n != arb ] || check "arb has no Pacemaker" on arb apt-get remove -y pacemaker pacemaker-cli-utils
     contents $n >"$scratch/$n.before"
 done
 
@@ -75,6 +76,15 @@ for order in "holdfast holdfast-arbiter" "holdfast-arbiter holdfast"; do
     refute "no diversion is left" on arb sh -c 'dpkg-divert --list | grep holdfast'
     check "it goes too" on arb dpkg --purge holdfast-arbiter
 done
+
+story "Pacemaker's commands are upgraded and removed with the package"
+tool_files=(/usr/sbin/crmadmin /usr/lib/pacemaker/pacemaker-fenced /usr/lib/systemd/system/{pacemaker.service,holdfastd.service.d})
+check "the old package" dpkg_install "$scratch/old" holdfast
+check "tools on" hf arb tools on
+check "the new package" dpkg_install "$built" holdfast
+check "it has added the new files" on arb ls -dL "${tool_files[@]}"
+check "the package is purged" on arb dpkg --purge holdfast
+equal "the files are gone" "" "$(on arb ls -d "${tool_files[@]}" 2>/dev/null)"
 
 story "the old packages"
 check "the arbiter has its package" install_on arb "$scratch/old" holdfast-arbiter
