@@ -51,7 +51,7 @@ static int show_dc(struct compat *compat, const struct admin_options *options)
             printf("%s%s\n", options->quiet ? "" : "Designated Controller is: ", dc);
         return COMPAT_OK;
     } while (hf_monotonic_ms() < deadline);
-    return compat_fail(compat, COMPAT_ERROR, "no DC has been elected");
+    return compat_fail(compat, COMPAT_TIMEOUT, "no DC has been elected");
 }
 
 /* A node that has just died is still a member. DRBD's fence handler takes "ok" to mean that the peer is
@@ -79,7 +79,7 @@ static int show_controller(struct compat *compat, const struct admin_options *op
         return compat_fail_error(compat, error);
     if (strcasecmp(hf_xml_get_or(local, "name", ""), node) != 0 &&
         (find_named(local, "member", node) == NULL || (busy != NULL && !answers(compat, node))))
-        return compat_fail(compat, COMPAT_ERROR, "node '%s' does not answer", node);
+        return compat_fail(compat, COMPAT_TIMEOUT, "node '%s' does not answer", node);
     dc = hf_xml_get_or(local, "dc", "");
     if (strcasecmp(dc, node) == 0)
         state = busy != NULL ? "S_TRANSITION_ENGINE" : "S_IDLE";

@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "cli/pacemaker/compat.h"
-#include "daemon/sched/inspect.h"
+#include "daemon/sched/dates.h"
 #include "lib/duration.h"
 #include "lib/zone.h"
 
@@ -44,7 +44,7 @@ int compat_run_dates(struct compat *compat, int argc, char **argv)
     }
     if (optind < argc || current + (date != NULL) + (duration != NULL) != 1)
         return compat_fail(compat, COMPAT_USAGE, "exactly one of --now, --date and --duration is supported");
-    if (date != NULL && !sched_parse_local_time(date, now, hf_utc_offset(now), &when))
+    if (date != NULL && !sched_date_parse(date, now, hf_utc_offset(now), &when))
         return compat_fail(compat, API_EXIT_INVALID, "invalid date '%s'", date);
     if (duration != NULL && (*duration != 'P' || !hf_duration_ms(duration, HF_BARE_SECONDS, &ms)))
         return compat_fail(compat, API_EXIT_INVALID, "invalid duration '%s'", duration);

@@ -31,7 +31,7 @@ enum {
     OPT_OUTPUT_TO,
 };
 
-static const char letters[] = "r:LlOoWqwaAYg:p:d:v:BMUeu:mzs:CRPn:I:Dt:T:N:H:x:QVf";
+static const char letters[] = "r:LlOoWqwaAYg:p:d:v:BMUeu:mzs:i:CRPn:I:Dt:T:N:H:x:QVf";
 static const struct option known[] = {
     {"list", no_argument, NULL, 'L'},
     {"list-raw", no_argument, NULL, 'l'},
@@ -77,6 +77,7 @@ static const struct option known[] = {
     {"meta", no_argument, NULL, 'm'},
     {"utilization", no_argument, NULL, 'z'},
     {"set-name", required_argument, NULL, 's'},
+    {"nvpair", required_argument, NULL, 'i'},
     {"lifetime", required_argument, NULL, 'u'},
     {"expired", no_argument, NULL, 'e'},
     {"promoted", no_argument, NULL, OPT_PROMOTED},
@@ -199,6 +200,7 @@ static bool take_plain_option(struct resource_options *options, int option)
         {'H', &options->node, NULL},
         {'v', &options->value, NULL},
         {'s', &options->set, NULL},
+        {'i', &options->pair, NULL},
         {'u', &options->lifetime, NULL},
         {'n', &options->operation, NULL},
         {OPT_CLASS, &options->class, NULL},

@@ -14,6 +14,7 @@ struct resource_options {
     const char *node;
     const char *element;  /* the element name of the attribute set */
     const char *set;      /* restricts the command to the set with this id, or NULL */
+    const char *pair;     /* the id of the name/value pair, or NULL */
     const char *lifetime; /* of a constraint: an ISO 8601 duration, or NULL */
     const char *type;     /* the element name of the resource to delete */
     const char *operation;

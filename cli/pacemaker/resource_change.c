@@ -28,6 +28,7 @@ static struct cib_pair_place place_in(const struct resource_options *options, co
                                    .owner_id = hf_xml_get_or(resource, "id", ""),
                                    .kind = options->element,
                                    .set = options->set,
+                                   .id = options->pair,
                                    .name = options->name};
 }
 
@@ -51,7 +52,11 @@ static int change_one(struct compat *compat, const struct resource_options *opti
         return COMPAT_OK;
     place.new_set = new_set;
     set = found != NULL ? options->set : cib_pair_target_set(&place);
-    id = found != NULL ? hf_strdup(hf_xml_get_or(found, "id", "")) : hf_asprintf("%s-%s", set, place.name);
+    if (options->pair != NULL)
+        id = hf_strdup(options->pair);
+    else
+        id =
+            found != NULL ? hf_strdup(hf_xml_get_or(found, "id", "")) : hf_asprintf("%s-%s", set, place.name);
     error = compat_change_pair(compat, &place, deleting ? NULL : options->value);
     if (error != NULL)
         return compat_fail_error(compat, error);

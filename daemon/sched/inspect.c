@@ -19,11 +19,6 @@ const xmlNode *sched_resource_xml(const struct sched_output *output, const char 
     return rsc != NULL ? rsc->xml : NULL;
 }
 
-bool sched_parse_local_time(const char *text, int64_t now, int utc_offset, int64_t *epoch)
-{
-    return sc_time_parse(text, now, utc_offset, epoch);
-}
-
 /* --- operations --- */
 
 static void add_defaults(struct operation *op, const struct attrs *attrs, bool meta)

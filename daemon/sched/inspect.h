@@ -12,9 +12,6 @@
  * clone stands for its first instance. Returns false if that is not a primitive. */
 bool sched_complete_operation(struct sched_output *output, const char *node, struct operation *op);
 
-/* Like sched_parse_time(), but a time without a zone has this offset, as in a rule. */
-bool sched_parse_local_time(const char *text, int64_t now, int utc_offset, int64_t *epoch);
-
 /* The resource's configuration with its template merged in, or NULL. */
 const xmlNode *sched_resource_xml(const struct sched_output *output, const char *resource);
 
