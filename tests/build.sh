@@ -27,7 +27,7 @@ package_names() { # SECTION...
 
 # Debian starts a daemon when its package is installed; here nothing may start, on the machine itself.
 install_packages() {
-    local names missing policy=/usr/sbin/policy-rc.d
+    local names missing server policy=/usr/sbin/policy-rc.d
     names=$(package_names "$@" | xargs)
     # shellcheck disable=SC2086
     missing=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' $names 2>/dev/null |
@@ -48,8 +48,10 @@ install_packages() {
         give_up "the packages could not be installed:" "$log_dir/packages.log"
     # sbd ties itself to corosync, and could reset this machine after its next boot.
     [[ " $missing " != *" sbd "* ]] || systemctl disable sbd sbd_remote >>"$log_dir/packages.log" 2>&1
-    # Only promtool is needed of this package.
-    [[ " $missing " != *" prometheus "* ]] || systemctl disable prometheus >>"$log_dir/packages.log" 2>&1
+    # These servers listen on the network, and only the lab's machines may run them.
+    for server in prometheus patroni etcd-server; do
+        [[ " $missing " != *" $server "* ]] || systemctl disable "${server%-server}" >>"$log_dir/packages.log" 2>&1
+    done
     if [ "$(trap -p EXIT)" = "trap -- 'rm -f /usr/sbin/policy-rc.d' EXIT" ]; then
         rm -f $policy
         trap - EXIT
