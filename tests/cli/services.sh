@@ -144,7 +144,9 @@ check "a resource" hf --wait=30 configure primitive d ocf:heartbeat:Dummy op mon
 equal "which runs" solo "$(hf resource locate d)"
 
 story "the journal"
-line=$(on journalctl -t holdfastd -o cat | grep -m1 d_start_0)
+start_line() { on journalctl -t holdfastd -o cat | grep -m1 d_start_0; }
+await 30 start_line
+line=$(start_line)
 check "the journal tells of the start ($line)" test -n "$line"
 check "history log has the same line" grep -qF -- "$line" <<<"$(hf history log since=5m)"
 check "and corosync's" grep -q 'corosync: ' <<<"$(hf history log)"

@@ -45,6 +45,7 @@ guards() { # SIGNAL NODE...
 restart_alone() { # both guards without their orders, and without lock servers
     guards KILL n1 n2
     for n in n1 n2; do
+        await 10 lab exec $n sh -c '! pgrep -x holdfast-guard'
         lab exec $n sh -c 'rm -f /run/holdfast/guard.orders; ip addr del 10.77.0.100/24 dev eth0; ip addr del fd77::100/64 dev eth0' 2>/dev/null
         guard $n alone
     done

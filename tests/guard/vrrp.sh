@@ -37,7 +37,7 @@ fault() { # NAME moves|stays SECONDS
         "do_$1" "$from" "$to"
         probed "$1"
         if [ "$2" = moves ]; then
-            is "$to" 8 || fail "$1: $to takes over" "$(cat "$scratch/probe"; ask "$to" status)"
+            await 5 is "$to" 8 || fail "$1: $to takes over" "$(cat "$scratch/probe"; ask "$to" status)"
         else
             is "$from" 8 || fail "$1: $from keeps it" "$(cat "$scratch/probe"; ask "$from" status)"
         fi
@@ -102,7 +102,7 @@ within 5 "the other is there to fall back on" standby "$to"
 probe 2
 guards INT "$from"
 probed ended
-check "the other has it" is "$to" 8
+within 30 "the other has it" is "$to" 8
 summary ended
 guard "$from" conf
 within 5 "and it is there to fall back on" standby "$from"

@@ -20,4 +20,5 @@ real_servers() { # starts both on the client's machine; one refuses connections 
     put client /root/traffic.py <"$top/tests/ipvs/traffic.py"
     on client sh -c "ip address add $one/24 dev eth0; ip address add $two/24 dev eth0; mkdir -p /root/dead; cd /root
         setsid python3 traffic.py serve $one $two </dev/null >/dev/null 2>&1 &"
+    await 30 listens client "$one:80" && await 30 listens client "$two:80"
 }

@@ -8,6 +8,7 @@ rounds=${LOCKS_ROUNDS:-$([ -n "${HOLDFAST_FULL:-}" ] && echo 5 || echo 1)}
 other() { [ "$1" = n1 ] && echo n2 || echo n1; }
 
 probing() { # SECONDS: asks for the VIP every millisecond, in the background, until probed
+    : >"$scratch/probe"
     lab exec client lab-arpprobe eth0 "${asked:-$vip}" "$1" >"$scratch/probe" &
     probe=$!
     await 5 grep -q '^began' "$scratch/probe" >/dev/null

@@ -64,7 +64,8 @@ runs() { # NODE PATTERN-OF-COMMAND-LINE
         $0 ~ ENVIRON["PATTERN"] { found[group] }
         END { for (group in found) if (!(group in tests)) exit 0; exit 1 }'
 }
-# `lab start` skips a daemon that is still exiting.
+listens() { on "$1" ss -Hltn src "$2" | grep .; }          # NODE ADDRESS:PORT
+# `lab start` skips a daemon that is still shutting down.
 await_exit() { await 30 exits 1 on "$1" pgrep -x "$2"; }   # NODE PATTERN-OF-NAME
 served() { on client curl -fsS -m 3 "http://$vip/"; }
 served_all() { served && served && served && served; }

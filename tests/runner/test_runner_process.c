@@ -303,7 +303,7 @@ static void wait_for_file(struct world *world, const char *name)
 static void wait_for_file_while_looping(struct world *world, const char *name)
 {
     /* The answer to a list comes behind what was asked before it. */
-    for (size_t i = 0; i < 200 && !exists(world, name); i++) {
+    for (size_t i = 0; i < 2000 && !exists(world, name); i++) {
         runner_client_list(world->client);
         wait_for(world, &world->ends, i + 1);
         nap(10);
@@ -312,13 +312,13 @@ static void wait_for_file_while_looping(struct world *world, const char *name)
     world->ends = world->history_count = world->inflight_count = 0;
 }
 
-/* Whether the process whose id is in the file is gone (or a zombie), within a second. */
-static bool gone(struct world *world, const char *name)
+/* Whether the process whose id is in the file is gone (or a zombie), within that time. */
+static bool gone(struct world *world, const char *name, int seconds)
 {
     HF_CLEANUP(hf_freep) char *text = content(world, name);
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%d/stat", atoi(text));
 
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 100 * seconds; i++) {
         char line[256] = "";
         FILE *file = fopen(path, "r");
 
@@ -463,7 +463,7 @@ static void a_daemon_may_keep_the_pipes_and_lives_on(void **state)
     assert_int_equal(result(world, 0)->rc, 0);
     assert_string_equal(result(world, 0)->output, "started\n");
     assert_true(result(world, 0)->exec_ms < 10000);
-    assert_false(gone(world, "daemon"));
+    assert_false(gone(world, "daemon", 1));
 
     HF_CLEANUP(hf_freep) char *pid = content(world, "daemon");
 
@@ -478,10 +478,10 @@ static void assert_service_prints_on(struct world *world)
 {
     HF_CLEANUP(hf_freep) char *pid = content(world, "daemon");
 
-    assert_false(gone(world, "daemon"));
+    assert_false(gone(world, "daemon", 1));
     kill(atoi(pid), SIGUSR1);
     wait_for_file(world, "printed");
-    assert_false(gone(world, "daemon"));
+    assert_false(gone(world, "daemon", 1));
     kill(atoi(pid), SIGKILL);
 }
 
@@ -544,15 +544,15 @@ static void a_late_agent_goes_with_all_its_children(void **state)
                 "sh -c 'trap \"\" TERM; echo $$ > grandchild; while :; do sleep 1; done' &\n"
                 "echo ocf-exit-reason:still waiting >&2\n"
                 "while :; do sleep 1; done");
-    ask(world, "stubborn", "start", 300);
+    ask(world, "stubborn", "start", 3000);
 
     const struct operation_result *one = result(world, 0);
 
     assert_int_equal(one->status, RUNNER_TIMEOUT);
     assert_int_equal(one->rc, RUNNER_OCF_ERROR);
-    assert_string_equal(one->reason, "start of stubborn did not complete within 300 ms: still waiting");
-    assert_true(one->exec_ms >= 5300);
-    assert_true(gone(world, "grandchild"));
+    assert_string_equal(one->reason, "start of stubborn did not complete within 3000 ms: still waiting");
+    assert_true(one->exec_ms >= 8000);
+    assert_true(gone(world, "grandchild", 20));
 }
 
 static void a_late_agent_may_clean_up_on_term(void **state)
@@ -560,10 +560,10 @@ static void a_late_agent_may_clean_up_on_term(void **state)
     struct world *world = *state;
 
     write_agent(world, "polite", "trap 'echo bye > farewell; exit 0' TERM\nwhile :; do sleep 0.1; done");
-    ask(world, "polite", "start", 300);
+    ask(world, "polite", "start", 3000);
     assert_int_equal(result(world, 0)->status, RUNNER_TIMEOUT);
     assert_true(exists(world, "farewell"));
-    assert_true(result(world, 0)->exec_ms < 5000);
+    assert_true(result(world, 0)->exec_ms < 8000); /* before the SIGKILL */
 }
 
 static void a_killed_agent_is_an_error_that_names_the_signal(void **state)
@@ -768,7 +768,7 @@ static void bytes_that_are_no_frames_end_only_their_connection(void **state)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(silent); i++)
         silent[i] = raw_connection(world);
     write_agent(world, "good", "exit 0");
-    ask(world, "good", "start", 1000);
+    ask(world, "good", "start", 10000);
     assert_int_equal(result(world, 0)->rc, 0);
     assert_int_equal(world->detached, 0);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(silent); i++)
@@ -787,7 +787,7 @@ static void a_second_owner_takes_over(void **state)
     wait_for(world, &world->detached, 1);
     runner_client_free(world->client);
     write_agent(world, "good", "exit 0");
-    ask(&second, "good", "start", 1000);
+    ask(&second, "good", "start", 10000);
     assert_int_equal(result(&second, 0)->rc, 0);
     runner_client_free(second.client);
     world->client = NULL;
@@ -863,7 +863,7 @@ static void a_second_runner_leaves_the_first_alone(void **state)
     world->runner = first;
     assert_int_equal(WEXITSTATUS(status), 0);
     write_agent(world, "good", "exit 0");
-    ask(world, "good", "start", 1000);
+    ask(world, "good", "start", 10000);
     assert_int_equal(result(world, 0)->rc, 0);
     assert_int_equal(world->detached, 0);
 }

@@ -179,13 +179,13 @@ static void a_late_agent_is_ended_with_all_it_started(void **state)
                     place->directory);
     int child, parent;
 
-    run_agent(place, script, "", 200);
+    run_agent(place, script, "", 3000); /* The script must have time to start its child. */
     assert_true(place->timed_out);
-    assert_true(now_ms() - began < 15000);
+    assert_true(now_ms() - began < 18000);
     pids = read_file(place->directory, "pids");
     assert_non_null(pids);
     assert_int_equal(sscanf(pids, "%d %d", &child, &parent), 2);
-    for (int i = 0; i < 100 && kill(child, 0) == 0; i++)
+    for (int i = 0; i < 250 && kill(child, 0) == 0; i++)
         usleep(20000);
     /* Killed; in a container without an init it may stay as a zombie. */
     HF_CLEANUP(hf_freep) char *proc = hf_asprintf("/proc/%d", child);

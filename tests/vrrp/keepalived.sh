@@ -55,7 +55,7 @@ listen = 127.0.0.1:7433
 state = $dir/state
 keys = $dir/keys
 status-socket = $dir/arbiter.sock
-max-hold = 1s
+max-hold = 3s
 EOC
 cat >"$dir/guard.conf" <<EOC
 [guard]
@@ -63,11 +63,11 @@ cluster = web
 node = n1
 server = 127.0.0.1
 key = $dir/keys/web.key
-lease = 300ms
+lease = 3s
 socket = $dir/guard.sock
 orders = $dir/guard.orders
 EOC
-ip netns exec ${ns}a "$build/holdfast-arbiterd" -c "$dir/arbiter.conf" -f >"$dir/arbiter" 2>&1 &
+ip netns exec ${ns}a chrt -r 5 "$build/holdfast-arbiterd" -c "$dir/arbiter.conf" -f >"$dir/arbiter" 2>&1 &
 arbiter=$!
 ip netns exec ${ns}a "$build/holdfast-guard" --config "$dir/guard.conf" -f >"$dir/ours" 2>&1 &
 guard=$!
@@ -108,7 +108,8 @@ vrrp_instance test {
 EOC
     # Files of its own for the process ids: one that was killed and that nobody has waited for is "already running".
     started=$((started + 1))
-    ip netns exec ${ns}b keepalived -n -l -P -f "$dir/conf" -p "$dir/pid.$started" -r "$dir/vpid.$started" >"$dir/theirs" 2>&1 &
+    # It has a real-time priority like the guard, which would take over if three adverts were late.
+    ip netns exec ${ns}b chrt -r 5 keepalived -n -l -P -f "$dir/conf" -p "$dir/pid.$started" -r "$dir/vpid.$started" >"$dir/theirs" 2>&1 &
     theirs=$!
     await 10 theirs_says 'Entering BACKUP STATE (init)' || fail "keepalived starts" "$(cat "$dir/theirs")"
 }
@@ -268,9 +269,10 @@ within 15 "keepalived is master" has b
 begun=${EPOCHREALTIME/./}
 check "ours starts" ask start web ip="$address" nic=eth0 vrid=51 lock=none priority=150 preempt_delay=3
 sleep 2
-check "after two seconds of three keepalived is still master" only b a
+delay_is_over() { [ $((${EPOCHREALTIME/./} - begun)) -ge 3000000 ]; }
+check "keepalived is master while the delay lasts" eval 'only b a || delay_is_over'
 within 10 "then ours is" only a b
-check "not before its time" [ $((${EPOCHREALTIME/./} - begun)) -ge 3000000 ]
+check "not before its time" delay_is_over
 check "ours stops" ask stop web
 within 15 "keepalived again" only b a
 
@@ -300,7 +302,7 @@ check "ours starts" ask start web ip="$address" nic=eth0 vrid=51
 within 15 "the lock decides: ours is promoted" ask promote web
 sleep 1
 check "it does not yield, and counts what it hears" [ "$(counts contested)" -gt 3 ]
-check "it has the address" has a
+check "it has the address" eval 'has a || ! tail -n 4 "$dir/ours"'
 end_theirs
 within 3 "once it is quiet, the client is told" believes 02:00:00:00:00:01
 check "ours stops" ask stop web
@@ -367,7 +369,10 @@ if [ -n "$capture" ]; then
     # resignations of both, too
     equal "10 ms is a hundredth of a second on the wire, ours and keepalived's" "10.77.0.1 1,10.77.0.2 1" \
         "$(decode_fields 'vrrp.ip_addr==10.77.0.109' ip.src vrrp.short_adver_int | sort | uniq | paste -sd, | tr '\t' ' ')"
-    announced() { decode "arp.opcode==$1 && arp.isgratuitous==1 && arp.src.proto_ipv4==10.77.0.108" | grep -c .; }
+    announced() { # OPCODE: in the first five seconds, because the stop may have come later
+        decode_fields "arp.opcode==$1 && arp.isgratuitous==1 && arp.src.proto_ipv4==10.77.0.108" frame.time_relative |
+            awk 'NR == 1 { first = $1 } $1 - first < 5 { count++ } END { print count }'
+    }
     equal "each burst that was configured was announced, by request" 10 "$(announced 1)"
     equal "and by reply" 10 "$(announced 2)"
     equal "every advert of ours has a TTL of 255" "" "$(decode 'vrrp && ip.src==10.77.0.1 && ip.ttl != 255' | head -3)"

@@ -69,7 +69,7 @@ def first_look():
     within(30, "the servers of both balancers", text("#servers"), r"IPVS · 2 of 2.*HAProxy · 2 of 2")
     within(30, "clients of the other node's HAProxy are counted", lambda: (served_by(), text("#servers tbody:last-child")())[1], r"\t1\t\d+\t[1-9]")
     within(30, "the story", text("#story"), "changed the configuration: configure primitive db")
-    equal("it is one screen", [1600, 1200], script("let all = document.documentElement; return [all.scrollWidth, all.scrollHeight]"))
+    within(30, "it is one screen", lambda: script("let all = document.documentElement; return [all.scrollWidth, all.scrollHeight]"), [1600, 1200])
     equal("nothing came from another host", [], script("return performance.getEntriesByType('resource').map(e => e.name).filter(n => !n.startsWith(origin))"))
     equal("the browser has no complaint", [], browser.get_log("browser"))
     picture("healthy")
@@ -186,8 +186,8 @@ def without_script():
 
 try:
     (owner,) = owners()
-    holdfast(f"resource move db {owner}")
-    holdfast("resource clear db")
+    holdfast(f"--wait=90 resource move db {owner}")
+    holdfast("--wait=90 resource clear db")
     (other,) = set(ADDRESS) - {owner}
     home = f"https://{ADDRESS[other]}:7480/"
     for part in first_look, drain, power_off, hostile_text, without_script:

@@ -40,7 +40,7 @@ AGENT
 
 loud() { # NODE: restarts its daemons with the most verbose logging
     on "$1" sh -s <<'SH'
-daemon=$(readlink "/proc/$(pgrep -x holdfastd)/exe") runner=$(readlink "/proc/$(pgrep -x holdfast-runner)/exe")
+daemon=$(readlink "/proc/$(pgrep -ox holdfastd)/exe") runner=$(readlink "/proc/$(pgrep -ox holdfast-runner)/exe")
 for d in holdfastd holdfast-runner; do # in this order, for the first starts the second
     pkill -KILL -x $d
     while pgrep -x $d >/dev/null; do sleep 0.1; done
@@ -51,14 +51,14 @@ SH
 }
 
 story "two nodes, users, an agent that talks, and daemons that log everything"
-check "the lab is up" lab up --nodes 2 --fence --lease 1000 --token 1000
+check "the lab is up" lab up --nodes 2 --fence --lease 3000 --token 3000
 [ "$failed" = 0 ] || finish
 for n in n1 n2; do
     check "users on $n" users $n
     talker $n
     loud $n
 done
-within 60 "the cluster is back" online n1 n1 n2
+for n in n2 n1; do within 60 "$n is back in the cluster" online $n n1 n2; done
 check "a configuration" hf n1 --force --wait=60 configure load update - <<'CRM'
 primitive power stonith:fence_lab params socket=/mnt/power.sock password=geheim-fence
 primitive d1 ocf:heartbeat:Dummy params fake=covered op monitor interval=10s
@@ -129,9 +129,9 @@ check "a report" hf n1 report /root/report.tar.gz
 refute "has none" on n1 sh -c 'cd /root && tar xzf report.tar.gz && grep -r geheim report*/'
 on n1 pkill -STOP -x holdfastd
 on n1 sh -c 'holdfast resource param t set pin geheim-argument >/dev/null 2>&1 &'
-asked() { on n1 pgrep -af 'resource param t set pin'; }
-within 10 "a command that waits for the daemon is seen" asked
-refute "its arguments have none" sh -c 'lab exec n1 pgrep -af "resource param t" | grep geheim'
+# A process can overwrite its arguments only after it has started.
+waits_masked() { on n1 pgrep -af 'resource param t set pin' >"$scratch/waiting" && ! grep geheim "$scratch/waiting"; }
+within 10 "a command that waits for the daemon has none in its arguments" waits_masked
 on n1 pkill -CONT -x holdfastd
 within 30 "the cluster is whole" online n1 n1 n2
 

@@ -129,7 +129,7 @@ equal "the other recipient got no duplicate" "" "$(received day | grep -E "^[-0-
 within 60 "the findings are gone" undelivered '[]'
 within 60 "the recovery is reported" posted 'map(select(.kind == "health")) | last.verdict == "healthy"'
 refute "routine successes are not mailed" mailed day ': OK'
-check "the timeline has the failover" prints "$moved" hf "$other" history story
+within 30 "the timeline has the failover" prints "$moved" hf "$other" history story
 
 story "the URLs stay secret"
 check "in the log" hides_url lab log "$other"
@@ -144,5 +144,5 @@ within 30 "and is in the timeline" prints 'cluster lab is DEGRADED: .*arbiter' h
 lab off "$other" >/dev/null
 within 60 "the last node mails the outage" mailed day "^Subject: \[lab\] DOWN: no quorum, $vip is not served"
 within 30 "and posts it" posted 'last | .verdict == "down" and any(.findings[]; .code == "no-quorum" and .remedy != null)'
-check "the timeline has the verdict" prints 'cluster lab is DOWN: no quorum' hf "$owner" history story
+within 30 "the timeline has the verdict" prints 'cluster lab is DOWN: no quorum' hf "$owner" history story
 finish

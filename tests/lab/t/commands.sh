@@ -19,6 +19,7 @@ check "a configuration" hf n1 --wait=60 configure load update /root/c.crm
 promoted() { hf n2 status | grep -qE 'Promoted: \[ n[12] \]'; }
 within 20 "an agent that says its score by crm_attribute is promoted" promoted
 equal "once: the score is on one node" "10 5" "$(for n in n1 n2; do hf n1 node status-attr $n show master-state; done | sed 's/.*=//' | sort -rn | xargs)"
+within 60 "the cluster is healthy" hf n1 cluster health
 
 # EXIT-CODE OUTPUT(json, none) COMMAND
 table() {

@@ -9,7 +9,7 @@ has() { hf "$1" configure show xml | grep -q "\"$2\""; } # NODE ID
 set_aside() { on "$1" sh -c "ls -R $state" | grep -qiE 'damaged|bad|broken|corrupt|aside|torn'; }
 
 story "two nodes with small disks"
-check "the lab is up" lab up --nodes 2 --disk 24
+check "the lab is up" lab up --nodes 2 --disk 24 --token 1000
 put n1 /root/c.crm <<'CRM'
 property stonith-enabled=false
 primitive d1 ocf:heartbeat:Dummy op monitor interval=5s
@@ -72,7 +72,7 @@ check "they are set aside" set_aside n1
 lab down
 
 story "a full disk"
-check "a lab of three" lab up --nodes 3 --disk 24
+check "a lab of three" lab up --nodes 3 --disk 24 --token 1000
 put n1 /root/c.crm <<'CRM'
 property stonith-enabled=false
 primitive d1 ocf:heartbeat:Dummy op monitor interval=5s

@@ -113,7 +113,7 @@ collect() { # SYSTEM
 }
 
 story "under Pacemaker"
-check "the lab is up" lab up --nodes 2 --peer pacemaker
+check "the lab is up" lab up --nodes 2 --peer pacemaker --token 3000
 within 90 "both nodes are in the cluster" pacemaker_there
 collect pacemaker
 story "under Holdfast"

@@ -38,7 +38,7 @@ AGENT
 }
 
 story "a power switch whose password is in a file"
-check "the lab is up" lab up --nodes 3 --fence
+check "the lab is up" lab up --nodes 3 --fence --token 1000
 [ "$failed" = 0 ] || finish
 for n in n1 n2 n3; do equip $n; done
 mark n1 n2 n3

@@ -11,7 +11,7 @@ coordinator() { hf "$1" cluster status | awk '/^Coordinator:/ { print $2 }'; }
 json() { hf "$1" "${@:2}" --json | python3 -m json.tool; }
 
 story "three nodes and a power switch; its address is in a set with a rule"
-check "the lab is up" lab up --nodes 3 --fence
+check "the lab is up" lab up --nodes 3 --fence --token 1000
 [ $failed = 0 ] || finish
 check "resources" hf n1 --force --wait=60 configure load update - <<'CRM'
 property stonith-enabled=true

@@ -81,7 +81,7 @@ owner() { # ADDRESS: the one node that has it
 }
 ready() { # both nodes have the locks, and nothing is left to do: either could take over
     for n in n1 n2; do hf $n status | grep -F 'Lock servers: 3 of 3 answer' && online $n n1 n2 || return 1; done
-    settled n1 5
+    on arb find /var/lib/holdfast-arbiter/ -name '*.copy' -size +100c | grep . && settled n1 5
 }
 survives() { # ADDRESS COMMAND...: the command succeeds before and after the address's owner loses power
     local address=$1 from

@@ -6,11 +6,11 @@ configuration() { hf n1 configure show xml; }
 refused() { # CLAIM PATTERN CMD...: fails, says PATTERN, changes nothing, kills nobody
     check "$1" says "$2" "${@:3}"
     if [ "$(configuration)" = "$good" ]; then pass "  and nothing is changed"; else fail "  and nothing is changed"; good=$(configuration); fi
-    equal "  and the daemon is the one it was" "$daemon" "$(on n1 pgrep -x holdfastd)"
+    equal "  and the daemon is the one it was" "$daemon" "$(on n1 pgrep -ox holdfastd)"
 }
 load_text() { put n1 /root/in <<<"$2"; hf n1 configure load "$1" /root/in; }
 
-check "the lab is up" lab up --nodes 2
+check "the lab is up" lab up --nodes 2 --token 3000
 put n1 /root/c.crm <<'CRM'
 property stonith-enabled=false
 primitive d1 ocf:heartbeat:Dummy op monitor interval=5s
@@ -20,7 +20,7 @@ CRM
 check "a configuration" hf n1 --wait=60 configure load update /root/c.crm
 good=$(configuration)
 check "which can be seen" test -n "$good"
-daemon=$(on n1 pgrep -x holdfastd)
+daemon=$(on n1 pgrep -ox holdfastd) # Each child has the same name until it executes its program.
 
 story "XML"
 refused "malformed XML: the line" 'line 2|:2' load_text replace '<cib><configuration>
@@ -56,7 +56,7 @@ if [ $status = 0 ]; then
     check "and can be taken back" hf n1 configure load replace /root/good.xml
     good=$(configuration)
 fi
-equal "the daemon is the one it was" "$daemon" "$(on n1 pgrep -x holdfastd)"
+equal "the daemon is the one it was" "$daemon" "$(on n1 pgrep -ox holdfastd)"
 
 story "a typo in a crm line"
 refused "a wrong first word: the right one is offered" 'primitive' hf n1 configure primitve x ocf:heartbeat:Dummy
@@ -120,10 +120,10 @@ location l1 d1 100: n1
 CRM
 check "the first configuration again" hf n1 --wait=60 configure load replace /root/back.crm
 good=$(configuration)
-equal "the daemon is the one it was" "$daemon" "$(on n1 pgrep -x holdfastd)"
+equal "the daemon is the one it was" "$daemon" "$(on n1 pgrep -ox holdfastd)"
 
 story "a client that sends garbage, half a message, or nothing"
-sockets() { on n1 sh -c 'ls /proc/$(pgrep -x holdfastd)/fd | wc -l'; }
+sockets() { on n1 sh -c 'ls /proc/$(pgrep -ox holdfastd)/fd | wc -l'; }
 before=$(sockets) # descriptors
 garbage=$(on n1 python3 - <<'PY'
 # speaks to the socket that libqb listens on: an abstract name, padded to the full length of an address
@@ -161,7 +161,7 @@ PY
 )
 equal "160 clients sent garbage, 50 stopped in the middle, and a command got through" "160 50 0" "$garbage"
 check "a command works" hf n1 status
-equal "the daemon is the one it was" "$daemon" "$(on n1 pgrep -x holdfastd)"
+equal "the daemon is the one it was" "$daemon" "$(on n1 pgrep -ox holdfastd)"
 few_left() { [ "$(sockets)" -le $((before + 5)) ]; }
 within 20 "no descriptor is left behind (from $before)" few_left
 check "a user outside the group is refused" says '.' on n1 setpriv --reuid=65534 --regid=65534 --clear-groups holdfast status

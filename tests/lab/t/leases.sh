@@ -89,7 +89,7 @@ on arb pkill -TERM -x holdfast-guard
 
 story "holdfastd is killed and started again"
 before=$(starts)
-on $a sh -c 'pkill -KILL -x holdfastd; sleep 0.5; /run/lab/init start holdfastd' # the watchdog gives it 2 s
+on $a sh -c 'pkill -KILL -x holdfastd; /run/lab/init start holdfastd' # the watchdog gives it 2 s
 within 30 "they are one cluster" whole
 check "nothing was started or stopped" equal_text "$(starts)" "^$before\$"
 check "it owns the lock" owns $a
@@ -119,7 +119,9 @@ within 60 "it is stopped, and nobody has the lock" nobody_owns
 { sed 's/^priority.*//' "${HOLDFAST_LAB_DIR:-/tmp/holdfast-lab}/$LAB/locks/guard.conf"; echo 'priority = 0'; echo 'node = stranger'; } |
     put arb /etc/holdfast/guard.conf
 cp "$HOLDFAST_BUILD/tests/guard/guardctl" "$share/"
-on arb sh -c 'holdfast-guard --foreground >/var/log/holdfast/guard.log 2>&1 & sleep 1; /mnt/guardctl want rsc/m 0 4294967295 once' >/dev/null
+on arb sh -c 'holdfast-guard --foreground >/var/log/holdfast/guard.log 2>&1 &'
+await 30 on arb holdfast-guard --status
+on arb /mnt/guardctl want rsc/m 0 4294967295 once >/dev/null
 within 60 "somebody else has it" on arb sh -c 'holdfast-guard --status | grep -q "^lock rsc/m: owning"'
 before=$(starts)
 hf n1 resource start m >/dev/null

@@ -15,6 +15,7 @@ prints() { # PATTERN COMMAND...
     echo "$output"
     grep -qE -- "$1" <<<"$output"
 }
+has_promoted() { prints "Promoted: \[ $1 \]" hf "$1" status && settled "$1"; } # NODE
 outage='warning: this takes the service down'
 
 check "the lab is up" lab up --nodes 2 --arbiter --systemd --token 3000
@@ -87,12 +88,14 @@ check "the clone is deleted" hf n1 --force configure delete apps app
 
 story "warnings before an outage"
 refute "the first standby causes none" prints "$outage" hf n1 --wait=120 node standby n2
-within 60 "n1 has the VIP" prints 'n1' hf n1 resource locate vip
+within 60 "n1 has the VIP" has_promoted n1
 check "the second standby warns" prints "$outage.*without n1.*vip" hf n1 --wait=120 node standby n1
 refute "and is right" on client ping -c 1 -W 1 10.77.0.100
 check "n1 returns" hf n1 --wait=120 node online n1
+within 60 "and has the VIP" has_promoted n1
 check "cluster stop warns" prints "$outage.*without n1.*vip" hf n1 cluster stop
 check "n1 starts" hf n1 --wait=120 cluster start
 within 60 "the VIP answers" on client ping -c 1 -W 1 10.77.0.100
+within 60 "and the cluster knows it" has_promoted n1
 check "leave warns" prints "$outage.*without n1.*vip" hf n1 leave
 finish

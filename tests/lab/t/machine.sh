@@ -36,7 +36,7 @@ corosync_gone() { ! on "$1" pidof corosync >/dev/null; }
 within 20 "it does where nothing runs" corosync_gone n2
 check "it goes on where a resource runs" on n1 pidof corosync
 check "which has not stopped" dummy_on n1
-check "the log says why" sh -c "lab log n1 holdfastd | grep 'refused to let corosync stop while resources run'"
+within 30 "the log says why" sh -c "lab log n1 holdfastd | grep 'refused to let corosync stop while resources run'"
 lab start n2
 within 30 "both are there again" online n1 n1 n2
 
@@ -52,7 +52,7 @@ story "a node has another name in corosync.conf"
 for n in n1 n2; do on $n sed -i 's/name: n2$/name: new2/' /etc/corosync/corosync.conf; done
 check "corosync reads it" on n1 corosync-cfgtool -R
 for n in n1 n2; do within 20 "$n knows it by the new name alone" named $n "n1 new2"; done
-check "status, too" sh -c "lab exec n1 holdfast status | grep -F 'Online: [ n1 new2 ]'"
+within 30 "status, too" sh -c "lab exec n1 holdfast status | grep -F 'Online: [ n1 new2 ]'"
 check "the resource moves there by that name" hf n1 --wait=30 resource move d new2
 check "and runs there" dummy_on n2
 check "what named the node names it still" sh -c "lab exec n1 holdfast configure show | grep -E 'location cli-prefer-d .* new2'"

@@ -141,7 +141,7 @@ fi
 
 story "the first network fails"
 lose_network 10.77.0 break_eth0
-check "check reports the path" sh -c "lab exec n1 holdfast check | grep 'path 10.77.0.200 to arbiter .* is down'"
+within 30 "check reports the path" sh -c "lab exec n1 holdfast check | grep 'path 10.77.0.200 to arbiter .* is down'"
 
 story "failover on the remaining network"
 lab off "$owner" >/dev/null

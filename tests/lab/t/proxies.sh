@@ -42,7 +42,9 @@ CFG
 for n in n1 n2; do
     put $n /etc/haproxy/haproxy.cfg <"$scratch/haproxy.cfg"
     on $n sh -c 'mkdir -p /var/lib/haproxy; setsid lab-web 127.0.0.1:4331 static </dev/null >/dev/null 2>&1 &'
+    within 30 "the static server listens on $n" listens $n :4331
 done
+for n in 1 2; do within 30 "web$n listens" listens client 10.77.0.3$n:80; done
 check "a VIP, and HAProxy on both nodes" hf n1 --wait=60 configure load update - <<CRM
 property stonith-enabled=false
 primitive vip ocf:holdfast:VIP params ip=$vip/24 op monitor interval=10s role=Unpromoted op monitor interval=9s role=Promoted

@@ -214,7 +214,9 @@ on $b sh -c 'for f in pem key; do cp /mnt/certs/good.$f /mnt/certs/old.$f; done;
 within 15 "renewed" says_status $b 'Lock servers: 3 of 3 answer'
 certify arb IP:10.77.0.200 20240101000000Z && in_use arb
 within 15 "an expired certificate of a lock server" says_status $b 'Lock server 10.77.0.200 DOWN: the certificate of lock server 10.77.0.200[^ ]* has expired: renew it'
-on $b sh -c 'pkill -KILL -x holdfast-guard; pkill -HUP -x holdfast-arbite; sleep 0.2; mkdir /run/nobpf
+on $b pkill -KILL -x holdfast-guard
+await_exit $b holdfast-guard
+on $b sh -c 'pkill -HUP -x holdfast-arbite; mkdir /run/nobpf
     setpriv --bounding-set -bpf,-sys_admin,-perfmon holdfast-guard --foreground >/var/log/holdfast/guard-2.log 2>&1 &' >/dev/null 2>&1
 within 15 "no BPF" says_status $b 'Gate: user space only: .'
 on $b sh -c 'pkill -KILL -x holdfast-guard'

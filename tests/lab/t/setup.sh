@@ -91,7 +91,9 @@ check "one command" hf n1 --wait=60 configure vip $vip/24
 within 60 "it answers" answers
 before=$(hf n1 configure show)
 check "a dry run shows the change" on n1 sh -c 'holdfast --wait --dry-run resource stop vip | grep "^+.*target-role=Stopped"'
-check "also for a move" on n1 sh -c 'holdfast --dry-run resource move vip n2 | grep "would move to node n2"'
+backup=n2
+has_vip n1 || backup=n1
+check "also for a move" on n1 sh -c "holdfast --dry-run resource move vip $backup | grep 'would move to node $backup'"
 equal "and changes nothing" "$before" "$(hf n1 configure show)"
 within 60 "the arbiter has a copy" on arb sh -c 'find /var/lib/holdfast-arbiter -name "*.copy" -size +100c | grep .'
 lab off n1 >/dev/null

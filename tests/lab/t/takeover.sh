@@ -7,7 +7,7 @@
 says_when() { says_any "$1" "m is waiting: .*may run on $2 for another [0-9]+ s"; } # ASKED NODE
 started_on() { grep -c " start $1" "$share/marker.log"; }
 
-marker_up --token 1000
+marker_up --lease 1000 --token 1000
 check "its stop is given 10 s" hf n1 --wait=60 configure load update - <<<'primitive m ocf:lab:marker op monitor interval=1s timeout=10s op stop timeout=10s'
 within 20 "it runs" eval 'marked n1 || marked n2'
 within 30 "the arbiter has a copy" arbiter_has_copy

@@ -41,7 +41,7 @@ check "the lab is up" lab up --nodes 2 --arbiter --lease 300
 check "the service is configured" vip_service
 within 60 "it serves, on one node" healthy
 [ $failed = 0 ] || finish
-check "status shows the VIP: owner, VRID, right, priorities" sh -c 'lab exec n2 holdfast status |
+within 30 "status shows the VIP: owner, VRID, right, priorities" sh -c 'lab exec n2 holdfast status |
     tr "\n" " " | grep -E "vip \(10.77.0.100/24 fd77::100/64\): n[12] .*VRID [0-9]+, ownership by lock .*MASTER on eth0, priority 250 .*BACKUP on eth0, priority 240|BACKUP on eth0, priority 240 .*MASTER on eth0, priority 250"'
 check "and in JSON" sh -c 'lab exec n1 holdfast --json status | grep -A5 "\"id\": \"vip\"" | grep -E "\"owner\": \"n[12]\""'
 

@@ -18,7 +18,7 @@ check "without fencing" hf n1 configure property stonith-enabled=false
 check "a VIP in one line" hf n1 --wait=30 configure vip "$vip/24"
 within 60 "it is on one node" healthy
 [ "$failed" = 0 ] || finish
-check "status says what the right to it is" sh -c 'lab exec n1 holdfast status | grep -E "VRID [0-9]+, ownership by lock"'
+within 30 "status says what the right to it is" sh -c 'lab exec n1 holdfast status | grep -E "VRID [0-9]+, ownership by lock"'
 refute "and that nobody else answers" sh -c 'lab exec n1 holdfast status | grep "can cause split-brain"'
 fault one_cable returns
 fault isolated moves

@@ -10,13 +10,13 @@ says_for_how_long() { hf n1 status | grep -E 'A partition can cause split-brain 
 says_what_ends_it() { hf n1 status | grep "remove 'right = quorum' from guard.conf"; }
 
 story "three nodes, and quorum asked for by name"
-check "the lab is up" lab up --nodes 3 --quorum
+check "the lab is up" lab up --nodes 3 --quorum --token 1000
 [ $failed = 0 ] || finish
 check "without fencing" hf n1 configure property stonith-enabled=false
 check "a VIP in one line" hf n1 --wait=30 configure vip $vip/24
 within 60 "it is on one node" healthy
 [ $failed = 0 ] || finish
-check "status says what the right to it is" sh -c 'lab exec n1 holdfast status | grep -E "VRID [0-9]+, ownership by quorum"'
+within 30 "status says what the right to it is" sh -c 'lab exec n1 holdfast status | grep -E "VRID [0-9]+, ownership by quorum"'
 check "for how long two may answer" says_for_how_long
 check "and what would end that" says_what_ends_it
 fault moved moved_to_next 0

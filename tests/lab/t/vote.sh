@@ -16,7 +16,7 @@ both_say() { # NODE yes|no
 votes() { on "$1" corosync-quorumtool -s | grep -qE 'Qdevice|holdfast' || { on "$1" corosync-quorumtool -s; return 1; }; }
 
 story "two nodes, an arbiter; the lock votes"
-marker_up --vote --drain 1000
+marker_up --vote --drain 1000 --lease 1000 --token 1000
 for n in n1 n2; do within 15 "$n is quorate to both" both_say $n yes; done
 check "corosync-quorumtool lists the device" votes n1
 a=$(holder) b=$(other $a)

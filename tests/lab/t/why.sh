@@ -80,6 +80,7 @@ http { access_log off; server { listen 8081; location / { return 204; } }
     put $n /etc/nginx/port.conf <<<'pid /run/nginx-8082.pid; events {}
 http { access_log off; server { listen 8082; location / { return 204; } } }'
     on $n sh -c 'python3 -m http.server 8082 --bind 0.0.0.0 >/dev/null 2>&1 & echo $! >/run/taken.pid'
+    within 30 "another program has a port on $n" listens $n :8082
 done
 put n1 /root/why.crm <<'CRM'
 property stonith-enabled=false
