@@ -141,7 +141,7 @@ static void editing_a_tree(void **cib)
 
 static void expect_change(const xmlNode *node, const char *name, const char *value, const char *expected)
 {
-    const struct cib_pair_place place = {node, "1", CIB_ATTRIBUTES, NULL, "nodes-1", name};
+    const struct cib_pair_place place = {node, "1", CIB_ATTRIBUTES, NULL, "nodes-1", NULL, name};
     HF_CLEANUP(hf_freep) char *change = cib_pair_change(&place, value, "test");
 
     if (expected == NULL)
