@@ -248,12 +248,14 @@ struct hf_error *plan_votes(const char *conf, char **result)
     return error;
 }
 
-/* The joiner's address in the network of a link; NULL if it has none there. */
+/* The joiner's address in the network of a link; NULL if it has none there.  If both machines have the same
+ * address, as on the link to a management board, the network does not connect them. */
 static const char *match(const char *link, const struct plan_joiner *joiner, const struct plan_addresses *own)
 {
     for (size_t i = 0; i < own->count; i++)
         for (size_t k = 0; k < joiner->addresses.count && strcmp(own->list[i].text, link) == 0; k++)
-            if (same_network(&own->list[i], joiner->addresses.list[k].text))
+            if (same_network(&own->list[i], joiner->addresses.list[k].text) &&
+                strcmp(link, joiner->addresses.list[k].text) != 0)
                 return joiner->addresses.list[k].text;
     return NULL;
 }

@@ -184,6 +184,9 @@ static void links_are_what_both_have(void **state)
     expect_in(conf, "nodelist.node.ring1_addr", 0, NULL);
     free(conf);
 
+    conf = join(plan_conf("web", "a", &two), "b", "10.0.0.2/24,10.1.0.1/16", "10.0.0.2");
+    assert_null(strstr(conf, "ring1_addr"));
+    free(conf);
     conf = join(plan_conf("web", "a", &two), "b", "10.0.0.2/24,172.16.0.1/16", "10.0.0.2");
     expect_in(conf, "nodelist.node.ring1_addr", 0, NULL);
     expect_in(conf, "nodelist.node.ring0_addr", 1, "10.0.0.2");
