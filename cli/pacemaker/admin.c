@@ -169,6 +169,7 @@ static int take_option(struct compat *compat, struct admin_options *options, int
     case 'N':
     case 'P':
     case 'S':
+    case '$':
         options->command = option;
         options->argument = optarg;
         return COMPAT_OK;
@@ -202,6 +203,7 @@ int compat_run_admin(struct compat *compat, int argc, char **argv)
         {"bash-export", no_argument, NULL, 'B'},
         {"quiet", no_argument, NULL, 'q'},
         {"verbose", no_argument, NULL, 'V'},
+        {"version", no_argument, NULL, '$'},
         {"output-as", required_argument, NULL, OPT_OUTPUT_AS},
         {"output-to", required_argument, NULL, OPT_OUTPUT_TO},
         {NULL, 0, NULL, 0},
@@ -229,6 +231,8 @@ int compat_run_admin(struct compat *compat, int argc, char **argv)
         return show_daemon(compat, &options);
     case 'N':
         return list_nodes(compat, &options);
+    case '$': /* DRBD's fence handler tests the syntax of timeouts with "-t 100ms --version". */
+        return compat_print_version();
     default:
         return compat_fail(compat, COMPAT_USAGE, "no command was specified\nhint: use -D, -S, -P or -N");
     }
