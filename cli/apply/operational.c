@@ -8,6 +8,7 @@
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
 #include "cli/crm/print.h"
+#include "daemon/cib/drbd.h"
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
@@ -56,13 +57,16 @@ static bool is_setting(const struct setting *setting, const xmlNode *owner, cons
            pair->element == cib_own_pair(owner, setting->kind, pair->name);
 }
 
-/* Whether the whole element is state: a move, a node mode with an end time, or the API tokens. */
+/* Whether the whole element is state: a move, DRBD's constraint, a node mode with an end time, or the API
+ * tokens. */
 static bool is_state(const xmlNode *element)
 {
     const char *id = hf_xml_get_or(element, "id", "");
 
     if (hf_xml_is(element->parent, "node"))
         return fnmatch("cli-standby-*", id, 0) == 0 || fnmatch("cli-maintenance-*", id, 0) == 0;
+    if (hf_xml_is(element, "rsc_location") && fnmatch(DRBD_CONSTRAINT_PREFIX "*", id, 0) == 0)
+        return true;
     return move_is_one(element, NULL) || (hf_xml_is(element, CIB_PROPERTIES) && strcmp(id, WEB_TOKENS) == 0);
 }
 

@@ -64,6 +64,9 @@ void survey_machine(struct survey *survey, void (*flush)(struct hf_buf *facts));
  */
 const char *survey_distribution_unit(const xmlNode *primitive, size_t index, bool *same_file);
 
+/* facts_drbd.c: does nothing unless the primitive is a DRBD device. */
+void survey_drbd(struct survey *survey, const xmlNode *primitive);
+
 /* facts_units.c: whether a generator has made the unit, for example from /etc/fstab. */
 bool survey_unit_is_generated(const char *name);
 

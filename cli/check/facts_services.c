@@ -144,6 +144,7 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
 {
     look_at_agent(survey, primitive);
     look_at_files(survey, primitive);
+    survey_drbd(survey, primitive);
     if (resource_is_vip(primitive))
         look_at_hook_users(survey, primitive);
 }

@@ -1,4 +1,5 @@
 /* explain_notes.c - turns the notes recorded during scheduling (reasons.c) into sentences. */
+#include "daemon/cib/drbd.h"
 #include "daemon/sched/explain.h"
 #include "proto/files.h"
 
@@ -131,6 +132,12 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
         reason->kind = SCHED_CAUSE_NODE_JOINING;
         reason->root_resource = NULL;
         reason->cause = "the node does not have the current managed files";
+        return true;
+    }
+    if (sc_prefix(id, DRBD_CONSTRAINT_PREFIX)) {
+        reason->cause =
+            hf_arena_printf(run->arena, "DRBD's data on this node is outdated (constraint %s)", id);
+        reason->remedy = "reconnect DRBD to its peer; deleting the constraint can lose data";
         return true;
     }
     if (is_health(reason->id)) {

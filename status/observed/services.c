@@ -65,6 +65,20 @@ static void find_enabled_units(const struct observed *observed, const struct mac
     }
 }
 
+static void add_drbd_handler(const struct observed *observed, const struct machine *machine,
+                             const struct fact *fact)
+{
+    bool foreign = fact_is(fact, 3, "foreign");
+    struct finding *finding = findings_add(
+        observed->findings, FINDING_PROGRAM_MISSING, SEVERITY_DEGRADED, fact->field[0], machine->name,
+        "DRBD's fence-peer handler for %s would fail on %s: %s %s", fact->field[0], machine->name,
+        fact->field[1], foreign ? "is not Holdfast's" : "is missing");
+
+    finding_set_remedy(finding, "%s",
+                       foreign ? "uninstall Pacemaker's commands, then run 'holdfast tools on'"
+                               : "holdfast tools on");
+}
+
 static void find_missing(const struct observed *observed, const struct machine *machine, enum fact_kind kind,
                          enum finding_code code, const char *noun)
 {
@@ -73,6 +87,10 @@ static void find_missing(const struct observed *observed, const struct machine *
 
         if (!observed_matters(observed, machine, fact->field[0]))
             continue;
+        if (fact_is(fact, 2, "drbd-handler")) {
+            add_drbd_handler(observed, machine, fact);
+            continue;
+        }
         finding = findings_add(observed->findings, code, SEVERITY_DEGRADED, fact->field[0], machine->name,
                                "%s cannot start on %s: the %s %s is not installed", fact->field[0],
                                machine->name, noun, fact->field[1]);

@@ -71,6 +71,10 @@ $ sed 's/g a b/g b a/' g.crm | holdfast apply -; holdfast configure show g
 Changed group g.
 Configuration changed.
 group g b a
+$ holdfast configure location drbd-fence-by-handler-r0-g g rule -inf: '#uname' ne n1 >/dev/null; sed 's/g a b/g b a/' g.crm | holdfast apply -
+Configuration unchanged.
+$ holdfast configure delete drbd-fence-by-handler-r0-g
+Deleted constraint drbd-fence-by-handler-r0-g.
 $ holdfast resource start a; sed '1s/$/ meta target-role=Stopped/' g.crm | holdfast apply -
 Requested the start of resource a (target-role=Started).
 Changed group g.

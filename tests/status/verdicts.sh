@@ -37,6 +37,7 @@ replicated() { # AGENT
     holdfast --force configure primitive sql "ocf:heartbeat:$1" && holdfast --force configure clone sqls sql meta promotable=true &&
         attribute n1 master-sql 100 && settle
 }
+outdate() { holdfast configure location drbd-fence-by-handler-r0-sqls sqls rule '$role=Master' -inf: '#uname' ne n1; }
 device() { # HOSTS
     holdfast --force configure primitive pdu stonith:fence_pdu params pcmk_host_list="$1" &&
         holdfast configure property stonith-enabled=true && settle
@@ -122,6 +123,14 @@ situation "a mandatory colocation" 'healthy (not-on-preferred-node)' \
      holdfast configure set vip-on-n1.score 500 && settle'
 situation "a replica has no promotion score" 'degraded no-failover' 'replicated pgsql'
 situation "MariaDB's replicas never have one" healthy 'replicated mariadb'
+situation "DRBD has outdated the replica" 'degraded no-failover' 'replicated pgsql && attribute n2 master-sql 10 && outdate'
+says "deleting the constraint can lose data"
+situation "DRBD has lost its only current copy" 'down vip-not-served resource-stopped node-offline' \
+    'replicated pgsql && attribute n2 master-sql 10 && outdate && offline n1 && settle'
+says "deleting the constraint can lose data"
+situation "DRBD's handler lacks a command" 'degraded program-missing' \
+    'fact n2 machine program-missing app /usr/sbin/cibadmin drbd-handler missing'
+says "holdfast tools on"
 situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
 situation "a recovered failure" 'healthy (operation-failed)' crash
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
