@@ -28,10 +28,8 @@ configure() { # NODE: from standard input
 # Removes the host's services and settings.  On hostfs root owns all files, so the lock server must run as root.
 install_system() { # NODE
     on "$1" sh -e <<'SCRIPT'
-rm -rf /etc/systemd/system/* /etc/rc?.d /usr/lib/systemd/system-generators /usr/lib/modules
-find /usr/lib/systemd/system/*.target.wants -mindepth 1 ! -name 'systemd-journald*' -delete
-ln -s uml/modules /usr/lib/modules
-printf '[Journal]\nStorage=volatile\nForwardToConsole=yes\n' >/etc/systemd/journald.conf
+rm -rf /etc/systemd/system/*
+lab-kernel prepare
 mkdir /etc/systemd/system/holdfast-arbiterd.service.d
 printf '[Service]\nDynamicUser=no\nUser=root\nGroup=root\n' >/etc/systemd/system/holdfast-arbiterd.service.d/lab.conf
 sed -i '/^priority/d' /etc/holdfast/guard.conf
