@@ -429,7 +429,11 @@ static struct hf_error *check_move(const struct setup_wish *wish, const char *co
                             TOKEN_PLACE_MAX - 1);
     if (guard->arbiter != NULL && guard->arbiter_others == NULL &&
         strcmp(guard->arbiter, wish->moved_to) == 0)
-        return hf_error_new(HF_REFUSED, "%s is already the arbiter", wish->moved_to);
+        return hf_error_new(
+            HF_REFUSED,
+            "%s is already the arbiter\n"
+            "hint: if that machine was reinstalled, run 'holdfast rekey' to let it join again",
+            wish->moved_to);
     if (guard->server_count > 0 && !guard->is_arranged)
         return hf_error_new(HF_REFUSED,
                             GUARD_CONF " lists the lock servers explicitly\n"

@@ -45,13 +45,26 @@ static struct hf_error *read_answer(const xmlNode *node)
     return error;
 }
 
+/* While a node serves alone, the missing nodes are known to be off.  They can be replaced one by one. */
+static bool is_declared_off(const xmlDoc *membership, const char *name)
+{
+    const xmlNode *node = hf_xml_child(xmlDocGetRootElement(membership), "node");
+
+    HF_XML_EACH (member, node, "member")
+        if (strcmp(hf_xml_get_or(member, "name", ""), name) == 0)
+            return false;
+    return hf_xml_get(node, "alone") != NULL && !members_hear(name);
+}
+
 struct hf_error *members_ask(const char *what, const char *text, const char *conf, const char *except)
 {
     HF_CLEANUP(hf_control_closep) struct hf_control *control = NULL;
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *membership = NULL;
     HF_CLEANUP(hf_freep) char *request = hf_asprintf("<ask what=\"%s %s\"/>", what, text);
     struct hf_error *error = hf_control_connect(&control);
 
+    if (error == NULL)
+        error = hf_control_call(control, "<query what=\"node\"/>", ASK_MS, &membership);
     if (error == NULL)
         error = hf_control_call(control, request, ASK_MS, &reply);
     if (error != NULL)
@@ -59,7 +72,8 @@ struct hf_error *members_ask(const char *what, const char *text, const char *con
     HF_XML_EACH (node, xmlDocGetRootElement(reply), "node") {
         const char *name = hf_xml_get_or(node, "name", "?");
 
-        if (error == NULL && plan_has(conf, name) && (except == NULL || strcmp(name, except) != 0))
+        if (error == NULL && plan_has(conf, name) && (except == NULL || strcmp(name, except) != 0) &&
+            !is_declared_off(membership, name))
             error = read_answer(node);
     }
     return error;

@@ -16,6 +16,7 @@
     /* The cluster and its nodes */                                                                          \
     X(NO_QUORUM, "no-quorum")                                                                                \
     X(QUORUM_ELSEWHERE, "quorum-elsewhere")                                                                  \
+    X(SERVING_ALONE, "serving-alone")                                                                        \
     X(NO_FENCE_DEVICE, "no-fence-device")                                                                    \
     X(NODE_UNCLEAN, "node-unclean")                                                                          \
     X(NODE_OFFLINE, "node-offline")                                                                          \
@@ -111,6 +112,11 @@ enum finding_severity {
 
 /* The values are the exit codes of a Nagios plugin. */
 enum verdict { VERDICT_HEALTHY, VERDICT_DEGRADED, VERDICT_DOWN };
+
+/* The last resort of a node without quorum. */
+#define REMEDY_SERVE_ALONE                                                                                   \
+    "if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still "  \
+    "run)"
 
 struct finding {
     enum finding_code code;

@@ -13,6 +13,7 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
         const char *name;
         enum finding_code code;
     } codes[] = {
+        {NODE_ALONE_TROUBLE, FINDING_SERVING_ALONE},
         {"copy", FINDING_CONFIGURATION_NOT_COPIED},
         {"daemons", FINDING_TOO_FEW_DAEMONS},
         {"disk", FINDING_DISK_ERROR},

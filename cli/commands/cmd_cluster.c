@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/commands/cmd_serve_alone.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/clock.h"
@@ -244,6 +245,9 @@ static const struct command commands[] = {
     {"accept-loss", "",
      "Discard the configuration changes that only a permanently lost node had, and continue", "",
      run_accept_loss, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"serve-alone", "[--cancel]",
+     "Serve without the machines that were destroyed. Warning: causes split-brain if they still run", "--cancel",
+     run_serve_alone, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"start", "", "Start the cluster services on this machine; --wait waits until it has joined and settled",
      "--wait", run_start, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"stop", "[--all|NODE...]",

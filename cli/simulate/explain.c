@@ -12,6 +12,7 @@
 #include "daemon/sched/sched.h"
 #include "lib/zone.h"
 #include "cli/session/why_locks.h"
+#include "status/finding.h"
 
 enum { MUST = 1000000 };
 
@@ -45,6 +46,8 @@ static void write_reason(struct hf_writer *writer, const struct sched_reason *re
                   part || reason->node != NULL ? ": " : "", cause);
     if (remedy != NULL)
         hf_write_line(writer, "             hint: %s", remedy);
+    if (reason->kind == SCHED_CAUSE_NO_QUORUM)
+        hf_write_line(writer, "             hint: " REMEDY_SERVE_ALONE);
 }
 
 static bool is_about(const char *id, const char *resource)

@@ -122,7 +122,7 @@ static const struct tenure_transition {
     const char *why;
 } tenure_transitions[] = {
     /* clang-format off */
-    {TENURE_NONE,         TENURE_ON_ACQUIRED, TENURE_HOLDING,      "a majority granted its lock"},
+    {TENURE_NONE,         TENURE_ON_ACQUIRED, TENURE_HOLDING,      "its lock was acquired"},
     {TENURE_HOLDING,      TENURE_ON_GIVE_WAY, TENURE_HANDING_OVER, "it keeps its lock until its gates are closed"},
     {TENURE_HOLDING,      TENURE_ON_EXPIRED,  TENURE_NONE,         "another node may already hold its lock"},
     {TENURE_HANDING_OVER, TENURE_ON_RELEASED, TENURE_NONE,         "its gates are closed, and its lock is free"},

@@ -16,6 +16,7 @@ static void guard_check_if_due(struct guard *guard)
         return;
     guard->checked_at = guard->now;
     guard->check_at = guard->now + CHECK_MS * MS;
+    alone_check(guard);
     update_await(guard, GUARD_DO_CHECK, UPDATE_SIZE(size));
 }
 
@@ -36,6 +37,7 @@ static void guard_start(struct guard *guard, const struct guard_event *event)
         deadlines += orders->vips[i].address_count;
     }
     owner_inherit(guard, orders);
+    alone_inherit(guard, &orders->alone);
     guard_check_if_due(guard);
 }
 
@@ -180,7 +182,6 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         owner_present(guard, event->present);
         break;
     case GUARD_ON_ORDER:
-        assert(guard->awaited == 0);
         if (guard_saves_at_once(guard, event->frame->type))
             guard->save_at = 0;
         if (guard_is_agents_order(event->frame->type))
@@ -231,8 +232,10 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
 
 void guard_step(struct guard *guard, const struct guard_event *event, struct guard_updates *updates)
 {
+    assert(event->type != GUARD_ON_ORDER || guard->awaited == 0);
     guard->now = event->now;
     guard->updates = updates;
+    alone_expire(guard);
     guard_dispatch(guard, event);
     if (event->type == GUARD_ON_RESULT && guard->awaited > VIPS_FEW)
         return; /* do not settle a large group again for each gate */
@@ -298,6 +301,8 @@ void guard_orders(const struct guard *guard, struct hf_buf *file)
     }
     if (guard->alive.limit_ms > 0)
         orders_put_alive(file, &guard->alive);
+    if (guard->alone.active)
+        orders_put_alone(file, &guard->alone);
 }
 
 const struct vip_config *guard_vip_at(const struct guard *guard, size_t place)

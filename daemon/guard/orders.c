@@ -75,6 +75,11 @@ void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive)
     put_frame(buf, &(struct guard_frame){.type = GUARD_ALIVE, .alive = *alive});
 }
 
+void orders_put_alone(struct hf_buf *buf, const struct guard_alone *alone)
+{
+    put_frame(buf, &(struct guard_frame){.type = GUARD_ALONE, .alone = *alone});
+}
+
 static struct hf_error *take_order(struct orders *orders, const struct guard_frame *frame)
 {
     switch (frame->type) {
@@ -86,6 +91,9 @@ static struct hf_error *take_order(struct orders *orders, const struct guard_fra
         return NULL;
     case GUARD_ALIVE:
         orders->alive = frame->alive;
+        return NULL;
+    case GUARD_ALONE:
+        orders->alone = frame->alone;
         return NULL;
     default:
         return hf_error_new(HF_REFUSED, "a frame of type %u is not an order", (unsigned)frame->type);

@@ -15,6 +15,7 @@ struct orders {
     struct vip_config *vips; /* of agents, with how each stands in its flags */
     size_t vip_count, vip_capacity;
     struct guard_alive alive; /* the last heartbeat; limit_ms 0 for none */
+    struct guard_alone alone;
     uint64_t top;             /* the highest token that was ever owned */
 };
 
@@ -26,6 +27,7 @@ void orders_put_head(struct hf_buf *buf, const uint8_t boot[ORDERS_BOOT_BYTES], 
 void orders_put_want(struct hf_buf *buf, const struct guard_want *want);
 void orders_put_vip(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing);
 void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive);
+void orders_put_alone(struct hf_buf *buf, const struct guard_alone *alone);
 /* HF_REFUSED, with orders empty, if it is no file of orders; empty and NULL if it is another boot's. */
 struct hf_error *orders_decode(const void *bytes, size_t length, const uint8_t boot[ORDERS_BOOT_BYTES],
                                struct orders *orders) HF_MUST_CHECK;

@@ -181,6 +181,9 @@ void owner_order(struct guard *guard, const struct guard_event *event)
     case GUARD_REVOKE:
         owner_revoke(guard, &frame->revoke);
         break;
+    case GUARD_SERVE_ALONE:
+        alone_order(guard, &frame->alone);
+        break;
     case GUARD_HINT:
         owner_hint(guard, &frame->hint);
         break;

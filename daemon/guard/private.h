@@ -195,6 +195,7 @@ struct guard {
     struct lock *changed_locks;
     uint64_t losses, top_token;
     struct server *servers;
+    struct guard_alone alone;
     struct guard_right right;
     int64_t quorate_until; /* 0 or NEVER from holdfastd; after a restart, the inherited gates' deadline */
 
@@ -426,6 +427,15 @@ void lifecycle_reap(struct guard *guard, struct group *group);
 void agents_order(struct guard *guard, const struct guard_event *event);
 /* The result of making a macvlan interface. */
 void agents_macvlan_made(struct guard *guard, const char *fault);
+
+/* --- alone.c: serving without a majority of the lock servers --- */
+
+void alone_order(struct guard *guard, const struct guard_alone *order);
+void alone_inherit(struct guard *guard, const struct guard_alone *saved);
+/* Before each event, because the process may have been paused. */
+void alone_expire(struct guard *guard);
+/* About once a second. */
+void alone_check(struct guard *guard);
 
 /* --- owner.c: orders of holdfastd, and its absence --- */
 

@@ -338,6 +338,7 @@ void reports_tell_all(struct guard *guard, uint64_t client)
     update_tell(guard, &client, GUARD_WATCHDOG, &guard->watchdog, sizeof(guard->watchdog));
     update_tell(guard, &client, GUARD_CLOCK, &guard->clock, sizeof(guard->clock));
     update_tell(guard, &client, GUARD_RIGHT, &guard->right, sizeof(guard->right));
+    update_tell(guard, &client, GUARD_ALONE, &guard->alone, sizeof(guard->alone));
     update_tell(guard, &client, GUARD_BOOT, guard->settings.lease.boot, FRAME_BOOT_BYTES);
 }
 

@@ -57,6 +57,7 @@ static void say(struct peer *peer, const struct guard_frame *frame)
         (frame->type == GUARD_FAILOVER && !(peer->hears & GUARD_HEARS_FAILOVER)) ||
         (frame->type == GUARD_PATH && !(peer->hears & GUARD_HEARS_PATHS)) ||
         (frame->type == GUARD_LINK_FAULT && !(peer->hears & GUARD_HEARS_LINK_FAULTS)) ||
+        (frame->type == GUARD_ALONE && !(peer->hears & GUARD_HEARS_ALONE)) ||
         (frame->type == GUARD_BOOT && !(peer->hears & GUARD_HEARS_BOOT)) ||
         (frame->type == GUARD_RIGHT && !(peer->hears & GUARD_HEARS_RIGHT)))
         return;

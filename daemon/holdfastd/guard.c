@@ -41,11 +41,22 @@ struct guard_side {
     uint32_t limit_ms;     /* 0: there are no locks, and no heartbeat */
     struct node_duty duty; /* the last that was said */
     struct guard_alive said;
+    enum node_alone alone; /* of the last NODE_LOCK event */
     char *facts; /* of the last NODE_FACTS event */
     qb_loop_timer_handle beat, silence, absence;
 };
 
 /* --- what the guard says --- */
+
+static enum node_alone alone_state(const struct guard_side *side)
+{
+    const struct guard_alone *alone = &guard_client_status(side->client)->alone;
+
+    /* A guard that has been gone for a lease serves nothing. */
+    if (!guard_client_status(side->client)->attached && !guard_client_owns(side->client, NODE_CLUSTER_LOCK, NULL))
+        return NODE_NOT_ALONE;
+    return !alone->active ? NODE_NOT_ALONE : alone->has_majority ? NODE_ALONE_WITH_SERVERS : NODE_ALONE;
+}
 
 static void tell_cluster_lock(struct guard_side *side)
 {
@@ -63,6 +74,7 @@ static void tell_cluster_lock(struct guard_side *side)
     lock.owned = guard_client_owns(side->client, NODE_CLUSTER_LOCK, &lock.token);
     lock.boot.known = guard_client_status(side->client)->boot_known;
     memcpy(lock.boot.id, guard_client_status(side->client)->boot, sizeof(lock.boot.id));
+    lock.alone = side->alone = alone_state(side);
     event.lock = &lock;
     side->step(side->context, &event);
 }
@@ -220,6 +232,8 @@ static void on_changed(void *context)
 {
     struct guard_side *side = context;
 
+    if (side->alone != alone_state(side))
+        tell_cluster_lock(side);
     tell_own_locks(side);
     if (guard_client_status(side->client)->attached)
         tell_vips(side);
@@ -323,6 +337,12 @@ void guard_side_hint(struct guard_side *side, const char *node, bool fenced)
 {
     if (side != NULL)
         guard_client_hint(side->client, node, fenced);
+}
+
+void guard_side_serve_alone(struct guard_side *side, bool active, uint64_t term)
+{
+    if (side != NULL)
+        guard_client_serve_alone(side->client, active, term);
 }
 
 void guard_side_revoke(struct guard_side *side, const char *node, const struct node_boot *boot)

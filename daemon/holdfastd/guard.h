@@ -50,6 +50,8 @@ void guard_side_unwant(struct guard_side *side, const char *lock);
 void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank);
 void guard_side_quorum(struct guard_side *side, bool quorate, uint32_t notice_ms);
 void guard_side_hint(struct guard_side *side, const char *node, bool fenced);
+/* And NODE_SERVE_ALONE. */
+void guard_side_serve_alone(struct guard_side *side, bool active, uint64_t term);
 /* And NODE_REVOKE. */
 void guard_side_revoke(struct guard_side *side, const char *node, const struct node_boot *boot);
 /* To be said after each step; what is new goes to the guard at once. */

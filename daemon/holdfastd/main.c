@@ -210,6 +210,9 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     case NODE_QUORATE:
         guard_side_quorum(daemon->guard, effect->level != 0, corosync_notice_ms(daemon->corosync));
         break;
+    case NODE_SERVE_ALONE:
+        guard_side_serve_alone(daemon->guard, effect->level != 0, effect->ticket);
+        break;
     case NODE_REVOKE:
         guard_side_revoke(daemon->guard, effect->resource, &effect->boot);
         break;

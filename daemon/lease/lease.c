@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "daemon/lease/mutant.h"
+#include "proto/lock/term.h"
 
 enum { SENT_RING = 256 }; /* frames to one server whose answers may still come, at least */
 enum { BUCKETS = 128 };   /* in which locks are found by name */
@@ -20,6 +21,9 @@ enum { BUCKETS = 128 };   /* in which locks are found by name */
 #define HOLD_DOWN_MAX (INT64_C(60000) * NS_PER_MS)
 /* How long a second connection to one server stays unused, before it is asked again whom it reaches. */
 #define PARKED_TIME (INT64_C(10000) * NS_PER_MS)
+
+/* The time for another owner to reconnect, and to learn that this node serves alone. */
+#define RIVAL_TIME (INT64_C(5000) * NS_PER_MS)
 
 enum bid { BID_NONE, BID_ASKED, BID_GRANTED, BID_DENIED };
 
@@ -60,6 +64,8 @@ struct lock {
     int64_t bid_end;    /* BIDDING: given back in any case */
     int64_t deadline;   /* OWNING, CLOSING: what the gate was told */
     int64_t owned_since;
+    int64_t alone_until;   /* the end of the lease that this node has granted itself; 0 for none */
+    int64_t unopposed_at;  /* while serving alone: when no majority last held the lock for another node */
     int64_t next_ask;      /* OWNING, CLOSING: RENEW; WAITING: WAIT */
     int64_t not_before;    /* no bid before */
     int64_t urgent_before; /* nor, if one is urged, before this: not_before without the hold-down */
@@ -109,6 +115,7 @@ struct lease {
     int64_t renew;  /* ns */
     uint64_t random;
     uint64_t last_session;
+    uint64_t alone_floor; /* 0 unless this node serves alone */
     int64_t open_until;   /* what an earlier process of this boot opened may be open until then */
     int64_t refreshed_at; /* when all servers were asked for their terms */
     struct server servers[LEASE_SERVERS_MAX];
@@ -340,13 +347,52 @@ static int64_t majority_until(const struct lease *lease, const struct lock *lock
     return majority_time(lease, times);
 }
 
-/* When a majority of the servers that we reach is free for us, as far as they said. */
-static int64_t majority_free(const struct lease *lease, const struct lock *lock)
+static uint64_t higher(uint64_t a, uint64_t b)
 {
-    int64_t times[LEASE_SERVERS_MAX] = {0};
+    return a > b ? a : b;
+}
+
+static bool can_grant(const struct server *server)
+{
+    return server->welcomed && server->known && server->ready_at <= server->last_heard;
+}
+
+static bool reaches_majority(const struct lease *lease)
+{
+    unsigned count = 0;
 
     for (unsigned i = 0; i < lease->config.servers; i++)
+        count += can_grant(&lease->servers[i]);
+    return count >= lease->majority;
+}
+
+static bool is_taken(const struct lease *lease, const struct lock *lock)
+{
+    unsigned held = 0;
+
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        held += lock->views[i].held;
+    return held >= lease->majority;
+}
+
+/* When a majority of the servers that we reach is free for us, as far as they said.  A server that was away
+ * while a node began to serve alone is no freer than one that knows about it. */
+static int64_t majority_free(const struct lease *lease, const struct lock *lock)
+{
+    int64_t times[LEASE_SERVERS_MAX] = {0}, newest_free = 0;
+    uint64_t terms[LEASE_SERVERS_MAX] = {0}, newest = 0;
+
+    for (unsigned i = 0; i < lease->config.servers; i++) {
         times[i] = lease->servers[i].welcomed ? lock->views[i].free_at : NEVER;
+        terms[i] = higher(lease->servers[i].top, lock->views[i].seen);
+        if (terms[i] > newest && can_grant(&lease->servers[i])) {
+            newest = terms[i];
+            newest_free = times[i];
+        }
+    }
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        if (term_has_jumped(terms[i], newest) && times[i] < newest_free)
+            times[i] = newest_free;
     sort(times, lease->config.servers); /* falling: the majority-th smallest is this one */
     return times[lease->config.servers - lease->majority];
 }
@@ -358,6 +404,7 @@ static int64_t majority_free(const struct lease *lease, const struct lock *lock)
  * no longer count. */
 static void release_all(const struct step *step, struct lock *lock, bool say, const char *successor)
 {
+    lock->alone_until = 0;
     for (unsigned i = 0; i < step->lease->config.servers; i++) {
         struct view *view = &lock->views[i];
         struct server *server = &step->lease->servers[i];
@@ -396,7 +443,7 @@ static void become_owner(const struct step *step, struct lock *lock, uint64_t to
     lock->state = LEASE_OWNING;
     lock->token = token;
     lock->deadline = until;
-    lock->owned_since = step->now;
+    lock->owned_since = lock->unopposed_at = step->now;
     lock->next_ask = next_round(step);
     lock->backoff = 0;
     update = add_update(step, LEASE_OPEN_GATE);
@@ -453,15 +500,20 @@ static void give_back(const struct step *step, struct lock *lock)
     lock->next_ask = step->now;
 }
 
+static uint64_t top_term(const struct lease *lease, const struct lock *lock)
+{
+    uint64_t term = higher(lock->top_asked, lease->config.floor);
+
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        term = higher(term, lock->views[i].seen);
+    return term;
+}
+
 static void start_bid(const struct step *step, struct lock *lock)
 {
     struct lease *lease = step->lease;
-    uint64_t term = lock->top_asked > lease->config.floor ? lock->top_asked : lease->config.floor;
 
-    for (unsigned i = 0; i < lease->config.servers; i++)
-        if (lock->views[i].seen > term)
-            term = lock->views[i].seen;
-    lock->bid_term = lock->top_asked = term + 1;
+    lock->bid_term = lock->top_asked = top_term(lease, lock) + 1;
     lock->bid_until = step->now + lease->config.lease_ms * NS_PER_MS / 2;
     lock->bid_end = step->now + BID_LEASES * lease->config.lease_ms * NS_PER_MS;
     lock->state = LEASE_BIDDING;
@@ -533,11 +585,80 @@ static bool kept_for_us(const struct lease *lease, const struct lock *lock)
     return count >= lease->majority;
 }
 
+/* --- serving alone --- */
+
+/* A majority that is within reach decides as usual. */
+static bool grants_itself(const struct lease *lease)
+{
+    return lease->alone_floor != 0 && !reaches_majority(lease);
+}
+
+/* When all of the remaining servers are free. */
+static int64_t remaining_free(const struct lease *lease, const struct lock *lock)
+{
+    int64_t free = 0;
+
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        if (can_grant(&lease->servers[i]) && lock->views[i].free_at > free)
+            free = lock->views[i].free_at;
+    return free;
+}
+
+static void take_alone(const struct step *step, struct lock *lock)
+{
+    struct lease *lease = step->lease;
+
+    lease->config.floor = higher(lease->config.floor, lease->alone_floor);
+    lock->top_asked = top_term(lease, lock) + 1;
+    lock->drain_ms = lock->next_drain_ms;
+    lock->alone_until = step->now + lease->usable;
+    become_owner(step, lock, lock->top_asked, lock->alone_until);
+    lock->next_ask = step->now;
+    ask_all(step, lock);
+}
+
+/* Servers that restart hold a lock for its former owner, for one lease and drain.  If a majority holds it for
+ * much longer, that owner is alive and does not give way, so this node must. */
+static void renew_alone(const struct step *step, struct lock *lock)
+{
+    const struct lease *lease = step->lease;
+    int64_t hold = (lease->config.lease_ms + (int64_t)lock->drain_ms) * NS_PER_MS;
+
+    if (lease->alone_floor == 0 || lock->token <= lease->alone_floor || step->now < lock->next_ask ||
+        step->now >= lock->deadline)
+        return;
+    if (!is_taken(lease, lock))
+        lock->unopposed_at = step->now;
+    if (step->now - lock->unopposed_at < 3 * hold + RIVAL_TIME)
+        lock->alone_until = step->now + lease->usable;
+}
+
+/* Whether a server holds the lock for a node that serves alone, of which our majority knew nothing. */
+static bool is_superseded(const struct lease *lease, const struct lock *lock)
+{
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        if (lock->views[i].held && term_has_jumped(lock->token, lock->views[i].seen))
+            return true;
+    return false;
+}
+
+/* --- from one state to the next --- */
+
+static int64_t owned_until(const struct lease *lease, const struct lock *lock)
+{
+    int64_t until = majority_until(lease, lock, lock->token, false);
+
+    if (until < lock->alone_until)
+        until = lock->alone_until;
+    return until > lock->deadline && is_superseded(lease, lock) ? lock->deadline : until;
+}
+
 /* A hold-down lets others go first.  Where nobody went for a lease, all that are left hold down, and it would
  * only keep everybody waiting. */
 static int64_t bid_time(const struct lease *lease, const struct lock *lock)
 {
-    int64_t free = majority_free(lease, lock), not_before = lock->not_before, left;
+    int64_t free = grants_itself(lease) ? remaining_free(lease, lock) : majority_free(lease, lock);
+    int64_t not_before = lock->not_before, left;
 
     if (free == NEVER || lock->rank == LEASE_RANK_WATCH)
         return NEVER;
@@ -578,10 +699,12 @@ static void settle(const struct step *step, struct lock *lock)
         if (HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE) && lock->token > 0 &&
             (until = majority_until(step->lease, lock, lock->token, false)) > step->now)
             become_owner(step, lock, lock->token, until);
-        else if (step->now >= bid_time(step->lease, lock))
-            start_bid(step, lock);
-        else
+        else if (step->now < bid_time(step->lease, lock))
             ask_all(step, lock);
+        else if (grants_itself(step->lease))
+            take_alone(step, lock);
+        else
+            start_bid(step, lock);
         break;
     case LEASE_BIDDING:
         until = majority_until(step->lease, lock, lock->bid_term, true);
@@ -592,7 +715,8 @@ static void settle(const struct step *step, struct lock *lock)
         break;
     case LEASE_OWNING:
     case LEASE_CLOSING:
-        until = majority_until(step->lease, lock, lock->token, false);
+        renew_alone(step, lock);
+        until = owned_until(step->lease, lock);
         if (until <= step->now) {
             expire(step, lock);
             break;
@@ -896,7 +1020,9 @@ static void teach(const struct step *step)
     struct lease *lease = step->lease;
     uint64_t floor;
 
-    if (!find_floor(lease, &floor))
+    if (grants_itself(lease))
+        floor = higher(lease->alone_floor, lease_top_term(lease));
+    else if (!find_floor(lease, &floor))
         return;
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct server *server = &lease->servers[i];
@@ -1274,6 +1400,7 @@ struct lease *lease_new(const struct lease_config *config)
     lease->config = *config;
     lease->majority = config->servers / 2 + 1;
     lease->renew = config->lease_ms * NS_PER_MS / 4;
+    lease->usable = usable_of(lease, config->lease_ms);
     lease->random = config->seed;
     for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++) {
         lease->servers[i].seq = FIRST_SEQ;
@@ -1342,6 +1469,10 @@ void lease_step(struct lease *lease, const struct lease_event *event, struct lea
     case LEASE_REVOKE:
         revoke_boot(&step, event);
         break;
+    case LEASE_ALONE:
+        lease->alone_floor = event->floor;
+        touch_all(&step);
+        break;
     }
     send_sums(&step);
     settle_due(&step);
@@ -1372,6 +1503,30 @@ int64_t lease_deadline(const struct lease *lease)
     return deadline;
 }
 
+uint64_t lease_top_term(const struct lease *lease)
+{
+    uint64_t term = lease->config.floor;
+
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        term = higher(term, lease->servers[i].top);
+    for (size_t i = 0; i < lease->lock_count; i++)
+        term = higher(term, top_term(lease, lease->slots[i].lock));
+    return term;
+}
+
+bool lease_has_majority(const struct lease *lease, int64_t now)
+{
+    if (!reaches_majority(lease))
+        return false;
+    for (size_t i = 0; i < lease->lock_count; i++) {
+        const struct lock *lock = lease->slots[i].lock;
+
+        if (lock->alone_until != 0 && majority_until(lease, lock, lock->token, false) <= now)
+            return false;
+    }
+    return true;
+}
+
 const char *lease_take_changed(struct lease *lease)
 {
     struct lock *lock = lease->changed;
@@ -1386,7 +1541,6 @@ const char *lease_take_changed(struct lease *lease)
 bool lease_lock_status(const struct lease *lease, const char *name, struct lease_lock_status *status)
 {
     const struct lock *lock = find_lock(lease, name);
-    unsigned held = 0;
 
     *status = (struct lease_lock_status){.holder = ""};
     if (lock == NULL)
@@ -1398,9 +1552,7 @@ bool lease_lock_status(const struct lease *lease, const char *name, struct lease
         return true;
     }
     status->not_before = lock->not_before;
-    for (unsigned i = 0; i < lease->config.servers; i++)
-        held += lock->views[i].held;
-    status->taken = lock->state == LEASE_WAITING && held >= lease->majority;
+    status->taken = lock->state == LEASE_WAITING && is_taken(lease, lock);
     for (unsigned i = 0; i < lease->config.servers; i++)
         if (lease->servers[i].welcomed && lock->views[i].holder[0] != '\0')
             status->holder = lock->views[i].holder;

@@ -53,6 +53,7 @@ enum lease_input {
     LEASE_URGE,        /* nobody seems to have it: a hold-down after a loss no longer counts */
     LEASE_GATE_CLOSED, /* after CLOSE_GATE with verify: everything this lock covers has stopped */
     LEASE_REVOKE,      /* a boot of another node was fenced: the servers that are reached now are told */
+    LEASE_ALONE,       /* begin or end to own locks without a majority: "Serving alone" in doc/protocol.md */
 };
 
 struct lease_event {
@@ -68,6 +69,7 @@ struct lease_event {
     const char *successor; /* HANDOVER: a node's name, or NULL for whoever comes */
     const char *node;      /* REVOKE */
     const uint8_t *boot;   /* REVOKE: FRAME_BOOT_BYTES */
+    uint64_t floor;        /* ALONE: such locks have tokens above this; 0 ends it */
 };
 
 enum lease_action {
@@ -115,6 +117,11 @@ void lease_reserve(struct lease *lease, const char *lock, struct lease_updates *
 void lease_step(struct lease *lease, const struct lease_event *event, struct lease_updates *updates);
 /* When a TICK is due, CLOCK_BOOTTIME ns; INT64_MAX for never. */
 int64_t lease_deadline(const struct lease *lease);
+
+/* The highest term of any lock that this node has seen or asked for. */
+uint64_t lease_top_term(const struct lease *lease);
+/* Whether a majority of the servers is able to grant, and has granted every lock that this node owns. */
+bool lease_has_majority(const struct lease *lease, int64_t now);
 
 /* --- for status --- */
 

@@ -430,6 +430,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     node->utc_offset = event->utc_offset;
     dispatch(node, event);
     servers_settle(node);
+    serve_alone_settle(node);
     copies_settle(node);
     discarded_settle(node);
     inquiries_settle(node);
@@ -467,6 +468,7 @@ int64_t node_deadline(const struct node *node)
                         started_deadline(node),
                         copies_deadline(node),
                         servers_deadline(node),
+                        serve_alone_deadline(node),
                         discarded_deadline(node),
                         inquiries_deadline(node),
                         alerts_deadline(node),

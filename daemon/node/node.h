@@ -93,8 +93,16 @@ enum node_input {
     NODE_TICK,           /* node_deadline() was reached */
 };
 
+/* Whether a node serves without a majority, at an administrator's request (quorum/serve_alone.c). */
+enum node_alone {
+    NODE_NOT_ALONE,
+    NODE_ALONE,
+    NODE_ALONE_WITH_SERVERS, /* a majority of the lock servers has granted its locks */
+};
+
 /* The lock `cluster`, as the guard of this node sees it. */
 struct node_lock {
+    enum node_alone alone;
     struct node_boot boot; /* of this machine */
     bool configured; /* there are lock servers */
     bool is_arranged; /* ... which are the nodes: quorum needs the lock from when somebody had it first */
@@ -269,6 +277,7 @@ enum node_effect_type {
     NODE_VIP_PRIORITY,    /* tell the guard: of VIP resource, level is the priority (0: never by itself),
                              interval_ms the rank */
     NODE_QUORATE,      /* tell the guard: whether corosync counts this partition as quorate, level 1 or 0 */
+    NODE_SERVE_ALONE,  /* tell the guard: level 1 begins, 0 ends; ticket is the term of the configuration */
     NODE_REVOKE,       /* tell the guard: this boot of node resource was fenced */
     NODE_HINT,         /* tell the guard: node resource is not heard any more; level 1: it was fenced */
     NODE_FENCE,        /* run fence agent resource with bytes as its input, for at most interval_ms */

@@ -111,6 +111,8 @@ static void query_node(struct node *node, uint64_t client)
                       coordinator_last_transition(node));
     if (cib_replica_member_release(node->replica, dc, version))
         hf_buf_printf(&text, " dc-version=\"%s\"", version);
+    if (serve_alone_member(node) != 0)
+        hf_buf_puts(&text, " alone=\"true\"");
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");
@@ -478,6 +480,30 @@ static void handle_accept_loss(struct node *node, uint64_t client, const xmlNode
     node_reply(node, client, error, NULL, NULL);
 }
 
+static struct hf_error *serve_alone(struct node *node, const char *action)
+{
+    if (strcmp(action, "check") == 0)
+        return serve_alone_check(node);
+    if (strcmp(action, "begin") == 0)
+        return serve_alone_begin(node);
+    if (strcmp(action, "cancel") != 0)
+        return hf_error_new(HF_USAGE, "action '%s', expected check, begin or cancel", action);
+    serve_alone_cancel(node);
+    return NULL;
+}
+
+static void handle_serve_alone(struct node *node, uint64_t client, const xmlNode *request, const char *text,
+                               size_t length)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < node->n_names && error == NULL; i++)
+        error = access_node(node, "override the quorum of", node->names[i].name);
+    if (error == NULL)
+        error = serve_alone(node, hf_xml_get_or(request, "action", ""));
+    node_reply(node, client, error, NULL, NULL);
+}
+
 static void handle_fence(struct node *node, uint64_t client, const xmlNode *request, const char *text,
                          size_t length)
 {
@@ -793,6 +819,7 @@ static const struct request requests[] = {
     {"shutdown", "node", false, handle_shutdown},
     {"confirm-off", "node", false, handle_confirm},
     {"accept-loss", "", false, handle_accept_loss},
+    {"serve-alone", "action", false, handle_serve_alone},
     {"fence", "node action timeout", false, handle_fence},
     {"fence-test", "subject timeout", false, handle_fence_test},
     {"forget-fencing", "node", false, handle_forget_fencing},

@@ -94,6 +94,9 @@ static struct sched_reason node_reason(struct run *run, const struct node *node)
     } else if (node->standby_onfail) {
         reason.kind = SCHED_CAUSE_NODE_STANDBY;
         standby_words(run, node, &reason);
+    } else if (node->standby && !sc_true(sc_attr(&node->attrs, "standby"))) {
+        reason.kind = SCHED_CAUSE_NODE_STANDBY;
+        reason.cause = "the node is in standby while another node serves alone";
     } else if (node->standby) {
         reason.kind = SCHED_CAUSE_NODE_STANDBY;
         reason.cause = "the node is in standby";

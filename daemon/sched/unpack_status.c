@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#include "proto/attributes.h"
+
 /* When the node became a member: -1 unknown, 0 it is not, else a time. */
 static int64_t member_since(const struct run *run, const xmlNode *state)
 {
@@ -248,6 +250,25 @@ static bool unpack_histories(struct run *run, bool all)
     return any;
 }
 
+static bool serves_alone(const struct node *node)
+{
+    return node->online && sc_attr(&node->attrs, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != NULL;
+}
+
+/* While one node serves alone, the others may be unable to get a lock, so nothing must move to them. */
+static void stand_by_for_survivor(struct run *run)
+{
+    bool any = false;
+
+    for (int i = 0; i < run->by_name.n; i++)
+        any = any || serves_alone(run->by_name.at[i]);
+    for (int i = 0; any && i < run->by_name.n; i++) {
+        struct node *node = run->by_name.at[i];
+        if (node->online && !node->remote && !serves_alone(node))
+            node->standby = true;
+    }
+}
+
 void sc_unpack_status(struct run *run)
 {
     HF_XML_EACH (state, run->status, "node_state") {
@@ -256,6 +277,7 @@ void sc_unpack_status(struct run *run)
             node->state = state;
         unpack_state(run, state);
     }
+    stand_by_for_survivor(run);
     while (unpack_histories(run, false))
         ;
     unpack_histories(run, run->fencing_enabled);

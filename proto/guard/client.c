@@ -584,6 +584,10 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
         memcpy(status->boot, frame->boot, sizeof(status->boot));
         status->boot_known = true;
         return true;
+    case GUARD_ALONE:
+        status->alone = frame->alone;
+        status->alone_known = true;
+        return true;
     case GUARD_RIGHT:
         status->right = frame->right;
         status->right_known = true;
@@ -669,7 +673,7 @@ static bool try_to_connect(struct guard_client *client)
     const struct guard_frame hello = {.type = GUARD_HELLO,
                                       .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
-                                                  GUARD_HEARS_LINK_FAULTS,
+                                                  GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;
@@ -826,6 +830,12 @@ void guard_client_hint(struct guard_client *client, const char *node, bool fence
     guard_copy(frame.hint.node, sizeof(frame.hint.node), node);
     if (client->synced)
         say(client, &frame);
+}
+
+void guard_client_serve_alone(struct guard_client *client, bool active, uint64_t term)
+{
+    if (client->synced && client->status.alone_known)
+        say(client, &(struct guard_frame){.type = GUARD_SERVE_ALONE, .alone = {.active = active, .term = term}});
 }
 
 void guard_client_revoke(struct guard_client *client, const char *node, const uint8_t boot[FRAME_BOOT_BYTES])

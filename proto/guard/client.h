@@ -37,6 +37,8 @@ struct guard_status {
     struct guard_watchdog watchdog;
     struct guard_clock clock;
     struct guard_right right;
+    struct guard_alone alone;
+    bool alone_known; /* a guard before version 0.3.0 cannot serve alone */
     uint8_t boot[FRAME_BOOT_BYTES];
     bool boot_known;  /* a guard of the first release does not say it */
     bool right_known; /* a guard of the first release says nothing of it */
@@ -89,6 +91,8 @@ struct hf_error *guard_client_priority(struct guard_client *client,
 void guard_client_quorum(struct guard_client *client, const struct guard_quorum *quorum);
 /* A node left (fenced: and is certainly off): its VIPs may be free.  Not kept. */
 void guard_client_hint(struct guard_client *client, const char *node, bool fenced);
+/* Begins or ends serving alone.  Said once, if the guard is there and can do it: only the guard keeps this state. */
+void guard_client_serve_alone(struct guard_client *client, bool active, uint64_t term);
 /* This boot of a node was fenced.  Said once, if the guard is there and can do it: else its locks run out. */
 void guard_client_revoke(struct guard_client *client, const char *node, const uint8_t boot[FRAME_BOOT_BYTES]);
 

@@ -310,6 +310,13 @@ static void put_body(struct hf_buf *buf, const struct guard_frame *frame)
         hf_put_string(buf, frame->revoke.node);
         hf_buf_add(buf, frame->revoke.boot, FRAME_BOOT_BYTES);
         break;
+    case GUARD_SERVE_ALONE:
+    case GUARD_ALONE:
+        hf_put_u8(buf, frame->alone.active);
+        hf_put_u8(buf, frame->alone.has_majority);
+        hf_put_u64(buf, frame->alone.term);
+        hf_put_u64(buf, (uint64_t)frame->alone.seen_at);
+        break;
     case GUARD_BOOT:
         hf_buf_add(buf, frame->boot, FRAME_BOOT_BYTES);
         break;
@@ -535,6 +542,13 @@ static bool get_body(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_REVOKE:
         guard_get_text(reader, frame->revoke.node, sizeof(frame->revoke.node));
         get_boot(reader, frame->revoke.boot);
+        return true;
+    case GUARD_SERVE_ALONE:
+    case GUARD_ALONE:
+        frame->alone.active = guard_get_bool(reader);
+        frame->alone.has_majority = guard_get_bool(reader);
+        frame->alone.term = hf_get_u64(reader);
+        frame->alone.seen_at = (int64_t)hf_get_u64(reader);
         return true;
     case GUARD_BOOT:
         get_boot(reader, frame->boot);

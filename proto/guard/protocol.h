@@ -56,6 +56,7 @@ enum guard_frame_type {
     GUARD_QUORUM = 14,       /* quorum */
     GUARD_HINT = 15,         /* hint */
     GUARD_REVOKE = 16,       /* revoke; to a guard that has said BOOT */
+    GUARD_SERVE_ALONE = 17,  /* alone: active and term; to a guard that has said ALONE */
     GUARD_LOCK = 65,         /* from the guard: lock */
     GUARD_TIMES = 66,        /* times: leases that were extended */
     GUARD_ADDRESS = 67,      /* address; gone if it is no longer known */
@@ -74,6 +75,7 @@ enum guard_frame_type {
     GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
     GUARD_PATH = 96,      /* path: only before SYNCED, and only with GUARD_HEARS_PATHS */
     GUARD_LINK_FAULT = 97, /* link_fault: only before SYNCED, and only with GUARD_HEARS_LINK_FAULTS */
+    GUARD_ALONE = 98,      /* alone: only with GUARD_HEARS_ALONE */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
@@ -88,6 +90,7 @@ enum guard_hears {
     GUARD_HEARS_ROUNDS = 64,
     GUARD_HEARS_PATHS = 1 << 12,
     GUARD_HEARS_LINK_FAULTS = 1 << 13,
+    GUARD_HEARS_ALONE = 1 << 14,
 };
 
 /* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */
@@ -238,6 +241,14 @@ struct guard_revoke {
     uint8_t boot[FRAME_BOOT_BYTES];
 };
 
+/* Whether this node may own locks without a majority of the lock servers. */
+struct guard_alone {
+    bool active;
+    bool has_majority; /* a majority has granted its locks nevertheless */
+    uint64_t term;     /* from holdfastd: the highest that it knows; from the guard: tokens are above it */
+    int64_t seen_at;   /* when a guard last ran in this state */
+};
+
 /* What became of an agent's order. */
 struct guard_answer {
     uint32_t serial;
@@ -274,6 +285,7 @@ struct guard_frame {
         struct guard_quorum quorum;
         struct guard_hint hint;
         struct guard_revoke revoke;
+        struct guard_alone alone;
         uint8_t boot[FRAME_BOOT_BYTES];
         struct vip_state vip_state;
         struct guard_answer answer;

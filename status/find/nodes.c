@@ -12,6 +12,14 @@ static struct finding *add(struct findings *findings, enum finding_code code, bo
                         "node %s %s", node->name, state);
 }
 
+static bool another_serves_alone(const struct status_report *report, const struct status_node *node)
+{
+    for (size_t i = 0; i < report->problems.count; i++)
+        if (report->problems.item[i].code == FINDING_SERVING_ALONE)
+            return strcmp(report->problems.item[i].node, node->name) != 0;
+    return false;
+}
+
 /* Returns NULL if the node can take over resources. */
 static struct finding *find_state(const struct status_report *report, const struct status_node *node,
                                   struct findings *findings)
@@ -42,6 +50,11 @@ static struct finding *find_state(const struct status_report *report, const stru
     } else if (node->maintenance) {
         found = add(findings, FINDING_NODE_MAINTENANCE, node->n_resources > 0, node, "is in maintenance");
         finding_set_remedy(found, "holdfast node ready %s", node->name);
+    } else if (node->standby && another_serves_alone(report, node)) {
+        found =
+            add(findings, FINDING_NODE_STANDBY, false, node, "is in standby while another node serves alone");
+        found->cause = FINDING_SERVING_ALONE;
+        finding_set_remedy(found, "wait until a majority of the nodes and lock servers is back");
     } else if (node->standby) {
         found = add(findings, FINDING_NODE_STANDBY, false, node, "is in standby");
         finding_set_remedy(found, "holdfast node online %s", node->name);
@@ -116,6 +129,11 @@ void find_node_problems(const struct status_report *report, struct findings *fin
                          problem->code == FINDING_NODE_PROBLEM ? problem->name : problem->node, problem->node,
                          "%s%s %s", problem->node, fencing ? "" : ":", problem->text);
 
+        if (problem->code == FINDING_SERVING_ALONE)
+            finding_set_remedy(finding,
+                               "bring back or replace the missing machines, and never start them "
+                               "where they cannot reach %s",
+                               problem->node);
         if (fencing) /* the other texts include their remedies */
             finding_set_remedy(finding, "after fixing the cause, run 'holdfast fence test'");
     }

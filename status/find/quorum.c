@@ -23,7 +23,9 @@ static void find_no_quorum(const struct status_report *report, struct findings *
                            strcmp(report->model->no_quorum_policy, "ignore") == 0 ? SEVERITY_DEGRADED
                                                                                   : SEVERITY_DOWN,
                            "", NULL, "no quorum");
-    finding_set_remedy(finding, "start the missing nodes or lock servers, or repair the network to them");
+    finding_set_remedy(
+        finding,
+        "start the missing nodes or lock servers, or repair the network to them; " REMEDY_SERVE_ALONE);
 }
 
 static bool lacks_lock_servers(const struct status_report *report)

@@ -153,14 +153,24 @@ void find_observed_problems(const struct status_report *report, struct findings 
     observed_judge(&observed);
 }
 
-char *observed_arbiter_name(const struct status_report *report, const char *server)
+static char *lock_host_name(const struct status_report *report, const char *server, bool is_arbiter)
 {
     struct observed observed = observed_read(report, NULL);
     struct lock_host host = lock_host_of(&observed, server);
-    char *name = host.is_arbiter ? hf_strdup(host.name) : NULL;
+    char *name = host.is_arbiter == is_arbiter ? hf_strdup(host.name) : NULL;
 
     observed_clear(&observed);
     return name;
+}
+
+char *observed_arbiter_name(const struct status_report *report, const char *server)
+{
+    return lock_host_name(report, server, true);
+}
+
+char *observed_lock_node(const struct status_report *report, const char *server)
+{
+    return lock_host_name(report, server, false);
 }
 
 void observed_judge_without_cluster(const struct status_fresh_facts *fresh, size_t count,

@@ -13,5 +13,7 @@ bool observed_may_run(const xmlNode *cib, const char *id, const char *node);
 
 /* Returns the name of the arbiter that runs this lock server, or NULL. The caller frees the result. */
 char *observed_arbiter_name(const struct status_report *report, const char *server);
+/* The name of the node that runs this lock server, or NULL. The caller frees the result. */
+char *observed_lock_node(const struct status_report *report, const char *server);
 
 #endif

@@ -232,6 +232,7 @@ table() {
 2 json cluster disable
 2 json cluster wait_for_startup 1
 2 json cluster accept-loss
+2 json cluster serve-alone
 2 json cluster init
 3 json haproxy status
 3 json haproxy drain web/a

@@ -284,6 +284,10 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
     case NODE_QUORATE:
         guard_side_quorum(daemon->guard, effect->level != 0, (uint32_t)world_notice_ms(cluster->world));
         break;
+    case NODE_SERVE_ALONE:
+        machine->served_alone = true;
+        guard_side_serve_alone(daemon->guard, effect->level != 0, effect->ticket);
+        break;
     case NODE_REVOKE:
         guard_side_revoke(daemon->guard, effect->resource, &effect->boot);
         break;

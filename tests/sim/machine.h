@@ -81,6 +81,7 @@ struct machine {
     bool no_carrier;    /* on eth1, the second interface for VIPs */
     bool link_down;     /* the interface of its VIPs */
     bool first_release; /* its guard knows nothing of arranged servers */
+    bool served_alone;  /* it was allowed to own locks without a majority */
     unsigned shots;
     int64_t halted_at;
     bool abandoned;      /* its maintenance was ended while it was unreachable */

@@ -201,7 +201,7 @@ static void promises_counted_on(struct machine *machine, struct judged_lock *loc
     lock->until = until;
     for (unsigned i = 0; i < cluster->n_servers; i++)
         covering += lock->promises[i].holder == machine && lock->promises[i].until >= until;
-    if (covering <= cluster->n_servers / 2)
+    if (covering <= cluster->n_servers / 2 && !machine->served_alone)
         judge_fail(cluster, "a lease is a majority's",
                    "%s counts on %s for longer than %u of %u servers keep it", machine->name, lock->name,
                    cluster->n_servers - covering, cluster->n_servers);

@@ -249,6 +249,18 @@ static void test_link_fault_bytes(void **state)
     assert_memory_equal(&read.link_fault, &frame.link_fault, sizeof(read.link_fault));
 }
 
+static void test_alone_bytes(void **state)
+{
+    static const uint8_t bytes[] = {1, 98, 1, 0, 0, 0, 0, 0, 0, 0x0f, 0x42, 0x45, 0, 0, 0, 0, 0, 0, 1, 0};
+    struct guard_frame frame;
+
+    assert_null(guard_decode(bytes, sizeof(bytes), &frame));
+    assert_int_equal(frame.type, GUARD_ALONE);
+    assert_true(frame.alone.active && !frame.alone.has_majority);
+    assert_int_equal(frame.alone.term, 1000005);
+    assert_int_equal(frame.alone.seen_at, 256);
+}
+
 static void test_cut_and_long(void **state)
 {
     struct guard_frame frames[32];
@@ -481,6 +493,7 @@ int main(void)
         cmocka_unit_test(test_members_arrive),
         cmocka_unit_test(test_cut_and_long), cmocka_unit_test(test_path_bytes),
         cmocka_unit_test(test_link_fault_bytes),
+        cmocka_unit_test(test_alone_bytes),
         cmocka_unit_test(test_malformed),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_addresses),

@@ -736,9 +736,47 @@ static void a_ping_is_a_heartbeat(void **state)
     end(&w);
 }
 
+static void test_servers_that_missed_a_survivor_are_not_free(void **state)
+{
+    struct world w;
+
+    begin(&w, 0);
+    answer_seq(&w, 2, w.head[2].seq, FRAME_HELD, 1000005, L);
+    answer(&w, 0, FRAME_FREE, 4);
+    answer(&w, 1, FRAME_FREE, 4);
+    assert_int_equal(w.items[0][0].op, FRAME_WAIT);
+    answer_seq(&w, 2, 0, FRAME_FREE, 1000005, 0);
+    assert_int_equal(w.items[0][0].op, FRAME_ACQUIRE);
+    assert_int_equal(w.items[0][0].term, 1000006);
+    end(&w);
+}
+
+static void test_a_survivor_respects_the_remaining_server(void **state)
+{
+    struct world w;
+
+    begin(&w, 0);
+    step(&w, (struct lease_event){.type = LEASE_LINK_DOWN, .server = 1});
+    step(&w, (struct lease_event){.type = LEASE_LINK_DOWN, .server = 2});
+    answer_seq(&w, 0, w.head[0].seq, FRAME_HELD, 4, L / 2);
+    step(&w, (struct lease_event){.type = LEASE_ALONE, .floor = 1000004});
+    assert_null(find(&w, LEASE_OWNED));
+    tick(&w, L / 2 * MS);
+    assert_int_equal(find(&w, LEASE_OWNED)->token, 1000005);
+    assert_false(lease_has_majority(w.lease, w.now));
+    step(&w, (struct lease_event){.type = LEASE_ALONE});
+    tick(&w, L / 2 * MS);
+    assert_null(find(&w, LEASE_OPEN_GATE));
+    tick(&w, L / 2 * MS);
+    assert_non_null(find(&w, LEASE_LOST));
+    end(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_servers_that_missed_a_survivor_are_not_free),
+        cmocka_unit_test(test_a_survivor_respects_the_remaining_server),
         cmocka_unit_test(a_majority_owns_and_counts_from_the_sending),
         cmocka_unit_test(a_bid_is_won_at_its_own_term_alone),
         cmocka_unit_test(a_bidder_is_not_another_holder),

@@ -51,6 +51,8 @@ enum node_servers_flag {
     NODE_SERVERS_REACHES = 2, /* it reaches those that it would have all use */
     NODE_SERVERS_USES = 4,   /* its guard does: quorum gives no address there any more */
     NODE_SERVERS_SERVES = 8, /* the lock server there has the key */
+    NODE_SERVERS_ALONE = 16,    /* it serves alone */
+    NODE_SERVERS_MAJORITY = 32, /* ... but has its locks from a majority of the lock servers */
 };
 
 /* A fence agent's call.  The node that runs it makes the agent's input from its own copy of the

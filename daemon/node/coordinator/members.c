@@ -189,6 +189,19 @@ static bool left_something(struct node *node, const xmlNode *state, const char *
     return true;
 }
 
+/* `cluster serve-alone' includes `fence confirm' for the missing nodes.  The update follows the
+ * confirmations, and delays the next plan until they are in the CIB. */
+static void confirm_absent(struct node *node, struct hf_buf *update)
+{
+    char text[12];
+
+    for (uint32_t id; (id = serve_alone_take_absent(node)) != 0;) {
+        node->coordinator->confirming = (struct waiter){.from = serve_alone_member(node)};
+        fencing_confirm(node, node_name(node, id));
+        cib_status_set_node(update, node_id_text(id, text), "uname", node_name(node, id));
+    }
+}
+
 void members_mark_lost(struct node *node)
 {
     const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
@@ -216,6 +229,8 @@ void members_mark_lost(struct node *node)
         }
     }
     lost_mark_unknown(node, &update);
+    if (update.length == 0 && cib_replica_quorate(node->replica))
+        confirm_absent(node, &update);
     node->controller->marking = update.length > 0;
     node_status_update(node, &update, TICKET_OWN | OWN_MARK);
 }

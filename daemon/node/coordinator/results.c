@@ -146,7 +146,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
     case CIB_STATUS_ATTRIBUTE:
         if (hidden_attr_is(seen->name) ||
             strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||
-            strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0)
+            (strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0 &&
+             strcmp(seen->name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0))
             break; /* the scheduler does not use these */
         controller_want(node, "an attribute of a node changed");
         break;

@@ -600,7 +600,8 @@ static void put_remembered(struct node *node, struct hf_buf *update)
     CIB_EACH_PAIR (pair, xmlDocGetRootElement(remembered), CIB_ATTRIBUTES) {
         const char *name = pair.name;
 
-        if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name))
+        if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name) &&
+            strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
 }

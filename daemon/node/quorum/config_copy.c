@@ -12,6 +12,8 @@
  * that version did. */
 #include "daemon/node/quorum/private.h"
 
+#include "proto/lock/term.h"
+
 enum {
     AGAIN_MS = 500,
     BEHIND_MS = 5000,   /* delay of the servers' copy while no node is missing */
@@ -105,7 +107,8 @@ void copies_key(struct node *node, const char *key)
 
 static bool is_there(const struct node *node)
 {
-    return node->quorum->lock.configured && !node->quorum->copies->without;
+    return node->quorum->lock.configured && !node->quorum->copies->without &&
+           serve_alone_state(node) != NODE_ALONE;
 }
 
 /* Whether the servers store a copy and a configured node is missing. */
@@ -118,6 +121,18 @@ static bool is_ready(const struct node *node, uint32_t term)
 {
     return node->quorum->copies->state == COPY_OPEN && node->quorum->copies->based &&
            node->quorum->copies->term == term;
+}
+
+bool copies_are_stored(const struct node *node, uint32_t term)
+{
+    return node->quorum->copies->without ||
+           (is_needed(node) ? is_ready(node, term) : node->quorum->copies->learned);
+}
+
+/* An administrator who lets a node serve alone has chosen that node's configuration. */
+static bool accepts_loss(const struct node *node)
+{
+    return node->quorum->copies->accepts_loss || serve_alone_member(node) != 0;
 }
 
 void copies_quorum(const struct node *node, struct cib_event *event)
@@ -226,7 +241,7 @@ static void open_copy(struct node *node, uint32_t term)
     effect->bytes = hf_strdup(copies->keys);
     effect->length = strlen(copies->keys);
     effect->interval_ms =
-        copies->accepts_loss ? UINT32_MAX : (uint32_t)(cib_replica_generation(node->replica) >> 32);
+        accepts_loss(node) ? UINT32_MAX : (uint32_t)(cib_replica_generation(node->replica) >> 32);
 }
 
 void copies_servers(struct node *node, int64_t at)
@@ -362,6 +377,23 @@ static void say(struct node *node, const char *trouble)
     problems_take(node, "copy", trouble);
 }
 
+void copies_reset(struct node *node)
+{
+    copies_close(node);
+    say(node, NULL);
+}
+
+/* The lock's term shows that a node has served alone since any configuration that is available here. */
+static bool misses_changes(const struct node *node, const struct cib_saved *saved)
+{
+    uint64_t generation = cib_replica_generation(node->replica);
+
+    if (saved->document != NULL && saved->generation > generation)
+        generation = saved->generation;
+    return is_needed(node) && !accepts_loss(node) &&
+           term_has_jumped(generation >> 32, node->quorum->copies->term);
+}
+
 void copies_heard(struct node *node, const struct node_copy *copy)
 {
     struct copies *copies = node->quorum->copies;
@@ -373,6 +405,13 @@ void copies_heard(struct node *node, const struct node_copy *copy)
     case NODE_COPY_OPENED:
         if (copy->ticket != opening_ticket(copies))
             return;
+        if (misses_changes(node, copy->saved)) {
+            shut(node);
+            copies->again_at = node->now + AGAIN_MS;
+            say(node, "another node has served alone, and only it has the latest configuration: start that "
+                      "node, or discard its changes permanently with 'holdfast cluster accept-loss'");
+            return;
+        }
         say(node, NULL);
         opened(node, copy->saved);
         return;

@@ -9,6 +9,7 @@
 struct lock_holder {
     uint32_t id;
     bool configured, owned;
+    enum node_alone alone;
     struct node_boot boot;
     uint8_t servers; /* enum node_servers_flag */
     uint64_t token;
@@ -39,6 +40,13 @@ struct quorum {
     bool quorum_given;  /* it was told that this node has quorum */
     bool must_reset;    /* this node was ordered to fence itself */
 
+    struct {
+        enum node_alone state; /* of the partition, at the end of the last step */
+        uint32_t *absent;      /* nodes that were declared off, and are not yet recorded as such */
+        size_t n_absent;
+        int64_t ends_at; /* ms; 0: it is still needed */
+    } alone;
+
     struct copies *copies;
     struct discarded *discarded;
     struct servers *servers;
@@ -57,6 +65,20 @@ struct copies *copies_new(const char *keys);
 void copies_free(struct copies *copies);
 /* Withholds quorum from the event until the lock servers' copy has been read. */
 void copies_quorum(const struct node *node, struct cib_event *event);
+/* Closes the copy, and withdraws any problem with it. */
+void copies_reset(struct node *node);
+/* Whether the lock servers have this node's configuration, or are unable to store any. */
+bool copies_are_stored(const struct node *node, uint32_t term);
+
+/* --- serve_alone.c --- */
+
+/* The state of the member that serves alone. */
+enum node_alone serve_alone_state(const struct node *node);
+/* Convert to and from enum node_servers_flag. */
+uint8_t serve_alone_to_flags(enum node_alone state);
+enum node_alone serve_alone_from_flags(uint8_t flags);
+/* Logs and publishes the state that the local guard reports, before it is stored. */
+void serve_alone_report(struct node *node, enum node_alone state);
 
 /* --- discarded_config.c --- */
 

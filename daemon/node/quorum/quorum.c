@@ -62,10 +62,15 @@ bool quorum_needs_lock(const struct node *node)
     return node->quorum->lock.configured;
 }
 
+static bool has_votes(const struct node *node)
+{
+    return node->corosync_quorate || serve_alone_member(node) != 0;
+}
+
 enum cib_quorum quorum_now(const struct node *node, uint32_t *term)
 {
     *term = held_term(node);
-    if (!node->corosync_quorate)
+    if (!has_votes(node))
         return CIB_QUORUM_NO;
     return quorum_needs_lock(node) && *term == 0 ? CIB_QUORUM_NO : CIB_QUORUM_YES;
 }
@@ -129,8 +134,7 @@ int64_t quorum_grace(const struct node *node)
     int64_t until = node->quorum->quorum_left +
                     (node->quorum->holder_away ? HOLDER_AWAY_MS : 2 * (int64_t)node->quorum->lock.lease_ms);
 
-    if (node->quorum->quorum_left == 0 || (!node->corosync_quorate && !node->lock_votes) ||
-        until <= node->now)
+    if (node->quorum->quorum_left == 0 || (!has_votes(node) && !node->lock_votes) || until <= node->now)
         return INT64_MAX;
     return until;
 }
@@ -151,6 +155,8 @@ bool quorum_is_blind(const struct node *node)
 {
     size_t machines = (size_t)node->machines, all = node->n_names > machines ? node->n_names : machines;
 
+    if (serve_alone_member(node) != 0)
+        return false;
     return all > 2 && node->n_members < machines && node->n_members * 2 <= all && !node->quorum->accepts_loss;
 }
 
@@ -260,12 +266,22 @@ void quorum_end_accepted_loss(struct node *node)
 /* The lock cannot make a part quorate that has too few machines for corosync, or none. */
 static bool is_lock_useless(const struct node *node)
 {
-    return has_servers(node) && !node->corosync_quorate && !node->lock_votes;
+    return has_servers(node) && !node->corosync_quorate && !node->lock_votes &&
+           node->quorum->lock.alone == NODE_NOT_ALONE;
 }
 
 bool quorum_wastes_lock(const struct node *node)
 {
-    return is_lock_useless(node) && held_term(node) != 0;
+    return is_lock_useless(node) && held_term(node) != 0 && serve_alone_member(node) == 0;
+}
+
+static void give_up_lock(struct node *node)
+{
+    node->quorum->lock_wanted = false;
+    node->quorum->lock.owned = false; /* what is given up is not reported as lost */
+    node->quorum->lock.token = 0;
+    quorum_say(node);
+    node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
 }
 
 void quorum_drained(struct node *node)
@@ -274,11 +290,17 @@ void quorum_drained(struct node *node)
         return;
     node_log(node, LOG_NOTICE,
              "giving up the lock 'cluster': corosync has no quorum here, others may have it");
-    node->quorum->lock_wanted = false;
-    node->quorum->lock.owned = false; /* what is given up is not reported as lost */
-    node->quorum->lock.token = 0;
-    quorum_say(node);
-    node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
+    give_up_lock(node);
+}
+
+/* Returning lock servers would grant the lock to this node, until the member that serves alone reaches them.
+ * An owner with a higher term keeps the lock, because the servers' copy may refuse the lower term. */
+static bool leaves_lock_to_survivor(const struct node *node)
+{
+    uint32_t survivor = serve_alone_member(node);
+
+    return survivor != 0 && survivor != node->self && quorum_holder(node, survivor)->owned &&
+           quorum_holder(node, survivor)->token > node->quorum->lock.token;
 }
 
 /* Everybody to whom it can be of use takes part in the lock; the more senior bids earlier.  Who has it and
@@ -288,6 +310,11 @@ static void want(struct node *node)
     size_t count, rank = 0;
     const cib_member *members = cib_replica_members(node->replica, &count);
 
+    if (leaves_lock_to_survivor(node)) {
+        if (node->quorum->lock_wanted)
+            give_up_lock(node);
+        return;
+    }
     if (!has_servers(node) || (is_lock_useless(node) && !node->quorum->lock_wanted))
         return;
     while (rank < count && cib_member_node(members[rank]) != node->self)
@@ -310,7 +337,7 @@ void quorum_say(struct node *node)
         .ticket = node->quorum->lock.token,
         .rc = node->quorum->lock.owned,
         .status = node->quorum->lock.configured || node->quorum->lock.owned,
-        .servers = servers_flags(node),
+        .servers = servers_flags(node) | serve_alone_to_flags(node->quorum->lock.alone),
     };
 
     if (node->n_members > 0)
@@ -324,6 +351,7 @@ void quorum_lock(struct node *node, const struct node_lock *lock)
                  lock->owned ? "the lock 'cluster' is held here, term %" PRIu64
                              : "the lock 'cluster' is not held here any more, term %" PRIu64,
                  lock->token);
+    serve_alone_report(node, lock->alone);
     node->quorum->lock = *lock;
     node->quorum->lock_new = lock->configured && lock->is_arranged && !node->quorum->lock_used &&
                      (lock->is_new || cib_replica_generation(node->replica) >> 32 == 0);
@@ -378,6 +406,7 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
     struct lock_holder *holder = find_holder(node, from);
     uint32_t before, after;
     enum cib_quorum was = quorum_now(node, &before), is;
+    bool left_lock = leaves_lock_to_survivor(node);
 
     if (holder == NULL) {
         hf_grow(&node->quorum->holders, &node->quorum->holders_capacity, node->quorum->n_holders + 1,
@@ -389,10 +418,13 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
                                    .boot = holder->boot,
                                    .configured = message->status != 0,
                                    .owned = message->rc != 0,
+                                   .alone = serve_alone_from_flags(message->servers),
                                    .servers = message->servers,
                                    .token = message->ticket};
     if (message->status != 0)
         begin_to_need(node);
+    if (left_lock != leaves_lock_to_survivor(node))
+        want(node);
     vip_quorum(node);
     is = quorum_now(node, &after);
     quorum_note(node);
@@ -445,6 +477,7 @@ void quorum_free(struct node *node)
     servers_free(node->quorum->servers);
     copies_free(node->quorum->copies);
     discarded_free(node->quorum->discarded);
+    free(node->quorum->alone.absent);
     free(node->quorum->holders);
     free(node->quorum);
 }

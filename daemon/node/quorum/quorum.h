@@ -119,6 +119,20 @@ int64_t selffence_reset_ms(const struct node *node, uint32_t target);
 void selffence_ordered(struct node *node, uint32_t by);
 bool selffence_is_ordered(const struct node *node);
 
+/* --- serve_alone.c --- */
+
+/* The member that serves alone, or 0. */
+uint32_t serve_alone_member(const struct node *node);
+/* Returns HF_REFUSED if this node need not or must not begin to serve alone. */
+struct hf_error *serve_alone_check(struct node *node) HF_MUST_CHECK;
+struct hf_error *serve_alone_begin(struct node *node) HF_MUST_CHECK;
+void serve_alone_cancel(struct node *node);
+/* Returns each node once that the administrator has declared to be off, and then 0. */
+uint32_t serve_alone_take_absent(struct node *node);
+/* At the end of each step. */
+void serve_alone_settle(struct node *node);
+int64_t serve_alone_deadline(const struct node *node);
+
 /* --- vip_quorum.c --- */
 
 /* Tells the guard whether quorum entitles this node to own VIPs. */

@@ -42,6 +42,7 @@ table() {
 0 json cluster health
 3 json cluster accept-loss
 3 json --force cluster accept-loss
+3 json --force cluster serve-alone
 0 none cluster wait_for_startup 20
 0 json corosync show
 0 json corosync get totem.cluster_name
