@@ -145,16 +145,19 @@ static bool propose_haproxy(struct crm_edit *edit, xmlNode *vip, struct hf_buf *
     return true;
 }
 
+static bool propose_vip_or_haproxy(struct crm_edit *edit, xmlNode *vip, struct hf_buf *line)
+{
+    return propose_haproxy(edit, vip, line) || propose_vip(edit, vip, line);
+}
+
 /* --- verifying --- */
 
-static bool restores(const char *line, xmlNode *reduced, const xmlNode *whole)
+static enum short_kind expand_line(struct crm_edit *edit, const char *line)
 {
-    HF_CLEANUP(hf_xml_node_freep) xmlNode *expanded = xmlDocCopyNode(reduced, NULL, 1);
     HF_CLEANUP(crm_words_free) struct crm_words words = {0};
     HF_CLEANUP(short_form_clear) struct short_form form = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     struct crm_lexer lexer;
-    struct crm_edit edit;
     bool more;
 
     crm_lexer_init(&lexer, line, strlen(line));
@@ -162,53 +165,100 @@ static bool restores(const char *line, xmlNode *reduced, const xmlNode *whole)
     if (error == NULL)
         error = short_form_read(&form, &words);
     if (error != NULL || lexer.at != lexer.end)
-        return false;
-    crm_edit_begin(&edit, expanded);
-    error = short_form_expand(&form, &edit, NULL);
-    crm_edit_end(&edit);
-    return error == NULL && equivalence_holds(whole, expanded);
+        return SHORT_NONE;
+    error = short_form_expand(&form, edit, NULL);
+    return error == NULL ? form.kind : SHORT_NONE;
 }
 
-static bool attempt(struct shortening *shortening, const xmlNode *primitive, proposer *propose)
+/* Adopts the lines and the reduced configuration if together they are equivalent to the present rest. */
+static bool adopt(struct shortening *shortening, const struct hf_buf *lines, size_t count, xmlNode **reduced)
 {
-    HF_CLEANUP(hf_xml_node_freep) xmlNode *reduced = xmlDocCopyNode(shortening->rest, NULL, 1);
-    HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *expanded = xmlDocCopyNode(*reduced, NULL, 1);
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    bool expands = true, has_haproxy = false;
     struct crm_edit edit;
 
-    crm_edit_begin(&edit, reduced);
+    crm_edit_begin(&edit, expanded);
+    for (size_t i = 0; i < count && expands; i++) {
+        enum short_kind kind = expand_line(&edit, hf_buf_text(&lines[i]));
 
-    xmlNode *own = resource_find(&edit, hf_xml_get_or(primitive, "id", ""));
-    bool proposed = own != NULL && propose(&edit, own, &line);
-
+        expands = kind != SHORT_NONE;
+        has_haproxy |= kind == SHORT_HAPROXY;
+        hf_buf_printf(&text, "%s\n", hf_buf_text(&lines[i]));
+    }
     crm_edit_end(&edit);
-    if (!proposed || !restores(hf_buf_text(&line), reduced, shortening->rest))
+    if (!expands || !equivalence_holds(shortening->rest, expanded))
         return false;
-    hf_buf_printf(&line, "\n%s", shortening->lines);
+    hf_buf_puts(&text, shortening->lines);
     free(shortening->lines);
-    shortening->lines = hf_buf_take(&line);
+    shortening->lines = hf_buf_take(&text);
+    shortening->has_haproxy |= has_haproxy;
     xmlFreeNode(shortening->rest);
-    shortening->rest = HF_STEAL(reduced);
+    shortening->rest = HF_STEAL(*reduced);
     return true;
+}
+
+/* Shortens all of these resources, or none. */
+static bool attempt(struct shortening *shortening, const char *const *ids, size_t count, proposer *propose)
+{
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *reduced = xmlDocCopyNode(shortening->rest, NULL, 1);
+    HF_CLEANUP(hf_freep) struct hf_buf *lines = hf_calloc(count, sizeof(*lines));
+    struct crm_edit edit;
+    bool fits = true;
+
+    crm_edit_begin(&edit, reduced);
+    for (size_t i = count; fits && i-- > 0;) {
+        xmlNode *own = resource_find(&edit, ids[i]);
+
+        fits = own != NULL && propose(&edit, own, &lines[i]);
+    }
+    crm_edit_end(&edit);
+    fits = fits && adopt(shortening, lines, count, &reduced);
+    for (size_t i = 0; i < count; i++)
+        hf_buf_free(&lines[i]);
+    return fits;
+}
+
+/* An attempt copies and compares the whole configuration, so a success doubles the size of the next one. */
+static void shorten_all(struct shortening *shortening, const char *const *ids, size_t count,
+                        proposer *propose)
+{
+    for (size_t batch = 1; count > 0;) {
+        batch = batch < count ? batch : count;
+        if (attempt(shortening, ids + count - batch, batch, propose)) {
+            count -= batch;
+            batch *= 2;
+        } else if (batch > 1) {
+            batch /= 2;
+        } else {
+            count--;
+            if (propose == propose_vip_or_haproxy)
+                attempt(shortening, ids + count, 1, propose_vip);
+        }
+    }
+}
+
+/* type is that of Holdfast's agent in a clone, or NULL for a systemd unit. */
+static void shorten_type(struct shortening *shortening, xmlNode *resources, const char *type,
+                         proposer *propose)
+{
+    HF_CLEANUP(hf_freep) const char **ids = hf_calloc(xmlChildElementCount(resources) + 1, sizeof(*ids));
+    size_t count = 0;
+
+    HF_XML_EACH_ANY (at, resources) {
+        if (type == NULL && strcmp(hf_xml_get_or(at, "class", ""), "systemd") == 0)
+            ids[count++] = hf_xml_get_or(at, "id", "");
+        else if (type != NULL && resource_is_own(resource_member(at), type))
+            ids[count++] = hf_xml_get_or(resource_member(at), "id", "");
+    }
+    shorten_all(shortening, ids, count, propose);
 }
 
 static void shorten_resources(struct shortening *shortening, xmlNode *resources)
 {
-    xmlNode *last = xmlLastElementChild(resources);
-
-    for (xmlNode *at = last; at != NULL; at = xmlPreviousElementSibling(at))
-        if (strcmp(hf_xml_get_or(at, "class", ""), "systemd") == 0)
-            attempt(shortening, at, propose_service);
-    for (xmlNode *at = last; at != NULL; at = xmlPreviousElementSibling(at))
-        if (resource_is_own(resource_member(at), "IPVS"))
-            attempt(shortening, resource_member(at), propose_ipvs);
-    for (xmlNode *at = last; at != NULL; at = xmlPreviousElementSibling(at)) {
-        if (!resource_is_own(resource_member(at), "VIP"))
-            continue;
-        if (attempt(shortening, resource_member(at), propose_haproxy))
-            shortening->has_haproxy = true;
-        else
-            attempt(shortening, resource_member(at), propose_vip);
-    }
+    shorten_type(shortening, resources, NULL, propose_service);
+    shorten_type(shortening, resources, "IPVS", propose_ipvs);
+    shorten_type(shortening, resources, "VIP", propose_vip_or_haproxy);
 }
 
 /* --- the remaining statements --- */
