@@ -96,9 +96,33 @@ static struct hf_error *refuse_size(const xmlNode *before, const xmlNode *primit
                         size_of(primitive), HF_BALANCER_BYTES_MAX);
 }
 
+/* --- VIPs --- */
+
+static bool lacks_vrid(const xmlNode *primitive)
+{
+    bool vmac = false;
+
+    return resource_is_own(primitive, "VIP") && hf_parse_bool(parameter(primitive, "use_vmac"), &vmac) &&
+           vmac && *parameter(primitive, "vrid") == '\0' &&
+           cib_any_value(primitive, CIB_PARAMETERS, "vrid") == NULL &&
+           cib_any_value(primitive->parent, CIB_PARAMETERS, "vrid") == NULL;
+}
+
+static struct hf_error *refuse_vmac(const xmlNode *before, const xmlNode *primitive)
+{
+    if (!lacks_vrid(primitive) || lacks_vrid(earlier(before, primitive)))
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "%s: use_vmac requires vrid, from which the MAC address is derived\n"
+                        "hint: set vrid to a number from 1 to 255 that no other router on the network uses",
+                        hf_xml_get_or(primitive, "id", ""));
+}
+
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after)
 {
-    return each_primitive(before, hf_xml_child(after, "resources"), refuse_size);
+    struct hf_error *error = each_primitive(before, hf_xml_child(after, "resources"), refuse_size);
+
+    return error != NULL ? error : each_primitive(before, hf_xml_child(after, "resources"), refuse_vmac);
 }
 
 /* --- warnings --- */

@@ -8,7 +8,8 @@
 
 #include "lib/error.h"
 
-/* HF_REFUSED if an IPVS service grows beyond the size that can be started. */
+/* HF_REFUSED if an IPVS service grows beyond the size that can be started, or if a VIP gets use_vmac without
+ * vrid. */
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after) HF_MUST_CHECK;
 /* Returns a warning if the element is a colocation that names a VIP's clone without the promoted role. */
 struct hf_error *review_colocation(const xmlNode *element) HF_MUST_CHECK;

@@ -291,3 +291,5 @@ hint: to remove the constraint, run 'holdfast resource clear vip'
 $ holdfast --force configure vip 10.0.9.1/24 id=both >/dev/null 2>&1; holdfast --force resource param both set ip '10.0.9.1/24 fd00::1/64'; holdfast status 2>&1 | grep -F '* both ('
 Set parameter 'ip' on resource both.
   * both (10.0.9.1/24 fd00::1/64): nowhere
+$ holdfast configure vip 10.0.9.2/24 id=mac use_vmac=true
+$ holdfast configure vip 10.0.9.2/24 id=mac use_vmac=true vrid=7 >/dev/null 2>&1; holdfast resource param mac delete vrid
