@@ -38,8 +38,14 @@ struct hf_error *receipt_add(const struct setup_token *token, const char *cluste
 
 char *receipt_find(const struct setup_token *token)
 {
-    HF_CLEANUP(hf_freep)
-    char *path = receipt_path(token->role), *id = receipt_id(token), *text = files_read(path);
+    HF_CLEANUP(hf_freep) char *path = receipt_path(token->role), *text = files_read(path);
+
+    return receipt_find_in(text, token);
+}
+
+char *receipt_find_in(char *text, const struct setup_token *token)
+{
+    HF_CLEANUP(hf_freep) char *id = receipt_id(token);
     char *rest = text, *line;
 
     while ((line = strsep(&rest, "\n")) != NULL) {

@@ -11,5 +11,7 @@ struct hf_error *receipt_add(const struct setup_token *token, const char *cluste
                              const char *proof) HF_MUST_CHECK;
 /* Returns the cluster that this machine joined with the token, or NULL. The caller frees the result. */
 char *receipt_find(const struct setup_token *token);
+/* The same for the text of the file, which is overwritten. NULL stands for a missing file. */
+char *receipt_find_in(char *text, const struct setup_token *token);
 
 #endif

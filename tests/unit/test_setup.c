@@ -10,6 +10,7 @@
 #include "proto/conf/corosync_conf.h"
 #include "setup/corosync_key.h"
 #include "setup/plan.h"
+#include "setup/receipt.h"
 #include "setup/succession.h"
 #include "setup/token.h"
 
@@ -332,9 +333,25 @@ static void an_option_of_guard_conf_is_set(void **state)
     free(text);
 }
 
+/* The file .joined, in the format of version 0.3.0. */
+static void a_stored_receipt_is_found(void **state)
+{
+    char text[] = "0123456789abcdef other /dev/null\n"
+                  "015890c1f1443364 left /no/such/guard.conf\n"
+                  "015890c1f1443364 web /dev/null\n";
+    const struct setup_token token = {.secret = "7kqm3xw9p2fd8hnt4yzc"};
+    char *cluster = receipt_find_in(text, &token);
+
+    assert_non_null(cluster);
+    assert_string_equal(cluster, "web");
+    free(cluster);
+    assert_null(receipt_find_in(NULL, &token));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_stored_receipt_is_found),
         cmocka_unit_test(a_token_comes_back),
         cmocka_unit_test(a_token_is_typed_by_people),
         cmocka_unit_test(corosyncs_key_is_found),

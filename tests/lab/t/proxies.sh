@@ -133,6 +133,11 @@ colocation front-with-web 1000: front-clone:Promoted webs
 location front-prefers-n1 front-clone role=Promoted 50: n1
 CRM
 within 10 "clients get pages of n1" serves "$second:8080/" n1
+nginx_workers() { on n1 pgrep -f '^nginx: worker process$'; }
+has_new_nginx_worker() { nginx_workers | grep -vxF "$old"; }
+old=$(nginx_workers)
+check "resource reload, without a change" hf n2 resource reload webs
+within 30 "replaces the workers on the other node" has_new_nginx_worker
 check "a command that is not there is refused" says "no program 'kilall'" hf n2 --wait=30 resource param front set track_script "weight=2 kilall -0 nginx"
 check "the address stays" has n1 $second
 on n1 sh -c 'echo "nonsense on;" >>/etc/nginx/nginx.conf; pkill -x nginx'

@@ -9,14 +9,14 @@ leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
 answers() { on client ping -c 1 -W 1 "$vip"; }
 
 misspelled="holdfast setup web --arbiter arbb.invalid --lease 400ms"
-interrupted() { # PATH: setup gets Ctrl-C as soon as this file exists
-    on n1 python3 -c '
+interrupted() { # PATH [NODE COMMAND]: setup, or that command, gets Ctrl-C as soon as this file exists
+    on "${2:-n1}" python3 -c '
 import os, signal, subprocess, sys, time
 setup = subprocess.Popen(sys.argv[1].split(), preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 while setup.poll() is None and not os.path.lexists(sys.argv[2]):
     time.sleep(0.002)
 setup.send_signal(signal.SIGINT)
-sys.exit(setup.wait() not in (0, -signal.SIGINT))' "$misspelled" "$1"
+sys.exit(setup.wait() not in (0, -signal.SIGINT))' "${3:-$misspelled}" "$1"
 }
 fingerprint() { # the files and processes of all machines
     local n
@@ -61,6 +61,7 @@ check "an arbiter's token is for an arbiter: c# holdfast join" hf arb join "$arb
 on n1 systemctl stop holdfastd
 check "an error from the other machine names it" says 'node n1 reports: holdfastd is not running on n1' hf n2 join "$node"
 check "its hint helps" hf n1 --wait cluster start
+check "the join is interrupted when it has written its files" interrupted /etc/holdfast/guard.conf n2 "holdfast join $node"
 check "b# holdfast join, in capitals" hf n2 join "${node^^}"
 within 60 "both nodes are there" two_online n1
 within 60 "the right to an address is a lease, on one" leased n1
