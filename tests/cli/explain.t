@@ -8,6 +8,7 @@ a:
           0  fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
              hint: holdfast configure property stonith-enabled=false
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
+             hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)
 $ holdfast explain a@nowhere
 holdfast: node 'nowhere' does not exist
 [3]
@@ -170,6 +171,7 @@ big on n1:
   now: stopped
   next: no change
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
+             hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)
   -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
              hint: holdfast node utilization n1 set cpu 5
 $ with 's/have-quorum="1"/have-quorum="0"/; s|<nvpair id="o1"|<nvpair id="o9" name="no-quorum-policy" value="freeze"/>&|' explain big@n1
@@ -177,6 +179,7 @@ big on n1:
   now: stopped
   next: no change
           0  this partition has no quorum (no-quorum-policy=freeze), so no resource is started or moved
+             hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)
   -INFINITY  n1: the node has no room: cpu=2 is needed (including colocated resources), and 1 is free
              hint: holdfast node utilization n1 set cpu 5
 $ with 's/name="standby" value="on"/name="maintenance" value="true"/' explain big@n2

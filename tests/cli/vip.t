@@ -187,7 +187,7 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "subject": "",
       "node": null,
       "message": "no quorum",
-      "remedy": "start the missing nodes or lock servers, or repair the network to them",
+      "remedy": "start the missing nodes or lock servers, or repair the network to them; if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)",
       "caused-by": null
     },
     {
@@ -291,5 +291,11 @@ hint: to remove the constraint, run 'holdfast resource clear vip'
 $ holdfast --force configure vip 10.0.9.1/24 id=both >/dev/null 2>&1; holdfast --force resource param both set ip '10.0.9.1/24 fd00::1/64'; holdfast status 2>&1 | grep -F '* both ('
 Set parameter 'ip' on resource both.
   * both (10.0.9.1/24 fd00::1/64): nowhere
-$ holdfast configure vip 10.0.9.2/24 id=mac use_vmac=true
-$ holdfast configure vip 10.0.9.2/24 id=mac use_vmac=true vrid=7 >/dev/null 2>&1; holdfast resource param mac delete vrid
+$ holdfast --force configure vip 10.0.9.2/24 id=mac use_vmac=true
+holdfast: mac: use_vmac requires vrid, from which the MAC address is derived
+hint: set vrid to a number from 1 to 255 that no other router on the network uses
+[3]
+$ holdfast --force configure vip 10.0.9.2/24 id=mac use_vmac=true vrid=7 >/dev/null 2>&1; holdfast --force resource param mac delete vrid
+holdfast: mac: use_vmac requires vrid, from which the MAC address is derived
+hint: set vrid to a number from 1 to 255 that no other router on the network uses
+[3]
