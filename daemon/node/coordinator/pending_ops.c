@@ -7,7 +7,7 @@
  * held until the operation ends, which triggers a new plan. */
 #include "daemon/node/coordinator/private.h"
 
-enum { STEP_START = 1, STEP_STOP = 2, STEP_PROMOTE = 4, STEP_DEMOTE = 8 };
+enum { STEP_START = 1, STEP_STOP = 2, STEP_PROMOTE = 4, STEP_DEMOTE = 8, STEP_RELOAD = 16 };
 
 /* A pending operation.  The strings are borrowed from the CIB. */
 struct pending {
@@ -94,8 +94,8 @@ static unsigned step_of(const char *task)
     static const struct {
         const char *task;
         unsigned step;
-    } steps[] = {
-        {"start", STEP_START}, {"stop", STEP_STOP}, {"promote", STEP_PROMOTE}, {"demote", STEP_DEMOTE}};
+    } steps[] = {{"start", STEP_START},   {"stop", STEP_STOP},     {"promote", STEP_PROMOTE},
+                 {"demote", STEP_DEMOTE}, {"reload", STEP_RELOAD}, {"reload-agent", STEP_RELOAD}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(steps); i++)
         if (strcmp(task, steps[i].task) == 0)
