@@ -374,7 +374,7 @@ follow_files() {
 # For `holdfast file push`: reloads unless the proxy already uses these files.
 load_changes() {
     [ -n "$(master_pid)" ] || return $OCF_NOT_RUNNING
-    [ ! -e "$dir/refused" ] && [ "$(digest)" = "$(cat "$dir/loaded" 2>/dev/null)" ] || reload
+    if [ -e "$dir/refused" ] || [ "$(digest)" != "$(cat "$dir/loaded" 2>/dev/null)" ]; then reload; fi
 }
 
 load_files() { # DIGEST

@@ -149,7 +149,7 @@ static struct hf_error *answer_request(char *request, struct hf_buf *answer)
     HF_CLEANUP(hf_freep) char *node = NULL;
     struct hf_error *error;
 
-    if (verb == NULL)
+    if (target == NULL || verb == NULL)
         return hf_error_new(HF_USAGE, "invalid request");
     if (strcmp(verb, "status") == 0 || strcmp(verb, "compare") == 0) {
         answer_status(strcmp(verb, "compare") == 0, answer);

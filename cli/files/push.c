@@ -16,7 +16,7 @@
 #include "proto/attributes.h"
 #include "proto/vip_attribute.h"
 
-enum { QUEUE_MS = 120 * 1000, STEP_MS = 600 * 1000, BACKOFF_MS = 1000 };
+enum { QUEUE_MS = 120 * 1000, STEP_MS = 600 * 1000, BACKOFF_MS = 1000, UNANSWERED_LIMIT = 3 };
 
 /* Repeats the request until the node's job has ended. stamp may be NULL. */
 static struct hf_error *push_step(const struct push *push, const struct peer *peer, const char *step,
@@ -24,6 +24,7 @@ static struct hf_error *push_step(const struct push *push, const struct peer *pe
 {
     HF_CLEANUP(hf_freep) char *request = NULL;
     char bytes[HF_SHA256_BYTES], id[HF_SHA256_TEXT];
+    int unanswered = 0;
 
     hf_random(bytes, sizeof(bytes));
     hex_put(id, bytes, sizeof(bytes));
@@ -34,7 +35,9 @@ static struct hf_error *push_step(const struct push *push, const struct peer *pe
 
         futimens(push->lock, NULL);
         error = peer_call(push->session, peer->name, request, &answer);
-        if (error != NULL || *answer != '\0')
+        if (hf_error_kind(error) == HF_TIMED_OUT && ++unanswered < UNANSWERED_LIMIT)
+            hf_error_free(error);
+        else if (error != NULL || *answer != '\0')
             return hf_error_wrap(error, "node %s", peer->name);
     }
     return hf_error_new(HF_TIMED_OUT, "node %s did not finish within %d s", peer->name, STEP_MS / 1000);

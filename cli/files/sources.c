@@ -130,8 +130,7 @@ static bool comes_from(const char *path, const char *directory)
 
     for (size_t i = 0; resolved != NULL && i < HF_ARRAY_LENGTH(names); i++) {
         HF_CLEANUP(hf_freep)
-        char *link = hf_asprintf("%s/%s.pem", directory, names[i]),
-             *target = realpath(link, NULL);
+        char *link = hf_asprintf("%s/%s.pem", directory, names[i]), *target = realpath(link, NULL);
 
         if (target != NULL && strcmp(target, resolved) == 0)
             return true;
@@ -208,7 +207,8 @@ static struct hf_error *set_with_options(struct push *push, const struct source_
 
         if (error != NULL)
             return error;
-        entry.owner = owner = disk_owner(user.uid, user.gid);
+        owner = disk_owner(user.uid, user.gid);
+        entry.owner = owner;
     }
     if (options->mode != NULL)
         entry.mode = strtol(options->mode, NULL, 8);

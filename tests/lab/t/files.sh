@@ -4,7 +4,7 @@
 #     files.sh [PART...]      basics, access, proxy and catch_up by default; with HOLDFAST_FULL, all parts
 # shellcheck disable=SC2016,SC2154,SC2317
 . "$(dirname "$0")/../stories.sh"
-need haproxy nginx curl openssl python3
+need cc haproxy nginx curl openssl python3
 
 conf=/etc/app/private/app.conf cfg=/etc/haproxy/haproxy.cfg store=/var/lib/holdfast/files
 
@@ -73,6 +73,10 @@ access() {
     new=$(stamp n1)
     check "another user cannot push" says 'as root' on n1 "${user[@]}" holdfast file push
     check "or compare" says 'as root' on n1 "${user[@]}" holdfast file diff
+    cc -shared -fPIC -x c -o "$scratch/client.so" - <<<'unsigned geteuid(void) { return 0; }'
+    put n1 /var/lib/client.so <"$scratch/client.so" && on n1 chmod 755 /var/lib/client.so
+    check "holdfastd does not rely on the client's check" says 'only root may' \
+        on n1 "${user[@]}" env LD_PRELOAD=/var/lib/client.so holdfast file list
     equal "the store is private" "700 700" "$(both stat -c %a $store)"
     refute "the contents are not in the log" prints ZqXsecret lab log n2
     refute "or in the CIB" prints ZqXsecret on n1 /usr/libexec/holdfast/compat/cibadmin -Q
@@ -102,6 +106,14 @@ proxy() {
     check "after the other node has reloaded" on n2 test -e /root/reloaded
     within 10 "both nodes serve the old version again" both_serve two
     check "and have its file" hf n1 file diff $cfg
+    [ -n "${HOLDFAST_FULL:-}" ] || return 0
+    on n2 sh -c 'python3 -m http.server 8099 --directory /var/empty >/dev/null 2>&1 &'
+    await 30 on n2 curl -s localhost:8099
+    check "a port that is taken on one node stops the push" says 'n2: cannot reload proxy' \
+        add_text n1 $cfg "$(proxy_config four 'bind *:8099')"
+    within 10 "both nodes still serve" both_serve two
+    check "and accept the next push" add_text n1 $cfg "$(proxy_config five)"
+    within 10 "which takes effect" both_serve five
 }
 
 catch_up() {
