@@ -30,6 +30,8 @@ static bool duty_is_broken(const struct guard *guard, char why[TEXT_SIZE])
 {
     if (guard->now >= duty_heartbeat_due(guard))
         snprintf(why, TEXT_SIZE, "holdfastd has not responded for more than %u ms", guard->alive.limit_ms);
+    else if (guard->alive.late && guard->alive.obeyed == UINT64_MAX) /* see owner_inherit() */
+        snprintf(why, TEXT_SIZE, "the previous guard had stopped feeding it");
     else if (guard->alive.late)
         snprintf(why, TEXT_SIZE, "resources are still running on this node without a lock or quorum");
     else if (guard->alive.obeyed < guard->losses)
@@ -112,6 +114,11 @@ void duty_result(struct guard *guard, const struct guard_event *event)
         duty_enter(guard, GUARD_WATCHDOG_FED, "");
     else
         duty_enter(guard, GUARD_WATCHDOG_FED, "it is not needed, but the kernel does not allow stopping it");
+}
+
+bool guard_starves_watchdog(const struct guard *guard)
+{
+    return guard->watchdog.mode == GUARD_WATCHDOG_STARVED;
 }
 
 /* A watchdog that is needed stays armed when the guard exits. */

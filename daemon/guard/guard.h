@@ -230,6 +230,8 @@ void guard_reserve(struct guard *guard, const struct guard_event *event, struct 
 void guard_step(struct guard *guard, const struct guard_event *event, struct guard_updates *updates);
 /* When GUARD_ON_TICK is due. */
 int64_t guard_deadline(const struct guard *guard);
+/* Whether the guard has stopped feeding a running watchdog on purpose. */
+bool guard_starves_watchdog(const struct guard *guard);
 
 /* After GUARD_ON_RETIRE: nothing is left to give up. */
 bool guard_retired(const struct guard *guard);

@@ -226,6 +226,7 @@ static void start_guard(struct guardd *guardd)
     struct orders orders HF_CLEANUP(orders_clear) = load_orders(guardd);
     struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
     int64_t *deadlines HF_CLEANUP(hf_freep) = NULL;
+    char *record HF_CLEANUP(hf_freep) = hf_asprintf("%s.reset", guardd->config.orders);
     size_t count = 0, capacity = 0;
 
     for (size_t i = 0; i < orders.vip_count; i++) {
@@ -243,8 +244,8 @@ static void start_guard(struct guardd *guardd)
                             ? deadlines[count - 1]
                             : hf_boottime_ns() + guardd->config.lease_ms * (SECOND / 1000));
     }
-    if (watchdog_left_running(guardd->watchdog))
-        hf_error_free(watchdog_feed(guardd->watchdog));
+    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed))
+        orders.alive.late = true; /* only a new heartbeat can call off the reset */
     guardd->guard = new_guard(guardd);
     guardd_step(guardd, (struct guard_event){.type = GUARD_ON_START,
                                              .orders = &orders,

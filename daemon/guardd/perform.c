@@ -201,6 +201,8 @@ void guardd_step(struct guardd *guardd, struct guard_event event)
         perform_and_report(guardd, &update);
     gate_flush(guardd->gate);
     routing_flush(guardd->routing);
+    if (guard_starves_watchdog(guardd->guard))
+        watchdog_starve(guardd->watchdog);
     guardd->performing = false;
     if (guardd->sockets_stale) {
         struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};

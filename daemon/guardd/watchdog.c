@@ -11,8 +11,15 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
+#include "lib/log.h"
+
 struct watchdog {
-    char *path;
+    char *path, *record;
+    int64_t reset_at; /* CLOCK_BOOTTIME, ms: when the last feeding runs out */
+    bool starved;
+    bool has_timeout;    /* the device is set to timeout_ms */
+    bool stops_on_close; /* even without 'V' */
     int fd;
     uint32_t timeout_ms;
     bool is_device; /* it knows a watchdog's ioctls */
@@ -57,22 +64,77 @@ static char read_sysfs(const char *device, const char *attribute)
 static struct hf_error *start(struct watchdog *watchdog)
 {
     struct watchdog_info info;
-    int seconds = (int)((watchdog->timeout_ms + 999) / 1000);
+    char nowayout = read_sysfs(watchdog->path, "nowayout");
 
     watchdog->fd = open(watchdog->path, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
     if (watchdog->fd < 0)
         return hf_error_errno(errno, "cannot open the watchdog %s", watchdog->path);
     watchdog->is_device = ioctl(watchdog->fd, WDIOC_GETSUPPORT, &info) == 0;
-    watchdog->can_stop = true;
-    if (!watchdog->is_device)
-        return NULL;
-    watchdog->can_stop =
-        (info.options & WDIOF_MAGICCLOSE) != 0 && read_sysfs(watchdog->path, "nowayout") == '0';
-    if (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &seconds) != 0 &&
-        ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) != 0)
-        return NULL; /* it does not tell: what was asked for is as good a guess as any */
-    watchdog->timeout_ms = (uint32_t)seconds * 1000;
+    watchdog->can_stop = !watchdog->is_device || nowayout == '0';
+    watchdog->stops_on_close = watchdog->is_device && (info.options & WDIOF_MAGICCLOSE) == 0 && nowayout != '1';
+    watchdog->has_timeout = false;
     return NULL;
+}
+
+static void set_timeout(struct watchdog *watchdog)
+{
+    int seconds = (int)((watchdog->timeout_ms + 999) / 1000);
+
+    watchdog->has_timeout = true;
+    /* If it does not tell, what was asked for is as good a guess as any. */
+    if (watchdog->is_device && (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &seconds) == 0 ||
+                                ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0))
+        watchdog->timeout_ms = (uint32_t)seconds * 1000;
+}
+
+/* The kernel feeds a device when it is closed.  This sets the timeout to the time that was left, or to the
+ * shortest one that the driver accepts. */
+static void shorten_timeout(struct watchdog *watchdog)
+{
+    int64_t left = (watchdog->reset_at - hf_boottime_ms()) / 1000;
+
+    watchdog->has_timeout = false;
+    for (int64_t seconds = left > 1 ? left : 1; watchdog->is_device && seconds * 1000 < watchdog->timeout_ms;
+         seconds++)
+        if (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &(int){(int)seconds}) == 0)
+            return;
+}
+
+static void write_record(const struct watchdog *watchdog, int64_t reset_at)
+{
+    int file = open(watchdog->record, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+    if (file < 0 || write(file, &reset_at, sizeof(reset_at)) != (ssize_t)sizeof(reset_at))
+        hf_warn("cannot write %s: %s", watchdog->record, strerror(errno));
+    if (file >= 0)
+        close(file);
+}
+
+static bool read_record(struct watchdog *watchdog)
+{
+    int file = open(watchdog->record, O_RDONLY | O_CLOEXEC);
+    bool complete;
+
+    if (file < 0)
+        return false;
+    complete = read(file, &watchdog->reset_at, sizeof(watchdog->reset_at)) == (ssize_t)sizeof(watchdog->reset_at);
+    close(file);
+    return complete && watchdog->reset_at >= 0;
+}
+
+static void end_starving(struct watchdog *watchdog)
+{
+    if (watchdog->starved)
+        unlink(watchdog->record);
+    watchdog->starved = false;
+}
+
+void watchdog_starve(struct watchdog *watchdog)
+{
+    if (watchdog->starved || watchdog->fd < 0)
+        return;
+    watchdog->starved = true;
+    write_record(watchdog, watchdog->reset_at);
 }
 
 struct hf_error *watchdog_feed(struct watchdog *watchdog)
@@ -83,9 +145,18 @@ struct hf_error *watchdog_feed(struct watchdog *watchdog)
         return NULL;
     if (watchdog->fd < 0)
         error = start(watchdog);
-    if (error == NULL && write(watchdog->fd, "\1", 1) != 1)
-        error = hf_error_errno(errno, "cannot feed the watchdog %s", watchdog->path);
-    return error;
+    if (error != NULL)
+        return error;
+    if (!watchdog->has_timeout)
+        set_timeout(watchdog);
+    if (write(watchdog->fd, "\1", 1) != 1)
+        return hf_error_errno(errno, "cannot feed the watchdog %s", watchdog->path);
+    watchdog->reset_at = hf_boottime_ms() + watchdog->timeout_ms;
+    end_starving(watchdog);
+    if (watchdog->stops_on_close)
+        return hf_error_new(HF_FAILED, "%s stops if the guard dies; load its driver with nowayout=1",
+                            watchdog->path);
+    return NULL;
 }
 
 struct hf_error *watchdog_stop(struct watchdog *watchdog)
@@ -94,6 +165,7 @@ struct hf_error *watchdog_stop(struct watchdog *watchdog)
 
     if (watchdog->fd < 0)
         return NULL;
+    end_starving(watchdog);
     stopped = write(watchdog->fd, "V", 1) == 1 && watchdog->can_stop;
     close(watchdog->fd);
     watchdog->fd = -1;
@@ -109,15 +181,42 @@ void watchdog_free(struct watchdog *watchdog)
 {
     if (watchdog == NULL)
         return;
+    if (watchdog->fd >= 0 && watchdog->starved)
+        shorten_timeout(watchdog);
     if (watchdog->fd >= 0)
         close(watchdog->fd);
+    free(watchdog->record);
     free(watchdog->path);
     free(watchdog);
 }
 
-bool watchdog_left_running(const struct watchdog *watchdog)
+/* In the last second, the record is set to 0, and later guards leave the device closed.  Otherwise a guard that
+ * keeps crashing would feed it with each exit. */
+static void resume_starving(struct watchdog *watchdog)
 {
-    return watchdog->path != NULL && watchdog->fd < 0 && read_sysfs(watchdog->path, "state") == 'a';
+    watchdog->starved = true;
+    if (watchdog->reset_at != 0)
+        hf_error_free(start(watchdog));
+    if (watchdog->fd < 0)
+        return;
+    shorten_timeout(watchdog);
+    if (watchdog->reset_at < hf_boottime_ms() + 1000 && !watchdog->stops_on_close)
+        write_record(watchdog, 0);
+}
+
+bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed)
+{
+    if (watchdog->path == NULL)
+        return false;
+    watchdog->record = hf_strdup(record);
+    if (needed && read_record(watchdog)) {
+        resume_starving(watchdog);
+        return true;
+    }
+    unlink(record);
+    if (read_sysfs(watchdog->path, "state") == 'a')
+        hf_error_free(watchdog_feed(watchdog));
+    return false;
 }
 
 struct guard_device watchdog_device(const struct watchdog *watchdog)

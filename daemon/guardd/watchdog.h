@@ -12,11 +12,15 @@ struct watchdog;
 /* path: the device, NULL for none. timeout_ms: what it is set to (whole seconds, rounded up).  Nothing is
  * opened yet.  Never NULL. */
 struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms);
-/* Feeds the device, first opening and thereby arming it.  HF_FAILED if it is missing; the next call
- * retries. */
+/* Feeds the device, first opening and thereby arming it.  HF_FAILED if it is missing, or would not outlive
+ * the guard; the next call retries. */
 struct hf_error *watchdog_feed(struct watchdog *watchdog) HF_MUST_CHECK;
-/* Whether a previous guard left the device running.  False if the kernel does not report this. */
-bool watchdog_left_running(const struct watchdog *watchdog);
+/* Notes that the guard has stopped feeding on purpose.  Until the next feeding, neither the exit of this guard
+ * nor the start of the next one restarts the full timeout. */
+void watchdog_starve(struct watchdog *watchdog);
+/* Takes over a device that a previous guard left running.  record: the file in which guards note the time of a
+ * pending reset.  needed: whether that guard's orders require the watchdog.  True if a reset is pending. */
+bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed);
 /* Stops it with the magic close, if it is open.  HF_FAILED if that may not have worked: then it runs on, and
  * the machine is reset if no guard comes back. */
 struct hf_error *watchdog_stop(struct watchdog *watchdog) HF_MUST_CHECK;

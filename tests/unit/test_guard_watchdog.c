@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <fcntl.h>
+#include <linux/watchdog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -71,6 +72,63 @@ static void test_device(void **state)
     check_written("");
 }
 
+/* A simulated driver, which the linker puts in the place of ioctl().  It accepts timeouts from 2 s on. */
+static struct {
+    uint32_t options; /* 0: there is no driver */
+    int seconds;
+} driver;
+
+int __wrap_ioctl(int fd, unsigned long request, void *argument);
+int __wrap_ioctl(int fd, unsigned long request, void *argument)
+{
+    if (driver.options != 0 && request == WDIOC_GETSUPPORT)
+        *(struct watchdog_info *)argument = (struct watchdog_info){.options = driver.options};
+    else if (driver.options != 0 && request == WDIOC_SETTIMEOUT && *(int *)argument >= 2)
+        driver.seconds = *(int *)argument;
+    else
+        return -1;
+    return 0;
+}
+
+static void test_pending_reset_outlives_the_guard(void **state)
+{
+    HF_CLEANUP(hf_freep) char *record = hf_asprintf("%s.reset", path);
+    struct watchdog *watchdog = watchdog_new(path, 600000);
+
+    driver.options = WDIOF_MAGICCLOSE;
+    assert_false(watchdog_take_over(watchdog, record, true));
+    assert_null(watchdog_feed(watchdog));
+    check_written("\1");
+    watchdog_starve(watchdog);
+    usleep(5000);
+    watchdog_free(watchdog);
+    assert_in_range(driver.seconds, 300, 599);
+
+    driver.seconds = 600; /* as a killed guard leaves it */
+    watchdog = watchdog_new(path, 600000);
+    assert_true(watchdog_take_over(watchdog, record, true));
+    assert_in_range(driver.seconds, 300, 599);
+    check_written("");
+    assert_null(watchdog_feed(watchdog));
+    assert_int_equal(driver.seconds, 600);
+    assert_int_not_equal(access(record, F_OK), 0);
+    watchdog_free(watchdog);
+    assert_int_equal(driver.seconds, 600);
+}
+
+static void test_driver_without_magic_close(void **state)
+{
+    struct watchdog *watchdog = watchdog_new(path, 5000);
+    struct hf_error *error;
+
+    driver.options = WDIOF_SETTIMEOUT;
+    error = watchdog_feed(watchdog);
+    assert_non_null(strstr(hf_error_text(error), "stops if the guard dies"));
+    check_written("\1");
+    hf_error_free(error);
+    watchdog_free(watchdog);
+}
+
 static void test_missing(void **state)
 {
     struct watchdog *watchdog = watchdog_new("/no/such/watchdog", 5000);
@@ -93,6 +151,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_device, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_pending_reset_outlives_the_guard, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_driver_without_magic_close, setup, teardown),
         cmocka_unit_test(test_missing),
     };
 
