@@ -337,11 +337,13 @@ bool fencing_plan(struct fencing *fencing, struct operation *operation)
             if (!fencing->devices[i].metadata_known)
                 return false;
         plan_unfencing(fencing, operation);
-    } else {
-        plan_topology(fencing, operation);
     }
-    if (operation->n_levels == 0)
-        plan_each(fencing, operation);
+    if (operation->n_levels == 0) {
+        plan_topology(fencing, operation);
+        /* A level may contain a device that cannot switch on, so `on' falls back to single devices. */
+        if (operation->n_levels == 0 || operation->record->action == FENCE_ON)
+            plan_each(fencing, operation);
+    }
     for (size_t i = 0; i < operation->n_levels; i++)
         for (size_t j = 0; j < operation->levels[i].n_devices; j++) {
             struct device_state *state = fencing_device(fencing, operation->levels[i].devices[j]);

@@ -32,7 +32,8 @@ static bool is_stopped(const struct reader *reader, const xmlNode *primitive, st
     const xmlNode *defaults = hf_xml_child(reader->configuration, "rsc_defaults");
     const char *role;
 
-    cib_values_add(meta, primitive, CIB_META, &reader->rules);
+    for (const xmlNode *owner = primitive; !hf_xml_is(owner, "resources"); owner = owner->parent)
+        cib_values_add(meta, owner, CIB_META, &reader->rules);
     cib_values_add(meta, defaults, CIB_META, &reader->rules);
     role = cib_values_get(meta, "target-role");
     return role != NULL && strcasecmp(role, "Stopped") == 0;
@@ -52,7 +53,8 @@ static void add_device(struct reader *reader, const xmlNode *primitive)
     if (!is_stopped(reader, primitive, &meta)) {
         HF_CLEANUP(hf_freep) struct fence_pair *pairs = NULL;
 
-        cib_values_add(&parameters, primitive, CIB_PARAMETERS, &reader->rules);
+        for (const xmlNode *owner = primitive; !hf_xml_is(owner, "resources"); owner = owner->parent)
+            cib_values_add(&parameters, owner, CIB_PARAMETERS, &reader->rules);
         pairs = hf_calloc(parameters.count + 1, sizeof *pairs);
         for (size_t i = 0; i < parameters.count; i++)
             pairs[i] = (struct fence_pair){.name = (char *)parameters.at[i].name,

@@ -195,8 +195,12 @@ static struct hf_error *read_command(struct fence_device *device, enum fence_act
     const char *given = get(device, name);
     struct hf_error *error;
 
+    /* action=off is the old way to say that a fenced node must stay off. */
+    if (given == NULL && action == FENCE_REBOOT && get(device, "action") != NULL &&
+        strcmp(get(device, "action"), "off") == 0)
+        given = "off";
     command->name = hf_strdup(given != NULL && *given != '\0' ? given : action_names[action]);
-    command->attempts = DEFAULT_ATTEMPTS;
+    command->attempts = action == FENCE_LIST || action == FENCE_STATUS ? 1 : DEFAULT_ATTEMPTS;
     if (get(device, timeout) != NULL && !fence_parse_time(get(device, timeout), &command->timeout_ms))
         return bad_value(device, timeout, "a time such as 60s");
     error = read_int(device, retries, 0, &command->attempts);
@@ -433,6 +437,8 @@ const char *fence_device_target_parameter(const struct fence_device *device)
         return strcasecmp(device->host_argument, "none") != 0 ? device->host_argument : NULL;
     if (device->glue)
         return NULL;
+    if (get(device, "plug") != NULL && get(device, "port") == NULL)
+        return "plug";
     if (device->abilities.has_port)
         return "port";
     return device->abilities.has_plug ? "plug" : NULL;
@@ -442,14 +448,17 @@ const char *fence_device_fixed_port(const struct fence_device *device, const cha
 {
     const char *configured = parameter != NULL ? get(device, parameter) : NULL;
 
-    return configured != NULL && strcmp(configured, "dynamic") != 0 ? configured : NULL;
+    if (configured != NULL && strcasecmp(configured, "dynamic") != 0)
+        return configured;
+    /* Agents read "port" as the old name of "plug", so adding a port would override the plug. */
+    return parameter != NULL && strcmp(parameter, "port") == 0 ? fence_device_fixed_port(device, "plug") : NULL;
 }
 
 /* Parameters that are for the cluster, or that it decides itself. */
-static bool is_ours(const struct fence_device *device, const char *name)
+static bool is_ours(const char *name)
 {
     return strncmp(name, "pcmk_", 5) == 0 || strncmp(name, "CRM_meta_", 9) == 0 ||
-           strcmp(name, "action") == 0 || (strcmp(name, "nodename") == 0 && !device->glue) ||
+           strcmp(name, "action") == 0 || strcmp(name, "provides") == 0 || strcmp(name, "stonith-timeout") == 0 ||
            strcmp(name, "priority") == 0 || strcmp(name, "crm_feature_set") == 0;
 }
 
@@ -459,7 +468,7 @@ static bool aims_like(const struct fence_device *one, const struct fence_device 
     for (size_t i = 0; i < one->n_pairs; i++) {
         const char *name = one->pairs[i].name, *value = get(other, name);
 
-        if (!is_ours(one, name) && !hf_secret_name(name) && strcmp(name, "delay") != 0 &&
+        if (!is_ours(name) && !hf_secret_name(name) && strcmp(name, "delay") != 0 && strcmp(name, "nodename") != 0 &&
             (value == NULL || strcmp(value, one->pairs[i].value) != 0))
             return false;
     }
@@ -493,18 +502,17 @@ void fence_device_input(const struct fence_device *device, enum fence_action act
         return;
     for (size_t i = 0; i < device->n_pairs; i++) {
         const char *name = device->pairs[i].name;
+        bool is_placeholder = node != NULL && parameter != NULL && strcmp(name, parameter) == 0 &&
+                              strcasecmp(device->pairs[i].value, "dynamic") == 0;
 
-        if (!is_ours(device, name) && !(fill && strcmp(name, parameter) == 0))
+        if (!is_ours(name) && !is_placeholder)
             put_line(input, name, device->pairs[i].value);
     }
     if (node == NULL)
         return;
-    /* It has to sit out the disk's msgwait, often two minutes, and would give up after 30 s. */
-    if (strcmp(device->agent, "fence_sbd") == 0 && get(device, "disable_timeout") == NULL)
-        put_line(input, "disable_timeout", "true");
     if (device->glue) /* fence-glue's word: the plugins have their own for ports and nodes */
         put_line(input, "target-host", fence_device_port(device, node));
-    else
+    else if (get(device, "nodename") == NULL && !(fill && strcmp(parameter, "nodename") == 0))
         put_line(input, "nodename", node);
     if (fill)
         put_line(input, parameter, fence_device_port(device, node));
@@ -535,6 +543,8 @@ int64_t fence_device_delay(const struct fence_device *device, const char *node, 
     for (size_t i = 0; i < device->n_delays; i++)
         if (strcasecmp(device->delays[i].name, node) == 0)
             fence_parse_time(device->delays[i].value, &base);
+    if (device->delay_max_ms > 0 && base > device->delay_max_ms)
+        base = device->delay_max_ms;
     span = device->delay_max_ms - base;
     return span > 0 ? base + (int64_t)(random % (uint64_t)span) : base;
 }

@@ -133,6 +133,25 @@ int fencing_failures(const struct fencing *fencing, const char *target)
     return failures;
 }
 
+int64_t fencing_retry_at(const struct fencing *fencing, const char *target, enum fence_action action,
+                         int64_t since)
+{
+    int64_t last = 0, pause = 0;
+
+    for (size_t i = fencing->n_history; i-- > 0 && pause < BACKOFF_MAX_MS;) {
+        const struct fence_record *record = fencing->history[i];
+
+        if ((record->action == FENCE_ON) != (action == FENCE_ON) || strcasecmp(record->target, target) != 0)
+            continue;
+        if (record->outcome != FENCE_FAILURE || (pause > 0 && fencing->ended[i] < since))
+            break;
+        if (pause == 0)
+            last = fencing->ended[i];
+        pause = pause == 0 ? FENCE_BACKOFF_MS : 2 * pause;
+    }
+    return last + (pause < BACKOFF_MAX_MS ? pause : BACKOFF_MAX_MS);
+}
+
 xmlNode *fence_record_to_xml(const struct fence_record *record, const char *id)
 {
     static const char *const outcomes[] = {

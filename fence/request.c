@@ -228,6 +228,25 @@ static enum going fail_operation(struct fencing *fencing, struct operation *oper
     return ENDED;
 }
 
+/* The cluster notices the loss of a node that an operator is switching off, and asks for a reboot.  That reboot
+ * would power the node on again. */
+static void absorb_reboot(struct fencing *fencing, const struct operation *off, const char *device,
+                          const char *node)
+{
+    for (size_t i = 0; i < fencing->n_operations; i++) {
+        struct operation *next = fencing->operations[i];
+
+        if (next == off || !is_target(next, off->record->target))
+            continue;
+        if (next->recovery && next->record->action == FENCE_REBOOT) {
+            next->record->action = FENCE_OFF;
+            next->rejoined = false;
+            finish(fencing, next, true, device, node, "the node was switched off by an earlier request");
+        }
+        return;
+    }
+}
+
 /* All devices of the level have been gone through. */
 static enum going end_level(struct fencing *fencing, struct operation *operation, const char *device,
                             const char *node)
@@ -244,6 +263,8 @@ static enum going end_level(struct fencing *fencing, struct operation *operation
         operation->phase = PHASE_CHOOSING;
         return GOES_ON;
     }
+    if (operation->record->action == FENCE_OFF && !operation->rejoined)
+        absorb_reboot(fencing, operation, device, node);
     finish(fencing, operation, true, device, node, notes);
     return ENDED;
 }
@@ -325,11 +346,15 @@ static enum going choose(struct fencing *fencing, struct operation *operation)
         return next_level(operation);
     device = current_device(operation);
     if (strcmp(device, FENCE_WATCHDOG) == 0 && fencing->config->watchdog_timeout_ms > 0)
-        return operation->turning_on ? pass_over(fencing, operation, device, "cannot turn on")
-                                     : make_ready(fencing, operation, NULL);
+        return operation->turning_on || operation->record->action == FENCE_ON
+                   ? pass_over(fencing, operation, device, "cannot turn on")
+                   : make_ready(fencing, operation, NULL);
     state = fencing_device(fencing, device);
     if (state == NULL)
         return pass_over(fencing, operation, device, "there is no such fence device");
+    if (operation->turning_on &&
+        (state->device->unfencing || state->device->abilities.unfences || state->device->abilities.on_target))
+        return pass_over(fencing, operation, device, "unfences only when the node joins");
     switch (fencing_ability(fencing, operation, state)) {
     case ABILITY_YES:
         break;
@@ -601,11 +626,35 @@ static void run_ended(struct fencing *fencing, size_t index, const struct fence_
     free(run.node);
 }
 
+/* Runs a failed `list' or `status' again, if pcmk_ACTION_retries and the remaining time allow it. */
+static bool repeat_query(struct fencing *fencing, size_t index, const struct fence_event *result)
+{
+    const struct run *run = fencing->runs[index];
+    struct device_state *state = fencing_device(fencing, run->device);
+    enum fence_action action = run->kind == RUN_LIST ? FENCE_LIST : FENCE_STATUS;
+    int64_t left = run->deadline - RESULT_GRACE_MS - fencing->now;
+    bool failed = result->exit_status != 0 &&
+                  (run->kind == RUN_LIST || (run->kind == RUN_STATUS && result->exit_status != 2));
+    uint64_t id;
+
+    if (!failed || state == NULL || left <= RETRY_PAUSE_MS ||
+        run->attempt + 1 >= state->device->commands[action].attempts)
+        return false;
+    id = fencing_order_run(fencing, run->kind, state, action, find_operation(fencing, run->operation), run->node,
+                           left);
+    fencing->runs[fencing->n_runs - 1]->attempt = run->attempt + 1;
+    if (state->list_run == run->id)
+        state->list_run = id;
+    end_run(fencing, index);
+    return true;
+}
+
 static void handle_result(struct fencing *fencing, const struct fence_event *event)
 {
     for (size_t i = 0; i < fencing->n_runs; i++)
         if (fencing->runs[i]->id == event->run) {
-            run_ended(fencing, i, event);
+            if (!repeat_query(fencing, i, event))
+                run_ended(fencing, i, event);
             return;
         }
 }
@@ -697,6 +746,7 @@ static void handle_request(struct fencing *fencing, const struct fence_event *ev
             hf_realloc(fencing->operations, fencing->n_operations + 1, sizeof(struct operation *));
         fencing->operations[fencing->n_operations++] = operation;
     }
+    operation->recovery = event->recovery && (operation->recovery || operation->n_requests == 0);
     add_request(operation, event->request);
 }
 

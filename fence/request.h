@@ -25,6 +25,8 @@
 /* The pseudo device for nodes that their own watchdog resets. */
 #define FENCE_WATCHDOG "watchdog"
 
+enum { FENCE_BACKOFF_MS = 2000 }; /* the pause after the first failure; it doubles with each further one */
+
 struct fencing;
 
 enum fence_input {
@@ -54,6 +56,7 @@ struct fence_event {
     const char *target;       /* also of CONFIRM */
     enum fence_action action; /* FENCE_OFF, FENCE_REBOOT or FENCE_ON */
     const char *origin;       /* who asks: for the history; also of CONFIRM */
+    bool recovery;            /* the target only has to be down, so an `off' under way satisfies a reboot */
     int64_t delay_ms;         /* before anything is done (priority-fencing-delay); -1: no delays at all */
     int64_t timeout_ms;       /* of each device; 0: the configuration's */
     int64_t tolerance_ms;     /* satisfied if the same was done so shortly before */
@@ -143,6 +146,10 @@ const struct fence_record *fencing_history(const struct fencing *fencing, size_t
 void fencing_history_clear(struct fencing *fencing, const char *target);
 /* Failed operations on a node since the last that succeeded (stonith-max-attempts). */
 int fencing_failures(const struct fencing *fencing, const char *target);
+/* The earliest time for the cluster's next attempt, or 0 if the last one did not fail.  Only the failures after
+ * `since' lengthen the pause. */
+int64_t fencing_retry_at(const struct fencing *fencing, const char *target, enum fence_action action,
+                         int64_t since);
 /* Must this node be unfenced when it joins: is there a device that says so? */
 bool fencing_unfences(const struct fencing *fencing, const char *target);
 /* <fence-event> with this id, the caller's: as it stands in the CIB's <fence-history> (doc/fencing.md). */

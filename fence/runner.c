@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "fence/device.h"
+#include "fence/environment.h"
 #include "fence/secrets.h"
 #include "lib/buf.h"
 #include "lib/child.h"
@@ -201,9 +202,12 @@ static int start_in(struct agent *agent, const char *directory, const char *name
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", directory, name);
     char *argv[] = {path, (char *)plugin, NULL};
-    const struct hf_child_spec spec = {.path = path, .argv = argv, .input = input};
+    struct hf_arena *arena = hf_arena_new();
+    const struct hf_child_spec spec = {
+        .path = path, .argv = argv, .environment = fence_environment(arena), .input = input};
     int error = hf_child_start(&spec, &agent->child);
 
+    hf_arena_free(arena);
     if (error != 0)
         hf_buf_printf(&agent->errors, "%s: %s\n", path, strerror(error));
     return error;

@@ -9,6 +9,7 @@ enum {
     METADATA_TIMEOUT_MS = 20000,
     RETRY_PAUSE_MS = 1000,  /* before the same member tries again */
     RESULT_GRACE_MS = 5000, /* after an agent's timeout, before its result is given up */
+    BACKOFF_MAX_MS = 30000, /* the longest pause after a failed operation */
     HISTORY_MAX = 500,      /* ended operations that are kept */
 };
 
@@ -34,6 +35,7 @@ struct run {
     char *node;
     uint64_t operation; /* that it is for; 0: none in particular */
     int64_t deadline;
+    int attempt; /* of a list or status run, from 0 */
 };
 
 enum ability { ABILITY_UNKNOWN, ABILITY_ASKED, ABILITY_YES, ABILITY_NO };
@@ -79,6 +81,7 @@ struct operation {
     bool answered;    /* the requests have their verdict */
     bool announced;   /* its beginning has been told */
     bool rejoined;    /* the target became a member after the level began to act */
+    bool recovery;    /* all its requests are for recovery */
     bool delayed;     /* the delay has been served */
     int attempt;      /* of the current device, from 0 */
     int64_t ready_at; /* not to be run before */

@@ -11,11 +11,12 @@ failed=0
 cat >"$work/$name" <<'AGENT'
 #!/bin/sh
 cat >"$ASKED"
+env >"$ASKED.environment"
 ! grep -q '^ip=bad$' "$ASKED" || { echo "cannot connect" >&2; exit 1; }
 AGENT
 chmod +x "$work/$name"
 export ASKED="$work/asked" PATH="$work:$PATH" OCF_RESOURCE_INSTANCE="test-$$"
-export OCF_RESKEY_ip=good OCF_RESKEY_pcmk_host_list=n1 OCF_RESKEY_CRM_meta_timeout=20000
+export OCF_RESKEY_pcmk_monitor_retries=1 OCF_RESKEY_ip=good OCF_RESKEY_pcmk_host_list=n1 OCF_RESKEY_CRM_meta_timeout=20000
 
 expect() { # STATUS WHAT COMMAND...
     wanted=$1 what=$2
@@ -30,6 +31,8 @@ expect 7 "a device that was not started" "$device" monitor "$name"
 expect 0 "start" "$device" start "$name"
 [ "$(sort "$ASKED")" = "action=monitor
 ip=good" ] || { echo "FAIL the agent was asked: $(cat "$ASKED")"; failed=1; }
+expect 0 "the agent's own timeouts are off" grep -x PCMK_service=pacemaker-fenced "$ASKED.environment"
+expect 1 "parameters stay out of its environment" grep ^OCF_ "$ASKED.environment"
 expect 0 "a probe of a started device" "$device" monitor "$name"
 OCF_RESKEY_CRM_meta_interval=60000 OCF_RESKEY_ip=bad expect 1 "a device that is out of reach" "$device" monitor "$name"
 grep -q "ocf-exit-reason:$name: cannot connect" "$work/out" || { echo "FAIL the reason: $(cat "$work/out")"; failed=1; }

@@ -174,6 +174,36 @@ static void attempts_are_limited_beside_a_slow_operation(struct report *report)
     end(report, cluster);
 }
 
+static void attempts_back_off_although_the_cluster_is_busy(struct report *report)
+{
+    struct cluster *cluster = make(report, 3, 1, PAIR("pi", "pcmk_reboot_retries", "1"));
+
+    cluster_break_fencing(cluster, true);
+    cluster_power_off(cluster, N3);
+    for (int i = 0; i < 100; i++) {
+        HF_CLEANUP(hf_freep) char *request = hf_asprintf("<attribute node='n2' name='load' value='%d'/>", i);
+
+        cluster_elapse(cluster, 250);
+        cluster_request(cluster, N1, request, 1);
+    }
+    expect(report, cluster_switch(cluster)->orders == 4, "four attempts are made in 25 s");
+    cluster_break_fencing(cluster, false);
+    cluster_elapse(cluster, 15000);
+    expect(report, cluster_shots(cluster, N3) == 1, "the next one follows without a further event");
+    end(report, cluster);
+}
+
+static void a_node_that_is_switched_off_is_not_rebooted(struct report *report)
+{
+    struct cluster *cluster = make(report, 3, 1, "");
+
+    cluster_switch(cluster)->tells_ms = 8000;
+    cluster_request(cluster, N2, "<fence node='n3' action='off'/>", 1);
+    cluster_elapse(cluster, 20000);
+    expect(report, cluster_switch(cluster)->orders == 1, "the agent runs once");
+    end(report, cluster);
+}
+
 /* --- the target comes back --- */
 
 static void the_target_is_back_before_the_shot(struct report *report)
@@ -342,6 +372,8 @@ static const struct story stories[] = {
     STORY(the_next_level_stands_in_for_a_lost_device),
     STORY(a_lost_member_with_the_agent_is_not_waited_for),
     STORY(attempts_are_limited_beside_a_slow_operation),
+    STORY(attempts_back_off_although_the_cluster_is_busy),
+    STORY(a_node_that_is_switched_off_is_not_rebooted),
     STORY(the_target_is_back_before_the_shot),
     STORY(the_target_is_back_before_the_verdict),
     STORY(a_fenced_coordinator_is_back_before_the_verdict),

@@ -52,17 +52,24 @@ static void assert_input(const struct fence_device *device, enum fence_action ac
     hf_buf_free(&input);
 }
 
-static void sbd_may_outwait_its_own_timeout(void **state)
+static void a_configured_target_is_not_overridden(void **state)
 {
-    const struct fence_pair own = {"disable_timeout", "false"};
-    struct fence_device *device;
+    static const char *const cases[][2] = {
+        {"plug=vm-1", "action=off\nplug=vm-1\nnodename=n1\n"},
+        {"plug=vm-1|pcmk_host_map=n1:7", "action=off\nplug=vm-1\nnodename=n1\n"},
+        {"plug=vm-1|pcmk_host_argument=port", "action=off\nplug=vm-1\nnodename=n1\n"},
+        {"plug=vm-1|port=dynamic", "action=off\nplug=vm-1\nnodename=n1\n"},
+        {"plug=Dynamic", "action=off\nnodename=n1\nplug=n1\n"},
+        {"nodename=other", "action=off\nnodename=other\nport=n1\n"},
+        {"pcmk_host_argument=nodename|pcmk_host_map=n1:7", "action=off\nnodename=7\n"},
+    };
 
-    assert_null(fence_device_new("d", "fence_sbd", &own, 0, &device));
-    assert_input(device, FENCE_OFF, "n1", "action=off\ndisable_timeout=true\nnodename=n1\nport=n1\n");
-    fence_device_free(device);
-    assert_null(fence_device_new("d", "fence_sbd", &own, 1, &device));
-    assert_input(device, FENCE_OFF, "n1", "action=off\ndisable_timeout=false\nnodename=n1\nport=n1\n");
-    fence_device_free(device);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        struct fence_device *device = device_of(cases[i][0]);
+
+        assert_input(device, FENCE_OFF, "n1", cases[i][1]);
+        fence_device_free(device);
+    }
 }
 
 static void times_are_read_in_all_spellings(void **state)
@@ -135,7 +142,7 @@ static void input_names_the_target_as_the_agent_wants_it(void **state)
         device_of("ip=10.0.0.9|passwd=a=b|pcmk_host_map=n1:7;n2:8,9|action=off|priority=3");
 
     assert_input(device, FENCE_REBOOT, "n2",
-                 "action=reboot\nip=10.0.0.9\npasswd=a=b\nnodename=n2\nport=8,9\n");
+                 "action=off\nip=10.0.0.9\npasswd=a=b\nnodename=n2\nport=8,9\n");
     assert_input(device, FENCE_OFF, "n3", "action=off\nip=10.0.0.9\npasswd=a=b\nnodename=n3\nport=n3\n");
     assert_input(device, FENCE_LIST, NULL, "action=list\nip=10.0.0.9\npasswd=a=b\n");
     assert_input(device, FENCE_METADATA, NULL, "action=metadata\n");
@@ -361,7 +368,7 @@ static void precedence_is_that_of_the_scheduler(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(sbd_may_outwait_its_own_timeout),
+        cmocka_unit_test(a_configured_target_is_not_overridden),
         cmocka_unit_test(times_are_read_in_all_spellings),
         cmocka_unit_test(bad_parameters_are_refused_with_what_is_expected),
         cmocka_unit_test(only_names_of_fence_agents_are_run),

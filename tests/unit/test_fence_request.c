@@ -239,6 +239,50 @@ static void requests_for_one_target_are_one_operation(void **state)
     end(&s);
 }
 
+static void recovery_does_not_undo_an_off(void **state)
+{
+    struct story s = begin(RESOURCES(DEVICE("apc", P("pcmk_host_list", "n2"))));
+    const struct fence_event recovery = {
+        .type = FENCE_REQUEST, .request = 2, .action = FENCE_REBOOT, .target = "n2", .recovery = true};
+    const char *const reboots = "run reboot n2 with apc on n1\nverdict 1 done\nrecord n2 success apc\n";
+
+    request(&s, 1, FENCE_OFF, "n2");
+    happen(&s, recovery);
+    ends(&s, 0);
+    EXPECT(&s, "verdict 2 done: the node was switched off by an earlier request\nrecord n2 success apc\n"
+               "verdict 1 done\nrecord n2 success apc\n");
+    /* An operator who asks for the reboot gets it. */
+    request(&s, 1, FENCE_OFF, "n2");
+    request(&s, 3, FENCE_REBOOT, "n2");
+    happen(&s, recovery);
+    ends(&s, 0);
+    EXPECT(&s, reboots);
+    ends(&s, 0);
+    /* The `off' proves nothing about a node that has joined since. */
+    request(&s, 1, FENCE_OFF, "n2");
+    members(&s, "n1", "n2", "n3");
+    members(&s, "n1", "n3", NULL);
+    happen(&s, recovery);
+    ends(&s, 0);
+    EXPECT(&s, reboots);
+    end(&s);
+}
+
+static void the_pause_doubles_with_each_failure(void **state)
+{
+    static const int64_t pauses[] = {2000, 4000, 8000, 16000, 30000, 30000};
+    struct story s = begin(RESOURCES(""));
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(pauses); i++) {
+        request(&s, 1, FENCE_REBOOT, "n2");
+        assert_int_equal(fencing_retry_at(s.fencing, "n2", FENCE_OFF, 0), s.now + pauses[i]);
+    }
+    assert_int_equal(fencing_retry_at(s.fencing, "n2", FENCE_OFF, s.now + 1), s.now + 2000);
+    assert_int_equal(fencing_retry_at(s.fencing, "n2", FENCE_ON, 0), 0);
+    assert_int_equal(fencing_retry_at(s.fencing, "n3", FENCE_OFF, 0), 0);
+    end(&s);
+}
+
 static void what_was_just_done_is_not_done_again(void **state)
 {
     struct story s = begin(RESOURCES(DEVICE("apc", P("pcmk_host_list", "n2"))));
@@ -910,6 +954,8 @@ int main(void)
         cmocka_unit_test(a_dead_node_is_fenced),
         cmocka_unit_test(without_a_device_it_says_so),
         cmocka_unit_test(requests_for_one_target_are_one_operation),
+        cmocka_unit_test(recovery_does_not_undo_an_off),
+        cmocka_unit_test(the_pause_doubles_with_each_failure),
         cmocka_unit_test(what_was_just_done_is_not_done_again),
         cmocka_unit_test(a_failed_attempt_is_repeated_by_another_member),
         cmocka_unit_test(no_attempt_begins_after_the_time_is_over),

@@ -141,6 +141,15 @@ static void agent_reads_its_parameters(void **state)
     assert_string_equal(place->reason, "");
 }
 
+static void agent_is_told_to_turn_off_its_timeouts(void **state)
+{
+    struct place *place = *state;
+
+    setenv("NOTIFY_SOCKET", "of the daemon", 1);
+    run_agent(place, "#!/bin/sh\necho $PCMK_service $NOTIFY_SOCKET\n", "", 10000);
+    assert_string_equal(place->output, "pacemaker-fenced\n");
+}
+
 static void failure_keeps_the_last_word(void **state)
 {
     struct place *place = *state;
@@ -397,6 +406,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(agent_reads_its_parameters, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(agent_is_told_to_turn_off_its_timeouts, set_up, tear_down),
         cmocka_unit_test_setup_teardown(failure_keeps_the_last_word, set_up, tear_down),
         cmocka_unit_test_setup_teardown(what_cannot_be_run_is_told_from_the_loop, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_late_agent_is_ended_with_all_it_started, set_up, tear_down),

@@ -78,6 +78,9 @@ static int64_t next_run(const struct controller *controller)
 {
     int64_t next = controller->last_run == 0 ? 0 : controller->last_run + GAP_MS;
 
+    /* Actions that the failed fencing has interrupted do not wait for its whole pause. */
+    if (controller->progressed && controller->not_before > next + FENCE_BACKOFF_MS)
+        return next + FENCE_BACKOFF_MS;
     return next > controller->not_before ? next : controller->not_before;
 }
 

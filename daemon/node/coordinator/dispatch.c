@@ -3,10 +3,7 @@
 
 #include "daemon/cib/query.h"
 
-enum {
-    FENCE_RETRY_MS = 2000,
-    FENCE_ATTEMPTS = 10, /* stonith-max-attempts */
-};
+enum { FENCE_ATTEMPTS = 10 }; /* stonith-max-attempts */
 
 static void finish(struct node *node, const struct graph_action *action, int rc, int status)
 {
@@ -125,7 +122,7 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         finish(node, action, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED);
         return;
     }
-    controller->acted = true;
+    controller->acted = controller->progressed = true;
     if (action->kind == GRAPH_RSC_OP)
         send_action(node, action, (uint32_t)to);
     else
@@ -145,7 +142,7 @@ static bool too_many(const struct node *node, int failures)
     return failures >= most;
 }
 
-void controller_fenced(struct node *node, uint64_t request, bool done, int failures)
+void controller_fenced(struct node *node, uint64_t request, bool done, int failures, int64_t retry_at)
 {
     struct controller *controller = node->controller;
     struct transition_event event = {
@@ -158,8 +155,12 @@ void controller_fenced(struct node *node, uint64_t request, bool done, int failu
 
     if (controller == NULL)
         return;
-    if (!done)
-        controller->not_before = node->now + FENCE_RETRY_MS;
+    if (retry_at <= node->now)
+        retry_at = node->now + FENCE_BACKOFF_MS;
+    /* If something else has happened meanwhile, the next run is due anyway, and finds the pause by itself. */
+    if (!done && !controller->wanted &&
+        (controller->not_before <= node->now || retry_at < controller->not_before))
+        controller->not_before = retry_at;
     if (controller->walk == NULL || (request >> 32) != (uint32_t)node->coordinator->transition ||
         transition_state(controller->walk, event.action) != TRANSITION_EXECUTING)
         return;

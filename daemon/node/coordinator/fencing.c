@@ -130,7 +130,13 @@ static const char *meta(const struct graph_action *action, const char *name)
     return operation_param(&action->op, full);
 }
 
-/* Hands a request of the transition to the machine. */
+static int64_t retry_at(const struct node *node, const char *target, enum fence_action action)
+{
+    return fencing_retry_at(node->coordinator->fencing, target, action, node->coordinator->reconfigured_at);
+}
+
+/* Hands a request of the transition to the machine.  During the pause after a failure, the request fails without
+ * an attempt, so that the transition does not hold up other work. */
 static void begin_request(struct node *node, const struct held_request *request)
 {
     struct fence_event event = {.type = FENCE_REQUEST,
@@ -138,8 +144,14 @@ static void begin_request(struct node *node, const struct held_request *request)
                                 .target = request->target,
                                 .action = request->action,
                                 .delay_ms = request->delay_ms,
+                                .recovery = true,
                                 .origin = node_name(node, node->self)};
+    int64_t not_before = retry_at(node, request->target, request->action);
 
+    if (not_before > node->now) {
+        controller_fenced(node, request->request, false, 0, not_before);
+        return;
+    }
     fencing_refresh(node);
     step(node, &event);
 }
@@ -256,7 +268,7 @@ static void release_held(struct node *node, const char *target, bool done)
         memmove(&controller->fencings[i], &controller->fencings[i + 1],
                 (--controller->n_fencings - i) * sizeof(held));
         if (done)
-            controller_fenced(node, held.request, true, 0);
+            controller_fenced(node, held.request, true, 0, 0);
         else
             begin_request(node, &held);
         free(held.target);
@@ -490,7 +502,8 @@ static void verdict(struct node *node, const struct fence_update *update)
         answer_shooter(node, update);
     else
         controller_fenced(node, update->request, counts,
-                          fencing_failures(node->coordinator->fencing, update->target));
+                          fencing_failures(node->coordinator->fencing, update->target),
+                          retry_at(node, update->target, update->action));
 }
 
 static void answer(struct node *node, const struct fence_update *update)
@@ -672,6 +685,7 @@ static void perform(struct node *node, const struct fence_updates *updates)
 void fencing_reconfigure(struct node *node)
 {
     node->coordinator->fencing_configured = false;
+    node->coordinator->reconfigured_at = node->now;
 }
 
 int64_t fencing_next_tick(const struct node *node)

@@ -18,7 +18,7 @@ void planning_drop(struct controller *controller)
     controller->plan = NULL;
     free(HF_STEAL(controller->handed));
     controller->stale_since = 0;
-    controller->acted = controller->gave_up = controller->drained = false;
+    controller->acted = controller->progressed = controller->gave_up = controller->drained = false;
     pending_ops_forget(controller);
 }
 

@@ -69,6 +69,7 @@ struct coordinator {
     struct fence_tests *fence_tests;
     bool fencing_configured;  /* the fencing machine has the present configuration */
     bool fencing_ruled;       /* that configuration has rules, so it depends on time and attributes */
+    int64_t reconfigured_at;  /* ms: the last change of the configuration or the membership */
     struct waiter confirming; /* the client whose confirmation is being handled */
     struct shooter *shooters;
     size_t n_shooters, shooters_capacity;
@@ -135,6 +136,7 @@ struct controller {
     struct transition *walk; /* NULL once it has ended or was abandoned */
     int64_t stale_since;     /* ms: aborted, and waiting for running actions since then; 0: not aborted */
     bool acted;              /* it dispatched an action, so its failures may be retried */
+    bool progressed;         /* it dispatched something other than fencing */
     bool gave_up;            /* fencing failed too often to trigger another run */
     bool held;               /* actions wait for an operation that is not one of this transition */
     bool drained;            /* end_lock() is finished with this plan */
@@ -179,8 +181,9 @@ void controller_free(struct controller *controller);
 /* --- dispatch.c --- */
 
 void dispatch_action(struct node *node, const struct graph_action *action);
-/* Handles the result of a fencing request.  failures counts consecutive failures, including this one. */
-void controller_fenced(struct node *node, uint64_t request, bool done, int failures);
+/* Handles the result of a fencing request.  failures counts consecutive failures, including this one.
+ * retry_at is the earliest time for another attempt, or 0. */
+void controller_fenced(struct node *node, uint64_t request, bool done, int failures, int64_t retry_at);
 
 /* --- fence_tests.c --- */
 

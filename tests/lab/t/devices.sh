@@ -90,7 +90,7 @@ check "fence test --really" hf n1 --force fence test --really n2
 within 30 "n2 has rebooted" rebooted
 equal "by these orders" "board-n2 off n2,board-n2 on n2" "$(orders)"
 
-begin "IPMI: a board that says yes and does nothing" "$(board n2 power_timeout=5 pcmk_off_retries=1)" "property stonith-action=off"
+begin "IPMI: a board that says yes and does nothing" "$(board n2 disable_timeout=false power_timeout=5 pcmk_off_retries=1)" "property stonith-action=off"
 relay_takes board-n2 never
 passes_test "board-n2: port n2 is on"
 lab cut n2 all
@@ -99,7 +99,7 @@ check "the board has accepted the order" equal_text "$(orders)" "^board-n2 off n
 relay_takes board-n2 0
 is_switched_off board-n2
 
-begin "IPMI: a board that is slower than the agent's own 20 s" "$(board n2 power_timeout=100 pcmk_off_timeout=120s)"
+begin "IPMI: a board that is slower than the agent's own 20 s" "$(board n2 pcmk_off_timeout=120s)"
 relay_takes board-n2 35
 lab cut n2 all
 within 30 "status says that fencing is under way" says_any n1 "off of n2 pending"
