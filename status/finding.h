@@ -41,6 +41,7 @@
     X(STARTED_BY_SYSTEMD, "started-by-systemd")                                                              \
     X(UNIT_ALSO_ENABLED, "unit-also-enabled")                                                                \
     X(UNIT_NOT_ENABLED, "unit-not-enabled")                                                                  \
+    X(UNSUPPORTED_FEATURE, "unsupported-feature")                                                            \
     X(AGENT_MISSING, "agent-missing")                                                                        \
     X(PROGRAM_MISSING, "program-missing")                                                                    \
     X(FILES_OUTDATED, "files-outdated")                                                                      \

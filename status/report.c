@@ -13,6 +13,7 @@
 static void (*const finders[])(const struct status_report *, struct findings *) = {
     find_node_problems,
     find_failed_deliveries,
+    find_unsupported_features,
     find_observed_problems,
     /* The remaining finders name earlier findings as their causes. */
     find_quorum_problems,

@@ -9,6 +9,7 @@
 
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/support.h"
 #include "lib/clock.h"
 #include "lib/utf8.h"
 #include "proto/facts/watch.h"
@@ -64,6 +65,8 @@ static void survey_walk(struct survey *survey, const xmlNode *parent,
                         void (*visit)(struct survey *survey, const xmlNode *primitive))
 {
     HF_XML_EACH_ANY (child, parent) {
+        if (cib_unsupported_resource(child) != NULL)
+            continue;
         if (hf_xml_is(child, "primitive"))
             visit(survey, child);
         else if (!hf_xml_is(child, "bundle"))

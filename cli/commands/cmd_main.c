@@ -12,7 +12,7 @@
 #include "status/render/nagios.h"
 #include "status/render/locks.h"
 #include "cli/config/moves.h"
-#include "cli/import/nodes.h"
+#include "daemon/cib/support.h"
 #include "cli/config/options.h"
 #include "cli/config/review.h"
 #include "cli/config/rules.h"
@@ -208,9 +208,9 @@ static void write_absent(void *context, const xmlNode *element, const char *attr
     write_warning(context, text);
 }
 
-static void write_remote(void *context, const xmlNode *element, const char *text)
+static void write_unsupported(void *context, const struct cib_unsupported_use *use)
 {
-    write_warning(context, text);
+    write_warning(context, use->message);
 }
 
 /* What the command line would refuse, were it written here. */
@@ -236,7 +236,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     }
     write_doubt(writer, topology_check(&edit, hf_xml_child(configuration, "fencing-topology")));
     cib_configuration_each_absent(configuration, write_absent, writer);
-    nodes_report_remote(hf_xml_child(configuration, "resources"), write_remote, writer);
+    cib_each_unsupported(configuration, write_unsupported, writer);
     crm_edit_end(&edit);
 }
 

@@ -11,7 +11,9 @@
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
+#include "daemon/cib/support.h"
 #include "lib/balancer.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "proto/alert.h"
 
@@ -281,10 +283,37 @@ static void review_alert(const xmlNode *before, const xmlNode *alert)
     }
 }
 
+/* --- unsupported features --- */
+
+struct reported {
+    const xmlNode *before;
+    xmlHashTable *messages; /* NULL until the first use is found, which saves a pass in most clusters */
+};
+
+static void note_unsupported(void *context, const struct cib_unsupported_use *use)
+{
+    xmlHashAddEntry(context, (const xmlChar *)use->message, context);
+}
+
+static void warn_unsupported(void *context, const struct cib_unsupported_use *use)
+{
+    struct reported *reported = context;
+
+    if (reported->messages == NULL) {
+        reported->messages = xmlHashCreate(16);
+        cib_each_unsupported(reported->before, note_unsupported, reported->messages);
+    }
+    if (xmlHashAddEntry(reported->messages, (const xmlChar *)use->message, reported) == 0)
+        hf_print_message("holdfast: warning: %s\nhint: %s\n", use->message, use->feature->remedy);
+}
+
 void review_warn(const xmlNode *before, const xmlNode *after)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf warnings = {0};
+    struct reported reported = {.before = before};
 
+    cib_each_unsupported(after, warn_unsupported, &reported);
+    xmlHashFree(reported.messages, NULL);
     crm_acl_rules_warn(before, after, &warnings);
     fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));

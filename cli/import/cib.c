@@ -7,6 +7,7 @@
 
 #include "cli/import/nodes.h"
 #include "cli/import/work.h"
+#include "daemon/cib/support.h"
 #include "lib/xml.h"
 
 struct fitting {
@@ -26,6 +27,22 @@ static void look(void *context, const xmlNode *element, const char *text)
                                      .fate = IMPORT_DONE};
 
     import_look(import, import_item_add(import->arena, import->root, &like), "%s", text);
+}
+
+static void look_at_unsupported(void *context, const struct cib_unsupported_use *use)
+{
+    look(context, use->element, use->message);
+}
+
+static void refuse_remote(void *context, const struct cib_unsupported_use *use)
+{
+    struct hf_error **error = context;
+
+    if (*error == NULL && use->feature->hosts_resources)
+        *error = hf_error_new(HF_REFUSED,
+                              "line %ld: %s\nhint: remove it from the file, or stop the resources that run "
+                              "there and add --force",
+                              xmlGetLineNo(use->element), use->message);
 }
 
 static const char *name_of(const xmlNode *node)
@@ -146,14 +163,13 @@ static struct hf_error *fit(struct fitting *fitting, const struct import_policy 
     struct import *import = fitting->import;
     const char *map = import->input->node_map;
     HF_CLEANUP(hf_buf_free) struct hf_buf missed = {0};
-    struct hf_error *error;
+    struct hf_error *error = NULL;
 
-    nodes_report_remote(fitting->configuration, look, import);
-    if (policy->refuses_remote && import->n_doubts > 0)
-        return hf_error_new(HF_REFUSED,
-                            "%s: line %d: %s\nhint: remove the resource from the file.  With --force it is "
-                            "imported, and its failure can cause fencing",
-                            import->root->file, import->doubts[0].item->line, import->doubts[0].text);
+    if (policy->refuses_remote)
+        cib_each_unsupported(fitting->configuration, refuse_remote, &error);
+    if (error != NULL)
+        return hf_error_wrap(error, "%s", import->root->file);
+    cib_each_unsupported(fitting->configuration, look_at_unsupported, import);
     nodes_visit(fitting->configuration, note_name, fitting);
     error = check_map(fitting, map);
     if (error != NULL)

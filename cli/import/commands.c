@@ -6,6 +6,7 @@
 #include "cli/crm/print.h"
 #include "cli/import/nodes.h"
 #include "cli/import/replay.h"
+#include "daemon/cib/support.h"
 #include "lib/xml.h"
 
 #define PROGRAMS "crm|pcs"
@@ -117,6 +118,11 @@ static void look_at_object(void *context, const xmlNode *element, const char *te
     import_look(replay->import, item != NULL ? item : replay->item, "%s", text);
 }
 
+static void look_at_unsupported(void *context, const struct cib_unsupported_use *use)
+{
+    look_at_object(context, use->element, use->message);
+}
+
 /* A node that corosync does not know would stay offline for ever, and the cluster would try to fence it. */
 static void drop_strangers(struct replay *replay, xmlNode *nodes)
 {
@@ -146,7 +152,7 @@ static void print(struct replay *replay)
     crm_id_set *ids = crm_id_set_new();
 
     hf_error_free(crm_edit_finish(&replay->edit)); /* a missing object may exist in the cluster */
-    nodes_report_remote(replay->edit.configuration, look_at_object, replay);
+    cib_each_unsupported(replay->edit.configuration, look_at_unsupported, replay);
     nodes_rename(replay->edit.configuration, replay->import->input->node_map, look_at_object, replay);
     drop_strangers(replay, hf_xml_child(replay->edit.configuration, "nodes"));
     forget_nodes(hf_xml_child(replay->edit.configuration, "nodes"));

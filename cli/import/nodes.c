@@ -218,36 +218,3 @@ void nodes_rename(xmlNode *root, const char *map, import_remark *remark, void *c
     nodes_visit(root, new_name, &renaming);
     hf_arena_free(renaming.arena);
 }
-
-/* --- Pacemaker Remote --- */
-
-static const char *remote_role(const xmlNode *element)
-{
-    if (hf_xml_is(element, "bundle"))
-        return hf_xml_child(element, "primitive") != NULL ? "a bundle with a primitive" : NULL;
-    if (!hf_xml_is(element, "primitive") && !hf_xml_is(element, "template"))
-        return NULL;
-    if (strcmp(hf_xml_get_or(element, "type", ""), "remote") == 0 &&
-        strcmp(hf_xml_get_or(element, "provider", ""), "pacemaker") == 0)
-        return "a remote node";
-    return cib_own_pair(element, CIB_META, "remote-node") != NULL ? "a guest node" : NULL;
-}
-
-void nodes_report_remote(const xmlNode *root, import_remark *remark, void *context)
-{
-    HF_XML_EACH_ANY (element, root) {
-        const char *role = remote_role(element);
-
-        if (role == NULL) {
-            nodes_report_remote(element, remark, context);
-            continue;
-        }
-
-        HF_CLEANUP(hf_freep)
-        char *text =
-            hf_asprintf("%s is %s and will fail to start: Holdfast does not support Pacemaker Remote",
-                        hf_xml_get_or(element, "id", ""), role);
-
-        remark(context, element, text);
-    }
-}

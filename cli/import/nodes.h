@@ -26,7 +26,5 @@ const char *node_map_find(struct hf_arena *arena, const char *map, const char *n
 void nodes_visit(xmlNode *root, node_visitor *visit, void *context);
 /* Renames the nodes and the references to them.  Reports the places that may need a change, too. */
 void nodes_rename(xmlNode *root, const char *map, import_remark *remark, void *context);
-/* Reports each resource that needs Pacemaker Remote, which Holdfast does not implement. */
-void nodes_report_remote(const xmlNode *root, import_remark *remark, void *context);
 
 #endif

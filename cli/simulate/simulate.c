@@ -84,6 +84,7 @@ static struct hf_error *run_scheduler(const struct simulation *s, bool status_on
                                 .status_only = status_only,
                                 .transition_id = 0,
                                 .sanitized = true,
+                                .all_features = true,
                                 .show_scores = s->options->scores,
                                 .show_utilization = s->options->utilization};
     return sched_run(s->cib, &input, output);

@@ -3,6 +3,7 @@
 #include "daemon/sched/explain.h"
 
 #include "daemon/cib/query.h"
+#include "daemon/cib/support.h"
 
 const struct resource *sc_meta_owner(struct run *run, const struct resource *rsc, const char *name)
 {
@@ -68,7 +69,11 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
     const struct node *node = NULL;
     bool value;
 
-    if (run->maintenance_mode) {
+    if (rsc->unsupported != NULL) {
+        reason.kind = SCHED_CAUSE_UNSUPPORTED;
+        reason.root_resource = (sc_is_bundled(rsc) ? sc_bundle_of(rsc) : rsc)->xml_id;
+        reason.cause = rsc->unsupported->problem;
+    } else if (run->maintenance_mode) {
         reason.cause = "the cluster is in maintenance (maintenance-mode)";
         reason.remedy = "holdfast configure property maintenance-mode=false";
     } else if (hf_parse_bool(alone, &value) && value) {

@@ -573,6 +573,7 @@ struct resource {
     bool unscored;            /* its agent has set no promotion score there */
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */
     enum multiply_active multiply;
+    const struct cib_unsupported *unsupported; /* why the cluster cannot run it, or NULL */
     struct resource *launcher; /* the container that this runs in */
     struct resources launched;
     struct table allowed;
@@ -649,6 +650,7 @@ struct run {
     struct attrs options;
     bool quorate, symmetric, maintenance_mode, fencing_enabled, have_fencing, enable_unfencing;
     bool concurrent_fencing, stop_removed, cancel_removed, stop_all, start_failure_fatal, startup_fencing;
+    bool have_unsupported; /* some resource has `unsupported' set */
     bool shutdown_lock, probe_resources, have_remote_nodes, fence_remote_no_quorum;
     enum quorum_policy no_quorum_policy;
     const char *fence_action;

@@ -1,6 +1,7 @@
 /* past_op.c - the entries of a node's operation history: what each says, and in which order they happened.
  *
  * What they mean for the resource is decided in unpack_history.c. */
+#include "daemon/cib/support.h"
 #include "daemon/sched/model.h"
 
 #include <stdio.h>
@@ -223,10 +224,21 @@ static void find_active_range(struct history *history)
         history->start = role_change != -1 ? role_change : monitor;
 }
 
+/* Versions 0.1.0 and 0.2.0 tried to run such resources.  Their failed stops must not cause fencing, even after
+ * the resource has been deleted. */
+static bool is_unsupported(const struct run *run, const struct history *history)
+{
+    const struct resource *rsc = run->have_unsupported ? sc_rsc_find(run, history->id) : NULL;
+
+    return (rsc != NULL && rsc->unsupported != NULL) || cib_unsupported_resource(history->entry) != NULL;
+}
+
 struct history sc_history(struct run *run, const xmlNode *entry)
 {
     struct history history = {.entry = entry, .id = sc_get(entry, "id")};
 
+    if (!run->input->all_features && is_unsupported(run, &history))
+        return (struct history){.entry = entry};
     read_ops(run, &history);
     find_active_range(&history);
     return history;

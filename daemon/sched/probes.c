@@ -83,6 +83,8 @@ bool sc_create_probe(struct run *run, struct resource *rsc, struct node *node)
 {
     bool any = false;
 
+    if (rsc->unsupported != NULL)
+        return false;
     if (rsc->kind == KIND_CLONE)
         return sc_clone_probe(run, rsc, node);
     if (rsc->kind == KIND_BUNDLE)

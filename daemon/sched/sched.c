@@ -61,11 +61,26 @@ static void decide(struct run *run)
     sc_build_graph(run);
 }
 
+/* Only Pacemaker and the simulator record operations on a remote node, whose id is its name.  Such a file is shown
+ * as its author saw it. */
+static bool has_remote_history(const xmlDoc *cib)
+{
+    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state") {
+        int64_t number;
+
+        if (sc_eq(hf_xml_get(state, "id"), hf_xml_get(state, "uname")) &&
+            !hf_parse_int64(hf_xml_get(state, "id"), &number) && sc_history_entries(state) != NULL)
+            return true;
+    }
+    return false;
+}
+
 static void init(struct run *run, struct hf_arena *arena, const xmlDoc *cib, const struct sched_input *input)
 {
     struct sched_input *copy = HF_ARENA_NEW(arena, struct sched_input);
 
     *copy = *input;
+    copy->all_features = input->all_features || (!input->executes && has_remote_history(cib));
     run->arena = arena;
     run->input = copy;
     run->now = input->now;

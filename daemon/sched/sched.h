@@ -33,6 +33,8 @@ struct sched_input {
     bool frozen;           /* nothing is started, and what runs goes on, whatever no-quorum-policy is */
     bool steady;           /* what runs stays unless something is against it: nothing moves for balance alone */
     bool sanitized;        /* secrets may be masked: a change in these alone is none; for simulate */
+    bool all_features;     /* also schedule what a cluster cannot run (daemon/cib/support.h); for simulate */
+    bool executes;         /* a cluster will carry out the graph, so the status never implies all_features */
     bool show_utilization; /* the text has capacities and remainders */
     bool show_scores;      /* record scores and reasons (costs time and memory) */
     struct sched_lost lost[SCHED_LOST_MAX]; /* of others only the CIB says since when */
@@ -105,6 +107,7 @@ enum sched_cause {
     SCHED_CAUSE_NODE_STANDBY,
     SCHED_CAUSE_NODE_MAINTENANCE,
     SCHED_CAUSE_NODE_UNHEALTHY,
+    SCHED_CAUSE_UNSUPPORTED, /* the resource needs a feature that Holdfast lacks */
 };
 
 /* One cause behind a decision. */

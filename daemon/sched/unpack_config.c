@@ -160,10 +160,10 @@ void sc_unpack_config(struct run *run)
     run->startup_fencing = run->fencing_enabled && option_true(run, "startup-fencing");
     sc_unpack_health(run);
     unpack_placement(run);
-    run->shutdown_lock = option_true(run, "shutdown-lock");
+    run->shutdown_lock = option_true(run, "shutdown-lock") && run->input->all_features;
     if (run->shutdown_lock)
         run->shutdown_lock_ms = option_ms(run, "shutdown-lock-limit");
-    run->node_pending_ms = option_ms(run, "node-pending-timeout");
+    run->node_pending_ms = run->input->all_features ? option_ms(run, "node-pending-timeout") : 0;
     run->fence_remote_no_quorum = option_true(run, "fence-remote-without-quorum");
 }
 

@@ -105,7 +105,7 @@ void sc_node_attrs(struct run *run, struct node *node, const xmlNode *element, b
 /* A node that was never seen is fenced first, unless startup-fencing is off. */
 void sc_startup_fencing(struct run *run, struct node *node)
 {
-    if (!node->remote || node->connection != NULL)
+    if (!node->remote || (node->connection != NULL && run->input->all_features))
         node->unclean = run->startup_fencing;
 }
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "daemon/cib/pairs.h"
+#include "daemon/cib/support.h"
 
 /* --- names --- */
 
@@ -296,6 +297,20 @@ static void unpack_flags(struct run *run, struct resource *rsc, bool remote_node
     }
 }
 
+/* A resource that cannot run is unmanaged, and has no probes, monitors or history. */
+static void unpack_support(struct run *run, struct resource *rsc)
+{
+    if (run->input->all_features)
+        return;
+    rsc->unsupported = rsc->parent != NULL && rsc->parent->unsupported != NULL ? rsc->parent->unsupported
+                                                                               : cib_unsupported_resource(rsc->xml);
+    if (rsc->unsupported == NULL)
+        return;
+    rsc->flags &= ~(unsigned)RSC_MANAGED;
+    rsc->ops = NULL;
+    run->have_unsupported = true;
+}
+
 static void unpack_numbers(struct run *run, struct resource *rsc, bool remote_node)
 {
     const char *value = sc_attr(&rsc->meta, "multiple-active");
@@ -490,6 +505,7 @@ struct resource *sc_unpack_resource(struct run *run, xmlNode *xml, struct resour
     if (remote)
         rsc->flags |= RSC_REMOTE_CONNECTION;
     unpack_flags(run, rsc, remote && !guest);
+    unpack_support(run, rsc);
     unpack_numbers(run, rsc, remote && !guest);
     unpack_requires(run, rsc);
     sc_target_role(rsc, &rsc->next_role);
@@ -633,7 +649,7 @@ void sc_link_remote(struct run *run, struct resource *rsc)
     if (!(rsc->flags & RSC_REMOTE_CONNECTION))
         return;
     struct node *node = sc_node_find(run, rsc->id);
-    if (node == NULL)
+    if (node == NULL || (!node->remote && rsc->unsupported != NULL))
         return;
     node->connection = rsc;
     if (rsc->launcher == NULL)
@@ -673,7 +689,7 @@ void sc_unpack_resources(struct run *run)
         if (rsc != NULL)
             SC_PUSH(run, &run->resources, rsc);
     }
-    for (int i = 0; i < guests.n; i++) {
+    for (int i = 0; i < guests.n && run->input->all_features; i++) {
         const char *id = hf_xml_get(guests.at[i], "id");
         struct resource *rsc = sc_names_get(&run->rsc_by_id, id) == NULL
                                    ? sc_unpack_resource(run, guests.at[i], NULL, NULL)

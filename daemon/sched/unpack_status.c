@@ -217,7 +217,7 @@ static void unpack_state(struct run *run, const xmlNode *state)
 /* Whether this node's history can be read now. */
 static bool history_readable(const struct run *run, const struct node *node, bool all)
 {
-    if (node->unpacked)
+    if (node->unpacked || (node->remote && !run->input->all_features))
         return false;
     if (all)
         return true;
@@ -273,6 +273,8 @@ void sc_unpack_status(struct run *run)
 {
     HF_XML_EACH (state, run->status, "node_state") {
         struct node *node = node_of_state(run, state);
+        if (node != NULL && node->remote && !run->input->all_features)
+            continue;
         if (node != NULL && node->state == NULL)
             node->state = state;
         unpack_state(run, state);

@@ -7,6 +7,7 @@
 #include "status/report.h"
 
 void find_failed_deliveries(const struct status_report *report, struct findings *findings);
+void find_unsupported_features(const struct status_report *report, struct findings *findings);
 void find_node_problems(const struct status_report *report, struct findings *findings);
 void find_quorum_problems(const struct status_report *report, struct findings *findings);
 void find_fencing_problems(const struct status_report *report, struct findings *findings);

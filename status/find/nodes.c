@@ -80,6 +80,9 @@ static void find_states(const struct status_report *report, struct findings *fin
     int usable = 0;
 
     for (int i = 0; i < report->model->n_nodes; i++) {
+        if (report->model->nodes[i].type != STATUS_NODE_CLUSTER)
+            continue; /* unsupported.c reports it */
+
         const struct finding *found = find_state(report, &report->model->nodes[i], findings);
 
         if (found == NULL) {

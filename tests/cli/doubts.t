@@ -31,6 +31,8 @@ Created resource d.
 Created resource xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx.
 $ holdfast configure property stonith-watchdog-timeout=-1 foo=1; holdfast configure property agents-own: foo=1
 holdfast: warning: unknown cluster option 'foo' is stored but has no effect
+holdfast: warning: stonith-watchdog-timeout: a negative timeout is not supported, so watchdog fencing is off
+hint: set it to twice the watchdog's timeout
 Set cluster option stonith-watchdog-timeout=-1.
 Set cluster option foo=1.
 Set cluster option 'foo'.
@@ -101,6 +103,7 @@ warning: order o2: 'a' is in clone cl; hint: use 'cl' instead
 warning: location l1: 'a' is in clone cl; hint: use 'cl' instead
 warning: order o3: 'c' is in clone cg; hint: use 'cg' instead
 warning: order o5: 'b' is named twice with action start
+warning: stonith-watchdog-timeout: a negative timeout is not supported, so watchdog fencing is off
 warning: cluster option fencing-enabled: "flase" is not a boolean; using its default
 warning: fencing is enabled but no fence device is configured, so no resource is started or stopped
 The configuration is valid.

@@ -14,6 +14,8 @@ $ cat >web.crm <<'X'
 > property fencing-enabled=false no-quorum-policy=fence
 > X
 $ holdfast --force configure load replace web.crm
+holdfast: warning: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
+hint: set no-quorum-policy=stop, and configure a watchdog
 Created clone vip-clone, resource vip, clone proxies, resource proxy, resource balancer, constraint vip-with-proxy, constraint vip-first, constraint vip-on-a and 2 more.
 Disabled fencing (fencing-enabled=false).
 Set cluster option no-quorum-policy=fence.
@@ -107,6 +109,11 @@ hint: usage: export [FILE] [--plain]
 $ cp cib.xml before.xml
 $ echo '<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>' >cib.xml
 $ holdfast --force import same.xml --apply
+# Needs a look:
+#   line 6: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
+#
+holdfast: warning: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
+hint: set no-quorum-policy=stop, and configure a watchdog
 Created node a, node b, clone vip-clone, resource vip, clone proxies, resource proxy, resource balancer, constraint vip-with-proxy and 4 more.
 Disabled fencing (stonith-enabled=false).
 Set cluster option no-quorum-policy=suicide.

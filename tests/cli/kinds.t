@@ -18,6 +18,8 @@ $ cat >start.crm <<'END'
 > colocation k inf: box cs
 > END
 $ holdfast --force configure <start.crm; sed -i 's/<cib /&have-quorum="1" /' cib.xml
+holdfast: warning: box: a bundle that contains a primitive is not supported, so the cluster does not start, monitor or stop it
+hint: remove the primitive, and let the container start the service
 Created node n1, node n2, group g, resource a, resource b, clone cs, resource c, clone ms and 7 more.
 Disabled fencing (stonith-enabled=false).
 $ run() { holdfast simulate -x cib.xml "$@" -S -O new.xml >simulated || cat simulated; mv new.xml cib.xml; }; run --node-up n1 --node-up n2; run; run

@@ -19,6 +19,8 @@ holdfast: refused (--force overrides): cluster option load-threshold: found '80'
 [3]
 $ holdfast configure property my-own-data=anything cluster-recheck-interval=PT5M no-quorum-policy=FREEZE load-threshold=80%
 holdfast: warning: unknown cluster option 'my-own-data' is stored but has no effect
+holdfast: warning: load-threshold: this cluster option is not supported and has no effect
+hint: delete the option
 Set cluster option my-own-data=anything.
 Set cluster option cluster-recheck-interval=PT5M.
 Set cluster option no-quorum-policy=FREEZE.

@@ -96,12 +96,12 @@ $ wrap >remote.xml <<'X'
 > X
 $ holdfast import remote.xml | grep '^#'
 # Needs a look:
-#   line 1: far1 is a remote node and will fail to start: Holdfast does not support Pacemaker Remote
-#   line 2: vm is a guest node and will fail to start: Holdfast does not support Pacemaker Remote
+#   line 1: far1: remote nodes are not supported, so nothing runs on this node
+#   line 2: vm: guest nodes (remote-node) are not supported, so nothing runs inside this resource
 #
-$ holdfast verify remote.xml | grep Remote
-warning: far1 is a remote node and will fail to start: Holdfast does not support Pacemaker Remote
-warning: vm is a guest node and will fail to start: Holdfast does not support Pacemaker Remote
+$ holdfast verify remote.xml | grep 'not supported'
+warning: far1: remote nodes are not supported, so nothing runs on this node
+warning: vm: guest nodes (remote-node) are not supported, so nothing runs inside this resource
 $ : >empty; holdfast import empty
 holdfast: empty is empty
 [3]

@@ -46,7 +46,7 @@ $ short changes.sh
 # Needs a look:
 #   line 16: the unknown option --new-option is left out
 #   lines 17, 18: left out: Holdfast does not support Pacemaker Remote, so it has no remote or guest nodes
-#   line 19: far2 is a remote node and will fail to start: Holdfast does not support Pacemaker Remote
+#   line 19: far2: remote nodes are not supported, so nothing runs on this node
 #   line 20: left out: it loads a CIB that the script did not create: import that file separately
 #   line 21: left out: it restores a saved configuration: import that CIB separately
 # Not needed:

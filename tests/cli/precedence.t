@@ -37,6 +37,8 @@ $ holdfast --force configure rsc_template far ocf:pacemaker:remote params server
 Created template far.
 $ holdfast --force configure primitive r1 @far 2>/dev/null; holdfast configure node r1:remote
 Created resource r1.
+holdfast: warning: r1: nodes of type remote are not supported, so this node stays offline
+hint: delete the node, and add the machine as a full node with 'holdfast join'
 Created node r1.
 $ holdfast node server r1
 192.0.2.7

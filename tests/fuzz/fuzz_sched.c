@@ -29,7 +29,8 @@ static void walk(const struct sched_graph *graph)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     xmlDoc *cib = NULL;
-    struct sched_input input = {.now = 1700000000, .show_scores = true, .show_utilization = true};
+    struct sched_input input = {.now = 1700000000, .show_scores = true, .show_utilization = true,
+                                .all_features = size % 4 != 0};
     struct sched_output *output = NULL;
     struct hf_buf text = {0};
 

@@ -56,7 +56,7 @@ static void add(xmlNode *parent, const char *text)
 
 static struct sched_output *run(xmlDoc *cib)
 {
-    struct sched_input input = {.now = 1700000000, .transition_id = 1, .show_scores = true};
+    struct sched_input input = {.now = 1700000000, .transition_id = 1, .show_scores = true, .all_features = true};
     struct sched_output *output = NULL;
 
     assert_null(sched_run(cib, &input, &output));
@@ -86,6 +86,52 @@ static const struct graph_action *find(const struct sched_output *output, const 
             (node == NULL || strcmp(graph->actions[i].node_name, node) == 0))
             return &graph->actions[i];
     return NULL;
+}
+
+/* Counts the actions of a kind that a cluster, or the simulator, plans after a remote node's stop has failed. */
+static int after_failed_connection(const char *resources, bool simulated, int kind)
+{
+    xmlDoc *cib = cluster(resources, "");
+    xmlNode *root = xmlDocGetRootElement(cib), *configuration = hf_xml_child(root, "configuration");
+    const struct operation_result stop = {
+        .op = {.resource = "far", .task = "stop", .class = "ocf", .provider = "pacemaker", .type = "remote"}, .rc = 3};
+    const struct sched_input input = {.now = 1700000000, .all_features = simulated};
+    struct sched_output *output;
+    int count = 0;
+
+    hf_xml_remove(hf_xml_child(configuration, "crm_config")); /* enables fencing */
+    add(hf_xml_child(configuration, "resources"), "<primitive id='pdu' class='stonith' type='fence_pdu'/>");
+    history_record(root, &(struct history_place){.node_name = "n2", .node_id = "2"}, &stop);
+    assert_null(sched_run(cib, &input, &output));
+    for (int i = 0; i < sched_graph(output)->n_actions; i++) {
+        const struct graph_action *action = &sched_graph(output)->actions[i];
+
+        count += (int)action->kind == kind && strncmp(action->op.key, "pdu_", 4) != 0;
+    }
+    for (int i = 0; !simulated && i < sched_status(output)->n_nodes; i++)
+        assert_false(sched_status(output)->nodes[i].unclean);
+    sched_output_free(output);
+    xmlFreeDoc(cib);
+    return count;
+}
+
+static void a_cluster_leaves_alone_what_it_cannot_run(void **state)
+{
+    static const char *const cases[] = {
+        "",
+        "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>",
+        ("<template id='t' class='ocf' provider='pacemaker' type='remote'/>"
+         "<group id='g'><primitive id='far' template='t'/></group>"),
+        "<clone id='c'><primitive id='old' class='heartbeat' type='drbddisk'/></clone>",
+        ("<bundle id='b'><docker image='i'/><network ip-range-start='192.0.2.1'/>"
+         "<primitive id='web' class='ocf' provider='pacemaker' type='Dummy'/></bundle>"),
+    };
+
+    assert_int_not_equal(after_failed_connection(cases[1], true, GRAPH_FENCE), 0);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        assert_int_equal(after_failed_connection(cases[i], false, GRAPH_FENCE), 0);
+        assert_int_equal(after_failed_connection(cases[i], false, GRAPH_RSC_OP), 0);
+    }
 }
 
 static void what_is_no_cib_is_refused(void **state)
@@ -864,6 +910,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_no_cib_is_refused),
+        cmocka_unit_test(a_cluster_leaves_alone_what_it_cannot_run),
         cmocka_unit_test(probes_come_before_the_start),
         cmocka_unit_test(a_location_constraint_chooses_the_node),
         cmocka_unit_test(what_runs_as_wanted_is_left_alone),

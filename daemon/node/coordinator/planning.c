@@ -155,6 +155,7 @@ void planning_run(struct node *node)
         .now = node->wall,
         .utc_offset = node->utc_offset,
         .transition_id = ++node->coordinator->transition,
+        .executes = true,
         .under_way = true,
         .probes_first = true,
         .frozen = quorum_is_blind(node),
