@@ -1,110 +1,45 @@
-/* stonith.c - stonith_admin, which fences a node or shows the fencing history; see compat.h. */
+/* stonith.c - stonith_admin: its options, and the commands that fence a node; see compat.h. */
+#include "cli/pacemaker/stonith.h"
+
 #include <getopt.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
-#include "cli/pacemaker/compat.h"
+#include "lib/clock.h"
 #include "lib/duration.h"
 #include "lib/print.h"
 
-enum { FENCE_MS = 120000, OPT_OUTPUT_AS = 256, OPT_IGNORED };
+enum { FENCE_MS = 120000, DAY_S = 86400, OPT_OUTPUT_AS = 256, OPT_OUTPUT_TO, OPT_TOLERANCE };
 
-struct stonith_options {
-    int command;
-    const char *node;
-    int64_t timeout_ms;
-    bool xml, quiet;
-};
+/* --- lists --- */
 
-/* --- history --- */
-
-static void time_text(const xmlNode *event, char text[64])
+struct stonith_list stonith_list_begin(const struct compat *compat, const char *title, const char *noun)
 {
-    int64_t when = 0;
-    time_t seconds;
-    struct tm parts;
+    struct stonith_list list = {.noun = noun};
 
-    hf_parse_int64(hf_xml_get(event, "time"), &when);
-    seconds = (time_t)when;
-    if (gmtime_r(&seconds, &parts) == NULL || strftime(text, 64, "%Y-%m-%d %H:%M:%SZ", &parts) == 0)
-        text[0] = '\0';
-}
-
-void compat_add_fence_event(xmlNode *list, const xmlNode *event)
-{
-    const char *state = hf_xml_get_or(event, "state", "");
-    xmlNode *xml = hf_xml_add(list, "fence_event");
-    char when[64];
-
-    hf_xml_set(xml, "action", hf_xml_get_or(event, "action", ""));
-    hf_xml_set(xml, "target", hf_xml_get_or(event, "target", ""));
-    hf_xml_set(xml, "client", "holdfastd");
-    hf_xml_set(xml, "origin", hf_xml_get_or(event, "origin", ""));
-    hf_xml_set(xml, "status", state);
-    if (strcmp(state, "pending") == 0) {
-        hf_xml_set(xml, "extended-status", "pending");
-        return;
+    if (compat->result != NULL) {
+        list.xml = hf_xml_add(compat->result, "list");
+        hf_xml_set(list.xml, "name", title);
     }
-    if (hf_xml_get(event, "node") != NULL)
-        hf_xml_set(xml, "delegate", hf_xml_get(event, "node"));
-    if (hf_xml_get(event, "reason") != NULL)
-        hf_xml_set(xml, "exit-reason", hf_xml_get(event, "reason"));
-    time_text(event, when);
-    hf_xml_set(xml, "completed", when);
+    return list;
 }
 
-static void print_event(const xmlNode *event)
+void stonith_list_add(struct stonith_list *list, const char *kind, const char *text)
 {
-    const char *state = hf_xml_get_or(event, "state", ""), *by = hf_xml_get_or(event, "node", "a node");
-    const char *action = hf_xml_get_or(event, "action", ""), *target = hf_xml_get_or(event, "target", "");
-    const char *origin = hf_xml_get_or(event, "origin", "the cluster");
-    char when[64];
-
-    time_text(event, when);
-    if (strcmp(state, "pending") == 0)
-        printf("%s of %s pending: client=holdfastd, origin=%s\n", action, target, origin);
+    list->count++;
+    if (list->xml != NULL)
+        hf_xml_set(api_add_text(list->xml, "item", text), "name", kind);
     else
-        printf("%s was%s able to %s node %s on behalf of holdfastd from %s at %s\n", by,
-               strcmp(state, "success") == 0 ? "" : " not", strcmp(action, "off") == 0 ? "turn off" : action,
-               target, origin, when);
+        hf_print_data("%s\n", text);
 }
 
-static int history(struct compat *compat, const struct stonith_options *options, const char *request)
+void stonith_list_end(const struct stonith_list *list)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *doc = xmlNewDoc((const xmlChar *)"1.0");
-    xmlNode *result = xmlNewDocNode(doc, NULL, (const xmlChar *)"pacemaker-result", NULL), *list, *root;
-    struct hf_error *error = compat_cib(compat, &root);
-    int count = 0;
-
-    xmlDocSetRootElement(doc, result);
-    if (error != NULL)
-        return compat_fail_error(compat, error);
-    hf_xml_set(result, "api-version", "2.25");
-    hf_xml_set(result, "request", request);
-    list = hf_xml_add(result, "list");
-    hf_xml_set(list, "name", "fencing history");
-    HF_XML_EACH (event, hf_xml_child(hf_xml_child(root, "status"), "fence-history"), "fence-event") {
-        if (strcmp(options->node, "*") != 0 && strcmp(options->node, hf_xml_get_or(event, "target", "")) != 0)
-            continue;
-        count++;
-        if (options->xml)
-            compat_add_fence_event(list, event);
-        else
-            print_event(event);
-    }
-    if (!options->xml) {
-        printf("%d event%s found\n", count, count == 1 ? "" : "s");
-        return COMPAT_OK;
-    }
-    hf_xml_setf(list, "count", "%d", count);
-    hf_xml_set(hf_xml_add(result, "status"), "code", "0");
-    hf_xml_set(hf_xml_child(result, "status"), "message", "OK");
-
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(result, true);
-
-    hf_print_data("%s\n", text);
-    return COMPAT_OK;
+    if (list->xml != NULL)
+        hf_xml_setf(list->xml, "count", "%d", list->count);
+    else
+        printf("%d %s%s found\n", list->count, list->noun, list->count == 1 ? "" : "s");
 }
 
 /* --- fencing --- */
@@ -114,9 +49,19 @@ static int fence(struct compat *compat, const struct stonith_options *options)
     const char *action = options->command == 'B' ? "reboot" : options->command == 'F' ? "off" : "on";
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
     struct hf_error *error;
+    xmlNode *cib;
 
+    if (options->command != 'C' && options->tolerance_ms > 0) {
+        error = compat_cib(compat, &cib);
+        if (error != NULL)
+            return compat_fail_error(compat, error);
+        if (stonith_done_lately(options, cib, action))
+            return COMPAT_OK;
+    }
+    if (options->command != 'C' && options->delay_s > 0)
+        hf_sleep_ms(options->delay_s * 1000);
     hf_buf_puts(&request, options->command == 'C' ? "<confirm-off node=\"" : "<fence node=\"");
-    hf_buf_xml(&request, options->node);
+    hf_buf_xml(&request, options->subject);
     if (options->command == 'C')
         hf_buf_puts(&request, "\"/>");
     else
@@ -126,64 +71,177 @@ static int fence(struct compat *compat, const struct stonith_options *options)
     return error == NULL ? COMPAT_OK : compat_fail_error(compat, error);
 }
 
+/* A request cannot tell the coordinator to skip a device's delay. */
+static int fence_without_delay(struct compat *compat, const struct stonith_options *options,
+                               const struct fence_config *config)
+{
+    for (size_t i = 0; i < config->n_devices; i++) {
+        const struct fence_device *device = config->devices[i];
+
+        if (fence_config_tries(config, device, options->subject) &&
+            (device->delay_max_ms > 0 || fence_device_delay(device, options->subject, 0) > 0))
+            return compat_fail(compat, COMPAT_USAGE,
+                               "skipping the delay of device '%s' is not supported\nhint: omit --delay",
+                               device->id);
+    }
+    return fence(compat, options);
+}
+
 /* --- options --- */
 
 static const struct option known[] = {
+    {"list", required_argument, NULL, 'l'},
+    {"list-registered", no_argument, NULL, 'L'},
+    {"list-installed", no_argument, NULL, 'I'},
+    {"list-targets", required_argument, NULL, 's'},
+    {"metadata", no_argument, NULL, 'M'},
+    {"query", required_argument, NULL, 'Q'},
+    {"validate", no_argument, NULL, 'K'},
     {"history", required_argument, NULL, 'H'},
+    {"last", required_argument, NULL, 'h'},
     {"reboot", required_argument, NULL, 'B'},
     {"fence", required_argument, NULL, 'F'},
     {"unfence", required_argument, NULL, 'U'},
     {"confirm", required_argument, NULL, 'C'},
+    {"version", no_argument, NULL, '$'},
+    {"agent", required_argument, NULL, 'a'},
+    {"option", required_argument, NULL, 'o'},
+    {"env-option", required_argument, NULL, 'e'},
     {"timeout", required_argument, NULL, 't'},
-    {"tag", required_argument, NULL, OPT_IGNORED},
-    {"tolerance", required_argument, NULL, OPT_IGNORED},
-    {"delay", required_argument, NULL, OPT_IGNORED},
-    {"broadcast", no_argument, NULL, OPT_IGNORED},
+    {"tag", required_argument, NULL, 'T'},
+    {"tolerance", required_argument, NULL, OPT_TOLERANCE},
+    {"delay", required_argument, NULL, 'y'},
+    {"as-node-id", no_argument, NULL, 'n'},
+    {"cleanup", no_argument, NULL, 'c'},
+    {"broadcast", no_argument, NULL, 'b'},
     {"quiet", no_argument, NULL, 'q'},
-    {"verbose", no_argument, NULL, OPT_IGNORED},
+    {"verbose", no_argument, NULL, 'V'},
     {"output-as", required_argument, NULL, OPT_OUTPUT_AS},
+    {"output-to", required_argument, NULL, OPT_OUTPUT_TO},
     {NULL, 0, NULL, 0},
 };
+
+static bool take_parameter(struct stonith_options *options, bool from_environment)
+{
+    size_t length = strcspn(optarg, "=\r\n");
+    char *name = hf_arena_printf(options->arena, "%.*s", (int)length, optarg);
+    char *value = from_environment        ? getenv(hf_arena_printf(options->arena, "OCF_RESKEY_%s", name))
+                  : optarg[length] == '=' ? optarg + length + 1
+                                          : NULL;
+
+    options->pairs = hf_realloc(options->pairs, options->n_pairs + 1, sizeof(*options->pairs));
+    options->pairs[options->n_pairs++] = (struct fence_pair){name, value};
+    return length > 0 && value != NULL;
+}
 
 static bool take_option(struct stonith_options *options, int option)
 {
     switch (option) {
     case '?':
         return false;
-    case 'H':
+    case 'a':
+        options->agent = optarg;
+        return true;
+    case 'o':
+    case 'e':
+        return take_parameter(options, option == 'e');
+    case 't':
+        return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms) && options->timeout_ms > 0 &&
+               options->timeout_ms <= DAY_S * 1000;
+    case OPT_TOLERANCE:
+        return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->tolerance_ms);
+    case 'y':
+        return hf_parse_int64(optarg, &options->delay_s) && options->delay_s >= -1 &&
+               options->delay_s <= DAY_S;
+    case 'n':
+        return options->as_node_id = true;
+    case 'c':
+        return options->cleanup = true;
+    case 'b':
+        return options->broadcast = true;
+    case 'q':
+        return options->quiet = true;
+    case 'V':
+        return options->verbose = true;
+    case 'T': /* It only labels Pacemaker's log. */
+        return true;
+    default:
+        if (options->command != 0)
+            return false;
+        options->command = option;
+        options->subject = optarg;
+        return true;
+    }
+}
+
+static int run_with_cib(struct compat *compat, const struct stonith_options *options)
+{
+    xmlNode *cib;
+    struct hf_error *error = compat_cib(compat, &cib);
+    struct fence_config *config;
+    int code;
+
+    if (error != NULL)
+        return compat_fail_error(compat, error);
+    if (options->command == 'H')
+        return stonith_history(compat, options, cib);
+    if (options->command == 'h')
+        return stonith_last(compat, options, cib);
+    config = fence_config_read(hf_xml_child(cib, "configuration"), NULL, NULL, NULL);
+    if (options->command == 'l' || options->command == 'L')
+        code = stonith_devices(compat, options, config);
+    else if (options->command == 'Q' || options->command == 's')
+        code = stonith_ask_device(compat, options, config);
+    else
+        code = fence_without_delay(compat, options, config);
+    fence_config_free(config);
+    return code;
+}
+
+static int run_command(struct compat *compat, const struct stonith_options *options)
+{
+    switch (options->command) {
+    case 0:
+        return compat_fail(compat, COMPAT_USAGE, "no command given\nhint: see 'stonith_admin --help'");
+    case '$':
+        return compat_print_version();
+    case 'I':
+        return stonith_installed(compat, options);
+    case 'M':
+    case 'K':
+        return stonith_ask_agent(compat, options);
     case 'B':
     case 'F':
+        return options->delay_s < 0 ? run_with_cib(compat, options) : fence(compat, options);
     case 'U':
     case 'C':
-        options->command = option;
-        options->node = optarg;
-        return true;
-    case 't':
-        return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms) && options->timeout_ms > 0;
-    case OPT_OUTPUT_AS:
-        options->xml = strcmp(optarg, "xml") == 0;
-        return options->xml || strcmp(optarg, "text") == 0;
+        return fence(compat, options);
     default:
-        return true;
+        return run_with_cib(compat, options);
     }
 }
 
 int compat_run_stonith(struct compat *compat, int argc, char **argv)
 {
     struct stonith_options options = {.timeout_ms = FENCE_MS};
-    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
-    int option;
+    int option, code = COMPAT_OK;
 
-    for (int i = 0; i < argc; i++)
-        hf_buf_printf(&request, "%s%s", i > 0 ? " " : "", i == 0 ? compat->name : argv[i]);
-    while ((option = getopt_long(argc, argv, "H:B:F:U:C:t:T:y:bqV", known, NULL)) != -1)
-        if (!take_option(&options, option))
-            return compat_fail(compat, COMPAT_USAGE,
-                               "invalid or unsupported option\n"
-                               "hint: see 'holdfast help fence' for other operations");
-    if (options.command == 0)
-        return compat_fail(compat, COMPAT_USAGE,
-                           "one of --reboot, --fence, --unfence, --confirm or --history is required");
-    return options.command == 'H' ? history(compat, &options, hf_buf_text(&request))
-                                  : fence(compat, &options);
+    if (api_help(compat->name, argc, argv, known))
+        return COMPAT_OK;
+    options.arena = hf_arena_new();
+    while (code == COMPAT_OK && (option = getopt_long(argc, argv, "l:LIs:MQ:KH:h:B:F:U:C:$a:o:e:t:T:y:ncbqV",
+                                                      known, NULL)) != -1) {
+        if (option == OPT_OUTPUT_AS)
+            code = compat_output_as(compat, optarg, argc, argv);
+        else if (option == OPT_OUTPUT_TO)
+            code = compat_output_to(compat, optarg);
+        else if (!take_option(&options, option))
+            code = compat_bad_option(compat);
+    }
+    if (code == COMPAT_OK)
+        code = optind < argc ? compat_fail(compat, COMPAT_USAGE, "unexpected argument '%s'", argv[optind])
+                             : run_command(compat, &options);
+    free(options.pairs);
+    hf_arena_free(options.arena);
+    return code;
 }

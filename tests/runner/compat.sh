@@ -162,7 +162,7 @@ equal "an id-ref" low "$(CIB_file=$dir/sets.xml crm_resource -r b -g state)"
 story "stonith_admin"
 check "--reboot" stonith_admin --reboot=n2 --tag controld
 equal "is the cluster's to do" '<fence node="n2" action="reboot" timeout="120000"/>' "$(tail -1 "$dir/log")"
-equal "-H" "n1 was able to reboot node n2 on behalf of holdfastd from n1 at 2026-12-18 12:00:00Z|1 event found|" "$(stonith_admin -H n2 | tr '\n' '|')"
+equal "-H" "reboot of n2 successful: delegate=n1, client=holdfastd, origin=n1, last-successful='2026-12-18 12:00:00Z'|1 event found|" "$(stonith_admin -H n2 | tr '\n' '|')"
 check "one that is under way, as controld looks for it" grep -q 'extended-status="pending"' <(stonith_admin -H '*' --output-as xml)
 equal "nothing asked" 64 "$(code stonith_admin)"
 
