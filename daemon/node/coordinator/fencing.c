@@ -4,6 +4,7 @@
  * The machine lives on the coordinator.  An agent runs where the machine says, which may be another member:
  * its order and result then travel as messages.  A node that was fenced is dead until it joins again: its
  * history and transient attributes go, and it is expected to be down. */
+#include "daemon/cib/release.h"
 #include "daemon/node/coordinator/private.h"
 
 static void perform(struct node *node, const struct fence_updates *updates);
@@ -450,6 +451,36 @@ void fencing_order(struct node *node, const struct fence_update *update)
         node_send(node, &message);
 }
 
+/* A coordinator of an earlier version does not update the digests, and would unfence again and again. */
+static bool all_record_digests(const struct node *node)
+{
+    char version[CIB_RELEASE_TEXT];
+    size_t count;
+    const cib_member *members = cib_replica_members(node->replica, &count);
+
+    for (size_t i = 0; i < count; i++)
+        if (!cib_replica_member_release(node->replica, members[i], version) ||
+            cib_release_mark(version) < cib_release_mark("0.3.0"))
+            return false;
+    return true;
+}
+
+/* The scheduler unfences a node again if the devices' parameters no longer match these digests. */
+static void record_digests(const struct node *node, const char *id, struct hf_buf *update)
+{
+    const struct transition *walk = node->controller != NULL ? node->controller->walk : NULL;
+    const struct graph_action *action;
+
+    for (int i = 0; walk != NULL && (action = transition_under_way(walk, i)) != NULL; i++) {
+        bool keep = all_record_digests(node);
+
+        if (action->kind != GRAPH_FENCE || strcmp(or_empty(action->node_id), id) != 0)
+            continue;
+        cib_status_set_attribute(update, id, "#digests-all", keep ? meta(action, "digests_all") : NULL);
+        cib_status_set_attribute(update, id, "#digests-secure", keep ? meta(action, "digests_secure") : NULL);
+    }
+}
+
 static void mark_fenced(struct node *node, const char *target, enum fence_action action)
 {
     struct node_message hint = {.kind = NODE_MESSAGE_HINT, .text = (char *)target, .rc = 1};
@@ -461,6 +492,7 @@ static void mark_fenced(struct node *node, const char *target, enum fence_action
         HF_CLEANUP(hf_freep) char *when = hf_asprintf("%" PRId64, node->wall);
 
         cib_status_set_attribute(&update, id, "#node-unfenced", when);
+        record_digests(node, id, &update);
     } else {
         node_send(node, &hint);
         lost_drop_attributes(node, id, &update);

@@ -57,8 +57,9 @@ esac
 SCRIPT
 }
 
-load() { check "configured: ${1:0:70}" hf n1 --force --wait=60 configure load update - <<<"$(printf '%s\n' "$@")"; }
-run() { check "$*" hf n1 --force --wait=60 "$@"; }
+load() { check "configured: ${1:0:70}" change configure load update - <<<"$(printf '%s\n' "$@")"; }
+run() { check "$*" change "$@"; }
+change() { hf n1 --force "$@" && settled n1; } # --wait would fail if a resource is meant to stay stopped.
 are_running() { [ "$(find "$share/running" -type f -printf '%f\n' | sort | xargs | tee /dev/stderr)" = "$*" ]; }
 expect() { within 20 "running: ${*:-nothing}" are_running "$@"; }
 called() { within 20 "called: $1" grep -E "^$1" "$share/calls"; }
@@ -180,7 +181,7 @@ case_operations() {
 
 case_options() {
     load 'property symmetric-cluster=false enable-startup-probes=false batch-limit=1' 'primitive '{a,b,c}' ocf:lab:f params word=slow' \
-        'location nowhere c -inf: n1'
+        'location home /^[ab]$/ 10: n1'
     expect a@n1 b@n1
     not_called monitor
     equal "one at a time" "start end start end" "$(calls 'start|end' 1)"
