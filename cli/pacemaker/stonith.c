@@ -147,7 +147,7 @@ static bool take_option(struct stonith_options *options, int option)
         return take_parameter(options, option == 'e');
     case 't':
         return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms) && options->timeout_ms > 0 &&
-               options->timeout_ms <= DAY_S * 1000;
+               options->timeout_ms <= DAY_S * INT64_C(1000);
     case OPT_TOLERANCE:
         return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->tolerance_ms);
     case 'y':

@@ -74,7 +74,7 @@ static void add_words(struct stonith_list *list, const char *kind, const char *t
 
 int stonith_installed(struct compat *compat, const struct stonith_options *options)
 {
-    struct stonith_list list = stonith_list_begin(compat, "Installed fence devices", "fence device");
+    struct stonith_list list = stonith_list_begin(compat, "installed fence devices", "fence device");
     HF_CLEANUP(hf_buf_free) struct hf_buf plugins = {0};
     char *glue[] = {(char *)"stonith", (char *)"-L", NULL};
     glob_t agents = {0};
@@ -179,7 +179,7 @@ static bool can_fence(const struct stonith_options *options, struct fence_device
 int stonith_devices(struct compat *compat, const struct stonith_options *options,
                     const struct fence_config *config)
 {
-    struct stonith_list list = stonith_list_begin(compat, "Registered fence devices", "fence device");
+    struct stonith_list list = stonith_list_begin(compat, "registered fence devices", "fence device");
 
     for (size_t i = 0; i < config->n_devices; i++)
         if (options->command == 'L' || can_fence(options, config->devices[i], options->subject))
@@ -200,7 +200,7 @@ int stonith_ask_device(struct compat *compat, const struct stonith_options *opti
     if (result.code != 0)
         return fail(compat, device->id, &result);
     if (options->command == 's') {
-        struct stonith_list list = stonith_list_begin(compat, "Fence Targets", "fence target");
+        struct stonith_list list = stonith_list_begin(compat, "fence targets", "fence target");
 
         add_words(&list, NULL, hf_buf_text(&result.output));
         stonith_list_end(&list);

@@ -117,7 +117,7 @@ int stonith_history(struct compat *compat, const struct stonith_options *options
     /* The history is part of the CIB, so this node already has that of all others. */
     if (options->broadcast && compat->result == NULL && !options->quiet)
         puts("gather fencing-history from all nodes");
-    list = stonith_list_begin(compat, "Fencing history", "event");
+    list = stonith_list_begin(compat, "fencing history", "event");
     if (time_only && latest != NULL)
         printf("%lld\n", (long long)time_of(latest));
     for (const xmlNode *event = NULL; !time_only && (event = older(cib, options->subject, event)) != NULL;) {
