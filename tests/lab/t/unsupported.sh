@@ -18,6 +18,7 @@ CRM
 }
 is_running() { hf n1 resource locate "$1" | grep -w 'n[12]'; }
 status_lacks() { local text; text=$(hf n1 status) && ! grep -E "$1" <<<"$text"; }
+has_failed_stop() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep -E 'far_stop_0.*rc-code="[1-9]"'; }
 nothing_is_fenced() {
     check "the cluster settles" settled n1 90
     check "nothing is unclean or failed" status_lacks 'UNCLEAN|FAILED'
@@ -34,7 +35,7 @@ if [ "${1:-}" = released ]; then
     within 30 "both nodes are members" online n1 n1 n2
     check "fencing is off at first" hf n1 configure property stonith-enabled=false
     check "they are configured" load
-    within 60 "the connection has failed" on n1 sh -c 'holdfast status | grep "far.*FAILED.*blocked"'
+    within 60 "the connection's stop has failed" has_failed_stop
     for node in n2 n1; do # The agent runners keep running, and so keep the history.
         put_tree $node "$scratch/today"
         on $node pkill -KILL -x holdfastd
@@ -43,7 +44,7 @@ if [ "${1:-}" = released ]; then
         within 30 "and joins" online $node n1 n2
     done
     check "the cluster settles" settled n1 90
-    check "the failure is still stored" grep far_stop_0 <<<"$(on n1 /usr/libexec/holdfast/compat/cibadmin -Q)"
+    check "the failure is still stored" has_failed_stop
 else
     story "remote nodes, guest nodes and bundles are configured"
     check "the lab is up" lab up --nodes 2 --fence --token 3000
