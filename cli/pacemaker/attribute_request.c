@@ -113,10 +113,10 @@ static int change(struct compat *compat, const struct attribute_request *request
         return compat_fail_error(compat, error);
     if (value == NULL && old != NULL && request->place != PLACE_STATUS && !request->quiet &&
         compat->result == NULL)
-        hf_print_data("Deleted %s %s: id=%s%s%s name=%s\n", places[request->place].section,
-                      request->node == NULL ? "option" : "attribute", hf_xml_get_or(old, "id", ""),
-                      request->set == NULL ? "" : " set=", request->set == NULL ? "" : request->set,
-                      place.name);
+        hf_print_data(
+            "Deleted %s %s: id=%s%s%s name=%s\n", places[request->place].section,
+            request->place == PLACE_CRM_CONFIG ? "option" : "attribute", hf_xml_get_or(old, "id", ""),
+            request->set == NULL ? "" : " set=", request->set == NULL ? "" : request->set, place.name);
     return COMPAT_OK;
 }
 
@@ -204,8 +204,8 @@ int attribute_perform(struct compat *compat, struct attribute_request request)
             return compat_fail(compat, COMPAT_NO_SUCH, "there is no node '%s'", request.node);
         request.node = hf_xml_get(place.owner, "uname");
         place.owner_id = hf_xml_get_or(place.owner, "id", "");
-        place.new_set = new_set =
-            hf_asprintf("nodes-%s%s", place.owner_id, request.utilization ? "-utilization" : "");
+        new_set = hf_asprintf("nodes-%s%s", place.owner_id, request.utilization ? "-utilization" : "");
+        place.new_set = new_set;
     }
     if (request.place == PLACE_STATUS)
         place.owner = hf_xml_child(cib_node_state(cib, request.node), "transient_attributes");

@@ -41,6 +41,8 @@ static int query(struct compat *compat, const struct failcount_request *request)
 
     if (error != NULL)
         return compat_fail_error(compat, error);
+    if (cib_node(root, request->node) == NULL)
+        return compat_fail(compat, COMPAT_NO_SUCH, "there is no node '%s'", request->node);
     hf_buf_printf(&name, "fail-count-%s", request->resource);
     if (request->operation != NULL)
         hf_buf_printf(&name, "#%s_%lld", request->operation, (long long)request->interval_ms);

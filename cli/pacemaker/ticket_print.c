@@ -52,9 +52,16 @@ static const char *readable(const xmlNode *state, const char *name, char text[DA
     return text;
 }
 
-static void print_line(const xmlNode *state, bool details)
+static void print_pair(const char *separator, const xmlNode *state, const char *name)
 {
     char date[DATE_TEXT];
+    const char *value = readable(state, name, date), *quote = value == date ? "'" : "";
+
+    hf_print_data("%s%s=%s%s%s", separator, name, quote, value, quote);
+}
+
+static void print_line(const xmlNode *state, bool details)
+{
     int count = 0;
 
     hf_print_data("%s\t%s%s", hf_xml_get_or(state, "id", ""),
@@ -64,10 +71,10 @@ static void print_line(const xmlNode *state, bool details)
         const char *name = (const char *)each->name;
 
         if (strcmp(name, "id") != 0)
-            hf_print_data("%s%s=%s", count++ == 0 ? " (" : ", ", name, readable(state, name, date));
+            print_pair(count++ == 0 ? " (" : ", ", state, name);
     }
     if (!details && hf_xml_get(state, "last-granted") != NULL)
-        hf_print_data(" last-granted=%s", readable(state, "last-granted", date));
+        print_pair(" ", state, "last-granted");
     hf_print_data("%s\n", count > 0 ? ")" : "");
 }
 

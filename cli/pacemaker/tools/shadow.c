@@ -186,6 +186,7 @@ int tool_shadow(struct tool *tool, int argc, char **argv)
                          "no shadow CIB is in use\nhint: set CIB_shadow to the name of a shadow CIB");
     if (tool->shadow != NULL) /* here the session stands for the live CIB */
         tool->session.file = NULL;
-    shadow.path = path = shadow_path(shadow.name);
+    path = shadow_path(shadow.name);
+    shadow.path = path;
     return perform(tool, &shadow);
 }

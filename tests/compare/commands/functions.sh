@@ -16,7 +16,7 @@ remove_pacemaker() {
     dpkg -L pacemaker pacemaker-cli-utils | grep -E '^/usr/(sbin|lib/pacemaker|libexec/pacemaker)/' | xargs rm -f
 }
 
-both_joined() { has '/cib[@dc-uuid]/status[count(node_state[@join="member"]) = 2]'; }
+both_joined() { has '/cib[@dc-uuid and @have-quorum=1 and count(//nodes/node) >= 2]/status[count(node_state[@join="member"]) = 2]'; }
 
 pacemaker_idle() {
     until crmadmin --status "$(crmadmin --dc_lookup --quiet 2>&1)" 2>&1 | grep S_IDLE; do sleep 0.3; done

@@ -8,7 +8,7 @@ from .lists import COMMANDS, TOP
 
 PATIENCE = int(os.environ.get("HOLDFAST_PATIENCE", "1"))
 COMMAND_SECONDS = 120 * PATIENCE
-WAIT_SECONDS = 40 * PATIENCE
+WAIT_SECONDS = 60 * PATIENCE
 NODES = ("n1", "n2")
 WORK, FILE, FUNCTIONS = "/mnt/case", "/mnt/case/cib.xml", "/mnt/functions.sh"  # both nodes see /mnt
 
@@ -86,9 +86,7 @@ class Lab:
         if on_file:
             self.put(TOP / "tests/runner/compat.xml", FILE)
             return
-        self.until("both_joined")
-        self.must(self.run(f"clear_configuration && {self.settle} && clear_status"))
-        self.until(f"status_is_clear && both_joined && {self.settle}")
+        self.until(f"both_joined && clear_configuration && {self.settle} && {{ status_is_clear || {{ clear_status; false; }}; }}")
 
 
 class Pacemaker(Lab):

@@ -17,7 +17,7 @@ OWN_PROPERTIES = {"dc-version", "cluster-infrastructure", "cluster-name", "have-
 TEXT_MASKS = [
     (r"\w{3} \w{3} +\d+ \d\d:\d\d:\d\d \d{4}", "TIME"),
     (r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(\.\d+)?( ?Z| ?[-+]\d\d:\d\d)?", "TIME"),
-    (r"(last-granted=\"?)\d+", r"\1TIME"),
+    (r"last-granted=['\"]?(\d+|TIME)['\"]?", "last-granted=TIME"),  # the quotes depend on Pacemaker's version
     (r"\(version .*?\)+", "(version)"),
 ]
 
