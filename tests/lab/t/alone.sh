@@ -7,8 +7,9 @@ prints() { "${@:2}" 2>&1 | grep -E -- "$1"; } # PATTERN COMMAND...
 lacks_vip() { ! has_vip "$1"; }
 
 check "the lab is up" lab up --nodes 2 --arbiter --lease 3000 --token 3000
+within 60 "both nodes are members" online n1 n1 n2
 within 60 "n1 has quorum" prints 'Quorate: *yes' hf n1 cluster status
-check "fencing is disabled" hf n1 configure property stonith-enabled=false
+within 60 "fencing is disabled" hf n1 configure property stonith-enabled=false
 check "a VIP is configured" hf n1 --wait=180 configure vip "$vip/24"
 [ "$failed" = 0 ] || finish
 check "a node with quorum refuses" says "has quorum" hf n1 --force cluster serve-alone
