@@ -60,6 +60,7 @@ include cli/module.am
 if WEB
 include web/module.am
 endif
+include ansible/module.am
 include debian/module.am
 include rpm/module.am
 include doc/module.am

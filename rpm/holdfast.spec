@@ -91,6 +91,15 @@ BuildArch:      noarch
 %description doc
 The manual of Holdfast. The manual pages are in the packages of the programs.
 
+%package ansible
+Summary:        Ansible role for Holdfast clusters
+BuildArch:      noarch
+Recommends:     ansible-core >= 2.14
+
+%description ansible
+The role installs, sets up, configures and upgrades a cluster. Install this
+package on the machine that runs Ansible.
+
 %prep
 %if %{undefined built}
 %setup -q
@@ -208,3 +217,8 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then systemctl daemon-reload || :
 %dir %{docs}
 %doc %{docs}/*.md
 %doc %{docs}/*.png
+
+%files ansible
+%dir %{_datadir}/ansible
+%dir %{_datadir}/ansible/roles
+%{_datadir}/ansible/roles/holdfast

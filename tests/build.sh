@@ -52,6 +52,7 @@ install_packages() {
     for server in prometheus patroni etcd-server; do
         [[ " $missing " != *" $server "* ]] || systemctl disable "${server%-server}" >>"$log_dir/packages.log" 2>&1
     done
+    [[ " $missing " != *" openssh-server "* ]] || systemctl disable ssh >>"$log_dir/packages.log" 2>&1
     if [ "$(trap -p EXIT)" = "trap -- 'rm -f /usr/sbin/policy-rc.d' EXIT" ]; then
         rm -f $policy
         trap - EXIT
