@@ -140,7 +140,7 @@ static struct hf_error *answer_offer(const char *path, struct hf_buf *answer)
     entry.directories = directories;
     manifest_add(&manifest, &entry);
     manifest_encode(&manifest, "", answer);
-    return store_put(FILES_STORE, &file.bytes);
+    return store_put_file(FILES_STORE, path, &file.bytes);
 }
 
 static struct hf_error *answer_request(char *request, struct hf_buf *answer)

@@ -261,5 +261,5 @@ struct hf_error *source_read(struct push *push, const struct source_options *opt
     }
     hf_buf_add(bytes, hf_buf_text(&file.bytes), file.bytes.length);
     error = set_with_options(push, options, entry);
-    return error != NULL || push->read_only ? error : store_put(FILES_STORE, &file.bytes);
+    return error != NULL || push->read_only ? error : store_put_file(FILES_STORE, path, &file.bytes);
 }

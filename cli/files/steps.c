@@ -148,7 +148,7 @@ static struct hf_error *journal_add(struct worker *worker, const struct file_ent
 
     old.reload = managed != NULL && *managed->reload != '\0' ? managed->reload : change->reload;
     manifest_add(&worker->journal, &old);
-    return error == NULL && file.exists ? store_put(FILES_STORE, &file.bytes) : error;
+    return error == NULL && file.exists ? store_put_file(FILES_STORE, change->path, &file.bytes) : error;
 }
 
 /* The attribute comes first. It makes holdfastd run sync until the trial is over. */

@@ -31,6 +31,16 @@ struct hf_error *store_put(const char *store, const struct hf_buf *bytes)
     return store_has(store, digest) ? NULL : store_write(store, digest, bytes);
 }
 
+struct hf_error *store_put_file(const char *store, const char *path, const struct hf_buf *bytes)
+{
+    HF_CLEANUP(manifest_clear) struct manifest manifest = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *invalid = manifest_decode(hf_buf_text(bytes), &manifest);
+
+    if (invalid == NULL)
+        return hf_error_new(HF_REFUSED, "cannot manage %s: it contains a list of managed files", path);
+    return store_put(store, bytes);
+}
+
 struct hf_error *store_get(const char *store, const char *digest, struct hf_buf *bytes)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", store, digest);

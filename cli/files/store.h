@@ -15,6 +15,10 @@
 /* Writes a file of the store durably, and creates the store if necessary. */
 struct hf_error *store_write(const char *store, const char *name, const struct hf_buf *bytes) HF_MUST_CHECK;
 struct hf_error *store_put(const char *store, const struct hf_buf *bytes) HF_MUST_CHECK;
+/* Stores the contents of a user's file. Refuses a manifest, because a stamp in the CIB could then select it,
+ * and the file's author would choose what root installs and runs. */
+struct hf_error *store_put_file(const char *store, const char *path,
+                                const struct hf_buf *bytes) HF_MUST_CHECK;
 /* Fails if the object is missing or damaged. */
 struct hf_error *store_get(const char *store, const char *digest, struct hf_buf *bytes) HF_MUST_CHECK;
 bool store_has(const char *store, const char *digest);

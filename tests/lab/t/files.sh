@@ -62,6 +62,8 @@ basics() {
     on n1 truncate -s 1048577 /etc/large
     check "a large file is refused" says 'limit of 1 MiB' hf n1 file add /etc/large
     check "so are the cluster's own files" says 'cannot manage' hf n1 file add /etc/holdfast/guard.conf
+    on n1 cp "$store/$(stamp n1 | cut -d: -f3)" /etc/manifest
+    check "and a copy of the manifest" says 'contains a list of managed files' hf n1 file add /etc/manifest
 }
 
 access() {
