@@ -186,8 +186,7 @@ static struct hf_error *diff_contents(const struct file_entry *old, const struct
                                       struct hf_buf *text)
 {
     HF_CLEANUP(hf_freep)
-    char *program = program_find("diff"),
-         *stored = hf_asprintf(FILES_STORE "/%s", old->digest);
+    char *program = program_find("diff"), *stored = hf_asprintf(FILES_STORE "/%s", old->digest);
     HF_CLEANUP(hf_freep) char *label = hf_asprintf("%s (version %" PRId64 ")", old->path, old->version);
     char *argv[] = {program,           (char *)"-u", (char *)"-L", label, (char *)"-L",
                     (char *)old->path, stored,       (char *)"-",  NULL};
