@@ -5,6 +5,7 @@
 #include "lib/balancer.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
+#include "proto/alert.h"
 #include "proto/facts/facts.h"
 
 /* --- the parameters of resources --- */
@@ -206,6 +207,18 @@ static void remove_from_reasons(xmlNode *element, const struct hidden *hidden)
         remove_from_reasons(child, hidden);
 }
 
+/* The record of the last alert quotes the findings about every resource. */
+static void remove_alert_records(xmlNode *element)
+{
+    for (xmlNode *child = xmlFirstElementChild(element), *next; child != NULL; child = next) {
+        next = xmlNextElementSibling(child);
+        if (strcmp(hf_xml_get_or(child, "name", ""), ALERT_REPORTED_ATTRIBUTE) == 0)
+            hf_xml_remove(child);
+        else
+            remove_alert_records(child);
+    }
+}
+
 /* The command line of the last change may contain hidden values. */
 static void remove_origin(xmlNode *cib)
 {
@@ -228,6 +241,7 @@ xmlDoc *cib_acl_visible(const struct cib_acl *acl, const xmlNode *cib, bool *who
     if (configuration.any) {
         remove_digests(root);
         remove_from_reasons(root, &configuration);
+        remove_alert_records(hf_xml_child(root, "status"));
         remove_origin(root);
     }
     if (whole != NULL)

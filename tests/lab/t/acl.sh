@@ -53,6 +53,7 @@ for user in norole ann; do
     check "nor the service's state" exits 3 as $user /usr/sbin/holdfast-checkd state lb
 done
 within 30 "the status section names the server" shows 'ipvs-news.*10.77.0.250' on n1 /usr/libexec/holdfast/compat/cibadmin -Q
+within 60 "so does the record of the last alert" shows 'alerts-reported.*10.77.0.250' on n1 /usr/libexec/holdfast/compat/cibadmin -Q
 check "but not for ann" hides 10.77.0.250 as ann /usr/libexec/holdfast/compat/cibadmin -Q
 check "dora sees the server" shows 10.77.0.250 as dora holdfast ipvs status
 check "but not the result of the hidden check" hides refused as dora holdfast ipvs status
