@@ -13,6 +13,7 @@
 #include <cmocka.h>
 
 #include "daemon/guardd/watchdog.h"
+#include "lib/clock.h"
 
 /* The device is a FIFO here. */
 static char directory[] = "/tmp/test_guard_watchdog.XXXXXX", path[64];
@@ -116,6 +117,32 @@ static void test_pending_reset_outlives_the_guard(void **state)
     assert_int_equal(driver.seconds, 600);
 }
 
+/* The record as commit 47a48e7 writes it: CLOCK_BOOTTIME in milliseconds, as 64 bits in host byte order. */
+static void take_over_record(int64_t reset_at, bool opens_device)
+{
+    HF_CLEANUP(hf_freep) char *record = hf_asprintf("%s.reset", path);
+    struct watchdog *watchdog = watchdog_new(path, 6000000);
+    int file = creat(record, 0600);
+
+    assert_int_equal(write(file, &reset_at, 8), 8);
+    close(file);
+    assert_true(watchdog_take_over(watchdog, record, true));
+    assert_int_equal(watchdog_device(watchdog).running, opens_device);
+    check_written("");
+    watchdog_free(watchdog);
+    unlink(record);
+}
+
+static void test_stored_record(void **state)
+{
+    driver.options = WDIOF_MAGICCLOSE;
+    take_over_record(hf_boottime_ms() + 3000000, true);
+    assert_in_range(driver.seconds, 2000, 3000);
+    take_over_record(1, true); /* overdue */
+    assert_int_equal(driver.seconds, 2);
+    take_over_record(0, false); /* the last second */
+}
+
 static void test_driver_without_magic_close(void **state)
 {
     struct watchdog *watchdog = watchdog_new(path, 5000);
@@ -153,6 +180,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_device, setup, teardown),
         cmocka_unit_test_setup_teardown(test_pending_reset_outlives_the_guard, setup, teardown),
         cmocka_unit_test_setup_teardown(test_driver_without_magic_close, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_stored_record, setup, teardown),
         cmocka_unit_test(test_missing),
     };
 
