@@ -1,12 +1,15 @@
 /* api.c - XML results, exit codes and help in Pacemaker's format; see api.h. */
 #include "cli/pacemaker/api.h"
 
+#include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "lib/buf.h"
+#include "lib/duration.h"
 #include "lib/print.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
@@ -161,6 +164,25 @@ const char *api_utc_text(int64_t when, char text[API_TIME_SIZE])
         strftime(text, API_TIME_SIZE, "%Y-%m-%d %H:%M:%SZ", &parts) == 0)
         text[0] = '\0';
     return text;
+}
+
+static void exit_on_timeout(int number)
+{
+    static const char message[] = "holdfastd did not answer within the timeout\n"
+                                  "hint: a requested change may still take effect\n";
+    ssize_t written = write(STDERR_FILENO, message, sizeof(message) - 1);
+
+    (void)written;
+    _exit(COMPAT_TIMEOUT);
+}
+
+void api_set_timeout(const char *duration)
+{
+    int64_t ms = 0;
+
+    if (hf_duration_ms(duration, HF_BARE_SECONDS, &ms))
+        sigaction(SIGALRM, &(struct sigaction){.sa_handler = exit_on_timeout}, NULL);
+    alarm(ms < INT_MAX ? (unsigned)((ms + 999) / 1000) : 0);
 }
 
 bool api_help(const char *name, int argc, char **argv, const struct option *options)

@@ -9,7 +9,29 @@
 /* The release of Pacemaker whose commands these imitate. */
 #define API_RELEASE "2.1.5"
 
-enum { API_EXIT_INVALID = 2, API_EXIT_UNSAFE = 107, API_EXIT_EXISTS = 108, API_EXIT_MULTIPLE = 109 };
+/* Pacemaker's exit codes (crm_exit_t). */
+enum compat_exit {
+    COMPAT_OK = 0,
+    COMPAT_ERROR = 1,
+    COMPAT_INVALID = 2,
+    COMPAT_UNIMPLEMENTED = 3,
+    COMPAT_DENIED = 4,
+    COMPAT_USAGE = 64,
+    COMPAT_BAD_DATA = 65,
+    COMPAT_NO_HOST = 68,
+    COMPAT_CANNOT_CREATE = 73,
+    COMPAT_CONFIG = 78,
+    COMPAT_DISCONNECTED = 102,
+    COMPAT_OLD = 103,
+    COMPAT_NO_SUCH = 105,
+    COMPAT_UNSAFE = 107,
+    COMPAT_EXISTS = 108,
+    COMPAT_EXPIRED = 110,
+    COMPAT_NOT_YET = 111,
+    COMPAT_NO_QUORUM = 115,
+    COMPAT_TIMEOUT = 124,
+};
+
 enum { API_TIME_SIZE = 64 };
 
 /* Returns an empty <pacemaker-result> for this command line. Free it with xmlFreeNode(). */
@@ -33,6 +55,10 @@ const char *api_execution_text(int status);
 /* These return text: local time in the format of ctime(), and UTC in ISO 8601. */
 const char *api_time_text(int64_t when, char text[API_TIME_SIZE]);
 const char *api_utc_text(int64_t when, char text[API_TIME_SIZE]);
+
+/* Makes the program exit with COMPAT_TIMEOUT after this duration. NULL, 0 or an invalid duration cancels the
+ * timeout. */
+void api_set_timeout(const char *duration);
 
 /* Prints the options and returns true if the first argument is --help or --help-TOPIC. pcs searches this
  * text to learn what a command supports. */

@@ -4,6 +4,7 @@
  * A query returns the newest value, whichever kind it is. */
 #include <getopt.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cli/pacemaker/arguments.h"
@@ -15,7 +16,7 @@
 #include "lib/print.h"
 
 struct attrd_request {
-    int command; /* U, D, Q or R */
+    int command; /* U, D, Q, R or Y */
     const char *name, *pattern, *value, *node;
     int64_t dampening_ms;
     bool is_private, all;
@@ -56,11 +57,12 @@ static void print(const struct compat *compat, const char *name, const char *nod
     }
 }
 
-/* A query for one node prints an empty value if only other nodes have the attribute. */
+/* A query for one node prints an empty value if only other nodes have the attribute. Agents parse a
+ * single line, so they get their own node by default. Other callers get all nodes. */
 static int query(struct compat *compat, const struct attrd_request *request)
 {
-    const char *node = request->node;
-    bool one = !request->all, found = false;
+    const char *node = request->node != NULL ? request->node : getenv("OCF_RESKEY_CRM_meta_on_node");
+    bool one = !request->all && node != NULL && node[0] != '\0', found = false;
     xmlNode *root;
     struct hf_error *error = compat_cib(compat, &root);
 
@@ -178,6 +180,7 @@ static const struct option known[] = {
     {"name", required_argument, NULL, 'n'},
     {"update", required_argument, NULL, 'U'},
     {"update-both", required_argument, NULL, 'B'},
+    {"update-delay", no_argument, NULL, 'Y'},
     {"query", no_argument, NULL, 'Q'},
     {"delete", no_argument, NULL, 'D'},
     {"refresh", no_argument, NULL, 'R'},
@@ -214,6 +217,7 @@ static int take_option(struct compat *compat, void *context, int option)
     case 'Q':
     case 'D':
     case 'R':
+    case 'Y':
         request->command = option;
         break;
     case 'P':
@@ -237,7 +241,7 @@ static int take_option(struct compat *compat, void *context, int option)
 
 int compat_run_attrd(struct compat *compat, int argc, char **argv)
 {
-    const struct arguments arguments = {argc, argv, "n:U:B:v:QDRd:s:N:Al:pqS:P:W:", known, take_option};
+    const struct arguments arguments = {argc, argv, "n:U:B:v:YQDRd:s:N:Al:pqS:P:W:", known, take_option};
     struct attrd_request request = {.command = 'Q'};
     HF_CLEANUP(hf_freep) char *here = NULL;
     struct hf_error *error;
@@ -247,16 +251,21 @@ int compat_run_attrd(struct compat *compat, int argc, char **argv)
         return code;
     if (request.command == 'R') /* the CIB is the only store, so it is always up to date */
         return COMPAT_OK;
+    if (request.command == 'Y') {
+        hf_print_message("%s: warning: --update-delay has no effect\nhint: add --delay to each update\n",
+                         compat->name);
+        return COMPAT_OK;
+    }
     if (request.name == NULL && (request.pattern == NULL || request.command == 'Q'))
         return compat_fail(compat, COMPAT_USAGE, "Command requires --name argument");
+    if (request.command == 'Q')
+        return query(compat, &request);
     if (request.node == NULL) {
         error = compat_local_name(compat, &here);
         if (error != NULL)
             return compat_fail_error(compat, error);
         request.node = here;
     }
-    if (request.command == 'Q')
-        return query(compat, &request);
     if (request.name == NULL)
         return update_matching(compat, request);
     error = update(compat, &request);

@@ -141,7 +141,7 @@ static int run_standby(struct compat *compat, struct attribute_request request)
 
 static enum attribute_place usual_place(const struct compat *compat, const struct options *options)
 {
-    if (strcmp(compat->name, "crm_attribute") != 0 || options->request.utilization)
+    if (strcmp(compat->name, "crm_standby") == 0 || options->request.utilization)
         return PLACE_NODES;
     if (options->promotion)
         return PLACE_STATUS;

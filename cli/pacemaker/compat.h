@@ -20,24 +20,6 @@
 struct sched_output; /* daemon/sched/sched.h */
 struct status_resource;
 
-/* Pacemaker's exit codes (crm_exit_t) that agents may look at. */
-enum compat_exit {
-    COMPAT_OK = 0,
-    COMPAT_ERROR = 1,
-    COMPAT_UNIMPLEMENTED = 3,
-    COMPAT_DENIED = 4,
-    COMPAT_USAGE = 64,
-    COMPAT_BAD_DATA = 65,
-    COMPAT_NO_HOST = 68,
-    COMPAT_DISCONNECTED = 102, /* no daemon */
-    COMPAT_NO_SUCH = 105,      /* no such attribute, resource or node */
-    COMPAT_UNSAFE = 107,
-    COMPAT_EXPIRED = 110,
-    COMPAT_NOT_YET = 111,
-    COMPAT_NO_QUORUM = 115,
-    COMPAT_TIMEOUT = 124,
-};
-
 /* What every command shares. */
 struct compat {
     const char *name; /* the command's */

@@ -45,9 +45,9 @@ int compat_run_dates(struct compat *compat, int argc, char **argv)
     if (optind < argc || current + (date != NULL) + (duration != NULL) != 1)
         return compat_fail(compat, COMPAT_USAGE, "exactly one of --now, --date and --duration is supported");
     if (date != NULL && !sched_date_parse(date, now, hf_utc_offset(now), &when))
-        return compat_fail(compat, API_EXIT_INVALID, "invalid date '%s'", date);
+        return compat_fail(compat, COMPAT_INVALID, "invalid date '%s'", date);
     if (duration != NULL && (*duration != 'P' || !hf_duration_ms(duration, HF_BARE_SECONDS, &ms)))
-        return compat_fail(compat, API_EXIT_INVALID, "invalid duration '%s'", duration);
+        return compat_fail(compat, COMPAT_INVALID, "invalid duration '%s'", duration);
     if (duration != NULL)
         printf("Duration: %lld seconds\n", (long long)(ms / 1000));
     else

@@ -12,17 +12,19 @@ enum { INFINITE = 1000000 };
 struct failcount_request {
     int command;
     const char *resource, *operation, *node;
-    int64_t interval_ms;
+    int64_t interval_ms; /* negative for all intervals of the operation */
     bool quiet;
 };
 
-/* Sums the attribute with this name and those for its operations, which are called NAME#OPERATION. */
-static int64_t count_failures(const xmlNode *state, const char *name)
+/* Sums the attribute with this name and those for its operations, which are called NAME#OPERATION_INTERVAL.
+ * A NULL operation selects all of them. */
+static int64_t count_failures(const xmlNode *state, const char *name, const char *operation)
 {
+    HF_CLEANUP(hf_freep) char *wanted = operation != NULL ? hf_asprintf("#%s_", operation) : hf_strdup("#");
     int64_t sum = 0, one;
 
     CIB_EACH_TRANSIENT (pair, state, name) {
-        if (*pair.suffix != '\0' && *pair.suffix != '#')
+        if (*pair.suffix != '\0' && strncmp(pair.suffix, wanted, strlen(wanted)) != 0)
             continue;
         if (strcmp(pair.value, "INFINITY") == 0)
             sum = INFINITE;
@@ -44,9 +46,9 @@ static int query(struct compat *compat, const struct failcount_request *request)
     if (cib_node(root, request->node) == NULL)
         return compat_fail(compat, COMPAT_NO_SUCH, "there is no node '%s'", request->node);
     hf_buf_printf(&name, "fail-count-%s", request->resource);
-    if (request->operation != NULL)
+    if (request->operation != NULL && request->interval_ms >= 0)
         hf_buf_printf(&name, "#%s_%lld", request->operation, (long long)request->interval_ms);
-    count = count_failures(cib_node_state(root, request->node), hf_buf_text(&name));
+    count = count_failures(cib_node_state(root, request->node), hf_buf_text(&name), request->operation);
     if (!request->quiet)
         printf("scope=status  name=%s value=", hf_buf_text(&name));
     if (count >= INFINITE)
@@ -74,6 +76,32 @@ static int clear(struct compat *compat, const struct failcount_request *request)
     }
     optind = 0;
     return compat_run_resource(compat, count, (char **)words);
+}
+
+static int clear_all_intervals(struct compat *compat, struct failcount_request request)
+{
+    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("#%s_", request.operation);
+    HF_CLEANUP(hf_freep) int64_t *intervals = hf_calloc(1, sizeof(*intervals));
+    size_t count = 1; /* the interval 0 is always cleared, which also checks the names */
+    int code = COMPAT_OK;
+    xmlNode *root;
+    struct hf_error *error = compat_cib(compat, &root);
+
+    if (error != NULL)
+        return compat_fail_error(compat, error);
+    CIB_EACH_TRANSIENT (pair, cib_node_state(root, request.node), "fail-count-") {
+        const char *key = strstr(pair.suffix, prefix);
+
+        intervals = hf_realloc(intervals, count + 1, sizeof(*intervals));
+        if (key != NULL && hf_parse_int64(key + strlen(prefix), &intervals[count]) && intervals[count] > 0)
+            count++;
+    }
+    for (size_t i = 0; code == COMPAT_OK && i < count; i++) {
+        request.interval_ms = intervals[i];
+        code = clear(compat, &request);
+        compat_forget(compat);
+    }
+    return code;
 }
 
 static int take_option(struct compat *compat, void *context, int option)
@@ -115,7 +143,7 @@ int compat_run_failcount(struct compat *compat, int argc, char **argv)
         {NULL, 0, NULL, 0},
     };
     const struct arguments arguments = {argc, argv, "GDr:N:U:n:I:v:qQ", known, take_option};
-    struct failcount_request request = {0};
+    struct failcount_request request = {.interval_ms = -1};
     HF_CLEANUP(hf_freep) char *here = NULL;
     int code;
 
@@ -132,5 +160,7 @@ int compat_run_failcount(struct compat *compat, int argc, char **argv)
             return compat_fail_error(compat, error);
         request.node = here;
     }
+    if (request.command != 'G' && request.operation != NULL && request.interval_ms < 0)
+        return clear_all_intervals(compat, request);
     return request.command == 'G' ? query(compat, &request) : clear(compat, &request);
 }

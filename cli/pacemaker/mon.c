@@ -19,7 +19,7 @@ struct options {
     struct mon_view view;
     const char *output_to, *pid_file;
     int64_t interval_ms;
-    bool once, daemon;
+    bool once, daemon, version;
 };
 
 static const struct {
@@ -97,6 +97,7 @@ static const struct option known[] = {
     {"output-to", required_argument, NULL, OPT_OUTPUT_TO},
     {"html-title", required_argument, NULL, OPT_TITLE},
     {"text-fancy", no_argument, NULL, OPT_IGNORED},
+    {"version", no_argument, NULL, '$'},
     {"pending", no_argument, NULL, 'j'},
     {"node", required_argument, NULL, OPT_NODE},
     {"resource", required_argument, NULL, OPT_RESOURCE},
@@ -303,7 +304,11 @@ static int parse(struct compat *compat, struct options *options, int argc, char 
 
     optind = 0;
     while (code == COMPAT_OK &&
-           (option = getopt_long(argc, argv, "+I:U:nrfotcm::L::ADRbjsi:1dp:h:XNQV", known, NULL)) != -1) {
+           (option = getopt_long(argc, argv, "+I:U:nrfotcm::L::ADRbjsi:1dp:h:XNQV$", known, NULL)) != -1) {
+        if (option == '$') {
+            options->version = true;
+            return COMPAT_OK;
+        }
         /* Pacemaker also takes an optional value from the next word. */
         if ((option == 'm' || option == 'L') && optarg == NULL && optind < argc && argv[optind][0] != '-')
             optarg = argv[optind++];
@@ -324,6 +329,8 @@ int compat_run_mon(struct compat *compat, int argc, char **argv)
     if (api_help(compat->name, argc, argv, known))
         return COMPAT_OK;
     code = parse(compat, &options, argc, argv);
+    if (options.version)
+        return compat_print_version();
     /* XML starts with all sections, so the options must be applied again once the format is known. */
     if (code == COMPAT_OK && (options.view.format == MON_XML || options.view.format == MON_OLD_XML)) {
         options.view.sections = MON_ALL;

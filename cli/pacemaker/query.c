@@ -8,7 +8,7 @@
 #include "lib/print.h"
 
 struct query {
-    const char *scope, *path, *user;
+    const char *scope, *path, *user, *timeout;
     bool no_children, paths_only;
 };
 
@@ -76,10 +76,12 @@ static int answer(struct compat *compat, const struct query *query)
 
     if (query->user != NULL && file != NULL && *file != '\0')
         return compat_fail(compat, COMPAT_USAGE, "--user is not supported with CIB_file");
+    api_set_timeout(query->timeout);
     if (query->user != NULL)
         error = fetch_view(compat, query->user);
     if (error == NULL)
         error = compat_cib(compat, &root);
+    api_set_timeout(NULL);
     if (error != NULL)
         return compat_fail_error(compat, error);
     if (query->path != NULL)
@@ -123,6 +125,8 @@ int compat_run_cibadmin(struct compat *compat, int argc, char **argv)
             query.path = optarg;
         else if (option == 'U')
             query.user = optarg;
+        else if (option == 't')
+            query.timeout = optarg;
     }
     return wanted && option != '?' && optind == argc ? answer(compat, &query)
                                                      : compat_run_tools(compat, argv);

@@ -61,7 +61,7 @@ static int describe_resource(struct compat *compat, const struct resource_option
                            options->action);
     if (activates && !options->force && !hf_xml_is(options->xml, "primitive") &&
         compat_count_active(options->state, options->resource, NULL) > 0)
-        return compat_fail(compat, API_EXIT_UNSAFE,
+        return compat_fail(compat, COMPAT_UNSAFE,
                            "'%s' is active in the cluster\nhint: stop it first, or add --force",
                            options->resource);
     return COMPAT_OK;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "cli/pacemaker/resource.h"
+#include "lib/print.h"
 #include "lib/secret.h"
 
 xmlNode *resource_new_change(const struct compat *compat)
@@ -104,10 +105,9 @@ int resource_change_parameter(struct compat *compat, const struct resource_optio
         return change_meta(compat, options);
     if (options->command == 'p' && strcmp(options->element, CIB_PARAMETERS) == 0 &&
         cib_own_pair(lookup_top(options->xml), CIB_META, options->name) != NULL)
-        return compat_fail(
-            compat, API_EXIT_MULTIPLE,
-            "'%s' is a meta attribute of '%s'\nhint: add --meta, or --force to create a parameter",
-            options->name, options->resource);
+        hf_print_message("%s: warning: '%s' is also a meta attribute of '%s'\n"
+                         "hint: add --meta to change the meta attribute\n",
+                         compat->name, options->name, options->resource);
     return change_one(compat, options, options->xml);
 }
 

@@ -157,8 +157,7 @@ int resource_move(struct compat *compat, const struct resource_options *options)
     int count;
 
     if (strchr(options->resource, ':') != NULL)
-        return compat_fail(compat, API_EXIT_INVALID, "cannot move the clone instance '%s'",
-                           options->resource);
+        return compat_fail(compat, COMPAT_INVALID, "cannot move the clone instance '%s'", options->resource);
     if (options->lifetime != NULL && !set_lifetime(&move, options->lifetime))
         return compat_fail(compat, COMPAT_USAGE,
                            "invalid duration '%s'\nhint: use an ISO 8601 duration, such as PT1H",
@@ -173,7 +172,7 @@ int resource_move(struct compat *compat, const struct resource_options *options)
         return commit(compat, options, &move, NULL, options->node != NULL ? options->node : source);
     stays = count == 1 && strcmp(source, options->node) == 0;
     if (stays && !options->force)
-        return compat_fail(compat, API_EXIT_EXISTS,
+        return compat_fail(compat, COMPAT_EXISTS,
                            "'%s' is already on %s\nhint: add --force to create the constraint anyway",
                            move.resource, source);
     return commit(compat, options, &move, options->node,

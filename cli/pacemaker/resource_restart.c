@@ -177,7 +177,7 @@ int resource_restart(struct compat *compat, const struct resource_options *optio
     if (compat->control == NULL)
         return compat_fail(compat, COMPAT_USAGE, "--restart requires a running cluster, but CIB_file is set");
     if (strchr(id, ':') != NULL)
-        return compat_fail(compat, API_EXIT_INVALID,
+        return compat_fail(compat, COMPAT_INVALID,
                            "cannot restart the instance '%s'\nhint: name the clone, and add --node", id);
     if (status == NULL || compat_count_active(options->state, id, node) == 0)
         return compat_fail(compat, COMPAT_NO_SUCH, "%s is not running %s%s and so cannot be restarted", id,

@@ -80,9 +80,8 @@ static int fence_without_delay(struct compat *compat, const struct stonith_optio
 
         if (fence_config_tries(config, device, options->subject) &&
             (device->delay_max_ms > 0 || fence_device_delay(device, options->subject, 0) > 0))
-            return compat_fail(compat, COMPAT_USAGE,
-                               "skipping the delay of device '%s' is not supported\nhint: omit --delay",
-                               device->id);
+            hf_print_message("%s: warning: the delay of device '%s' cannot be skipped\n", compat->name,
+                             device->id);
     }
     return fence(compat, options);
 }
@@ -146,8 +145,11 @@ static bool take_option(struct stonith_options *options, int option)
     case 'e':
         return take_parameter(options, option == 'e');
     case 't':
-        return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms) && options->timeout_ms > 0 &&
-               options->timeout_ms <= DAY_S * INT64_C(1000);
+        if (!hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms))
+            return false;
+        if (options->timeout_ms > DAY_S * INT64_C(1000))
+            options->timeout_ms = DAY_S * INT64_C(1000);
+        return options->timeout_ms > 0;
     case OPT_TOLERANCE:
         return hf_duration_ms(optarg, HF_BARE_SECONDS, &options->tolerance_ms);
     case 'y':

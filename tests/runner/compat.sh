@@ -24,7 +24,8 @@ cat >"$dir/cib.xml" <<'EOS'
 <nodes><node id="1" uname="n1"><instance_attributes id="n1-attrs"><nvpair id="n1-site" name="site" value="here"/></instance_attributes></node>
 <node id="2" uname="n2"/><node id="3" uname="n3"/></nodes>
 <resources><group id="grp"><primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="ip-attrs"><nvpair id="ip-ip" name="ip" value="10.0.0.1"/></instance_attributes></primitive></group>
-<clone id="db-clone"><primitive id="db" class="ocf" provider="heartbeat" type="mysql"/></clone></resources>
+<clone id="db-clone"><primitive id="db" class="ocf" provider="heartbeat" type="mysql"/></clone>
+<primitive id="power" class="stonith" type="fence_dummy"><instance_attributes id="power-attrs"><nvpair id="power-hosts" name="pcmk_host_list" value="n3"/><nvpair id="power-delay" name="pcmk_delay_max" value="5s"/></instance_attributes></primitive></resources>
 </configuration><status>
 <node_state id="1" uname="n1"><lrm id="1"><lrm_resources>
 <lrm_resource id="ip"><lrm_rsc_op operation="monitor" call-id="2" rc-code="7" op-status="0"/><lrm_rsc_op operation="start" call-id="5" rc-code="0" op-status="0"/></lrm_resource>
@@ -68,13 +69,13 @@ export OCF_RESOURCE_INSTANCE=db
 check "a score" crm_master -l reboot -v 100
 equal "is the attribute master-RESOURCE of this node" 100 \
     "$(crm_attribute -l reboot -N n1 -n master-db -G -q)"
-equal "quietly asked for" 100 "$(crm_master -l reboot -Q -G)"
+equal "quietly asked for" 100 "$(crm_master -Q -G)"
 equal "asked for" "scope=status  name=master-db value=100" "$(crm_master -l reboot -G)"
 check "another node's" crm_attribute --promotion -N n2 -v 5
 equal "is there" "5" "$(crm_attribute --promotion=db --node n2 --query --quiet)"
 check "deleted" crm_master -D -l reboot
-equal "is gone" 105 "$(code crm_master -l reboot -G -Q)"
-OCF_RESKEY_CRM_meta_on_node=n2 crm_master -l reboot -v 7
+equal "is gone" 105 "$(code crm_master -G -Q)"
+OCF_RESKEY_CRM_meta_on_node=n2 crm_master -v 7
 equal "where the agent's environment says" 7 "$(crm_attribute -N n2 -l reboot -n master-db -G -q)"
 unset OCF_RESOURCE_INSTANCE
 equal "without a resource" 64 "$(code crm_master -v 1)"
@@ -111,6 +112,8 @@ equal "query" 'name="pingd" host="n1" value="3"' "$(attrd_updater -n pingd -Q)"
 check "for another node" attrd_updater -p -N n2 --name pingd -v 4
 equal "everywhere" 'name="pingd" host="n1" value="3"|name="pingd" host="n2" value="4"|' \
     "$(attrd_updater -A --query -n pingd | tr '\n' '|')"
+equal "all nodes are the default" "$(attrd_updater -A -Q -n pingd)" "$(attrd_updater -Q -n pingd)"
+equal "an agent gets only its own node" 'name="pingd" host="n2" value="4"' "$(OCF_RESKEY_CRM_meta_on_node=n2 attrd_updater -Q -n pingd)"
 check "value++" attrd_updater -n pingd -U value++
 check "value+=5" attrd_updater -n pingd -U value+=5
 equal "count on" 'name="pingd" host="n1" value="9"' "$(attrd_updater -n pingd -Q -N n1)"
@@ -133,7 +136,7 @@ equal "-W of a clone" "resource db-clone is running on: n1 Promoted|resource db-
 equal "-g" 10.0.0.1 "$(crm_resource -r ip -g ip)"
 equal "a parameter that is not set" 105 "$(code crm_resource -r ip -g nic)"
 equal "a resource that is not there" 105 "$(code crm_resource -r nope -W)"
-equal "-l" "ip|db|" "$(crm_resource -l | tr '\n' '|')"
+equal "-l" "ip|db|power|" "$(crm_resource -l | tr '\n' '|')"
 check "-p" crm_resource -r ip -p ip -v 10.0.0.2
 equal "changes the nvpair" '<change origin="crm_resource"><set id="ip-ip"><attr name="value" value="10.0.0.2"/></set></change>' "$(tail -1 "$dir/log")"
 check "--meta -p" crm_resource -r db --meta -p target-role -v Stopped
@@ -173,6 +176,45 @@ equal "nothing there" 105 "$(code cibadmin -Q --xpath '//nothing')"
 equal "crm_mon over it, as agents call it" "n1 n2 n3" \
     "$(CIB_file=<(cibadmin -Q | sed 's/<cib/& validate-with="none"/') crm_mon -1 --output-as=xml | grep -o '<node name="[^"]*" id' | cut -d'"' -f2 | xargs)"
 equal "a change without XML" 64 "$(code cibadmin -R)"
+
+kill -STOP "$daemon"
+for command in --query --bump; do
+    equal "$command --timeout" "holdfastd did not answer within the timeout 124" \
+        "$( (cibadmin $command --timeout 1 2>&1; echo $?) | grep -v ^hint: | xargs)"
+done
+kill -CONT "$daemon"
+
+story "commands of version 0.2.0 that Pacemaker refuses or reads differently"
+check "attrd_updater --update-delay" attrd_updater -n pingd --update-delay -d 5
+check "crm_mon with --version after an option" grep -q ^Pacemaker <(crm_mon -1 --version)
+check "an empty list of agents" crm_resource --list-agents ocf:nope
+check "an empty list of providers" crm_resource --list-ocf-alternatives nope
+check "a very long fencing timeout" stonith_admin --reboot n2 --timeout 100000
+for key in monitor_1000 monitor_2000 start_0; do
+    crm_attribute -N n1 -l reboot -n "fail-count-ip#$key" -v 2
+done
+equal "crm_failcount counts all intervals" 4 "$(crm_failcount -G -q -r ip -n monitor)"
+equal "unless one is specified" 2 "$(crm_failcount -G -q -r ip -n monitor -I 1s)"
+check "it clears all intervals" crm_failcount -D -r ip -n monitor
+equal "and leaves other operations" 2 "$(crm_failcount -G -q -r ip)"
+export CIB_file=$dir/released.xml CIB_shadow_dir=$dir
+cp "$top/tests/runner/compat.xml" "$CIB_file"
+check "cibadmin --upgrade without --force" cibadmin --upgrade
+check "crm_diff --cib --no-version" crm_diff -c -u -o "$CIB_file" -n "$CIB_file"
+check "a parameter with the name of a meta attribute" crm_resource -r off -p target-role -v x
+equal "is set" x "$(crm_resource -r off -g target-role)"
+unset CIB_file
+check "a script on a terminal gets no shell from crm_shadow" grep -q 'export CIB_shadow=kept' \
+    <(SHELL=/bin/bash timeout 60 script -qec 'crm_shadow --create-empty kept; true' /dev/null </dev/null)
+CIB_shadow=kept crm_attribute -n batch-limit -v 7
+cibadmin --empty >"$dir/target.xml"
+CIB_file=$dir/target.xml check "crm_shadow --commit without --force" crm_shadow --commit kept
+check "stores the change" grep -q batch-limit "$dir/target.xml"
+check "crm_shadow --delete without --force" crm_shadow --delete kept
+refute "removes the file" test -e "$dir/shadow.kept"
+equal "stonith_admin --delay -1 fences in spite of a device's delay" \
+    "stonith_admin: warning: the delay of device 'power' cannot be skipped" "$(stonith_admin --fence n3 --delay -1 2>&1)"
+equal "and sends the request" '<fence node="n3" action="off" timeout="120000"/>' "$(tail -1 "$dir/log")"
 
 story "crm_mon masks secrets, but not the names of resources"
 cat >"$dir/secrets.xml" <<'EOS'

@@ -36,7 +36,7 @@ static int list_standards(const struct query *query)
     hf_xml_setf(list, "count", "%zu", HF_ARRAY_LENGTH(standards));
     for (size_t i = 0; i < HF_ARRAY_LENGTH(standards); i++)
         hf_xml_set(add_item(query, list, "item", standards[i]), "name", "standard");
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 struct names {
@@ -65,6 +65,12 @@ static void collect_types(struct names *names, const char *class, const char *pr
     agent_list_free(found);
 }
 
+/* An empty list is an error in Pacemaker, but not in version 0.2.0, which printed only text. */
+static int empty_list_code(const struct query *query)
+{
+    return query->xml ? COMPAT_ERROR : COMPAT_OK;
+}
+
 /* Lists each agent type of a class once, even if several OCF providers have it. */
 static int list_types(const struct query *query, const char *wanted)
 {
@@ -77,7 +83,7 @@ static int list_types(const struct query *query, const char *wanted)
         if (strcmp(class, standards[i]) == 0)
             collect_types(&names, class, provider);
     if (names.at == NULL)
-        return tool_fail(query->tool, TOOL_ERROR, "no agents found for '%s'", wanted);
+        return tool_fail(query->tool, empty_list_code(query), "no agents found for '%s'", wanted);
     list = hf_xml_add(query->result, "agents");
     hf_xml_set(list, "standard", class);
     hf_xml_set(list, "provider", provider);
@@ -88,7 +94,7 @@ static int list_types(const struct query *query, const char *wanted)
         free(names.at[i]);
     }
     free((void *)names.at);
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* Lists the providers of this type, or all providers if type is NULL. */
@@ -109,7 +115,8 @@ static int list_providers(const struct query *query, const char *type)
         agent_list_free(types);
     }
     agent_list_free(providers);
-    return list->children != NULL ? TOOL_OK : tool_fail(query->tool, TOOL_ERROR, "no OCF providers found");
+    return list->children != NULL ? COMPAT_OK
+                                  : tool_fail(query->tool, empty_list_code(query), "no OCF providers found");
 }
 
 /* Units and init scripts have no meta-data, but pcs requires some and takes the default operations from it.
@@ -148,7 +155,7 @@ static int show_metadata(const struct query *query, const char *agent)
     if (!query->xml)
         puts("<?xml version=\"1.0\"?>");
     add_item(query, query->result, "metadata", text);
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 static int list_options(const struct query *query, const char *kind)
@@ -156,7 +163,7 @@ static int list_options(const struct query *query, const char *kind)
     xmlNode *agent = tool_describe_options(kind);
 
     if (agent == NULL)
-        return tool_fail(query->tool, TOOL_USAGE,
+        return tool_fail(query->tool, COMPAT_USAGE,
                          "unknown kind of options '%s'\nhint: use cluster, fencing or primitive", kind);
     xmlAddChild(query->result, agent);
     HF_XML_EACH (parameter, query->xml ? NULL : hf_xml_child(agent, "parameters"), "parameter") {
@@ -165,7 +172,7 @@ static int list_options(const struct query *query, const char *kind)
         printf("  * %s: %s\n", hf_xml_get(parameter, "name"), (const char *)text);
         xmlFree(text);
     }
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 static int answer(const struct query *query, int command, const char *argument)
@@ -183,7 +190,7 @@ static int answer(const struct query *query, int command, const char *argument)
     case OPT_OPTIONS:
         return list_options(query, argument);
     default:
-        return tool_fail(query->tool, TOOL_USAGE, "invalid or unsupported option\nhint: see '%s --help'",
+        return tool_fail(query->tool, COMPAT_USAGE, "invalid or unsupported option\nhint: see '%s --help'",
                          query->tool->name);
     }
 }

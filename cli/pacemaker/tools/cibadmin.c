@@ -13,9 +13,20 @@ enum { OPTION_SCORE = 1 };
 struct cibadmin {
     int command;
     struct edit edit;
-    const char *text, *file, *schema, *user;
+    const char *text, *file, *schema, *user, *timeout;
     bool force;
 };
+
+/* The timeout does not cover reading the input, and must not interrupt the writing of a file. */
+static int commit_in_time(struct tool *tool, const struct edit *edit, const char *timeout)
+{
+    int code;
+
+    api_set_timeout(tool->session.file == NULL ? timeout : NULL);
+    code = commit_edit(tool, edit);
+    api_set_timeout(NULL);
+    return code;
+}
 
 static int edit_with_input(struct tool *tool, const struct cibadmin *admin)
 {
@@ -25,7 +36,7 @@ static int edit_with_input(struct tool *tool, const struct cibadmin *admin)
     struct edit edit = admin->edit;
 
     if (error != NULL)
-        return tool_end_with(tool, hf_error_kind(error) == HF_USAGE ? TOOL_USAGE : TOOL_CONFIG, error);
+        return tool_end_with(tool, hf_error_kind(error) == HF_USAGE ? COMPAT_USAGE : COMPAT_CONFIG, error);
     edit.input = root;
     if (hf_xml_is(root, "cib")) {
         HF_CLEANUP(hf_buf_free) struct hf_buf upgraded = {0};
@@ -35,8 +46,8 @@ static int edit_with_input(struct tool *tool, const struct cibadmin *admin)
         edit.input = scope_find(root, edit.scope);
     }
     if (edit.input == NULL)
-        return tool_fail(tool, TOOL_USAGE, "the input has no section '%s'", edit.scope);
-    return commit_edit(tool, &edit);
+        return tool_fail(tool, COMPAT_USAGE, "the input has no section '%s'", edit.scope);
+    return commit_in_time(tool, &edit, admin->timeout);
 }
 
 static int perform(struct tool *tool, struct cibadmin *admin)
@@ -48,24 +59,22 @@ static int perform(struct tool *tool, struct cibadmin *admin)
 
         hf_xml_set(xmlDocGetRootElement(cib), "epoch", "1");
         tool_print_xml(cib);
-        return TOOL_OK;
+        return COMPAT_OK;
     }
     if (admin->user != NULL)
-        return tool_fail(tool, TOOL_USAGE,
+        return tool_fail(tool, COMPAT_USAGE,
                          "--user is only supported for queries\nhint: run the command as that user");
     if (!admin->force && strchr("dE", admin->command) != NULL)
-        return tool_fail(tool, TOOL_UNSAFE,
+        return tool_fail(tool, COMPAT_UNSAFE,
                          "this command can destroy the configuration\nhint: add --force to confirm");
-    if (!admin->force && admin->command == 'u')
-        return tool_fail(tool, TOOL_UNSAFE, "an upgrade cannot be undone\nhint: add --force to confirm");
     if (admin->command == 'E' && (scope != NULL || admin->edit.path != NULL))
         return tool_fail(
-            tool, TOOL_USAGE,
+            tool, COMPAT_USAGE,
             "--erase cannot be limited to a part of the CIB\nhint: use --replace or --delete-all");
     admin->edit.command = (enum edit_command)admin->command;
     if (strchr("BEu", admin->command) != NULL ||
         (strchr("Dd", admin->command) != NULL && admin->edit.path != NULL))
-        return commit_edit(tool, &admin->edit);
+        return commit_in_time(tool, &admin->edit, admin->timeout);
     return edit_with_input(tool, admin);
 }
 
@@ -106,6 +115,8 @@ static void take_option(struct cibadmin *admin, int option)
         admin->schema = optarg;
     else if (option == 'U')
         admin->user = optarg;
+    else if (option == 't')
+        admin->timeout = optarg;
 }
 
 int tool_cibadmin(struct tool *tool, int argc, char **argv)
@@ -114,7 +125,7 @@ int tool_cibadmin(struct tool *tool, int argc, char **argv)
     int option;
 
     if (api_help(tool->name, argc, argv, known))
-        return TOOL_OK;
+        return COMPAT_OK;
     while ((option = getopt_long(argc, argv, "QBuECMPRDdaft:slcX:x:po:A:neU:V", known, NULL)) != -1) {
         if (option == '?')
             return tool_bad_option(tool);
@@ -126,7 +137,7 @@ int tool_cibadmin(struct tool *tool, int argc, char **argv)
         return tool_bad_option(tool);
     if (admin.command == 0)
         return tool_fail(
-            tool, TOOL_USAGE,
+            tool, COMPAT_USAGE,
             "no command specified\nhint: use --query, --create, --modify, --patch, --replace or --delete");
     return perform(tool, &admin);
 }

@@ -50,16 +50,16 @@ static int check_only_configuration(const struct tool *tool, xmlNode *before, xm
     xmlNode *old_root = xmlCopyNode(before, 2), *new_root = xmlCopyNode(after, 2);
 
     if (!same_xml(old_root, new_root))
-        return tool_fail(tool, TOOL_UNIMPLEMENTED,
+        return tool_fail(tool, COMPAT_UNIMPLEMENTED,
                          "changing the attributes of <cib> is not supported in a running cluster");
     drop_removed_nodes(before, cib_section(after, "nodes"));
     drop_removed_nodes(after, cib_section(after, "nodes"));
     if (!same_xml(hf_xml_child(before, "status"), hf_xml_child(after, "status")))
         return tool_fail(
-            tool, TOOL_UNIMPLEMENTED,
+            tool, COMPAT_UNIMPLEMENTED,
             "changing the status section is not supported in a running cluster\n"
             "hint: use crm_attribute, crm_ticket, 'crm_resource --refresh' or 'stonith_admin --confirm'");
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* Validates the two outer levels, which the validation of a change does not cover. */
@@ -68,15 +68,15 @@ static int check_outline(const struct tool *tool, const xmlNode *cib)
     const xmlNode *configuration = hf_xml_child(cib, "configuration");
 
     if (!hf_xml_is(cib, "cib") || configuration == NULL)
-        return tool_fail(tool, TOOL_CONFIG, "the CIB must contain <configuration>");
+        return tool_fail(tool, COMPAT_CONFIG, "the CIB must contain <configuration>");
     HF_XML_EACH_ANY (part, cib)
         if (part != configuration && part != hf_xml_child(cib, "status"))
-            return tool_fail(tool, TOOL_CONFIG, "<%s> cannot be added to <cib>", (const char *)part->name);
+            return tool_fail(tool, COMPAT_CONFIG, "<%s> cannot be added to <cib>", (const char *)part->name);
     HF_XML_EACH_ANY (section, configuration)
         if (hf_xml_next(section, (const char *)section->name) != NULL)
-            return tool_fail(tool, TOOL_CONFIG, "the configuration would contain <%s> twice",
+            return tool_fail(tool, COMPAT_CONFIG, "the configuration would contain <%s> twice",
                              (const char *)section->name);
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* Deleting a mandatory section is an error, even if the section is empty. */
@@ -86,8 +86,8 @@ static int check_sections(const struct tool *tool, const xmlNode *before, const 
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(mandatory); i++)
         if (cib_section(before, mandatory[i]) != NULL && cib_section(after, mandatory[i]) == NULL)
-            return tool_fail(tool, TOOL_CONFIG, "the configuration must contain <%s>", mandatory[i]);
-    return TOOL_OK;
+            return tool_fail(tool, COMPAT_CONFIG, "the configuration must contain <%s>", mandatory[i]);
+    return COMPAT_OK;
 }
 
 static int store_in_file(struct tool *tool, xmlDoc *before, xmlDoc *after, bool bump)
@@ -102,7 +102,7 @@ static int store_in_file(struct tool *tool, xmlDoc *before, xmlDoc *after, bool 
         hf_xml_setf(new, "epoch", "%llu", (unsigned long long)patch_version(old).epoch + 1);
         hf_xml_set(new, "num_updates", "0");
     }
-    return same_xml(old, new) ? TOOL_OK : tool_end(tool, cib_file_write(tool->session.file, new));
+    return same_xml(old, new) ? COMPAT_OK : tool_end(tool, cib_file_write(tool->session.file, new));
 }
 
 /* The daemon refuses invalid and forbidden changes alike. A refused change that is valid was forbidden. */
@@ -124,7 +124,7 @@ static int store_in_cluster(struct tool *tool, xmlDoc *before, xmlDoc *after, bo
         return AGAIN;
     }
     if (hf_error_kind(error) == HF_REFUSED && geteuid() != 0 && was_forbidden(tool, before, after))
-        return tool_end_with(tool, TOOL_DENIED, error);
+        return tool_end_with(tool, COMPAT_DENIED, error);
     return tool_end(tool, error);
 }
 
@@ -135,13 +135,13 @@ static int store(struct tool *tool, const struct edit *edit, xmlDoc *before, xml
     int code = check_outline(tool, new);
     bool bump;
 
-    if (code == TOOL_OK)
+    if (code == COMPAT_OK)
         code = check_sections(tool, old, new);
-    if (code == TOOL_OK && cib_version_compare(patch_version(new), patch_version(old)) < 0)
+    if (code == COMPAT_OK && cib_version_compare(patch_version(new), patch_version(old)) < 0)
         code = tool_refuse_old(tool);
-    if (code == TOOL_OK && tool->session.file == NULL && !is_snapshot(edit))
+    if (code == COMPAT_OK && tool->session.file == NULL && !is_snapshot(edit))
         code = check_only_configuration(tool, old, new);
-    if (code != TOOL_OK)
+    if (code != COMPAT_OK)
         return code;
     session_upgrade(configuration);
     /* Adding or removing an empty section counts as a change too. */
@@ -158,16 +158,16 @@ int commit_edit(struct tool *tool, const struct edit *edit)
         int code = tool_read_cib(tool, &before);
         uint8_t pause_ms;
 
-        if (code != TOOL_OK)
+        if (code != COMPAT_OK)
             return code;
         after = xmlCopyDoc(before, 1);
         code = edit_apply(tool, after, edit);
-        if (code == TOOL_OK)
+        if (code == COMPAT_OK)
             code = store(tool, edit, before, after);
         if (code != AGAIN)
             return code;
         hf_random(&pause_ms, sizeof(pause_ms));
         hf_sleep_ms(pause_ms % (10 * (attempt + 1)));
     }
-    return tool_fail(tool, TOOL_ERROR, "other clients keep changing the configuration\nhint: try again");
+    return tool_fail(tool, COMPAT_ERROR, "other clients keep changing the configuration\nhint: try again");
 }

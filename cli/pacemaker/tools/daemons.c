@@ -115,11 +115,11 @@ int tool_daemon(struct tool *tool, int argc, char **argv)
 
     if (argc == 2 && strcmp(argv[1], "version") == 0) {
         puts("CRM Version: " TOOL_VERSION);
-        return TOOL_OK;
+        return COMPAT_OK;
     }
     if (argc != 2 || strcmp(argv[1], "metadata") != 0)
         return tool_fail(
-            tool, TOOL_USAGE,
+            tool, COMPAT_USAGE,
             "only 'metadata' and 'version' are supported\nhint: the cluster manager is holdfastd");
     if (strcmp(tool->name, "pacemaker-schedulerd") == 0)
         add_options(agent, OPTION_CLUSTER);
@@ -127,5 +127,5 @@ int tool_daemon(struct tool *tool, int argc, char **argv)
         add_device_options(agent);
     text = hf_xml_text(agent, true);
     hf_print_data("%s\n", text);
-    return TOOL_OK;
+    return COMPAT_OK;
 }

@@ -25,14 +25,14 @@ static int compare(struct tool *tool, xmlDoc *before, const struct source *newer
     struct hf_error *error = tool_read_xml(newer->text, newer->file, &after);
 
     if (error != NULL)
-        return tool_end_with(tool, TOOL_BAD_DATA, error);
+        return tool_end_with(tool, COMPAT_BAD_DATA, error);
     if (!versions)
         copy_version(xmlDocGetRootElement(before), xmlDocGetRootElement(after));
     diff = patch_between(xmlDocGetRootElement(before), xmlDocGetRootElement(after), versions);
     if (diff == NULL)
-        return TOOL_OK;
+        return COMPAT_OK;
     tool_print_xml(diff);
-    return TOOL_ERROR; /* as diff(1): they differ */
+    return COMPAT_ERROR; /* as diff(1): they differ */
 }
 
 static int apply(struct tool *tool, xmlDoc *before, const char *patch)
@@ -41,11 +41,11 @@ static int apply(struct tool *tool, xmlDoc *before, const char *patch)
     struct hf_error *error = tool_read_xml(NULL, patch, &diff);
 
     if (error != NULL)
-        return tool_end_with(tool, TOOL_BAD_DATA, error);
+        return tool_end_with(tool, COMPAT_BAD_DATA, error);
     error = patch_apply(before, xmlDocGetRootElement(diff));
     if (error == NULL)
         tool_print_xml(before);
-    return tool_end_with(tool, TOOL_ERROR, error);
+    return tool_end_with(tool, COMPAT_ERROR, error);
 }
 
 int tool_diff(struct tool *tool, int argc, char **argv)
@@ -60,12 +60,12 @@ int tool_diff(struct tool *tool, int argc, char **argv)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL;
     struct source older = {0}, newer = {0};
     const char *patch = NULL;
-    bool versions = true, as_cib = false;
+    bool versions = true;
     struct hf_error *error;
     int option;
 
     if (api_help(tool->name, argc, argv, known))
-        return TOOL_OK;
+        return COMPAT_OK;
     while ((option = getopt_long(argc, argv, "o:O:n:N:p:csuV", known, NULL)) != -1)
         switch (option) {
         case 'o':
@@ -86,9 +86,6 @@ int tool_diff(struct tool *tool, int argc, char **argv)
         case 'p':
             patch = optarg;
             break;
-        case 'c':
-            as_cib = true;
-            break;
         case 'u':
             versions = false;
             break;
@@ -97,10 +94,8 @@ int tool_diff(struct tool *tool, int argc, char **argv)
         default:
             break;
         }
-    if (as_cib && !versions && patch == NULL)
-        return tool_fail(tool, TOOL_USAGE, "--cib and --no-version cannot be used together");
     error = tool_read_xml(older.text, older.file, &before);
     if (error != NULL)
-        return tool_end_with(tool, TOOL_BAD_DATA, error);
+        return tool_end_with(tool, COMPAT_BAD_DATA, error);
     return patch != NULL ? apply(tool, before, patch) : compare(tool, before, &newer, versions);
 }

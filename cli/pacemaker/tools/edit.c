@@ -113,20 +113,20 @@ static void merge(xmlNode *target, const xmlNode *input)
 
 static int create(const struct tool *tool, xmlNode *parent, const xmlNode *input)
 {
-    int code = TOOL_OK;
+    int code = COMPAT_OK;
 
     if (is_counterpart(parent, input)) {
         HF_XML_EACH_ANY (child, input)
-            if (code == TOOL_OK)
+            if (code == COMPAT_OK)
                 code = create(tool, parent, child);
         return code;
     }
     HF_XML_EACH_ANY (child, parent)
         if (has_same_id(child, input))
-            return tool_fail(tool, TOOL_EXISTS, "<%s id=\"%s\"> already exists", (const char *)input->name,
+            return tool_fail(tool, COMPAT_EXISTS, "<%s id=\"%s\"> already exists", (const char *)input->name,
                              hf_xml_get_or(input, "id", ""));
     append(parent, input);
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* Replaces or modifies the element below top that corresponds to the input. */
@@ -135,7 +135,7 @@ static int update(const struct tool *tool, xmlNode *top, const struct edit *edit
     xmlNode *target = find(top, edit->input, has_same_id);
 
     if (target == NULL && (edit->command != EDIT_MODIFY || !edit->may_create))
-        return tool_fail(tool, TOOL_NO_SUCH, "there is no <%s id=\"%s\">", (const char *)edit->input->name,
+        return tool_fail(tool, COMPAT_NO_SUCH, "there is no <%s id=\"%s\">", (const char *)edit->input->name,
                          hf_xml_get_or(edit->input, "id", ""));
     if (target == NULL)
         append(top, edit->input);
@@ -143,7 +143,7 @@ static int update(const struct tool *tool, xmlNode *top, const struct edit *edit
         replace(target, edit->input);
     else
         merge(target, edit->input);
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* --- selecting the target --- */
@@ -162,7 +162,7 @@ static int delete_in_scope(xmlNode *cib, const struct edit *edit)
 
     if (!is_list) {
         hf_xml_remove(find(top, edit->input, matches));
-        return TOOL_OK;
+        return COMPAT_OK;
     }
     HF_XML_EACH_ANY (wanted, edit->input) {
         xmlNode *found = find(top, wanted, matches);
@@ -170,7 +170,7 @@ static int delete_in_scope(xmlNode *cib, const struct edit *edit)
         if (found != top)
             hf_xml_remove(found);
     }
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 static int edit_scope(const struct tool *tool, xmlNode *cib, const struct edit *edit)
@@ -184,7 +184,7 @@ static int edit_scope(const struct tool *tool, xmlNode *cib, const struct edit *
         hf_xml_ensure(hf_xml_ensure(cib, "configuration"), scope);
     top = scope_find(cib, scope);
     if (top == NULL)
-        return tool_fail(tool, TOOL_NO_SUCH, "the CIB has no section '%s'", scope);
+        return tool_fail(tool, COMPAT_NO_SUCH, "the CIB has no section '%s'", scope);
     /* Without a section to add to, --create acts as --modify. */
     return edit->command == EDIT_CREATE && top != cib ? create(tool, top, edit->input)
                                                       : update(tool, top, edit);
@@ -195,9 +195,10 @@ static int edit_path(const struct tool *tool, xmlDoc *cib, const struct edit *ed
     HF_CLEANUP(scope_matches_free) struct scope_matches found = {0};
 
     if (!scope_match(cib, edit->path, &found))
-        return tool_fail(tool, TOOL_NO_SUCH, "invalid XPath expression %s", edit->path);
+        return tool_fail(tool, COMPAT_NO_SUCH, "invalid XPath expression %s", edit->path);
     if (found.count == 0)
-        return deletes(edit) ? TOOL_OK : tool_fail(tool, TOOL_NO_SUCH, "no element matches %s", edit->path);
+        return deletes(edit) ? COMPAT_OK
+                             : tool_fail(tool, COMPAT_NO_SUCH, "no element matches %s", edit->path);
     if (deletes(edit)) {
         /* Delete in reverse order, so that descendants are removed before their ancestors. */
         for (size_t i = edit->command == EDIT_DELETE_ALL ? found.count : 1; i-- > 0;)
@@ -209,7 +210,7 @@ static int edit_path(const struct tool *tool, xmlDoc *cib, const struct edit *ed
     } else {
         return update(tool, found.at[0], edit);
     }
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* --- the whole CIB --- */
@@ -219,7 +220,7 @@ static int erase(xmlNode *cib)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *empty = cib_file_empty(NULL);
 
     replace(hf_xml_ensure(cib, "configuration"), hf_xml_child(xmlDocGetRootElement(empty), "configuration"));
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 /* The content was upgraded when it was read, so only the name of the schema remains. */
@@ -227,7 +228,7 @@ static int upgrade(xmlNode *cib)
 {
     if (strverscmp(hf_xml_get_or(cib, "validate-with", ""), CIB_FILE_SCHEMA) < 0)
         hf_xml_set(cib, "validate-with", CIB_FILE_SCHEMA);
-    return TOOL_OK;
+    return COMPAT_OK;
 }
 
 static int apply_patch(const struct tool *tool, xmlDoc *cib, const xmlNode *diff)
@@ -241,9 +242,9 @@ static int apply_patch(const struct tool *tool, xmlDoc *cib, const xmlNode *diff
         return tool_refuse_old(tool);
     if (age > 0)
         return tool_fail(
-            tool, TOOL_ERROR,
+            tool, COMPAT_ERROR,
             "the patch is for a newer version of the CIB\nhint: create it with 'crm_diff --no-version'");
-    return tool_end_with(tool, TOOL_ERROR, patch_apply(cib, diff));
+    return tool_end_with(tool, COMPAT_ERROR, patch_apply(cib, diff));
 }
 
 int edit_apply(const struct tool *tool, xmlDoc *cib, const struct edit *edit)
@@ -252,7 +253,7 @@ int edit_apply(const struct tool *tool, xmlDoc *cib, const struct edit *edit)
 
     switch (edit->command) {
     case EDIT_BUMP:
-        return TOOL_OK;
+        return COMPAT_OK;
     case EDIT_ERASE:
         return erase(root);
     case EDIT_UPGRADE:

@@ -22,7 +22,7 @@ struct edit {
     bool may_create;
 };
 
-/* Returns TOOL_OK, or the code to exit with. */
+/* Returns COMPAT_OK, or the code to exit with. */
 int edit_apply(const struct tool *tool, xmlDoc *cib, const struct edit *edit);
 
 #endif

@@ -24,9 +24,9 @@ int tool_fail(const struct tool *tool, int code, const char *format, ...)
 int tool_end(const struct tool *tool, struct hf_error *error)
 {
     static const int codes[] = {
-        [HF_OK] = TOOL_OK,          [HF_FAILED] = TOOL_ERROR,        [HF_USAGE] = TOOL_USAGE,
-        [HF_REFUSED] = TOOL_CONFIG, [HF_NO_QUORUM] = TOOL_NO_QUORUM, [HF_TIMED_OUT] = TOOL_TIMEOUT,
-        [HF_CONFLICT] = TOOL_ERROR,
+        [HF_OK] = COMPAT_OK,          [HF_FAILED] = COMPAT_ERROR,        [HF_USAGE] = COMPAT_USAGE,
+        [HF_REFUSED] = COMPAT_CONFIG, [HF_NO_QUORUM] = COMPAT_NO_QUORUM, [HF_TIMED_OUT] = COMPAT_TIMEOUT,
+        [HF_CONFLICT] = COMPAT_ERROR,
     };
     int code = codes[hf_error_kind(error)];
 
@@ -66,12 +66,12 @@ static int run(struct tool *tool, int argc, char **argv)
 
     if (argc == 2 && (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-$") == 0)) {
         puts("Pacemaker " TOOL_VERSION);
-        return TOOL_OK;
+        return COMPAT_OK;
     }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++)
         if (strcmp(commands[i].name, tool->name) == 0)
             return commands[i].run(tool, argc, argv);
-    return tool_fail(tool, TOOL_USAGE, "must be invoked as one of Pacemaker's commands, such as cibadmin");
+    return tool_fail(tool, COMPAT_USAGE, "must be invoked as one of Pacemaker's commands, such as cibadmin");
 }
 
 int main(int argc, char **argv)
@@ -91,6 +91,7 @@ int main(int argc, char **argv)
     tool.session.home = tool.session.live = tool.session.file;
     tool.session.force = true; /* accept XML as given, as Pacemaker does */
     tool.session.origin = tool.name;
+    tool.session.socket = getenv("HOLDFAST_CONTROL"); /* changes go to the daemon that answers the queries */
     tool.session.writer = hf_writer_new(HF_WRITER_TEXT);
     code = run(&tool, argc, words);
     session_free(&tool.session);

@@ -31,16 +31,18 @@ static struct hf_error *create_directories(const char *file)
     return NULL;
 }
 
-/* A user at a terminal expects the next commands to change the shadow CIB, so they get a new shell. */
+/* A user at a terminal expects the next commands to change the shadow CIB, so they get a new shell. A script
+ * must not stop at a prompt. Its commands, unlike typed ones, do not lead a process group. */
 static int start_using(struct tool *tool, const struct shadow *shadow)
 {
     const char *shell = getenv("SHELL");
 
-    if (shadow->batch || shell == NULL || !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)) {
+    if (shadow->batch || shell == NULL || !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) ||
+        getpgrp() != getpid()) {
         if (shadow->command != 's')
             printf("A new shadow instance was created. To begin using it, enter this into your shell:\n\t");
         printf("export CIB_shadow=%s\n", shadow->name);
-        return TOOL_OK;
+        return COMPAT_OK;
     }
     printf(
         "Starting a shell in which Pacemaker's commands use the shadow CIB '%s'. Type 'exit' to leave it.\n",
@@ -50,19 +52,19 @@ static int start_using(struct tool *tool, const struct shadow *shadow)
     unsetenv("CIB_file");
     setenv("CIB_shadow", shadow->name, 1);
     execl(shell, shell, NULL);
-    return tool_fail(tool, TOOL_ERROR, "cannot run %s: %s", shell, strerror(errno));
+    return tool_fail(tool, COMPAT_ERROR, "cannot run %s: %s", shell, strerror(errno));
 }
 
 static int create(struct tool *tool, const struct shadow *shadow)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = shadow->command == 'e' ? cib_file_empty(shadow->schema) : NULL;
-    int code = cib != NULL ? TOOL_OK : tool_read_cib(tool, &cib);
+    int code = cib != NULL ? COMPAT_OK : tool_read_cib(tool, &cib);
 
-    if (code == TOOL_OK)
+    if (code == COMPAT_OK)
         code = tool_end(tool, create_directories(shadow->path));
-    if (code == TOOL_OK)
+    if (code == COMPAT_OK)
         code = tool_end(tool, cib_file_write(shadow->path, xmlDocGetRootElement(cib)));
-    if (code != TOOL_OK || (tool->shadow != NULL && strcmp(tool->shadow, shadow->name) == 0))
+    if (code != COMPAT_OK || (tool->shadow != NULL && strcmp(tool->shadow, shadow->name) == 0))
         return code;
     return start_using(tool, shadow);
 }
@@ -76,7 +78,7 @@ static int commit(struct tool *tool, const char *path)
 
     if (error != NULL)
         return tool_end(tool, error);
-    return edit.input == NULL ? tool_fail(tool, TOOL_CONFIG, "%s has no <configuration>", path)
+    return edit.input == NULL ? tool_fail(tool, COMPAT_CONFIG, "%s has no <configuration>", path)
                               : commit_edit(tool, &edit);
 }
 
@@ -85,17 +87,17 @@ static int show(struct tool *tool, const char *path, bool difference)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *live = NULL, *copy = NULL, *diff = NULL;
     int code = tool_end(tool, tool_read_xml(NULL, path, &copy));
 
-    if (code == TOOL_OK && difference)
+    if (code == COMPAT_OK && difference)
         code = tool_read_cib(tool, &live);
-    if (code != TOOL_OK)
+    if (code != COMPAT_OK)
         return code;
     if (difference) {
         diff = patch_between(xmlDocGetRootElement(live), xmlDocGetRootElement(copy), true);
         if (diff == NULL)
-            return TOOL_OK;
+            return COMPAT_OK;
     }
     tool_print_xml(difference ? diff : copy);
-    return difference ? TOOL_ERROR : TOOL_OK;
+    return difference ? COMPAT_ERROR : COMPAT_OK;
 }
 
 static int run_editor(const struct tool *tool, const char *path)
@@ -103,9 +105,9 @@ static int run_editor(const struct tool *tool, const char *path)
     const char *editor = getenv("EDITOR");
 
     if (editor == NULL)
-        return tool_fail(tool, TOOL_ERROR, "no editor specified\nhint: set EDITOR");
+        return tool_fail(tool, COMPAT_ERROR, "no editor specified\nhint: set EDITOR");
     execlp(editor, editor, path, NULL);
-    return tool_fail(tool, TOOL_ERROR, "cannot run %s: %s", editor, strerror(errno));
+    return tool_fail(tool, COMPAT_ERROR, "cannot run %s: %s", editor, strerror(errno));
 }
 
 static int perform(struct tool *tool, const struct shadow *shadow)
@@ -114,29 +116,25 @@ static int perform(struct tool *tool, const struct shadow *shadow)
     bool there = access(path, F_OK) == 0;
 
     if (*name == '\0' || strchr(name, '/') != NULL)
-        return tool_fail(tool, TOOL_USAGE, "invalid shadow CIB name '%s'", name);
-    if (strchr("CD", shadow->command) != NULL && !shadow->force)
-        return tool_fail(tool, TOOL_USAGE, "this command %s\nhint: add --force to confirm",
-                         shadow->command == 'C' ? "replaces the cluster's configuration"
-                                                : "deletes the shadow CIB");
+        return tool_fail(tool, COMPAT_USAGE, "invalid shadow CIB name '%s'", name);
     if (strchr("ce", shadow->command) != NULL && there && !shadow->force)
-        return tool_fail(tool, TOOL_CANNOT_CREATE,
+        return tool_fail(tool, COMPAT_CANNOT_CREATE,
                          "shadow CIB '%s' already exists\nhint: add --force to overwrite it", name);
     if (strchr("ceDwF", shadow->command) == NULL && !there)
-        return tool_fail(tool, TOOL_NO_SUCH, "there is no shadow CIB '%s'", name);
+        return tool_fail(tool, COMPAT_NO_SUCH, "there is no shadow CIB '%s'", name);
     switch (shadow->command) {
     case 'C':
         return commit(tool, path);
     case 'D':
         return unlink(path) == 0 || errno == ENOENT
-                   ? TOOL_OK
-                   : tool_fail(tool, TOOL_ERROR, "cannot remove %s: %s", path, strerror(errno));
+                   ? COMPAT_OK
+                   : tool_fail(tool, COMPAT_ERROR, "cannot remove %s: %s", path, strerror(errno));
     case 's':
         return start_using(tool, shadow);
     case 'w':
     case 'F':
         puts(shadow->command == 'w' ? name : path);
-        return TOOL_OK;
+        return COMPAT_OK;
     case 'E':
         return run_editor(tool, path);
     case 'd':
@@ -164,7 +162,7 @@ int tool_shadow(struct tool *tool, int argc, char **argv)
     int option;
 
     if (api_help(tool->name, argc, argv, known))
-        return TOOL_OK;
+        return COMPAT_OK;
     while ((option = getopt_long(argc, argv, "wpdFEc:e:C:D:r:s:v:fbV", known, NULL)) != -1) {
         if (option == '?')
             return tool_bad_option(tool);
@@ -179,10 +177,10 @@ int tool_shadow(struct tool *tool, int argc, char **argv)
             shadow.name = optarg;
     }
     if (shadow.command == 0)
-        return tool_fail(tool, TOOL_USAGE,
+        return tool_fail(tool, COMPAT_USAGE,
                          "no command specified\nhint: use --create, --commit, --delete, --reset or --diff");
     if (shadow.name == NULL)
-        return tool_fail(tool, TOOL_NO_SUCH,
+        return tool_fail(tool, COMPAT_NO_SUCH,
                          "no shadow CIB is in use\nhint: set CIB_shadow to the name of a shadow CIB");
     if (tool->shadow != NULL) /* here the session stands for the live CIB */
         tool->session.file = NULL;

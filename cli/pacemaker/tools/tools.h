@@ -6,28 +6,10 @@
 #ifndef HF_CLI_PACEMAKER_TOOLS_TOOLS_H
 #define HF_CLI_PACEMAKER_TOOLS_TOOLS_H
 
+#include "cli/pacemaker/api.h"
 #include "cli/session/session.h"
 
 #define TOOL_VERSION "2.1.5 (Holdfast " HF_VERSION ")"
-
-/* Pacemaker's exit codes (crm_exit_t). */
-enum tool_exit {
-    TOOL_OK = 0,
-    TOOL_ERROR = 1,
-    TOOL_UNIMPLEMENTED = 3,
-    TOOL_DENIED = 4,
-    TOOL_USAGE = 64,
-    TOOL_BAD_DATA = 65,
-    TOOL_CANNOT_CREATE = 73,
-    TOOL_CONFIG = 78,
-    TOOL_DISCONNECTED = 102,
-    TOOL_OLD = 103,
-    TOOL_NO_SUCH = 105,
-    TOOL_UNSAFE = 107,
-    TOOL_EXISTS = 108,
-    TOOL_NO_QUORUM = 115,
-    TOOL_TIMEOUT = 124,
-};
 
 struct tool {
     const char *name, *shadow; /* shadow: what CIB_shadow named, or NULL */
@@ -36,7 +18,7 @@ struct tool {
 
 /* Prints "name: message" to standard error and returns code. */
 int tool_fail(const struct tool *tool, int code, const char *format, ...) HF_PRINTF(3, 4);
-/* Prints and frees the error, and returns the exit code for its kind. Returns TOOL_OK for NULL. */
+/* Prints and frees the error, and returns the exit code for its kind. Returns COMPAT_OK for NULL. */
 int tool_end(const struct tool *tool, struct hf_error *error);
 /* Like tool_end(), but every error gives this code. */
 int tool_end_with(const struct tool *tool, int code, struct hf_error *error);
@@ -44,7 +26,7 @@ int tool_end_with(const struct tool *tool, int code, struct hf_error *error);
 int tool_bad_option(const struct tool *tool);
 int tool_refuse_old(const struct tool *tool);
 
-/* Reads the CIB of the cluster or of CIB_file. Returns TOOL_OK, or the code to exit with. */
+/* Reads the CIB of the cluster or of CIB_file. Returns COMPAT_OK, or the code to exit with. */
 int tool_read_cib(struct tool *tool, xmlDoc **cib);
 void tool_print_xml(const xmlDoc *document);
 

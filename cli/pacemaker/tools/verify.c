@@ -73,9 +73,9 @@ static int verify(struct tool *tool, struct verification *verification, const xm
     if (error != NULL)
         add_problem(verification, hf_error_text(error));
     if (verification->problems == 0)
-        return TOOL_OK;
+        return COMPAT_OK;
     tell(verification, "Errors found during check: config not valid");
-    return TOOL_CONFIG;
+    return COMPAT_CONFIG;
 }
 
 static int read_and_verify(struct tool *tool, struct verification *verification)
@@ -85,14 +85,14 @@ static int read_and_verify(struct tool *tool, struct verification *verification)
 
     if (!verification->live && verification->file == NULL && verification->text == NULL)
         return tool_fail(
-            tool, TOOL_ERROR,
+            tool, COMPAT_ERROR,
             "no configuration specified\nhint: use --live-check, --xml-file, --xml-pipe or --xml-text");
-    code = verification->live
-               ? tool_read_cib(tool, &cib)
-               : tool_end_with(tool, TOOL_ERROR, tool_read_xml(verification->text, verification->file, &cib));
-    if (code == TOOL_OK && verification->save != NULL)
+    code = verification->live ? tool_read_cib(tool, &cib)
+                              : tool_end_with(tool, COMPAT_ERROR,
+                                              tool_read_xml(verification->text, verification->file, &cib));
+    if (code == COMPAT_OK && verification->save != NULL)
         code = tool_end(tool, cib_file_write(verification->save, xmlDocGetRootElement(cib)));
-    return code != TOOL_OK ? code : verify(tool, verification, xmlDocGetRootElement(cib));
+    return code != COMPAT_OK ? code : verify(tool, verification, xmlDocGetRootElement(cib));
 }
 
 static void take_option(struct verification *verification, int option)
@@ -129,7 +129,7 @@ int tool_verify(struct tool *tool, int argc, char **argv)
     int option, code;
 
     if (api_help(tool->name, argc, argv, known))
-        return TOOL_OK;
+        return COMPAT_OK;
     while ((option = getopt_long(argc, argv, "Lx:X:pS:Vq", known, NULL)) != -1) {
         if (option == '?')
             return tool_bad_option(tool);
@@ -138,7 +138,7 @@ int tool_verify(struct tool *tool, int argc, char **argv)
     if (strcmp(verification.format, "xml") == 0)
         verification.result = result = api_result_new(tool->name, argc, argv);
     else if (strcmp(verification.format, "text") != 0)
-        return tool_fail(tool, TOOL_ERROR, "unsupported output format '%s'\nhint: use text or xml",
+        return tool_fail(tool, COMPAT_ERROR, "unsupported output format '%s'\nhint: use text or xml",
                          verification.format);
     code = read_and_verify(tool, &verification);
     if (result != NULL)
