@@ -509,7 +509,40 @@ static void a_node_leaves_after_its_probes(struct report *report)
     }
 }
 
+/* A reload cancels the monitor, so the transition must not wait for the result of the monitor's first run. */
+static void a_reload_restarts_a_pending_monitor(struct report *report)
+{
+    static const char resource[] = "<change>" STORY_RESOURCE(
+        "<primitive id='slow' class='ocf' provider='heartbeat' type='Reloadable'>"
+        "<instance_attributes id='params'/><operations>"
+        "<op id='slow-m' name='monitor' interval='1s' timeout='60s'/></operations></primitive>") "</change>";
+
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct cluster *cluster = make(report, 2, seed, without_fencing);
+
+        expect_settled(report, cluster);
+        slow_everywhere(cluster, "monitor", 4000);
+        expect_done(report, cluster, 0, resource);
+        cluster_elapse(cluster, 6000); /* the probe, the start, and half of the monitor's first run */
+        expect(report, cluster_where(cluster, "slow") >= 0, "the resource runs");
+        slow_everywhere(cluster, "monitor", 0);
+        expect_done(
+            report, cluster, 0,
+            "<change><create into='params'><nvpair id='size' name='size' value='2'/></create></change>");
+        cluster_elapse(cluster, 5000);
+        expect(report, cluster_count(cluster, "reload-agent") == 1, "it is reloaded");
+        expect(report, cluster_is_settled(cluster), "the transition ends");
+        for (unsigned node = 0; node < 2; node++)
+            cluster_break(cluster, node, "slow");
+        cluster_elapse(cluster, 5000);
+        expect(report, cluster_where(cluster, "slow") >= 0, "a failure after the reload is recovered");
+        expect_settled(report, cluster);
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_reload_restarts_a_pending_monitor),
     STORY(a_node_leaves_after_its_probes),
     STORY(members_are_listed_while_they_agree),
     STORY(a_fencing_that_was_given_up_does_not_count_for_the_next),

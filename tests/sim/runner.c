@@ -1,4 +1,6 @@
 /* runner.c - holdfast-runner: the real queue, and simulated agents as its children.  They end with it. */
+#include <string.h>
+
 #include "daemon/runner/queue.h"
 #include "tests/sim/machine.h"
 
@@ -85,17 +87,27 @@ const struct operation *sim_runner_operation(const struct machine *machine, uint
     return NULL;
 }
 
+/* Only the agent `Reloadable' has meta-data.  A change of any of its parameters causes a reload. */
+static const char *output_of(const struct operation *operation)
+{
+    if (operation == NULL || strcmp(operation->task, "meta-data") != 0 ||
+        strcmp(operation->type, "Reloadable") != 0)
+        return "";
+    return "<resource-agent><actions><action name='reload-agent'/></actions></resource-agent>";
+}
+
 void sim_runner_exit(struct machine *machine, uint64_t run, int rc)
 {
+    const char *output = output_of(sim_runner_operation(machine, run));
     struct sim_runner *runner = machine->runner;
 
     for (size_t i = 0; i < runner->n_children; i++)
         if (runner->children[i].run == run)
             runner->children[i] = runner->children[--runner->n_children];
-    runner_step(machine,
-                (struct runner_event){.type = RUNNER_ENDED,
-                                      .run = run,
-                                      .end = {.rc = rc, .status = RUNNER_DONE, .reason = "", .output = ""}});
+    runner_step(machine, (struct runner_event){
+                             .type = RUNNER_ENDED,
+                             .run = run,
+                             .end = {.rc = rc, .status = RUNNER_DONE, .reason = "", .output = output}});
 }
 
 void sim_runner_read(void *context, const void *bytes, size_t length)
