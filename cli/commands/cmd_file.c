@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "cli/files/output.h"
 #include "cli/files/sources.h"
@@ -49,6 +50,7 @@ static struct hf_error *request_check(const struct request *request)
 {
     const struct source_options *options = &request->options;
     const char *mode = options->mode;
+    struct stat status;
 
     if ((options->from != NULL) + (options->root != NULL) + (options->node != NULL) > 1)
         return hf_error_new(HF_USAGE, "--from, --root and --node cannot be combined");
@@ -56,6 +58,8 @@ static struct hf_error *request_check(const struct request *request)
         return hf_error_new(HF_USAGE, "--from requires exactly one path");
     if (options->root != NULL && *options->root == '\0')
         return hf_error_new(HF_USAGE, "--root requires a directory");
+    if (options->root != NULL && (stat(options->root, &status) != 0 || !S_ISDIR(status.st_mode)))
+        return hf_error_new(HF_REFUSED, "cannot find the directory %s", options->root);
     if (mode != NULL &&
         (*mode == '\0' || mode[strspn(mode, "01234567")] != '\0' || strtol(mode, NULL, 8) > 07777))
         return hf_error_new(HF_USAGE, "invalid mode '%s'\nhint: use an octal number such as 640", mode);
@@ -199,6 +203,8 @@ static struct hf_error *restore_version(struct push *push, const char *path, con
     else if (to != NULL && !hf_parse_int64(to, &version))
         return hf_error_new(HF_USAGE, "invalid version '%s'\nhint: use a number or 'previous'", to);
     stored = version > 0 ? manifest_find(&push->before, path, version) : NULL;
+    if (stored == NULL && to != NULL && strcmp(to, "previous") == 0)
+        return hf_error_new(HF_REFUSED, "%s has no previous version", path);
     if (stored == NULL)
         return hf_error_new(HF_REFUSED,
                             "%s has no version %" PRId64 "\nhint: 'holdfast file history' lists the versions",

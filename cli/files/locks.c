@@ -8,9 +8,6 @@
 #include <time.h>
 #include <unistd.h>
 
-/* A command that was suspended for this long counts as dead. */
-enum { SILENCE_S = 90 };
-
 int file_lock_take(const char *name, bool wait)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf(FILES_RUN "/%s", name);
@@ -44,7 +41,7 @@ bool file_lock_is_pushing(struct stamp *stamp)
     struct stat status;
 
     if (lock < 0 || fcntl(lock, F_OFD_GETLK, &whole) != 0 || whole.l_type == F_UNLCK ||
-        fstat(lock, &status) != 0 || time(NULL) - status.st_mtime > SILENCE_S ||
+        fstat(lock, &status) != 0 || time(NULL) - status.st_mtime > FILES_SILENCE_S ||
         read(lock, text, sizeof(text) - 1) < 0)
         return false;
     *stamp = stamp_parse(text);

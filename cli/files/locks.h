@@ -12,6 +12,9 @@
 
 #define FILES_RUN HF_RUNDIR "/files"
 
+/* A command that shows no sign of life for this long counts as dead. */
+enum { FILES_SILENCE_S = 90 };
+
 /* Returns a descriptor, or -1 with errno. */
 int file_lock_take(const char *name, bool wait);
 /* Sets *lock to -1. Also for HF_CLEANUP. */

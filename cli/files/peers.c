@@ -88,6 +88,8 @@ struct hf_error *peers_read(struct session *session, bool compare, struct peers 
         peers->peer[peers->count++] =
             peer_of(node, hf_xml_get_or(hf_xml_child(xmlDocGetRootElement(self), "node"), "name", ""));
     }
+    hf_parse_bool(hf_xml_get(hf_xml_child(xmlDocGetRootElement(self), "node"), "alone"),
+                  &peers->serving_alone);
     PEERS_EACH (peer, peers)
         if (peer->is_self)
             peers->self = peer;

@@ -22,6 +22,7 @@ struct peers {
     struct peer *peer;
     size_t count;
     const struct peer *self;
+    bool serving_alone;
 };
 
 #define PEERS_EACH(name, peers)                                                                              \

@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/files/absent.h"
 #include "cli/files/locks.h"
 #include "cli/files/steps.h"
 #include "daemon/cib/query.h"
@@ -148,6 +149,17 @@ static struct hf_error *push_check_outdated(struct push *push)
                         "hint: start the other nodes, or add --force to discard their newer versions");
 }
 
+/* After `cluster serve-alone', a missing node may have pushes that this node never saw. The higher serial
+ * number prevails when that node returns, so the numbers follow the clock. The lead covers a slow clock. */
+static int64_t push_next_serial(const struct push *push)
+{
+    enum { ALONE_LEAD_S = 24 * 3600 };
+    int64_t last = push->stamp.serial > push->before.serial ? push->stamp.serial : push->before.serial;
+    int64_t now = time(NULL);
+
+    return (now > last ? now : last + 1) + (push->peers.serving_alone ? ALONE_LEAD_S : 0);
+}
+
 struct hf_error *push_begin(struct push *push)
 {
     int64_t began_ns = hf_realtime_ns();
@@ -165,8 +177,7 @@ struct hf_error *push_begin(struct push *push)
     store_current(FILES_STORE, &push->before);
     for (size_t i = 0; i < push->before.count; i++)
         manifest_add(&push->after, &push->before.entry[i]);
-    push->after.serial =
-        1 + (push->stamp.serial > push->before.serial ? push->stamp.serial : push->before.serial);
+    push->after.serial = push_next_serial(push);
     return error;
 }
 
@@ -289,7 +300,9 @@ struct hf_error *push_finish(struct push *push)
 
     if (error != NULL || push->read_only || !push->changed)
         return error;
-    error = store_put_manifest(FILES_STORE, &push->after, &stamp);
+    error = absent_nodes_await(push);
+    if (error == NULL)
+        error = store_put_manifest(FILES_STORE, &push->after, &stamp);
     if (error != NULL)
         return error;
     if (!file_lock_write(push->lock, stamp.text))
@@ -301,8 +314,8 @@ struct hf_error *push_finish(struct push *push)
     file_lock_write(push->lock, "");
     PEERS_EACH (peer, &push->peers)
         if (!peer->is_self && push_includes(push, peer))
-            warn(push_step(push, peer, "sync", NULL));
+            warn(push_step(push, peer, "sync", &stamp));
     file_lock_release(&push->lock);
-    warn(push_step(push, push->peers.self, "sync", NULL));
+    warn(push_step(push, push->peers.self, "sync", &stamp));
     return error;
 }

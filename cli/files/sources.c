@@ -160,6 +160,12 @@ static struct hf_error *read_one(const struct push *push, const char *path, stru
 
     if (error != NULL)
         return error;
+    if (!file->exists && manifest_find(&push->before, path, 0) != NULL)
+        return hf_error_new(
+            HF_REFUSED,
+            "%s does not exist\n"
+            "hint: 'holdfast file restore PATH' recreates it; 'holdfast file remove PATH' stops managing it",
+            path);
     if (!file->exists)
         return hf_error_new(HF_REFUSED, "%s does not exist", path);
     if (push->waited_since_ns != 0 && changed_ns >= push->waited_since_ns)

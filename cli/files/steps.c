@@ -2,9 +2,12 @@
 #include "cli/files/steps.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "cli/files/disk.h"
@@ -117,13 +120,15 @@ static struct hf_error *fetch_changes(struct worker *worker, const struct stamp 
     return error;
 }
 
-static struct hf_error *install(struct worker *worker, const struct manifest *changes)
+/* Overwritten contents that `known' lacks are kept in FILES_REPLACED. */
+static struct hf_error *install(struct worker *worker, const struct manifest *changes,
+                                const struct manifest *known)
 {
     struct hf_error *error = set_phase(worker, PHASE_WRITTEN);
 
     MANIFEST_EACH (entry, changes)
         if (error == NULL)
-            error = store_install(FILES_STORE, entry, &worker->manifest);
+            error = store_install(FILES_STORE, entry, known);
     return error;
 }
 
@@ -223,7 +228,7 @@ static struct hf_error *step_write(struct worker *worker, const struct stamp *st
     if (error == NULL)
         error = trial_begin(worker, stamp, &changes);
     if (error == NULL)
-        error = install(worker, &changes);
+        error = install(worker, &changes, &worker->manifest);
     return error != NULL ? error : services_run(SERVICES_VALIDATE, &changes, worker->cib, worker->node);
 }
 
@@ -246,18 +251,34 @@ static struct hf_error *step_reload(struct worker *worker, const struct stamp *s
 
 /* --- sync --- */
 
+/* A member that missed the question may be the one that pushes. The time of PHASE_FILE is the push's last
+ * sign of life. */
+static bool push_may_be_running(const struct worker *worker)
+{
+    bool unanswered = false;
+    struct stat status;
+
+    PEERS_EACH (peer, &worker->peers) {
+        if (stamp_equal(&peer->pushed, &worker->trial)) {
+            utimensat(AT_FDCWD, PHASE_FILE, NULL, 0);
+            return true;
+        }
+        unanswered |= peer->online && !peer->answered;
+    }
+    return unanswered && stat(PHASE_FILE, &status) == 0 && time(NULL) - status.st_mtime <= FILES_SILENCE_S;
+}
+
 /* Ends the trial unless its push is still running. The CIB is read last, because a push commits before it
  * exits. */
-static struct hf_error *trial_resolve(struct worker *worker)
+static struct hf_error *trial_resolve(struct worker *worker, const struct stamp *over)
 {
     struct hf_error *error = peers_read(worker->session, false, &worker->peers);
     struct stamp wanted;
 
     if (error != NULL)
         return error;
-    PEERS_EACH (peer, &worker->peers)
-        if (stamp_equal(&peer->pushed, &worker->trial) && worker->phase != PHASE_NONE)
-            return publish_trial(worker);
+    if (worker->phase != PHASE_NONE && !stamp_equal(over, &worker->trial) && push_may_be_running(worker))
+        return publish_trial(worker);
     xmlFreeDoc(HF_STEAL(worker->cib));
     error = session_fresh(worker->session, &worker->cib);
     if (error != NULL)
@@ -269,13 +290,14 @@ static struct hf_error *trial_resolve(struct worker *worker)
     return error != NULL ? error : trial_end(worker);
 }
 
-static struct hf_error *catch_up(struct worker *worker, const struct stamp *stamp)
+static struct hf_error *catch_up(struct worker *worker, const struct stamp *stamp,
+                                 const struct manifest *target)
 {
     HF_CLEANUP(manifest_clear) struct manifest changes = {0};
     struct hf_error *error = fetch_changes(worker, stamp, &changes);
 
     if (error == NULL)
-        error = install(worker, &changes);
+        error = install(worker, &changes, target);
     if (error != NULL)
         return error;
     error = services_run(SERVICES_RELOAD, &changes, worker->cib, worker->node);
@@ -302,7 +324,7 @@ static struct hf_error *follow_cib(struct worker *worker)
         struct hf_error *error = fetch_manifest(worker, &wanted, &target);
 
         if (hf_error_kind(error) != HF_REFUSED)
-            return error != NULL ? error : catch_up(worker, &wanted);
+            return error != NULL ? error : catch_up(worker, &wanted, &target);
         hf_error_free(error);
     }
     return hf_error_wrap(peers_commit(worker->session, &wanted, &worker->installed),
@@ -321,9 +343,9 @@ static void tidy(struct worker *worker)
         store_collect_garbage(FILES_STORE);
 }
 
-static struct hf_error *step_sync(struct worker *worker)
+static struct hf_error *step_sync(struct worker *worker, const struct stamp *over)
 {
-    struct hf_error *error = worker->trial.serial > 0 ? trial_resolve(worker) : NULL;
+    struct hf_error *error = worker->trial.serial > 0 ? trial_resolve(worker, over) : NULL;
 
     if (error != NULL)
         worker->cause = "a push could not be completed or rolled back (see the log of holdfastd)";
@@ -354,7 +376,7 @@ struct hf_error *steps_run(struct session *session, const char *node, const char
     if (error != NULL)
         return error;
     if (strcmp(step, "sync") == 0)
-        return step_sync(&worker);
+        return step_sync(&worker, stamp);
     if (strcmp(step, "write") == 0)
         return step_write(&worker, stamp);
     if (strcmp(step, "reload") == 0)

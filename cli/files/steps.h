@@ -15,7 +15,8 @@
 
 #define FILES_JOURNAL FILES_STORE "/journal"
 
-/* `node' is the name of this node. `stamp' identifies the push, and is ignored by sync. */
+/* `node' is the name of this node. `stamp' identifies the push. For sync, it is zeroed or names a push that
+ * is over. */
 struct hf_error *steps_run(struct session *session, const char *node, const char *step,
                            const struct stamp *stamp) HF_MUST_CHECK;
 

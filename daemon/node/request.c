@@ -155,6 +155,8 @@ static void handle_query(struct node *node, uint64_t client, const xmlNode *requ
         query_cib(node, client, strcmp(what, "cib") == 0);
     else if (strcmp(what, "node") == 0)
         query_node(node, client);
+    else if (strcmp(what, "lost") == 0)
+        lost_answer_query(node, client);
     else if (strcmp(what, "metrics") == 0)
         query_metrics(node, client);
     else if (strcmp(what, "restrictions") == 0 && hf_xml_get(request, "user") != NULL)
@@ -162,7 +164,7 @@ static void handle_query(struct node *node, uint64_t client, const xmlNode *requ
     else
         node_reply(node, client,
                    hf_error_new(HF_USAGE,
-                                "query of '%s', expected cib, configuration, metrics, node, revisions or revision", what),
+                                "query of '%s', expected cib, configuration, lost, metrics, node, revisions or revision", what),
                    NULL, NULL);
 }
 

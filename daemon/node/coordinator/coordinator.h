@@ -53,6 +53,8 @@ void fencing_tick(struct node *node);
 /* --- lost_machines.c --- */
 
 void lost_forget_all(struct node *node);
+/* Answers <query what="lost"/> (doc/control.md). */
+void lost_answer_query(struct node *node, uint64_t client);
 
 /* --- members.c --- */
 

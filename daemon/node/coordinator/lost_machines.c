@@ -26,14 +26,44 @@ void lost_forget(struct node *node, uint32_t id)
 void lost_forget_all(struct node *node)
 {
     node->coordinator->n_lost = 0;
+    node->coordinator->lost_tracked_since = node->now;
+}
+
+static const struct lost_machine *lost_find(const struct node *node, uint32_t id)
+{
+    for (size_t i = 0; i < node->coordinator->n_lost; i++)
+        if (node->coordinator->lost[i].id == id)
+            return &node->coordinator->lost[i];
+    return NULL;
+}
+
+void lost_answer_query(struct node *node, uint64_t client)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    for (size_t i = 0; i < node->n_names; i++) {
+        uint32_t id = node->names[i].id;
+        const struct lost_machine *lost = lost_find(node, id);
+        int64_t since = lost != NULL ? lost->since : node->coordinator->lost_tracked_since;
+
+        if (node_is_member(node, id) || node_left_cleanly(node, id))
+            continue;
+        hf_buf_puts(&text, "<lost name=\"");
+        hf_buf_xml(&text, node_name(node, id));
+        if (!node_is_heard(node, id))
+            hf_buf_printf(&text, "\" notices-in-ms=\"%" PRId64, since + drain_reaction_ms(node) - node->now);
+        hf_buf_puts(&text, "\"/>");
+    }
+    node_reply(node, client, NULL, NULL, hf_buf_text(&text));
 }
 
 /* A machine that was lost before this daemon started counts as lost from now. */
 static int64_t lost_since(struct node *node, uint32_t id)
 {
-    for (size_t i = 0; i < node->coordinator->n_lost; i++)
-        if (node->coordinator->lost[i].id == id)
-            return node->coordinator->lost[i].since;
+    const struct lost_machine *lost = lost_find(node, id);
+
+    if (lost != NULL)
+        return lost->since;
     lost_note(node, id);
     return node->now;
 }

@@ -72,6 +72,8 @@ void controller_view(struct node *node, const struct node_event *event)
     for (int i = 0; !node->coordinator->absences.seen_view && i < event->view.machines; i++)
         if (!node_is_member(node, event->view.heard[i]))
             remember_away(node, event->view.heard[i]);
+    if (!node->coordinator->absences.seen_view)
+        node->coordinator->lost_tracked_since = node->now;
     node->coordinator->absences.seen_view = true;
 }
 

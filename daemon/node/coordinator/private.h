@@ -62,7 +62,8 @@ struct coordinator {
     struct absences absences;
     struct lost_machine *lost;
     size_t n_lost, lost_capacity;
-    struct hf_buf peers; /* the record of peers.c, as it is on disk */
+    int64_t lost_tracked_since; /* ms: a missing machine without an entry was lost before this time */
+    struct hf_buf peers;        /* the record of peers.c, as it is on disk */
 
     /* Fencing */
     struct fencing *fencing;

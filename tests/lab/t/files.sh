@@ -124,7 +124,7 @@ catch_up() {
     on n1 groupadd only-here
     lab off n2
     within 60 "n1 continues alone" eval 'online n1 n1 && accepts_changes n1'
-    check "a push names the missing node" prints 'n2 must catch up' add_text n1 /etc/away new --owner root:only-here
+    check "a push names the missing node" prints 'n2 must catch up' add_text n1 /etc/away new --owner root:only-here --force
     check "the VIP now prefers n2" hf n1 configure location prefer-n2 vip-clone role=Promoted inf: n2
     check "a simulation assumes that it catches up" prints '(Start|Promote) +vip.*n2' on n1 /usr/libexec/holdfast/compat/crm_simulate -LR --node-up n2
     lab on n2 >/dev/null
@@ -204,6 +204,87 @@ partition() {
     within 60 "the cluster is ready" is_ready
 }
 
+trees() {
+    local name='/etc/tree/ü <&> %s'
+    story "--root, unusual names and deleted files"
+    on n1 sh -c 'mkdir -p /root/site/etc/tree && echo text >"/root/site$0"' "$name"
+    check "a mistyped --root is named" says 'cannot find the directory /root/sight' hf n1 file add --root /root/sight /
+    check "a tree is added" hf n1 file add --root /root/site /
+    check "a new file has no previous version" says 'no previous version' hf n1 file restore "$name" --to previous
+    on n1 rm -r /etc/tree
+    check "a push names the remedy for a deleted file" says 'file restore' hf n1 file push /etc/tree
+    check "the directory is restored" hf n1 file restore /etc/tree
+    check "both nodes have the file" both_have "$name" text
+}
+
+missed_answers() {
+    local program=/usr/libexec/holdfast/holdfast-filesync
+    story "the pushing node misses status requests"
+    on n1 cp $program /var/lib/filesync
+    put n1 /var/lib/filter <<'SH'
+#!/bin/sh
+[ "$1" = answer ] || exec /var/lib/filesync "$@"
+request=$(cat)
+[ "$request" = "* status" ] && [ -e /root/missed ] && echo >>/root/missed && exit 1
+printf %s "$request" | /var/lib/filesync answer
+SH
+    check "n1 gets a filter for them" on n1 sh -c "chmod 755 /var/lib/filter && mount --bind /var/lib/filter $program"
+    check "a push survives three missed answers" add_text n1 /etc/missed text --reload \
+        '[ $(uname -n) = n2 ] || { : >/root/missed; until [ $(wc -l </root/missed) -ge 3 ]; do sleep 0.2; done; rm /root/missed; }'
+    check "both nodes have the file" both_have /etc/missed text
+    on n1 umount -l $program
+    check "the file is removed" hf n1 file remove /etc/missed
+}
+
+lost_nodes() {
+    story "a push waits for a node that could still take the VIP"
+    within 60 "the cluster is ready" is_ready
+    check "and settles" settled n1 120
+    lab cut n2 all
+    within 60 "n1 continues alone" eval 'online n1 n1 && accepts_changes n1'
+    check "the push says what it waits for" prints 'unreachable node n2 to stop its VIPs' add_text n1 /etc/lost one
+    check "n2 has stopped the VIP by then" prints 'Stopped: \[.*n2' eval 'hf n2 status | grep -A3 "Clone Set: vip"'
+    refute "the next push does not wait" prints Waiting add_text n1 /etc/lost two
+    lab heal
+    within 60 "n2 catches up" both_have /etc/lost two
+    within 60 "the cluster is ready" is_ready
+    check "and settles" settled n1 120
+    on n2 sh -c 'kill -9 $(pidof holdfastd)'
+    within 60 "n1 accepts changes after holdfastd crashes on n2" accepts_changes n1
+    check "a push is refused" says 'n2 could take over a VIP' add_text n1 /etc/lost three
+    check "and changes nothing" both_have /etc/lost two
+    add_text n1 /etc/lost four >"$scratch/push" 2>&1 &
+    pusher=$!
+    within 20 "another push waits for the daemon" grep 'holdfastd on n2 to return' "$scratch/push"
+    lab start n2 >/dev/null
+    wait "$pusher"
+    check "and includes n2 when it returns" prints 'Updated n1, n2' cat "$scratch/push"
+}
+
+serve_alone() {
+    local text
+    story "a survivor that has missed pushes serves alone"
+    within 60 "the cluster is ready" is_ready
+    lab off n1
+    within 60 "n2 continues" eval 'online n2 n2 && accepts_changes n2'
+    put n2 /etc/alone <<<one
+    check "a forced push does not wait for n1" exits 1 prints Waiting hf n2 --force file add /etc/alone
+    for text in two three; do
+        check "n2 pushes again" add_text n2 /etc/alone $text
+    done
+    lab off n2
+    lab off arb
+    lab on n1 >/dev/null
+    within 90 "n1 serves alone" hf n1 --force cluster serve-alone
+    within 60 "and accepts changes" accepts_changes n1
+    check "it pushes once" add_text n1 /etc/alone survivor
+    lab on n2 >/dev/null
+    lab on arb >/dev/null
+    within 60 "n2 adopts the survivor's file" both_have /etc/alone survivor
+    equal "and keeps a copy of its own" three "$(on n2 cat $store/replaced/etc/alone)"
+    within 90 "the cluster is ready" is_ready
+}
+
 # Creates a certificate on n1 in certbot's layout.
 issue() { # NUMBER
     on n1 sh -ec 'mkdir -p /etc/letsencrypt/archive/www /etc/letsencrypt/live/www; cd /etc/letsencrypt/archive/www
@@ -264,7 +345,7 @@ within 60 "it is ready" is_ready
 check "a VIP is configured" hf n1 --wait=120 configure vip "$vip/24"
 check "it prefers n1" hf n1 --wait=120 configure location prefer-n1 vip-clone role=Promoted 5000: n1
 within 30 "and is there" has_vip n1
-[ $# != 0 ] || set -- basics access proxy ${HOLDFAST_FULL:+certificates interruptions partition transfer} catch_up
+[ $# != 0 ] || set -- basics access proxy ${HOLDFAST_FULL:+trees certificates interruptions missed_answers lost_nodes partition serve_alone transfer} catch_up
 for part; do
     [ "$failed" != 0 ] || "$part"
 done
