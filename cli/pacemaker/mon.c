@@ -7,6 +7,7 @@
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "daemon/sched/sched.h"
@@ -122,6 +123,7 @@ static const struct option known[] = {
     {"pid-file", required_argument, NULL, 'p'},
     {"as-html", required_argument, NULL, 'h'},
     {"as-xml", no_argument, NULL, 'X'},
+    {"xml-file", required_argument, NULL, 'x'},
     {"disable-ncurses", no_argument, NULL, 'N'},
     {"quiet", no_argument, NULL, 'Q'},
     {"verbose", no_argument, NULL, 'V'},
@@ -219,6 +221,10 @@ static int take_option(struct compat *compat, struct options *options, int optio
         view->format = MON_LINE;
         options->once = true;
         break;
+    case 'x':
+        setenv("CIB_file", optarg, 1);
+        options->once = true;
+        break;
     case '1':
         options->once = true;
         break;
@@ -247,15 +253,20 @@ static int take_option(struct compat *compat, struct options *options, int optio
 
 /* --- output --- */
 
-static int write_file(const struct compat *compat, const char *path, const struct hf_buf *text)
+/* A file that is refreshed is replaced, so that a web server never reads half of it. Links, pipes and devices
+ * must stay what they are, and the caller of a single run may have the file open. */
+static int write_file(const struct compat *compat, const struct options *options, const struct hf_buf *text)
 {
+    const char *path = options->output_to;
+    struct stat old;
+    bool in_place = (options->once && !options->daemon) || (lstat(path, &old) == 0 && !S_ISREG(old.st_mode));
     HF_CLEANUP(hf_freep) char *beside = hf_asprintf("%s.new", path);
-    FILE *file = fopen(beside, "we");
+    FILE *file = fopen(in_place ? path : beside, "we");
     bool written = file != NULL && fwrite(text->data, 1, text->length, file) == text->length;
 
     if (file != NULL && fclose(file) != 0)
         written = false;
-    if (written && rename(beside, path) == 0)
+    if (written && (in_place || rename(beside, path) == 0))
         return COMPAT_OK;
     return compat_fail(compat, COMPAT_ERROR, "cannot write %s: %s", path, strerror(errno));
 }
@@ -271,7 +282,7 @@ static int show(struct compat *compat, const struct options *options)
     if (error != NULL)
         return compat_fail_error(compat, error);
     if (options->output_to != NULL && strcmp(options->output_to, "-") != 0)
-        return write_file(compat, options->output_to, &text);
+        return write_file(compat, options, &text);
     hf_print_data("%s", hf_buf_text(&text));
     fflush(stdout);
     return code;
@@ -304,7 +315,7 @@ static int parse(struct compat *compat, struct options *options, int argc, char 
 
     optind = 0;
     while (code == COMPAT_OK &&
-           (option = getopt_long(argc, argv, "+I:U:nrfotcm::L::ADRbjsi:1dp:h:XNQV$", known, NULL)) != -1) {
+           (option = getopt_long(argc, argv, "+I:U:nrfotcm::L::ADRbjsi:1dp:h:x:XNQV$", known, NULL)) != -1) {
         if (option == '$') {
             options->version = true;
             return COMPAT_OK;

@@ -4,7 +4,16 @@
 
 #include "cli/pacemaker/compat.h"
 #include "cli/pacemaker/lookup.h"
+#include "daemon/sched/inspect.h"
 #include "lib/zone.h"
+
+/* Holdfast's nodes do not store this attribute. Without it, they would be shown as very old Pacemaker nodes. */
+static void add_feature_sets(xmlNode *cib)
+{
+    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
+        cib_pair_add(hf_xml_ensure(hf_xml_ensure(state, "transient_attributes"), CIB_ATTRIBUTES),
+                     "#feature-set", SCHED_FEATURE_SET);
+}
 
 struct hf_error *compat_state(struct compat *compat, struct sched_output **output)
 {
@@ -19,6 +28,8 @@ struct hf_error *compat_state(struct compat *compat, struct sched_output **outpu
         /* The scheduler needs <cib> as the root, but it is nested in the daemon's reply. */
         compat->state_cib = xmlNewDoc((const xmlChar *)"1.0");
         xmlDocSetRootElement(compat->state_cib, xmlDocCopyNode(root, compat->state_cib, 1));
+        if (compat->control != NULL)
+            add_feature_sets(xmlDocGetRootElement(compat->state_cib));
         error = sched_run(compat->state_cib, &input, &compat->state);
     }
     *output = compat->state;
