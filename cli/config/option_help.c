@@ -49,6 +49,7 @@ static const struct option_help texts[] = {
     {"migration-limit", NULL, "-1",
      "How many live migrations a node may take part in at once; -1 means no limit"},
     {"node-action-limit", NULL, NULL, NO_USE "use batch-limit to limit the cluster's actions"},
+    {"cluster-ipc-limit", NULL, NULL, NO_USE "the limits of the control socket are fixed"},
     {"load-threshold", NULL, NULL, NO_USE "system load does not delay actions"},
     {"remove-after-stop", NULL, NULL,
      NO_USE "the history of a deleted resource is removed once it has stopped"},

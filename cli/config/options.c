@@ -58,6 +58,7 @@ static const struct option cluster_options[] = {
     {"batch-limit", INTEGER, NULL},
     {"migration-limit", INTEGER, NULL},
     {"node-action-limit", INTEGER, NULL},
+    {"cluster-ipc-limit", INTEGER, NULL},
     {"load-threshold", PERCENTAGE, NULL},
     {"remove-after-stop", BOOLEAN, NULL},
     {"stop-all-resources", BOOLEAN, NULL},

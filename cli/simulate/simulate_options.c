@@ -9,7 +9,7 @@
 
 enum { OPT_NODE_STANDBY = 256, OPT_CHANGE, OPT_JSON, OPT_OUTPUT_AS, OPT_OUTPUT_TO, OPT_TEXT_FANCY };
 
-static const char short_options[] = "RSXAcsUP:N:u:d:f:i:F:t:q:w:g:r:b:e:I:O:G:D:aLx:pVQ$h?";
+static const char short_options[] = "RSXAcjsUP:N:u:d:f:i:F:t:q:w:g:r:b:e:I:O:G:D:aLx:pVQ$h?";
 
 static const struct option long_options[] = {
     {"run", no_argument, NULL, 'R'},
@@ -19,6 +19,7 @@ static const struct option long_options[] = {
     {"show-failcounts", no_argument, NULL, 'c'},
     {"show-scores", no_argument, NULL, 's'},
     {"show-utilization", no_argument, NULL, 'U'},
+    {"pending", no_argument, NULL, 'j'},
     {"profile", required_argument, NULL, 'P'},
     {"repeat", required_argument, NULL, 'N'},
     {"node-up", required_argument, NULL, 'u'},
@@ -260,6 +261,8 @@ bool simulate_options_read(int argc, char **argv, struct simulate_options *o, in
             *on = true;
         } else if (flag == OPT_JSON) {
             o->output_as = "json";
+        } else if (flag == 'j') {
+            continue; /* `crm verify` asks for pending operations, which are always shown. */
         } else if (flag == 'N') {
             o->repeat = atoi(optarg) > 0 ? atoi(optarg) : 1;
         } else if (flag == '$') {
