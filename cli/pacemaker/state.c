@@ -7,7 +7,8 @@
 #include "daemon/sched/inspect.h"
 #include "lib/zone.h"
 
-/* Holdfast's nodes do not store this attribute. Without it, they would be shown as very old Pacemaker nodes. */
+/* Holdfast's nodes do not store this attribute. Without it, they would be shown as very old Pacemaker nodes.
+ */
 static void add_feature_sets(xmlNode *cib)
 {
     HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
