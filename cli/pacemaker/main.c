@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cli/pacemaker/acting_user.h"
 #include "cli/pacemaker/compat.h"
 #include "cli/pacemaker/shadow_path.h"
 #include "daemon/sched/inspect.h"
@@ -274,6 +275,8 @@ int main(int argc, char **argv)
     if (argc == 2 && (strcmp(words[1], "-$") == 0 || strcmp(words[1], "--version") == 0))
         return compat_print_version();
     hf_xml_init();
+    if (!acting_user_permitted(compat.name))
+        return COMPAT_DENIED;
     shadow_use_named();
     for (size_t i = 0; i < HF_ARRAY_LENGTH(commands); i++) {
         if (strcmp(commands[i].name, compat.name) != 0)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/pacemaker/acting_user.h"
 #include "cli/pacemaker/shadow_path.h"
 #include "cli/pacemaker/tools/tools.h"
 #include "lib/print.h"
@@ -83,6 +84,10 @@ int main(int argc, char **argv)
     int code;
 
     hf_xml_init();
+    if (!acting_user_permitted(tool.name)) {
+        free(words);
+        return COMPAT_DENIED;
+    }
     session_init(&tool.session);
     shadow_use_named();
     tool.shadow = named;
