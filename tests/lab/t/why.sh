@@ -62,7 +62,8 @@ type_at() { # NODE COMMAND-LINE
         eval "$line"
     )
 }
-remedy_for() { first "$1" | sed -n 's/^ *hint: //p' | grep .; } # RESOURCE
+# A further hint, such as the one about serving alone, is an alternative to the first.
+remedy_for() { first "$1" | sed -n 's/^ *hint: //p' | grep -m 1 .; } # RESOURCE
 typed() { # RESOURCE [VALUE]: runs the command that `explain` suggests, filling in the placeholder VALUE
     local remedy
     remedy=$(remedy_for "$1")
