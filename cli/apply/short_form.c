@@ -8,6 +8,7 @@
 #include "cli/config/hosts.h"
 #include "cli/config/resources.h"
 #include "cli/config/vips.h"
+#include "cli/shell/syntax.h"
 #include "daemon/cib/query.h"
 #include "lib/xml.h"
 
@@ -40,6 +41,8 @@ struct hf_error *short_form_read(struct short_form *form, const struct crm_words
     for (size_t i = 1; i < words->count; i++) {
         const char *word = words->word[i].text;
 
+        if (form->kind != SHORT_SERVICE && form->id != NULL && strncmp(word, "id=", 3) == 0)
+            return hf_error_new(HF_USAGE, "'id' is given twice; only one value is allowed");
         if (form->kind != SHORT_SERVICE && strncmp(word, "id=", 3) == 0)
             replace_text(&form->id, word + 3);
         else
@@ -54,7 +57,9 @@ struct hf_error *short_form_read(struct short_form *form, const struct crm_words
         return hf_error_new(HF_USAGE, "'%s' needs an address", words->word[0].text);
     if (form->kind == SHORT_IPVS)
         return balancer_read(&form->balancer, form->count, form->words);
-    error = hosts_address(form->words[0], &address);
+    error = syntax_check_settings(form->count, form->words);
+    if (error == NULL)
+        error = hosts_address(form->words[0], &address);
     if (error == NULL)
         replace_text(&form->words[0], address);
     return error;

@@ -11,6 +11,7 @@
 #include "cli/config/balancers.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
+#include "cli/shell/syntax.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
 #include "cli/config/haproxies.h"
@@ -162,6 +163,8 @@ static struct hf_error *run_vip(struct session *session, int argc, char **argv)
     struct hf_error *error = session_cib(session, &cib);
 
     if (error == NULL)
+        error = syntax_check_settings(argc - 1, argv + 1);
+    if (error == NULL)
         error = vips_statements(configuration_of(cib), argc - 1, argv + 1, &statements);
     if (error != NULL)
         return error;
@@ -190,6 +193,8 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
     struct hf_error *error = session_cib(session, &cib);
     const char *old_vip, *old_proxy;
 
+    if (error == NULL)
+        error = syntax_check_settings(argc - 1, argv + 1);
     if (error != NULL)
         return error;
     error = haproxies_statements(configuration_of(cib), argc - 1, argv + 1, &statements, &proxy);

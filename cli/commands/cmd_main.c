@@ -540,7 +540,7 @@ static const struct command commands[] = {
     {"import", "FILE [--peer FILE] [--explain] [--apply]",
      "Convert a configuration of keepalived, Pacemaker, heartbeat, ipvsadm, ldirectord or ucarp",
      "keepalived.conf --explain", run_import_foreign,
-     "FILE [--peer FILE] [--node NAME] [--map-node MAP] [--id ID] [--peer-id ID] [--explain] [--apply]",
+     "FILE [--peer FILE] [--node NAME] [--map-node MAP...] [--id ID] [--peer-id ID] [--explain] [--apply]",
      COMMAND_DRY_RUN, COMPLETE_FILES},
     {"export", "[FILE] [--plain]", "Write the configuration as a CIB for Pacemaker", "pacemaker.xml --plain",
      run_export, NULL, COMMAND_WHOLE, COMPLETE_FILES},

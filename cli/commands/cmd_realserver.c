@@ -113,9 +113,18 @@ struct hf_error *run_realserver(struct session *session, int argc, char **argv)
                                 argv[i]);
         } else if (n_addresses < ADDRESSES_MOST) {
             addresses[n_addresses++] = argv[i];
+        } else {
+            return hf_error_new(HF_USAGE, "too many addresses; the limit is %d", ADDRESSES_MOST);
         }
     }
-    if (n_addresses == 0 || (n_addresses == 1 && strcmp(addresses[0], "status") == 0))
+
+    bool status = n_addresses == 1 && strcmp(addresses[0], "status") == 0;
+
+    if (status && argc > 2)
+        return hf_error_new(HF_USAGE, "'status' cannot be combined with other arguments");
+    if (n_addresses == 0 && n_options > 0)
+        return hf_error_new(HF_USAGE, "'%s' needs an address", options[0]);
+    if (n_addresses == 0 || status)
         return stop ? stop_all(session) : write_list(session);
     /* Validate all addresses before changing anything. */
     for (size_t i = 0; i < n_addresses && error == NULL; i++)

@@ -282,7 +282,7 @@ static const struct command commands[] = {
      "N] [--domain DOMAIN]",
      "Serve the web page, API and endpoints on all nodes: on localhost, or on other addresses with TLS",
      "--listen all", run_on,
-     "[--listen ADDRESS] [--port N] [--name HOST] [--public[=BOOLEAN]] [--certificate FILE] [--key FILE] "
+     "[--listen ADDRESS] [--port N] [--name HOST...] [--public[=BOOLEAN]] [--certificate FILE] [--key FILE] "
      "[--dns-port N] [--domain DOMAIN]",
      COMMAND_CLUSTER | COMMAND_WEB, COMPLETE_NOTHING},
     {"off", "", "Stop serving the web page, API and endpoints", "", run_order, NULL,

@@ -9,6 +9,7 @@
 #include "cli/config/resources.h"
 #include "cli/config/sentence.h"
 #include "cli/config/vips.h"
+#include "cli/shell/syntax.h"
 #include "daemon/cib/query.h"
 #include "lib/duration.h"
 #include "lib/xml.h"
@@ -89,6 +90,7 @@ struct hf_error *unit_service_read(struct unit_service *service, int count, char
     service->id = hf_strdup(service->unit);
     for (char *at = service->id; (at = strpbrk(at, "@\\")) != NULL;)
         *at = '-';
+    error = syntax_check_settings(count - 3, words + 3);
     for (int i = 3; i < count && error == NULL; i++)
         error = read_option(service, words[i]);
     if (error == NULL && (!crm_is_id(service->id) || strlen(service->id) > LONGEST_UNIT))

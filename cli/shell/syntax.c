@@ -55,6 +55,38 @@ static const char *find_option(const char *syntax, const char *word)
     return NULL;
 }
 
+/* Whether the option's value is written like the MAP in "[--map-node MAP...]". */
+static bool may_repeat(const char *after_name)
+{
+    const char *end = skip_to(after_name + 1, " ]");
+
+    return end - after_name > 4 && begins(end - 3, "...") && end[-4] != ',';
+}
+
+/* Whether an earlier word has the same name before its '=', if any. */
+static bool occurs_before(char *const *words, int at)
+{
+    size_t length = strcspn(words[at], "=");
+
+    for (int i = 0; i < at; i++)
+        if (strcspn(words[i], "=") == length && strncmp(words[i], words[at], length) == 0)
+            return true;
+    return false;
+}
+
+struct hf_error *syntax_check_settings(int count, char *const *words)
+{
+    for (int i = 0; i < count; i++) {
+        const char *equals = strchr(words[i], '=');
+
+        for (int j = 0; equals != NULL && j < i; j++)
+            if (strncmp(words[j], words[i], (size_t)(equals - words[i]) + 1) == 0)
+                return hf_error_new(HF_USAGE, "'%.*s' is given twice; only one value is allowed",
+                                    (int)(equals - words[i]), words[i]);
+    }
+    return NULL;
+}
+
 static struct hf_error *collect_operands(const char *syntax, int count, char *const *words, int literal,
                                          struct operands *operands)
 {
@@ -66,6 +98,8 @@ static struct hf_error *collect_operands(const char *syntax, int count, char *co
             operands->first_literal += i < count - literal;
         } else if (equals != NULL && !value_follows(option) && !begins(option, "[=")) {
             return hf_error_new(HF_USAGE, "option '%.*s' takes no value", (int)(equals - word), word);
+        } else if (value_follows(option) && !may_repeat(option) && occurs_before(words, i)) {
+            return hf_error_new(HF_USAGE, "option '%.*s' is given twice", (int)strcspn(word, "="), word);
         } else if (equals == NULL && value_follows(option)) {
             i++;
             if (i == count || find_option(syntax, words[i]) != NULL)

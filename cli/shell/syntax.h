@@ -12,7 +12,8 @@
  *   [A B]          an optional part, which cannot be repeated
  *   A B | C        either "A B" or "C"
  *   [--all]        an option, which may appear anywhere on the line
- *   [--for TIME]   an option with a value, also written --for=TIME
+ *   [--for TIME]   an option with a value, also written --for=TIME; it may be given only once
+ *   [--map M...]   an option with a value that may be given several times
  *   [--watch[=N]]  an option with an optional value
  *
  * The command itself checks what the values mean. */
@@ -24,5 +25,7 @@
 /* Returns HF_USAGE with the first word that does not fit. The last `literal' words followed "--", so they may
  * begin with a dash. */
 struct hf_error *syntax_check(const char *syntax, int count, char *const *words, int literal) HF_MUST_CHECK;
+/* Returns HF_USAGE if two words of the form NAME=VALUE have the same name. */
+struct hf_error *syntax_check_settings(int count, char *const *words) HF_MUST_CHECK;
 
 #endif

@@ -265,6 +265,9 @@ int arbiter_command(int argc, char **argv)
 
 int lock_key_command(int argc, char **argv)
 {
+    for (int i = 1; i < argc; i++)
+        if (argv[i][0] == '-' && argv[i][1] != '\0')
+            return finish(hf_error_new(HF_USAGE, "unknown option '%s'", argv[i]));
     if (argc == 3 && strcmp(argv[0], "new") == 0)
         return report(lock_key_new(argv[2], argv[1]), LOCK_KEY_NEW_RESULT, argv[2], argv[1]);
     if (argc == 2 && strcmp(argv[0], "add") == 0)

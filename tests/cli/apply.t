@@ -111,6 +111,10 @@ hint: give the id or the address of a configured VIP
 $ printf 'vip 10.0.0.1\nvip 10.0.0.1\n' | holdfast apply g.crm -
 holdfast: standard input: line 2: address 10.0.0.1 already belongs to resource vip
 [3]
+$ for form in 'vip 10.0.0.1 id=x id=y' 'haproxy 10.0.0.1 to 10.0.1.1 port=81 port=82'; do echo "$form" | holdfast apply g.crm -; done
+holdfast: standard input: line 1: 'id' is given twice; only one value is allowed
+holdfast: standard input: line 1: 'port' is given twice; only one value is allowed
+[2]
 $ echo 'vip' | holdfast apply g.crm -
 holdfast: standard input: line 1: 'vip' needs an address
 [2]

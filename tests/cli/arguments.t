@@ -26,6 +26,22 @@ $ holdfast node standby --for --reason x
 holdfast: wrong usage of 'node standby': option '--for' needs a value
 hint: usage: node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
 [2]
+$ holdfast node standby n1 --for 1h --for=2h
+holdfast: wrong usage of 'node standby': option '--for' is given twice
+hint: usage: node standby [NODE] [reboot|forever|--for TIME] [--reason TEXT]
+[2]
+$ holdfast configure haproxy 10.0.0.10 to 10.0.1.1 certificate=/etc/a.pem certificate=/etc/b.pem
+holdfast: 'certificate' is given twice; only one value is allowed
+[2]
+$ holdfast configure vip 10.0.0.10 id=a id=b
+holdfast: 'id' is given twice; only one value is allowed
+[2]
+$ holdfast configure service app with vip stop-timeout=1s stop-timeout=2s
+holdfast: 'stop-timeout' is given twice; only one value is allowed
+[2]
+$ holdfast web on --name a.example --name b.example 2>&1 | grep -c 'wrong usage'
+0
+[1]
 $ holdfast import a.crm --apply=no
 holdfast: wrong usage of 'import': option '--apply' takes no value
 hint: usage: import FILE [--peer FILE] [--explain] [--apply]
