@@ -110,6 +110,8 @@ static struct hf_error *run_edit(struct session *session, int argc, char **argv)
     if (error != NULL || strcmp(text, edited) == 0)
         return error;
     error = hf_error_wrap(corosync_conf_check(edited), "nothing was changed");
+    if (session->dry_run)
+        return result_add(session, error, "%s would be changed.", conf_path());
     return result_add(session, error != NULL ? error : session_write_text(conf_path(), edited),
                       "Changed %s on this machine only.\n"
                       "hint: repeat this on the other nodes, then run 'holdfast corosync reload'",
@@ -188,7 +190,8 @@ static const struct command commands[] = {
      run_get, NULL, 0, COMPLETE_NOTHING},
     {"set", "PATH VALUE [NUMBER]", "Set a value in this machine's corosync.conf", "totem.token 3000", run_set,
      NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"edit", "", "Edit this machine's corosync.conf in an editor", "", run_edit, NULL, 0, COMPLETE_NOTHING},
+    {"edit", "", "Edit this machine's corosync.conf in an editor", "", run_edit, NULL, COMMAND_DRY_RUN,
+     COMPLETE_NOTHING},
     {"reload", "", "Make corosync on every node reload its configuration file", "", run_reload, NULL, 0,
      COMPLETE_NOTHING},
     {"status", "[ring|quorum|cpg|qdevice|qnetd]", "Print the state of the links and the quorum", "quorum",

@@ -35,6 +35,10 @@ hint: set EDITOR, or use 'configure save' and 'configure load'
 $ EDITOR="sed -i s/version:/}/" holdfast corosync edit
 holdfast: nothing was changed: line 2: found '    } 2', expected NAME { or NAME: VALUE or } or a comment
 [3]
+$ EDITOR="sed -i s/other/mine/" holdfast corosync edit --dry-run; holdfast corosync get totem.cluster_name
+c.conf would be changed.
+Dry run: these changes were not made.
+other
 $ EDITOR="sed -i s/other/mine/" holdfast corosync edit; holdfast corosync get totem.cluster_name
 Changed c.conf on this machine only.
 hint: repeat this on the other nodes, then run 'holdfast corosync reload'
