@@ -162,6 +162,7 @@ static void forget_meant(struct order_edit *order)
 static struct hf_error *order_editor(struct crm_edit *edit, void *context)
 {
     struct order_edit *order = context;
+    bool all = strcmp(order->service, "all") == 0;
 
     forget_meant(order);
     order->resources = hf_xml_child(edit->configuration, "resources");
@@ -169,9 +170,9 @@ static struct hf_error *order_editor(struct crm_edit *edit, void *context)
     if (order->count > 0)
         return NULL;
     return hf_error_new(HF_REFUSED,
-                        "%s has no server %s\n"
+                        "%s has %s server %s\n"
                         "hint: 'holdfast configure show type:primitive' lists the servers",
-                        strcmp(order->service, "all") == 0 ? "no service" : order->service, order->name);
+                        all ? "no service" : order->service, all ? "the" : "no", order->name);
 }
 
 /* Removes "--for 2h" or "--for=2h" from the arguments. */

@@ -24,6 +24,10 @@ $ holdfast ipvs drain nobody 10.0.0.22
 holdfast: nobody has no server 10.0.0.22
 hint: 'holdfast configure show type:primitive' lists the servers
 [3]
+$ holdfast ipvs drain all 10.0.0.99
+holdfast: no service has the server 10.0.0.99
+hint: 'holdfast configure show type:primitive' lists the servers
+[3]
 $ holdfast ipvs drain web 10.0.0
 holdfast: '10.0.0' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80
 [2]
