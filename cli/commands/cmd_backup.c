@@ -382,9 +382,12 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
      * afterwards. */
     HF_CLEANUP(hf_error_freep)
     struct hf_error *postponed = error == NULL ? files_backup_push(session, folder) : NULL;
+    bool interactive = session->interactive;
 
+    session->interactive = false; /* `configure load replace' would ask again. */
     if (error == NULL)
         error = command_named(&area_configure, "load")->run(session, 4, argv);
+    session->interactive = interactive;
     if (error == NULL)
         hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "
                                        "history' for the previous one.");

@@ -647,6 +647,12 @@ static struct hf_error *run_save(struct session *session, int argc, char **argv)
 
 /* --- load, edit --- */
 
+/* A change to a file or a shadow CIB, or one that waits for a commit, needs no confirmation. */
+static bool takes_effect_at_once(const struct session *session)
+{
+    return session->file == NULL && !session_is_collecting(session);
+}
+
 static struct hf_error *run_load(struct session *session, int argc, char **argv)
 {
     struct crm_statements statements;
@@ -669,6 +675,12 @@ static struct hf_error *run_load(struct session *session, int argc, char **argv)
         error = statements_read(text, length, source, &statements);
     if (error != NULL)
         return error;
+    if (edit.scope == STATEMENTS_REPLACE && statements.count > 0 && takes_effect_at_once(session))
+        error = command_confirm(session, "Replace the whole configuration, including any standby, maintenance and moves?");
+    if (error != NULL) {
+        crm_statements_free(&statements);
+        return error;
+    }
     edit.foreign = statements_are_xml(text, length);
     if (statements.count > 0)
         error = statements_change(&edit, NULL);
@@ -799,9 +811,29 @@ static struct hf_error *change_by(struct session *session, session_editor *edito
     return session_change(session, &edit, NULL);
 }
 
+static struct hf_error *confirm_deletion(struct session *session, int count, char **ids)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf resources = {0};
+    struct hf_error *error = session_cib(session, &cib);
+
+    for (int i = 0; i < count && error == NULL; i++) {
+        const xmlNode *object = resource_in(cib, ids[i]);
+
+        if (object != NULL && crm_is_resource(object))
+            hf_buf_printf(&resources, "%s%s", resources.length > 0 ? ", " : "", ids[i]);
+    }
+    return resources.length == 0
+               ? error
+               : command_confirm(session, "Deleting a resource can stop it. Delete %s?", hf_buf_text(&resources));
+}
+
 static struct hf_error *run_delete(struct session *session, int argc, char **argv)
 {
-    return change_by(session, delete_editor, argc, argv);
+    struct hf_error *error =
+        session->interactive && takes_effect_at_once(session) ? confirm_deletion(session, argc - 1, argv + 1) : NULL;
+
+    return error != NULL ? error : change_by(session, delete_editor, argc, argv);
 }
 
 static struct hf_error *run_rename(struct session *session, int argc, char **argv)
@@ -1178,6 +1210,8 @@ static struct hf_error *run_rollback(struct session *session, int argc, char **a
     struct hf_error *error = fetch_revision(session, argv[1], &revision);
     bool changed = false;
 
+    if (error == NULL && takes_effect_at_once(session))
+        error = command_confirm(session, "Replace the whole configuration with revision %s?", argv[1]);
     if (error != NULL)
         return error;
     wanted.configuration = configuration_of(revision);

@@ -95,7 +95,12 @@ check "a dry run shows the change" on n1 sh -c 'holdfast --wait --dry-run resour
 backup=n2
 has_vip n1 || backup=n1
 check "also for a move" on n1 sh -c "holdfast --dry-run resource move vip $backup | grep 'would move to node $backup'"
-equal "and changes nothing" "$before" "$(hf n1 configure show)"
+check "deleting a resource asks on a terminal" declined 'Delete vip-clone' 'configure delete vip-clone'
+put n1 /root/other.crm <<<"property stonith-enabled=false"
+check "so does replacing the configuration" declined 'Replace the whole' 'configure load replace /root/other.crm'
+revision=$(hf n1 configure history | awk '$1 ~ /^[0-9]+$/ { print $1; exit }')
+check "and a rollback" declined 'Replace the whole' "configure rollback $revision"
+equal "none of these changes anything" "$before" "$(hf n1 configure show)"
 within 60 "the arbiter has a copy" on arb sh -c 'find /var/lib/holdfast-arbiter -name "*.copy" -size +100c | grep .'
 lab off n1 >/dev/null
 within 60 "also when its owner lost power" answers
