@@ -4,6 +4,7 @@
 #include <fnmatch.h>
 #include <stdbool.h>
 #include <string.h>
+#include <strings.h>
 
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
@@ -27,6 +28,9 @@ static const struct setting {
     {"node", CIB_ATTRIBUTES, "standby", false},
     {"node", CIB_ATTRIBUTES, "maintenance", false},
     {"node", CIB_ATTRIBUTES, HISTORY_NOTE "*", false},
+    {"node", CIB_ATTRIBUTES, "master-*", false},                   /* promotion scores, as of pgsqlms */
+    {"node", CIB_ATTRIBUTES, "*-data-status", false},              /* pgsql */
+    {"node", CIB_ATTRIBUTES, "rmq-node-attr-last-known-*", false}, /* rabbitmq-cluster */
     {"crm_config", CIB_PROPERTIES, "maintenance-mode", false},
     {"crm_config", CIB_PROPERTIES, "cluster-infrastructure", false},
     {"crm_config", CIB_PROPERTIES, "cluster-name", false},
@@ -57,8 +61,15 @@ static bool is_setting(const struct setting *setting, const xmlNode *owner, cons
            pair->element == cib_own_pair(owner, setting->kind, pair->name);
 }
 
-/* Whether the whole element is state: a move, DRBD's constraint, a node mode with an end time, or the API
- * tokens. */
+/* The agents mysql, mariadb and redis record the current primary in property sets of their own. */
+static bool is_state_set(const char *id)
+{
+    return strcmp(id, WEB_TOKENS) == 0 || strcmp(id, "mysql_replication") == 0 ||
+           strcmp(id, "redis_replication") == 0;
+}
+
+/* Whether the whole element is state: a move, DRBD's constraint, a node mode with an end time, or one of
+ * these property sets. */
 static bool is_state(const xmlNode *element)
 {
     const char *id = hf_xml_get_or(element, "id", "");
@@ -67,7 +78,7 @@ static bool is_state(const xmlNode *element)
         return fnmatch("cli-standby-*", id, 0) == 0 || fnmatch("cli-maintenance-*", id, 0) == 0;
     if (hf_xml_is(element, "rsc_location") && fnmatch(DRBD_CONSTRAINT_PREFIX "*", id, 0) == 0)
         return true;
-    return move_is_one(element, NULL) || (hf_xml_is(element, CIB_PROPERTIES) && strcmp(id, WEB_TOKENS) == 0);
+    return move_is_one(element, NULL) || (hf_xml_is(element, CIB_PROPERTIES) && is_state_set(id));
 }
 
 /* --- removing --- */
@@ -186,14 +197,55 @@ static void keep_state(struct crm_edit *edit, const xmlNode *old, xmlNode *owner
     }
 }
 
+/* Whether this value of a resource's setting keeps the cluster from starting or managing the resource. */
+static bool holds_back(const char *name, const char *value)
+{
+    bool flag = false;
+
+    if (strcmp(name, "target-role") == 0)
+        return strcasecmp(value, "Stopped") == 0;
+    return hf_parse_bool(value, &flag) && flag == (strcmp(name, "maintenance") == 0);
+}
+
+static bool is_within(const xmlNode *resource, const char *id)
+{
+    return crm_is_resource(resource) &&
+           (strcmp(hf_xml_get_or(resource, "id", ""), id) == 0 || is_within(resource->parent, id));
+}
+
+/* A primitive that leaves a stopped group, or a clone in maintenance, takes that state with it. */
+static void keep_inherited(struct crm_edit *edit, const struct setting *setting, const xmlNode *old,
+                           xmlNode *primitive)
+{
+    const char *name = setting->pattern;
+
+    if (setting->describable && is_described(setting, primitive))
+        return;
+    for (; old != NULL && crm_is_resource(old); old = old->parent) {
+        const char *value = cib_own_value(old, CIB_META, name);
+
+        if (value == NULL)
+            continue;
+        if (holds_back(name, value) && !is_within(primitive, hf_xml_get_or(old, "id", "")))
+            crm_edit_set_attribute(edit, primitive, CIB_META, name, value);
+        return;
+    }
+}
+
 /* Members come first, while their containers still have only the described values. */
 static void keep_resources(struct crm_edit *edit, const struct crm_edit *current, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (resource, parent) {
         if (!crm_is_resource(resource))
             continue;
+
+        const xmlNode *old = resource_find(current, hf_xml_get_or(resource, "id", ""));
+
         keep_resources(edit, current, resource);
-        keep_state(edit, resource_find(current, hf_xml_get_or(resource, "id", "")), resource);
+        keep_state(edit, old, resource);
+        for (size_t i = 0; i < HF_ARRAY_LENGTH(settings) && hf_xml_is(resource, "primitive"); i++)
+            if (settings[i].owner == NULL)
+                keep_inherited(edit, &settings[i], old, resource);
     }
 }
 

@@ -75,12 +75,27 @@ $ holdfast configure location drbd-fence-by-handler-r0-g g rule -inf: '#uname' n
 Configuration unchanged.
 $ holdfast configure delete drbd-fence-by-handler-r0-g
 Deleted constraint drbd-fence-by-handler-r0-g.
+$ holdfast configure show --short >plain.crm; printf 'property %s\n' 'mysql_replication: db_REPL_INFO=n1' 'redis_replication: kv_REPL_INFO=n2' | holdfast configure load - >/dev/null 2>&1
+$ holdfast configure node n1 attributes master-db=1001 db-data-status=LATEST rmq-node-attr-last-known-mq=rabbit@n1 >/dev/null; holdfast configure show --short | cmp - plain.crm
+$ echo 'node n1 attributes rack=1' | holdfast apply plain.crm -; holdfast configure show | grep -E 'attributes|REPL'
+Changed node n1.
+Set attribute rack=1 on node n1.
+Configuration changed.
+	attributes master-db=1001 db-data-status=LATEST rmq-node-attr-last-known-mq=rabbit@n1 rack=1
+	db_REPL_INFO=n1
+	kv_REPL_INFO=n2
 $ holdfast resource start a; sed '1s/$/ meta target-role=Stopped/' g.crm | holdfast apply -
 Requested the start of resource a (target-role=Started).
 Changed group g.
 Requested the stop of group g (target-role=Stopped).
 Removed meta attribute 'target-role' from resource a.
 Configuration changed.
+$ cp cib.xml grouped.xml; holdfast resource maintenance g >/dev/null; sed 's/g a b/g a/' g.crm | holdfast apply - >/dev/null; holdfast configure show b
+primitive b ocf:heartbeat:Dummy \
+	meta maintenance=true target-role=Stopped
+$ sed 's/g a b/h a b/; s/a Dummy/& meta target-role=Started/' g.crm | holdfast apply - >/dev/null; holdfast configure show a; cp grouped.xml cib.xml
+primitive a ocf:heartbeat:Dummy \
+	meta target-role=Started maintenance=true
 $ cp cib.xml kept.xml; : >empty.crm; holdfast apply empty.crm
 holdfast: the description has no statements
 hint: check that the description is complete; --force applies it and deletes what it omits
