@@ -26,7 +26,8 @@ systemctl -q enable holdfast-guard holdfastd
 SCRIPT
 }
 
-# usage-count would send a report to DRBD's maker.
+# usage-count would send a report to DRBD's maker.  DRBD notices a lost peer after ping-int (in seconds) plus ping-timeout (in
+# tenths of a second).  With the default ping-int of 10 s, that wait would be most of each outage.
 install_drbd() { # NODE
     put "$1" /etc/drbd.d/global_common.conf <<<'global { usage-count no; }' &&
         put "$1" /etc/drbd.d/r0.res <<'CONF'
@@ -34,7 +35,7 @@ resource r0 {
     device /dev/drbd0;
     disk /dev/ubda;
     meta-disk internal;
-    net { protocol C; ping-timeout 30; connect-int 7; }
+    net { protocol C; ping-int 2; ping-timeout 30; connect-int 3; }
     disk { fencing resource-and-stonith; c-plan-ahead 0; resync-rate 50M; }
     handlers {
         fence-peer /usr/lib/drbd/crm-fence-peer.sh;
