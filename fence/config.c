@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "daemon/cib/query.h"
+#include "fence/unusable.h"
 #include "lib/xml.h"
 
 enum { DEFAULT_TIMEOUT_MS = 60000, DEPTH_MAX = 16 };
@@ -16,6 +17,8 @@ struct reader {
     struct cib_rules rules;
     struct hf_buf *problems;
     struct fence_config *config;
+    cib_unsupported_visitor *visit_unusable; /* may be NULL */
+    void *context;
 };
 
 static void problem(const struct reader *reader, struct hf_error *error)
@@ -39,6 +42,20 @@ static bool is_stopped(const struct reader *reader, const xmlNode *primitive, st
     return role != NULL && strcasecmp(role, "Stopped") == 0;
 }
 
+static void report_unusable(const struct reader *reader, const xmlNode *primitive,
+                            const struct hf_error *error)
+{
+    static const struct cib_unsupported feature = {
+        .problem = "a fence device with an invalid parameter is not supported",
+        .remedy = "correct the device with 'holdfast configure edit', then run 'holdfast fence test'",
+        .effect = CIB_RESOURCE_NOT_RUN};
+    const char *id = hf_xml_get_or(primitive, "id", "");
+    HF_CLEANUP(hf_freep)
+    char *message = hf_asprintf("%s; the device cannot fence any node", hf_error_text(error));
+
+    reader->visit_unusable(reader->context, &(struct cib_unsupported_use){&feature, primitive, id, message});
+}
+
 static void add_device(struct reader *reader, const xmlNode *primitive)
 {
     const xmlNode *template = cib_template(primitive);
@@ -52,6 +69,7 @@ static void add_device(struct reader *reader, const xmlNode *primitive)
         return;
     if (!is_stopped(reader, primitive, &meta)) {
         HF_CLEANUP(hf_freep) struct fence_pair *pairs = NULL;
+        struct hf_error *error;
 
         for (const xmlNode *owner = primitive; !hf_xml_is(owner, "resources"); owner = owner->parent)
             cib_values_add(&parameters, owner, CIB_PARAMETERS, &reader->rules);
@@ -59,8 +77,11 @@ static void add_device(struct reader *reader, const xmlNode *primitive)
         for (size_t i = 0; i < parameters.count; i++)
             pairs[i] = (struct fence_pair){.name = (char *)parameters.at[i].name,
                                            .value = (char *)parameters.at[i].value};
-        problem(reader, fence_device_new(hf_xml_get_or(primitive, "id", ""), hf_xml_get_or(kind, "type", ""),
-                                         pairs, parameters.count, &device));
+        error = fence_device_new(hf_xml_get_or(primitive, "id", ""), hf_xml_get_or(kind, "type", ""), pairs,
+                                 parameters.count, &device);
+        if (error != NULL && reader->visit_unusable != NULL)
+            report_unusable(reader, primitive, error);
+        problem(reader, error);
     }
     if (device != NULL) {
         provides = cib_values_get(&meta, "provides");
@@ -187,7 +208,7 @@ struct fence_config *fence_config_read(const xmlNode *configuration, fence_set_a
                                        void *context, struct hf_buf *problems)
 {
     struct fence_config *config = hf_calloc(1, sizeof *config);
-    struct reader reader = {configuration, {applies, context}, problems, config};
+    struct reader reader = {configuration, {applies, context}, problems, config, NULL, NULL};
     const xmlNode *section;
 
     read_options(&reader);
@@ -200,6 +221,20 @@ struct fence_config *fence_config_read(const xmlNode *configuration, fence_set_a
         HF_XML_EACH (level, section, "fencing-level")
             add_level(&reader, level);
     return config;
+}
+
+static bool always_applies(void *context, const xmlNode *set)
+{
+    return true;
+}
+
+void fence_each_unusable(const xmlNode *configuration, cib_unsupported_visitor *visit, void *context)
+{
+    struct fence_config *config = hf_calloc(1, sizeof *config);
+    struct reader reader = {configuration, {always_applies, NULL}, NULL, config, visit, context};
+
+    add_devices(&reader, hf_xml_child(configuration, "resources"), 0);
+    fence_config_free(config);
 }
 
 static void free_level(struct fence_level *level)

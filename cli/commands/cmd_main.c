@@ -13,6 +13,7 @@
 #include "status/render/locks.h"
 #include "cli/config/moves.h"
 #include "daemon/cib/support.h"
+#include "fence/unusable.h"
 #include "cli/config/options.h"
 #include "cli/config/review.h"
 #include "cli/config/rules.h"
@@ -237,6 +238,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     write_doubt(writer, topology_check(&edit, hf_xml_child(configuration, "fencing-topology")));
     cib_configuration_each_absent(configuration, write_absent, writer);
     cib_each_unsupported(configuration, write_unsupported, writer);
+    fence_each_unusable(configuration, write_unsupported, writer);
     crm_edit_end(&edit);
 }
 

@@ -12,6 +12,7 @@
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
 #include "daemon/cib/support.h"
+#include "fence/unusable.h"
 #include "lib/balancer.h"
 #include "lib/print.h"
 #include "lib/xml.h"
@@ -302,6 +303,7 @@ static void warn_unsupported(void *context, const struct cib_unsupported_use *us
     if (reported->messages == NULL) {
         reported->messages = xmlHashCreate(16);
         cib_each_unsupported(reported->before, note_unsupported, reported->messages);
+        fence_each_unusable(reported->before, note_unsupported, reported->messages);
     }
     if (xmlHashAddEntry(reported->messages, (const xmlChar *)use->message, reported) == 0)
         hf_print_message("holdfast: warning: %s\nhint: %s\n", use->message, use->feature->remedy);
@@ -313,6 +315,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     struct reported reported = {.before = before};
 
     cib_each_unsupported(after, warn_unsupported, &reported);
+    fence_each_unusable(after, warn_unsupported, &reported);
     xmlHashFree(reported.messages, NULL);
     crm_acl_rules_warn(before, after, &warnings);
     fputs(hf_buf_text(&warnings), stderr);

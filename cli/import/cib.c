@@ -8,6 +8,7 @@
 #include "cli/import/nodes.h"
 #include "cli/import/work.h"
 #include "daemon/cib/support.h"
+#include "fence/unusable.h"
 #include "lib/xml.h"
 
 struct fitting {
@@ -170,6 +171,7 @@ static struct hf_error *fit(struct fitting *fitting, const struct import_policy 
     if (error != NULL)
         return hf_error_wrap(error, "%s", import->root->file);
     cib_each_unsupported(fitting->configuration, look_at_unsupported, import);
+    fence_each_unusable(fitting->configuration, look_at_unsupported, import);
     nodes_visit(fitting->configuration, note_name, fitting);
     error = check_map(fitting, map);
     if (error != NULL)

@@ -7,6 +7,7 @@
 #include "cli/import/nodes.h"
 #include "cli/import/replay.h"
 #include "daemon/cib/support.h"
+#include "fence/unusable.h"
 #include "lib/xml.h"
 
 #define PROGRAMS "crm|pcs"
@@ -153,6 +154,7 @@ static void print(struct replay *replay)
 
     hf_error_free(crm_edit_finish(&replay->edit)); /* a missing object may exist in the cluster */
     cib_each_unsupported(replay->edit.configuration, look_at_unsupported, replay);
+    fence_each_unusable(replay->edit.configuration, look_at_unsupported, replay);
     nodes_rename(replay->edit.configuration, replay->import->input->node_map, look_at_object, replay);
     drop_strangers(replay, hf_xml_child(replay->edit.configuration, "nodes"));
     forget_nodes(hf_xml_child(replay->edit.configuration, "nodes"));

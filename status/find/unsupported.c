@@ -1,5 +1,6 @@
 /* unsupported.c - findings about configured features that the cluster does not carry out. */
 #include "daemon/cib/support.h"
+#include "fence/unusable.h"
 #include "lib/xml.h"
 #include "status/find/finders.h"
 
@@ -16,4 +17,5 @@ static void add_use(void *context, const struct cib_unsupported_use *use)
 void find_unsupported_features(const struct status_report *report, struct findings *findings)
 {
     cib_each_unsupported(hf_xml_child(report->root, "configuration"), add_use, findings);
+    fence_each_unusable(hf_xml_child(report->root, "configuration"), add_use, findings);
 }

@@ -1,4 +1,5 @@
 Every command that reads or changes a configuration warns about the features that a cluster does not carry out.
+A fence device with an invalid value, which would never be used, is reported in the same way.
 $ cat >all.crm <<'X'
 > node 1: n1
 > node lone: lone:remote
@@ -61,3 +62,18 @@ $ holdfast --json check | grep -c '"code": "unsupported-feature"'
 $ holdfast configure property shutdown-lock=false no-quorum-policy=stop stonith-watchdog-timeout=0 node-pending-timeout=0s >/dev/null
 $ holdfast verify | grep -c 'not supported'
 12
+$ holdfast --force configure primitive pdu stonith:fence_pdu params pcmk_host_map='n1:1;n2' 2>&1 | grep -A1 'cannot fence'
+holdfast: warning: fence device 'pdu': value 'n1:1;n2' of pcmk_host_map: expected node:port pairs separated by semicolons; the device cannot fence any node
+hint: correct the device with 'holdfast configure edit', then run 'holdfast fence test'
+$ holdfast configure property batch-limit=9 2>&1 | grep -c 'cannot fence' || true
+0
+$ holdfast verify | grep -c 'cannot fence'
+1
+$ holdfast import cib.xml | grep -c '^# .*cannot fence'
+1
+$ echo 'pcs stonith create bmc fence_pdu pcmk_action_limit=0' >bmc.sh && holdfast import bmc.sh | grep -c '^# .*cannot fence'
+1
+$ holdfast --json check | grep -c '"code": "unsupported-feature"'
+13
+$ holdfast --force resource param pdu set pcmk_host_map 'n1:1;n2:2' >/dev/null && holdfast verify | grep -c 'cannot fence' || true
+0
