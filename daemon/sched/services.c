@@ -140,6 +140,47 @@ static struct sched_reason missing_companion(struct run *run, struct resource *r
     return (struct sched_reason){0};
 }
 
+struct proxies {
+    struct resource *disabled;
+    bool any_enabled;
+};
+
+static void find_proxies(struct resource *rsc, struct proxies *found)
+{
+    static const char *const types[] = {"haproxy", "haproxy.service", "nginx", "nginx.service"};
+
+    for (int i = 0; i < rsc->children.n; i++)
+        find_proxies(rsc->children.at[i], found);
+    for (size_t i = 0; rsc->kind == KIND_PRIMITIVE && i < HF_ARRAY_LENGTH(types); i++) {
+        if (!sc_eq(rsc->type, types[i]))
+            continue;
+        if (!sc_is_disabled(rsc) || rsc->active.n > 0)
+            found->any_enabled = true;
+        else if (found->disabled == NULL)
+            found->disabled = sc_top(rsc)->kind == KIND_CLONE ? sc_top(rsc) : rsc;
+    }
+}
+
+/* A proxy may also follow its address, in a group or by a colocation. Other followers, such as a resource
+ * that sends mail, do not tell whether clients are served. */
+static struct sched_reason stopped_follower(struct run *run, struct resource *rsc, const struct node *node)
+{
+    struct proxies found = {0};
+    struct sched_reason reason = {0};
+
+    for (struct resource *owner = rsc; is_address(rsc) && owner != NULL; owner = owner->parent) {
+        find_proxies(owner, &found);
+        for (int i = 0; i < owner->with_this.n; i++)
+            if (owner->with_this.at[i]->score > 0 && owner->with_this.at[i]->attribute == NULL)
+                find_proxies(owner->with_this.at[i]->dependent, &found);
+    }
+    if (found.disabled != NULL && !found.any_enabled) {
+        reason = sc_main_reason(run, found.disabled, node->name);
+        reason.on = found.disabled->id;
+    }
+    return reason;
+}
+
 /* --- after the loss of its node --- */
 
 static bool is_usable(const struct node *node)
@@ -274,6 +315,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
     service.node = node != NULL ? node->name : NULL;
     if (node != NULL && sc_will_run(rsc, service.is_promotable)) {
         service.alone = missing_companion(run, rsc, node);
+        if (service.alone.cause == NULL)
+            service.alone = stopped_follower(run, rsc, node);
         service.no_spare = missing_spare(run, rsc, node);
     }
     SC_PUSH(run, list, service);

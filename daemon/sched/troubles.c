@@ -286,6 +286,18 @@ struct sched_trouble *sched_troubles(struct sched_output *output, int *count)
 
 /* --- resources that the decision stops everywhere --- */
 
+/* The resource has a node, but an ordering stops it and does not let it start again. */
+static bool is_stopped_by_order(const struct resource *rsc)
+{
+    if (rsc->kind != KIND_PRIMITIVE || is_coming(rsc))
+        return false;
+    for (const struct action *action = rsc->actions_of[TASK_STOP]; action != NULL;
+         action = action->next_of_key)
+        if (action->task == TASK_STOP && (action->flags & (ACT_OPTIONAL | ACT_RUNNABLE)) == ACT_RUNNABLE)
+            return rsc->active.n == 1;
+    return false;
+}
+
 static bool stops_everywhere(const struct run *run, const struct resource *rsc)
 {
     bool promoted = (rsc->flags & RSC_PROMOTABLE) && is_somewhere(run, rsc, true);
@@ -293,7 +305,8 @@ static bool stops_everywhere(const struct run *run, const struct resource *rsc)
     for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
         if (stops_everywhere(run, rsc->children.at[i]))
             return true;
-    return !(rsc->flags & RSC_REMOVED) && is_somewhere(run, rsc, promoted) && !sc_will_run(rsc, promoted);
+    return !(rsc->flags & RSC_REMOVED) && is_somewhere(run, rsc, promoted) &&
+           (!sc_will_run(rsc, promoted) || is_stopped_by_order(rsc));
 }
 
 const char *const *sched_outages(struct sched_output *output, int *count)

@@ -1,4 +1,5 @@
 /* lock_servers.c - findings about lock servers and the paths to them. Each is reported once for all nodes. */
+#include "proto/conf/guard_conf.h"
 #include "status/observed/private.h"
 
 /* A node's own statement takes precedence, because the others know only its corosync addresses. */
@@ -86,9 +87,22 @@ static void add_path(const struct observed *observed, const struct fact *fact)
                 finding->cause = FINDING_LINK_DOWN;
 }
 
+/* guard.conf allows only odd numbers of servers, and any other number tolerates the loss of one. */
+static void find_single_server(const struct observed *observed, const struct machine *machine)
+{
+    if (observed->report == NULL || observed->report->model->n_nodes < 2 ||
+        facts_find(&machine->facts, FACT_GUARD, "servers 1", NULL) == NULL)
+        return;
+    finding_set_remedy(findings_add(observed->findings, FINDING_NO_SPARE_VOTE, SEVERITY_DEGRADED,
+                                    GUARD_CONFIG, NULL,
+                                    "there is only one lock server; the cluster stops if it fails"),
+                       "use three lock servers; see setup.md in the manual");
+}
+
 void observed_find_lock_servers(const struct observed *observed)
 {
     EACH_MACHINE (machine, observed) {
+        find_single_server(observed, machine);
         FACTS_EACH (fact, &machine->facts, FACT_LOCK_SERVER)
             if (findings_find(observed->findings, FINDING_LOCK_SERVER_UNREACHABLE, fact->field[0], NULL) ==
                 NULL)

@@ -38,6 +38,18 @@ replicated() { # AGENT
         attribute n1 master-sql 100 && settle
 }
 outdate() { holdfast configure location drbd-fence-by-handler-r0-sqls sqls rule '$role=Master' -inf: '#uname' ne n1; }
+follower() { # AGENT
+    holdfast --force configure primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.20 && holdfast --force configure primitive lb "$1"
+}
+capacity() { # CPUS
+    holdfast configure property placement-strategy=utilization &&
+        holdfast node utilization n1 set cpu "$1" && holdfast node utilization n2 set cpu "$1" &&
+        holdfast resource utilization db set cpu 3 && holdfast --force configure primitive worker Dummy utilization cpu=3 &&
+        holdfast configure location near worker 10: n1 && settle
+}
+pinned() {
+    holdfast --force configure primitive local Dummy meta critical=false && holdfast configure location only local -inf: n1 && settle
+}
 device() { # HOSTS
     holdfast --force configure primitive pdu stonith:fence_pdu params pcmk_host_list="$1" &&
         holdfast configure property stonith-enabled=true && settle
@@ -114,7 +126,27 @@ situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast r
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"
 situation "the proxy is stopped" 'down vip-without-service (resource-disabled)' 'holdfast resource stop proxies && settle'
+situation "the proxy in a group with its address is stopped" 'down vip-without-service (resource-disabled)' \
+    'follower systemd:haproxy && holdfast configure group site ip lb && settle && holdfast resource stop lb && settle'
+situation "the proxy that follows the VIP is stopped" 'down vip-without-service (resource-disabled)' \
+    'follower systemd:haproxy && holdfast configure colocation with inf: lb vip-clone:Promoted && holdfast resource stop lb && settle'
+situation "another follower is stopped" 'healthy (resource-disabled)' \
+    'follower ocf:heartbeat:MailTo && holdfast configure group site ip lb && holdfast resource stop lb && settle'
+situation "the address is stopping with its proxy" healthy \
+    'follower systemd:haproxy && holdfast configure group site ip lb && settle && holdfast resource stop site'
 
+situation "each node has room for everything" healthy 'capacity 6'
+situation "the other node has no room" 'degraded no-failover no-failover' 'capacity 4'
+says "holdfast simulate --node-standby n1"
+situation "a group needs two instances" 'degraded no-failover' \
+    'holdfast resource meta proxies set clone-min 2 && holdfast configure order after Mandatory: proxies shop'
+situation "a group is ordered after a resource that cannot move" 'degraded no-failover (no-failover)' \
+    'pinned && holdfast configure order after Mandatory: local shop'
+situation "that order is optional" 'healthy (no-failover)' 'pinned && holdfast configure order after Optional: local shop'
+situation "a live migration is no outage" 'healthy (no-failover)' \
+    'holdfast --force configure primitive guest Dummy meta allow-migrate=true && pinned'
+situation "a late promotion score is no outage" 'healthy (no-failover)' 'replicated mariadb && pinned'
+situation "there is one lock server" 'degraded no-spare-vote' 'fact n1 machine guard "servers 1"'
 situation "a group is banned" 'degraded no-failover no-failover' 'holdfast resource ban shop n1'
 situation "the group is not critical" 'healthy (no-failover) (no-failover)' \
     'holdfast resource ban shop n1 && holdfast resource meta shop set critical false'
