@@ -97,6 +97,20 @@ static void read_links(struct survey *survey, const char *text, struct link link
     }
 }
 
+/* Without two_node or a quorum device, corosync gives quorum only to both nodes together. */
+static void look_at_votes(struct survey *survey, const char *text, int nodes)
+{
+    HF_CLEANUP(hf_freep) char *two_node = corosync_conf_get(text, "quorum.two_node", 0);
+    HF_CLEANUP(hf_freep) char *device = corosync_conf_get(text, "quorum.device.model", 0);
+    const char *policy = cib_property(survey->cib, "no-quorum-policy");
+
+    if (nodes == 2 && device == NULL && (two_node == NULL || strcmp(two_node, "0") == 0) &&
+        (policy == NULL || strcmp(policy, "ignore") != 0))
+        SURVEY_FACT(survey, FACT_COROSYNC_CONF,
+                    COROSYNC_CONF " lacks 'two_node: 1', so the loss of one node ends quorum. Add it and "
+                                  "'wait_for_all: 0' to the quorum section");
+}
+
 /* Adds the interface's MTU and whether it supports multicast. */
 static void add_link(struct survey *survey, int number, const char interface[IFNAMSIZ])
 {
@@ -213,6 +227,8 @@ void survey_network(struct survey *survey)
         SURVEY_FACT(survey, FACT_COROSYNC_CONF, hf_error_text(error));
     else
         read_links(survey, text, links);
+    if (survey->cib != NULL && links[0].nodes > 0)
+        look_at_votes(survey, text, links[0].nodes);
     if (error == NULL && text != NULL)
         survey_file(survey, COROSYNC_CONF, NULL);
     else

@@ -1,6 +1,7 @@
 /* facts_units.c - see facts.h: what systemd starts at boot, and what it does not.
  *
  * This file reads systemd's symbolic links directly. That needs no process, and works before systemd runs. */
+#include <ctype.h>
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,6 +21,7 @@
 #define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
 #define UNITS "/etc/systemd/system"
 #define GENERATED_UNITS "/run/systemd/generator"
+#define INIT_SCRIPT_UNITS GENERATED_UNITS ".late" /* systemd-sysv-generator writes them */
 #define DEPENDENCIES "/*.{wants,requires,upholds}"
 
 static bool has_suffix(const char *text, const char *suffix)
@@ -116,7 +118,7 @@ static void look_at_unit(struct survey *survey, const char *name, const char *re
     HF_CLEANUP(hf_freep) char *unit = unit_full_name(name);
     glob_t found = {0};
 
-    if (is_enabled(name))
+    if (is_enabled(name) || (is_wanted_in(INIT_SCRIPT_UNITS, name) && !is_masked(name)))
         SURVEY_FACT(survey, FACT_UNIT, name, resource, kind);
     else if (!has_suffix(unit, ".service") && is_wanted_in(GENERATED_UNITS, name))
         SURVEY_FACT(survey, FACT_UNIT, name, resource, "fstab");
@@ -146,6 +148,36 @@ static void look_at_unit_program(struct survey *survey, const char *name, const 
         SURVEY_FACT(survey, FACT_PROGRAM_MISSING, resource, program);
 }
 
+/* Returns the name that systemd gives to the mount unit of a directory. The caller frees it. */
+static char *mount_unit(const char *directory)
+{
+    struct hf_buf name = {0};
+
+    for (const char *c = directory + strspn(directory, "/"); *c != '\0'; c++) {
+        if (*c == '/')
+            hf_buf_puts(&name, c[1] == '/' || c[1] == '\0' ? "" : "-");
+        else if (isalnum((unsigned char)*c) || *c == ':' || *c == '_' || (*c == '.' && name.length > 0))
+            hf_buf_putc(&name, *c);
+        else
+            hf_buf_printf(&name, "\\x%02x", (unsigned char)*c);
+    }
+    hf_buf_puts(&name, ".mount");
+    return hf_buf_take(&name);
+}
+
+/* A clone is meant to be mounted on every node. */
+static void look_at_file_system(struct survey *survey, const xmlNode *primitive)
+{
+    const char *directory = cib_parameter(primitive, "directory");
+    HF_CLEANUP(hf_freep) char *unit = NULL;
+
+    if (directory == NULL || hf_xml_is(primitive->parent, "clone") ||
+        hf_xml_is(primitive->parent->parent, "clone"))
+        return;
+    unit = mount_unit(directory);
+    look_at_unit(survey, unit, hf_xml_get_or(primitive, "id", ""), "systemd");
+}
+
 static void look_at_resource(struct survey *survey, const xmlNode *primitive)
 {
     const xmlNode *agent = resource_agent(primitive);
@@ -160,6 +192,8 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
         SURVEY_FACT(survey, FACT_BOOT, type, "masked", id);
     else if (is_unit)
         look_at_unit_program(survey, type, id);
+    if (strcmp(class_, "ocf") == 0 && strcmp(type, "Filesystem") == 0)
+        look_at_file_system(survey, primitive);
     if (own && strcmp(type, "IPVS") == 0 && is_masked("holdfast-checkd"))
         SURVEY_FACT(survey, FACT_BOOT, "holdfast-checkd", "masked", id);
     for (size_t i = 0; (unit = survey_distribution_unit(primitive, i, &same_file)) != NULL; i++) {

@@ -106,6 +106,7 @@ both 'mkdir -p /etc/site/conf.d /var/log/nginx /var/lib/nginx; cd /etc/site
     printf "#!/bin/sh\n" >notify; chmod +x notify
     printf "[Service]\nExecStart=/etc/site/notify\n" >/etc/systemd/system/job.service
     printf "[Timer]\nOnActiveSec=1d\n[Install]\nWantedBy=timers.target\n" >/etc/systemd/system/job.timer
+    printf "#!/bin/sh\nexit 3\n" >/etc/init.d/legacy; chmod +x /etc/init.d/legacy
     mkdir -p /usr/lib/ocf/resource.d/site; cp /usr/lib/ocf/resource.d/heartbeat/Dummy /usr/lib/ocf/resource.d/site/App
     systemctl daemon-reload'
 check "a certificate is installed" certificate 90
@@ -120,13 +121,18 @@ primitive tls ocf:holdfast:haproxy params config=/etc/site/haproxy.cfg
 primitive site ocf:holdfast:nginx params config=/etc/site/nginx.conf
 primitive app ocf:site:App
 primitive job systemd:job.timer meta target-role=Stopped
+primitive legacy lsb:legacy meta target-role=Stopped
+primitive data ocf:heartbeat:Filesystem params device=none directory=/var/site-data/ fstype=tmpfs meta target-role=Stopped
 group rest tls site app
 location rest-on-n1 rest 1000: n1
 alert hook /etc/site/notify
 CRM
 within 60 "all of it is healthy" healthy
 run n2 'cd /etc/site; echo "a c" >hosts.map; echo nonsense\; >conf.d/new.conf; chmod -x notify
-    mv /usr/lib/ocf/resource.d/site/App /root; systemctl -q enable job.timer; systemctl -q disable holdfast-guard'
+    mv /usr/lib/ocf/resource.d/site/App /root; systemctl -q enable job.timer; systemctl -q disable holdfast-guard
+    sed -i "s/two_node: 1/two_node: 0/" /etc/corosync/corosync.conf
+    echo "none /var/site-data tmpfs defaults" >/etc/fstab; mkdir -p /etc/rc3.d; ln -s ../init.d/legacy /etc/rc3.d/S50legacy
+    systemctl daemon-reload'
 certificate 3
 drop n2 "ip saddr 10.77.9.1 drop"
 within 60 "each fault is named" reported 'degraded$' \
@@ -137,6 +143,9 @@ within 60 "each fault is named" reported 'degraded$' \
     "degraded alert-cannot-run hook n2: .*/etc/site/notify is not executable" \
     "degraded agent-missing app n2" \
     "degraded unit-also-enabled job.timer n2" \
+    "degraded unit-also-enabled legacy n2" \
+    "degraded unit-also-enabled var-site.x2ddata.mount n2" \
+    "degraded corosync-config-invalid corosync.conf n2: .*two_node" \
     "degraded unit-not-enabled holdfast-guard n2" \
     "degraded link-down link1 .*10.77.9" \
     "degraded lock-path-down 10.77.9"
@@ -145,7 +154,9 @@ on n1 /usr/libexec/holdfast/compat/cibadmin -Q >"$scratch/cib"
 check "the CIB describes the file" grep -q hosts.map "$scratch/cib"
 refute "without its plain digest" grep -q "${digest:0:16}" "$scratch/cib"
 run n2 'cd /etc/site; rm conf.d/new.conf; chmod +x notify
-    mv /root/App /usr/lib/ocf/resource.d/site; systemctl -q disable job.timer; systemctl -q enable holdfast-guard'
+    mv /root/App /usr/lib/ocf/resource.d/site; systemctl -q disable job.timer; systemctl -q enable holdfast-guard
+    sed -i "s/two_node: 0/two_node: 1/" /etc/corosync/corosync.conf
+    echo "none /var/site-data tmpfs noauto" >/etc/fstab; rm /etc/rc3.d/S50legacy; systemctl daemon-reload'
 certificate 90
 undrop n2
 check "the map is declared to differ" hf n1 resource meta tls set node-specific-files '/etc/site/*.map'
