@@ -79,6 +79,18 @@ static void test_server_states(void **state)
     assert_string_equal("backend-servers\tp\tbad\tb\tc, d\nbackend-servers\tlb\t\ty\n", facts.servers.data);
 }
 
+static void test_unresolved_servers(void **state)
+{
+    HF_CLEANUP(backend_facts_clear) struct backend_facts facts = {0};
+
+    backend_facts_add_haproxy(&facts, "p",
+                              "# pxname,svname,status,weight,check_status\n"
+                              "spare,a,UP,1,L4OK\nspare,b,MAINT (resolution),1,\n"
+                              "lost,c,MAINT (resolution),1,\n\n");
+    assert_string_equal("backend\tp\tspare\t1\t0\t1\nbackend\tp\tlost\t0\t1\t0\nbalancer\tp\thaproxy\t1\n",
+                        facts.counts.data);
+}
+
 /* Expects `count' findings, whose lines "SEVERITY CODE: MESSAGE [REMEDY]" contain `part'. Frees them. */
 static void assert_findings(struct findings *findings, size_t count, const char *part)
 {
@@ -250,6 +262,7 @@ int main(void)
         cmocka_unit_test(test_a_quick_restart_is_not_published),
         cmocka_unit_test(test_changing_files),
         cmocka_unit_test(test_server_states),
+        cmocka_unit_test(test_unresolved_servers),
         cmocka_unit_test(test_fixture),
         cmocka_unit_test(test_lock_servers),
         cmocka_unit_test(test_backends),

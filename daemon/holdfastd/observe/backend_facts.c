@@ -18,6 +18,7 @@ struct backend {
     const char *name;
     unsigned usable;
     struct server_set down, drained;
+    bool unresolved; /* HAProxy has put a server in maintenance because its name does not resolve */
 };
 
 static void server_set_add(struct server_set *set, const char *name)
@@ -46,6 +47,11 @@ static unsigned backend_finish(struct backend_facts *facts, const char *resource
 {
     unsigned usable = backend->usable;
 
+    /* The spare slots of a server-template never resolve, so that is a fault only if no server is left. */
+    if (usable == 0 && backend->down.count == 0 && backend->unresolved) {
+        backend->down = backend->drained;
+        backend->drained = (struct server_set){0};
+    }
     if (backend->down.count + backend->drained.count > 0 || *mode != '\0') {
         FACT_WRITE(&facts->counts, FACT_BACKEND, resource, backend->name, FACT_NUMBER(usable),
                    FACT_NUMBER(backend->down.count), FACT_NUMBER(backend->drained.count), mode);
@@ -74,6 +80,7 @@ void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource
         backend.name = row[STAT_BACKEND];
         if (strcmp(state, "up") == 0 && strcmp(row[STAT_WEIGHT], "0") == 0)
             state = "draining";
+        backend.unresolved = backend.unresolved || strcmp(row[STAT_STATUS], "MAINT (resolution)") == 0;
         backend_count(facts, &backend, row[STAT_SERVER], state);
     }
     usable += backend_finish(facts, resource, &backend, "");
