@@ -81,7 +81,7 @@ configuration_text() {
 
 # Certificates, lists, maps, scripts, error pages: the files and directories that the configuration names.
 referenced() {
-    references | while IFS= read -r name; do
+    references | with_bundles | while IFS= read -r name; do
         case $name in
         \?*) [ ! -f "${name#?}" ] || printf '%s\n' "${name#?}" ;;
         *) printf '%s\n' "$name" ;;
@@ -92,11 +92,19 @@ referenced() {
 # Prints absolute paths.  A leading question mark means that the word may not be a file name.
 references() {
     configuration_text | awk -v start="$(working_directory)" '
-        function expanded(word,    name, before) {
+        # Expands $NAME, ${NAME} and ${NAME-DEFAULT}.
+        function expanded(word,    name, before, fallback) {
+            if (word !~ /"/ && word !~ /\$\{/) {
+                gsub(/'\''/, "", word)
+                return word
+            }
             gsub(/["'\'']/, "", word)
-            while (match(word, /\$\{[A-Za-z0-9_]+\}/)) {
-                name = substr(word, RSTART + 2, RLENGTH - 3)
-                before = before substr(word, 1, RSTART - 1) ENVIRON[name]
+            while (match(word, /\$([A-Za-z0-9_]+|\{[A-Za-z0-9_]+(-[^}]*)?\})/)) {
+                name = substr(word, RSTART + 1, RLENGTH - 1)
+                gsub(/^\{|\}$/, "", name)
+                fallback = index(name, "-") ? substr(name, index(name, "-") + 1) : ""
+                sub(/-.*/, "", name)
+                before = before substr(word, 1, RSTART - 1) (name in ENVIRON ? ENVIRON[name] : fallback)
                 word = substr(word, RSTART + RLENGTH)
             }
             return before word
@@ -114,21 +122,26 @@ references() {
             print (certain || word ~ /^\// ? "" : "?") absolute(word)
             return absolute(word)
         }
+        # With ssl-load-extra-del-ext, the key of site.crt is site.key.
+        function refer_certificate(word, base, certain,    name) {
+            name = refer(word, base, certain)
+            if (replaces_extension && sub(/\.crt$/, "", name)) printf "?%s.key\n?%s.ocsp\n?%s.issuer\n", name, name, name
+        }
         function refer_list(list,    line, entry, count, j) {
             while (list != "" && (getline line <list) > 0) {
                 gsub(/\[|\]|\r/, " ", line)
                 count = split(line, entry)
                 if (count == 0 || entry[1] ~ /^#/) continue
-                refer(entry[1], certificates, 1)
+                refer_certificate(entry[1], certificates, 1)
                 for (j = 2; j < count; j++)
                     if (entry[j] in based) refer(entry[j + 1], authorities, 1)
             }
             close(list)
         }
         BEGIN {
-            split("crt ca-verify-file ca-sign-file ca-file crl-file", n)
+            split("ca-verify-file ca-sign-file ca-file crl-file", n)
             for (i in n) based[n[i]] = 1
-            split("-f lua-load lua-load-per-thread ssl-dh-param-file file lf-file config", n)
+            split("-f lua-load lua-load-per-thread ssl-dh-param-file file lf-file errorfile config", n)
             for (i in n) plain[n[i]] = 1
         }
         $1 == "#holdfast-file" {
@@ -142,6 +155,8 @@ references() {
             policy = $2
             next
         }
+        $1 == "setenv" || ($1 == "presetenv" && !($2 in ENVIRON)) { value = expanded($3); ENVIRON[$2] = value }
+        $1 == "ssl-load-extra-del-ext" { replaces_extension = 1 }
         $1 == "crt-base" { certificates = expanded($2) }
         $1 == "ca-base" { authorities = expanded($2) }
         $1 == "errorfile" { refer($3, "", 1) }
@@ -149,8 +164,10 @@ references() {
             for (i = 1; i < NF; i++)
                 if ($i == "crt-list") {
                     refer_list(refer($(i + 1), "", 1))
-                } else if ($i in based)
-                    refer($(i + 1), $i == "crt" ? certificates : authorities, $1 == "bind")
+                } else if ($i == "crt")
+                    refer_certificate($(i + 1), certificates, $1 == "bind")
+                else if ($i in based)
+                    refer($(i + 1), authorities, $1 == "bind")
                 else if ($i in plain)
                     refer($(i + 1), "")
             rest = $0
@@ -160,6 +177,18 @@ references() {
                 refer(substr(word, index(word, "(") + 1), "")
             }
         }'
+}
+
+# If a certificate does not exist, HAProxy loads a bundle with one file for each type of key in its place.
+with_bundles() {
+    while IFS= read -r name; do
+        set --
+        [ -e "$name" ] || for member in "$name".rsa "$name".ecdsa "$name".dsa; do
+            [ ! -f "$member" ] || set -- "$@" "$member"
+        done
+        [ $# != 0 ] || set -- "$name"
+        printf '%s\n' "$@"
+    done
 }
 
 # Adds the files that accompany a certificate, such as its key.
