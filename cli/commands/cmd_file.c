@@ -126,8 +126,10 @@ static struct hf_error *request_begin(struct request *request, int argc, char **
 static struct hf_error *request_finish(struct request *request)
 {
     struct session *session = request->push.session;
-    struct hf_error *error = push_finish(&request->push);
+    struct hf_error *error;
 
+    source_include_links(&request->push, &request->selection);
+    error = push_finish(&request->push);
     if (error != NULL)
         return error;
     files_print_result(&request->push, &request->selection);

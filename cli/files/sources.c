@@ -269,3 +269,46 @@ struct hf_error *source_read(struct push *push, const struct source_options *opt
     error = set_with_options(push, options, entry);
     return error != NULL || push->read_only ? error : store_put_file(FILES_STORE, path, &file.bytes);
 }
+
+/* --- links between managed files --- */
+
+static bool is_same_file(const char *target, const char *path)
+{
+    HF_CLEANUP(hf_freep) char *resolved = realpath(path, NULL);
+
+    return resolved != NULL && strcmp(resolved, target) == 0;
+}
+
+static void include_links_to(struct push *push, const char *path, const struct manifest *selection,
+                             struct manifest *links)
+{
+    const struct file_entry *old = manifest_find(&push->before, path, 0);
+    const struct file_entry *new = manifest_find(&push->after, path, 0);
+    HF_CLEANUP(hf_freep) char *target = realpath(path, NULL);
+
+    if (target == NULL || new == NULL || (old != NULL && file_entry_same(old, new)))
+        return;
+    MANIFEST_EACH (other, &push->before) {
+        struct file_entry link = *new;
+
+        link.path = other->path;
+        link.directories = other->directories;
+        if (manifest_find(selection, other->path, 0) == NULL && is_same_file(target, other->path))
+            manifest_add(links, &link);
+    }
+}
+
+void source_include_links(struct push *push, struct manifest *selection)
+{
+    HF_CLEANUP(manifest_clear) struct manifest links = {0};
+
+    MANIFEST_EACH (selected, selection)
+        include_links_to(push, selected->path, selection, &links);
+    MANIFEST_EACH (link, &links) {
+        struct file_entry entry = *link;
+
+        entry.sources = entry.validate = entry.reload = NULL;
+        push_set(push, &entry);
+        manifest_add(selection, &(struct file_entry){.path = link->path});
+    }
+}

@@ -26,5 +26,8 @@ void source_select_renewed(const struct push *push, const char *directory, struc
 struct hf_error *source_read(struct push *push, const struct source_options *options,
                              const struct file_entry *selected, bool remember,
                              struct hf_buf *bytes) HF_MUST_CHECK;
+/* Gives the new contents of the selected files to the managed paths that lead to the same files through
+ * symbolic links on this node, and selects those paths. Other nodes may have separate files there. */
+void source_include_links(struct push *push, struct manifest *selection);
 
 #endif

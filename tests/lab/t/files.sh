@@ -59,6 +59,11 @@ basics() {
     check "but not from the nodes" both_have $conf one
     check "the backup is restored" hf n1 restore /root/backup --passphrase - <<<words
     check "with the file" both_have $conf two
+    on n1 ln -s $conf /etc/app/enabled
+    check "a link to it is added" hf n1 file add /etc/app/enabled
+    put n1 $conf <<<linked
+    check "a push of the file includes the link" prints '/etc/app/enabled: changed' hf n1 file push $conf
+    check "which is a separate file on n2" both_have /etc/app/enabled linked
     on n1 truncate -s 1048577 /etc/large
     check "a large file is refused" says 'limit of 1 MiB' hf n1 file add /etc/large
     check "so are the cluster's own files" says 'cannot manage' hf n1 file add /etc/holdfast/guard.conf
