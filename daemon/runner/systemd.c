@@ -29,10 +29,9 @@ enum { RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
 
 static const char drop_in[] = "[Unit]\n"
                               "Description=Cluster Controlled %s\n"
-                              "Before=holdfastd.service holdfast-runner.service\n"
-                              "\n"
-                              "[Service]\n"
-                              "Restart=no\n";
+                              "Before=holdfastd.service holdfast-runner.service\n";
+/* For other kinds of units, systemd would log a warning about this section. */
+static const char service_drop_in[] = "\n[Service]\nRestart=no\n";
 
 static const char meta_data[] = "<?xml version=\"1.0\"?>\n"
                                 "<resource-agent name=\"%s\" version=\"1.0\">\n"
@@ -151,7 +150,8 @@ static int put_drop_in(sd_bus *bus, const char *unit)
 
     FILE *file = fopen(path, "w");
 
-    if (file == NULL || fprintf(file, drop_in, unit) < 0)
+    if (file == NULL || fprintf(file, drop_in, unit) < 0 ||
+        (strcmp(strrchr(unit, '.'), ".service") == 0 && fputs(service_drop_in, file) < 0))
         fprintf(stderr, "%s: %s\n", path, strerror(errno));
     if (file != NULL)
         fclose(file);

@@ -35,6 +35,8 @@ equal "a start that fails says how" "1 ocf-exit-reason:web.service: failed" "$(w
 equal "a stop that succeeds" "0 " "$(with active done stop web)"
 refute "the drop-in is gone" test -e "$dir/web.service.d"
 equal "a stop that times out says so" "1 ocf-exit-reason:web.service: timeout" "$(with active timeout stop web)"
+equal "a timer starts" "0 " "$(with inactive done start job.timer)"
+equal "its drop-in has no section for services" "[Unit]" "$(grep '^\[' "$dir/job.timer.d/50-holdfast.conf")"
 
 story "a unit that was already running"
 equal "a probe finds it" "0 " "$(HOLDFAST_PROBE=1 with active done monitor old)"
