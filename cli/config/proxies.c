@@ -73,7 +73,7 @@ struct hf_error *proxy_find_generated(const xmlDoc *cib, const char *id, const x
     if (*proxy == NULL)
         return hf_error_new(HF_REFUSED,
                             "%s takes its servers from a configuration file\n"
-                            "hint: edit that file on every node",
+                            "hint: edit that file, and distribute it with 'holdfast file add'",
                             hf_xml_get_or(all[0], "id", ""));
     return NULL;
 }

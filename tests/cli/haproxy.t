@@ -55,7 +55,7 @@ holdfast: found 'weight=2', expected an address, method=dr|tun|gre|gue, port=N o
 [2]
 $ holdfast haproxy add 192.0.2.21
 holdfast: proxy takes its servers from a configuration file
-hint: edit that file on every node
+hint: edit that file, and distribute it with 'holdfast file add'
 [3]
 $ for i in 1 2; do holdfast --force configure haproxy 192.0.2.10/24 to 192.0.2.21 certificate=/etc/www.pem check=/up timeout=5min; done
 Created clone vip-clone, resource vip (192.0.2.10), clone haproxy-clone, resource haproxy and constraint vip-with-haproxy-clone.
