@@ -465,6 +465,14 @@ static void on_stored(void *context, uint64_t ticket, bool low, const char *fail
     step(context, &event);
 }
 
+static void on_vips_to_probe(void *context, const char *vips)
+{
+    struct daemon *daemon = context;
+
+    if (daemon->observer != NULL)
+        observer_set_vips(daemon->observer, vips);
+}
+
 static void on_disk_trouble(void *context, const char *text)
 {
     struct daemon *daemon = context;
@@ -749,7 +757,7 @@ static struct hf_error *start(struct daemon *daemon)
     daemon->fences = fence_runner_new(daemon->loop, NULL, on_fenced, daemon);
     daemon->readers = client_access_new();
     daemon->alerter = alerter_new(daemon->loop, on_event, daemon);
-    daemon->reports = reports_start(daemon->loop, on_event, daemon);
+    daemon->reports = reports_start(daemon->loop, on_event, on_vips_to_probe, daemon);
     daemon->asked = inquiries_new(daemon->loop, on_event, daemon);
     daemon->plans = plans_start(daemon->loop, on_planned, daemon);
     error = hf_control_listen(daemon->loop, HF_CONTROL_NAME, on_request, daemon, &daemon->control);

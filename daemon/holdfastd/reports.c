@@ -12,6 +12,7 @@
 #include "lib/xml.h"
 #include "lib/zone.h"
 #include "proto/guard/client.h"
+#include "status/observed/observed.h"
 #include "status/report.h"
 
 enum { LARGE = 256 * 1024 /* bytes of a CIB whose memory is worth returning to the system */ };
@@ -22,12 +23,14 @@ struct order {
     struct guard_status guard;
     struct status_input input;
     struct findings findings;
+    char *vips_to_probe;
     struct hf_error *error;
 };
 
 struct reports {
     struct hf_worker *worker;
     void (*step)(void *context, struct node_event *event);
+    void (*probe)(void *context, const char *vips);
     void *context;
 };
 
@@ -46,6 +49,7 @@ static struct hf_error *build(struct order *order, size_t length)
         error = status_report_build(&order->input, &report);
     if (error != NULL)
         return error;
+    order->vips_to_probe = observed_vips_to_probe(report);
     order->findings = report->findings;
     report->findings = (struct findings){0};
     return NULL;
@@ -70,6 +74,7 @@ static void done(void *context, struct hf_job *job)
 
     if (order->error != NULL)
         hf_error_log("cannot assess the cluster's health: %s", hf_error_text(order->error));
+    reports->probe(reports->context, order->vips_to_probe);
     reports->step(reports->context, &event);
 }
 
@@ -83,6 +88,7 @@ static void order_free(struct hf_job *job)
     free(order->guard.addresses);
     free(order->guard.vips);
     free(order->guard.paths);
+    free(order->vips_to_probe);
     free(order->cib);
     free(order->node);
     free(order);
@@ -117,12 +123,12 @@ void reports_order(struct reports *reports, const struct node_effect *effect, co
 }
 
 struct reports *reports_start(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
-                              void *context)
+                              void (*probe)(void *context, const char *vips), void *context)
 {
     static const struct hf_worker_hooks hooks = {.run = run, .done = done, .free = order_free};
     struct reports *reports = hf_calloc(1, sizeof(*reports));
 
-    *reports = (struct reports){.step = step, .context = context};
+    *reports = (struct reports){.step = step, .probe = probe, .context = context};
     reports->worker = hf_worker_start(loop, QB_LOOP_LOW, &hooks, reports);
     return reports;
 }

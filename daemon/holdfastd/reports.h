@@ -9,8 +9,9 @@
 struct guard_status;
 struct reports;
 
+/* After each report, probe() gets the result of observed_vips_to_probe(). */
 struct reports *reports_start(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
-                              void *context);
+                              void (*probe)(void *context, const char *vips), void *context);
 /* Carries out a NODE_REPORT effect. */
 void reports_order(struct reports *reports, const struct node_effect *effect, const xmlNode *cib,
                    const struct guard_status *guard);

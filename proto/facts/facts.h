@@ -67,6 +67,7 @@ enum fact_source {
     X(UNOBSERVED, "unobserved", 1)                                                                           \
     X(UNREAD, "unread", 0)                                                                                   \
     X(VERSION, "version", 0)                                                                                 \
+    X(VIP_REFUSES, "vip-refuses", 1)                                                                         \
     X(WATCH, "watch", 0)                                                                                     \
     X(WATCHDOG, "watchdog", 0)                                                                               \
     X(WATCHDOG_DEVICE, "watchdog-device", 0)

@@ -45,6 +45,26 @@ const char *evidence_lock_holder(const struct status_report *report, const char 
     return NULL;
 }
 
+/* Returns the node whose guard holds the VIP's lock although the CIB has no current news from it, or NULL. */
+static const char *unreported_owner(const struct status_report *report, const struct status_vip *vip)
+{
+    const struct guard_status *guard = report->input.guard;
+
+    for (size_t i = 0; guard != NULL && i < guard->vip_count; i++)
+        if (strcmp(guard->vips[i].id, vip->id) == 0)
+            return evidence_lock_holder(report, guard->vips[i].lock);
+    return NULL;
+}
+
+const struct status_node *evidence_unmonitored_owner(const struct status_report *report,
+                                                     const struct status_vip *vip)
+{
+    const struct status_node *owner =
+        status_report_node(report, vip->owner != NULL ? vip->owner->node : unreported_owner(report, vip));
+
+    return owner != NULL && (!owner->online || evidence_daemon_is_gone(report, owner)) ? owner : NULL;
+}
+
 bool evidence_quorum_is_elsewhere(const struct status_report *report)
 {
     return findings_find(&report->findings, FINDING_QUORUM_ELSEWHERE, NULL, NULL) != NULL;

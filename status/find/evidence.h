@@ -10,6 +10,9 @@
 bool evidence_daemon_is_gone(const struct status_report *report, const struct status_node *node);
 /* The other node that holds the lock according to a majority of the lock servers, or NULL. */
 const char *evidence_lock_holder(const struct status_report *report, const char *lock);
+/* The node that has the VIP although it is offline or runs no holdfastd, or NULL. */
+const struct status_node *evidence_unmonitored_owner(const struct status_report *report,
+                                                     const struct status_vip *vip);
 /* Whether this node has no quorum because another node has it, so that the CIB here is incomplete. */
 bool evidence_quorum_is_elsewhere(const struct status_report *report);
 /* Whether the coordinator has cleared the service's failures in order to try it again. */

@@ -3,7 +3,6 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
-#include "proto/guard/client.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 
@@ -44,17 +43,6 @@ static bool awaits_promotion(const struct status_report *report, const struct sc
     return false;
 }
 
-/* Returns the node whose guard holds the VIP's lock although the CIB has no current news from it, or NULL. */
-static const char *unreported_owner(const struct status_report *report, const struct status_vip *vip)
-{
-    const struct guard_status *guard = report->input.guard;
-
-    for (size_t i = 0; guard != NULL && i < guard->vip_count; i++)
-        if (strcmp(guard->vips[i].id, vip->id) == 0)
-            return evidence_lock_holder(report, guard->vips[i].lock);
-    return NULL;
-}
-
 /* The kernel blocks a VIP as soon as its guard stops renewing the lease. */
 static bool has_guard(const struct status_report *report, const char *node)
 {
@@ -74,10 +62,7 @@ static bool is_served(const struct status_report *report, const struct sched_ser
         if (vip->nodes[i].online && !vip->nodes[i].guard_down && strcmp(vip->nodes[i].right, "none") == 0 &&
             strcmp(vip->nodes[i].state, "BACKUP") == 0 && vip->nodes[i].priority > 0)
             return true;
-
-    const struct status_node *holder = status_report_node(report, unreported_owner(report, vip));
-
-    return holder != NULL && (!holder->online || evidence_daemon_is_gone(report, holder));
+    return evidence_unmonitored_owner(report, vip) != NULL;
 }
 
 static struct finding *add_outage(struct findings *findings, const struct sched_service *service,

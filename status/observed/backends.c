@@ -32,18 +32,6 @@ struct address_search {
     bool any_here, colocated, colocated_here;
 };
 
-static bool are_colocated(const xmlNode *cib, const xmlNode *one, const xmlNode *other)
-{
-    HF_XML_EACH (colocation, cib_section(cib, "constraints"), "rsc_colocation") {
-        const char *first = hf_xml_get(colocation, "rsc"), *second = hf_xml_get(colocation, "with-rsc");
-
-        if ((observed_is_within(one, first) && observed_is_within(other, second)) ||
-            (observed_is_within(one, second) && observed_is_within(other, first)))
-            return true;
-    }
-    return false;
-}
-
 static bool is_served_address(const struct status_resource *resource)
 {
     return resource->agent != NULL && resource->n_nodes > 0 && resource->role != STATUS_UNPROMOTED &&
@@ -60,8 +48,8 @@ static void search_addresses(struct address_search *search, const struct status_
         if (!is_served_address(&resources[i]))
             continue;
         here = strcmp(resources[i].nodes[0], search->node) == 0;
-        colocated = are_colocated(search->observed->cib, search->balancer,
-                                  observed_resource(search->observed, resources[i].id));
+        colocated = observed_are_colocated(search->observed->cib, search->balancer,
+                                           observed_resource(search->observed, resources[i].id));
         search->any_here = search->any_here || here;
         search->colocated = search->colocated || colocated;
         search->colocated_here = search->colocated_here || (colocated && here);

@@ -36,6 +36,18 @@ bool observed_is_within(const xmlNode *resource, const char *id)
     return false;
 }
 
+bool observed_are_colocated(const xmlNode *cib, const xmlNode *one, const xmlNode *other)
+{
+    HF_XML_EACH (colocation, cib_section(cib, "constraints"), "rsc_colocation") {
+        const char *first = hf_xml_get(colocation, "rsc"), *second = hf_xml_get(colocation, "with-rsc");
+
+        if ((observed_is_within(one, first) && observed_is_within(other, second)) ||
+            (observed_is_within(one, second) && observed_is_within(other, first)))
+            return true;
+    }
+    return false;
+}
+
 /* A ban from one role leaves the resource running in the other. */
 static bool bans_every_role(const xmlNode *location)
 {
@@ -107,6 +119,7 @@ static void observed_judge(struct observed *observed)
     observed_find_managed_files(observed);
     observed_find_services(observed);
     observed_find_backends(observed);
+    observed_find_unmonitored(observed);
     observed_find_software(observed);
     observed_clear(observed);
 }

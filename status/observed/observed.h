@@ -11,6 +11,10 @@ void observed_judge_without_cluster(const struct status_fresh_facts *fresh, size
 /* Whether the resource exists, and no constraint excludes it from the node permanently. */
 bool observed_may_run(const xmlNode *cib, const char *id, const char *node);
 
+/* Returns a line "ID ADDRESS" for each VIP that leads to a proxy on an unmonitored node, or NULL if there is
+ * none. The caller frees the result. */
+char *observed_vips_to_probe(const struct status_report *report);
+
 /* Returns the name of the arbiter that runs this lock server, or NULL. The caller frees the result. */
 char *observed_arbiter_name(const struct status_report *report, const char *server);
 /* The name of the node that runs this lock server, or NULL. The caller frees the result. */

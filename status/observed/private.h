@@ -30,6 +30,8 @@ struct observed {
 const xmlNode *observed_resource(const struct observed *observed, const char *id);
 /* Whether id names the resource or its group or clone. */
 bool observed_is_within(const xmlNode *resource, const char *id);
+/* Whether a colocation constraint names both resources, or their groups or clones. */
+bool observed_are_colocated(const xmlNode *cib, const xmlNode *one, const xmlNode *other);
 /* Whether a fact about a resource matters on a machine. It does not if the resource was deleted, or if
  * constraints exclude it from that node permanently. An id of "" always matters. */
 bool observed_matters(const struct observed *observed, const struct machine *machine, const char *id);
@@ -56,6 +58,7 @@ void observed_find_managed_files(const struct observed *observed);
 void observed_find_network(const struct observed *observed);
 void observed_find_services(const struct observed *observed);
 void observed_find_software(const struct observed *observed);
+void observed_find_unmonitored(const struct observed *observed);
 void observed_find_watchdogs(const struct observed *observed);
 
 #endif

@@ -12,6 +12,7 @@
 #include "daemon/holdfastd/observe/collector.h"
 #include "daemon/holdfastd/observe/daemons.h"
 #include "daemon/holdfastd/observe/links.h"
+#include "daemon/holdfastd/observe/vip_probe.h"
 #include "lib/worker.h"
 #include "proto/checkd/client.h"
 #include "proto/facts/facts.h"
@@ -40,6 +41,7 @@ struct poll_job {
     struct hf_job head;
     struct corosync_node *peers;
     size_t peer_count;
+    char *vips; /* to probe, or NULL */
     struct hf_buf links, daemons;
 };
 
@@ -59,6 +61,7 @@ struct observer {
     size_t peer_count;
     struct guard_client *path_query;
     int path_ticks; /* until the next query */
+    char *vips;     /* to probe, or NULL */
 
     struct hf_worker *worker;
     unsigned poll_age;             /* in ticks; 0 if the thread is idle */
@@ -199,6 +202,8 @@ static void poll_run(void *context, struct hf_job *head)
     backend_poll_ipvs(&observer->backends, &job->daemons);
     observer->awaited = NULL;
     backend_poll_haproxy(&observer->backends);
+    if (job->vips != NULL)
+        vip_probe_run(job->vips, &job->daemons);
     collection_poll(&observer->machine, &observer->netlink);
     collection_poll(&observer->proxies, &observer->netlink);
 }
@@ -234,7 +239,14 @@ static void poll_free(struct hf_job *head)
     hf_buf_free(&job->links);
     hf_buf_free(&job->daemons);
     free(job->peers);
+    free(job->vips);
     free(job);
+}
+
+/* A former coordinator builds no more reports, so its list of VIPs to probe would never be updated. */
+static bool observer_coordinates(const struct observer *observer)
+{
+    return cib_member_node(cib_replica_dc(node_replica(observer->node))) == corosync_self(observer->corosync);
 }
 
 static void observer_start_poll(struct observer *observer)
@@ -249,6 +261,9 @@ static void observer_start_poll(struct observer *observer)
     job->peer_count = observer->peer_count;
     if (job->peer_count > 0)
         job->peers = hf_memdup(observer->peers, job->peer_count * sizeof(*job->peers));
+    if (!observer_coordinates(observer))
+        free(HF_STEAL(observer->vips));
+    job->vips = hf_strdup(observer->vips);
     hf_worker_add(observer->worker, &job->head);
 }
 
@@ -320,6 +335,12 @@ void observer_set_nodes(struct observer *observer, const struct corosync_node *n
     observer->path_ticks = PATH_TICKS;
 }
 
+void observer_set_vips(struct observer *observer, const char *targets)
+{
+    free(observer->vips);
+    observer->vips = hf_strdup(targets);
+}
+
 struct observer *observer_start(qb_loop_t *loop, const struct node *node, const struct corosync *corosync,
                                 void (*step)(void *context, struct node_event *event), void *context)
 {
@@ -365,5 +386,6 @@ void observer_stop(struct observer *observer)
         free(observer->sent[i]);
     free(observer->polled_daemons);
     free(observer->peers);
+    free(observer->vips);
     free(observer);
 }

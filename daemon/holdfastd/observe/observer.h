@@ -16,6 +16,8 @@ struct observer *observer_start(qb_loop_t *loop, const struct node *node, const 
                                 void (*step)(void *context, struct node_event *event), void *context);
 /* Sets the nodes of corosync's configuration. */
 void observer_set_nodes(struct observer *observer, const struct corosync_node *nodes, int count);
+/* Sets the VIPs to probe, in the format of vip_probe.h, or NULL for none. */
+void observer_set_vips(struct observer *observer, const char *targets);
 /* Accepts NULL. */
 void observer_stop(struct observer *observer);
 
