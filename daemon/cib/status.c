@@ -292,7 +292,7 @@ static struct hf_error *put_history(struct cib_document *document, struct hf_rea
     HF_CLEANUP(hf_freep) char *type = get_optional(reader);
     HF_CLEANUP(hf_freep) char *container = get_optional(reader);
     char *const fields[] = {id, class, provider, type, container};
-    xmlNode *state, *resource, *element = NULL, *old, *before = NULL;
+    xmlNode *state, *resource = NULL, *element = NULL, *old, *before = NULL;
     struct hf_error *error;
 
     if (reader->failed)
