@@ -113,8 +113,8 @@ bool survey_is_on_shared_storage(const struct survey *survey, const char *path)
 
 void survey_machine(struct survey *survey, void (*flush)(struct hf_buf *facts))
 {
-    static void (*const parts[])(struct survey * survey) = {
-        survey_software, survey_services, survey_guard, survey_units, survey_managed_files, survey_network};
+    static void (*const parts[])(struct survey *) = {survey_software, survey_services,      survey_guard,
+                                                     survey_units,    survey_managed_files, survey_network};
 
     setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parts); i++) {

@@ -151,7 +151,7 @@ static struct hf_error *read_and_push(struct request *request, bool remember_sou
 
 static struct hf_error *run_add(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, session->dry_run)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, session->dry_run)};
     struct hf_error *error = request_begin(&request, argc, argv, UNMANAGED_SEARCH);
 
     return error != NULL ? error : read_and_push(&request, true);
@@ -159,7 +159,7 @@ static struct hf_error *run_add(struct session *session, int argc, char **argv)
 
 static struct hf_error *run_push(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, session->dry_run)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, session->dry_run)};
     struct hf_error *error = request_begin(&request, argc, argv, UNMANAGED_REFUSE);
     const char *lineage = getenv("RENEWED_LINEAGE");
 
@@ -182,7 +182,7 @@ static struct hf_error *run_push(struct session *session, int argc, char **argv)
 
 static struct hf_error *run_remove(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, session->dry_run)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, session->dry_run)};
     struct hf_error *error = command_confirm(session, "Stop managing the files, and delete their history?");
 
     if (error == NULL)
@@ -219,7 +219,7 @@ static struct hf_error *restore_version(struct push *push, const char *path, con
 
 static struct hf_error *run_restore_version(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, session->dry_run)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, session->dry_run)};
     struct hf_error *error = request_begin(&request, argc, argv, UNMANAGED_REFUSE);
 
     MANIFEST_EACH (selected, &request.selection)
@@ -243,7 +243,7 @@ static struct hf_error *diff_file(struct request *request, const struct file_ent
 
 static struct hf_error *run_diff(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, true)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, true)};
     struct hf_error *error = request_begin(&request, argc, argv, UNMANAGED_SELECT);
     bool differs = false;
 
@@ -259,7 +259,7 @@ static struct hf_error *run_diff(struct session *session, int argc, char **argv)
 
 static struct hf_error *run_list(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, true)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, true)};
     struct hf_error *error = request_begin(&request, argc, argv, UNMANAGED_REFUSE);
 
     if (error == NULL)
@@ -269,7 +269,7 @@ static struct hf_error *run_list(struct session *session, int argc, char **argv)
 
 static struct hf_error *run_versions(struct session *session, int argc, char **argv)
 {
-    HF_CLEANUP(request_clear) struct request request = {.push = PUSH_INIT(session, true)};
+    HF_CLEANUP(request_clear) struct request request = {.push = push_of(session, true)};
     struct hf_error *error = request_begin(&request, argc, argv, UNMANAGED_REFUSE);
 
     if (error == NULL)

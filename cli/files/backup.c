@@ -66,7 +66,7 @@ void files_backup_install(struct session *session, const char *backup)
 struct hf_error *files_backup_push(struct session *session, const char *backup)
 {
     HF_CLEANUP(hf_freep) char *store = hf_asprintf(STORE_FORMAT, backup);
-    HF_CLEANUP(push_clear) struct push push = PUSH_INIT(session, session->dry_run);
+    HF_CLEANUP(push_clear) struct push push = push_of(session, session->dry_run);
     HF_CLEANUP(manifest_clear) struct manifest manifest = {0};
     struct hf_error *error;
 

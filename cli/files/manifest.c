@@ -13,14 +13,8 @@
 
 /* The fields of an entry, in their stored order. */
 #define TEXTS(e)                                                                                             \
-    {                                                                                                        \
-        &(e).path, &(e).digest, &(e).owner, &(e).directories, &(e).sources, &(e).validate, &(e).reload,      \
-            &(e).node                                                                                        \
-    }
-#define NUMBERS(e)                                                                                           \
-    {                                                                                                        \
-        &(e).version, &(e).mode, &(e).size, &(e).time, &(e).serial                                           \
-    }
+    &(e).path, &(e).digest, &(e).owner, &(e).directories, &(e).sources, &(e).validate, &(e).reload, &(e).node
+#define NUMBERS(e) &(e).version, &(e).mode, &(e).size, &(e).time, &(e).serial
 
 enum { NUMBER_DIGITS = 15 };
 
@@ -105,7 +99,7 @@ static int entry_compare(const struct file_entry *a, const struct file_entry *b)
 
 static void manifest_delete(struct manifest *manifest, size_t at)
 {
-    const char **texts[] = TEXTS(manifest->entry[at]);
+    const char **texts[] = {TEXTS(manifest->entry[at])};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(texts); i++)
         hf_freep(texts[i]);
@@ -117,7 +111,7 @@ static void manifest_delete(struct manifest *manifest, size_t at)
 void manifest_add(struct manifest *manifest, const struct file_entry *entry)
 {
     struct file_entry copy = *entry;
-    const char **texts[] = TEXTS(copy);
+    const char **texts[] = {TEXTS(copy)};
     size_t at = manifest->count;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(texts); i++)
@@ -233,8 +227,8 @@ void manifest_encode(const struct manifest *manifest, const char *salt, struct h
 {
     hf_buf_printf(text, FORMAT "\t%" PRId64 "\t%s\n", manifest->serial, salt);
     for (size_t at = 0; at < manifest->count; at++) {
-        const char **texts[] = TEXTS(manifest->entry[at]);
-        const int64_t *numbers[] = NUMBERS(manifest->entry[at]);
+        const char **texts[] = {TEXTS(manifest->entry[at])};
+        const int64_t *numbers[] = {NUMBERS(manifest->entry[at])};
 
         hf_buf_puts(text, "file");
         for (size_t i = 0; i < HF_ARRAY_LENGTH(texts); i++)
@@ -248,8 +242,8 @@ void manifest_encode(const struct manifest *manifest, const char *salt, struct h
 static bool decode_entry(char *line, struct manifest *manifest)
 {
     struct file_entry entry = {0};
-    const char **texts[] = TEXTS(entry);
-    int64_t *numbers[] = NUMBERS(entry);
+    const char **texts[] = {TEXTS(entry)};
+    int64_t *numbers[] = {NUMBERS(entry)};
     bool valid = hf_utf8_is_valid(line, HF_CHARS_LINE) && strcmp(hf_field_next(&line), "file") == 0;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(texts); i++)

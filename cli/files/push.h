@@ -21,10 +21,10 @@ struct push {
     int64_t waited_since_ns; /* when the command began to wait for other changes, or 0 */
 };
 
-#define PUSH_INIT(session_, read_only_)                                                                      \
-    {                                                                                                        \
-        .session = (session_), .read_only = (read_only_), .lock = -1                                         \
-    }
+static inline struct push push_of(struct session *session, bool read_only)
+{
+    return (struct push){.session = session, .read_only = read_only, .lock = -1};
+}
 
 /* Reads the state of the nodes. Unless read_only is set, waits for other pushes and excludes new ones. */
 struct hf_error *push_begin(struct push *push) HF_MUST_CHECK;

@@ -60,10 +60,12 @@ const char *cib_any_value(const xmlNode *owner, const char *kind, const char *na
 
 /* --- all values in effect --- */
 
+struct cib_named_value {
+    const char *name, *value;
+};
+
 struct cib_values {
-    struct cib_named_value {
-        const char *name, *value;
-    } * at;
+    struct cib_named_value *at;
     size_t count, capacity;
 };
 

@@ -5,14 +5,16 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+struct lock_summary_cluster {
+    char *identity;
+    bool has_record;
+    unsigned nodes; /* that the server knows */
+    unsigned connected;
+};
+
 struct lock_summary {
     bool disk_failed;
-    struct lock_summary_cluster {
-        char *identity;
-        bool has_record;
-        unsigned nodes; /* that the server knows */
-        unsigned connected;
-    } * clusters;
+    struct lock_summary_cluster *clusters;
     size_t count, capacity;
 };
 
