@@ -132,22 +132,23 @@ static void on_destroyed(qb_ipcs_connection_t *connection)
 
 static void disconnect(void *data)
 {
-    qb_ipcs_connection_t *connection = data;
+    struct client *client = data;
 
-    qb_ipcs_disconnect(connection);
-    qb_ipcs_connection_unref(connection);
+    client->retry = 0;
+    qb_ipcs_disconnect(client->connection);
 }
 
 /* Disconnects a client, but not while libqb is still busy with its message: libqb frees the connection under
- * its own feet when it is disconnected from within the callback. */
+ * its own feet when it is disconnected from within the callback.  A connection must not be disconnected twice
+ * either, so this uses the timer that on_destroyed() cancels if libqb closes the connection first. */
 static void drop_client(struct client *client)
 {
     if (client->leaving)
         return;
     client->leaving = true;
-    qb_ipcs_connection_ref(client->connection);
-    if (qb_loop_job_add(client->server->loop, QB_LOOP_HIGH, client->connection, disconnect) != 0)
-        qb_ipcs_connection_unref(client->connection);
+    if (client->retry != 0)
+        qb_loop_timer_del(client->server->loop, client->retry);
+    qb_loop_timer_add(client->server->loop, QB_LOOP_HIGH, 0, client, disconnect, &client->retry);
 }
 
 /* NULL if the part may be added to what is there, else what is wrong with it. */
@@ -238,7 +239,7 @@ static void send_some(void *data)
 void hf_control_reply(struct hf_control_server *server, uint64_t handle, const char *reply, size_t length)
 {
     for (struct client *client = server->clients; client != NULL; client = client->next) {
-        if (client->handle != handle || client->reply != NULL)
+        if (client->handle != handle || client->reply != NULL || client->leaving)
             continue;
         client->reply = hf_memdup(reply, length);
         client->reply_length = length;

@@ -260,6 +260,33 @@ static void rule_breakers_cost_one_connection(void **state)
     hf_control_close(other);
 }
 
+/* The server notices that such a client has gone twice: when it sends, and when it polls. */
+static void clients_that_leave_during_a_long_reply_do_no_harm(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char text[] = "<size n='1000000'/>";
+    struct control_request head = {
+        .qb = {.id = CONTROL_PART, .size = sizeof(head) + sizeof(text)},
+        .part = {1, sizeof(text), 0, sizeof(text)},
+    };
+    struct iovec parts[] = {{&head, sizeof(head)}, {(char *)text, sizeof(text)}};
+    HF_CLEANUP(hf_freep) char *answer = hf_calloc(1, HF_CONTROL_FRAME);
+
+    for (int i = 0; i < 40; i++) {
+        qb_ipcc_connection_t *raw = qb_ipcc_connect(fixture->name, HF_CONTROL_FRAME);
+
+        assert_non_null(raw);
+        assert_true(qb_ipcc_sendv(raw, parts, 2) > 0);
+        assert_true(qb_ipcc_recv(raw, answer, HF_CONTROL_FRAME, 10000) > 0);
+        kill(fixture->server, SIGSTOP);
+        assert_int_equal(waitpid(fixture->server, NULL, WUNTRACED), fixture->server);
+        qb_ipcc_disconnect(raw);
+        usleep(2000); /* the server's next attempt to send is due */
+        kill(fixture->server, SIGCONT);
+    }
+    hf_control_close(client(state));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -268,6 +295,7 @@ int main(void)
         cmocka_unit_test(late_answers_and_refusals),
         cmocka_unit_test(too_large_a_request_is_refused_before_it_is_sent),
         cmocka_unit_test(rule_breakers_cost_one_connection),
+        cmocka_unit_test(clients_that_leave_during_a_long_reply_do_no_harm),
     };
 
     hf_xml_init();
