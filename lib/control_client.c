@@ -12,6 +12,7 @@
 
 struct hf_control {
     qb_ipcc_connection_t *connection;
+    const char *daemon; /* its name in messages */
     uint32_t calls;
 };
 
@@ -53,6 +54,7 @@ static struct hf_error *open_connection(const char *name, struct hf_control **co
     }
     *control = hf_calloc(1, sizeof(**control));
     (*control)->connection = connection;
+    (*control)->daemon = "holdfastd";
     return NULL;
 }
 
@@ -69,6 +71,11 @@ struct hf_error *hf_control_connect_to(const char *name, struct hf_control **con
     return error != NULL ? error : open_connection(substitute != NULL ? substitute : name, control);
 }
 
+void hf_control_name_daemon(struct hf_control *control, const char *daemon)
+{
+    control->daemon = daemon;
+}
+
 void hf_control_close(struct hf_control *control)
 {
     if (control == NULL)
@@ -83,11 +90,11 @@ void hf_control_closep(struct hf_control **control)
     *control = NULL;
 }
 
-static struct hf_error *unknown_outcome(int timeout_ms)
+static struct hf_error *unknown_outcome(const struct hf_control *control, int timeout_ms)
 {
     return hf_error_new(HF_TIMED_OUT,
-                        "no answer from holdfastd within %d ms: the outcome of the request is unknown",
-                        timeout_ms);
+                        "no answer from %s within %d ms: the outcome of the request is unknown",
+                        control->daemon, timeout_ms);
 }
 
 static struct hf_error *send_request(struct hf_control *control, const char *request, int64_t deadline,
@@ -113,10 +120,10 @@ static struct hf_error *send_request(struct hf_control *control, const char *req
             continue;
         }
         if (sent != -EAGAIN)
-            return hf_error_errno((int)-sent, "cannot send to holdfastd");
+            return hf_error_errno((int)-sent, "cannot send to %s", control->daemon);
         if (hf_monotonic_ms() >= deadline)
-            return offset == 0 ? hf_error_new(HF_TIMED_OUT, "holdfastd is not accepting requests")
-                               : unknown_outcome(timeout_ms);
+            return offset == 0 ? hf_error_new(HF_TIMED_OUT, "%s is not accepting requests", control->daemon)
+                               : unknown_outcome(control, timeout_ms);
         nanosleep(&(struct timespec){.tv_nsec = 200000}, NULL);
     }
     return NULL;
@@ -141,16 +148,16 @@ static struct hf_error *receive_reply(struct hf_control *control, int64_t deadli
         ssize_t got = qb_ipcc_recv(control->connection, reply, HF_CONTROL_FRAME, slice_ms(left));
 
         if ((got == -EAGAIN || got == -ETIMEDOUT) && left <= 0)
-            return unknown_outcome(timeout_ms);
+            return unknown_outcome(control, timeout_ms);
         if (got == -EAGAIN || got == -ETIMEDOUT)
             continue;
         if (got < 0)
             return hf_error_new(
                 HF_TIMED_OUT,
-                "holdfastd disconnected before it answered (%s): the outcome of the request is unknown",
-                strerror((int)-got));
+                "%s disconnected before it answered (%s): the outcome of the request is unknown",
+                control->daemon, strerror((int)-got));
         if ((size_t)got < sizeof(*reply) || reply->part.length > (size_t)got - sizeof(*reply))
-            return hf_error_new(HF_FAILED, "holdfastd sent a malformed reply");
+            return hf_error_new(HF_FAILED, "%s sent a malformed reply", control->daemon);
         if (reply->part.call != control->calls)
             continue; /* the rest of a reply that was given up on */
         if (*text == NULL) {
@@ -158,7 +165,7 @@ static struct hf_error *receive_reply(struct hf_control *control, int64_t deadli
             *text = hf_calloc(*total + 1, 1);
         }
         if (reply->part.offset != have || reply->part.total != *total || reply->part.length > *total - have)
-            return hf_error_new(HF_FAILED, "holdfastd sent the parts of a reply out of order");
+            return hf_error_new(HF_FAILED, "%s sent the parts of a reply out of order", control->daemon);
         memcpy(*text + have, reply->bytes, reply->part.length);
         have += reply->part.length;
     } while (*text == NULL || have < *total);

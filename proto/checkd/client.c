@@ -21,6 +21,7 @@ static struct hf_error *ask(const char *request, xmlDoc **reply)
             HF_FAILED, IPVS_CONTROL_NAME
             " is not running on this node, or access was denied; an ocf:holdfast:IPVS resource starts it");
     }
+    hf_control_name_daemon(control, IPVS_CONTROL_NAME);
     return hf_control_call(control, request, ASK_MS, reply);
 }
 

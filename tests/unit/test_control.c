@@ -189,8 +189,10 @@ static void late_answers_and_refusals(void **state)
     assert_string_equal(hf_error_text(error), "no tea\nhint: make some");
     assert_null(reply);
     hf_error_free(error);
+    hf_control_name_daemon(control, "echod");
     error = hf_control_call(control, "<mute/>", 50, &reply);
     assert_int_equal(hf_error_kind(error), HF_TIMED_OUT);
+    assert_non_null(strstr(hf_error_text(error), "no answer from echod"));
     hf_error_free(error);
     hf_control_close(control);
 }
