@@ -1,5 +1,6 @@
 /* admin.c - crmadmin, which reports the coordinator (DC) and the state of each node's daemon; see compat.h.
  */
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -15,6 +16,7 @@ enum { DEFAULT_TIMEOUT_MS = 30000, IDLE_MS = 1000, POLL_MS = 200, OPT_OUTPUT_AS 
 struct admin_options {
     int command;
     const char *argument;
+    const char *timeout; /* as given, or NULL */
     int64_t timeout_ms;
     bool quiet, export;
 };
@@ -56,30 +58,48 @@ static int show_dc(struct compat *compat, const struct admin_options *options)
 
 /* A node that has just died is still a member. DRBD's fence handler takes "ok" to mean that the peer is
  * alive, so the node must really answer. Any question will do. */
-static bool answers(struct compat *compat, const char *node)
+static int check_answer(struct compat *compat, const char *node, int64_t deadline)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    int64_t left = deadline - hf_monotonic_ms();
     HF_CLEANUP(hf_error_freep)
-    struct hf_error *error = compat_call(compat, "<ask what=\"corosync-nodes\"/>", &reply);
+    struct hf_error *error =
+        hf_control_call(compat->control, "<ask what=\"corosync-nodes\"/>", left > 0 ? (int)left : 1, &reply);
 
-    return error == NULL &&
-           hf_xml_child(find_named(xmlDocGetRootElement(reply), "node", node), "answer") != NULL;
+    if (hf_error_kind(error) == HF_TIMED_OUT)
+        return compat_fail(compat, COMPAT_TIMEOUT, "node '%s' did not answer within the timeout", node);
+    if (error != NULL ||
+        hf_xml_child(find_named(xmlDocGetRootElement(reply), "node", node), "answer") == NULL)
+        return compat_fail(compat, COMPAT_TIMEOUT, "node '%s' does not answer", node);
+    return COMPAT_OK;
 }
 
 static int show_controller(struct compat *compat, const struct admin_options *options)
 {
-    /* The cluster is idle only when every member has confirmed it. */
-    HF_CLEANUP(hf_error_freep) struct hf_error *busy = compat_settle(compat, IDLE_MS);
+    int64_t deadline = hf_monotonic_ms() + options->timeout_ms, half = options->timeout_ms / 2;
+    HF_CLEANUP(hf_error_freep) struct hf_error *busy = NULL;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     const char *node = options->argument, *dc, *state;
     xmlNode *local;
-    struct hf_error *error = compat_node(compat, &reply, &local);
+    struct hf_error *error;
 
+    /* The cluster is idle only when every member has confirmed it. Half of the time is kept for asking the
+     * node. */
+    api_set_timeout(options->timeout);
+    busy = compat_settle(compat, half < IDLE_MS ? half + 1 : IDLE_MS);
+    error = compat_node(compat, &reply, &local);
+    api_set_timeout(NULL);
     if (error != NULL)
         return compat_fail_error(compat, error);
-    if (strcasecmp(hf_xml_get_or(local, "name", ""), node) != 0 &&
-        (find_named(local, "member", node) == NULL || (busy != NULL && !answers(compat, node))))
-        return compat_fail(compat, COMPAT_TIMEOUT, "node '%s' does not answer", node);
+    if (strcasecmp(hf_xml_get_or(local, "name", ""), node) != 0) {
+        if (find_named(local, "member", node) == NULL)
+            return compat_fail(compat, COMPAT_TIMEOUT, "node '%s' does not answer", node);
+
+        int code = busy != NULL ? check_answer(compat, node, deadline) : COMPAT_OK;
+
+        if (code != COMPAT_OK)
+            return code;
+    }
     dc = hf_xml_get_or(local, "dc", "");
     if (strcasecmp(dc, node) == 0)
         state = busy != NULL ? "S_TRANSITION_ENGINE" : "S_IDLE";
@@ -103,10 +123,13 @@ static int show_daemon(struct compat *compat, const struct admin_options *option
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     xmlNode *local;
-    struct hf_error *error = compat_node(compat, &reply, &local);
+    struct hf_error *error;
     char now[API_TIME_SIZE];
     bool leaving = false;
 
+    api_set_timeout(options->timeout);
+    error = compat_node(compat, &reply, &local);
+    api_set_timeout(NULL);
     if (error != NULL)
         return compat_fail_error(compat, error);
     hf_parse_bool(hf_xml_get(local, "leaving"), &leaving);
@@ -176,6 +199,11 @@ static int take_option(struct compat *compat, struct admin_options *options, int
     case 't':
         if (!hf_duration_ms(optarg, HF_BARE_SECONDS, &options->timeout_ms))
             return compat_fail(compat, COMPAT_USAGE, "invalid duration '%s'", optarg);
+        options->timeout = optarg;
+        if (options->timeout_ms == 0) /* as in Pacemaker 2.1 */
+            options->timeout_ms = DEFAULT_TIMEOUT_MS;
+        else if (options->timeout_ms > INT_MAX)
+            options->timeout_ms = INT_MAX;
         return COMPAT_OK;
     case 'B':
         options->export = true;
