@@ -17,6 +17,11 @@ bool lookup_is_resource(const xmlNode *element)
     return false;
 }
 
+bool lookup_is_clone(const xmlNode *element)
+{
+    return hf_xml_is(element, "clone") || hf_xml_is(element, "master");
+}
+
 bool lookup_names(const char *name, const char *id)
 {
     size_t length = strlen(id);

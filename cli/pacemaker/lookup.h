@@ -5,6 +5,7 @@
 #include "daemon/sched/sched.h"
 
 bool lookup_is_resource(const xmlNode *element);
+bool lookup_is_clone(const xmlNode *element);
 /* Returns the configured resource, or NULL. An instance name such as "db:1" finds the resource "db". */
 xmlNode *lookup_resource(const xmlNode *cib, const char *id);
 /* Returns the outermost group or clone around the resource, or the resource itself. */

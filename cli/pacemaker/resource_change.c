@@ -70,21 +70,17 @@ static int change_one(struct compat *compat, const struct resource_options *opti
     return COMPAT_OK;
 }
 
-static bool is_clone(const xmlNode *resource)
-{
-    return hf_xml_is(resource, "clone") || hf_xml_is(resource, "master");
-}
-
 /* A meta attribute is changed where it already is, because that value would otherwise stay in effect. */
 static int change_meta(struct compat *compat, const struct resource_options *options)
 {
     const xmlNode *resource = options->xml;
     int code = COMPAT_OK;
 
-    if (is_clone(resource->parent) && pair_of(options, resource) != NULL)
+    if (lookup_is_clone(resource->parent) && pair_of(options, resource) != NULL)
         return change_one(compat, options, resource);
-    if (is_clone(resource) || is_clone(resource->parent)) {
-        const xmlNode *relative = is_clone(resource) ? hf_xml_child(resource, "primitive") : resource->parent;
+    if (lookup_is_clone(resource) || lookup_is_clone(resource->parent)) {
+        const xmlNode *relative =
+            lookup_is_clone(resource) ? hf_xml_child(resource, "primitive") : resource->parent;
 
         return change_one(compat, options,
                           relative != NULL && pair_of(options, relative) != NULL ? relative : resource);

@@ -62,20 +62,31 @@ static struct role role_of(const xmlNode *history)
     }
 }
 
+/* A name such as "ip:1" selects one instance. The history has instance numbers only for unique clones. */
+static bool is_other_instance(const char *id, const char *wanted)
+{
+    const char *number = strchr(id, ':'), *wanted_number = strchr(wanted, ':');
+
+    return number != NULL && wanted_number != NULL && strcmp(number, wanted_number) != 0;
+}
+
 /* Combines the roles that the resource's members and instances have on one node. */
-static struct role role_on(const xmlNode *state, const xmlNode *resource)
+static struct role role_on(const xmlNode *state, const xmlNode *resource, const char *wanted)
 {
     struct role sum = {0};
 
-    HF_XML_EACH (history, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
-        if (lookup_names(hf_xml_get_or(history, "id", ""), hf_xml_get_or(resource, "id", ""))) {
+    HF_XML_EACH (history, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource") {
+        const char *id = hf_xml_get_or(history, "id", "");
+
+        if (lookup_names(id, hf_xml_get_or(resource, "id", "")) && !is_other_instance(id, wanted)) {
             struct role role = role_of(history);
 
             sum = role.active && !sum.promoted ? role : sum;
         }
+    }
     HF_XML_EACH_ANY (member, resource)
         if (lookup_is_resource(member)) {
-            struct role role = role_on(state, member);
+            struct role role = role_on(state, member, wanted);
 
             sum = role.active && !sum.promoted ? role : sum;
         }
@@ -90,7 +101,7 @@ int resource_locate(struct compat *compat, const struct resource_options *option
     HF_XML_EACH (state, hf_xml_child(options->cib, "status"), "node_state") {
         const char *node = hf_xml_get_or(state, "uname", ""),
                    *daemon = hf_xml_get_or(state, "crmd", "online");
-        struct role role = role_on(state, options->xml);
+        struct role role = role_on(state, options->xml, options->resource);
 
         if (!role.active || strcmp(daemon, "offline") == 0 || strcmp(daemon, "0") == 0)
             continue;
@@ -182,11 +193,35 @@ int resource_list(struct compat *compat, const struct resource_options *options)
     return COMPAT_OK;
 }
 
-/* The context is the depth of the resource. The lines of the collectives around it are left out. */
+struct state_lines {
+    int depth; /* of the resource in the outline */
+    int instances;
+    bool collective;
+};
+
+/* Prints the first instance of the resource. Its heading and the collectives around it are left out. */
 static void print_state_line(void *context, enum sched_section section, int depth, const char *text)
 {
-    if (section == SCHED_SECTION_RESOURCES && depth >= *(const int *)context)
+    struct state_lines *lines = context;
+
+    if (section != SCHED_SECTION_RESOURCES)
+        return;
+    lines->instances += depth == lines->depth;
+    if (lines->instances == 1 && depth >= lines->depth + lines->collective)
         printf("%s\n", text);
+}
+
+static void print_state(const struct resource_options *options)
+{
+    struct state_lines lines = {.collective = !hf_xml_is(options->xml, "primitive")};
+    unsigned flags = STATUS_SHOW_PENDING | (lines.collective ? 0 : STATUS_SHOW_INACTIVE);
+
+    for (const xmlNode *at = options->xml; lookup_is_resource(at); at = at->parent) {
+        lines.depth++;
+        if (lookup_is_clone(at->parent))
+            flags |= STATUS_SHOW_DETAIL;
+    }
+    sched_outline(options->state, flags, print_state_line, &lines);
 }
 
 int resource_show_xml(struct compat *compat, const struct resource_options *options)
@@ -195,7 +230,6 @@ int resource_show_xml(struct compat *compat, const struct resource_options *opti
                                   ? sched_resource_xml(options->state, options->resource)
                                   : NULL;
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(expanded != NULL ? expanded : options->xml, true);
-    int depth = 0;
 
     filter_apply(&(struct filter){.cib = options->cib, .resource = options->resource}, options->state);
     if (compat->result != NULL) {
@@ -205,9 +239,7 @@ int resource_show_xml(struct compat *compat, const struct resource_options *opti
         api_add_text(configuration, "xml", text);
         return COMPAT_OK;
     }
-    for (const xmlNode *at = options->xml; lookup_is_resource(at); at = at->parent)
-        depth++;
-    sched_outline(options->state, STATUS_SHOW_INACTIVE | STATUS_SHOW_PENDING, print_state_line, &depth);
+    print_state(options);
     hf_print_data("Resource XML:\n%s\n", text);
     return COMPAT_OK;
 }
