@@ -139,10 +139,12 @@ int compat_run_failcount(struct compat *compat, int argc, char **argv)
         {"operation", required_argument, NULL, 'n'},
         {"interval", required_argument, NULL, 'I'},
         {"attr-value", required_argument, NULL, 'v'},
+        {"lifetime", required_argument, NULL, 'l'}, /* Pacemaker also ignores this option and the next. */
+        {"attr-id", required_argument, NULL, 'i'},
         {"quiet", no_argument, NULL, 'q'},
         {NULL, 0, NULL, 0},
     };
-    const struct arguments arguments = {argc, argv, "GDr:N:U:n:I:v:qQ", known, take_option};
+    const struct arguments arguments = {argc, argv, "GDr:N:U:n:I:v:l:i:qQ", known, take_option};
     struct failcount_request request = {.interval_ms = -1};
     HF_CLEANUP(hf_freep) char *here = NULL;
     int code;

@@ -4,6 +4,7 @@
  * together with its owner and expiry time. */
 #include "cli/pacemaker/ticket.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -127,6 +128,8 @@ static int take_option(struct compat *compat, void *context, int option)
         request->query.missing = optarg;
     else if (option == 'f')
         request->force = true;
+    else if (option == 'x')
+        setenv("CIB_file", optarg, 1);
     if (request->name != NULL && request->value != NULL) {
         set(request->change, request->name, request->value);
         request->name = request->value = NULL;
@@ -154,10 +157,13 @@ int compat_run_ticket(struct compat *compat, int argc, char **argv)
         {"default", required_argument, NULL, 'd'},
         {"force", no_argument, NULL, 'f'},
         {"ticket", required_argument, NULL, 't'},
+        {"xml-file", required_argument, NULL, 'x'},
+        {"set-name", required_argument, NULL, 'n'}, /* Pacemaker also ignores this option and the next. */
+        {"nvpair", required_argument, NULL, 'i'},
         {"quiet", no_argument, NULL, 'Q'},
         {NULL, 0, NULL, 0},
     };
-    const struct arguments arguments = {argc, argv, "lLwqcgrsaG:S:D:Cv:d:ft:Q", known, take_option};
+    const struct arguments arguments = {argc, argv, "lLwqcgrsaG:S:D:Cv:d:ft:x:n:i:Q", known, take_option};
     HF_CLEANUP(hf_xml_node_freep) xmlNode *change = xmlNewNode(NULL, (const xmlChar *)"ticket");
     struct ticket_request request = {.change = change};
     int code, command;
