@@ -4,6 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "daemon/cib/query.h"
+
 static const char *const classes[] = {"ocf", "stonith", "systemd", "service",
                                       "lsb", "upstart", "nagios",  NULL};
 
@@ -196,10 +198,9 @@ static void modernize(xmlNode *meta)
         const char *old, *now;
     } names[] = {{"master-max", "promoted-max"}, {"master-node-max", "promoted-node-max"}};
 
-    HF_XML_EACH (pair, meta, "nvpair")
-        for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
-            if (strcmp(hf_xml_get_or(pair, "name", ""), names[i].old) == 0)
-                hf_xml_set(pair, "name", names[i].now);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
+        for (xmlNode *pair; (pair = cib_pair_in(meta, names[i].old)) != NULL;)
+            hf_xml_set(pair, "name", names[i].now);
 }
 
 /* A master/slave resource is a promotable clone. */
@@ -218,9 +219,8 @@ bool crm_parse_ms(struct crm_parser *parser, struct crm_statement *statement)
         meta = hf_xml_add(statement->element, "meta_attributes");
         members_last(statement->element);
     }
-    HF_XML_EACH (old, meta, "nvpair")
-        if (strcmp(hf_xml_get_or(old, "name", ""), "promotable") == 0)
-            return true;
+    if (cib_pair_in(meta, "promotable") != NULL)
+        return true;
     pair = hf_xml_add(meta, "nvpair");
     hf_xml_set(pair, "name", "promotable");
     hf_xml_set(pair, "value", "true");

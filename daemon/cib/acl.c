@@ -7,16 +7,19 @@
 #include <string.h>
 
 #include "daemon/cib/acl_path.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 /* --- reading <acls> --- */
 
 const xmlNode *acl_switch(const xmlNode *cib)
 {
-    HF_XML_EACH (set, hf_xml_child(hf_xml_child(cib, "configuration"), "crm_config"), "cluster_property_set")
-        HF_XML_EACH (pair, set, "nvpair")
-            if (strcmp(hf_xml_get_or(pair, "name", ""), "enable-acl") == 0)
-                return pair;
+    HF_XML_EACH (set, hf_xml_child(hf_xml_child(cib, "configuration"), "crm_config"), CIB_PROPERTIES) {
+        const xmlNode *pair = cib_pair_in(set, "enable-acl");
+
+        if (pair != NULL)
+            return pair;
+    }
     return NULL;
 }
 

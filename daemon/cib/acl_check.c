@@ -4,6 +4,7 @@
 
 #include "daemon/cib/acl-private.h"
 #include "daemon/cib/acl_path.h"
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 struct check {
@@ -86,7 +87,7 @@ static bool protects(const xmlNode *set, const char *name)
 /* The score and the rule of a set decide whether its pairs apply. */
 static void check_condition(struct check *check, const char *verb, const xmlNode *element)
 {
-    if (hf_xml_is(element, "nvpair"))
+    if (cib_is_pair(element))
         return;
     for (const xmlNode *set = element; set->type == XML_ELEMENT_NODE; set = set->parent)
         if (is_set(set) && protects(set, NULL))
@@ -96,7 +97,7 @@ static void check_condition(struct check *check, const char *verb, const xmlNode
 /* A second pair can override one of the same name.  An id-ref can bring in any name. */
 static void check_override(struct check *check, const char *verb, const xmlNode *element)
 {
-    const xmlNode *set = hf_xml_is(element, "nvpair") ? element->parent : element;
+    const xmlNode *set = cib_is_pair(element) ? element->parent : element;
 
     if (!is_set(set) || (set == element && hf_xml_get(set, "id-ref") == NULL))
         return;

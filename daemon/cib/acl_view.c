@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "daemon/cib/acl-private.h"
+#include "daemon/cib/query.h"
 #include "lib/balancer.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
@@ -17,12 +18,12 @@ static void list_hidden(xmlHashTable *index, const xmlNode *element, int referen
     const xmlNode *source = references < REFERENCES_MAX ? acl_source(index, element) : NULL;
 
     /* A hidden reference has no name, because it can stand for any parameter. */
-    if ((acl_rights(element) & READ) == 0 && (hf_xml_is(element, "nvpair") || source != NULL))
+    if ((acl_rights(element) & READ) == 0 && (cib_is_pair(element) || source != NULL))
         hf_xml_set(hf_xml_add(resource, "hidden"), "id", hf_xml_get(element, "name"));
     if (source != NULL)
         list_hidden(index, source, references + 1, resource);
     HF_XML_EACH_ANY (child, element)
-        if (hf_xml_is(child, "instance_attributes") || hf_xml_is(child, "nvpair"))
+        if (hf_xml_is(child, "instance_attributes") || cib_is_pair(child))
             list_hidden(index, child, references, resource);
 }
 
@@ -134,7 +135,7 @@ struct hidden {
 
 static void note_value(struct hidden *hidden, const xmlNode *element)
 {
-    const char *value = hf_xml_is(element, "nvpair") ? hf_xml_get(element, "value") : NULL;
+    const char *value = cib_is_pair(element) ? hf_xml_get(element, "value") : NULL;
 
     if (value == NULL)
         return;

@@ -4,6 +4,7 @@
 #include <libxml/hash.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 /* Name spaces. */
@@ -152,7 +153,7 @@ static const char *node_name(const xmlNode *element)
 {
     if (hf_xml_is(element, "node"))
         return hf_xml_get(element, "uname");
-    if (hf_xml_is(element, "nvpair") && strcmp(hf_xml_get_or(element, "name", ""), "remote-node") == 0)
+    if (cib_is_pair(element) && strcmp(hf_xml_get_or(element, "name", ""), "remote-node") == 0)
         return hf_xml_get(element, "value");
     if (hf_xml_is(element, "primitive") && strcmp(hf_xml_get_or(element, "class", ""), "ocf") == 0 &&
         strcmp(hf_xml_get_or(element, "type", ""), "remote") == 0)

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "lib/xml.h"
 
 #define TODAY "pacemaker-3.9"
@@ -142,10 +143,8 @@ static bool has_rule(const xmlNode *set)
 static bool has_pair(const xmlNode *parent, const char *block, const char *name)
 {
     HF_XML_EACH (set, parent, block)
-        if (!has_rule(set))
-            HF_XML_EACH (pair, set, "nvpair")
-                if (is_text(hf_xml_get(pair, "name"), name))
-                    return true;
+        if (!has_rule(set) && cib_pair_in(set, name) != NULL)
+            return true;
     return false;
 }
 

@@ -4,6 +4,8 @@
  * order, so that a document of any age means the same. */
 #include "daemon/sched/model.h"
 
+#include "daemon/cib/query.h"
+
 /* Present name, former names (present first), default. */
 static const struct option {
     const char *name;
@@ -105,12 +107,10 @@ static bool mentions_unfencing(const xmlNode *element)
 {
     HF_XML_EACH_ANY (child, element) {
         if (hf_xml_is(child, "meta_attributes")) {
-            HF_XML_EACH (pair, child, "nvpair") {
-                const char *name = hf_xml_get(pair, "name");
-                if ((sc_eq(name, "provides") || sc_eq(name, "requires")) &&
-                    sc_eq(hf_xml_get(pair, "value"), "unfencing"))
+            CIB_EACH_IN_SET (pair, child)
+                if ((sc_eq(pair.name, "provides") || sc_eq(pair.name, "requires")) &&
+                    sc_eq(pair.value, "unfencing"))
                     return true;
-            }
         } else if (!hf_xml_is(child, "operations") && !hf_xml_is(child, "instance_attributes") &&
                    mentions_unfencing(child)) {
             return true;

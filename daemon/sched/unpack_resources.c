@@ -569,30 +569,26 @@ void sc_add_op(xmlNode *ops, const char *prefix, const char *name, const char *i
     add_op(ops, prefix, name, interval, timeout);
 }
 
+/* A guest node must exist before rules can be evaluated, so the last set wins and rules are ignored. */
+static const char *guest_option(const xmlNode *xml, const char *name, const char *value)
+{
+    HF_XML_EACH (set, xml, CIB_META)
+        value = hf_xml_get_or(cib_pair_in(set, name), "value", value);
+    return value;
+}
+
 static xmlNode *guest_of(struct run *run, const xmlNode *xml)
 {
-    const char *name = NULL, *address = NULL, *port = NULL, *timeout = "60s", *migrate = NULL,
-               *managed = NULL;
+    const char *name = guest_option(xml, "remote-node", NULL);
 
-    HF_XML_EACH (set, xml, "meta_attributes") {
-        HF_XML_EACH (pair, set, "nvpair") {
-            const char *key = hf_xml_get(pair, "name"), *value = hf_xml_get(pair, "value");
-            if (sc_eq(key, "remote-node"))
-                name = value;
-            else if (sc_eq(key, "remote-addr"))
-                address = value;
-            else if (sc_eq(key, "remote-port"))
-                port = value;
-            else if (sc_eq(key, "remote-connect-timeout"))
-                timeout = value;
-            else if (sc_eq(key, "remote-allow-migrate"))
-                migrate = value;
-            else if (sc_eq(key, "is-managed"))
-                managed = value;
-        }
-    }
     if (name == NULL)
         return NULL;
+    const char *address = guest_option(xml, "remote-addr", NULL);
+    const char *port = guest_option(xml, "remote-port", NULL);
+    const char *timeout = guest_option(xml, "remote-connect-timeout", "60s");
+    const char *migrate = guest_option(xml, "remote-allow-migrate", NULL);
+    const char *managed = guest_option(xml, "is-managed", NULL);
+
     return sc_remote_xml(run, name, hf_xml_get(xml, "id"), migrate, managed, timeout, address, port);
 }
 
