@@ -160,6 +160,17 @@ shared_port() {
 
 # --- start ---
 
+# HAProxy and nginx exit with the same status for every error, so only their messages tell the causes apart.  This
+# function has all the words that the agents recognize in those messages.
+proxy_complains() { # unresolved|port-taken|no-address MESSAGE
+    case $1:$2 in
+    unresolved:*"could not resolve"* | unresolved:*"host not found"*) ;;
+    port-taken:*"Address already in use"*) ;;
+    no-address:*"Cannot assign requested address"*) ;;
+    *) return 1 ;;
+    esac
+}
+
 # The configuration is local, so an error in it bans the resource from this node only.
 take_config() { # sets reason, and passing=true if the failure may be temporary
     if ! prepare; then
@@ -174,11 +185,10 @@ take_config() { # sets reason, and passing=true if the failure may be temporary
     if ! check_config; then
         reason=$refusal
         # A failed name lookup may be temporary, and is no reason to ban this node.
-        case $refusal in
-        *"could not resolve"* | *"host not found"*)
+        if proxy_complains unresolved "$refusal"; then
             passing=true
-            return $OCF_ERR_GENERIC ;;
-        esac
+            return $OCF_ERR_GENERIC
+        fi
         return $OCF_ERR_INSTALLED
     fi
     return $OCF_SUCCESS
@@ -230,11 +240,10 @@ explain_launch() {
         return
     fi
     reason="$program_name did not start: $refusal"
-    case $refusal in
-    *"Address already in use"*)
+    if proxy_complains port-taken "$refusal"; then
         passing=true
-        reason="$reason$(port_holder "$refusal")" ;;
-    esac
+        reason="$reason$(port_holder "$refusal")"
+    fi
 }
 
 start_once() {
@@ -246,19 +255,15 @@ start_once() {
     } && echo "$before" >"$dir/loaded" && return
     status=$?
     # Retry without calling explain_launch first, because the missing address may have appeared by then.
-    case $reason in
-    '' | *"Cannot assign requested address"*)
-        if may_bind_anywhere; then
-            log_info "$title did not start; retrying with ip_nonlocal_bind enabled"
-            with_nonlocal_bind start_once
-            return
-        fi ;;
-    esac
+    if { [ -z "$reason" ] || proxy_complains no-address "$reason"; } && may_bind_anywhere; then
+        log_info "$title did not start; retrying with ip_nonlocal_bind enabled"
+        with_nonlocal_bind start_once
+        return
+    fi
     [ -n "$reason" ] || explain_launch
-    case $reason in
-    *"Cannot assign requested address"*)
-        reason="$reason: this node does not have the address; with ip_nonlocal_bind=auto $title can start without it" ;;
-    esac
+    if proxy_complains no-address "$reason"; then
+        reason="$reason: this node does not have the address; with ip_nonlocal_bind=auto $title can start without it"
+    fi
     return $status
 }
 
@@ -461,10 +466,9 @@ test_next_start() {
     fi
     take_config && return
     # nginx binds its addresses as the last step of the test, and a start would allow that.
-    case $reason in
-    *"Cannot assign requested address"*)
-        if [ "$OCF_RESKEY_ip_nonlocal_bind" = auto ] || is_true "$OCF_RESKEY_ip_nonlocal_bind"; then reason=; fi ;;
-    esac
+    if proxy_complains no-address "$reason"; then
+        if [ "$OCF_RESKEY_ip_nonlocal_bind" = auto ] || is_true "$OCF_RESKEY_ip_nonlocal_bind"; then reason=; fi
+    fi
     reason=$(printf %s "${reason#*" refuses $OCF_RESKEY_config: "}" | sed "s|$scratch/||g")
 }
 

@@ -647,7 +647,9 @@ struct hf_error *statements_read(const char *text, size_t length, const char *so
     return error;
 }
 
-/* What the grammar has against element or something in it, if it is what error says; else NULL. */
+/* What the grammar has against element or something in it, if it is what error says; else NULL.
+ * The released control protocol carries only a refusal's kind and text.  The texts are compared as a whole, and
+ * the result only adds a line number to the message. */
 static struct hf_error *same_refusal(const struct cib_schema *schema, const xmlNode *element,
                                      const char *source, const struct hf_error *error)
 {
