@@ -63,7 +63,9 @@ static void write_servers(struct hf_writer *writer, const struct guard_status *s
     else
         hf_write_line(writer, "  * Lock servers: %zu of %zu answer: [%s ]%s", count, status->server_count,
                       hf_buf_text(&up),
-                      count * 2 > status->server_count ? "" : " - NOT ENOUGH to hold or get a lock");
+                      count * 2 > status->server_count ? ""
+                      : status->alone.active           ? " - no majority, but this node serves alone"
+                                                       : " - NOT ENOUGH to hold or get a lock");
     write_overlap(writer, status);
     hf_write_list(writer, "servers");
     for (size_t i = 0; i < status->server_count; i++)

@@ -88,6 +88,8 @@ static void test_too_few_servers(void **state)
     status.servers[1].up = false;
     assert_says(&status, "Lock servers: 1 of 3 answer: [ 10.0.0.1 ] - NOT ENOUGH to hold or get a lock\n");
     assert_says(&status, "Lock server 10.0.0.2 DOWN\n");
+    status.alone.active = true;
+    assert_says(&status, "1 of 3 answer: [ 10.0.0.1 ] - no majority, but this node serves alone\n");
 }
 
 static void test_no_servers(void **state)
