@@ -91,12 +91,32 @@ static void find_mtu(const struct observed *observed, const struct machine *mach
     finding_set_remedy(finding, "ip link set dev %s mtu %" PRId64, link->field[1], least);
 }
 
+static bool uses_unicast(const xmlNode *vip)
+{
+    const char *peers = cib_parameter(vip, "unicast_peer");
+
+    if (peers == NULL) /* each node may have its own list, which a rule selects */
+        peers = cib_any_value(vip, CIB_PARAMETERS, "unicast_peer");
+    return peers != NULL && *peers != '\0';
+}
+
+/* A cluster without VIPs counts as needing multicast, because that is the default for its first VIP. */
+static bool needs_multicast(const struct observed *observed)
+{
+    size_t count = observed->report == NULL ? 0 : observed->report->vips.count;
+
+    for (size_t i = 0; i < count; i++)
+        if (!uses_unicast(observed_resource(observed, observed->report->vips.item[i].id)))
+            return true;
+    return count == 0;
+}
+
 static void find_multicast(const struct observed *observed, const struct machine *machine,
                            const struct fact *link)
 {
     struct finding *finding;
 
-    if (!fact_is(link, 3, "no"))
+    if (!fact_is(link, 3, "no") || !needs_multicast(observed))
         return;
     finding = findings_add(observed->findings, FINDING_MULTICAST_DISABLED, SEVERITY_DEGRADED, link->field[1],
                            machine->name, "%s on %s has multicast disabled, which VRRP needs", link->field[1],

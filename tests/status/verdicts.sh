@@ -194,6 +194,10 @@ situation "a node reports faults of its machine" \
     'degraded corosync-config-invalid host-unknown hook-cannot-run multicast-disabled observation-failed' \
     'fact n1 machine corosync.conf invalid && fact n2 machine unknown-host corosync.conf n1 && fact n1 proxies hook vip missing &&
      fact n1 links link 0 eth0 1500 no && fact n2 daemons unobserved files timeout'
+unicast='holdfast --force resource param vip set unicast_peer "192.0.2.1 192.0.2.2" && fact n1 links link 0 eth0 1500 no'
+situation "multicast is disabled, and no VIP uses it" healthy "$unicast && settle"
+situation "multicast is disabled, and one of two VIPs uses it" 'degraded multicast-disabled' \
+    "$unicast && holdfast --force configure vip 192.0.2.11/24 && attribute n1 master-vip2 100 && attribute n2 master-vip2 100 && settle && settle"
 situation "holdfastd reports problems" \
     'degraded guard-not-configured too-few-daemons lock-servers-not-ready configuration-not-copied changes-discarded' \
     'for problem in guard daemons lock-servers copy given-up; do attribute n1 holdfast-trouble-$problem text; done'
