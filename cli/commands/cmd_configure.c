@@ -155,17 +155,32 @@ static struct hf_error *run_statement_text(struct session *session, int argc, ch
 
 /* --- vip --- */
 
+/* Ends a repeated command, which changes nothing but still honours --wait. */
+static struct hf_error *end_unchanged(struct session *session)
+{
+    session->result.attempted = !session_is_collecting(session);
+    return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : NULL;
+}
+
 static struct hf_error *run_vip(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     struct crm_statements statements;
     struct statements_edit edit = {.session = session, .statements = &statements, .scope = STATEMENTS_CREATE};
     struct hf_error *error = session_cib(session, &cib);
+    const xmlNode *old;
 
     if (error == NULL)
         error = syntax_check_settings(argc - 1, argv + 1);
-    if (error == NULL)
-        error = vips_statements(configuration_of(cib), argc - 1, argv + 1, &statements);
+    if (error != NULL)
+        return error;
+    error = vips_statements(configuration_of(cib), argc - 1, argv + 1, &statements);
+    if (error != NULL && (old = vips_find_same(configuration_of(cib), argc - 1, argv + 1)) != NULL) {
+        hf_error_free(error);
+        hf_write_string(session->writer, "id", NULL, hf_xml_get(old, "id"));
+        hf_write_string(session->writer, "clone", NULL, hf_xml_get(old->parent, "id"));
+        return end_unchanged(session);
+    }
     if (error != NULL)
         return error;
     error = statements_change(&edit, NULL);
@@ -202,8 +217,7 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
         hf_error_free(error);
         hf_write_string(session->writer, "vip", NULL, old_vip);
         hf_write_string(session->writer, "clone", NULL, old_proxy);
-        session->result.attempted = !session_is_collecting(session);
-        return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : NULL;
+        return end_unchanged(session);
     }
     if (error != NULL)
         return error;

@@ -7,6 +7,7 @@
 
 #include "cli/crm/edit.h"
 #include "cli/config/hosts.h"
+#include "cli/config/resources.h"
 #include "cli/config/sentence.h"
 #include "daemon/cib/query.h"
 #include "lib/buf.h"
@@ -259,4 +260,40 @@ struct hf_error *vips_statements(const xmlNode *configuration, int count, char *
     if (error != NULL)
         crm_statements_free(statements);
     return error;
+}
+
+static bool has_parameters_of(const xmlNode *one, const xmlNode *other)
+{
+    CIB_EACH_PAIR (pair, other, CIB_PARAMETERS) {
+        const char *value = cib_own_value(one, CIB_PARAMETERS, pair.name);
+
+        if (value == NULL || strcmp(value, pair.value) != 0)
+            return false;
+    }
+    return true;
+}
+
+const xmlNode *vips_find_same(const xmlNode *configuration, int count, char *const *words)
+{
+    HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *empty = xmlNewDoc(BAD_CAST "1.0");
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    HF_CLEANUP(hf_freep) char *first = NULL;
+    const xmlNode *wanted, *vip;
+
+    xmlDocSetRootElement(empty, xmlNewNode(NULL, BAD_CAST "configuration"));
+    error = vips_statements(xmlDocGetRootElement(empty), count, words, &statements);
+    if (error != NULL)
+        return NULL;
+    wanted = statements.statement[0].element;
+    hf_error_free(hosts_resource(statements.statement[0].element, true));
+    first = hf_strdup(cib_own_value(wanted, CIB_PARAMETERS, "ip"));
+    first[strcspn(first, " ")] = '\0';
+    vip = vips_find(hf_xml_child(configuration, "resources"), first);
+    if (vip == NULL || !resource_is_own(vip, "VIP") || !cib_is_promotable(vip->parent))
+        return NULL;
+    for (int i = 0; i < count; i++)
+        if (strncmp(words[i], "id=", 3) == 0 && strcmp(words[i] + 3, hf_xml_get_or(vip, "id", "")) != 0)
+            return NULL;
+    return has_parameters_of(vip, wanted) && has_parameters_of(wanted, vip) ? vip : NULL;
 }

@@ -14,6 +14,10 @@
 struct hf_error *vips_statements(const xmlNode *configuration, int count, char *const *words,
                                  struct crm_statements *statements) HF_MUST_CHECK;
 
+/* The primitive of the VIP that these words have already created, or NULL.  It has exactly these addresses
+ * and parameters, and the id if one is given. */
+const xmlNode *vips_find_same(const xmlNode *configuration, int count, char *const *words);
+
 /* The primitive under element whose parameter `ip' has the address of word ("192.0.2.10"), or NULL. */
 const xmlNode *vips_find(const xmlNode *element, const char *word);
 

@@ -19,6 +19,24 @@ Created clone vip2-clone and resource vip2 (10.0.0.12).
 $ holdfast --force configure vip 2001:DB8:0::1
 holdfast: address 2001:DB8:0::1 already belongs to resource web
 [3]
+$ holdfast configure vip 10.0.0.10/24 nic=eth0
+Nothing changed.
+$ holdfast --json configure vip 10.0.0.11/24 2001:db8::1/64 advert_int=0.1 id=web
+{
+  "id": "web",
+  "clone": "web-clone"
+}
+$ for words in '' nic=eth1 'nic=eth0 vrid=7' 'nic=eth0 id=other' '10.0.0.99/24 nic=eth0'; do holdfast configure vip 10.0.0.10/24 $words; echo $?; done
+holdfast: address 10.0.0.10 already belongs to resource vip
+3
+holdfast: address 10.0.0.10 already belongs to resource vip
+3
+holdfast: address 10.0.0.10 already belongs to resource vip
+3
+holdfast: address 10.0.0.10 already belongs to resource vip
+3
+holdfast: address 10.0.0.10 already belongs to resource vip
+3
 $ holdfast configure show vip vip-clone web vip2
 clone vip-clone vip \
 	meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true
