@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/balancer.h"
+#include "lib/xml.h"
 
 static const char *const exclusive[] = {"slow", "quick", "after", NULL};
 
@@ -509,26 +510,27 @@ static void a_node_leaves_after_its_probes(struct report *report)
     }
 }
 
+static const char reloadable[] = "<change>" STORY_RESOURCE(
+    "<primitive id='slow' class='ocf' provider='heartbeat' type='Reloadable'>"
+    "<instance_attributes id='params'/><operations>"
+    "<op id='slow-m' name='monitor' interval='1s' timeout='60s'/></operations></primitive>") "</change>";
+
+static const char new_size[] =
+    "<change><create into='params'><nvpair id='size' name='size' value='2'/></create></change>";
+
 /* A reload cancels the monitor, so the transition must not wait for the result of the monitor's first run. */
 static void a_reload_restarts_a_pending_monitor(struct report *report)
 {
-    static const char resource[] = "<change>" STORY_RESOURCE(
-        "<primitive id='slow' class='ocf' provider='heartbeat' type='Reloadable'>"
-        "<instance_attributes id='params'/><operations>"
-        "<op id='slow-m' name='monitor' interval='1s' timeout='60s'/></operations></primitive>") "</change>";
-
     for (uint64_t seed = 1; seed <= 4; seed++) {
         struct cluster *cluster = make(report, 2, seed, without_fencing);
 
         expect_settled(report, cluster);
         slow_everywhere(cluster, "monitor", 4000);
-        expect_done(report, cluster, 0, resource);
+        expect_done(report, cluster, 0, reloadable);
         cluster_elapse(cluster, 6000); /* the probe, the start, and half of the monitor's first run */
         expect(report, cluster_where(cluster, "slow") >= 0, "the resource runs");
         slow_everywhere(cluster, "monitor", 0);
-        expect_done(
-            report, cluster, 0,
-            "<change><create into='params'><nvpair id='size' name='size' value='2'/></create></change>");
+        expect_done(report, cluster, 0, new_size);
         cluster_elapse(cluster, 5000);
         expect(report, cluster_count(cluster, "reload-agent") == 1, "it is reloaded");
         expect(report, cluster_is_settled(cluster), "the transition ends");
@@ -541,7 +543,43 @@ static void a_reload_restarts_a_pending_monitor(struct report *report)
     }
 }
 
+static bool has_completed_start(const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent)
+        if (has_completed_start(child))
+            return true;
+    return strcmp(hf_xml_get_or(parent, "operation_key", ""), "slow_start_0") == 0 &&
+           strcmp(hf_xml_get_or(parent, "op-status", ""), "0") == 0;
+}
+
+/* In the later rounds, the daemon of one node restarts during the reload. */
+static void a_reloading_resource_counts_as_started(struct report *report)
+{
+    for (unsigned round = 0; round < 3; round++) {
+        struct cluster *cluster = make(report, 2, 1 + round, without_fencing);
+        int where;
+
+        expect_settled(report, cluster);
+        expect_done(report, cluster, 0, reloadable);
+        expect_settled(report, cluster);
+        where = cluster_where(cluster, "slow");
+        slow_everywhere(cluster, "reload-agent", 8000);
+        expect_done(report, cluster, 0, new_size);
+        cluster_elapse(cluster, 2000);
+        expect(report, !cluster_is_settled(cluster), "the reload is under way");
+        expect(report, has_completed_start(cluster_cib(cluster, 0)), "the history still has the start");
+        if (round > 0)
+            cluster_kill(cluster, round - 1, 500);
+        expect_settled(report, cluster);
+        expect(report, cluster_where(cluster, "slow") == where, "the resource stays on its node");
+        expect(report, cluster_count(cluster, "stop") == 0, "nothing was stopped");
+        expect(report, *cluster_wrong(cluster) == '\0', "never on two");
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_reloading_resource_counts_as_started),
     STORY(a_reload_restarts_a_pending_monitor),
     STORY(a_node_leaves_after_its_probes),
     STORY(members_are_listed_while_they_agree),

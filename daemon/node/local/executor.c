@@ -123,11 +123,15 @@ static void record(struct node *node, xmlDoc *scratch, const struct operation_re
     history_record(xmlDocGetRootElement(scratch), &place, &entry);
 }
 
+static bool is_reload(const struct operation_result *result)
+{
+    return strncmp(result->op.task, "reload", strlen("reload")) == 0;
+}
+
 /* An agent whose meta-data promises more than it does. */
 static bool is_refused_reload(const struct operation_result *result)
 {
-    return strncmp(result->op.task, "reload", strlen("reload")) == 0 && result->status == RUNNER_DONE &&
-           result->rc == RUNNER_OCF_UNIMPLEMENTED;
+    return is_reload(result) && result->status == RUNNER_DONE && result->rc == RUNNER_OCF_UNIMPLEMENTED;
 }
 
 /* What died with its runner is no failure of the resource, and nobody knows what became of it: this node's state
@@ -135,6 +139,9 @@ static bool is_refused_reload(const struct operation_result *result)
 bool executor_records(const struct operation_result *result)
 {
     if (is_refused_reload(result) || result->status == RUNNER_NOT_CONNECTED)
+        return false;
+    /* A pending reload would replace the start in the history, and the resource would appear to be stopped. */
+    if (is_reload(result) && result->status == RUNNER_PENDING)
         return false;
     return result->op.transition_key != NULL && !result->op.no_record &&
            strcmp(result->op.task, "notify") != 0 && strcmp(result->op.task, "meta-data") != 0 &&
