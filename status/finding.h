@@ -129,6 +129,7 @@ struct finding {
     char *remedy;            /* a command or a short instruction, or NULL */
     enum finding_code cause; /* another finding in the list that explains this one, or FINDING_NONE */
     size_t effect_length;    /* if not 0, the rest of the message only repeats that cause */
+    size_t brief_length;     /* if not 0, this much of the message can stand for the whole in a summary */
     bool fails_check;        /* a risk of the design, which `holdfast check' rejects even at SEVERITY_INFO */
 };
 

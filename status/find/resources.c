@@ -73,8 +73,7 @@ static struct finding *add_outage(struct findings *findings, const struct sched_
         service->is_fence_device || reason->kind == SCHED_CAUSE_TICKET ? SEVERITY_DEGRADED : SEVERITY_DOWN;
 
     if (vip != NULL)
-        return findings_add(findings, FINDING_VIP_NOT_SERVED, severity, vip->id, NULL, "%s is not served",
-                            vip->name);
+        return add_vip_outage(findings, vip, severity);
     return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s is not %s",
                         service->id, service->is_promotable ? "promoted on any node" : "running");
 }

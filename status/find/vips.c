@@ -1,6 +1,18 @@
 /* vips.c - findings about the faults that guards report for VIPs. resources.c tells whether a VIP is served.
  */
+#include <string.h>
+
 #include "status/find/finders.h"
+
+struct finding *add_vip_outage(struct findings *findings, const struct status_vip *vip,
+                               enum finding_severity severity)
+{
+    struct finding *finding = findings_add(findings, FINDING_VIP_NOT_SERVED, severity, vip->id, NULL,
+                                           "%s is not served", vip->name);
+
+    finding->brief_length = strlen(finding->message);
+    return finding;
+}
 
 static bool has_sound_node(const struct status_vip *vip)
 {

@@ -3,6 +3,7 @@
  * The guard keeps such a VIP, so that the loss of a daemon does not stop the service. No monitor result
  * arrives from that node, however, so the coordinator connects to the VIP as a client would. */
 #include "status/find/evidence.h"
+#include "status/find/finders.h"
 #include "status/observed/observed.h"
 #include "status/observed/private.h"
 
@@ -50,9 +51,9 @@ static void add_refusal(const struct observed *observed, const struct fact *fact
 
     if (owner == NULL || findings_find(observed->findings, FINDING_VIP_NOT_SERVED, vip->id, NULL) != NULL)
         return;
-    finding = findings_add(observed->findings, FINDING_VIP_NOT_SERVED, SEVERITY_DOWN, vip->id, NULL,
-                           "%s is not served: %s still has the address, but refuses connections to port %s",
-                           vip->name, owner->name, fact->field[1]);
+    finding = add_vip_outage(observed->findings, vip, SEVERITY_DOWN);
+    finding_append(finding, ": %s still has the address, but refuses connections to port %s", owner->name,
+                   fact->field[1]);
     finding_set_remedy(finding, "run 'systemctl restart corosync holdfastd' on %s, or power it off",
                        owner->name);
 }

@@ -136,6 +136,24 @@ static void a_notice_has_the_cause_and_the_remedy(void **state)
     notice_release(notice);
 }
 
+static void a_subject_omits_why_a_vip_is_not_served(void **state)
+{
+    static const char stored[] =
+        "1\t7\tpending\nno-quorum\tdown\t\t\t\tno quorum\n"
+        "vip-not-served\tdown\tvip\t\t\t192.0.2.10 is not served: a is in standby\t24";
+    HF_CLEANUP(health_clear) struct health adopted = {0}, health = {0};
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    struct notice *notice;
+
+    assert_true(health_adopt(&adopted, stored));
+    text = health_encode(&adopted.reported);
+    assert_string_equal(text, stored);
+    health_observe(&health, &adopted.reported.findings, 0);
+    notice = notice_of("web", &healthy, &health.current);
+    assert_string_equal(notice->subject, "[web] DOWN: no quorum, 192.0.2.10 is not served");
+    notice_release(notice);
+}
+
 static void text_stays_text_in_templates(void **state)
 {
     struct notice *notice = notice_of("<!here>\"{{text}}\n", &down, &healthy);
@@ -220,6 +238,7 @@ int main(void)
         cmocka_unit_test(flapping_is_bounded),
         cmocka_unit_test(a_stored_record_is_continued),
         cmocka_unit_test(a_notice_has_the_cause_and_the_remedy),
+        cmocka_unit_test(a_subject_omits_why_a_vip_is_not_served),
         cmocka_unit_test(text_stays_text_in_templates),
         cmocka_unit_test(webhook_urls_are_masked),
         cmocka_unit_test(only_the_refused_recipient_is_retried),

@@ -18,6 +18,7 @@ static void add_copy(struct findings *list, const struct finding *finding)
                                         finding->node, "%s", finding->message);
 
     copy->cause = finding->cause;
+    copy->brief_length = finding->brief_length;
     if (finding->remedy != NULL)
         finding_set_remedy(copy, "%s", finding->remedy);
 }
@@ -160,6 +161,8 @@ char *health_encode(const struct health_record *record)
         hf_field_put(&text, finding->node);
         hf_field_put(&text, finding->cause == FINDING_NONE ? NULL : finding_code_name(finding->cause));
         hf_field_put(&text, finding->message);
+        if (finding->brief_length > 0)
+            hf_buf_printf(&text, "\t%zu", finding->brief_length);
     }
     return hf_buf_take(&text);
 }
@@ -179,11 +182,17 @@ static void decode_finding(struct findings *list, char *line)
     bool down = strcmp(hf_field_next(&line), finding_severity_name(SEVERITY_DOWN)) == 0;
     const char *subject = hf_field_next(&line), *node = hf_field_next(&line);
     enum finding_code cause = code_named(hf_field_next(&line));
+    struct finding *finding;
+    int64_t brief;
 
-    if (code != FINDING_NONE)
-        findings_add(list, code, down ? SEVERITY_DOWN : SEVERITY_DEGRADED, subject,
-                     *node == '\0' ? NULL : node, "%s", hf_field_next(&line))
-            ->cause = cause;
+    if (code == FINDING_NONE)
+        return;
+    finding = findings_add(list, code, down ? SEVERITY_DOWN : SEVERITY_DEGRADED, subject,
+                           *node == '\0' ? NULL : node, "%s", hf_field_next(&line));
+    finding->cause = cause;
+    if (hf_parse_int64(hf_field_next(&line), &brief) && brief > 0 &&
+        (uint64_t)brief <= strlen(finding->message))
+        finding->brief_length = (size_t)brief;
 }
 
 bool health_adopt(struct health *health, const char *text)

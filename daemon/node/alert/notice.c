@@ -74,14 +74,22 @@ static const struct finding *leading_finding(const struct notice_input *input)
     return &all[0];
 }
 
-/* Shortens a message that exceeds the limit. The explanation after its first clause is left to the body. */
-static void put_brief(struct hf_buf *out, const char *message, size_t limit)
+/* A line that is too long for a subject is cut at a colon, whatever its words are. The body has all of it. */
+static void put_shortened(struct hf_buf *out, const char *message)
 {
-    HF_CLEANUP(hf_freep) char *brief = hf_strdup(message);
-    char *colon = strstr(brief + strcspn(brief, " "), ": "); /* skips a leading "NAME:" */
+    HF_CLEANUP(hf_freep) char *line = hf_strdup(message);
+    char *colon = strstr(line + strcspn(line, " "), ": "); /* skips a leading "NAME:" */
 
-    if (colon != NULL && strlen(brief) > limit)
+    if (colon != NULL && strlen(line) > BRIEF_LENGTH)
         *colon = '\0';
+    hf_field_text(out, line);
+}
+
+static void put_brief(struct hf_buf *out, const struct finding *finding)
+{
+    size_t length = finding->brief_length > 0 ? finding->brief_length : strlen(finding->message);
+    HF_CLEANUP(hf_freep) char *brief = hf_strndup(finding->message, length);
+
     hf_field_text(out, brief);
 }
 
@@ -90,10 +98,10 @@ static void put_problem(struct hf_buf *out, const struct notice_input *input)
     const struct finding *first = leading_finding(input);
     const struct finding *vip = findings_find(input->findings, FINDING_VIP_NOT_SERVED, NULL, NULL);
 
-    put_brief(out, first->message, BRIEF_LENGTH);
+    put_shortened(out, first->message);
     if (vip != NULL && first->code != FINDING_VIP_NOT_SERVED) {
         hf_buf_puts(out, ", ");
-        put_brief(out, vip->message, 0);
+        put_brief(out, vip);
     } else if (input->events->urgent && first->severity != SEVERITY_DOWN) {
         hf_buf_puts(out, ", ");
         hf_field_text(out, input->events->headline);
