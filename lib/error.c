@@ -57,6 +57,23 @@ char *hf_hints_inline(const char *text, char line_break)
     return result;
 }
 
+int hf_length_before_hint(const char *text)
+{
+    const char *at = text;
+
+    while (*at != '\0' && strncmp(at, "\n" HINT, strlen("\n" HINT)) != 0 &&
+           strncmp(at, "; " HINT, strlen("; " HINT)) != 0)
+        at++;
+    return (int)(at - text);
+}
+
+const char *hf_hint_of(const char *text)
+{
+    const char *hint = strstr(text + hf_length_before_hint(text), HINT);
+
+    return hint == NULL ? NULL : hint + strlen(HINT);
+}
+
 struct hf_error *hf_error_new(enum hf_error_kind kind, const char *format, ...)
 {
     va_list arguments;

@@ -8,4 +8,9 @@
  * a single line.  The caller frees the result. */
 char *hf_hints_inline(const char *text, char line_break);
 
+/* These two take a text apart again, whether its hint follows a line break or "; ".  The length is an int
+ * for use with "%.*s".  The hint is borrowed from text, and is NULL if there is none. */
+int hf_length_before_hint(const char *text);
+const char *hf_hint_of(const char *text);
+
 #endif

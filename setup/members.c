@@ -155,7 +155,7 @@ struct hf_error *members_take(void)
     if (error == NULL && (had == NULL || (!plan_agrees(had, before) && !plan_agrees(had, conf))))
         error = hf_error_new(
             HF_REFUSED, COROSYNC_CONF
-            " lists different nodes; try again, and if that fails, copy the correct file to all nodes");
+            " lists different nodes\nhint: try again, and if that fails, copy the correct file to all nodes");
     return error != NULL ? error : files_write(COROSYNC_CONF, conf, length, 0644);
 }
 
@@ -193,8 +193,9 @@ struct hf_error *members_taken(void)
 
     return conf != NULL && plan_agrees(running, conf)
                ? NULL
-               : hf_error_new(HF_REFUSED,
-                              "corosync did not load its new configuration; see 'journalctl -u corosync'");
+               : hf_error_new(
+                     HF_REFUSED,
+                     "corosync did not load its new configuration\nhint: see 'journalctl -u corosync'");
 }
 
 /* Asks corosync for the node id, because corosync.conf may omit it. */

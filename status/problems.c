@@ -5,6 +5,7 @@
 
 #include "daemon/cib/query.h"
 #include "lib/alloc.h"
+#include "lib/error_hint.h"
 #include "proto/attributes.h"
 
 static struct status_problem classify(const xmlNode *state, const struct cib_pair *pair)
@@ -21,8 +22,12 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
         {"guard", FINDING_GUARD_NOT_CONFIGURED},
         {"lock-servers", FINDING_LOCK_SERVERS_NOT_READY},
     };
-    struct status_problem problem = {FINDING_NODE_PROBLEM, pair->suffix, hf_xml_get_or(state, "uname", "?"),
-                                     pair->value};
+    struct status_problem problem = {FINDING_NODE_PROBLEM,
+                                     pair->suffix,
+                                     hf_xml_get_or(state, "uname", "?"),
+                                     pair->value,
+                                     hf_length_before_hint(pair->value),
+                                     hf_hint_of(pair->value)};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
         if (strcmp(codes[i].name, problem.name) == 0)
@@ -30,6 +35,9 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
     if (strncmp(problem.name, NODE_FENCE_TROUBLE, strlen(NODE_FENCE_TROUBLE)) == 0) {
         problem.code = FINDING_FENCE_TEST_FAILED;
         problem.node = problem.name + strlen(NODE_FENCE_TROUBLE);
+        /* The text lists the devices, so more results can follow a hint. */
+        problem.message_length = (int)strlen(problem.text);
+        problem.hint = NULL;
     }
     return problem;
 }

@@ -13,6 +13,8 @@ struct status_problem {
     const char *name; /* the attribute's name without the prefix */
     const char *node; /* the node that has the problem, which need not be the one that reports it */
     const char *text;
+    int message_length; /* of the text without its hint */
+    const char *hint;   /* or NULL */
 };
 
 struct status_problems {

@@ -18,7 +18,7 @@
 #include "daemon/cib/query.h"
 #include "proto/facts/watch.h"
 
-#define SETUP "Run 'holdfast setup NAME' to create a cluster, or 'holdfast join TOKEN' to join one"
+#define SETUP "; hint: run 'holdfast setup NAME' to create a cluster, or 'holdfast join TOKEN' to join one"
 
 enum { LINKS = 8, NODES = 64, NFT_MS = 10000, COROSYNC_PORT = 5405, PROTOCOL_VRRP = 112, LEAST_SERVERS = 3 };
 
@@ -66,9 +66,9 @@ static void add_node(struct survey *survey, const char *host, struct link *link)
         HF_CLEANUP(hf_freep)
         char *text =
             strcmp(host, address) == 0
-                ? hf_asprintf(COROSYNC_CONF " is an example file with the loopback address %s. " SETUP, host)
-                : hf_asprintf(COROSYNC_CONF " names %s, which resolves to the loopback address %s. Correct "
-                                            "/etc/hosts, or use the real address",
+                ? hf_asprintf(COROSYNC_CONF " is an example file with the loopback address %s" SETUP, host)
+                : hf_asprintf(COROSYNC_CONF " names %s, which resolves to the loopback address %s"
+                                            "; hint: correct /etc/hosts, or use the real address",
                               host, address);
 
         SURVEY_FACT(survey, FACT_COROSYNC_CONF, text);
@@ -107,8 +107,8 @@ static void look_at_votes(struct survey *survey, const char *text, int nodes)
     if (nodes == 2 && device == NULL && (two_node == NULL || strcmp(two_node, "0") == 0) &&
         (policy == NULL || strcmp(policy, "ignore") != 0))
         SURVEY_FACT(survey, FACT_COROSYNC_CONF,
-                    COROSYNC_CONF " lacks 'two_node: 1', so the loss of one node ends quorum. Add it and "
-                                  "'wait_for_all: 0' to the quorum section");
+                    COROSYNC_CONF " lacks 'two_node: 1', so the loss of one node ends quorum"
+                                  "; hint: add it and 'wait_for_all: 0' to the quorum section");
 }
 
 /* Adds the interface's MTU and whether it supports multicast. */
@@ -222,7 +222,7 @@ void survey_network(struct survey *survey)
     if (text == NULL && is_arbiter())
         hf_error_free(HF_STEAL(error));
     else if (access(COROSYNC_CONF, F_OK) != 0)
-        SURVEY_FACT(survey, FACT_COROSYNC_CONF, COROSYNC_CONF " does not exist. " SETUP);
+        SURVEY_FACT(survey, FACT_COROSYNC_CONF, COROSYNC_CONF " does not exist" SETUP);
     else if (error != NULL)
         SURVEY_FACT(survey, FACT_COROSYNC_CONF, hf_error_text(error));
     else

@@ -6,6 +6,7 @@
 
 #include "proto/lock/config.h"
 #include "cli/config/hosts.h"
+#include "lib/error_hint.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/phrases.h"
 #include "proto/lock/fault.h"
@@ -67,6 +68,17 @@ static enum lock_fault fault_of(const struct guard_status *status, size_t server
     }
 }
 
+static char *first_hint(const struct guard_status *status)
+{
+    for (size_t i = 0; i < status->server_count; i++) {
+        const char *hint = hf_hint_of(status->servers[i].reason);
+
+        if (hint != NULL)
+            return hf_asprintf("lock server %s: %s", status->servers[i].name, hint);
+    }
+    return NULL;
+}
+
 /* A rejected key takes priority, because newly started servers would reject it too. */
 static char *find_remedy(const struct guard_status *status, const char *key)
 {
@@ -87,7 +99,7 @@ static char *find_remedy(const struct guard_status *status, const char *key)
         else if (!here && key != NULL && key[strspn(key, PLAIN)] == '\0')
             return copy_key(host, key);
     }
-    return start.length > 0 ? hf_buf_take(&start) : NULL;
+    return start.length > 0 ? hf_buf_take(&start) : first_hint(status);
 }
 
 struct why_locks why_locks_read(const struct guard_status *status, const char *key)
@@ -97,12 +109,13 @@ struct why_locks why_locks_read(const struct guard_status *status, const char *k
 
     for (size_t i = 0; i < status->server_count; i++) {
         const struct guard_server *server = &status->servers[i];
+        const char *reason = server->reason[0] != '\0' ? server->reason : "does not answer";
 
         if (is_well(server))
             well++;
         else
-            hf_buf_printf(&text, "%s%s: %s", text.length > 0 ? "; " : "", server->name,
-                          server->reason[0] != '\0' ? server->reason : "does not answer");
+            hf_buf_printf(&text, "%s%s: %.*s", text.length > 0 ? "; " : "", server->name,
+                          hf_length_before_hint(reason), reason);
     }
     if (text.length == 0 || well * 2 > status->server_count)
         return (struct why_locks){0};
@@ -124,8 +137,9 @@ struct why_locks why_locks_ask(void)
     if (error == NULL)
         locks = why_locks_read(&status, config.key);
     else
-        locks = (struct why_locks){.said = hf_strdup(hf_error_text(error)),
-                                   .remedy = hf_strdup("systemctl start holdfast-guard")};
+        locks = (struct why_locks){
+            .said = hf_asprintf("%.*s", hf_length_before_hint(hf_error_text(error)), hf_error_text(error)),
+            .remedy = hf_strdup("systemctl start holdfast-guard")};
     hf_error_free(error);
     guard_status_clear(&status);
     guard_config_free(&config);

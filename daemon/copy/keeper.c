@@ -8,6 +8,7 @@
 #include "proto/copy/seal.h"
 #include "daemon/lease/mutant.h"
 #include "lib/alloc.h"
+#include "lib/error_hint.h"
 
 #define ROUND_SHIFT 16 /* the bits of an opening number below the round are random */
 
@@ -111,6 +112,35 @@ static void close_all(struct keeper *keeper)
     keeper->deadline = INT64_MAX;
 }
 
+#define HINT_ACCEPT_LOSS                                                                                     \
+    "start that node, or discard its changes permanently with 'holdfast cluster accept-loss'"
+
+/* Lists what is wrong with each server, followed by a single hint.  A lost copy determines the hint. */
+static void describe_servers(const struct keeper *keeper, struct hf_buf *out)
+{
+    const char *hint = NULL;
+
+    for (unsigned i = 0; i < keeper->count; i++) {
+        const struct server *server = &keeper->servers[i];
+        const char *why = server->why;
+
+        if (server->link == KEEPER_OLD) {
+            why = "its holdfast-arbiterd is too old to store a copy";
+        } else if (server->link == KEEPER_UP) {
+            if (!server->blank || keeper->established)
+                continue;
+            why = "it lost its copy, and another node may have newer changes";
+            hint = HINT_ACCEPT_LOSS;
+        }
+        hf_buf_printf(out, "%s%s: %.*s", out->length > 0 ? "; " : "", server->name,
+                      hf_length_before_hint(why), why);
+        if (hint == NULL)
+            hint = hf_hint_of(why);
+    }
+    if (hint != NULL)
+        hf_buf_printf(out, "\nhint: %s", hint);
+}
+
 static void tell_end(struct keeper *keeper, enum copy_news news)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf why = {0};
@@ -121,19 +151,7 @@ static void tell_end(struct keeper *keeper, enum copy_news news)
         return;
     }
     begin = copy_begin(&keeper->updates->news, (enum copy_type)news);
-    for (unsigned i = 0; i < keeper->count; i++) {
-        const struct server *server = &keeper->servers[i];
-        bool old = server->link == KEEPER_OLD;
-
-        if (server->link != KEEPER_UP)
-            hf_buf_printf(&why, "%s%s: %s", why.length > 0 ? "; " : "", server->name,
-                          old ? "its holdfast-arbiterd is too old to store a copy" : server->why);
-        else if (server->blank && !keeper->established)
-            hf_buf_printf(&why,
-                          "%s%s: it lost its copy, and another node may have newer changes: start that node, "
-                          "or discard its changes permanently with 'holdfast cluster accept-loss'",
-                          why.length > 0 ? "; " : "", server->name);
-    }
+    describe_servers(keeper, &why);
     hf_put_string(&keeper->updates->news, keeper->why != NULL ? keeper->why : hf_buf_text(&why));
     copy_end(&keeper->updates->news, begin);
     free(HF_STEAL(keeper->why));
@@ -191,9 +209,8 @@ static void establish(struct keeper *keeper)
         if (!server->opened || !is_another(keeper, server))
             continue;
         if (!open_parts(keeper, server, &copy)) {
-            keeper->why =
-                hf_strdup("another node changed it last, with a key that this node does not have: start that "
-                          "node, or discard its changes permanently with 'holdfast cluster accept-loss'");
+            keeper->why = hf_strdup("another node changed it last, with a key that this node does not have\n"
+                                    "hint: " HINT_ACCEPT_LOSS);
             tell_end(keeper, COPY_NEWS_LOST);
             return;
         }

@@ -176,7 +176,8 @@ static int32_t ready(int32_t fd, int32_t events, void *data)
         hf_buf_add(&copies->in, bytes, (size_t)got);
     if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) {
         end_program(copies);
-        tell(copies, (struct node_copy){.what = NODE_COPY_LOST, .why = "holdfast-copy exited; see its log"});
+        tell(copies,
+             (struct node_copy){.what = NODE_COPY_LOST, .why = "holdfast-copy exited\nhint: see its log"});
         return 0;
     }
     while (copies->program != 0 && (size = copy_size(copies->in.data + at, copies->in.length - at)) > 0 &&

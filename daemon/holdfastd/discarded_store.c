@@ -214,10 +214,10 @@ static char *describe(const struct file *file, const struct cib_document *docume
 
     if (seconds != 0 && localtime_r(&seconds, &parts) != NULL)
         strftime(when, sizeof(when), "%F %T", &parts);
-    return hf_asprintf(
-        "the cluster discarded a configuration change that this node had (%s, by %s): 'holdfast configure "
-        "diff " GIVENUP_NAME "%" PRIu64 "' on this node shows what is missing",
-        when, hf_xml_get_or(cib_document_root(document), "update-user", "root"), file->number);
+    return hf_asprintf("the cluster discarded a configuration change that this node had (%s, by %s)\n"
+                       "hint: to see what is missing, run 'holdfast configure diff " GIVENUP_NAME "%" PRIu64
+                       "' on that node",
+                       when, hf_xml_get_or(cib_document_root(document), "update-user", "root"), file->number);
 }
 
 char *discarded_store_trouble(const char *directory)

@@ -92,9 +92,9 @@ static void say_trouble(struct lock_setup *arrange, const char *unreached)
     arrange->troubled = unreached != NULL;
     if (unreached != NULL)
         text = hf_asprintf(
-            "a partition can cause split-brain because there is no lock server at %s: run 'systemctl enable "
-            "--now "
-            "holdfast-arbiterd' on each node%s, and open TCP port 7433 on the nodes%s",
+            "a partition can cause split-brain because there is no lock server at %s\n"
+            "hint: run 'systemctl enable --now holdfast-arbiterd' on each node%s, and open TCP port 7433 on "
+            "the nodes%s",
             unreached, guard_side_arbiter(arrange->guard) == NULL ? "" : ", 'holdfast join' on the arbiter",
             guard_side_arbiter(arrange->guard) == NULL ? "" : " and the arbiter");
     event.trouble.name = "lock-servers";

@@ -370,7 +370,8 @@ static void check_guard_name(struct daemon *daemon, const struct corosync_node *
 
     for (int i = 0; i < count; i++)
         if (nodes[i].id == corosync_self(daemon->corosync) && known != NULL && strcmp(known, nodes[i].name) != 0)
-            text = hf_asprintf("%s calls this node %s, and corosync.conf calls it %s: correct 'node =' there, then "
+            text = hf_asprintf("%s calls this node %s, and corosync.conf calls it %s\n"
+                               "hint: correct 'node =' in the guard's file, then run "
                                "'systemctl restart holdfast-guard holdfastd'",
                                daemon->options.guard_config, known, nodes[i].name);
     say_trouble(daemon, "name", text);
@@ -572,8 +573,8 @@ static void on_request(void *context, uint64_t client, const char *user, const c
     if (daemon->node == NULL) {
         HF_CLEANUP(hf_error_freep)
         struct hf_error *error =
-            hf_error_new(HF_FAILED, "corosync is not running on this machine: start it with "
-                                    "'systemctl start corosync'");
+            hf_error_new(HF_FAILED, "corosync is not running on this machine\n"
+                                    "hint: start it with 'systemctl start corosync'");
 
         reply(daemon, client, error, "");
         return;

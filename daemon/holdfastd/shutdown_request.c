@@ -24,7 +24,8 @@ static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flag
     bool refused = flags == COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST && asked->busy(asked->context);
 
     if (refused)
-        hf_warn("refused to let corosync stop while resources run on this node; use 'holdfast cluster stop'");
+        hf_warn("refused to let corosync stop while resources run on this node\n"
+                "hint: use 'holdfast cluster stop'");
     else
         hf_notice("corosync ends");
     corosync_cfg_replyto_shutdown(handle,

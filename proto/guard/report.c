@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "lib/clock.h"
+#include "lib/error_hint.h"
 #include "lib/writer.h"
 
 #define MS INT64_C(1000000)
@@ -151,6 +152,12 @@ static void write_watchdog(struct hf_writer *writer, const struct guard_watchdog
         hf_write_line(writer, "watchdog: %s (%s)", mode, watchdog->reason);
 }
 
+static void write_hint(struct hf_writer *writer, const char *reason)
+{
+    if (hf_hint_of(reason) != NULL)
+        hf_write_line(writer, "    hint: %s", hf_hint_of(reason));
+}
+
 void guard_write_paths(struct hf_writer *writer, const struct guard_status *status, const char *prefix, bool all)
 {
     if (status->path_count == 0)
@@ -167,12 +174,14 @@ void guard_write_paths(struct hf_writer *writer, const struct guard_status *stat
         hf_write_bool(writer, "active", NULL, path->active);
         hf_write_string(writer, "problem", NULL, path->reason);
         hf_write_end(writer);
-        if (!path->up && (all || server->up))
-            hf_write_line(writer, "%s %s to lock server %s DOWN: %s", prefix, path->address, server->name,
-                          path->reason);
-        else if (all)
+        if (!path->up && (all || server->up)) {
+            hf_write_line(writer, "%s %s to lock server %s DOWN: %.*s", prefix, path->address, server->name,
+                          hf_length_before_hint(path->reason), path->reason);
+            write_hint(writer, path->reason);
+        } else if (all) {
             hf_write_line(writer, "%s %s to lock server %s: %s", prefix, path->address, server->name,
                           path->active ? "active" : "standby");
+        }
     }
     hf_write_end(writer);
 }
@@ -196,8 +205,9 @@ static void write_server(struct hf_writer *writer, const struct guard_server *se
     if (server->up && server->ready_at > now)
         hf_buf_printf(&line, ", grants in %" PRId64 " ms", to_ms(server->ready_at - now));
     if (server->reason[0] != '\0')
-        hf_buf_printf(&line, ": %s", server->reason);
+        hf_buf_printf(&line, ": %.*s", hf_length_before_hint(server->reason), server->reason);
     hf_write_line(writer, "%s", hf_buf_text(&line));
+    write_hint(writer, server->reason);
 }
 
 static void write_lock(struct hf_writer *writer, const struct guard_lock *lock, int64_t now)

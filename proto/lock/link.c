@@ -147,7 +147,7 @@ static void fail_errno(struct link *link, int64_t now, int number)
     bool refused = number == ECONNREFUSED;
 
     fail_with(link, now, refused ? LOCK_FAULT_NOT_LISTENING : LOCK_FAULT_OTHER,
-              hf_asprintf("lock server %s cannot be reached: %s: %s", link->server, strerror(number),
+              hf_asprintf("lock server %s cannot be reached: %s; hint: %s", link->server, strerror(number),
                           refused ? "start holdfast-arbiterd there" : "check that machine and the network to it"));
 }
 
@@ -402,7 +402,7 @@ void link_step(struct link *link, int64_t now, uint32_t ready)
     if ((link->state == CONNECTING || link->state == HANDSHAKING) && now >= link->deadline)
         fail(link, now,
              hf_asprintf(
-                 "lock server %s did not answer within %d ms: check that machine and the network to it",
+                 "lock server %s did not answer within %d ms; hint: check that machine and the network to it",
                  link->server, ATTEMPT_MS));
 }
 

@@ -428,24 +428,25 @@ char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *
 
     ERR_clear_error();
     if (verdict == X509_V_ERR_CERT_HAS_EXPIRED && !client->by_key)
-        return hf_asprintf("the certificate of lock server %s has expired: renew it", server);
+        return hf_asprintf("the certificate of lock server %s has expired; hint: renew it", server);
     if (verdict == X509_V_ERR_CERT_NOT_YET_VALID && !client->by_key)
         return hf_asprintf(
-            "the certificate of lock server %s is not valid yet: check the clocks of both machines", server);
+            "the certificate of lock server %s is not valid yet; hint: check the clocks of both machines", server);
     if (key_refused)
-        return hf_asprintf("lock server %s does not accept this cluster's lock key: compare the key files on both",
+        return hf_asprintf("lock server %s does not accept this cluster's lock key; hint: compare the key files "
+                           "on both machines",
                            server);
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED)
         return hf_asprintf("lock server %s has a certificate that is not valid for that name: %s", server,
                            X509_verify_cert_error_string(verdict));
     if (reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED)
-        return hf_asprintf("lock server %s says that this node's certificate has expired: renew it", server);
+        return hf_asprintf("lock server %s says that this node's certificate has expired; hint: renew it", server);
     if (reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA || reason == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE)
         return hf_asprintf(
-            "lock server %s does not trust the issuer of this node's certificate: check its 'ca'", server);
+            "lock server %s does not trust the issuer of this node's certificate; hint: check its 'ca'", server);
     if (reason == SSL_R_WRONG_VERSION_NUMBER)
         return hf_asprintf(
-            "the service at %s does not use TLS: check the address and port of the lock server", server);
+            "the service at %s does not use TLS; hint: check the address and port of the lock server", server);
     if (code != 0)
         return hf_asprintf("TLS with lock server %s failed: %s", server, ERR_reason_error_string(code));
     return hf_asprintf("lock server %s closed the connection during the handshake", server);

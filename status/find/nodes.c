@@ -127,17 +127,19 @@ void find_node_problems(const struct status_report *report, struct findings *fin
     for (size_t i = 0; i < report->problems.count; i++) {
         const struct status_problem *problem = &report->problems.item[i];
         bool fencing = problem->code == FINDING_FENCE_TEST_FAILED;
-        struct finding *finding =
-            findings_add(findings, problem->code, SEVERITY_DEGRADED,
-                         problem->code == FINDING_NODE_PROBLEM ? problem->name : problem->node, problem->node,
-                         "%s%s %s", problem->node, fencing ? "" : ":", problem->text);
+        struct finding *finding = findings_add(
+            findings, problem->code, SEVERITY_DEGRADED,
+            problem->code == FINDING_NODE_PROBLEM ? problem->name : problem->node, problem->node, "%s%s %.*s",
+            problem->node, fencing ? "" : ":", problem->message_length, problem->text);
 
+        if (problem->hint != NULL)
+            finding_set_remedy(finding, "%s", problem->hint);
         if (problem->code == FINDING_SERVING_ALONE)
             finding_set_remedy(finding,
                                "bring back or replace the missing machines, and never start them "
                                "where they cannot reach %s",
                                problem->node);
-        if (fencing) /* the other texts include their remedies */
+        if (fencing)
             finding_set_remedy(finding, "after fixing the cause, run 'holdfast fence test'");
     }
     if (report->model->maintenance_mode)

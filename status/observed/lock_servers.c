@@ -1,4 +1,5 @@
 /* lock_servers.c - findings about lock servers and the paths to them. Each is reported once for all nodes. */
+#include "lib/error_hint.h"
 #include "proto/conf/guard_conf.h"
 #include "status/observed/private.h"
 
@@ -52,20 +53,23 @@ static enum finding_code cause_on(const struct observed *observed, const char *n
 
 static void add_server(const struct observed *observed, const struct fact *fact)
 {
-    const char *server = fact->field[0];
+    const char *server = fact->field[0], *reason = fact->field[1], *hint = hf_hint_of(reason);
     struct lock_host host = lock_host_of(observed, server);
     HF_CLEANUP(hf_freep) char *title = lock_host_title(host, server);
     char *observers = observers_of(observed, FACT_LOCK_SERVER, server, NULL);
     bool refusing = fact_is(fact, 2, "refusing");
-    struct finding *finding = findings_add(
-        observed->findings, FINDING_LOCK_SERVER_UNREACHABLE, SEVERITY_DEGRADED, server, NULL, "%s %s %s: %s",
-        title, refusing ? "grants no locks to" : "is unreachable from", observers, fact->field[1]);
+    struct finding *finding =
+        findings_add(observed->findings, FINDING_LOCK_SERVER_UNREACHABLE, SEVERITY_DEGRADED, server, NULL,
+                     "%s %s %s: %.*s", title, refusing ? "grants no locks to" : "is unreachable from",
+                     observers, hf_length_before_hint(reason), reason);
 
     finding->nodes = observers;
     if (host.name != NULL && !host.is_arbiter)
         finding->cause = cause_on(observed, host.name);
-    finding_set_remedy(finding, "%srun 'systemctl status holdfast-arbiterd' and 'holdfast check' on %s",
-                       refusing ? "" : "check the network, and ",
+    if (hint == NULL && !refusing)
+        hint = "check the network";
+    finding_set_remedy(finding, "%s%srun 'systemctl status holdfast-arbiterd' and 'holdfast check' on %s",
+                       hint != NULL ? hint : "", hint != NULL ? "; for details, " : "",
                        host.name != NULL ? host.name : "that machine");
 }
 
@@ -76,7 +80,8 @@ static void add_path(const struct observed *observed, const struct fact *fact)
     char *observers = observers_of(observed, FACT_LOCK_PATH, server, address);
     struct finding *finding =
         findings_add(observed->findings, FINDING_LOCK_PATH_DOWN, SEVERITY_DEGRADED, address, NULL,
-                     "path %s to %s is down from %s: %s", address, title, observers, fact->field[2]);
+                     "path %s to %s is down from %s: %.*s", address, title, observers,
+                     hf_length_before_hint(fact->field[2]), fact->field[2]);
 
     finding->nodes = observers;
     finding_set_remedy(finding, "check the cables, switches and firewalls on the network of %s", address);

@@ -1,13 +1,20 @@
 /* network.c - findings about corosync's links, host names, interfaces and firewalls. */
 #include <inttypes.h>
 
+#include "lib/error_hint.h"
 #include "status/observed/private.h"
 
 static void find_configuration(const struct observed *observed, const struct machine *machine)
 {
-    FACTS_EACH (fact, &machine->facts, FACT_COROSYNC_CONF)
-        findings_add(observed->findings, FINDING_COROSYNC_CONFIG_INVALID, SEVERITY_DEGRADED, "corosync.conf",
-                     machine->name, "on %s, %s", machine->name, fact->field[0]);
+    FACTS_EACH (fact, &machine->facts, FACT_COROSYNC_CONF) {
+        const char *text = fact->field[0];
+        struct finding *finding = findings_add(
+            observed->findings, FINDING_COROSYNC_CONFIG_INVALID, SEVERITY_DEGRADED, "corosync.conf",
+            machine->name, "on %s, %.*s", machine->name, hf_length_before_hint(text), text);
+
+        if (hf_hint_of(text) != NULL)
+            finding_set_remedy(finding, "%s", hf_hint_of(text));
+    }
     FACTS_EACH (fact, &machine->facts, FACT_UNKNOWN_HOST) {
         struct finding *finding = findings_add(
             observed->findings, FINDING_HOST_UNKNOWN, SEVERITY_DEGRADED, fact->field[1], machine->name,

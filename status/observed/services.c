@@ -39,10 +39,10 @@ static void find_enabled_units(const struct observed *observed, const struct mac
         if (!observed_matters(observed, machine, resource))
             continue;
         if (*resource == '\0')
-            finding = findings_add(observed->findings, FINDING_UNIT_ALSO_ENABLED, SEVERITY_INFO, unit,
-                                   machine->name,
-                                   "systemd starts %s at boot on %s; disable it if the cluster is to run it",
-                                   unit, machine->name);
+            finding = findings_add(
+                observed->findings, FINDING_UNIT_ALSO_ENABLED, SEVERITY_INFO, unit, machine->name,
+                "systemd starts %s at boot on %s, which is a problem if the cluster is to run it", unit,
+                machine->name);
         else
             finding = findings_add(
                 observed->findings, FINDING_UNIT_ALSO_ENABLED, SEVERITY_DEGRADED, unit, machine->name,

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "lib/error_hint.h"
 #include "proto/guard/report.h"
 
 #define MS INT64_C(1000000)
@@ -23,10 +24,12 @@ static void write_server(struct hf_writer *writer, const struct guard_server *se
     hf_write_string(writer, "problem", NULL, server->reason);
     hf_write_end(writer);
     if (server->reason[0] != '\0')
-        hf_write_line(writer, "  * Lock server %s %s: %s", server->name,
-                      server->up ? "does not grant" : "DOWN", server->reason);
+        hf_write_line(writer, "  * Lock server %s %s: %.*s", server->name,
+                      server->up ? "does not grant" : "DOWN", hf_length_before_hint(server->reason), server->reason);
     else if (!server->up)
         hf_write_line(writer, "  * Lock server %s DOWN", server->name);
+    if (hf_hint_of(server->reason) != NULL)
+        hf_write_line(writer, "    hint: %s", hf_hint_of(server->reason));
 }
 
 /* Where no lease is the right to an address: for how long two nodes may have it, and what ends that. */

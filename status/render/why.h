@@ -7,7 +7,7 @@
 
 struct why_locks {
     char *said;   /* the servers that do not grant the lock, each with its reason; NULL: enough of them do */
-    char *remedy; /* a command to run on this machine, or NULL */
+    char *remedy; /* a command to run on this machine, other advice, or NULL */
 };
 
 /* Writes the section, or the JSON list "why". The text is empty if there are no problems. */

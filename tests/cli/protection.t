@@ -46,3 +46,13 @@ Protection:
 $ holdfast status | grep -A1 '^Node Problems'
 Node Problems:
   * n2: cannot be fenced: pdu: no route
+$ sed -i 's/holdfast-trouble-fencing-n2/holdfast-trouble-disk/; s/cannot be fenced: pdu: no route/the disk is full; hint: free some space/' cib.xml
+$ holdfast status | grep -A1 'disk is full'
+  ! n1: the disk is full
+    hint: free some space
+--
+  * n1: the disk is full
+    hint: free some space
+$ holdfast --json status | grep -A1 '"message".*disk is full'
+      "message": "n1: the disk is full",
+      "remedy": "free some space",

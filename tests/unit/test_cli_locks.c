@@ -36,7 +36,7 @@ static struct guard_status usual(void)
                    ((const char *[]){"10.0.0.1", "10.0.0.2", "10.0.0.9"})[i]);
     }
     guard_copy(status.servers[2].reason, sizeof(status.servers[2].reason),
-               "did not answer within 1000 ms: check that machine and the network to it");
+               "did not answer within 1000 ms; hint: check that machine and the network to it");
     locks[0] =
         (struct guard_lock){.state = LEASE_OWNING, .wanted = true, .token = 7, .until = NOW + 123 * MS};
     guard_copy(locks[0].want.lock, sizeof(locks[0].want.lock), "cluster");
@@ -74,7 +74,7 @@ static void test_servers_and_locks(void **state)
     struct guard_status status = usual();
 
     assert_says(&status, "  * Lock servers: 2 of 3 answer: [ 10.0.0.1 10.0.0.2 ]\n");
-    assert_says(&status, "  * Lock server 10.0.0.9 DOWN: did not answer within 1000 ms: check that machine");
+    assert_says(&status, "  * Lock server 10.0.0.9 DOWN: did not answer within 1000 ms\n    hint: check that machine");
     assert_says(&status, "  * Lock cluster: owned here, term 7, 123 ms left\n");
     assert_says(&status, "  * Lock vip/web: held by n2\n");
     assert_says(&status, "on eth0 (web): closed\n");

@@ -84,6 +84,14 @@ static void test_machines_that_are_off(void **state)
                  "a: does not answer; b: did not answer", NULL);
 }
 
+static void test_hints_are_not_part_of_the_cause(void **state)
+{
+    assert_locks((const char *const[][2]){{"a", "expired; hint: renew it"}, {"b", ""}, {"c", NULL}}, 3,
+                 "a: expired; b: does not answer", "lock server a: renew it");
+    assert_locks((const char *const[][2]){{"a.example", "refused; hint: " LOCK_START_SERVER}}, 1,
+                 "a.example: refused", "ssh root@a.example systemctl start holdfast-arbiterd");
+}
+
 /* The suggested command must be safe to paste into a shell. */
 static void test_a_key_file_with_another_name(void **state)
 {
@@ -114,6 +122,7 @@ int main(void)
         cmocka_unit_test(test_servers_that_are_not_started),
         cmocka_unit_test(test_a_key_that_is_refused),
         cmocka_unit_test(test_machines_that_are_off),
+        cmocka_unit_test(test_hints_are_not_part_of_the_cause),
         cmocka_unit_test(test_a_key_file_with_another_name),
     };
 

@@ -92,7 +92,8 @@ static void test_named_until_seen(void **state)
     expect_trouble(folder, NULL);
     keep(folder, "precious", "configure tag precious: d1");
     keep(folder, "dear", "configure tag dear: d1");
-    expect_trouble(folder, "by alice): 'holdfast configure diff given-up.1'");
+    expect_trouble(folder,
+                   "by alice)\nhint: to see what is missing, run 'holdfast configure diff given-up.1'");
     assert_int_equal(count(folder, "number=\"given-up."), 2);
     assert_int_equal(count(folder, "time=\"1766375000\" version=\"0.46.0\""), 2);
     assert_int_equal(count(folder, "origin=\"configure tag precious: d1\" user=\"alice\""), 1);
@@ -161,7 +162,8 @@ static void test_written_earlier(void **state)
     const char *folder = *state;
 
     write_as(folder, "given-up.1", written, strlen(written));
-    expect_trouble(folder, "by alice): 'holdfast configure diff given-up.1'");
+    expect_trouble(folder,
+                   "by alice)\nhint: to see what is missing, run 'holdfast configure diff given-up.1'");
     assert_int_equal(count(folder, "origin=\"configure tag precious: d1\""), 1);
 }
 

@@ -1,11 +1,13 @@
 /* problems.c - publishes this machine's problems that no resource causes, for status and health.
  *
  * The shell reports them with NODE_TROUBLE.  Each is a transient node attribute, so every member knows it,
- * even when this node is gone.  Members of older versions replicate it unchanged. */
+ * even when this node is gone.  Members of older versions replicate it unchanged.  They also print it as one
+ * line, so the remedy follows "; hint: " and not a line break. */
 #include <string.h>
 
 #include "daemon/cib/query.h"
 #include "daemon/node/base/base.h"
+#include "lib/error_hint.h"
 
 struct problem {
     struct problem *next;
@@ -57,7 +59,7 @@ void problems_take(struct node *node, const char *name, const char *text)
         node_log(node, LOG_ERR, "problem on this node: %s", text);
         node_record(node, (struct event_record){.kind = RECORD_DETAIL});
     } else if (problem->text != NULL) {
-        node_log(node, LOG_NOTICE, "resolved: %s", problem->text);
+        node_log(node, LOG_NOTICE, "resolved: %.*s", hf_length_before_hint(problem->text), problem->text);
     }
     problems_set(node, name, text);
 }
@@ -67,7 +69,7 @@ void problems_set(struct node *node, const char *name, const char *text)
     struct problem *problem = problem_named(node, name);
 
     free(problem->text);
-    problem->text = text == NULL ? NULL : hf_strdup(text);
+    problem->text = text == NULL ? NULL : hf_hints_inline(text, '\n');
     node->problems->compare = true;
 }
 

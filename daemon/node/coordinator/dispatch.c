@@ -181,7 +181,7 @@ void controller_confirm(struct node *node, uint32_t from, const struct node_mess
         .to = from,
         .ticket = message->ticket,
         .rc = HF_REFUSED,
-        .text = "the node is reachable, but its daemon is not running: start holdfastd there",
+        .text = "the node is reachable, but its daemon is not running\nhint: start holdfastd on that node",
     };
 
     if (node->controller == NULL)

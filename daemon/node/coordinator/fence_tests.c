@@ -255,7 +255,7 @@ void fence_tests_yield(struct node *node)
 
     cancel(node);
     answer(node, NULL, HF_REFUSED,
-           "a node is being fenced, which takes priority: see 'holdfast fence history'");
+           "a node is being fenced, which takes priority\nhint: see 'holdfast fence history'");
     if (tests->due < node->now + AFTER_CHANGE_MS)
         tests->due = node->now + AFTER_CHANGE_MS;
 }

@@ -408,8 +408,9 @@ void copies_heard(struct node *node, const struct node_copy *copy)
         if (misses_changes(node, copy->saved)) {
             shut(node);
             copies->again_at = node->now + AGAIN_MS;
-            say(node, "another node has served alone, and only it has the latest configuration: start that "
-                      "node, or discard its changes permanently with 'holdfast cluster accept-loss'");
+            say(node, "another node has served alone, and only it has the latest configuration\n"
+                      "hint: start that node, or discard its changes permanently with "
+                      "'holdfast cluster accept-loss'");
             return;
         }
         say(node, NULL);

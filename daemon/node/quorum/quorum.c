@@ -207,11 +207,10 @@ static void look_for_guard(struct node *node)
     node->quorum->guard_said = say;
     problems_take(node, "guard",
                   say > 0 ? NULL
-                          : "there is no " HF_SYSCONFDIR "/holdfast/guard.conf here, but this cluster uses lock "
-                                                         "servers: this node serves no address, and a partition "
-                                                         "can cause split-brain. Copy the file and its key from "
-                                                         "another node, set 'node =' to this node's name, then run "
-                                                         "'systemctl restart holdfast-guard holdfastd'");
+                          : "there is no " HF_SYSCONFDIR "/holdfast/guard.conf, so this node serves no address and "
+                            "a partition can cause split-brain\n"
+                            "hint: copy the file and its key from another node, set 'node =' to this node's name, "
+                            "then run 'systemctl restart holdfast-guard holdfastd'");
 }
 
 /* Once in each view, and not to members of the first release, which would complain of it. */
@@ -243,9 +242,9 @@ void quorum_look(struct node *node)
     quorum_changed(node);
     if (blind) {
         names = silent_daemons(node);
-        text = hf_asprintf("only %zu of %zu nodes run holdfastd, and the others may have a newer configuration: "
-                           "nothing is started or changed. Start it on %s, or run 'holdfast cluster accept-loss', "
-                           "which may discard their changes",
+        text = hf_asprintf("only %zu of %zu nodes run holdfastd, so nothing is started or changed\n"
+                           "hint: start holdfastd on %s, which may have a newer configuration, or run "
+                           "'holdfast cluster accept-loss', which permanently discards any newer changes",
                            node->n_members, node->n_names, names);
     }
     problems_take(node, "daemons", text);

@@ -67,7 +67,7 @@ within 20 "n1 goes on" alone n1
 check "and changes something" hf n1 configure tag secret: d1
 lab off n1
 check "n2 comes back without what it knew" lab on n2
-waits() { hf n2 status | grep -q 'a key that this node does not have.*accept-loss'; }
+waits() { hf n2 status | grep -A1 'a key that this node does not have$' | grep -q '^ *hint: .*accept-loss'; }
 within 40 "it waits, and status says for whom" waits
 refute "it has no quorum" quorate n2
 check "what would be lost is said" says 'would be lost' hf n2 cluster accept-loss

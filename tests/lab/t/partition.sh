@@ -97,7 +97,7 @@ equal "nothing acknowledged is lost" "" "$(lost n2 n1 n3)"
 story "the others go on without a change that n3 alone has"
 given_up() { hf n3 configure history | awk '/^given-up/ { print $1 }'; }
 gone() { ! on "$1" pgrep -x holdfastd; }
-names_it() { hf n1 status | grep "n3: .*'holdfast configure diff given-up"; }
+names_it() { hf n1 status | grep -A1 'n3: the cluster discarded' | grep "^ *hint: .*'holdfast configure diff given-up"; }
 for r in $(given_up); do hf n3 configure diff "$r" >/dev/null; done # the writers of before may have been cut off, too
 for n in n1 n2; do on $n pkill -STOP -x holdfastd; done
 check "nobody knows whether it is done" exits 5 hf n3 --wait=1 configure tag precious: d1

@@ -147,7 +147,7 @@ lab off arb >/dev/null
 check "$b starts alone, and the arbiter is off" lab on $b
 within 30 "it does not get quorum" not_quorate $b
 within 10 "status says that too few lock servers answer" says_status $b 'Lock servers: 1 of 3 answer.*NOT ENOUGH'
-within 10 "and what to look at" says_status $b 'Lock server 10.77.0.200 DOWN: .*check that machine and the network'
+within 10 "and what to look at" says_any $b 'Lock server 10.77.0.200 DOWN: [^*;]* hint: check that machine and the network'
 sleep 4
 check "it still has none" not_quorate $b
 check "and runs nothing" unmarked $b
@@ -163,7 +163,7 @@ story "what is wrong is said in words"
 a=$(holder) b=$(other $a)
 on $b sh -c 'rm /etc/holdfast/lock-keys/lab.key; holdfast lock-key new lab /etc/holdfast/lock-keys/lab.key
     pkill -KILL -x holdfast-guard; sleep 0.2; /run/lab/init start holdfast-guard' >/dev/null 2>&1
-within 15 "a wrong key" says_status $b 'Lock server 10.77.0.200 DOWN: .*does not accept this cluster.s lock key: compare'
+within 15 "a wrong key" says_any $b 'Lock server 10.77.0.200 DOWN: [^*]*does not accept this cluster.s lock key hint: compare'
 on arb sh -c 'holdfast arbiter status' >"$scratch/arbiter" 2>&1
 check "the arbiter counts who it refused" grep -qiE 'refused.*[1-9]' "$scratch/arbiter"
 check "and prints the same as JSON" sh -c "$(declare -f on); lab exec arb holdfast arbiter status --json | python3 -m json.tool"
@@ -208,12 +208,12 @@ certify good "URI:holdfast://lab/$b" 21000101000000Z
 on $b sh -c 'sed -i "/^key/d" /etc/holdfast/guard.conf
     printf "certificate = /mnt/certs/old.pem\nprivate-key = /mnt/certs/old.key\nca = /mnt/certs/ca.pem\n" >>/etc/holdfast/guard.conf
     pkill -KILL -x holdfast-guard; sleep 0.2; /run/lab/init start holdfast-guard' >/dev/null 2>&1
-within 15 "an expired certificate of this node" says_status $b 'Lock server 10.77.0.200 DOWN: .*says that this node.s certificate has expired: renew it'
+within 15 "an expired certificate of this node" says_any $b 'Lock server 10.77.0.200 DOWN: [^*]*says that this node.s certificate has expired hint: renew it'
 within 10 "the lock server counts who came with one" on arb sh -c 'holdfast arbiter status | grep -iE "expired.*[1-9]|refused.*[1-9]"'
 on $b sh -c 'for f in pem key; do cp /mnt/certs/good.$f /mnt/certs/old.$f; done; pkill -HUP -x holdfast-guard'
 within 15 "renewed" says_status $b 'Lock servers: 3 of 3 answer'
 certify arb IP:10.77.0.200 20240101000000Z && in_use arb
-within 15 "an expired certificate of a lock server" says_status $b 'Lock server 10.77.0.200 DOWN: the certificate of lock server 10.77.0.200[^ ]* has expired: renew it'
+within 15 "an expired certificate of a lock server" says_any $b 'Lock server 10.77.0.200 DOWN: the certificate of lock server 10.77.0.200[^ ]* has expired hint: renew it'
 on $b pkill -KILL -x holdfast-guard
 await_exit $b holdfast-guard
 on $b sh -c 'pkill -HUP -x holdfast-arbite; mkdir /run/nobpf

@@ -168,7 +168,7 @@ back() { # switches n2 on and restores the initial state
 }
 on arb pkill -x holdfast-arbite
 lab off n2 >/dev/null
-within 30 "a lock server that does not run" because q 'no quorum.*10.77.0.200.*start holdfast-arbiterd there'
+within 30 "a lock server that does not run" because q 'no quorum.*10.77.0.200.*Connection refused'
 within 10 "it is started" typed q
 within 60 "the resource runs" q_runs n1
 back
