@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "daemon/holdfastd/corosync.h"
+#include "daemon/holdfastd/vote_deputy.h"
 #include "lib/alloc.h"
+#include "lib/clock.h"
 #include "lib/log.h"
 
 #define MODEL "holdfast"
@@ -28,6 +30,7 @@ struct vote {
     bool connected, cast;
     votequorum_handle_t handle;
     int fd;
+    struct vote_deputy *deputy;
     uint32_t timeout_ms;
     qb_loop_timer_handle timer;
     bool asked; /* the ring is known */
@@ -51,6 +54,7 @@ static void disconnect(struct vote *vote)
     if (!vote->connected)
         return;
     qb_loop_poll_del(vote->loop, vote->fd);
+    vote_deputy_stop(HF_STEAL(vote->deputy));
     votequorum_finalize(vote->handle);
     vote->connected = vote->asked = false;
 }
@@ -63,6 +67,16 @@ static void unregister(struct vote *vote)
     disconnect(vote);
 }
 
+static void brief_deputy(const struct vote *vote)
+{
+    struct vote_brief brief = {.ring = vote->ring, .expires_ms = hf_boottime_ms() + vote->timeout_ms};
+
+    for (size_t i = 0; i < vote->n_nodes; i++)
+        if (vote->holds(vote->context, &vote->nodes[i], 1))
+            brief.owners[brief.n_owners++] = vote->nodes[i];
+    vote_deputy_brief(vote->deputy, &brief);
+}
+
 /* The vote counts for quorum.device.timeout, and is given again before. */
 static void say(struct vote *vote)
 {
@@ -70,6 +84,7 @@ static void say(struct vote *vote)
 
     if (!vote->connected || !vote->asked)
         return;
+    brief_deputy(vote);
     result = votequorum_qdevice_poll(vote->handle, MODEL, vote->cast, vote->ring);
     if (result == CS_ERR_MESSAGE_ERROR)
         return; /* the ring is another already: we are asked about that next */
@@ -141,7 +156,9 @@ static void try_connect(struct vote *vote)
     }
     vote->connected = true;
     hf_notice("registered the lock 'cluster' with votequorum as the quorum device '%s'", MODEL);
-    if (votequorum_trackstart(vote->handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
+    vote->deputy = vote_deputy_start(MODEL);
+    if (vote->deputy == NULL ||
+        votequorum_trackstart(vote->handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
         disconnect(vote);
 }
 
@@ -184,6 +201,7 @@ void vote_refresh(struct vote *vote)
 
     if (vote == NULL || !vote->asked)
         return;
+    brief_deputy(vote);
     cast = vote->holds(vote->context, vote->nodes, vote->n_nodes);
     if (cast == vote->cast)
         return;

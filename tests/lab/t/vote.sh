@@ -47,6 +47,40 @@ within 60 "healed, they are one cluster" whole
 for n in n1 n2; do within 15 "$n is quorate to both" both_say $n yes; done
 check "never both" never_two
 
+story "the other node is powered off while the holder's main loop waits"
+# A request to corosync's configuration map blocks the main thread like this, until the device has voted.
+block_main_thread() { # NODE: until /run/blocked is removed
+    on "$1" python3 -c 'import ctypes, os, subprocess, time
+PTRACE_ATTACH, PTRACE_DETACH, ptrace = 16, 17, ctypes.CDLL(None).ptrace
+pid = int(subprocess.check_output(["pgrep", "-ox", "holdfastd"]))
+assert ptrace(PTRACE_ATTACH, pid, None, None) == 0
+os.waitpid(pid, 0)
+open("/run/blocked", "w").close()
+for _ in range(2000):
+    time.sleep(0.05 if os.path.exists("/run/blocked") else 0)
+ptrace(PTRACE_DETACH, pid, None, None)'
+}
+finished_changes() { lab log "$1" corosync | grep -c 'Completed service synchronization'; }
+has_finished_another() { [ "$(finished_changes "$1")" -gt "$2" ]; }
+device_voted() { # NODE: on the last loss of a node
+    lab log "$1" corosync | awk '/Sync left/ { waits = 1; lost = 0 } waits && /lost contact/ { lost = 1 } /Completed/ { waits = 0 }
+        END { exit lost }'
+}
+a=$(holder) b=$(other $a) before=$(finished_changes $a)
+block_main_thread $a &
+blocker=$!
+within 20 "the main thread is blocked" on $a test -e /run/blocked
+power_off $b
+within 40 "corosync finishes the membership change" has_finished_another $a $before
+check "without giving up on the device" device_voted $a
+on $a rm /run/blocked
+wait $blocker
+within 20 "$a is quorate to both" both_say $a yes
+check "the other is back" lab on $b
+agent $b
+within 60 "they are one cluster" whole
+for n in n1 n2; do within 15 "$n is quorate to both" both_say $n yes; done
+
 story "no lock server but one's own"
 lab cut arb all
 a=$(holder) b=$(other $a)
