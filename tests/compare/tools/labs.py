@@ -35,7 +35,9 @@ class Lab:
 
     def __init__(self, keep: bool):
         self.keep = keep
-        self.command = [TOP / "tests/lab/lab", "--name", f"{os.environ.get('LAB', 'tools')}-{self.product.lower()}"]
+        # A kept lab must be found again. Any other run may have a second one beside it.
+        name = os.environ.get("LAB", "tools" if keep else f"tools-{os.getpid()}")
+        self.command = [TOP / "tests/lab/lab", "--name", f"{name}-{self.product.lower()}"]
         self.on_file = False
 
     def lab(self, *words: str, stdin: bytes = b"") -> Result:
