@@ -105,11 +105,12 @@ within 60 "the arbiter has a copy" on arb sh -c 'find /var/lib/holdfast-arbiter 
 lab off n1 >/dev/null
 within 60 "also when its owner lost power" answers
 check "that one boots" lab on n1
-within 60 "and is there again by itself" two_online n2
+# Until the token times out, n2 alone would report a member from before the power cut.
+for n in n1 n2; do within 60 "and is there again by itself, as $n sees it" online $n n1 n2; done
 
 story "a third node"
 check "a# holdfast setup --nodes 3, on whichever node" hf n2 setup --nodes 3
-node=$(hf n2 setup --nodes 3 | sed -n 's/.*holdfast join \(node@.*\)/\1/p')
+node=$(hf n2 setup --nodes 3 | sed -n 's/.*on another node: .*holdfast join \(node@.*\)/\1/p')
 check "a machine whose name is there already is refused" says 'rename this machine' \
     sh -c "lab exec n3 hostname n1; lab exec n3 holdfast join $node; status=\$?; lab exec n3 hostname n3; exit \$status"
 check "and is as it was" on n3 sh -c '! systemctl is-active corosync && ! [ -e /etc/holdfast/guard.conf ]'
@@ -169,7 +170,7 @@ within 60 "the address answers" answers
 
 story "tokens are good once, for an hour"
 check "a used one is refused, and says by whom" says 'used by n3|cannot connect to TCP port' hf arb join "$node"
-node=$(hf n2 setup --nodes 3 | sed -n 's/.*holdfast join \(node@.*\)/\1/p')
+node=$(hf n2 setup --nodes 3 | sed -n 's/.*on another node: .*holdfast join \(node@.*\)/\1/p')
 on n2 sed -i -E 's/^([0-9a-z]{20} node) [0-9]+/\1 1/' /run/holdfast/tokens
 check "an old one is refused" says 'older than an hour|cannot connect to TCP port' hf arb join "$node"
 finish
