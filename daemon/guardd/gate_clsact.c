@@ -9,26 +9,35 @@
 #include <errno.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 enum { HANDLES = 2 };
 static const uint32_t handles[HANDLES] = {0x4846, 0x4847};
 
-static struct bpf_tc_hook make_hook(int ifindex, enum bpf_tc_attach_point point)
+/* libbpf refuses these structures unless their padding is zero, which neither an initializer nor a copy
+ * guarantees. */
+static void init_hook(struct bpf_tc_hook *hook, int ifindex, enum bpf_tc_attach_point point)
 {
-    return (struct bpf_tc_hook){.sz = sizeof(struct bpf_tc_hook), .ifindex = ifindex, .attach_point = point};
+    memset(hook, 0, sizeof(*hook));
+    hook->sz = sizeof(*hook);
+    hook->ifindex = ifindex;
+    hook->attach_point = point;
 }
 
-static struct bpf_tc_hook make_side(int ifindex, bool in)
-{
-    return make_hook(ifindex, in ? BPF_TC_INGRESS : BPF_TC_EGRESS);
-}
+struct filter {
+    struct bpf_tc_hook hook;
+    struct bpf_tc_opts options;
+};
 
-static struct bpf_tc_opts make_filter(uint32_t handle)
+static void init_filter(struct filter *filter, int ifindex, bool in, uint32_t handle)
 {
-    return (struct bpf_tc_opts){
-        .sz = sizeof(struct bpf_tc_opts), .handle = handle, .priority = CLSACT_PRIORITY};
+    memset(filter, 0, sizeof(*filter));
+    init_hook(&filter->hook, ifindex, in ? BPF_TC_INGRESS : BPF_TC_EGRESS);
+    filter->options.sz = sizeof(filter->options);
+    filter->options.handle = handle;
+    filter->options.priority = CLSACT_PRIORITY;
 }
 
 /* --- queries --- */
@@ -99,10 +108,10 @@ static struct filters list_filters(int ifindex, bool in)
 /* The program that one of our handles has; 0 for none. */
 static uint32_t find_program(int ifindex, bool in, uint32_t handle)
 {
-    struct bpf_tc_hook hook = make_side(ifindex, in);
-    struct bpf_tc_opts filter = make_filter(handle);
+    struct filter filter;
 
-    return bpf_tc_query(&hook, &filter) == 0 ? filter.prog_id : 0;
+    init_filter(&filter, ifindex, in, handle);
+    return bpf_tc_query(&filter.hook, &filter.options) == 0 ? filter.options.prog_id : 0;
 }
 
 uint32_t clsact_look(int ifindex, bool in, bool *behind)
@@ -123,25 +132,28 @@ uint32_t clsact_look(int ifindex, bool in, bool *behind)
 
 int clsact_make(int ifindex)
 {
-    struct bpf_tc_hook hook = make_hook(ifindex, BPF_TC_INGRESS | BPF_TC_EGRESS);
+    struct bpf_tc_hook hook;
 
+    init_hook(&hook, ifindex, BPF_TC_INGRESS | BPF_TC_EGRESS);
     return -bpf_tc_hook_create(&hook);
 }
 
 void clsact_drop(int ifindex)
 {
-    struct bpf_tc_hook hook = make_hook(ifindex, BPF_TC_INGRESS | BPF_TC_EGRESS);
+    struct bpf_tc_hook hook;
 
+    init_hook(&hook, ifindex, BPF_TC_INGRESS | BPF_TC_EGRESS);
     if (list_filters(ifindex, true).count == 0 && list_filters(ifindex, false).count == 0)
         bpf_tc_hook_destroy(&hook);
 }
 
 static int remove_handle(int ifindex, bool in, uint32_t handle)
 {
-    struct bpf_tc_hook hook = make_side(ifindex, in);
-    struct bpf_tc_opts filter = make_filter(handle);
-    int result = -bpf_tc_detach(&hook, &filter);
+    struct filter filter;
+    int result;
 
+    init_filter(&filter, ifindex, in, handle);
+    result = -bpf_tc_detach(&filter.hook, &filter.options);
     /* No such filter, qdisc or interface: nothing to take away. */
     return result == ENOENT || result == EINVAL || result == ENODEV ? 0 : result;
 }
@@ -149,13 +161,13 @@ static int remove_handle(int ifindex, bool in, uint32_t handle)
 int clsact_put_first(int ifindex, bool in, int program)
 {
     int free = find_program(ifindex, in, handles[0]) == 0 ? 0 : 1;
-    struct bpf_tc_hook hook = make_side(ifindex, in);
-    struct bpf_tc_opts filter = make_filter(handles[free]);
+    struct filter filter;
     int result;
 
-    filter.prog_fd = program;
-    filter.flags = BPF_TC_F_REPLACE; /* both are there if a guard was killed between the two steps */
-    result = -bpf_tc_attach(&hook, &filter);
+    init_filter(&filter, ifindex, in, handles[free]);
+    filter.options.prog_fd = program;
+    filter.options.flags = BPF_TC_F_REPLACE; /* both are there if a guard was killed between the two steps */
+    result = -bpf_tc_attach(&filter.hook, &filter.options);
     return result != 0 ? result : remove_handle(ifindex, in, handles[1 - free]);
 }
 

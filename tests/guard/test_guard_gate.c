@@ -376,10 +376,17 @@ static int load_accepting(void)
 
 static void accept_first(bool in, int program)
 {
-    struct bpf_tc_hook hook = {
-        .sz = sizeof(hook), .ifindex = v0(), .attach_point = in ? BPF_TC_INGRESS : BPF_TC_EGRESS};
-    struct bpf_tc_opts filter = {.sz = sizeof(filter), .prog_fd = program, .priority = 1};
+    struct bpf_tc_hook hook;
+    struct bpf_tc_opts filter;
 
+    memset(&hook, 0, sizeof(hook));
+    hook.sz = sizeof(hook);
+    hook.ifindex = v0();
+    hook.attach_point = in ? BPF_TC_INGRESS : BPF_TC_EGRESS;
+    memset(&filter, 0, sizeof(filter));
+    filter.sz = sizeof(filter);
+    filter.prog_fd = program;
+    filter.priority = 1;
     if (by_clsact)
         assert_int_equal(bpf_tc_attach(&hook, &filter), 0);
     else
