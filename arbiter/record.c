@@ -139,6 +139,8 @@ struct hf_error *record_read(const void *data, size_t length, record_visit *visi
     size_t size;
 
     *file = (struct record_file){0};
+    if (length == 0) /* data may be NULL */
+        return NULL;
     while ((size = batch_here(bytes + file->good, length - file->good, &number)) > 0) {
         struct hf_reader reader = hf_reader(bytes + file->good + BATCH_HEADER, size - BATCH_HEADER);
 
