@@ -82,6 +82,14 @@ debian_packages() { # DIR: gets the packages of the build, or those in $HOLDFAST
     fi
 }
 
+# Each start of HAProxy parses all trusted certificates, which takes most of its time.  Needs a private mount namespace.
+trust_one_authority() {
+    local authority bundle=/etc/ssl/certs/ca-certificates.crt
+    [ -f $bundle ] || return 0
+    authority=$(sed '/END CERTIFICATE/q' $bundle)
+    mount -t tmpfs -o mode=755 certs /etc/ssl/certs && echo "$authority" >$bundle
+}
+
 finish() {
     if [ "$skipped" = 0 ]; then
         echo "$passed passed, $failed failed"
