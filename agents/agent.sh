@@ -20,9 +20,9 @@ agent_state_dir() { # AGENT
     echo "${HA_RSCTMP:-/run/resource-agents}/holdfast-$1-$(printf %s "${OCF_RESOURCE_INSTANCE:-default}" | tr -c 'A-Za-z0-9_.-' '_')"
 }
 
-# What the cluster shows as the reason for a result: one line.
+# What the cluster shows as the reason for a result: one line. A "hint:" line is joined with a semicolon.
 exit_reason() {
-    printf 'ocf-exit-reason:%s\n' "$(printf %s "$*" | tr '\n\t' '  ')" >&2
+    printf 'ocf-exit-reason:%s\n' "$(printf %s "$*" | tr '\n\t' '  ' | sed 's/\([^;]\) hint: /\1; hint: /')" >&2
 }
 
 log_info() { printf 'INFO: %s\n' "$*" >&2; }

@@ -53,7 +53,7 @@ digest() {
 
 validate_shared() {
     if ! command -v "$OCF_RESKEY_binary" >/dev/null; then
-        exit_reason "there is no program $OCF_RESKEY_binary: install $program_name"
+        exit_reason "there is no program $OCF_RESKEY_binary; hint: install $program_name"
         return $OCF_ERR_INSTALLED
     fi
     if [ "$OCF_RESKEY_ip_nonlocal_bind" != auto ] && ! is_boolean "$OCF_RESKEY_ip_nonlocal_bind"; then

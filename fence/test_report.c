@@ -291,7 +291,7 @@ xmlNode *fence_test_report(const struct fence_test *test)
     if (test->only_device != NULL && report->children == NULL) {
         passed = false;
         hf_xml_setf(hf_xml_add(report, "note"), "text",
-                    "%s is not used for any node: check its pcmk_host_list and the fencing topology",
+                    "%s is not used for any node; hint: check its pcmk_host_list and the fencing topology",
                     test->only_device->id);
     }
     set_bool(report, "passed", passed);

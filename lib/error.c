@@ -74,6 +74,14 @@ const char *hf_hint_of(const char *text)
     return hint == NULL ? NULL : hint + strlen(HINT);
 }
 
+char *hf_hint_on_own_line(const char *line)
+{
+    const char *hint = hf_hint_of(line);
+
+    return hint == NULL ? hf_strdup(line)
+                        : hf_asprintf("%.*s\n" HINT "%s", hf_length_before_hint(line), line, hint);
+}
+
 struct hf_error *hf_error_new(enum hf_error_kind kind, const char *format, ...)
 {
     va_list arguments;

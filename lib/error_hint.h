@@ -8,6 +8,9 @@
  * a single line.  The caller frees the result. */
 char *hf_hints_inline(const char *text, char line_break);
 
+/* Reverses hf_hints_inline() for a line that another program wrote.  The caller frees the result. */
+char *hf_hint_on_own_line(const char *line);
+
 /* These two take a text apart again, whether its hint follows a line break or "; ".  The length is an int
  * for use with "%.*s".  The hint is borrowed from text, and is NULL if there is none. */
 int hf_length_before_hint(const char *text);

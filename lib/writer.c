@@ -197,6 +197,19 @@ void hf_write_line(struct hf_writer *writer, const char *format, ...)
     hf_write_lines(writer, line);
 }
 
+void hf_write_with_hint(struct hf_writer *writer, const char *indent, const char *format, ...)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = hf_vasprintf(format, arguments);
+    va_end(arguments);
+    hf_write_line(writer, "%.*s", hf_length_before_hint(text), text);
+    if (hf_hint_of(text) != NULL)
+        hf_write_line(writer, "%shint: %s", indent, hf_hint_of(text));
+}
+
 void hf_write_lines(struct hf_writer *writer, const char *text)
 {
     if (writer->format != HF_WRITER_TEXT)

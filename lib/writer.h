@@ -42,7 +42,11 @@ void hf_write_bool(struct hf_writer *writer, const char *key, const char *label,
 
 /* Text only: a line (the line end is added).  A line break in an argument becomes '?'. */
 void hf_write_line(struct hf_writer *writer, const char *format, ...) HF_PRINTF(2, 3);
-/* The same for a text whose line breaks are Holdfast's own. */
+/* Writes a line like hf_write_line(). A hint at its end (lib/error_hint.h) gets a line of its own, which
+ * begins with indent. */
+void hf_write_with_hint(struct hf_writer *writer, const char *indent, const char *format, ...)
+    HF_PRINTF(3, 4);
+/* Writes a text whose line breaks are Holdfast's own. */
 void hf_write_lines(struct hf_writer *writer, const char *text);
 /* The beginning of a line.  colour is an escape sequence, or NULL. */
 void hf_write_coloured(struct hf_writer *writer, const char *colour, const char *text);

@@ -132,7 +132,8 @@ static struct hf_error *lock_server_launch(const struct arbiter_config *config)
     if (number != 0)
         return hf_error_errno(number, "cannot start " PROGRAM);
     return hf_error_wrap(lock_server_reload(config, DETACHED_WAIT_MS),
-                         "the lock server did not start (run 'holdfast-arbiterd -f' to see why)");
+                         "the lock server did not start\n"
+                         "hint: run 'holdfast-arbiterd -f' to see why");
 }
 
 static struct hf_error *lock_server_start_alone(const struct arbiter_config *config, bool *unsupervised)

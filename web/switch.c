@@ -217,7 +217,8 @@ static struct hf_error *switch_describe(char **state)
     if (error == NULL && config.tls)
         error = certificate_provide(&config, &fingerprint);
     if (error == NULL && switch_find() == 0)
-        error = hf_error_new(HF_FAILED, "holdfast-webd is not running (see 'journalctl -t holdfast-webd')");
+        error = hf_error_new(HF_FAILED, "holdfast-webd is not running\n"
+                                        "hint: see 'journalctl -t holdfast-webd'");
     if (error != NULL)
         return error;
     if (all)

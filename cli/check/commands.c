@@ -107,11 +107,11 @@ static char *text_for(const struct pair *pair)
     const char *command = hf_xml_get_or(pair->command, "id", ""), *vip = hf_xml_get_or(pair->vip, "id", "");
 
     if (has_hooks(pair->vip, scope_of(pair)))
-        return hf_asprintf("%s runs commands where the VIP %s is, although the VIP has hooks; delete it once "
-                           "the hooks cover its commands",
-                           command, vip);
-    return hf_asprintf("%s runs commands where the VIP %s is, and they can be a minute late; convert them to "
-                       "hooks once all nodes are upgraded",
+        return hf_asprintf(
+            "%s runs commands where the VIP %s is, although the VIP has hooks that should replace it",
+            command, vip);
+    return hf_asprintf("%s runs commands where the VIP %s is, and they can be a minute late, unlike the "
+                       "hooks that upgraded nodes provide",
                        command, vip);
 }
 

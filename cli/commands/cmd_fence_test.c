@@ -140,8 +140,10 @@ static void write_report(struct hf_writer *writer, const xmlNode *report)
         write_node(writer, nodes[i]);
     hf_write_end(writer);
     hf_write_list(writer, "notes");
-    HF_XML_EACH (note, report, "note")
-        hf_write_string(writer, NULL, "Note", hf_xml_get(note, "text"));
+    HF_XML_EACH (note, report, "note") {
+        hf_write_string(writer, NULL, NULL, hf_xml_get(note, "text"));
+        hf_write_with_hint(writer, "", "Note: %s", hf_xml_get_or(note, "text", "-"));
+    }
     hf_write_end(writer);
 }
 

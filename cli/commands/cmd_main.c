@@ -175,7 +175,7 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
 static void write_warning(struct hf_writer *writer, const char *text)
 {
     hf_write_string(writer, NULL, NULL, text);
-    hf_write_line(writer, "warning: %s", text);
+    hf_write_with_hint(writer, "", "warning: %s", text);
 }
 
 static void write_doubt(struct hf_writer *writer, struct hf_error *error)

@@ -28,12 +28,10 @@ static struct hf_error *ask_agent(const char *action, const char *address, char 
         pairs[i + 1] = options[i];
     error = agent_call(&agent, action, instance, pairs, count + 1, &result);
     if (error == NULL && result.code != 0) {
-        static const char mark[] = "ocf-exit-reason:";
-        const char *words = hf_buf_text(&result.errors), *reason = strstr(words, mark);
+        const char *words = hf_buf_text(&result.errors);
+        HF_CLEANUP(hf_freep) char *reason = agent_exit_reason(words, words);
 
-        reason = reason != NULL ? reason + strlen(mark) : words;
-        error =
-            hf_error_new(result.code == 6 ? HF_USAGE : HF_FAILED, "%.*s", (int)strcspn(reason, "\n"), reason);
+        error = hf_error_new(result.code == 6 ? HF_USAGE : HF_FAILED, "%s", reason);
     }
     if (error == NULL && output != NULL)
         *output = hf_buf_take(&result.output);

@@ -269,7 +269,6 @@ static struct hf_error *check_value(const struct agent_name *name, const xmlNode
                                     const char *parameter, const char *value)
 {
     enum { PAIRS_MOST = 100, CONFIGURED_WRONGLY = 6 };
-    static const char mark[] = "ocf-exit-reason:";
     char *pairs[PAIRS_MOST];
     size_t count = 0;
     struct program_result result;
@@ -285,10 +284,10 @@ static struct hf_error *check_value(const struct agent_name *name, const xmlNode
     hf_error_free(error);
     error = NULL;
     if (result.code == CONFIGURED_WRONGLY) {
-        const char *reason = strstr(hf_buf_text(&result.errors), mark);
+        HF_CLEANUP(hf_freep)
+        char *reason = agent_exit_reason(hf_buf_text(&result.errors), "the agent rejects this value");
 
-        reason = reason != NULL ? reason + strlen(mark) : "the agent rejects this value";
-        error = hf_error_new(HF_REFUSED, "%.*s", (int)strcspn(reason, "\n"), reason);
+        error = hf_error_new(HF_REFUSED, "%s", reason);
     }
     program_result_free(&result);
     while (count > 0)

@@ -10,6 +10,7 @@
 #include "lib/process/program.h"
 #include "lib/buf.h"
 #include "lib/child.h"
+#include "lib/error_hint.h"
 #include "lib/xml.h"
 
 static const char *ocf_root(void)
@@ -310,7 +311,14 @@ struct hf_error *agent_call(const struct agent_name *name, const char *action, c
     return error;
 }
 
-#define REASON "ocf-exit-reason:"
+char *agent_exit_reason(const char *output, const char *otherwise)
+{
+    static const char mark[] = "ocf-exit-reason:";
+    const char *found = strstr(output, mark), *reason = found != NULL ? found + strlen(mark) : otherwise;
+    HF_CLEANUP(hf_freep) char *line = hf_strndup(reason, strcspn(reason, "\n"));
+
+    return hf_hint_on_own_line(line);
+}
 
 struct hf_error *agent_validate(const struct agent_name *name, const char *resource, char *const *pairs,
                                 size_t count)
@@ -325,16 +333,11 @@ struct hf_error *agent_validate(const struct agent_name *name, const char *resou
         return hf_error_new(HF_REFUSED, "agents of class '%s' cannot check parameters", name->class);
     error = agent_call(name, "validate-all", resource, pairs, count, &result);
     if (error == NULL && result.code != 0) {
-        const char *words =
-                       result.errors.length > 0 ? hf_buf_text(&result.errors) : hf_buf_text(&result.output),
-                   *reason = strstr(words, REASON); /* what else a program says comes before it */
+        const char *words = hf_buf_text(result.errors.length > 0 ? &result.errors : &result.output);
+        HF_CLEANUP(hf_freep) char *reason = agent_exit_reason(words, words);
 
-        if (reason != NULL)
-            words = reason + strlen(REASON);
-
-        error = hf_error_new(HF_REFUSED, "validate-all exited with status %d (%s)%s%.*s", result.code,
-                             exit_text(result.code), *words != '\0' ? ": " : "", (int)strcspn(words, "\n"),
-                             words);
+        error = hf_error_new(HF_REFUSED, "validate-all exited with status %d (%s)%s%s", result.code,
+                             exit_text(result.code), *reason != '\0' ? ": " : "", reason);
     }
     program_result_free(&result);
     return hf_error_wrap(error, "agent %s", what);

@@ -30,6 +30,9 @@ struct hf_error *agent_metadata(const struct agent_name *name, xmlDoc **metadata
  * (NAME=VALUE), as program_run() does. */
 struct hf_error *agent_call(const struct agent_name *name, const char *action, const char *resource,
                             char *const *pairs, size_t count, struct program_result *result) HF_MUST_CHECK;
+/* Returns the exit reason in an agent's output, or else the first line of otherwise. A hint in it is moved to
+ * a second line. The caller frees the result. */
+char *agent_exit_reason(const char *output, const char *otherwise);
 /* Has the agent check parameters (NAME=VALUE) on this machine, by its action validate-all: HF_REFUSED with
  * what it says. Only of class ocf. */
 struct hf_error *agent_validate(const struct agent_name *name, const char *resource, char *const *pairs,

@@ -95,6 +95,16 @@ static void take_lines(struct balancer *balancer, const char *text)
     }
 }
 
+/* The length of a program's first message, with its hint. */
+static int message_length(const char *said)
+{
+    size_t length = strcspn(said, "\n");
+
+    if (strncmp(said + length, "\nhint: ", strlen("\nhint: ")) == 0)
+        length += 1 + strcspn(said + length + 1, "\n");
+    return (int)length;
+}
+
 /* Lets holdfast-checkd parse the statement, so that this program need not link the libraries of the health
  * checks. */
 static struct hf_error *ask_program(struct balancer *balancer, const char *statement)
@@ -114,8 +124,8 @@ static struct hf_error *ask_program(struct balancer *balancer, const char *state
     if (strncmp(said, "holdfast-checkd: ", strlen("holdfast-checkd: ")) == 0)
         said += strlen("holdfast-checkd: ");
     if (error == NULL && result.code != 0)
-        error = hf_error_new(result.code == HF_USAGE ? HF_USAGE : HF_REFUSED, "%.*s",
-                             (int)strcspn(said, "\n"), said);
+        error =
+            hf_error_new(result.code == HF_USAGE ? HF_USAGE : HF_REFUSED, "%.*s", message_length(said), said);
     if (error == NULL)
         take_lines(balancer, hf_buf_text(&result.output));
     program_result_free(&result);

@@ -249,7 +249,7 @@ static void tell_agent(const struct export *export, const xmlNode *agent)
     HF_CLEANUP(hf_freep)
     char *text = hf_asprintf("Pacemaker cannot run ocf:holdfast:%s%s%s", type,
                              is(type, "VIP") ? "" : " without Holdfast's package",
-                             replaceable && !export->plain ? "; use --plain to convert it" : "");
+                             replaceable && !export->plain ? "\nhint: use --plain to convert it" : "");
 
     tell(export, agent, text);
 }

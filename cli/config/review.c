@@ -188,7 +188,8 @@ static struct hf_error *review_role(const xmlNode *colocation, const char *id, c
     if (clone == NULL || !cib_is_promotable(clone) || !resource_is_vip(clone))
         return NULL;
     return hf_error_new(HF_REFUSED,
-                        "colocation %s: %s runs on every node; use %s:Promoted for the node that has the VIP",
+                        "colocation %s: %s runs on every node\n"
+                        "hint: use %s:Promoted for the node that has the VIP",
                         hf_xml_get_or(colocation, "id", ""), id, id);
 }
 

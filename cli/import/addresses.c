@@ -95,7 +95,7 @@ static const char *take_address_words(struct import *import, struct import_item 
         {"label", 2, IMPORT_MISSING,
          "labels are not supported: 'ip address' shows the address, but ifconfig does not"},
         {"peer", 2, IMPORT_MISSING,
-         "peer addresses are not supported: add a route to the peer in virtual_routes"},
+         "peer addresses are not supported; hint: add a route to the peer in virtual_routes"},
         {"brd", 2, IMPORT_MISSING, BROADCAST},
         {"broadcast", 2, IMPORT_MISSING, BROADCAST},
         {"scope", 2, IMPORT_MISSING, "the scope cannot be set: it is global, or link for an fe80:: address"},
@@ -185,7 +185,7 @@ static void take_address(struct vip *vip, struct import_item *item)
     if (strcmp(vip->addresses[vip->count - 1].nic, "lo") == 0)
         import_look(vip->import, item,
                     "an address on lo answers on every interface, but split-brain is prevented only on "
-                    "advert_nic: check that advert_nic is the interface by which clients reach it");
+                    "advert_nic; hint: check that advert_nic is the interface by which clients reach it");
     if (vip->twin != NULL && !import_has_address(vip->twin, text))
         import_look(vip->import, item,
                     "%s is only in this file, not in %s: under keepalived it did not fail over",
@@ -383,7 +383,7 @@ static void put_vrid(struct vip *vip, struct hf_buf *parameters)
         import_look(
             import, vmac,
             "'%s' is not kept: Holdfast names the interface itself and uses the standard MAC address; "
-            "check firewall rules that use them",
+            "hint: check firewall rules that use them",
             import_item_rest(import->arena, vmac, 1));
     if (vmac != NULL) {
         hf_buf_puts(parameters, " use_vmac=true");
@@ -586,7 +586,7 @@ static void name_own_nic(struct vip *vip)
     import_is(vip->import, own, IMPORT_DONE, "nic=%s", vip->nic);
     import_look(vip->import, own,
                 "the other machine uses a different interface, but a VIP without an address uses %s on every "
-                "node: set nic for the other node with a rule on #uname",
+                "node; hint: set nic for the other node with a rule on #uname",
                 vip->nic);
 }
 

@@ -217,7 +217,7 @@ static void put_tls(struct writer *writer)
         import_is(writer->import, authority, IMPORT_IGNORED,
                   "keepalived never verifies a server's certificate");
         import_look(writer->import, authority,
-                    "%s, so the imported checks do not either; add 'ca FILE' to a check to verify it",
+                    "%s, so the imported checks do not either; hint: add 'ca FILE' to a check to verify it",
                     authority->note);
     }
     put_one(writer, writer->check, "sni_name", "sni");

@@ -67,10 +67,10 @@ static void take_command(void *context, struct script *script, const struct scri
                    hf_error_new(HF_REFUSED,
                                 "%s is not imported; it works unchanged after 'holdfast tools on'", program));
     } else if (hides_program(command)) {
-        replay_end(replay, hf_error_new(
-                               HF_REFUSED,
-                               "the commands that '%s' runs cannot be imported; write them out in the script",
-                               program));
+        replay_end(replay, hf_error_new(HF_REFUSED,
+                                        "the commands that '%s' runs cannot be imported; "
+                                        "hint: write them out in the script",
+                                        program));
     } else {
         import_is(replay->import, replay->item, IMPORT_IGNORED, "it is not a crm or pcs command");
     }
@@ -140,8 +140,8 @@ static void drop_strangers(struct replay *replay, xmlNode *nodes)
             continue;
         look_at_object(replay, node,
                        hf_arena_printf(replay->import->arena,
-                                       "node %s is not in this cluster and is left out; to keep its "
-                                       "settings, add --map-node %s=NODE",
+                                       "node %s is not in this cluster and is left out; "
+                                       "hint: to keep its settings, add --map-node %s=NODE",
                                        name, name));
         hf_xml_remove(node);
     }

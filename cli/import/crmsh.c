@@ -77,7 +77,7 @@ static const struct replay_command commands[] = {
     {"node attribute", change_node, "attributes"},
     {"node utilization", change_node, "utilization"},
     {"node standby|online|maintenance|ready", NULL,
-     "an import does not change node states; use 'holdfast node'"},
+     "an import does not change node states; hint: use 'holdfast node'"},
     {"cluster|corosync", NULL, REPLAY_SETS_UP},
     {"cib", NULL, REPLAY_AT_ONCE},
     {"status|ra|options|history|report|help", NULL, REPLAY_LOOKS},

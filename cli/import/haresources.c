@@ -70,7 +70,7 @@ static const struct {
     {"realtime", "Holdfast sets the priority of its own processes", IMPORT_NEEDLESS},
     {"rtprio", "Holdfast sets the priority of its own processes", IMPORT_NEEDLESS},
     {"nice_failback", "it was replaced by auto_failback", IMPORT_NEEDLESS},
-    {"watchdog", "the guard manages the watchdog; see holdfast-guard(8)", IMPORT_NEEDLESS},
+    {"watchdog", "the guard manages the watchdog; hint: see holdfast-guard(8)", IMPORT_NEEDLESS},
     {"apiauth", "see doc/access.md for access control", IMPORT_NEEDLESS},
     {"crm", "haresources defines the resources", IMPORT_NEEDLESS},
     {"pacemaker", "haresources defines the resources", IMPORT_NEEDLESS},
@@ -468,7 +468,10 @@ static void write_service(struct line *line, struct import_item *item, const cha
                   !has_unit && has_script ? "lsb" : "systemd", name);
     add_member(line, item, id);
     if (!has_unit && !has_script)
-        import_look(import, item, "there is no service %s on this machine: install it on every node", name);
+        import_look(import, item,
+                    "there is no service %s on this machine; "
+                    "hint: install it on every node",
+                    name);
 }
 
 static void take_resource(struct line *line, struct import_item *item)
@@ -484,8 +487,8 @@ static void take_resource(struct line *line, struct import_item *item)
     } else if (strcmp(parts[0], "drbddisk") == 0) {
         if (*parts[1] == '\0')
             import_look(import, item,
-                        "drbddisk without an argument means all DRBD resources: only r0 is imported, so add "
-                        "any others");
+                        "drbddisk without an argument means all DRBD resources: only r0 is imported; "
+                        "hint: add any others");
         write_drbd(line, item, *parts[1] == '\0' ? "r0" : parts[1]);
     } else if (strcmp(parts[0], "SendArp") == 0) {
         import_is(import, item, IMPORT_NEEDLESS, "the address is announced automatically");

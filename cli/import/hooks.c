@@ -122,7 +122,7 @@ static void put_arguments(struct import *import, const struct block *block, cons
     hf_buf_printf(value, "priority=%ld ", priority);
     if (import->peer == NULL)
         import_look(import, item,
-                    "its last argument is the priority %ld on every node; to keep the other machine's "
+                    "its last argument is the priority %ld on every node; hint: to keep the other machine's "
                     "priority, name its file with --peer",
                     priority);
 }

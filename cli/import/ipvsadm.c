@@ -406,7 +406,7 @@ static void take_command(void *context, struct script *script, const struct scri
         import_is(import, item, IMPORT_DONE, "interpreted as shell syntax");
     else if (command->place.unknown != NULL && may_be_rule)
         import_leave_out(import, item,
-                         "the value of %s is unknown: write it out, or set it in the environment",
+                         "the value of %s is unknown; hint: write it out, or set it in the environment",
                          command->place.unknown);
     else if (strcmp(program, "ipvsadm-restore") == 0 || (is_rule && rule.command == RESTORE))
         restore(table, item, command);

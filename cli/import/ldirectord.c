@@ -63,7 +63,9 @@ static const struct keyword {
     {.name = "smtp", .scope = BOTH},
     {"emailalertfreq", BOTH, TEXT, MAILS, IMPORT_MISSING},
     {"emailalertstatus", BOTH, TEXT, MAILS, IMPORT_MISSING},
-    {"maintenancedir", GLOBAL, TEXT, "maintenance files are not supported; run 'holdfast ipvs maintenance'",
+    {"maintenancedir", GLOBAL, TEXT,
+     "maintenance files are not supported; "
+     "hint: run 'holdfast ipvs maintenance'",
      IMPORT_MISSING},
     {"execute", GLOBAL, TEXT, "import the other configuration separately", IMPORT_MISSING},
     {"callback", GLOBAL, TEXT, "no command runs after a change; " CLUSTER_WIDE, IMPORT_MISSING},

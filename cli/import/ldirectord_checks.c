@@ -149,7 +149,7 @@ static void write_database(struct check *check, const struct protocol *protocol)
     put(check, "password", value_of(check, "passwd"));
     put(check, "database", value_of(check, "database"));
     look(check, "request",
-         "the check logs in, but does not run the query; use 'check command' if the query matters");
+         "the check logs in, but does not run the query; hint: use 'check command' if the query matters");
 }
 
 static void write_plain(struct check *check, const struct protocol *protocol)
@@ -162,7 +162,7 @@ static void write_greeting(struct check *check, const struct protocol *protocol)
     write_plain(check, protocol);
     if (*value_of(check, "login") != '\0' || strcmp(protocol->name, "ftp") == 0)
         look(check, "login",
-             "the check reads the greeting, but does not log in; use 'check command' for more");
+             "the check reads the greeting, but does not log in; hint: use 'check command' for more");
 }
 
 static void write_port_only(struct check *check, const struct protocol *protocol)
@@ -170,7 +170,8 @@ static void write_port_only(struct check *check, const struct protocol *protocol
     hf_buf_puts(&check->text, is_udp(check) ? "udp" : "tcp");
     look(check, "service",
          hf_arena_printf(check->import->arena,
-                         "Holdfast has no %s check and only tests the port; use 'check command' for more",
+                         "Holdfast has no %s check and only tests the port; "
+                         "hint: use 'check command' for more",
                          protocol->name));
 }
 

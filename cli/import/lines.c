@@ -261,7 +261,9 @@ static void take_condition(struct reader *reader, const char *line, const char *
                  "placeholder that was not filled in");
     else if (same == others)
         put_line(reader, line, IMPORT_NEEDLESS,
-                 hf_arena_printf(reader->arena, "not for this machine, whose id is '%s' (set it with --id)",
+                 hf_arena_printf(reader->arena,
+                                 "not for this machine, whose id is '%s'; "
+                                 "hint: set it with --id",
                                  reader->id));
     else
         return;

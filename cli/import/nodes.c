@@ -177,14 +177,15 @@ static const char *find_doubt(const struct renaming *renaming, const xmlNode *el
 
     if (hf_xml_is(element, "primitive") && strcmp(hf_xml_get_or(element, "class", ""), "stonith") == 0)
         return hf_arena_printf(renaming->arena,
-                               "fence device %s keeps its address and ports: check that it fences the right "
+                               "fence device %s keeps its address and ports; "
+                               "hint: check that it fences the right "
                                "machine under the new node name",
                                hf_xml_get_or(element, "id", ""));
     if (hf_xml_get(element, "target-pattern") != NULL)
         return hf_arena_printf(renaming->arena, "check that the pattern '%s' matches the new node names",
                                hf_xml_get(element, "target-pattern"));
     if (hf_xml_is(element, "expression") && strcmp(name, "#id") == 0)
-        return "a rule compares #id: check it against the ids of the new nodes";
+        return "a rule compares #id; hint: check it against the ids of the new nodes";
     if (lists_nodes(name) || strcmp(name, "#uname") == 0)
         return NULL;
     old = old_name_in(renaming, hf_xml_get_or(element, "value", ""));

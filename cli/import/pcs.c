@@ -35,7 +35,8 @@ static struct hf_error *set_options(struct replay *replay, const char *statement
 
     if (replay_take(replay, "set"))
         return hf_error_new(HF_REFUSED,
-                            "named sets are not imported; create one with 'holdfast configure %s ID: ...'",
+                            "named sets are not imported; "
+                            "hint: create one with 'holdfast configure %s ID: ...'",
                             statement);
     replay_take(replay, "update");
     for (const char *name, *value; replay_pair(replay, &name, &value);)
@@ -165,7 +166,7 @@ static const struct replay_command commands[] = {
     {"status|config|", NULL, REPLAY_LOOKS},
     {"cluster cib|cib-upgrade|verify", NULL, REPLAY_AT_ONCE},
     {"node|cluster standby|unstandby|maintenance|unmaintenance", NULL,
-     "an import does not change node states; use 'holdfast node'"},
+     "an import does not change node states; hint: use 'holdfast node'"},
     {"cluster|host|quorum|qdevice|pcsd|client", NULL, REPLAY_SETS_UP},
     {"property set", set_options, "property"},
     {"property unset", unset_options, "property"},

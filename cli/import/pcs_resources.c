@@ -410,7 +410,7 @@ static const struct replay_command commands[] = {
     {"move-with-constraint", replay_move, "prefer"},
     {"ban", replay_move, "ban"},
     {"clear", replay_clear, ""},
-    {"move|relocate", NULL, "it acts on the running cluster; use 'holdfast resource move'"},
+    {"move|relocate", NULL, "it acts on the running cluster; hint: use 'holdfast resource move'"},
     {"cleanup|refresh|restart|failcount|debug-start|debug-stop|debug-promote|debug-demote|debug-monitor|"
      "fence|confirm",
      NULL, REPLAY_PASSES},

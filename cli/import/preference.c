@@ -117,7 +117,8 @@ static struct import_preference read_alone(struct import *import, struct import_
         import_is(import, priority, IMPORT_NEEDLESS, "with nopreempt the address stays where it is");
     else
         import_is(import, priority, IMPORT_MISSING,
-                  "no node is preferred, so there is no failback; add --peer FILE, the other machine's file, "
+                  "no node is preferred, so there is no failback; "
+                  "hint: add --peer FILE, the other machine's file, "
                   "to keep the preference");
     return (struct import_preference){
         .gap = -1, .stays = own.stays, .other_stays = own.stays, .delay = own.delay};

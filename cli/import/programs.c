@@ -104,7 +104,7 @@ const char *import_script_line(struct import *import, struct import_item *item)
         if (is_shell_operator(word))
             import_look(import, item,
                         "keepalived uses no shell, so '%s' is an argument of the program, and it stays one; "
-                        "write sh -c '...' if a shell was intended",
+                        "hint: write sh -c '...' if a shell was intended",
                         word);
         hf_buf_printf(&line, "%s%s", line.length > 0 ? " " : "", import_quoted(import, word));
     }
@@ -155,7 +155,7 @@ const char *import_script_user(struct import *import, const struct import_item *
 {
     if (!import->runs_scripts)
         import_is(import, import_global(import, "enable_script_security"), IMPORT_MISSING,
-                  "Holdfast does not check who can write a script: make sure that only its user can");
+                  "Holdfast does not check who can write a script; hint: make sure that only its user can");
     import->runs_scripts = true;
     if (item != NULL && item->count > at)
         return user_of(import, item, at);

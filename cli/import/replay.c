@@ -138,8 +138,10 @@ struct hf_error *replay_unknown(const char *what)
     if (expand_placeholder_length(what) > 0)
         return hf_error_new(HF_REFUSED, "the placeholder %.*s is not filled in",
                             (int)expand_placeholder_length(what), what);
-    return hf_error_new(
-        HF_REFUSED, "the value of %s is unknown: write it out, or set the variable in the environment", what);
+    return hf_error_new(HF_REFUSED,
+                        "the value of %s is unknown; "
+                        "hint: write it out, or set the variable in the environment",
+                        what);
 }
 
 struct hf_error *replay_run(struct replay *replay, const struct replay_command *table)
@@ -162,7 +164,7 @@ struct hf_error *replay_run(struct replay *replay, const struct replay_command *
         replay->left = left;
     }
     return hf_error_new(HF_REFUSED,
-                        "'%s%s%s' cannot be imported; see 'holdfast help' for an equivalent command",
+                        "'%s%s%s' cannot be imported; hint: see 'holdfast help' for an equivalent command",
                         words[0], left > 1 ? " " : "", left > 1 ? words[1] : "");
 }
 
@@ -311,7 +313,7 @@ struct hf_error *replay_move(struct replay *replay, const char *detail)
     bool bans = strcmp(detail, "ban") == 0;
 
     if (*node == '\0' || replay->left > 0)
-        return hf_error_new(HF_REFUSED, "it acts on the running cluster; use 'holdfast resource %s'",
+        return hf_error_new(HF_REFUSED, "it acts on the running cluster; hint: use 'holdfast resource %s'",
                             bans ? "ban" : "move");
     return replay_state(replay, CRM_UPDATE, "location cli-%s-%s%s%s %s role=%s %s: %s", detail, id,
                         bans ? "-on-" : "", bans ? node : "", replay_quote(replay, id),

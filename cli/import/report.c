@@ -35,7 +35,7 @@ static struct remark *remark_of(struct remarks *remarks, enum import_fate fate, 
     if (remarks->count == REMARKS_MOST)
         return &remarks->remark[REMARKS_MOST - 1];
     if (remarks->count == REMARKS_MOST - 1)
-        text = "and more; use --explain to see every line";
+        text = "and more; hint: use --explain to see every line";
     hf_grow(&remarks->remark, &remarks->capacity, remarks->count + 1, sizeof(*remarks->remark));
     remarks->remark[remarks->count] = (struct remark){.text = text, .fate = fate, .file = file};
     return &remarks->remark[remarks->count++];
@@ -104,11 +104,11 @@ static void write_remarks(struct hf_writer *writer, const struct remarks *remark
         if (!any)
             hf_write_line(writer, "# %s", title);
         any = true;
-        hf_write_line(writer, "#   %s%sline%s %s%s%s: %s",
-                      strcmp(remark->file, file) == 0 ? "" : remark->file,
-                      strcmp(remark->file, file) == 0 ? "" : " ", remark->count > 1 ? "s" : "",
-                      hf_buf_text(&remark->lines), remark->words.length > 0 ? " " : "",
-                      hf_buf_text(&remark->words), remark->text);
+        hf_write_with_hint(writer, "#     ", "#   %s%sline%s %s%s%s: %s",
+                           strcmp(remark->file, file) == 0 ? "" : remark->file,
+                           strcmp(remark->file, file) == 0 ? "" : " ", remark->count > 1 ? "s" : "",
+                           hf_buf_text(&remark->lines), remark->words.length > 0 ? " " : "",
+                           hf_buf_text(&remark->words), remark->text);
     }
     if (any)
         hf_write_line(writer, "#");

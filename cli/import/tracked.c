@@ -83,7 +83,7 @@ static void look_at_file(struct import *import, const struct import_item *item, 
                     "there is no %s on this machine: it must exist and be executable on every node", path);
     else if (error == NULL && ends_keepalived(hf_buf_text(&text)))
         import_look(import, item,
-                    "%s stops keepalived when its check fails: Holdfast uses the exit status, so make the "
+                    "%s stops keepalived when its check fails: Holdfast uses the exit status; hint: make the "
                     "script run 'exit 1' instead",
                     path);
     hf_error_free(error);
@@ -115,7 +115,8 @@ struct import_entry import_script_entry(struct import *import, struct import_ite
     }
     if (item->count > 2 && !item->quoted)
         import_look(import, item,
-                    "keepalived ignores the words after '%s', and so does the import: put the whole command "
+                    "keepalived ignores the words after '%s', and so does the import; "
+                    "hint: put the whole command "
                     "in quotes to pass them",
                     item->words[1]);
     look_for_keepalived(import, item, command);

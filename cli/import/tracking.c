@@ -65,12 +65,11 @@ static bool find_definition(struct import *import, struct tracked *tracked)
     for (const struct import_item *each = block; each != NULL; each = each->next)
         if (each == user)
             return true;
-    leave_out(
-        import, tracked, IMPORT_IGNORED,
-        hf_arena_printf(import->arena,
-                        "keepalived does not find it, because it is defined later, in line %d; move the "
-                        "definition up to track it",
-                        block->line));
+    leave_out(import, tracked, IMPORT_IGNORED,
+              hf_arena_printf(import->arena,
+                              "keepalived does not find it, because it is defined later, in line %d; "
+                              "hint: move the definition up to track it",
+                              block->line));
     return false;
 }
 
@@ -212,8 +211,8 @@ static void look_at_weight(const struct tracker *tracker, const struct tracked *
                     tracked->name);
     else if (preference->stays && preference->other_stays)
         import_look(tracker->import, tracked->item,
-                    "with nopreempt a weight never moves the address, here as under keepalived; remove the "
-                    "weight of %s if its failure should move it",
+                    "with nopreempt a weight never moves the address, here as under keepalived; "
+                    "hint: remove the weight of %s if its failure should move it",
                     tracked->name);
     else if (preference->stays != preference->other_stays)
         import_look(tracker->import, tracked->item,
@@ -223,7 +222,7 @@ static void look_at_weight(const struct tracker *tracker, const struct tracked *
     else if (preference->gap < 0)
         import_look(tracker->import, tracked->item,
                     "the weight %ld of %s moves the address here; under keepalived it did so only if the "
-                    "priorities differed by less than %ld. Add --peer FILE to keep that",
+                    "priorities differed by less than %ld; hint: add --peer FILE to keep that",
                     tracked->weight, tracked->name, size);
     else if (size <= preference->gap && tracked->kind != FILES)
         import_look(tracker->import, tracked->item,

@@ -103,7 +103,8 @@ static const char *make_hook(struct import *import, const struct survey *survey,
     if (!survey->does_more)
         return commands;
     import_look(import, ucarp->item,
-                "%s %s becomes a hook: copy it to every node, and remove the commands that add or delete the "
+                "%s %s becomes a hook; "
+                "hint: copy it to every node, and remove the commands that add or delete the "
                 "address, because Holdfast does that itself",
                 path, survey->is_known ? "does more than set the address and" : "cannot be read here and");
     return hf_arena_printf(import->arena, "%s %s %s%s%s%s%s", import_quoted(import, path),
@@ -154,7 +155,8 @@ static bool write_preference(struct import *import, const struct ucarp *own, con
 
     if (twin == NULL && (own->preempts || own->skew != 0))
         import_look(import, own->item,
-                    "the address stays where it is; to keep a preferred node, add --peer FILE with the other "
+                    "the address stays where it is; "
+                    "hint: to keep a preferred node, add --peer FILE with the other "
                     "machine's file");
     if (twin == NULL || lead == 0 || !(lead > 0 ? own : twin)->preempts)
         return false;

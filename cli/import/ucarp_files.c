@@ -138,7 +138,9 @@ static void take_call(struct reader *reader, const struct script_text *place, st
     }
     if (unknown != NULL)
         import_leave_out(import, ucarp->item,
-                         "the value of %s is unknown: write it out, or set it in the environment", unknown);
+                         "the value of %s is unknown; "
+                         "hint: write it out, or set it in the environment",
+                         unknown);
     else
         add_ucarp(reader, ucarp);
 }

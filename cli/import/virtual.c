@@ -273,7 +273,7 @@ void virtual_write(struct import *import, struct virtual_service *service)
         import_look(import, service->item, "the firewall of every node must set mark %ld", service->mark);
     else
         import_look(import, service->item,
-                    "the import does not create the address: run 'holdfast configure vip %s "
+                    "the import does not create the address; hint: run 'holdfast configure vip %s "
                     "track_attribute=%s-quorum' unless a resource has it",
                     service->at.host, parameters.id);
     hf_buf_free(&parameters.servers);

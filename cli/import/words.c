@@ -34,7 +34,8 @@
 #define OWN_NETWORK "it never moves: it belongs to this machine's own network configuration"
 #define AGAIN "the garp_master_* settings apply to all announcements"
 #define STRICT "the owner accepts packets for the address; in strict mode keepalived dropped them"
-#define VMAC_NAME "Holdfast names the macvlan interfaces itself: check firewall rules that use the names"
+#define VMAC_NAME                                                                                            \
+    "Holdfast names the macvlan interfaces itself; hint: check firewall rules that use the names"
 #define NO_SNMP "there is no SNMP agent; " REPORTS
 
 /* clang-format off */
@@ -259,7 +260,7 @@ static const struct import_word words[] = {
     LEFT("version", INSTANCE, "the nodes always use VRRP version 3"),
     LEFT("accept", INSTANCE, "the owner always accepts packets for the address"),
     HAS_NONE("no_accept", INSTANCE,
-             "the owner always accepts packets for the address; use a firewall rule to block them"),
+             "the owner always accepts packets for the address; hint: use a firewall rule to block them"),
     LEFT("no_virtual_ipaddress", INSTANCE, "an instance without an address has nothing to move"),
     LEFT("promote_secondaries", INSTANCE, "the guard restores secondary addresses that the kernel removes"),
     LEFT("skip_check_adv_addr", INSTANCE, ADVERTS),
@@ -377,7 +378,7 @@ static const struct import_word words[] = {
     OPENS("PING_CHECK", SERVER, BLOCK_PING),
     OPENS("FILE_CHECK", SERVER, BLOCK_FILE_CHECK),
     {"BFD_CHECK", SERVER, BLOCK_REST, IMPORT_MISSING,
-     "BFD is not supported; use a check that connects to the server"},
+     "BFD is not supported; hint: use a check that connects to the server"},
     USED("nb_get_retry", HTTP),
     USED("connect_ip", CONNECTING),
     USED("connect_port", CONNECTING),

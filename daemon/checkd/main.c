@@ -205,7 +205,7 @@ static void load(struct daemon *daemon)
     struct hf_error *error = director_load(daemon->director);
 
     if (error != NULL)
-        hf_warn("%s; nothing was changed", hf_error_text(error));
+        hf_warn("nothing was changed: %s", hf_error_text(error));
     hf_error_free(error);
 }
 

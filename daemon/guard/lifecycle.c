@@ -73,7 +73,9 @@ static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
     const struct vip *user = config->vrid == 0 ? NULL : vrid_user(guard, config, config->vrid);
 
     if (user != NULL)
-        return lifecycle_refuse(why, "VIP %s: VRID %u on %s is already used by VIP %s; change or omit vrid",
+        return lifecycle_refuse(why,
+                                "VIP %s: VRID %u on %s is already used by VIP %s; "
+                                "hint: change or omit vrid",
                                 config->id, config->vrid, vip_advert_interface(config), user->config.id);
     return lifecycle_group_admits(guard, old, config, why) &&
            lifecycle_addresses_free(guard, old, config, why);
@@ -186,7 +188,8 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
     lifecycle_describe(guard, draft);
     if (vip_is_silent(draft) && advert_senders_is_needed(guard, config)) {
         lifecycle_refuse(why,
-                         "VIP %s: all 255 VRIDs on %s are in use; use lock servers, or fewer VIPs with more "
+                         "VIP %s: all 255 VRIDs on %s are in use; "
+                         "hint: use lock servers, or fewer VIPs with more "
                          "addresses each",
                          config->id, config->interface);
         spares_give(&guard->spare_vips, draft);

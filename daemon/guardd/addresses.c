@@ -653,7 +653,8 @@ void addresses_log_stale(const struct addresses *addresses)
         if (sorted_find(&addresses->entries, &armed[i]) != NULL)
             continue;
         guard_address_text(&armed[i], text);
-        hf_warn("the gate blocks %s, which belongs to no configured VIP; to unblock it, stop the guard and "
+        hf_warn("the gate blocks %s, which belongs to no configured VIP; "
+                "hint: to unblock it, stop the guard and "
                 "run 'holdfast-guard --clear'",
                 text);
     }

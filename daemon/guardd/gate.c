@@ -84,12 +84,15 @@ static struct hf_error *make_pins(const char *pins)
 {
     if (strncmp(pins, BPFFS "/", strlen(BPFFS "/")) == 0 && !is_bpffs(BPFFS) &&
         mount("bpf", BPFFS, "bpf", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=0700") != 0)
-        return hf_error_errno(errno, "there is no BPF filesystem on " BPFFS
-                                     ", and it cannot be mounted (mount -t bpf bpf " BPFFS ")");
+        return hf_error_errno(errno, "cannot mount a BPF filesystem on " BPFFS "\n"
+                                     "hint: run 'mount -t bpf bpf " BPFFS "'");
     if (mkdir(pins, 0700) != 0 && errno != EEXIST)
         return hf_error_errno(errno, "cannot create the directory %s", pins);
     if (!is_bpffs(pins))
-        return hf_error_new(HF_FAILED, "%s is not on a BPF filesystem (mount -t bpf)", pins);
+        return hf_error_new(HF_FAILED,
+                            "%s is not on a BPF filesystem\n"
+                            "hint: mount one with 'mount -t bpf'",
+                            pins);
     return NULL;
 }
 
@@ -104,7 +107,8 @@ static struct hf_error *load_error(int number, const char *pins)
         return hf_error_new(HF_FAILED, "this kernel has no BPF (CONFIG_BPF_SYSCALL)");
     case EINVAL:
         return hf_error_new(HF_FAILED,
-                            "the kernel refuses the gate's program or map; if %s is from another "
+                            "the kernel refuses the gate's program or map\n"
+                            "hint: if %s is from another "
                             "version of Holdfast, remove it and start again",
                             pins);
     default:

@@ -12,6 +12,7 @@
 
 #include "lib/clock.h"
 #include "lib/duration.h"
+#include "lib/error_hint.h"
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/hooks_client.h"
 #include "proto/guard/hooks_users.h"
@@ -65,9 +66,12 @@ static const char usage_text[] =
     "With --environment, each WORD is a NAME, and its value is that of the variable OCF_RESKEY_NAME.\n"
     "Example: holdfast-vip monitor vip\n";
 
+/* The agent takes the last line for its exit reason, so a hint stays on that line. */
 static int complain(int code, struct hf_error *error)
 {
-    hf_print_message("%s\n", hf_error_text(error));
+    char *line HF_CLEANUP(hf_freep) = hf_hints_inline(hf_error_text(error), '\n');
+
+    hf_print_message("%s\n", line);
     hf_error_free(error);
     return code;
 }
@@ -394,7 +398,7 @@ static int check_vrid(const struct command *command, const struct vip_config *vi
         if (others[i].vrid != vip->vrid || strcmp(others[i].interface, vip->interface) != 0 ||
             strcmp(others[i].id, vip->id) == 0)
             continue;
-        fprintf(stderr, "vrid: %u is already used by VIP %s on %s; change or omit vrid\n", vip->vrid,
+        fprintf(stderr, "vrid: %u is already used by VIP %s on %s; hint: change or omit vrid\n", vip->vrid,
                 others[i].id, vip->interface);
         code = OCF_ERR_CONFIGURED;
     }
@@ -429,7 +433,8 @@ static int run_validate(const struct command *command)
     if (error == NULL && strcmp(options.vip.interface, VIP_ANY_INTERFACE) == 0)
         error = hf_error_new(
             HF_REFUSED,
-            "nic: no network interface here has an address in the network of the first VIP address; set nic");
+            "nic: no network interface here has an address in the network of the first VIP address\n"
+            "hint: set nic");
     else if (error == NULL && if_nametoindex(options.vip.interface) == 0)
         error = hf_error_new(HF_REFUSED, "nic: there is no network interface %s here", options.vip.interface);
     else if (error == NULL && if_nametoindex(vip_advert_interface(&options.vip)) == 0)

@@ -154,7 +154,7 @@ struct hf_error *watchdog_feed(struct watchdog *watchdog)
     watchdog->reset_at = hf_boottime_ms() + watchdog->timeout_ms;
     end_starving(watchdog);
     if (watchdog->stops_on_close)
-        return hf_error_new(HF_FAILED, "%s stops if the guard dies; load its driver with nowayout=1",
+        return hf_error_new(HF_FAILED, "%s stops if the guard dies; hint: load its driver with nowayout=1",
                             watchdog->path);
     return NULL;
 }

@@ -284,7 +284,8 @@ static char *start(struct job *job)
 
     if (geteuid() == 0) {
         if (!find_user(&user))
-            return hf_strdup("the user " ALERT_USER " does not exist; run systemd-sysusers to create it");
+            return hf_strdup("the user " ALERT_USER " does not exist; "
+                             "hint: run systemd-sysusers to create it");
         spec.user = &user;
     }
     error = hf_child_start(&spec, &job->child);

@@ -150,7 +150,7 @@ static void try_connect(struct vote *vote)
         votequorum_fd_get(vote->handle, &vote->fd) != CS_OK ||
         votequorum_qdevice_register(vote->handle, MODEL) != CS_OK ||
         qb_loop_poll_add(vote->loop, QB_LOOP_HIGH, vote->fd, POLLIN, vote, on_ready) != 0) {
-        hf_warn("corosync does not accept the quorum device '%s' (see the log of corosync)", MODEL);
+        hf_warn("corosync does not accept the quorum device '%s'; hint: see the log of corosync", MODEL);
         votequorum_finalize(vote->handle);
         return;
     }

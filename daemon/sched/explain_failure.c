@@ -1,6 +1,8 @@
 /* explain_failure.c - explains decisions caused by failures, with the agent's message and a remedy. */
 #include "daemon/sched/explain.h"
 
+#include "lib/error_hint.h"
+
 enum { TIMED_OUT = 2, LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
 
 static const struct status_failure *last_failure(const struct run *run, const struct resource *rsc,
@@ -29,10 +31,10 @@ const char *sc_failure_text(struct run *run, const struct resource *rsc, const s
         return hf_arena_printf(run->arena, "%s failed: %s", failure->operation,
                                failure->status == TIMED_OUT ? "the operation did not complete in time"
                                                             : failure->rc_text);
-    return hf_arena_printf(run->arena, "%s failed: %s%s%s%s", failure->operation, failure->exit_reason,
-                           failure->status == TIMED_OUT ? "" : " (",
-                           failure->status == TIMED_OUT ? "" : failure->rc_text,
-                           failure->status == TIMED_OUT ? "" : ")");
+    return hf_arena_printf(
+        run->arena, "%s failed: %.*s%s%s%s", failure->operation, hf_length_before_hint(failure->exit_reason),
+        failure->exit_reason, failure->status == TIMED_OUT ? "" : " (",
+        failure->status == TIMED_OUT ? "" : failure->rc_text, failure->status == TIMED_OUT ? "" : ")");
 }
 
 bool sc_is_failing(struct run *run, const struct resource *rsc)
@@ -81,13 +83,18 @@ static const char *longer_timeout(struct run *run, const struct resource *rsc,
                            interval != NULL ? interval : "", (long long)seconds, sc_top(rsc)->xml_id);
 }
 
-/* The command that corrects the parameter which the agent complains about, or NULL. */
+/* Returns the agent's own hint, or else the command that corrects the parameter that it blames, or NULL. */
 static const char *parameter_remedy(struct run *run, struct resource *rsc, const struct node *node,
                                     const struct status_failure *failure)
 {
     const char *login =
         (rsc->flags & RSC_FENCE_DEVICE) ? sc_login_remedy(run, rsc, failure->exit_reason) : NULL;
     const char *parameter = login != NULL ? NULL : sc_blamed_parameter(run, rsc, node, failure);
+    const char *hint = hf_hint_of(failure->exit_reason);
+
+    if (hint != NULL)
+        return hf_arena_printf(run->arena, "%s, then run 'holdfast resource cleanup %s'", hint,
+                               sc_top(rsc)->xml_id);
 
     return parameter == NULL ? login
                              : hf_arena_printf(run->arena, "holdfast resource param %s set %s VALUE",

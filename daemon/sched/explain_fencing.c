@@ -92,7 +92,7 @@ void sc_fencing_words(struct run *run, const struct node *node, struct sched_rea
     if (*said != '\0')
         reason->cause =
             hf_arena_printf(run->arena, "the node must be fenced first, but fencing failed: %s%s", said,
-                            sc_lacks_fence_agent(said) ? ": install the fence agent on all nodes" : "");
+                            sc_lacks_fence_agent(said) ? " (the fence agent is not installed)" : "");
     reason->remedy = remedy_of(run, event, said);
     if (reason->remedy == NULL)
         reason->remedy = sc_confirm_remedy(run, node);

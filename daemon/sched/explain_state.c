@@ -91,9 +91,8 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
         blocked_words(run, rsc, &reason);
     } else if (sc_lacks_device(run, rsc)) {
         reason.kind = SCHED_CAUSE_NO_DEVICE;
-        reason.cause = "fencing is enabled (stonith-enabled) but there is no fence device; configure one or "
-                       "disable fencing";
-        reason.remedy = "holdfast configure property stonith-enabled=false";
+        reason.cause = "fencing is enabled (stonith-enabled) but there is no fence device";
+        reason.remedy = "holdfast configure property stonith-enabled=false # Or configure a fence device.";
     } else if (on_maintenance_node(rsc, &node) && sc_left_words(run, node, &reason)) {
         reason.node = node->name;
     } else if (on_maintenance_node(rsc, &node)) {

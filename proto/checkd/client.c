@@ -19,7 +19,8 @@ static struct hf_error *ask(const char *request, xmlDoc **reply)
         hf_error_free(error);
         return hf_error_new(
             HF_FAILED, IPVS_CONTROL_NAME
-            " is not running on this node, or access was denied; an ocf:holdfast:IPVS resource starts it");
+            " is not running on this node, or access was denied\n"
+            "hint: run this as root on a node where an ocf:holdfast:IPVS resource is started");
     }
     hf_control_name_daemon(control, IPVS_CONTROL_NAME);
     return hf_control_call(control, request, ASK_MS, reply);
@@ -103,9 +104,9 @@ static void print_server(struct hf_writer *writer, const xmlNode *server)
 
         hf_buf_printf(&line, ", checked %s ago in %s ms", ago, hf_xml_get(server, "took-ms"));
     }
-    hf_write_line(writer, "  %-22s %-11s for %-6s %s%s%s", hf_xml_get_or(server, "at", "?"),
-                  hf_xml_get_or(server, "state", "?"), since, hf_buf_text(&line), *reason == '\0' ? "" : ": ",
-                  reason);
+    hf_write_with_hint(writer, "    ", "  %-22s %-11s for %-6s %s%s%s", hf_xml_get_or(server, "at", "?"),
+                       hf_xml_get_or(server, "state", "?"), since, hf_buf_text(&line),
+                       *reason == '\0' ? "" : ": ", reason);
     hf_buf_free(&line);
 }
 
@@ -125,7 +126,8 @@ static void print_sync(struct hf_writer *writer, const xmlNode *sync)
     hf_write_int(writer, "lacks", NULL, lacks);
     hf_write_string(writer, "reason", NULL, reason);
     if (strcmp(state, "off") == 0)
-        hf_write_line(writer, "connections are not synchronised%s%s", *reason == '\0' ? "" : ": ", reason);
+        hf_write_with_hint(writer, "    ", "connections are not synchronised%s%s",
+                           *reason == '\0' ? "" : ": ", reason);
     else
         hf_write_line(writer, "connections: %s over %s; %s%lld missing here",
                       tells && hears ? "sent and received"

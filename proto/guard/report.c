@@ -137,6 +137,12 @@ static void write_clock(struct hf_writer *writer, const struct guard_clock *cloc
                       step > 0 ? "forward" : "back", step > 0 ? step : -step, to_ms(now - clock->at) / 1000);
 }
 
+static void write_hint(struct hf_writer *writer, const char *reason)
+{
+    if (hf_hint_of(reason) != NULL)
+        hf_write_line(writer, "    hint: %s", hf_hint_of(reason));
+}
+
 static void write_watchdog(struct hf_writer *writer, const struct guard_watchdog *watchdog)
 {
     const char *mode = guard_watchdog_mode_name(watchdog->mode);
@@ -149,13 +155,9 @@ static void write_watchdog(struct hf_writer *writer, const struct guard_watchdog
     if (watchdog->reason[0] == '\0')
         hf_write_line(writer, "watchdog: %s", mode);
     else
-        hf_write_line(writer, "watchdog: %s (%s)", mode, watchdog->reason);
-}
-
-static void write_hint(struct hf_writer *writer, const char *reason)
-{
-    if (hf_hint_of(reason) != NULL)
-        hf_write_line(writer, "    hint: %s", hf_hint_of(reason));
+        hf_write_line(writer, "watchdog: %s (%.*s)", mode, hf_length_before_hint(watchdog->reason),
+                      watchdog->reason);
+    write_hint(writer, watchdog->reason);
 }
 
 void guard_write_paths(struct hf_writer *writer, const struct guard_status *status, const char *prefix, bool all)

@@ -77,7 +77,7 @@ static const char *addresses_fault(const struct vip_config *vip)
                 return "an address is listed twice";
     }
     if (vip->version == 2 && vip_has_family(vip, false))
-        return "VRRP version 2 does not support IPv6; use version 3";
+        return "VRRP version 2 does not support IPv6; hint: use version 3";
     return NULL;
 }
 

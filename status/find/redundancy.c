@@ -1,6 +1,7 @@
 /* redundancy.c - findings about resources that run, but incompletely or without a node to fail over to. */
 #include <string.h>
 
+#include "lib/error_hint.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 
@@ -111,18 +112,23 @@ static void find_past_failure(const struct status_failure *failure, int count, s
 {
     bool flapping = count >= FLAPPING_FAILURES && count < FAILCOUNT_INFINITY;
     bool has_reason = failure->exit_reason != NULL && *failure->exit_reason != '\0';
+    const char *reason = has_reason            ? failure->exit_reason
+                         : failure->status > 0 ? failure->status_text
+                                               : failure->rc_text;
     struct finding *finding =
         findings_add(findings, flapping ? FINDING_RESOURCE_FLAPPING : FINDING_OPERATION_FAILED,
                      flapping ? SEVERITY_DEGRADED : SEVERITY_INFO, failure->resource, failure->node,
-                     "%s: %s failed on %s: %s", failure->resource, failure->operation, failure->node,
-                     has_reason            ? failure->exit_reason
-                     : failure->status > 0 ? failure->status_text
-                                           : failure->rc_text);
+                     "%s: %s failed on %s: %.*s", failure->resource, failure->operation, failure->node,
+                     hf_length_before_hint(reason), reason);
 
     if (flapping)
         finding_append(finding, " (%d failures)", count);
-    finding_set_remedy(finding, "after fixing the cause, run 'holdfast resource cleanup %s'",
-                       failure->resource);
+    if (hf_hint_of(reason) != NULL)
+        finding_set_remedy(finding, "%s, then run 'holdfast resource cleanup %s'", hf_hint_of(reason),
+                           failure->resource);
+    else
+        finding_set_remedy(finding, "after fixing the cause, run 'holdfast resource cleanup %s'",
+                           failure->resource);
 }
 
 /* sched_failcounts() examines every resource, so it is called only once for each node. */

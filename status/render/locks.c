@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "lib/error_hint.h"
 #include "proto/guard/report.h"
 
 #define MS INT64_C(1000000)
@@ -24,12 +23,10 @@ static void write_server(struct hf_writer *writer, const struct guard_server *se
     hf_write_string(writer, "problem", NULL, server->reason);
     hf_write_end(writer);
     if (server->reason[0] != '\0')
-        hf_write_line(writer, "  * Lock server %s %s: %.*s", server->name,
-                      server->up ? "does not grant" : "DOWN", hf_length_before_hint(server->reason), server->reason);
+        hf_write_with_hint(writer, "    ", "  * Lock server %s %s: %s", server->name,
+                           server->up ? "does not grant" : "DOWN", server->reason);
     else if (!server->up)
         hf_write_line(writer, "  * Lock server %s DOWN", server->name);
-    if (hf_hint_of(server->reason) != NULL)
-        hf_write_line(writer, "    hint: %s", hf_hint_of(server->reason));
 }
 
 /* Where no lease is the right to an address: for how long two nodes may have it, and what ends that. */
@@ -142,8 +139,8 @@ static void write_protection(struct hf_writer *writer, const struct guard_status
                       status->gate.reason);
     else
         hf_write_line(writer, "  * Gate: user space only: %s", status->gate.reason);
-    hf_write_line(writer, "  * Watchdog: %s%s%s", guard_watchdog_mode_name(watchdog->mode),
-                  watchdog->reason[0] != '\0' ? ": " : "", watchdog->reason);
+    hf_write_with_hint(writer, "    ", "  * Watchdog: %s%s%s", guard_watchdog_mode_name(watchdog->mode),
+                       watchdog->reason[0] != '\0' ? ": " : "", watchdog->reason);
 }
 
 /* Set by hand, by a time service that jumps, or because the machine was stopped as a whole: worth a look for

@@ -61,6 +61,7 @@ primitive c ocf:test:Good \
 $ holdfast ra classes | head -1
 ocf / heartbeat test
 $ holdfast ra list ocf:test
+ocf:test:Advises
 ocf:test:Broken
 ocf:test:Empty
 ocf:test:Fails
@@ -97,3 +98,7 @@ holdfast: agent ocf:test:Broken: printed broken meta-data: meta-data:1: not well
 $ holdfast ra list nonsense
 holdfast: found class 'nonsense', expected one of ocf, stonith, systemd, service, lsb
 [2]
+$ holdfast ra validate ocf:test:Advises
+holdfast: agent ocf:test:Advises: validate-all exited with status 5 (not installed): socat is missing
+hint: install socat
+[3]

@@ -5,8 +5,8 @@ $ holdfast explain a
 a:
   now: stopped
   next: no change
-          0  fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-             hint: holdfast configure property stonith-enabled=false
+          0  fencing is enabled (stonith-enabled) but there is no fence device
+             hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
              hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)
 $ holdfast explain a@nowhere
@@ -164,8 +164,8 @@ $ with 's/value="false"/value="true"/' explain big@n1
 big on n1:
   now: stopped
   next: no change
-          0  fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-             hint: holdfast configure property stonith-enabled=false
+          0  fencing is enabled (stonith-enabled) but there is no fence device
+             hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
 $ with 's/have-quorum="1"/have-quorum="0"/' explain big@n1
 big on n1:
   now: stopped

@@ -21,8 +21,10 @@ Disabled fencing (fencing-enabled=false).
 Set cluster option no-quorum-policy=fence.
 $ holdfast export same.xml
 proxies: requires=lease is omitted: Pacemaker has no leases, and needs fencing instead
-vip: Pacemaker cannot run ocf:holdfast:VIP; use --plain to convert it
-proxy: Pacemaker cannot run ocf:holdfast:haproxy without Holdfast's package; use --plain to convert it
+vip: Pacemaker cannot run ocf:holdfast:VIP
+hint: use --plain to convert it
+proxy: Pacemaker cannot run ocf:holdfast:haproxy without Holdfast's package
+hint: use --plain to convert it
 balancer: Pacemaker cannot run ocf:holdfast:IPVS without Holdfast's package
 mail: Pacemaker has no built-in mail or webhook alerts
 Saved a CIB for Pacemaker to same.xml.

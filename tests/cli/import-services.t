@@ -31,7 +31,8 @@ $ service 'quorum_up "/bin/echo a&b"\n omega' 'notify_down "/bin/echo $HOME" nob
     check="script \"/bin/echo 'x;y'\" dynamic user root every 60s timeout 60s retries 0" \
 $ # keepalived loads the authority, but verifies nothing.
 $ service '' 'SSL_GET { url { path / } }' 'SSL {\n ca /etc/ssl/ca.pem\n}' | grep -v 'service=\|servers='
-#   line 5: keepalived never verifies a server's certificate, so the imported checks do not either; add 'ca FILE' to a check to verify it
+#   line 5: keepalived never verifies a server's certificate, so the imported checks do not either
+#     hint: add 'ca FILE' to a check to verify it
     check="https / status 200-299 every 60s timeout 5s retries 1 retry-after 3s" \
 $ # A file's number is added to the weight, unless the check's weight is 0.
 $ for weight in '' 'weight 0' 'weight 0 reverse' 'weight 5 reverse'; do service '' "FILE_CHECK {\n track_file f\n $weight\n }" 'track_file f {\n file /run/f\n}' | grep check=; done

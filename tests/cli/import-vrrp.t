@@ -14,12 +14,15 @@ $ # There is no shell, so its characters stay text.
 $ show 'vrrp_script s { script "curl http://h/?a=1&b=2;c \"x y\" $HOME" }' 'track_script { s }'
 track_script="interval=1 timeout=1 curl 'http://h/?a=1&b=2;c' 'x y' '$HOME'" garp_master_refresh=0
 $ show 'vrrp_script s { script "ps ax | grep x" }, vrrp_script t { script killall -0 x }, vrrp_script u { script "</dev/tcp/127.0.0.1/22" }' 'track_script { s, t, u }'
-line 1: keepalived uses no shell, so '|' is an argument of the program, and it stays one; write sh -c '...' if a shell was intended
-line 2: keepalived ignores the words after 'killall', and so does the import: put the whole command in quotes to pass them
+line 1: keepalived uses no shell, so '|' is an argument of the program, and it stays one
+  hint: write sh -c '...' if a shell was intended
+line 2: keepalived ignores the words after 'killall', and so does the import
+  hint: put the whole command in quotes to pass them
 track_script="interval=1 timeout=1 ps ax '|' grep x; interval=1 timeout=1 killall; interval=1 timeout=1 bash -c '</dev/tcp/127.0.0.1/22'" garp_master_refresh=0
 $ # Users.
 $ show 'global_defs { script_user mon staff, enable_script_security }, vrrp_script s { script a, user postgres }, vrrp_script t { script b }, vrrp_script u { script c, user root }' 'track_script { s, t, u }'
-line 2: enable_script_security: Holdfast does not check who can write a script: make sure that only its user can
+line 2: enable_script_security: Holdfast does not check who can write a script
+  hint: make sure that only its user can
 track_script="user=postgres interval=1 timeout=1 a; user=mon:staff interval=1 timeout=1 b; interval=1 timeout=1 c" garp_master_refresh=0
 $ # Weights, and reverse.
 $ pair 'vrrp_script s { script a, weight 20 reverse, fall 2 }, vrrp_script t { script b, weight 5 }' 'track_script { s, t weight -254 }, track_interface { eth1 weight -30 reverse, eth2 weight 10 }'
@@ -29,7 +32,8 @@ resource-stickiness=0
 location V-prefers V-clone rule $role=Promoted 10: #uname eq a
 $ show 'vrrp_script s { script a, weight -20 }' 'track_script { s }, priority 255'
 line 7: s is not tracked: keepalived ignores it with priority 255, because it has a weight
-line 8: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
+line 8: priority: no node is preferred, so there is no failback
+  hint: add --peer FILE, the other machine's file, to keep the preference
 garp_master_refresh=0
 $ # Files.
 $ pair 'track_file f { file /run/f }, track_file g { file "/run/g g", weight 3 reverse, init_file 2 overwrite }' 'track_file { f, g }'
@@ -109,10 +113,13 @@ line 1: vrrp_strict: the owner accepts packets for the address; in strict mode k
 line 2: vrrp_startup_delay: a node takes part as soon as it starts; preempt_delay postpones the failback
 line 3: enable_snmp_vrrp: there is no SNMP agent; 'holdfast status --json' shows the statistics
 line 9: dont_track_primary: a node whose interface is down offers the address to the others
-line 10: no_accept: the owner always accepts packets for the address; use a firewall rule to block them
+line 10: no_accept: the owner always accepts packets for the address
+  hint: use a firewall rule to block them
 line 12: advert_int: keepalived tolerated 9 s of silence before a failover; here the lease decides, and a shorter outage can move the address
-line 13: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
-line 14: 'vm0' is not kept: Holdfast names the interface itself and uses the standard MAC address; check firewall rules that use them
+line 13: priority: no node is preferred, so there is no failback
+  hint: add --peer FILE, the other machine's file, to keep the preference
+line 14: 'vm0' is not kept: Holdfast names the interface itself and uses the standard MAC address
+  hint: check firewall rules that use them
 use_vmac=true garp_master_refresh=0
 $ show 'global_defs { vrrp_gna_interval 0.5 }, vrrp_script s { script "pidof keepalived" }' 'track_script { s }'
 line 1: vrrp_gna_interval: IPv6 has no interval of its own: garp_interval applies

@@ -32,7 +32,8 @@ $ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a
 # Not needed:
 #   line 2 router_id: node names come from corosync.conf
 #   line 9 state: the cluster decides which node has the address first
-#   line 13: not for this machine, whose id is 'a' (set it with --id)
+#   line 13: not for this machine, whose id is 'a'
+#     hint: set it with --id
 #
 primitive VI_1 ocf:holdfast:VIP \
     params ip=192.0.2.10/24 nic=eth0 vrid=51 track_script="weight=5 fall=2 interval=3 timeout=3 /no/such/check" garp_master_refresh=0 \
@@ -63,13 +64,13 @@ $ holdfast import pair.conf --id b --explain
    9    state MASTER                                   not needed: the cluster decides which node has the address first
   10    interface eth0                              -> nic=eth0
   11    virtual_router_id 51                        -> vrid=51
-  12    @a priority 101                                not needed: not for this machine, whose id is 'b' (set it with --id)
-  13    priority 90                                    not here: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
+  12    @a priority 101                                not needed: not for this machine, whose id is 'b'; hint: set it with --id
+  13    priority 90                                    not here: no node is preferred, so there is no failback; hint: add --peer FILE, the other machine's file, to keep the preference
   14    virtual_ipaddress {                         -> ip of VI_1
   14      192.0.2.10/24                             -> an address of VI_1
   15    track_script {                              
   15      chk                                       -> track_script
-                                                       look: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
+                                                       look: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5; hint: add --peer FILE to keep that
   16    intreface eth1                                 without effect: keepalived ignores 'intreface'; did you mean 'interface'?
 $ holdfast --force import pair.conf --id a --apply >/dev/null; holdfast configure show VI_1 mail
 Created clone VI_1-clone, resource VI_1 (192.0.2.10/24) and alert mail.
@@ -90,14 +91,17 @@ $ holdfast import pair.conf --id a --apply
 #   line 1: without smtp_alert keepalived sent no mail when an address moved; here every failover is mailed
 #   line 4: there is no /no/such/check on this machine: it must exist and be executable on every node
 #   line 7: 'rise' is on the same line as 'fall', so keepalived ignores it
-#   line 12: priority: no node is preferred, so there is no failback; add --peer FILE, the other machine's file, to keep the preference
-#   line 15: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5. Add --peer FILE to keep that
+#   line 12: priority: no node is preferred, so there is no failback
+#     hint: add --peer FILE, the other machine's file, to keep the preference
+#   line 15: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5
+#     hint: add --peer FILE to keep that
 #   line 16: keepalived ignores 'intreface'; did you mean 'interface'?
 #
 # Not needed:
 #   line 2 router_id: node names come from corosync.conf
 #   line 9 state: the cluster decides which node has the address first
-#   line 13: not for this machine, whose id is 'a' (set it with --id)
+#   line 13: not for this machine, whose id is 'a'
+#     hint: set it with --id
 #
 holdfast: line 1: primitive VI_1 already exists
 hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'

@@ -161,10 +161,10 @@ Pending or Failed Fencing Actions:
   * 2023-11-14 22:15:00 off of n2 failed (attempt 3): requested by operator on n1: no answer
 
 Stopped or Displaced Resources:
-  * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-    hint: holdfast configure property stonith-enabled=false
-  * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-    hint: holdfast configure property stonith-enabled=false
+  * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device
+    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+  * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device
+    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
 $ holdfast resource scores c; holdfast resource scores c --json | head -8
 c on n1: -INFINITY (pcmk__primitive_assign)
 c on n2: -INFINITY (pcmk__primitive_assign)

@@ -1,12 +1,13 @@
 import: rules of ipvsadm and ldirectord.cf; and ipvs save.
 $ cp cib.xml fresh.xml; unset RS
-$ short() { holdfast import "$@" | grep -v '^#$\|^# --apply\|op start\|^clone\|^property\|does not create\|no health checks'; }
+$ short() { holdfast import "$@" | grep -v '^#$\|^# --apply\|op start\|^clone\|^property\|does not create\|unless a resource has\|no health checks'; }
 $ printf -- '-A -t 192.0.2.10:80 -s wlc\r\n-a -t 192.0.2.10:80 -r 192.0.2.21:80 -g -w 1\r\n' | holdfast import -
 # --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
 #   line 1: ipvsadm has no health checks, so a dead server keeps its clients: consider check=tcp
-#   line 1: the import does not create the address: run 'holdfast configure vip 192.0.2.10 track_attribute=ipvs-192.0.2.10-80-quorum' unless a resource has it
+#   line 1: the import does not create the address
+#     hint: run 'holdfast configure vip 192.0.2.10 track_attribute=ipvs-192.0.2.10-80-quorum' unless a resource has it
 #
 primitive ipvs-192.0.2.10-80 ocf:holdfast:IPVS \
     params service=192.0.2.10:80 scheduler=wlc method=dr options="attribute ipvs-192.0.2.10-80-quorum" \
@@ -94,7 +95,8 @@ $ cat >director.sh <<'X'
 $ short director.sh
 # Needs a look:
 #   line 11: left out: an earlier line already adds this server
-#   line 12: left out: the value of $RS is unknown: write it out, or set it in the environment
+#   line 12: left out: the value of $RS is unknown
+#     hint: write it out, or set it in the environment
 #   line 13: left out: no earlier line adds this service
 #   line 14: left out: '--colour' is not an option of ipvsadm, or lacks its value
 #   line 15: left out: the service has no real servers
@@ -140,7 +142,8 @@ $ cat >web.cf <<'X'
 > X
 $ short web.cf
 # Needs a look:
-#   line 5: left out: maintenance files are not supported; run 'holdfast ipvs maintenance'
+#   line 5: left out: maintenance files are not supported
+#     hint: run 'holdfast ipvs maintenance'
 #   line 6: the recipients now get mail about all services and the whole cluster
 #   line 11: left out: expected ADDRESS[:PORT] gate|masq|ipip [WEIGHT] ["REQUEST", "RECEIVE"]
 #   line 14: the check does not follow redirects: the request must name the final page
@@ -183,7 +186,8 @@ $ one virtual=192.0.2.10:6379 ' real=10.0.0.1 gate' ' service=simpletcp' ' reque
     real_servers=10.0.0.1:6379 \
     check="tcp send \"PING 5%25%0a\" match (?m)^.PONG every 10s timeout 30s retries 0" \
 $ one virtual=192.0.2.10:3306 ' real=10.0.0.1 gate' ' login="probe"' ' passwd="a b"' ' database="shop"' ' request="SELECT 1"'
-#   line 6: the check logs in, but does not run the query; use 'check command' if the query matters
+#   line 6: the check logs in, but does not run the query
+#     hint: use 'check command' if the query matters
     params service=192.0.2.10:3306 scheduler=wrr method=dr options="on-down cut attribute ipvs-192.0.2.10-3306-quorum" \
     real_servers=10.0.0.1:3306 \
     check="mysql user probe password \"a b\" database shop every 10s timeout 30s retries 0" \
@@ -193,7 +197,8 @@ $ one virtual=192.0.2.10:993 ' real=10.0.0.1 gate' ' fallbackcommand="/usr/local
     real_servers=10.0.0.1:993 \
     check="tcp tls expect \"* OK\" every 10s timeout 30s retries 0" \
 $ one virtual=192.0.2.10:389 ' real=10.0.0.1 gate'
-#   line 1: Holdfast has no ldap check and only tests the port; use 'check command' for more
+#   line 1: Holdfast has no ldap check and only tests the port
+#     hint: use 'check command' for more
     params service=192.0.2.10:389 scheduler=wrr method=dr options="on-down cut attribute ipvs-192.0.2.10-389-quorum" \
     real_servers=10.0.0.1:389 \
     check="tcp every 10s timeout 30s retries 0" \

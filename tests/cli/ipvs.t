@@ -32,7 +32,8 @@ $ holdfast ipvs drain web 10.0.0
 holdfast: '10.0.0' is not an address such as 10.0.0.21:80 or [2001:db8::21]:80
 [2]
 $ holdfast ipvs status
-holdfast: holdfast-checkd is not running on this node, or access was denied; an ocf:holdfast:IPVS resource starts it
+holdfast: holdfast-checkd is not running on this node, or access was denied
+hint: run this as root on a node where an ocf:holdfast:IPVS resource is started
 [1]
 $ holdfast ipvs drain webs 10.0.0.21 --for 2h; holdfast resource param web show drained | sed 's/@.*//'
 Server 10.0.0.21 will receive no new clients.
@@ -93,7 +94,8 @@ $ holdfast configure ipvs 10.0.0.20:80 fast to 10.0.0.21
 holdfast: unknown keyword 'fast', expected a scheduler (rr wrr lc wlc sh mh ...), nat, dr, tun, persist, quorum, sorry, check or 'to ADDRESS'
 [2]
 $ holdfast configure ipvs 10.0.0.20:80 dr to 10.0.0.21:8080
-holdfast: server 10.0.0.21:8080: dr and tun cannot change the port; use port 80, or 'nat'
+holdfast: server 10.0.0.21:8080: dr and tun cannot change the port
+hint: use port 80, or 'nat'
 [2]
 $ holdfast configure ipvs id=vip 10.0.0.30:80 to 10.0.0.21
 holdfast: 'vip' already exists and is not an ocf:holdfast:IPVS service

@@ -52,7 +52,8 @@ $ cmp cib.xml fresh.xml
 $ holdfast --force import tied.xml --map-node old-a=n2 --map-node=old-b=n1 --apply && holdfast configure show
 # Needs a look:
 #   line 4: the value of peers still contains the old node name old-a.example.org
-#   line 5: fence device pdu keeps its address and ports: check that it fences the right machine under the new node name
+#   line 5: fence device pdu keeps its address and ports
+#     hint: check that it fences the right machine under the new node name
 #   line 11: check that the pattern 'old.*' matches the new node names
 #
 Created resource app, resource pdu, constraint cli-ban-app-on-n2, constraint r, fencing level l1 and fencing level l2.
@@ -84,7 +85,8 @@ $ holdfast --json import plain.xml | grep -c 'is not in this cluster'
 $ printf 'node 1: old-a attributes rack=7\nnode 2: old-b attributes rack=8\nproperty a=b\n' >shown.crm
 $ holdfast import shown.crm --map-node old-a=n2 --apply 2>/dev/null && holdfast configure show type:node
 # Needs a look:
-#   line 2: node old-b is not in this cluster and is left out; to keep its settings, add --map-node old-b=NODE
+#   line 2: node old-b is not in this cluster and is left out
+#     hint: to keep its settings, add --map-node old-b=NODE
 #
 node 1: n1
 node 2: n2 \

@@ -60,16 +60,20 @@ holdfast: found 'colour=red', expected id=, start-timeout=, stop-timeout= or req
 [2]
 $ holdfast configure primitive web Dummy; holdfast configure colocation wrong inf: web vip-clone
 Created resource web.
-holdfast: warning: colocation wrong: vip-clone runs on every node; use vip-clone:Promoted for the node that has the VIP
+holdfast: warning: colocation wrong: vip-clone runs on every node
+hint: use vip-clone:Promoted for the node that has the VIP
 Created constraint wrong.
 $ holdfast configure colocation right inf: web vip-clone:Promoted
 Created constraint right.
 $ holdfast configure colocation in-set inf: web myapp vip2-clone
-holdfast: warning: colocation in-set: vip2-clone runs on every node; use vip2-clone:Promoted for the node that has the VIP
+holdfast: warning: colocation in-set: vip2-clone runs on every node
+hint: use vip2-clone:Promoted for the node that has the VIP
 Created constraint in-set.
 $ holdfast configure verify
-warning: colocation wrong: vip-clone runs on every node; use vip-clone:Promoted for the node that has the VIP
-warning: colocation in-set: vip2-clone runs on every node; use vip2-clone:Promoted for the node that has the VIP
+warning: colocation wrong: vip-clone runs on every node
+hint: use vip-clone:Promoted for the node that has the VIP
+warning: colocation in-set: vip2-clone runs on every node
+hint: use vip2-clone:Promoted for the node that has the VIP
 The configuration is valid.
 $ printf 'primitive a Dummy meta target-role=Stopped\ngroup g a meta is-managed=false\nclone c g\n' | holdfast configure
 Created clone c, group g and resource a.

@@ -93,7 +93,8 @@ $ cat >copied.sh <<'X'
 $ short copied.sh
 # Needs a look:
 #   line 13: the placeholder <address of the share> is not filled in
-#   line 14: left out: the value of ${SHARE_IP} is unknown: write it out, or set the variable in the environment
+#   line 14: left out: the value of ${SHARE_IP} is unknown
+#     hint: write it out, or set the variable in the environment
 #   line 15: left out: the placeholder <your ip> is not filled in
 #   line 16: left out: the placeholder <name> is not filled in
 #   lines 17, 18: left out: the placeholder <ip> is not filled in

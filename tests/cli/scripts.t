@@ -178,10 +178,12 @@ $ holdfast import crm.sh
 # --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   lines 9, 37: left out: the value of $H is unknown: write it out, or set the variable in the environment
+#   lines 9, 37: left out: the value of $H is unknown
+#     hint: write it out, or set the variable in the environment
 #   line 18: left out: found the end of the statement, expected one of @TEMPLATE, an agent ([class:[provider:]]type)
 #   line 27: the script does this under a condition, which is assumed to be true
-#   line 38: left out: 'bundle create' cannot be imported; see 'holdfast help' for an equivalent command
+#   line 38: left out: 'bundle create' cannot be imported
+#     hint: see 'holdfast help' for an equivalent command
 #
 # Without effect:
 #   lines 3, 24 cat, echo: it is not a crm or pcs command

@@ -10,8 +10,10 @@ $ holdfast import start.sh
 # --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.
 #
 # Needs a look:
-#   line 2: down.sh cannot be read here and becomes a hook: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
-#   line 2: up.sh cannot be read here and becomes a hook: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
+#   line 2: down.sh cannot be read here and becomes a hook
+#     hint: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
+#   line 2: up.sh cannot be read here and becomes a hook
+#     hint: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
 #
 # Not needed:
 #   line 2 --srcip, --vhid, --pass: the cluster decides which node has the address, without CARP
@@ -41,7 +43,8 @@ $ echo 'systemctl stop shop' >>down.sh
 $ echo 'start-stop-daemon --start --exec /usr/sbin/ucarp -- -i eth0 -p $(cat pw) -a192.0.2.10 -znS -x "a b" -u up.sh -d down.sh' | short -
 # Needs a look:
 #   line 1: --ignoreifstate is left out: the address leaves a node whose link is down
-#   line 1: down.sh does more than set the address and becomes a hook: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
+#   line 1: down.sh does more than set the address and becomes a hook
+#     hint: copy it to every node, and remove the commands that add or delete the address, because Holdfast does that itself
 #   line 1: the commands for giving up the address now also run when a node starts as backup
     params ip=192.0.2.10/26 nic=eth0 notify_backup="down.sh eth0 192.0.2.10 'a b'" notify_fault="down.sh eth0 192.0.2.10 'a b'" notify_stop="down.sh eth0 192.0.2.10 'a b'" \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true
@@ -54,11 +57,13 @@ $ printf '[Service]\nExecStart=/usr/sbin/ucarp -i eth1 -a 192.0.2.11 --new\n' | 
 $ echo 'ucarp -i eth0 -a $ADDRESS' | short -
 # There is nothing to configure.
 # Needs a look:
-#   line 1: left out: the value of $ADDRESS is unknown: write it out, or set it in the environment
+#   line 1: left out: the value of $ADDRESS is unknown
+#     hint: write it out, or set it in the environment
 $ echo 'ucarp -i eth0 -a 192.0.2.10 -P' >first; echo 'ucarp -i eth0 -a 192.0.2.10 -k 50; ucarp -a 192.0.2.12' >second
 $ short first
 # Needs a look:
-#   line 1: the address stays where it is; to keep a preferred node, add --peer FILE with the other machine's file
+#   line 1: the address stays where it is
+#     hint: to keep a preferred node, add --peer FILE with the other machine's file
     params ip=192.0.2.10 nic=eth0 \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true
 $ short first --peer second --node a
@@ -78,7 +83,8 @@ $ short vip-001.conf
 $ printf 'PASSWORD="example"\nBIND_INTERFACE="bond0"\nOPTIONS="--shutdown --preempt"\n' >vip-common.conf
 $ short vip-001.conf
 # Needs a look:
-#   line 2: the address stays where it is; to keep a preferred node, add --peer FILE with the other machine's file
+#   line 2: the address stays where it is
+#     hint: to keep a preferred node, add --peer FILE with the other machine's file
     params ip=192.0.2.20/26 nic=bond0 \
     meta promotable=true promoted-max=1 promoted-node-max=1 clone-node-max=1 interleave=true
 $ holdfast import vip-common.conf

@@ -133,10 +133,10 @@ VIPs:
     * n2: BACKUP on eth0, priority 240
 
 Stopped or Displaced Resources:
-  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-    hint: holdfast configure property stonith-enabled=false
-  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-    hint: holdfast configure property stonith-enabled=false
+  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device
+    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device
+    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
 $ sed 's/term=7/& lease=300 failover=262/' lock.xml >took.xml; holdfast --file took.xml status | grep -A1 MASTER
     * n1: MASTER on eth0, priority 250
       * took over 262 ms after the former master's last advert (lease 300 ms)
@@ -153,10 +153,10 @@ VIPs:
     * n2: FAULT on eth0, priority 0 (no automatic takeover), FAULT: eth0 has no carrier
 
 Stopped or Displaced Resources:
-  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-    hint: holdfast configure property stonith-enabled=false
-  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing
-    hint: holdfast configure property stonith-enabled=false
+  * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device
+    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+  * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device
+    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
 $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
   "vips": [
     {
@@ -213,8 +213,8 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "severity": "down",
       "subject": "haproxy",
       "node": null,
-      "message": "haproxy is not running: fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
-      "remedy": "holdfast configure property stonith-enabled=false",
+      "message": "haproxy is not running: fencing is enabled (stonith-enabled) but there is no fence device",
+      "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device.",
       "caused-by": "no-fence-device",
       "effect": "haproxy is not running"
     },
@@ -242,15 +242,15 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "resource": "vip-clone",
       "is": "stopped",
       "node": null,
-      "cause": "fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
-      "remedy": "holdfast configure property stonith-enabled=false"
+      "cause": "fencing is enabled (stonith-enabled) but there is no fence device",
+      "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device."
     },
     {
       "resource": "haproxy",
       "is": "stopped",
       "node": null,
-      "cause": "fencing is enabled (stonith-enabled) but there is no fence device; configure one or disable fencing",
-      "remedy": "holdfast configure property stonith-enabled=false"
+      "cause": "fencing is enabled (stonith-enabled) but there is no fence device",
+      "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device."
     }
   ],
   "moves": [],

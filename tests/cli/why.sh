@@ -254,7 +254,7 @@ CRM
 
 # --- fencing ---
 
-trouble "fencing without a device" a 'no fence device' 'holdfast configure property stonith-enabled=false' <<'CRM'
+trouble "fencing without a device" a 'no fence device' 'holdfast configure property stonith-enabled=false # Or .*' <<'CRM'
 property stonith-enabled=true
 primitive a Dummy
 CRM
@@ -280,7 +280,7 @@ EDIT=$(unfenced 'power: failed on n1: Unable to connect/login to fencing device'
 EDIT=$(unfenced 'power: timed out on n1') trouble "the fence device takes too long" a 'n2: the node must be fenced.*timed out on n1' \
     'holdfast resource param power set pcmk_reboot_timeout 180s' < <(fence_device)
 EDIT=$(unfenced 'power: failed on n1: /usr/sbin/fence_nowhere: No such file or directory') \
-    trouble "the fence agent is not installed" a 'n2: .*fence_nowhere: No such file or directory: install' \
+    trouble "the fence agent is not installed" a 'n2: .*fence_nowhere: No such file or directory .the fence agent is not installed' \
     'holdfast fence confirm n2 # Warning: .*' < <(fence_device)
 
 # --- a node that is waited for ---
@@ -327,6 +327,8 @@ CRM
 
 # REASON: sets the exit reason of the failed operations
 said() { printf '/rc-code="1"/s|exit-reason="[^"]*"|exit-reason="%s"|' "$1"; }
+EDIT=$(said 'socat is missing; hint: install socat') trouble "the agent has a hint" a 'start failed: socat is missing \(' \
+    "install socat, then run 'holdfast resource cleanup a'" -F a_start_0@n1=1 -F a_start_0@n2=1 <<<"primitive a Dummy"
 blamed() { # NAME PARAMETER=VALUE WHAT-THE-AGENT-SAYS
     EDIT=$(said "$3") trouble "$1" a "$3" "holdfast resource param a set ${2%%=*} VALUE" -F a_start_0@n1=1 -F a_start_0@n2=1 \
         <<<"primitive a ocf:heartbeat:Dummy params $2"

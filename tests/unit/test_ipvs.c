@@ -84,7 +84,7 @@ static void a_mistake_is_named(void **state)
         {"10.0.0.1:80 to 10.0.0.2 weight 70000", "'70000', expected a number from 0 to 65535"},
         {"10.0.0.1:80 to 10.0.0.2 weight", "'weight' must be followed by"},
         {"10.0.0.1:80 nat to fd00::2", "different address families"},
-        {"10.0.0.1:80 dr to 10.0.0.2:8080", "cannot change the port; use port 80"},
+        {"10.0.0.1:80 dr to 10.0.0.2:8080", "cannot change the port\nhint: use port 80"},
         {"10.0.0.1:80 quorum 3 to 10.0.0.2 to 10.0.0.3",
          "quorum 3 cannot be reached: the total weight of the servers is 2"},
         {"10.0.0.1:80 to 10.0.0.2 to 10.0.0.2:80", "10.0.0.2:80 is listed twice"},

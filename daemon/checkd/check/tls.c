@@ -100,7 +100,7 @@ static char *explain_certificate(SSL *ssl, X509 *certificate, int problem)
         return hf_asprintf("the certificate of %s is not valid before %s", subject, date);
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-        return hf_asprintf("the certificate is for %s, expected %s (set the name with 'sni')", subject,
+        return hf_asprintf("the certificate is for %s, expected %s; hint: set the name with 'sni'", subject,
                            name == NULL ? "the server's address" : name);
     default:
         return hf_asprintf("the certificate of %s is not valid: %s", subject,

@@ -190,7 +190,9 @@ struct hf_error *netlink_open(qb_loop_t *loop, const struct request_queue_hooks 
     error = open_socket(kernel);
     if (error < 0) {
         free(kernel);
-        return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s); load the ip_vs module",
+        return hf_error_new(HF_REFUSED,
+                            "this kernel has no IPVS (%s)\n"
+                            "hint: load the ip_vs module",
                             nl_geterror(error));
     }
     kernel->queue = request_queue_new(kernel->family, hooks, context);

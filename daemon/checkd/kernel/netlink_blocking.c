@@ -23,7 +23,9 @@ struct hf_error *netlink_blocking_open(struct netlink_blocking *netlink)
         family = genl_ctrl_resolve(netlink->socket, IPVS_GENL_NAME);
     if (family < 0) {
         netlink_blocking_close(netlink);
-        return hf_error_new(HF_REFUSED, "this kernel has no IPVS (%s); load the ip_vs module",
+        return hf_error_new(HF_REFUSED,
+                            "this kernel has no IPVS (%s)\n"
+                            "hint: load the ip_vs module",
                             nl_geterror(family));
     }
     netlink->family = (uint16_t)family;

@@ -613,8 +613,9 @@ void sync_status(const struct sync *sync, struct hf_buf *out)
                   (sync->now.state & IP_VS_STATE_BACKUP) != 0 ? "true" : "false", sync->now.interface,
                   sync_bootstrap_lacks(&sync->bootstrap));
     hf_buf_xml(out, sync->why_not != NULL ? sync->why_not
-                    : sync->nowhere ? "no interface is on the network of a service; add 'sync INTERFACE'"
-                                    : "");
+                    : sync->nowhere       ? "no interface is on the network of a service; "
+                                            "hint: add 'sync INTERFACE'"
+                                          : "");
     hf_buf_puts(out, "'/>");
 }
 

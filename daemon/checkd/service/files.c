@@ -38,11 +38,14 @@ static struct hf_error *check_script(const char *command, const char *account)
     if (stat(path, &status) != 0)
         return hf_error_new(HF_FAILED, "script %s: %s", path, strerror(errno));
     if (!may_run(&status, &user))
-        return hf_error_new(
-            HF_FAILED, "script %s: user %s may not run it; change its mode (chmod o+rx), or add 'user NAME'",
-            path, account == NULL ? "nobody" : account);
+        return hf_error_new(HF_FAILED,
+                            "script %s: user %s may not run it\n"
+                            "hint: change its mode (chmod o+rx), or add 'user NAME'",
+                            path, account == NULL ? "nobody" : account);
     if ((status.st_mode & S_IWOTH) != 0 || (status.st_gid != 0 && (status.st_mode & S_IWGRP) != 0))
-        return hf_error_new(HF_FAILED, "script %s is writable by other users; change its mode (chmod go-w)",
+        return hf_error_new(HF_FAILED,
+                            "script %s is writable by other users\n"
+                            "hint: change its mode (chmod go-w)",
                             path);
     return NULL;
 }

@@ -568,12 +568,16 @@ static struct hf_error *server_fits(const struct service *service, const struct 
                             "server %s and the service have different address families, which requires 'tun'",
                             text);
     if (server->forward != FORWARD_NAT && service->key.mark == 0 && server->at.port != service->key.at.port)
-        return hf_error_new(HF_USAGE, "server %s: dr and tun cannot change the port; use port %u, or 'nat'",
+        return hf_error_new(HF_USAGE,
+                            "server %s: dr and tun cannot change the port\n"
+                            "hint: use port %u, or 'nat'",
                             text, service->key.at.port);
     if (server->check->via && service->ranges.count == 0)
         return hf_error_new(HF_USAGE, "'via service' cannot be used with a firewall mark");
     if (server->at.port == 0 && check_needs_port(server->check))
-        return hf_error_new(HF_USAGE, "server %s has no port to check; add 'port NUMBER' after the check",
+        return hf_error_new(HF_USAGE,
+                            "server %s has no port to check\n"
+                            "hint: add 'port NUMBER' after the check",
                             text);
     return NULL;
 }
@@ -619,15 +623,15 @@ static struct hf_error *check_whole(struct reader *reader)
     char text[ENDPOINT_TEXT];
 
     if (service->key.mark == 0 && service->key.at.port == 0 && service->persist == 0)
-        return hf_error_new(
-            HF_USAGE,
-            "the service has no port; add one such as :80, or add 'persist TIME' to serve all ports");
+        return hf_error_new(HF_USAGE, "the service has no port\n"
+                                      "hint: add one such as :80, or add 'persist TIME' to serve all ports");
     if (*service->engine != '\0' && service->persist == 0)
         return hf_error_new(HF_USAGE, "engine %s requires 'persist TIME'", service->engine);
     if (service->netmask == 0)
         service->netmask = service->key.at.family == AF_INET6 ? 128 : ~0U;
     if (service->count == 0)
-        return hf_error_new(HF_USAGE, "the service has no servers; add 'to ADDRESS'");
+        return hf_error_new(HF_USAGE, "the service has no servers\n"
+                                      "hint: add 'to ADDRESS'");
     for (size_t i = 0; i < service->count; i++) {
         weight += service->servers[i].weight;
         if ((error = server_fits(service, &service->servers[i])) != NULL)

@@ -297,8 +297,9 @@ static char *obstacle(const struct node *node, const struct operation *action)
         if (userdata_keeps(action->params[i].name))
             size += strlen(action->params[i].name) + strlen(action->params[i].value) + 8;
     if (!quorum_own_lock(node)->configured)
-        return hf_asprintf("requires=lease is set, but this node has no lock servers in /etc/holdfast/guard.conf; "
-                           "see holdfast-guard(8)");
+        return hf_asprintf(
+            "requires=lease is set, but this node has no lock servers in /etc/holdfast/guard.conf; "
+            "hint: see holdfast-guard(8)");
     if (action->everywhere)
         return hf_asprintf("requires=lease is not supported for a clone unless it is promotable or globally "
                            "unique");
