@@ -98,10 +98,14 @@ $ holdfast configure property stonith-enabled=flase --force
 Set cluster option stonith-enabled=flase.
 $ holdfast configure verify | grep -v 'constraint\|resource_set'
 warning: cluster option stonith-enabled: found 'flase', expected true or false
-warning: order o1: 'a' is in clone cl; hint: use 'cl' instead
-warning: order o2: 'a' is in clone cl; hint: use 'cl' instead
-warning: location l1: 'a' is in clone cl; hint: use 'cl' instead
-warning: order o3: 'c' is in clone cg; hint: use 'cg' instead
+warning: order o1: 'a' is in clone cl
+hint: use 'cl' instead
+warning: order o2: 'a' is in clone cl
+hint: use 'cl' instead
+warning: location l1: 'a' is in clone cl
+hint: use 'cl' instead
+warning: order o3: 'c' is in clone cg
+hint: use 'cg' instead
 warning: order o5: 'b' is named twice with action start
 warning: stonith-watchdog-timeout: a negative timeout is not supported, so watchdog fencing is off
 warning: cluster option fencing-enabled: "flase" is not a boolean; using its default

@@ -222,7 +222,7 @@ within 60 "the resource is on n2" q_runs n2
 check "its start has ended" settled n1
 on n1 mv /usr/sbin/fence_lab /root
 lab off n2 >/dev/null
-within 30 "an agent that is not installed" because q 'must be fenced.*/usr/sbin/fence_lab: No such file or directory: install'
+within 30 "an agent that is not installed" because q 'must be fenced.*/usr/sbin/fence_lab: No such file or directory .the fence agent is not installed'
 within 30 "somebody says that n2 is down" typed q
 within 60 "the resource runs" q_runs n1
 
