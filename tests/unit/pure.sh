@@ -17,7 +17,7 @@ impure_lib='(child|clock|file|log|control_client|control_name|control_server|pri
 # Functions of the C library that compute and nothing else.
 allowed='^(str[a-z_]+|mem[a-z]+|__(str|mem|v?sn?printf|v?asprintf)[a-z]*_chk|v?snprintf|v?asprintf|sscanf|__isoc(99|23)_(sscanf|strto[a-z]+)|free|qsort|bsearch'
 allowed+='|abort|__assert_fail|__stack_chk_fail|__errno_location|__ctype_[a-z]+_loc|_GLOBAL_OFFSET_TABLE_|__popcountdi2'
-allowed+='|atoi|tolower|ntohl|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|compress2|compressBound|uncompress'
+allowed+='|atoi|tolower|(ntoh|hton)[ls]|inet_(pton|ntop)|reg(comp|exec|free|error)|gmtime_r|timegm|compress2|compressBound|uncompress'
 # Jansson's values and ldns' packets, not their files or resolvers.
 allowed+='|json_(array|object|string|integer|true|false|pack|copy|equal|delete)[a-z_]*|ldns_(pkt|rr|rdf2|wire2|hexdigit)[a-z0-9_]*'
 # Sanitizers' own.
