@@ -53,6 +53,17 @@ static const struct past_op *last_change(const struct history *history)
     return last;
 }
 
+/* Whether an instance may be promoted after this operation.  The history keeps only the last stop, so one
+ * that failed or is pending may have followed a demotion that failed too. */
+static bool leaves_promoted(const char *task, int64_t rc)
+{
+    if (sc_eq(task, "demote") || sc_eq(task, "stop"))
+        return rc != OCF_OK;
+    if (sc_eq(task, "monitor"))
+        return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_NOT_INSTALLED;
+    return sc_eq(task, "promote") || rc == OCF_PROMOTED;
+}
+
 /* Whether the resource runs there, or may; a failed operation leaves that open. */
 static bool is_running(const struct history *history, bool *promoted)
 {
@@ -65,7 +76,7 @@ static bool is_running(const struct history *history, bool *promoted)
     task = sc_op_says(last, OP_TASK);
     if (!sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         sc_long(sc_op_says(last, OP_RC), &rc);
-    *promoted = sc_eq(task, "promote") || (sc_eq(task, "demote") && rc != OCF_OK) || rc == OCF_PROMOTED;
+    *promoted = leaves_promoted(task, rc);
     if (sc_eq(task, "stop") || sc_eq(task, "migrate_to"))
         return rc != OCF_OK;
     return rc != OCF_NOT_RUNNING && (!sc_eq(task, "monitor") || rc != OCF_NOT_INSTALLED);
@@ -88,9 +99,12 @@ static const struct history *history_of(struct run *run, const struct node *node
 static bool may_run(struct run *run, const struct node *node, const struct resource *rsc, bool *promoted)
 {
     const struct history *history = history_of(run, node, rsc);
+    bool runs;
 
-    *promoted = node->lost.unknown && (sc_top(rsc)->flags & RSC_PROMOTABLE);
-    return node->lost.unknown || (history != NULL && is_running(history, promoted));
+    *promoted = node->lost.unknown;
+    runs = node->lost.unknown || (history != NULL && is_running(history, promoted));
+    *promoted = *promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE);
+    return runs;
 }
 
 /* --- how long it takes --- */
@@ -193,12 +207,15 @@ static void hold(struct run *run, struct node *node, struct resource *rsc, bool 
         sc_recheck(run, run->now + sc_seconds(ms + 999));
 }
 
+/* promoted says that the resource may be promoted there, if it is promotable. */
 static void look_at(struct run *run, struct node *node, struct resource *rsc, bool promoted)
 {
     int64_t needed;
 
-    if (rsc == NULL || !is_exclusive(rsc, promoted) || rsc->active.n > 0 ||
-        (promoted && is_promoted_elsewhere(rsc)))
+    if (rsc == NULL)
+        return;
+    promoted = promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE);
+    if (!is_exclusive(rsc, promoted) || rsc->active.n > 0 || (promoted && is_promoted_elsewhere(rsc)))
         return;
     if (node->maintenance || node->lost.heard) {
         hold(run, node, rsc, promoted, 0); /* nobody stops anything there */
@@ -219,8 +236,7 @@ static void look_at_all(struct run *run, struct node *node, const struct resourc
         struct resource *rsc = list->at[i];
 
         if (rsc->kind == KIND_CLONE && !(rsc->flags & RSC_UNIQUE) && rsc->children.n > 0) {
-            rsc = sc_history_resource(run, node, rsc->children.at[0]->xml_id);
-            look_at(run, node, rsc, sc_top(list->at[i])->flags & RSC_PROMOTABLE);
+            look_at(run, node, sc_history_resource(run, node, rsc->children.at[0]->xml_id), true);
         } else if (rsc->kind == KIND_PRIMITIVE && !sc_is_disabled(rsc)) {
             look_at(run, node, rsc, false);
         } else if (rsc->kind != KIND_BUNDLE) {
@@ -246,13 +262,11 @@ static void look_at_probes(struct run *run, struct node *node)
 
     for (int i = 0; i < all->n; i++) {
         const struct past_op *last = last_change(&all->at[i]);
-        struct resource *rsc;
 
         if (all->at[i].id == NULL || last == NULL || !sc_eq(sc_op_says(last, OP_TASK), "monitor") ||
             !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
             continue;
-        rsc = sc_history_resource(run, node, all->at[i].id);
-        look_at(run, node, rsc, rsc != NULL && (sc_top(rsc)->flags & RSC_PROMOTABLE));
+        look_at(run, node, sc_history_resource(run, node, all->at[i].id), true);
     }
 }
 
