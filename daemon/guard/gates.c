@@ -4,7 +4,11 @@
  * (family.c) wait for GATE_SHUT, and only one transition leads to that state. */
 #include "daemon/guard/private.h"
 
-enum { SHUT_AGAIN_MS = 5 };
+enum {
+    SHUT_AGAIN_MS = 5,
+    REFUSED_FOR_MS = 1000,   /* failed openings become a fault of the VIP after this time, */
+    REFUSED_HOLD_MS = 10000, /* and the node does not try again for this time */
+};
 
 enum gate_event { GATE_ON_OPEN, GATE_ON_SHUT, GATE_ON_VERIFIED, GATE_ON_FAILED, GATE_ON_RETRY };
 
@@ -27,7 +31,7 @@ static const struct gate_transition {
     /* clang-format on */
 };
 
-/* Emits the update for the new state.  The result of an opening is awaited, but that of a renewal is not. */
+/* Emits the update for the new state.  The result of a renewal is awaited only after a failure. */
 static void gates_enter(struct guard *guard, struct address *address)
 {
     struct guard_update *update;
@@ -35,7 +39,7 @@ static void gates_enter(struct guard *guard, struct address *address)
     if (address->gate == GATE_SHUTTING) {
         update = update_await(guard, GUARD_DO_SHUT, UPDATE_SIZE(gate));
         update->gate.ticket = address->ticket = ++guard->last_ticket;
-    } else if (address->gate == GATE_OPEN && address->state.until == 0) {
+    } else if (address->gate == GATE_OPEN && (address->state.until == 0 || address->refused_at != 0)) {
         update = update_await(guard, GUARD_DO_OPEN, UPDATE_SIZE(gate));
         update->gate.until = address->until;
     } else if (address->gate == GATE_OPEN) {
@@ -111,6 +115,26 @@ bool gates_are_shut(const struct group *group)
     return true;
 }
 
+bool gates_vip_is_refused(const struct guard *guard, const struct vip *vip)
+{
+    for (unsigned i = 0; i < vip->config.address_count; i++) {
+        const struct address *address = vip->addresses[i];
+
+        if (address->refused_at - address->refused_since >= REFUSED_FOR_MS * MS &&
+            (guard->now - address->refused_at < REFUSED_HOLD_MS * MS || address->gate == GATE_STUCK ||
+             address->gate == GATE_SHUTTING))
+            return true;
+    }
+    return false;
+}
+
+static void gates_note_opening(const struct guard *guard, struct address *address, bool failed)
+{
+    address->refused_at = failed ? guard->now : 0;
+    if (!failed || address->refused_since == 0)
+        address->refused_since = address->refused_at;
+}
+
 static void gates_show(struct address *address, int64_t until)
 {
     address->changed = address->changed || (address->state.until == 0) != (until == 0);
@@ -125,6 +149,7 @@ void gates_result(struct guard *guard, const struct guard_update *update, bool f
         return;
     agenda_touch_vip(guard, address->vip);
     if (update->action == GUARD_DO_OPEN) {
+        gates_note_opening(guard, address, failed);
         if (!failed)
             gates_show(address, update->gate.until);
     } else if (update->gate.ticket == address->ticket) {

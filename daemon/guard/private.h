@@ -32,6 +32,7 @@ struct address {
     struct vip *vip;
     enum gate_state gate;
     int64_t until;                         /* the gate's latest requested deadline */
+    int64_t refused_since, refused_at;     /* the first and last of a series of failed openings, or 0 */
     uint64_t ticket;                       /* of the last GUARD_DO_SHUT */
     unsigned probe_turn, refresh_turn;     /* gates_has_turn() */
     char adverts[GUARD_INTERFACE_MAX + 1]; /* its VIP's advert_interface, as the shell was told */
@@ -288,6 +289,8 @@ void gates_shut(struct guard *guard, struct group *group);
 /* Whether the shell has verified that the gates are shut. */
 bool gates_vip_is_shut(const struct vip *vip);
 bool gates_are_shut(const struct group *group);
+/* Whether the kernel has recently kept refusing to open one of the VIP's gates. */
+bool gates_vip_is_refused(const struct guard *guard, const struct vip *vip);
 void gates_result(struct guard *guard, const struct guard_update *update, bool failed);
 void gates_tick(struct guard *guard, struct group *group);
 /* Counts a round of a periodic task for an address.  With many addresses, only some get a turn in each
