@@ -113,6 +113,8 @@ static void query_node(struct node *node, uint64_t client)
         hf_buf_printf(&text, " dc-version=\"%s\"", version);
     if (serve_alone_member(node) != 0)
         hf_buf_puts(&text, " alone=\"true\"");
+    if (alerts_group_is_stalled(node))
+        hf_buf_puts(&text, " stalled=\"true\"");
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");

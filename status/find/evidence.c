@@ -25,13 +25,21 @@ bool evidence_daemon_is_gone(const struct status_report *report, const struct st
            hf_xml_child_by_id(report->input.node, "member", node->id) == NULL;
 }
 
+bool evidence_is_joining(const struct status_report *report, const struct status_node *node)
+{
+    return node->pending ||
+           (!node->online && hf_xml_child_by_id(report->input.node, "member", node->id) != NULL);
+}
+
 const char *evidence_lock_holder(const struct status_report *report, const char *lock)
 {
     const struct guard_status *guard = report->input.guard;
     const char *self = report->input.local_node;
     size_t up = 0;
 
-    if (guard == NULL)
+    /* What a guard said before it hung is out of date. */
+    if (guard == NULL || (self != NULL && findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING,
+                                                        "holdfast-guard", self)))
         return NULL;
     for (size_t i = 0; i < guard->server_count; i++)
         up += guard->servers[i].up;

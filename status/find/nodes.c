@@ -39,6 +39,9 @@ static struct finding *find_state(const struct status_report *report, const stru
     } else if (node->pending) {
         found = add(findings, FINDING_NODE_JOINING, false, node, "is joining");
         finding_set_remedy(found, "if this lasts, run 'holdfast check' on %s", node->name);
+    } else if (evidence_is_joining(report, node)) {
+        found = add(findings, FINDING_NODE_OFFLINE, true, node, "has not finished joining");
+        finding_set_remedy(found, "if this lasts, run 'holdfast check' on %s", node->name);
     } else if (!node->online || node->shutdown) {
         found =
             add(findings, FINDING_NODE_OFFLINE, true, node, node->online ? "is shutting down" : "is offline");

@@ -1,6 +1,7 @@
 /* quorum.c - findings about quorum, and about how many more nodes the cluster can lose. */
 #include <string.h>
 
+#include "lib/xml.h"
 #include "proto/attributes.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
@@ -28,6 +29,15 @@ static void find_no_quorum(const struct status_report *report, struct findings *
         "start the missing nodes or lock servers, or repair the network to them; " REMEDY_SERVE_ALONE);
 }
 
+/* The CIB still has the last quorum that the members agreed on. */
+static void add_stalled_group(struct findings *findings)
+{
+    finding_set_remedy(
+        findings_add(findings, FINDING_NO_QUORUM, SEVERITY_DOWN, "", NULL,
+                     "no quorum: holdfastd does not respond on other nodes"),
+        "run 'systemctl restart holdfastd' on the nodes where 'holdfast status' does not answer");
+}
+
 static bool lacks_lock_servers(const struct status_report *report)
 {
     for (size_t i = 0; i < report->vips.count; i++)
@@ -48,6 +58,8 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
     }
     if (!report->model->have_quorum) {
         find_no_quorum(report, findings);
+    } else if (hf_xml_get(report->input.node, "stalled") != NULL) {
+        add_stalled_group(findings);
     } else if (members == 1) {
         finding_set_remedy(findings_add(findings, FINDING_SINGLE_NODE,
                                         report->n_services > 0 ? SEVERITY_DEGRADED : SEVERITY_INFO, "", NULL,

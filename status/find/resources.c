@@ -3,8 +3,11 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
+#include "lib/xml.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
+
+enum { VIP_STALLED_S = 3 };
 
 /* The scheduler's explanation of why the service does not serve, or NULL. */
 static const struct sched_trouble *trouble_of(const struct status_report *report, const char *id)
@@ -125,6 +128,39 @@ static bool awaits_lost_node(const struct status_report *report)
     return false;
 }
 
+/* The coordinator plans nothing until every member has reported what it runs. */
+static bool awaits_joining_node(const struct status_report *report)
+{
+    for (int i = 0; i < report->model->n_nodes; i++)
+        if (evidence_is_joining(report, &report->model->nodes[i]))
+            return true;
+    return false;
+}
+
+static bool may_lack_lock_majority(const struct status_report *report)
+{
+    size_t unreachable = 0;
+
+    for (size_t i = 0; i < report->findings.count; i++)
+        unreachable += report->findings.item[i].code == FINDING_LOCK_SERVER_UNREACHABLE;
+    return unreachable > 1;
+}
+
+/* An operation on a VIP takes milliseconds, unless the guard cannot get the lock. */
+static bool is_stalled_vip(const struct status_report *report, const struct sched_service *service)
+{
+    const xmlNode *last;
+    int64_t since;
+
+    if (service->coming_to == NULL || status_vips_find(&report->vips, service->primitive) == NULL)
+        return false;
+    last =
+        history_last(history_resource(cib_node_state(report->root, service->coming_to), service->primitive));
+    return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 &&
+           hf_parse_int64(hf_xml_get(last, "last-rc-change"), &since) &&
+           report->input.now - since > VIP_STALLED_S;
+}
+
 /* Tells why a planned start is not an ordinary transition, or returns NULL if it is one. */
 static const char *start_obstacle(const struct status_report *report, const struct sched_service *service)
 {
@@ -137,6 +173,14 @@ static const char *start_obstacle(const struct status_report *report, const stru
     if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
         has_failed_recently(report, service))
         return "it failed, and the cluster is starting it again";
+    if (findings_find(&report->findings, FINDING_NODE_UNCLEAN, NULL, NULL) != NULL)
+        return "its start waits until a failed node is fenced";
+    if (awaits_joining_node(report))
+        return "its start waits for a node that is joining";
+    if (is_stalled_vip(report, service))
+        return "its new owner is still waiting for the lock";
+    if (may_lack_lock_majority(report))
+        return "it is starting, but several lock servers are unreachable";
     return NULL;
 }
 

@@ -169,9 +169,13 @@ static struct status_input daemon_status_input(const struct machine *machine)
 static void daemon_report(void *context, const void *bytes, size_t length)
 {
     struct machine *machine = context;
-    const struct status_input input = daemon_status_input(machine);
+    struct status_input input = daemon_status_input(machine);
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *members = NULL;
     HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
 
+    if (hf_xml_parse(bytes, length, "members", &members) != NULL)
+        abort();
+    input.node = xmlDocGetRootElement(members);
     hf_error_free(status_report_build(&input, &report));
     daemon_step(machine, &(struct node_event){.type = NODE_REPORTED,
                                               .findings = report == NULL ? NULL : &report->findings});
@@ -315,7 +319,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
                          sizeof(uint64_t));
         break;
     case NODE_REPORT:
-        process_post(daemon->process, SIM_MS, daemon_report, machine, "", 1);
+        process_post(daemon->process, SIM_MS, daemon_report, machine, effect->bytes, strlen(effect->bytes));
         break;
     case NODE_TELL:
         process_post(daemon->process, SIM_MS, daemon_told, machine, effect, sizeof(*effect));

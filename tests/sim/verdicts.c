@@ -149,6 +149,7 @@ static const char *verdicts_broken_rule(const struct cluster *cluster, const str
 
     if (unserved == NULL)
         return report->verdict == VERDICT_DOWN && report->model->have_quorum &&
+                       findings_find(&report->findings, FINDING_NO_QUORUM, NULL, NULL) == NULL &&
                        !verdicts_service_is_hidden(cluster, plan, report)
                    ? "no false outage"
                    : NULL;

@@ -5,6 +5,8 @@
 #include "daemon/node/alert/private.h"
 #include "daemon/node/local/local.h"
 
+enum { AGREEMENT_MS = 8000 /* how long a node waits for the members to agree on a sender */ };
+
 /* --- the sender --- */
 
 static bool can_report(const struct node *node, cib_member member)
@@ -34,6 +36,24 @@ static uint32_t sender_of(const struct node *node)
     return 0;
 }
 
+/* Members that hang can prevent an agreement indefinitely, and the outage must still be reported. */
+static void send_without_agreement(struct node *node)
+{
+    struct alerts *alerts = node->alerts;
+    bool sent = alerts->sends;
+
+    if (alerts->alone_at == 0)
+        alerts->alone_at = node->now + AGREEMENT_MS;
+    alerts->sends = node->now >= alerts->alone_at;
+    if (alerts->sends && !sent)
+        verdicts_touch(node);
+}
+
+bool alerts_group_is_stalled(const struct node *node)
+{
+    return !node->alerts->chosen && node->alerts->sends;
+}
+
 static void choose_sender(struct node *node)
 {
     struct alerts *alerts = node->alerts;
@@ -43,9 +63,12 @@ static void choose_sender(struct node *node)
         return;
     sender = sender_of(node);
     alerts->chosen = sender != 0;
-    alerts->sends = sender == node->self;
-    if (!alerts->chosen)
+    if (!alerts->chosen) {
+        send_without_agreement(node);
         return;
+    }
+    alerts->sends = sender == node->self;
+    alerts->alone_at = 0;
     alerts->publish = true;
     verdicts_touch(node);
     if (!alerts->sends)
@@ -178,9 +201,10 @@ void alerts_settle(struct node *node, const struct node_event *event)
 int64_t alerts_deadline(const struct node *node)
 {
     const struct alerts *alerts = node->alerts;
+    int64_t due = alerts->alone_at != 0 && !alerts->sends ? alerts->alone_at : INT64_MAX;
 
-    return earlier(earlier(verdicts_deadline(node), moves_deadline(alerts->moves)),
-                   earlier(batches_deadline(&alerts->batches), outbox_deadline(&alerts->outbox)));
+    due = earlier(due, earlier(verdicts_deadline(node), moves_deadline(alerts->moves)));
+    return earlier(due, earlier(batches_deadline(&alerts->batches), outbox_deadline(&alerts->outbox)));
 }
 
 struct alerts *alerts_new(const struct node_config *config)

@@ -16,6 +16,8 @@ void alerts_in_sync(struct node *node);
 /* Ends every step. It also handles NODE_REPORTED and NODE_ALERTED. */
 void alerts_settle(struct node *node, const struct node_event *event);
 int64_t alerts_deadline(const struct node *node);
+/* Whether the members have failed to agree for several seconds, so that this node's CIB is out of date. */
+bool alerts_group_is_stalled(const struct node *node);
 
 /* Sends a test through one alert, or through all if id is NULL, and replies when all results are known. */
 void alerts_test(struct node *node, uint64_t client, const char *id);

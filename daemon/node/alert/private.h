@@ -22,6 +22,7 @@ struct alerts {
 
     /* Membership at the end of the last step */
     bool chosen; /* the sender is known */
+    int64_t alone_at; /* when this node begins to send if the sender remains unknown, or 0 */
     bool quorate;
     cib_member coordinator;
     size_t n_members;

@@ -255,7 +255,7 @@ static void order_report(struct node *node)
 
     hf_buf_puts(&text, "<node name=\"");
     hf_buf_xml(&text, node_name(node, node->self));
-    hf_buf_puts(&text, "\">");
+    hf_buf_puts(&text, alerts_group_is_stalled(node) ? "\" stalled=\"true\">" : "\">");
     for (size_t i = 0; i < node->n_members; i++)
         hf_buf_printf(&text, "<member id=\"%" PRIu32 "\"/>", node->members[i].id);
     hf_buf_puts(&text, "</node>");
