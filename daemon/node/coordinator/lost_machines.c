@@ -29,7 +29,7 @@ void lost_forget_all(struct node *node)
     node->coordinator->lost_tracked_since = node->now;
 }
 
-static const struct lost_machine *lost_find(const struct node *node, uint32_t id)
+static struct lost_machine *lost_find(const struct node *node, uint32_t id)
 {
     for (size_t i = 0; i < node->coordinator->n_lost; i++)
         if (node->coordinator->lost[i].id == id)
@@ -94,6 +94,7 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, c
                        node->wall - (node->now - lost_since(node, number)) / 1000, drain_reaction_ms(node),
                        watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
+    lost_find(node, number)->marked = words;
 }
 
 void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
@@ -148,6 +149,16 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     put_mark(node, peer->id, state, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
 }
 
+/* The coordinator of an earlier ring may have ended the wait for an earlier loss of the same machine.  Its
+ * update can arrive after this node's mark. */
+static void restore_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+{
+    const struct lost_machine *lost = lost_find(node, number);
+
+    if (lost != NULL && lost->marked != NULL && is_marked(state, HISTORY_LOST_OVER))
+        put_mark(node, number, state, lost->marked, update);
+}
+
 void lost_mark_unknown(struct node *node, struct hf_buf *update)
 {
     for (size_t i = 0; i < node->n_names; i++) {
@@ -156,6 +167,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         char id[12];
 
         state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
+        restore_mark(node, number, state, update);
         if (node_is_heard(node, number)) {
             mark_unattended(node, &node->names[i], state, update);
             continue;
@@ -211,9 +223,13 @@ void lost_planned(struct node *node, const struct sched_output *plan)
 
     if (!sched_status(plan)->have_quorum)
         return;
-    for (const xmlNode *at = NULL; (at = next_lost(node, at, &id)) != NULL;)
-        if (sched_holds(plan, hf_xml_get_or(at, "uname", "")) == SCHED_HOLD_NONE)
-            cib_status_set_attribute(&update, hf_xml_get(at, "id"), HISTORY_LOST, HISTORY_LOST_OVER);
+    for (const xmlNode *at = NULL; (at = next_lost(node, at, &id)) != NULL;) {
+        if (sched_holds(plan, hf_xml_get_or(at, "uname", "")) != SCHED_HOLD_NONE)
+            continue;
+        cib_status_set_attribute(&update, hf_xml_get(at, "id"), HISTORY_LOST, HISTORY_LOST_OVER);
+        if (lost_find(node, id) != NULL)
+            lost_find(node, id)->marked = NULL;
+    }
     if (update.length > 0)
         node_status_update(node, &update, 0);
 }

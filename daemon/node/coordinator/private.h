@@ -49,7 +49,8 @@ struct absences {
 /* An unreachable machine. */
 struct lost_machine {
     uint32_t id;
-    int64_t since; /* ms */
+    int64_t since;      /* ms */
+    const char *marked; /* the words of this node's mark, until it ends the wait; or NULL */
 };
 
 /* The state that every member keeps, whether or not it coordinates. */
