@@ -168,7 +168,9 @@ static const char *start_obstacle(const struct status_report *report, const stru
         return "too few nodes run holdfastd";
     if (awaits_lost_node(report))
         return "it cannot start until a lost node has had time to stop it";
-    if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL, service->coming_to) != NULL)
+    /* A promotion waits for the starts of all instances. */
+    if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL,
+                      service->is_promotable ? NULL : service->coming_to) != NULL)
         return "its start waits for a daemon that is not running";
     if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
         has_failed_recently(report, service))
