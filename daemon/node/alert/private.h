@@ -21,7 +21,7 @@ struct alerts {
     bool publish;               /* this node's attributes must be compared with the CIB */
 
     /* Membership at the end of the last step */
-    bool chosen; /* the sender is known */
+    bool chosen;      /* the sender is known */
     int64_t alone_at; /* when this node begins to send if the sender remains unknown, or 0 */
     bool quorate;
     cib_member coordinator;
