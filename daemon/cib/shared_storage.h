@@ -1,0 +1,18 @@
+/* shared_storage.h - finds the shared storage that a resource runs with.
+ *
+ * The service gate blocks only network packets.  A gated process on a lost node can still write to a disk
+ * that other nodes use, so the gate alone does not make the takeover of such a resource safe. */
+#ifndef HF_CIB_SHARED_STORAGE_H
+#define HF_CIB_SHARED_STORAGE_H
+
+#include <libxml/tree.h>
+
+/* Returns a <primitive> that is shared storage and that is the resource itself, or is grouped or colocated
+ * with it.  Returns NULL if there is none, or if the resource does not exist.
+ *
+ * Colocations count if their score is positive.  They are followed in both directions and transitively,
+ * through groups, clones, bundles, resource sets, tags and templates.  resource_id may have the suffix of a
+ * clone instance, such as ":1". */
+const xmlNode *shared_storage_of(const xmlNode *configuration, const char *resource_id);
+
+#endif
