@@ -14,6 +14,7 @@
 #include "cli/shell/syntax.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
+#include "cli/config/gated.h"
 #include "cli/config/haproxies.h"
 #include "cli/config/options.h"
 #include "cli/config/resources.h"
@@ -1025,6 +1026,8 @@ static struct hf_error *run_verify_pending(struct session *session, int argc, ch
     text = hf_xml_text(xmlDocGetRootElement(cib), true);
     error = cib_document_parse(session_schema(session), text, strlen(text), "configuration", true, &document);
     cib_document_free(document);
+    if (error == NULL)
+        error = gated_verify(xmlDocGetRootElement(cib));
     if (error == NULL) {
         hf_write_bool(session->writer, "valid", NULL, true);
         error = write_warnings(session->writer, cib);

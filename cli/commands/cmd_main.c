@@ -11,6 +11,7 @@
 #include "daemon/cib/query.h"
 #include "status/render/nagios.h"
 #include "status/render/locks.h"
+#include "cli/config/gated.h"
 #include "cli/config/moves.h"
 #include "daemon/cib/support.h"
 #include "fence/unusable.h"
@@ -214,6 +215,11 @@ static void write_unsupported(void *context, const struct cib_unsupported_use *u
     write_warning(context, use->message);
 }
 
+static void write_gated(void *context, const char *message)
+{
+    write_warning(context, message);
+}
+
 /* What the command line would refuse, were it written here. */
 static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
 {
@@ -239,6 +245,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     cib_configuration_each_absent(configuration, write_absent, writer);
     cib_each_unsupported(configuration, write_unsupported, writer);
     fence_each_unusable(configuration, write_unsupported, writer);
+    gated_each_warning(NULL, configuration, write_gated, writer);
     crm_edit_end(&edit);
 }
 
@@ -299,6 +306,11 @@ static struct hf_error *verify_text(struct session *session, const char *text, s
     cib = xmlNewDoc((const xmlChar *)"1.0");
     xmlDocSetRootElement(cib, xmlDocCopyNode((xmlNode *)cib_document_root(document), cib, 1));
     cib_document_free(document);
+    error = gated_verify(xmlDocGetRootElement(cib));
+    if (error != NULL) {
+        xmlFreeDoc(cib);
+        return name_source(error, source);
+    }
     hf_write_bool(session->writer, "valid", NULL, true);
     write_upgraded(session->writer, hf_buf_text(&upgraded));
     error = write_warnings(session->writer, cib);

@@ -91,6 +91,7 @@ static const struct option meta_options[] = {
     {"maintenance", BOOLEAN, NULL},
     {"resource-stickiness", SCORE, NULL},
     {"requires", CHOICE, "nothing|quorum|fencing|unfencing|lease"},
+    {"gated", BOOLEAN, NULL},
     {"migration-threshold", SCORE, NULL},
     {"failure-timeout", TIME, NULL},
     {"multiple-active", CHOICE, "block|stop_only|stop_start|stop_unexpected"},

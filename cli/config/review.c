@@ -7,6 +7,7 @@
 
 #include "daemon/cib/query.h"
 #include "proto/checkd/words.h"
+#include "cli/config/gated.h"
 #include "cli/config/resources.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
@@ -310,6 +311,11 @@ static void warn_unsupported(void *context, const struct cib_unsupported_use *us
         hf_print_message("holdfast: warning: %s\nhint: %s\n", use->message, use->feature->remedy);
 }
 
+static void print_warning(void *context, const char *message)
+{
+    hf_print_message("holdfast: warning: %s\n", message);
+}
+
 void review_warn(const xmlNode *before, const xmlNode *after)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf warnings = {0};
@@ -322,6 +328,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));
     warn_colocations(before, after);
+    gated_each_warning(before, after, print_warning, NULL);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);
 }

@@ -14,6 +14,7 @@
 #include "cli/session/merge.h"
 #include "cli/session/outcome.h"
 #include "cli/session/summary.h"
+#include "cli/config/gated.h"
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
 #include "daemon/cib/document.h"
@@ -391,6 +392,22 @@ static struct hf_error *fresh_configuration(struct session *session, xmlDoc **ci
     return session_fresh(session, cib);
 }
 
+/* The status is fetched only if the change needs watchdogs. */
+static struct hf_error *review_change(struct session *session, xmlDoc *before, xmlDoc *after)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *refusal = NULL;
+    struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
+
+    if (error == NULL)
+        refusal = gated_refuse_storage(configuration_of(before), configuration_of(after));
+    if (refusal != NULL)
+        error = session_fresh(session, &cib);
+    if (cib == NULL || gated_has_watchdogs(configuration_of(after), xmlDocGetRootElement(cib)))
+        return error;
+    return HF_STEAL(refusal);
+}
+
 /* Puts back, empty, the sets that an object lost.  Returns whether there were any. */
 static bool restore_sets(const xmlNode *before, xmlNode *after)
 {
@@ -462,7 +479,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     if (error == NULL && session->file == NULL)
         keep_files_property(before, after);
     if (error == NULL)
-        error = review_refuse(configuration_of(before), configuration_of(after));
+        error = review_change(session, before, after);
     if (error != NULL)
         return error;
     change = change_text(session, before, after);
@@ -482,7 +499,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
 struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after, bool bump)
 {
     HF_CLEANUP(hf_freep) char *change = change_text(session, before, after);
-    struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
+    struct hf_error *error = review_change(session, before, after);
 
     if (change == NULL && bump) {
         const xmlNode *root = xmlDocGetRootElement(before);
@@ -663,7 +680,7 @@ struct hf_error *session_check_change(struct session *session, xmlDoc *before, x
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(before), false);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *request = NULL;
     struct cib_document *document = NULL;
-    struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
+    struct hf_error *error = review_change(session, before, after);
 
     *changes = change != NULL;
     if (error != NULL || change == NULL)
