@@ -5,10 +5,12 @@ Fault.  The faults of a seed depend on the order and the weights of the kinds, a
 """
 import dataclasses
 import enum
+import random
 import time
 from collections.abc import Callable
 
 from . import scenario
+from .machines import Machines
 from .report import in_background, now
 
 NODE_DAEMONS = ["holdfastd", "holdfast-guard", "holdfast-runner"]
@@ -265,3 +267,31 @@ def arbiter_wiped(machines, rng):
     machines.hold_off("arb")
     machines.lab("on", "arb", "--wipe")
     return Fault("restart arb with an empty disk", 8, lambda: machines.release("arb"))
+
+
+# --- gated services ---
+
+def signal_cluster_daemons(machines: Machines, node: str, name: str) -> None:
+    machines.run(node, "pkill", "-" + name, "-x", "|".join(daemon[:15] for daemon in DAEMONS))
+
+
+@kind(6, Risk.ISOLATES, needs="gated")
+def hang_cluster(machines: Machines, rng: random.Random) -> Fault:
+    """The services keep running and nothing on the node can stop them, so only the gate prevents split-brain."""
+    node = rng.choice(machines.nodes)
+    signal_cluster_daemons(machines, node, "STOP")
+    return Fault(f"hang all cluster daemons on {node}", rng.uniform(0.5, 15), lambda: signal_cluster_daemons(machines, node, "CONT"))
+
+
+@kind(2, Risk.NONE, needs="gated")
+def move_gated(machines: Machines, rng: random.Random) -> Fault:
+    resource, node = rng.choice(list(scenario.GATED)), rng.choice(machines.nodes)
+    text = administer(machines, rng.choice(machines.nodes), "resource", "move", resource, node)
+    return Fault(text, rng.uniform(1, 10), undo_command=("resource", "clear", resource))
+
+
+@kind(1, Risk.NONE, needs="gated")
+def kill_server(machines: Machines, rng: random.Random) -> Fault:
+    resource, node = rng.choice(list(scenario.GATED)), rng.choice(machines.nodes)
+    machines.run(node, "pkill", "-KILL", "-f", f"{scenario.PROGRAMS}/server {scenario.GATED[resource]}")
+    return Fault(f"kill the server of {resource} on {node}")

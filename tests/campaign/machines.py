@@ -61,6 +61,8 @@ class Machines:
                      "--respawn", "--hours", 24, "--owner", os.getpid(), "--peer", options.peer]
         if options.health:
             arguments += ["--systemd", "--arbiter"] if options.locks else ["--systemd"]
+        elif options.gated and not options.no_gate:
+            arguments.append("--arbiter")  # A drain time would delay the takeover.
         elif options.holdfast:
             arguments += ["--drain", options.lease + EXTRA_DRAIN_MS, "--arbiter"] if options.locks else ["--guard"]
         if options.fence:

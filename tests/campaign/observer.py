@@ -4,6 +4,7 @@ import threading
 import time
 import typing
 
+from . import scenario
 from .report import in_background, now
 
 RECENT_S = 2
@@ -22,6 +23,14 @@ class DoubleAnswer(typing.NamedTuple):
     at: float
     address: str
     nodes: list
+
+
+class Reply(typing.NamedTuple):
+    at: float
+    resource: str
+    node: str
+    sent: float  # when the client sent the request
+    instance: str
 
 
 class Tail:
@@ -49,11 +58,12 @@ def node_of(hardware_address):
 class Observer:
     def __init__(self, share):
         self.sources = [(Tail(share / "workers.log"), self.on_worker), (Tail(share / "arp.log"), self.on_arp),
-                        (Tail(share / "http.log"), self.on_http)]
+                        (Tail(share / "http.log"), self.on_http), (Tail(share / "replies.log"), self.on_reply)]
         self.lock = threading.Lock()
-        self.worker_listeners, self.double_answer_listeners = [], []
+        self.worker_listeners, self.double_answer_listeners, self.reply_listeners = [], [], []
         self.last_work = {}  # (resource, node, pid) -> time
         self.answers = {}  # address -> (time, nodes)
+        self.last_reply = {}  # (resource, protocol, is a replica) -> node -> time
         self.last_pages = 0, 0, 0  # time, fetched, failed
         self.counts, self.longest_gap = collections.Counter(), 0
 
@@ -81,6 +91,11 @@ class Observer:
         self.counts.update(fetched=int(fetched), failed=int(failed))
         self.longest_gap = max(self.longest_gap, float(gap))
 
+    def on_reply(self, at: float, resource: str, node: str, protocol: str, sent: str, instance: str) -> None:
+        self.last_reply.setdefault((resource, protocol, instance == scenario.REPLICA), {})[node] = at
+        for listener in self.reply_listeners:
+            listener(Reply(at, resource, node, float(sent), instance))
+
     def catch_up(self):
         with self.lock:
             for tail, handle in self.sources:
@@ -103,6 +118,12 @@ class Observer:
     def answering(self, address):
         at, nodes = self.answers.get(address, (0, []))
         return nodes if now() - at < RECENT_S else []
+
+    def replying(self, resource: str, protocol: str, replicas: bool = False) -> list[str]:
+        """The nodes on which the active instance of a gated service, or a replica, has answered recently."""
+        with self.lock:
+            times = self.last_reply.get((resource, protocol, replicas), {})
+            return sorted(node for node, at in times.items() if now() - at < RECENT_S)
 
     def pages_are_served(self):
         at, fetched, failed = self.last_pages

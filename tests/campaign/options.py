@@ -30,6 +30,8 @@ def make_parser():
     add("--nodes", type=int, choices=[2, 3], default=2)
     add("--locks", action=argparse.BooleanOptionalAction, help="use lock servers with an arbiter (the default with two nodes)")
     add("--fence", action="store_true", help="add a fence device, which makes every resource exclusive")
+    add("--gated", action="store_true", help="add two gated services, and use no watchdog and no drain time")
+    add("--no-gate", action="store_true", help="with --gated, leave out the gate as a control, which must show violations")
     add("--peer", choices=["holdfast", "pacemaker", "keepalived"], default="holdfast",
         help="run another cluster manager as a control, which must show violations")
     add("--lease", type=int, default=1000, metavar="MS", help="the guards' lease")
@@ -60,6 +62,11 @@ def parse(arguments=None):
     options = parser.parse_args(arguments)
     options.holdfast = options.peer == "holdfast"
     options.locks = options.holdfast and (options.nodes == 2 if options.locks is None else options.locks)
+    options.watchdog = options.locks and not options.gated
+    if options.gated and (options.fence or options.health or not options.locks):
+        parser.error("--gated needs Holdfast with lock servers, without --fence and --health")
+    if options.no_gate and not options.gated:
+        parser.error("--no-gate needs --gated")
     if options.minutes <= 0 or options.round <= 0:
         parser.error("the duration and --round must be greater than 0")
     if options.health and (options.fence or not options.holdfast or options.locks != (options.nodes == 2)):

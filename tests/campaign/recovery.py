@@ -1,5 +1,9 @@
 """What a recovered cluster looks like.  Each function yields the problems that it sees at this moment."""
+from collections.abc import Iterator
+
 from . import scenario
+from .machines import Machines
+from .observer import Observer
 
 
 def address_problems(machines, observer):
@@ -14,6 +18,15 @@ def service_problems(machines, observer):
             yield f"{name} works on {' and '.join(nodes) or 'no node'}"
     if not observer.pages_are_served():
         yield "the client does not get all pages"
+
+
+def gated_service_problems(machines: Machines, observer: Observer) -> Iterator[str]:
+    for name in scenario.GATED if machines.options.gated else ():
+        for protocol in "udp", "tcp":
+            if len(nodes := observer.replying(name, protocol)) != 1:
+                yield f"{name} answers by {protocol} on {' and '.join(nodes) or 'no node'}"
+            elif name == scenario.PROMOTABLE and len(observer.replying(name, protocol, replicas=True)) != len(machines.nodes) - 1:
+                yield f"not every replica of {name} answers by {protocol}"
 
 
 def membership_problems(machines, observer):
@@ -45,7 +58,8 @@ def configuration_problems(machines, observer):
 
 
 # The first stages start no process, so polling costs little while the service is down.
-STAGES = [address_problems, service_problems, membership_problems, machine_problems, configuration_problems]
+STAGES = [address_problems, service_problems, gated_service_problems, membership_problems, machine_problems,
+          configuration_problems]
 CONTROL_STAGES = [address_problems]
 
 

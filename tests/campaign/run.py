@@ -124,15 +124,17 @@ class SafetyCampaign(Campaign):
     def play_round(self, seconds):
         """Returns False if the cluster did not recover."""
         self.report.round += 1
-        for writer in self.writers:
+        # Each change of the configuration cancels the successor's standby order, so every other gated round has no writers.
+        writers = [] if self.options.gated and self.report.round % 2 == 0 else self.writers
+        for writer in writers:
             writer.start()
         self.injector.run(seconds)
         self.report.say(f"round {self.report.round}: no more faults")
-        for writer in self.writers:
+        for writer in writers:
             writer.stop()
         if not self.recovers():
             return False
-        for writer in self.writers:
+        for writer in writers:
             writer.wait()
         self.check_round()
         return True

@@ -1,5 +1,7 @@
-"""What the cluster runs during the campaign: two addresses, HAProxy, and stateful workers."""
+"""What the cluster runs during the campaign: two addresses, HAProxy, stateful workers, and optionally gated services."""
+import argparse
 import shutil
+from collections.abc import Iterator
 from pathlib import Path
 
 from . import watchdog
@@ -10,8 +12,12 @@ PROGRAMS = "/mnt/campaign"  # where the machines see INSIDE
 ADDRESSES = ["10.77.0.100", "10.77.0.101"]
 STATEFUL = ["st1", "st2"]  # These workers have leases if there are lock servers.
 UNLEASED = "plain"  # This worker runs beside them, without a lease.
+GATED = {"web": 7001, "db": 7002}  # the gated services and their ports
+PROMOTABLE = "db"
+REPLICA = "replica"  # what an unpromoted instance answers
 EXIT_PENDING = 5  # The change was accepted, but the cluster has not settled yet.
 ARP_INTERVAL_S, FETCH_INTERVAL_S, FETCH_TIMEOUT_S = 0.005, 0.05, 0.5
+CALL_INTERVAL_S = 0.05
 START_STOP = "op start timeout=40s interval=0 op stop timeout=60s interval=0"
 
 
@@ -21,7 +27,19 @@ def workers(options):
 
 def is_exclusive(options, worker):
     """Whether the cluster promises that the worker never runs twice.  A control is held to that promise too."""
-    return options.fence or (options.locks and worker in STATEFUL) or not options.holdfast
+    return options.fence or (options.watchdog and worker in STATEFUL) or not options.holdfast
+
+
+def gated_statements(options: argparse.Namespace) -> Iterator[str]:
+    """One service follows a VIP, and the other depends on nothing."""
+    meta = "meta requires=lease" + ("" if options.no_gate else " gated=true")
+    yield f"primitive web ocf:campaign:gated params port={GATED['web']} {meta} {START_STOP} op monitor interval=2s timeout=20s"
+    yield "colocation web-with-vip1 inf: web vip1-clone:Promoted"
+    yield (f"primitive db ocf:campaign:gated params port={GATED['db']} {meta} {START_STOP} "
+           "op promote timeout=40s interval=0 op demote timeout=60s interval=0 "
+           "op monitor interval=2s role=Promoted timeout=20s op monitor interval=3s role=Unpromoted timeout=20s")
+    yield "clone db-clone db meta promotable=true"
+    yield "location db-anywhere db-clone rule $role=Promoted 10: defined #uname"
 
 
 def statements(options, nodes):
@@ -46,6 +64,8 @@ def statements(options, nodes):
     yield "colocation st2-with-vip2 inf: st2 vip2-clone:Promoted"
     yield "order vip2-first Mandatory: vip2-clone:promote st2:start"
     yield "primitive d1 ocf:heartbeat:Dummy op monitor interval=10s timeout=20s"
+    if options.gated:
+        yield from gated_statements(options)
 
 
 def share_programs(machines):
@@ -61,14 +81,16 @@ def install(machines):
     """Puts the programs on the machines, and starts those of the client."""
     share_programs(machines)
     for node in machines.nodes:
-        machines.must_run(node, "install", "-D", f"{PROGRAMS}/state", "/usr/lib/ocf/resource.d/campaign/state")
+        machines.must_run(node, "install", "-D", "-t", "/usr/lib/ocf/resource.d/campaign", f"{PROGRAMS}/state", f"{PROGRAMS}/gated")
         machines.must_run(node, "install", "-D", "-m", "644", f"{PROGRAMS}/haproxy.cfg", "/etc/haproxy/haproxy.cfg")
     start_on_client(machines, f"{PROGRAMS}/prober", ARP_INTERVAL_S, *ADDRESSES)
     start_on_client(machines, f"{PROGRAMS}/fetcher", FETCH_INTERVAL_S, FETCH_TIMEOUT_S, ADDRESSES[0])
+    for name, port in GATED.items() if machines.options.gated else ():
+        start_on_client(machines, f"{PROGRAMS}/caller", CALL_INTERVAL_S, name, port, *machines.nodes)
 
 
 def configure(machines, report):
-    if machines.options.locks:
+    if machines.options.watchdog:
         for node in machines.nodes:
             watchdog.attach(machines, node, report)
     if absent := wait_for(120, lambda: [node for node in machines.nodes if not machines.has_joined(node)]):
