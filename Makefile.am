@@ -52,6 +52,7 @@ include daemon/copy/module.am
 include daemon/guard/module.am
 include daemon/guardd/module.am
 include daemon/vrrp/module.am
+include daemon/tickle/module.am
 include agents/module.am
 include daemon/checkd/module.am
 include fence/module.am

@@ -32,9 +32,11 @@
 #include "daemon/holdfastd/plans.h"
 #include "daemon/holdfastd/client_access.h"
 #include "daemon/holdfastd/reports.h"
+#include "daemon/holdfastd/tickle.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
 #include "lib/clock.h"
+#include "proto/guard/client.h"
 #include "proto/runner/client.h"
 #include "fence/runner.h"
 #include "lib/buf.h"
@@ -69,6 +71,7 @@ struct daemon {
     struct lock_setup *arrange; /* NULL until there is a node */
     struct observer *observer;
     struct file_sync *file_sync;
+    struct tickle_process *tickle;
     struct copies *copies;
     struct cib_schema *schema;
     struct cib_store *store;
@@ -311,6 +314,7 @@ static void on_guard(void *context, struct node_event *event)
 
     step(daemon, event);
     lock_setup_guard(daemon->arrange);
+    tickle_process_set_needed(daemon->tickle, guard_side_status(daemon->guard)->address_count > 0);
 }
 
 static bool runs_something(void *context)
@@ -343,6 +347,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->file_sync = file_sync_new(daemon->loop, daemon->node, config.self);
     daemon->runner = runner_client_new(daemon->loop, &settings, &runner_hooks, daemon);
     daemon->copies = copies_start(daemon->loop, daemon->schema, daemon->options.guard_config, on_event, daemon);
+    daemon->tickle = tickle_process_new(daemon->loop, daemon->options.foreground);
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
     daemon->networks = networks_start(daemon->loop);
     daemon->arrange = lock_setup_start(daemon->loop, daemon->guard, on_event, daemon);
@@ -785,6 +790,7 @@ static void finish(struct daemon *daemon)
     networks_stop(daemon->networks);
     lock_setup_stop(daemon->arrange);
     guard_side_close(daemon->guard);
+    tickle_process_free(daemon->tickle);
     copies_stop(daemon->copies);
     vote_close(daemon->vote);
     fence_runner_free(daemon->fences);

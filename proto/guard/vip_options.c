@@ -408,6 +408,8 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
     case VIP_SYNTAX_HOOK:
         parser->has_hooks = true;
         return hook_parse(name, value, &(struct hook){0});
+    case VIP_SYNTAX_AGENT_FLAG:
+        return take_flag(name, value, 1, &(uint8_t){0});
     }
     abort();
 }

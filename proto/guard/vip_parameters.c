@@ -215,6 +215,17 @@ const struct vip_parameter vip_parameters[] = {
             "Whether programs on a backup node can connect to the address on the node that owns it.",
     },
     {
+        .name = "reset_clients",
+        .syntax = VIP_SYNTAX_AGENT_FLAG,
+        .by_default = "true",
+        .example = "false",
+        .wrong = "2",
+        .summary = "Reset the clients' TCP connections after a takeover",
+        .description = "Whether a new owner resets the TCP connections that clients had to the previous "
+                       "owner, so that idle clients reconnect immediately. Connections that IPVS "
+                       "synchronizes are not affected.",
+    },
+    {
         .name = "garp_master_repeat",
         NUMBER(announce_count, 1, 255),
         .by_default = "5",

@@ -275,7 +275,7 @@ static void each_example_reaches_the_guard(void **state)
 {
     for (size_t i = 0; i < vip_parameter_count; i++)
         if (!changes_the_order(&vip_parameters[i], vip_parameters[i].example) &&
-            vip_parameters[i].syntax != VIP_SYNTAX_HOOK)
+            vip_parameters[i].syntax != VIP_SYNTAX_HOOK && vip_parameters[i].syntax != VIP_SYNTAX_AGENT_FLAG)
             fail_msg("%s=%s changes nothing", vip_parameters[i].name, vip_parameters[i].example);
 }
 

@@ -1,0 +1,284 @@
+/* main.c - holdfast-tickle: makes the clients of a VIP reconnect after a takeover.
+ *
+ * This is the shell around lists.h.  It is a process of its own, so that neither a long scan nor a busy
+ * holdfastd delays the other.  It only listens to the guard, which never waits for it.  holdfastd starts it
+ * with a socket as standard input, and it exits when that socket is closed. */
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "daemon/tickle/group.h"
+#include "daemon/tickle/scan.h"
+#include "daemon/tickle/sender.h"
+#include "daemon/tickle/vips.h"
+#include "lib/clock.h"
+#include "lib/log.h"
+#include "lib/privilege.h"
+#include "lib/program.h"
+
+#define NAME "holdfast-tickle"
+#define MS_NS UINT64_C(1000000)
+
+enum {
+    EXCLUDED_MS = 1000, /* how often the VIPs with reset_clients=false are read */
+    MESSAGE_MS = 5,     /* the pause after each message, which leaves room for the cluster's own */
+    WARNING_MS = 3600 * 1000,
+};
+
+enum warning { WARN_SCAN, WARN_TRUNCATED, WARN_OVERFLOW, WARN_MALFORMED, WARN_COUNT };
+
+struct tickle {
+    qb_loop_t *loop;
+    struct guard_client *guard;
+    struct group *group;
+    struct sender sender;
+    struct lists lists;
+    char *excluded;
+    bool addresses_changed;
+    qb_loop_timer_handle timer;
+    int64_t excluded_at, message_at, quiet_until[WARN_COUNT];
+    size_t tickled, failed; /* connections of the first round, since the last report */
+    int failure;            /* the errno value of the last one that failed */
+};
+
+static bool may_warn(struct tickle *tickle, enum warning warning)
+{
+    int64_t now = hf_boottime_ms();
+
+    if (now < tickle->quiet_until[warning])
+        return false;
+    tickle->quiet_until[warning] = now + WARNING_MS;
+    return true;
+}
+
+/* --- the work of one step --- */
+
+static void update_addresses(struct tickle *tickle, int64_t now)
+{
+    HF_CLEANUP(hf_freep) struct lists_address *addresses = NULL;
+    HF_CLEANUP(hf_freep) char *before = NULL;
+    size_t count;
+
+    if (!tickle->addresses_changed && now < tickle->excluded_at)
+        return;
+    before = tickle->excluded;
+    tickle->excluded = vips_read_excluded();
+    tickle->excluded_at = now + EXCLUDED_MS;
+    if (!tickle->addresses_changed && strcmp(before, tickle->excluded) == 0)
+        return;
+    tickle->addresses_changed = false;
+    addresses = vips_addresses(guard_client_status(tickle->guard), tickle->excluded, &count);
+    lists_set_addresses(&tickle->lists, addresses, count, now);
+}
+
+static void report_tickled(struct tickle *tickle)
+{
+    if (tickle->tickled > 0)
+        hf_notice("asked the clients of %zu connection%s to the previous owner to reconnect", tickle->tickled,
+                  tickle->tickled == 1 ? "" : "s");
+    if (tickle->failed > 0)
+        hf_warn("cannot send to the clients of %zu connection%s: %s", tickle->failed,
+                tickle->failed == 1 ? "" : "s", strerror(tickle->failure));
+    tickle->tickled = tickle->failed = 0;
+}
+
+static void send_packets(struct tickle *tickle, int64_t now)
+{
+    struct tickle_connection connection;
+    unsigned round;
+
+    while (tickle_queue_next(&tickle->lists.queue, now, &connection, &round)) {
+        int number = sender_send(&tickle->sender, &connection, round,
+                                 lists_find(&tickle->lists, &connection.vip)->interface);
+
+        if (round > 0) {
+            report_tickled(tickle);
+        } else if (number == 0) {
+            tickle->tickled++;
+        } else {
+            tickle->failed++;
+            tickle->failure = number;
+        }
+    }
+    if (tickle->lists.overflows > 0 && may_warn(tickle, WARN_OVERFLOW))
+        hf_warn("other nodes list more than %d connections to VIPs; the rest will not be reset",
+                LISTS_RECEIVED_MAX);
+    tickle->lists.overflows = 0;
+}
+
+static int64_t cpu_time_us(void)
+{
+    struct timespec used = {0};
+
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+    return (int64_t)used.tv_sec * 1000000 + used.tv_nsec / 1000;
+}
+
+static void scan(struct tickle *tickle, int64_t now)
+{
+    HF_CLEANUP(tickle_set_free) struct tickle_set found = {0};
+    int64_t began = cpu_time_us();
+    bool truncated;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = scan_connections(&tickle->lists, &found, &truncated);
+
+    lists_scanned(&tickle->lists, error == NULL ? &found : NULL, cpu_time_us() - began, now);
+    if (error != NULL && may_warn(tickle, WARN_SCAN))
+        hf_warn("%s; clients will not be reset after a takeover", hf_error_text(error));
+    if (truncated && may_warn(tickle, WARN_TRUNCATED))
+        hf_warn("this node's VIPs have more than %d connections; the rest will not be reset after a takeover",
+                TICKLE_CONNECTIONS_MAX);
+}
+
+static void send_message(struct tickle *tickle, int64_t now)
+{
+    const struct hf_buf *message = tickle_outbox_peek(&tickle->lists.outbox);
+
+    if (message == NULL || now < tickle->message_at)
+        return;
+    if (group_send(tickle->group, message->data, message->length))
+        tickle_outbox_pop(&tickle->lists.outbox);
+    tickle->message_at = now + MESSAGE_MS;
+}
+
+static int64_t earlier(int64_t one, int64_t other)
+{
+    return one < other ? one : other;
+}
+
+static void step(void *data);
+
+static void step_at(struct tickle *tickle, int64_t time)
+{
+    int64_t left = time - hf_boottime_ms();
+
+    if (tickle->timer != 0)
+        qb_loop_timer_del(tickle->loop, tickle->timer);
+    qb_loop_timer_add(tickle->loop, QB_LOOP_MED, left > 0 ? (uint64_t)left * MS_NS : 0, tickle, step,
+                      &tickle->timer);
+}
+
+static void step(void *data)
+{
+    struct tickle *tickle = data;
+    const struct lists *lists = &tickle->lists;
+    int64_t now = hf_boottime_ms(), next;
+
+    tickle->timer = 0;
+    update_addresses(tickle, now);
+    send_packets(tickle, now);
+    if (now >= lists_scan_due(lists))
+        scan(tickle, now);
+    send_message(tickle, now);
+    next = tickle_outbox_peek(&lists->outbox) != NULL ? tickle->message_at : lists_scan_due(lists);
+    step_at(tickle, earlier(next, earlier(tickle_queue_deadline(&lists->queue), tickle->excluded_at)));
+}
+
+/* --- events --- */
+
+static void on_guard_changed(void *context)
+{
+    struct tickle *tickle = context;
+
+    if (!tickle->addresses_changed)
+        step_at(tickle, 0);
+    tickle->addresses_changed = true;
+}
+
+static void on_guard_attached(void *context, bool same)
+{
+    on_guard_changed(context);
+}
+
+static void on_guard_detached(void *context, const char *why)
+{
+    on_guard_changed(context);
+}
+
+static void on_members(void *context, bool has_peers, bool joined)
+{
+    struct tickle *tickle = context;
+
+    lists_set_members(&tickle->lists, has_peers, joined);
+    step_at(tickle, 0);
+}
+
+static void on_message(void *context, uint32_t node, const void *bytes, size_t length)
+{
+    struct tickle *tickle = context;
+
+    if (!lists_receive(&tickle->lists, node, bytes, length, hf_boottime_ms()) &&
+        may_warn(tickle, WARN_MALFORMED))
+        hf_warn("ignored a malformed list of connections from the node with id %u", node);
+    step_at(tickle, 0);
+}
+
+static int32_t on_signal(int32_t number, void *data)
+{
+    const struct tickle *tickle = data;
+    size_t listed, received;
+
+    lists_count(&tickle->lists, &listed, &received);
+    hf_notice("connections: %zu listed as owner, %zu known as backup", listed, received);
+    return 0;
+}
+
+static int32_t on_input(int32_t fd, int32_t events, void *data)
+{
+    qb_loop_stop(data);
+    return 0;
+}
+
+/* --- start and end --- */
+
+static void run(struct tickle *tickle)
+{
+    static const struct guard_client_hooks hooks = {
+        .attached = on_guard_attached, .detached = on_guard_detached, .changed = on_guard_changed};
+    qb_loop_signal_handle handle;
+
+    tickle->loop = qb_loop_create();
+    qb_loop_signal_add(tickle->loop, QB_LOOP_MED, SIGUSR1, tickle, on_signal, &handle);
+    tickle->excluded = vips_read_excluded();
+    tickle->guard =
+        guard_client_new(tickle->loop, &(struct guard_client_settings){.observer = true}, &hooks, tickle);
+    tickle->group = group_open(tickle->loop, &(struct group_handlers){tickle, on_members, on_message});
+    qb_loop_poll_add(tickle->loop, QB_LOOP_MED, STDIN_FILENO, POLLIN, tickle->loop, on_input);
+    qb_loop_run(tickle->loop);
+    qb_loop_signal_del(tickle->loop, handle);
+    group_close(tickle->group);
+    guard_client_free(tickle->guard);
+    qb_loop_destroy(tickle->loop);
+    lists_free(&tickle->lists);
+    free(tickle->excluded);
+}
+
+int main(int argc, char **argv)
+{
+    struct tickle tickle = {0};
+    bool foreground = false;
+    const struct hf_option known[] = {{.name = "foreground", .letter = 'f', .flag = &foreground}};
+    const struct hf_program program = {
+        .name = NAME,
+        .usage = "usage: " NAME " [--foreground]\n"
+                 "Makes the clients of a VIP reconnect after a takeover. holdfastd starts this program.\n"
+                 "Example: " NAME " --foreground\n",
+        .options = known,
+        .option_count = HF_ARRAY_LENGTH(known)};
+    int code = hf_program_options(&program, argc, argv);
+    struct hf_error *error;
+
+    if (code >= 0)
+        return code;
+    hf_daemon_begin(NAME, foreground, false);
+    error = sender_open(&tickle.sender);
+    if (error == NULL)
+        error = hf_privilege_limit(0);
+    if (error == NULL)
+        run(&tickle);
+    sender_close(&tickle.sender);
+    code = hf_daemon_fail(NAME, error);
+    hf_log_close();
+    return code;
+}

@@ -1,0 +1,101 @@
+/* sender.c - see sender.h. */
+#include "daemon/tickle/sender.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "daemon/tickle/packet.h"
+
+/* Packets for clients that are gone wait for ARP, and must not use up the buffer of the others. */
+enum { SEND_BUFFER = 8 * 1024 * 1024 };
+
+/* A socket with IPPROTO_RAW receives nothing.  Returns 0 or an errno value. */
+static int sender_open_socket(int family, int *fd)
+{
+    const int size = SEND_BUFFER;
+
+    *fd = socket(family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_RAW);
+    if (*fd < 0)
+        return errno == EAFNOSUPPORT ? 0 : errno;
+    if (setsockopt(*fd, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size)) != 0)
+        setsockopt(*fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
+    return 0;
+}
+
+struct hf_error *sender_open(struct sender *sender)
+{
+    int number;
+
+    *sender = (struct sender){.ipv4 = -1, .ipv6 = -1};
+    number = sender_open_socket(AF_INET, &sender->ipv4);
+    if (number == 0)
+        number = sender_open_socket(AF_INET6, &sender->ipv6);
+    return number == 0 ? NULL : hf_error_errno(number, "cannot open a raw socket");
+}
+
+/* The kernel does not take the source address for its route lookup from the packet.  Routing rules that
+ * select the VIP need it as a control message. */
+static int sender_transmit(const struct sender *sender, struct sockaddr *to, socklen_t to_length,
+                           void *source, size_t source_length)
+{
+    bool ipv4 = to->sa_family == AF_INET;
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct in6_pktinfo))] = {0};
+    struct iovec part = {sender->packet.data, sender->packet.length};
+    const struct msghdr message = {.msg_name = to,
+                                   .msg_namelen = to_length,
+                                   .msg_iov = &part,
+                                   .msg_iovlen = 1,
+                                   .msg_control = control,
+                                   .msg_controllen = CMSG_SPACE(source_length)};
+    struct cmsghdr *header = (void *)control;
+
+    header->cmsg_level = ipv4 ? IPPROTO_IP : IPPROTO_IPV6;
+    header->cmsg_type = ipv4 ? IP_PKTINFO : IPV6_PKTINFO;
+    header->cmsg_len = CMSG_LEN(source_length);
+    memcpy(CMSG_DATA(header), source, source_length);
+    return sendmsg(ipv4 ? sender->ipv4 : sender->ipv6, &message, 0) < 0 ? errno : 0;
+}
+
+static int sender_send_ipv4(const struct sender *sender, const struct tickle_connection *connection)
+{
+    struct sockaddr_in to = {.sin_family = AF_INET};
+    struct in_pktinfo source = {0};
+
+    memcpy(&to.sin_addr, &connection->client.bytes[12], sizeof(to.sin_addr));
+    memcpy(&source.ipi_spec_dst, &connection->vip.bytes[12], sizeof(source.ipi_spec_dst));
+    return sender_transmit(sender, (struct sockaddr *)&to, sizeof(to), &source, sizeof(source));
+}
+
+static int sender_send_ipv6(const struct sender *sender, const struct tickle_connection *connection,
+                            int interface)
+{
+    struct sockaddr_in6 to = {.sin6_family = AF_INET6};
+    struct in6_pktinfo source = {0};
+
+    memcpy(&to.sin6_addr, connection->client.bytes, sizeof(to.sin6_addr));
+    memcpy(&source.ipi6_addr, connection->vip.bytes, sizeof(source.ipi6_addr));
+    if (IN6_IS_ADDR_LINKLOCAL(&to.sin6_addr) || IN6_IS_ADDR_LINKLOCAL(&source.ipi6_addr))
+        source.ipi6_ifindex = (unsigned)interface;
+    return sender_transmit(sender, (struct sockaddr *)&to, sizeof(to), &source, sizeof(source));
+}
+
+int sender_send(struct sender *sender, const struct tickle_connection *connection, unsigned round,
+                int interface)
+{
+    hf_buf_reset(&sender->packet);
+    tickle_packet_build(connection, round, &sender->packet);
+    return guard_address_is_ipv4(&connection->vip) ? sender_send_ipv4(sender, connection)
+                                                   : sender_send_ipv6(sender, connection, interface);
+}
+
+void sender_close(struct sender *sender)
+{
+    if (sender->ipv4 >= 0)
+        close(sender->ipv4);
+    if (sender->ipv6 >= 0)
+        close(sender->ipv6);
+    hf_buf_free(&sender->packet);
+}
