@@ -95,7 +95,8 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
         !hf_parse_int64(hf_xml_get(op, "op-status"), &status) || status == RUNNER_PENDING)
         return;
     vip_failover_seen(node, resource, op);
-    if ((status > 0 || rc != key.target_rc) && !is_untried(op, status))
+    if ((status > 0 || !operation_accepts(&(struct operation){.target_rc = key.target_rc}, (int)rc)) &&
+        !is_untried(op, status))
         count_failure(node, node_id, resource, op);
     if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {
         controller_want(node, "an operation outside the current transition finished");
