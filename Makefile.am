@@ -51,6 +51,7 @@ include daemon/holdfastd/module.am
 include daemon/copy/module.am
 include daemon/guard/module.am
 include daemon/guardd/module.am
+include daemon/gate/module.am
 include daemon/vrrp/module.am
 include daemon/tickle/module.am
 include agents/module.am

@@ -16,6 +16,8 @@
 #define NODE_ALONE_TROUBLE "alone"
 /* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum. */
 #define NODE_WATCHDOG "watchdog-ms"
+/* An attribute of <node_state>: the node understands standby orders for gated resources. */
+#define NODE_STANDS_BY "stands-by"
 
 /* The lock whose holder's partition has quorum. */
 #define NODE_CLUSTER_LOCK "cluster"

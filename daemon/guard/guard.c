@@ -93,7 +93,7 @@ static void guard_take_result(struct guard *guard, const struct guard_event *eve
  * the servers wait for its lease and drain time. */
 static bool guard_keeps_lock(const struct guard *guard, const struct lock *lock)
 {
-    return lock->ordered && lock->owned && guard->unattended_since == NEVER;
+    return lock->ordered && lock->owned && (guard->unattended_since == NEVER || locks_covers_resource(lock));
 }
 
 static void guard_retire(struct guard *guard)

@@ -136,6 +136,8 @@ enum guard_action {
     GUARD_DO_ANNOUNCE,  /* gate: send gratuitous ARP or unsolicited NA */
     GUARD_DO_PROBE,     /* gate: probe for a duplicate; a reply is GUARD_ON_CLAIM */
     GUARD_DO_CHECK,     /* repair deviations; the result has network, and an error if gates stay wrong */
+    /* Gated resources (proto/guard/service_map.h). */
+    GUARD_DO_SERVICE_GATE, /* service: open the gate of a resource's lock until the deadline, or shut it */
     /* The network. */
     GUARD_DO_ADVERT,  /* advert */
     GUARD_DO_ROUTE,   /* routing.route */
@@ -172,6 +174,11 @@ struct guard_update {
             uint64_t ticket; /* SHUT: matches the result to the request */
             unsigned times;  /* ANNOUNCE */
         } gate;
+        struct {
+            char lock[GUARD_NAME_MAX + 1];
+            int64_t until; /* 0: shut */
+            uint64_t token;
+        } service;
         struct {
             char vip[GUARD_NAME_MAX + 1];
             char interface[GUARD_INTERFACE_MAX + 1];

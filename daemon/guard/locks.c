@@ -6,6 +6,34 @@
 
 #include <inttypes.h>
 
+#include "proto/guard/service_map.h"
+
+static bool locks_is_of_resource(const struct lock *lock)
+{
+    return lock->group == NULL &&
+           strncmp(lock->want.lock, SERVICE_LOCK_PREFIX, strlen(SERVICE_LOCK_PREFIX)) == 0;
+}
+
+/* holdfastd asks for no drain time while it only stands by for the resource. */
+bool locks_covers_resource(const struct lock *lock)
+{
+    return locks_is_of_resource(lock) && lock->want.drain_ms != 0 && lock->owned && !lock->interrupted;
+}
+
+/* The guard does not know which resources are gated, so it keeps the kernel informed about all of them. */
+static void locks_set_service_gate(struct guard *guard, const struct lock *lock, int64_t until,
+                                   uint64_t token)
+{
+    struct guard_update *update;
+
+    if (!locks_is_of_resource(lock))
+        return;
+    update = update_add(guard, GUARD_DO_SERVICE_GATE, UPDATE_SIZE(service));
+    COPY_TEXT(update->service.lock, lock->want.lock);
+    update->service.until = until;
+    update->service.token = token;
+}
+
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want)
 {
     return (want->drain_ms == GUARD_DRAIN_DEFAULT ? guard->settings.lease.drain_ms : want->drain_ms) > 0;
@@ -37,6 +65,7 @@ static void locks_acquired(struct guard *guard, struct lock *lock, uint64_t toke
 static void locks_lost(struct guard *guard, struct lock *lock, enum lease_loss loss)
 {
     lock->owned = lock->closing = false;
+    lock->interrupted = true;
     if (loss == LEASE_EXPIRED) {
         update_log(guard, LOG_WARNING, "lost lock %s (token %" PRIu64 "): it was not renewed in time",
                    lock->want.lock, lock->token);
@@ -89,11 +118,14 @@ static void locks_follow(struct guard *guard, const struct lease_update *decisio
         COPY_TEXT(guard->servers[decision->server].why_down, "it does not answer, or has closed the session");
         break;
     case LEASE_OPEN_GATE:
-        locks_extended(guard, sorted_find(&guard->locks, decision->lock), decision->deadline);
+        lock = sorted_find(&guard->locks, decision->lock);
+        locks_set_service_gate(guard, lock, decision->deadline, decision->token);
+        locks_extended(guard, lock, decision->deadline);
         break;
     case LEASE_CLOSE_GATE:
         lock = sorted_find(&guard->locks, decision->lock);
         lock->closing = decision->verify;
+        locks_set_service_gate(guard, lock, 0, 0);
         if (lock->group != NULL)
             gates_shut(guard, lock->group);
         break;

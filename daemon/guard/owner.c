@@ -25,6 +25,7 @@ static void owner_want(struct guard *guard, const struct guard_want *want, char 
         lock = locks_use(guard, want->lock);
         lock->want = *want;
         lock->ordered = guard->unsaved = true;
+        lock->interrupted = false;
         locks_want(guard, lock);
     }
 }
@@ -74,8 +75,8 @@ static int64_t owner_absent_since(const struct guard *guard)
     return guard->alive_at + guard->alive.limit_ms * MS;
 }
 
-/* A lock without a drain time only permits decisions.  None are made while holdfastd is absent, so release
- * it. */
+/* A lock without a drain time or a running resource only permits decisions.  None are made while holdfastd is
+ * absent, so release it. */
 void owner_check_absence(struct guard *guard)
 {
     if (guard->now - ABSENCE_MS * MS < owner_absent_since(guard))
@@ -83,7 +84,8 @@ void owner_check_absence(struct guard *guard)
     for (size_t i = 0; i < guard->locks.count; i++) {
         struct lock *lock = guard->locks.items[i];
 
-        if (!lock->ordered || !lock->wanted || locks_need_drain(guard, &lock->want))
+        if (!lock->ordered || !lock->wanted || locks_need_drain(guard, &lock->want) ||
+            locks_covers_resource(lock))
             continue;
         update_log(guard, LOG_WARNING, "lock %s is left to other nodes: holdfastd has not responded for %d s",
                    lock->want.lock, ABSENCE_MS / 1000);

@@ -135,10 +135,11 @@ struct lock {
     bool ordered;           /* holdfastd ordered it */
     bool wanted;            /* the lease module bids for it or watches it */
     bool owned;
-    bool closing; /* the lease waits for the gates */
-    bool lost;    /* the group has not yet handled the loss */
-    bool taken;   /* by another node */
-    bool changed; /* since clients were told */
+    bool interrupted; /* it was lost since holdfastd last ordered it */
+    bool closing;     /* the lease waits for the gates */
+    bool lost;        /* the group has not yet handled the loss */
+    bool taken;       /* by another node */
+    bool changed;     /* since clients were told */
     int64_t taken_at;
     struct lock *next_changed;
     enum lease_loss loss;
@@ -317,6 +318,8 @@ const char *locks_holder(const struct guard *guard, const struct lock *lock);
 bool locks_is_followed(const struct guard *guard, const struct lock *lock);
 /* Whether the lock covers a resource that keeps running after the lease expires, and must be stopped. */
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
+/* Whether a running resource depends on the lock.  Releasing it would close the resource's gate. */
+bool locks_covers_resource(const struct lock *lock);
 
 /* --- family.c: VRRP instances, by daemon/vrrp/ --- */
 

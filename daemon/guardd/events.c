@@ -282,6 +282,9 @@ struct hf_error *guardd_open(struct guardd *guardd)
     guardd->gate = gate_open(config->pins);
     if (gate_mode(guardd->gate) == GATE_USER_SPACE)
         hf_warn("gate: user space only: %s", gate_reason(guardd->gate));
+    guardd->service_gates = service_gates_new(gate_mode(guardd->gate) == GATE_USER_SPACE ? NULL
+                                              : config->pins != NULL                     ? config->pins
+                                                                                         : GATE_PINS);
     guardd->addresses = addresses_new(guardd->gate, guardd->network, guardd->errands, on_address, guardd);
     guardd->routing = routing_new(guardd->network, on_routing, guardd);
     guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
@@ -304,6 +307,7 @@ void guardd_close(struct guardd *guardd)
     addresses_free(guardd->addresses);
     routing_free(guardd->routing);
     watchdog_free(guardd->watchdog);
+    service_gates_free(guardd->service_gates);
     gate_close(guardd->gate);
     network_free(guardd->network);
     sockets_free(guardd->sockets);

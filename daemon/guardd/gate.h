@@ -18,7 +18,6 @@
 #include "proto/guard/gate_map.h"
 #include "lib/error.h"
 
-#define GATE_PINS "/sys/fs/bpf/holdfast"
 
 struct gate;
 

@@ -12,6 +12,7 @@
 #include "daemon/guardd/orders_file.h"
 #include "daemon/guardd/probe.h"
 #include "daemon/guardd/routing.h"
+#include "daemon/guardd/service_gates.h"
 #include "daemon/guardd/sockets.h"
 #include "daemon/guardd/watchdog.h"
 
@@ -27,6 +28,7 @@ struct guardd {
     struct loop *loop;
     struct blocking_calls *errands;
     struct gate *gate;
+    struct service_gates *service_gates;
     struct network *network;
     struct addresses *addresses;
     struct routing *routing;

@@ -127,6 +127,9 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
         break;
     case GUARD_DO_CHECK:
         return perform_check(guardd, survey);
+    case GUARD_DO_SERVICE_GATE:
+        return service_gates_set(guardd->service_gates, update->service.lock, update->service.until,
+                                 update->service.token);
     case GUARD_DO_ADVERT:
         return sockets_send(guardd->sockets, update->advert.interface, &update->advert.source,
                             &update->advert.destination, update->advert.bytes, update->advert.length);

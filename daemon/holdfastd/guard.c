@@ -289,13 +289,13 @@ static void await_answer(void *data)
 
 /* --- orders --- */
 
-void guard_side_want(struct guard_side *side, const char *lock, uint32_t rank)
+void guard_side_want(struct guard_side *side, const char *lock, uint32_t rank, bool standing_by)
 {
     /* The lock `cluster' is the right to decide, which ends with the lease: whoever gets it next waits for
      * the drain before it takes anything over (daemon/node/coordinator/controller.c), but need not wait before it
      * decides. */
-    struct guard_want want = {.rank = rank,
-                              .drain_ms = strcmp(lock, NODE_CLUSTER_LOCK) == 0 ? 0 : GUARD_DRAIN_DEFAULT};
+    bool only_decides = standing_by || strcmp(lock, NODE_CLUSTER_LOCK) == 0;
+    struct guard_want want = {.rank = rank, .drain_ms = only_decides ? 0 : GUARD_DRAIN_DEFAULT};
     struct hf_error *error = NULL;
 
     if (side == NULL)

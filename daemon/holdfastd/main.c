@@ -202,7 +202,7 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         runner_client_ack(daemon->runner, effect->ticket);
         break;
     case NODE_WANT_LOCK:
-        guard_side_want(daemon->guard, effect->resource, effect->interval_ms);
+        guard_side_want(daemon->guard, effect->resource, effect->interval_ms, effect->level != 0);
         break;
     case NODE_UNWANT_LOCK:
         guard_side_unwant(daemon->guard, effect->resource);

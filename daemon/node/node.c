@@ -100,6 +100,7 @@ static void take_view(struct node *node, const struct node_event *event)
     quorum_view(node);
     servers_view(node);
     witness_view(node, event->view.n_left > 0);
+    standby_cancel(node);
     request_ask_again(node);
 }
 
@@ -212,6 +213,17 @@ static void take_message(struct node *node, const struct node_event *event)
             break;
         case NODE_MESSAGE_WITNESSED:
             witness_answered(node, event->message.from, &message);
+            break;
+        case NODE_MESSAGE_STANDBY:
+            if (cib_member_make(event->message.from, event->message.pid) == cib_replica_dc(node->replica))
+                standby_ordered(node, &message);
+            break;
+        case NODE_MESSAGE_STAND_DOWN:
+            standby_cancel(node);
+            break;
+        case NODE_MESSAGE_PULSE:
+            if (event->message.pid == node->config.pid)
+                standby_pulse_delivered(node, message.ticket);
             break;
         case NODE_MESSAGE_DRAINED:
             quorum_drained(node);
@@ -438,6 +450,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     quorum_look(node);
     vip_quorum_settle(node);
     vip_run(node);
+    standby_settle(node);
     fencing_settle(node);
     fence_tests_settle(node);
     if (executor_is_published(node))
@@ -473,6 +486,7 @@ int64_t node_deadline(const struct node *node)
                         inquiries_deadline(node),
                         alerts_deadline(node),
                         witness_deadline(node),
+                        standby_deadline(node),
                         observations_deadline(node),
                         node->bundle.length > 0 ? node->bundle_at : INT64_MAX,
                         node->leaving ? node->leave_by : INT64_MAX};

@@ -272,7 +272,8 @@ enum node_effect_type {
     NODE_HURRY,     /* resource to the runner: what its monitors look at has changed */
     NODE_LIST,      /* ask the runner for its history */
     NODE_ACK,       /* ticket: results up to this sequence are safe */
-    NODE_WANT_LOCK, /* take part in the lock called resource, with interval_ms as the rank: 0 bids first */
+    NODE_WANT_LOCK, /* take part in the lock called resource, with interval_ms as the rank: 0 bids first;
+                       level 1: nothing runs under it yet (local/standby.c) */
     NODE_UNWANT_LOCK,     /* give the lock called resource up: all that it was for has stopped */
     NODE_VIP_PRIORITY,    /* tell the guard: of VIP resource, level is the priority (0: never by itself),
                              interval_ms the rank */

@@ -92,6 +92,7 @@ static void applied(struct node *node, const struct cib_update *update)
         fencing_reconfigure(node);
         fence_tests_configured(node);
         started_configured(node);
+        standby_cancel(node);
         controller_want(node, "the configuration changed");
     }
     if (update->configuration || update->status)
@@ -127,6 +128,7 @@ static void in_sync(struct node *node, struct cib_update *update)
     }
     discarded_replaced(node, update);
     alerts_in_sync(node);
+    standby_cancel(node);
     executor_state_lost(node);
     executor_publish(node);
     controller_want(node, "the members are in sync");

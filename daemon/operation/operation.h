@@ -111,6 +111,7 @@ struct operation_result {
     uint64_t sequence;           /* to be acknowledged to the runner; 0: it need not be */
     enum runner_history history; /* of an entry of the runner's history */
     bool moved;                  /* no agent ran: the guard changed the role by itself */
+    bool gated;                  /* a monitor has verified the service gate (proto/runner/gate.h) */
     uint64_t term;               /* of the lock by which it was promoted; 0: none */
 };
 

@@ -64,6 +64,15 @@ static bool find_family(pid_t agent, struct family *family)
     return true;
 }
 
+pid_t runner_held_first_child(pid_t parent)
+{
+    char name[NAME_SIZE], text[NAME_SIZE];
+
+    snprintf(name, sizeof(name), "task/%d/children", parent);
+    held_read(parent, name, text, sizeof(text));
+    return text[0] == '\0' ? parent : (pid_t)strtol(text, NULL, 10);
+}
+
 /* Reads a descriptor's link, such as "pipe:[4711]".  Returns false if it is not a pipe. */
 static bool pipe_name(pid_t pid, int fd, char name[NAME_SIZE])
 {

@@ -38,4 +38,7 @@ int runner_held_release(pid_t agent, bool orphans);
  * executable, other than sleep.  Returns NULL if there is none.  The caller frees it. */
 char *runner_held_by(pid_t agent);
 
+/* Returns the oldest child of a process, or the process itself if it has none. */
+pid_t runner_held_first_child(pid_t parent);
+
 #endif

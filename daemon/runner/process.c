@@ -30,6 +30,7 @@ struct runner_process {
     struct hf_child child;
     struct runner_capture output, errors;
     bool output_open, errors_open, pidfd_open;
+    bool gated;     /* the child is holdfast-gate, and the agent is its first child */
     bool signalled; /* by us: what is left of its group must go with it */
     char *waited;   /* for which program, when it was signalled; NULL: none */
     runner_process_done *done;
@@ -90,10 +91,15 @@ uint64_t runner_process_run(const struct runner_process *process)
     return process->run;
 }
 
+static pid_t agent_of(const struct runner_process *process)
+{
+    return process->gated ? runner_held_first_child(process->child.pid) : process->child.pid;
+}
+
 void runner_process_signal(struct runner_process *process, int number)
 {
     if (!process->signalled)
-        process->waited = runner_held_by(process->child.pid);
+        process->waited = runner_held_by(agent_of(process));
     process->signalled = true;
     hf_child_signal(&process->child, number);
 }
@@ -205,7 +211,7 @@ static void look(void *data)
     uint64_t age = (uint64_t)hf_monotonic_ms() - process->began;
     uint64_t orphans_at = process->call.timeout_ms == 0 ? PATIENCE : process->call.timeout_ms / 2;
     uint64_t next = runner_held_next_look(age, orphans_at);
-    int pipe = runner_held_release(process->child.pid, age > orphans_at);
+    int pipe = runner_held_release(agent_of(process), age > orphans_at);
 
     if (pipe >= 0) {
         hf_notice("%s: %s was blocked reading the output of a background service; unblocked it",
@@ -232,6 +238,17 @@ static void watch(struct runner_process *process)
 static void close_log(char **path)
 {
     runner_agentlog_close(*path);
+}
+
+/* A missing agent is run directly, so that it is reported as usual. */
+static enum gate_step gate_step_of(const struct operation *call, enum runner_class class, const char *agent)
+{
+    HF_CLEANUP(hf_freep) char *record = gate_record_path(call->resource);
+    enum gate_step step = gate_step_for(call, access(record, F_OK) == 0);
+
+    if (step == GATE_NONE || (class != RUNNER_OCF && class != RUNNER_SYSTEMD) || access(agent, X_OK) != 0)
+        return GATE_NONE;
+    return step;
 }
 
 struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner_places *places, uint64_t run,
@@ -263,6 +280,11 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
         return NULL;
     }
 
+    enum gate_step step = gate_step_of(call, class, command.path);
+
+    if (step != GATE_NONE)
+        runner_command_gate(&command, call, class, step);
+
     const struct hf_child_spec spec = {
         .path = command.path, .argv = command.argv, .environment = command.environment};
     int failure = hf_child_start(&spec, &child);
@@ -284,6 +306,7 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
     process->class = class;
     process->began = (uint64_t)hf_monotonic_ms();
     process->child = child;
+    process->gated = step != GATE_NONE;
     if (log != NULL)
         runner_leftover_note(log, child.pid);
     process->log = HF_STEAL(log);

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "lib/clock.h"
+#include "proto/runner/gate.h"
 #include "proto/runner/protocol.h"
 #include "lib/alloc.h"
 
@@ -149,9 +150,11 @@ static int put_drop_in(sd_bus *bus, const char *unit)
     }
 
     FILE *file = fopen(path, "w");
+    const char *slice = getenv(GATE_SLICE_VARIABLE);
 
     if (file == NULL || fprintf(file, drop_in, unit) < 0 ||
-        (strcmp(strrchr(unit, '.'), ".service") == 0 && fputs(service_drop_in, file) < 0))
+        (strcmp(strrchr(unit, '.'), ".service") == 0 &&
+         (fputs(service_drop_in, file) < 0 || (slice != NULL && fprintf(file, "Slice=%s\n", slice) < 0))))
         fprintf(stderr, "%s: %s\n", path, strerror(errno));
     if (file != NULL)
         fclose(file);
@@ -316,6 +319,15 @@ static int start(sd_bus *bus, const char *unit, struct job *job)
     return is_active(state) ? RUNNER_OCF_OK : complain(RUNNER_OCF_ERROR, unit, state);
 }
 
+/* The slice of a gated unit would otherwise stay until the next boot. */
+static void remove_slice(sd_bus *bus)
+{
+    const char *slice = getenv(GATE_SLICE_VARIABLE);
+
+    if (slice != NULL)
+        sd_bus_call_method(bus, MANAGER, "StopUnit", NULL, NULL, "ss", slice, "replace");
+}
+
 static int stop(sd_bus *bus, const char *unit, struct job *job)
 {
     remove_drop_in(bus, unit);
@@ -324,6 +336,7 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
 
     if (code != 0)
         return code;
+    remove_slice(bus);
     code = probe(bus, unit);
     return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK
            : code == RUNNER_OCF_OK        ? complain(RUNNER_OCF_ERROR, unit, "is still active")

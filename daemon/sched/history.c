@@ -145,6 +145,7 @@ static xmlNode *write_op(xmlNode *resource, const char *id, const struct history
     }
     write_digests(xml, op);
     write_move(xml, result);
+    hf_xml_set(xml, HISTORY_GATE, result->gated ? "verified" : NULL);
     return xml;
 }
 

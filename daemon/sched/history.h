@@ -23,6 +23,7 @@ struct history_place {
 #define HISTORY_TERM "lock-term" /* of the lock by which the resource was promoted */
 #define HISTORY_MOVED "moved-by" /* HISTORY_GUARD: the guard, and no agent was called */
 #define HISTORY_GUARD "guard"
+#define HISTORY_GATE "service-gate" /* of a monitor that found the resource inside its gate */
 #define HISTORY_DIGESTS                                                                                      \
     "digests-of" /* HISTORY_START: a change of role, which keeps the digests of the start */
 #define HISTORY_START "start"
@@ -57,6 +58,8 @@ struct history_place {
  * is how long it has to be stable, in ms, and a blank and the value that it then gets, or nothing if it goes. */
 #define HISTORY_PRIVATE "holdfast-private-"
 #define HISTORY_DAMPENED "holdfast-dampened-"
+/* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
+#define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 
 /* Makes sure that node has a <node_state> and returns it. */
 xmlNode *history_node_state(xmlNode *cib, const char *node_id, const char *node_name, bool remote);

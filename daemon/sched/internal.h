@@ -343,6 +343,18 @@ const char *sc_rc_text(int rc);
 void sc_unpack_lost(struct run *run, struct node *node);
 /* What may run there still counts as running there, and is left alone. */
 void sc_hold_lost(struct run *run);
+/* Treats an online node as if it had just become unreachable. */
+void sc_rehearse_loss(struct node *node);
+/* The history of rsc on the node, or NULL. */
+const struct history *sc_instance_history(struct run *run, const struct node *node, const struct resource *rsc);
+/* The last operation that is neither recurring nor a notification, or NULL.  history may be NULL. */
+const struct past_op *sc_last_change(const struct history *history);
+
+/* --- service_gate.c --- */
+/* Whether the configuration asks for the gate. */
+bool sc_is_gated(const struct resource *rsc);
+/* The state of the gate of an instance that is started or promoted on the node. */
+enum status_gate sc_gate_on(struct run *run, const struct node *node, const struct resource *rsc);
 
 /* --- tickets.c --- */
 void sc_unpack_ticket_constraint(struct run *run, xmlNode *xml);

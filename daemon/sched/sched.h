@@ -39,6 +39,7 @@ struct sched_input {
     bool show_scores;      /* record scores and reasons (costs time and memory) */
     struct sched_lost lost[SCHED_LOST_MAX]; /* of others only the CIB says since when */
     int n_lost;
+    const char *rehearsed_loss; /* decide as if this node had just become unreachable; or NULL */
 };
 
 enum sched_score_kind {

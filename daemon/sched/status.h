@@ -36,6 +36,15 @@ struct status_node {
 enum status_resource_kind { STATUS_PRIMITIVE, STATUS_GROUP, STATUS_CLONE, STATUS_BUNDLE, STATUS_REPLICA };
 enum status_role { STATUS_STOPPED, STATUS_STARTED, STATUS_UNPROMOTED, STATUS_PROMOTED };
 
+/* Whether the service gate protects an instance in the role that needs its lease. */
+enum status_gate {
+    STATUS_GATE_NONE,       /* it is not configured, or the instance is not in that role */
+    STATUS_GATE_PENDING,    /* no monitor has reported since the start or promotion */
+    STATUS_GATE_UNVERIFIED, /* a monitor did not confirm the gate */
+    STATUS_GATE_STORAGE,    /* the gate is in place, but does not protect the resource's shared storage */
+    STATUS_GATE_VERIFIED,
+};
+
 /* Nodes without an instance of an anonymous clone, by the reason: "Stopped", "Stopped (Not installed)". */
 struct status_stopped {
     const char *why;
@@ -49,6 +58,8 @@ struct status_resource {
     enum status_role role;   /* strongest of all its instances for a collective */
     const char *target_role; /* as configured, NULL if not */
     const char *required;    /* the same of `requires' */
+    bool is_gated;           /* gated=true and requires=lease are configured */
+    enum status_gate gate;
     bool active;
     bool failed;
     bool blocked;

@@ -152,6 +152,9 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     } else {
         node = NULL;
     }
+    out->is_gated = sc_is_gated(rsc);
+    if (out->is_gated && node != NULL && (role == ROLE_PROMOTED || role == ROLE_STARTED))
+        out->gate = sc_gate_on(run, node, rsc);
     if (role == ROLE_STOPPED)
         out->probe_failure = failed_probe(run, rsc, node);
     if (rsc->lock_node != NULL)

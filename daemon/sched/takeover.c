@@ -4,8 +4,9 @@
  * resource counts as running there, and no other node starts it.  The stop time is the sum of the stop
  * timeouts of the resource and of those that must stop before it.  A watchdog's reset time limits it.
  *
- * There is no wait for resources that may run on several nodes, or for VIPs, which the kernel blocks when the
- * lease ends.  A node in maintenance or without its daemon stops nothing, so it keeps its resources. */
+ * There is no wait for resources that may run on several nodes, or for VIPs and gated resources, which the
+ * kernel blocks when the lease ends.  A node in maintenance or without its daemon stops nothing, so it keeps
+ * its resources. */
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
 
@@ -41,9 +42,17 @@ void sc_unpack_lost(struct run *run, struct node *node)
     node->lost.for_ms = lost_for(run, node, since);
 }
 
+void sc_rehearse_loss(struct node *node)
+{
+    node->online = false;
+    node->base.score = -SC_INFINITY;
+    node->lost.is = true;
+    node->lost.notice_ms = 1; /* any wait has only just begun */
+}
+
 /* --- what its history says --- */
 
-static const struct past_op *last_change(const struct history *history)
+const struct past_op *sc_last_change(const struct history *history)
 {
     const struct past_op *last = NULL;
 
@@ -67,7 +76,7 @@ static bool leaves_promoted(const char *task, int64_t rc)
 /* Whether the resource runs there, or may; a failed operation leaves that open. */
 static bool is_running(const struct history *history, bool *promoted)
 {
-    const struct past_op *last = last_change(history);
+    const struct past_op *last = sc_last_change(history);
     const char *task;
     int64_t rc = -1;
 
@@ -82,8 +91,9 @@ static bool is_running(const struct history *history, bool *promoted)
     return rc != OCF_NOT_RUNNING && (!sc_eq(task, "monitor") || rc != OCF_NOT_INSTALLED);
 }
 
-/* The history of rsc on the node.  A clone instance may be recorded under its primitive's id. */
-static const struct history *history_of(struct run *run, const struct node *node, const struct resource *rsc)
+/* A clone instance may be recorded under its primitive's id. */
+const struct history *sc_instance_history(struct run *run, const struct node *node,
+                                          const struct resource *rsc)
 {
     const struct histories *all = sc_histories(run, node);
     const xmlNode *entry = sc_history_of(run, node, rsc->id);
@@ -98,7 +108,7 @@ static const struct history *history_of(struct run *run, const struct node *node
 
 static bool may_run(struct run *run, const struct node *node, const struct resource *rsc, bool *promoted)
 {
-    const struct history *history = history_of(run, node, rsc);
+    const struct history *history = sc_instance_history(run, node, rsc);
     bool runs;
 
     *promoted = node->lost.unknown;
@@ -120,7 +130,7 @@ static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
 /* A stop waits for the start or promotion that is under way. */
 static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
 {
-    const struct past_op *last = last_change(history_of(run, node, rsc));
+    const struct past_op *last = sc_last_change(sc_instance_history(run, node, rsc));
 
     if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         return 0;
@@ -221,6 +231,8 @@ static void look_at(struct run *run, struct node *node, struct resource *rsc, bo
         hold(run, node, rsc, promoted, 0); /* nobody stops anything there */
         return;
     }
+    if (!node->lost.unknown && sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED)
+        return; /* the successor waits for the lock instead */
     needed = ends_after(run, node, rsc);
     if (node->lost.limit_ms > 0 && node->lost.limit_ms < needed)
         needed = node->lost.limit_ms;
@@ -261,7 +273,7 @@ static void look_at_probes(struct run *run, struct node *node)
     const struct histories *all = sc_histories(run, node);
 
     for (int i = 0; i < all->n; i++) {
-        const struct past_op *last = last_change(&all->at[i]);
+        const struct past_op *last = sc_last_change(&all->at[i]);
 
         if (all->at[i].id == NULL || last == NULL || !sc_eq(sc_op_says(last, OP_TASK), "monitor") ||
             !sc_eq(sc_op_says(last, OP_STATUS), "-1"))

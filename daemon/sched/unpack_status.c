@@ -210,6 +210,8 @@ static void unpack_state(struct run *run, const xmlNode *state)
     node->seen = true;
     node_online(run, state, node);
     sc_unpack_lost(run, node);
+    if (sc_eq(node->name, run->input->rehearsed_loss))
+        sc_rehearse_loss(node);
     if (!run->quorate && node->online && run->no_quorum_policy == QUORUM_FENCE)
         sc_fence_node(run, node, "cluster does not have quorum", false);
 }

@@ -4,6 +4,8 @@
 
 #include <linux/types.h>
 
+#define GATE_PINS "/sys/fs/bpf/holdfast"
+
 enum { GATE_VIPS_MAX = 1024, GATE_HOOKS_MAX = 1024 };
 
 /* An IPv6 address, or an IPv4 address as ::ffff:a.b.c.d. */

@@ -237,6 +237,29 @@ struct hf_error *runner_command_make(const struct operation *call, enum runner_c
     return NULL;
 }
 
+void runner_command_gate(struct runner_command *command, const struct operation *call, enum runner_class class,
+                         enum gate_step step)
+{
+    const char *token = operation_param(call, GATE_TOKEN_PARAM);
+    const char *const words[GATE_ARGUMENTS + 1] = {HF_LIBEXECDIR "/holdfast-gate", gate_step_name(step),
+                                                   class == RUNNER_SYSTEMD ? "unit" : "agent", call->resource,
+                                                   token == NULL ? "0" : token};
+    struct environment environment = {.entries = command->environment};
+    HF_CLEANUP(hf_freep) char *slice = gate_slice(call->resource);
+
+    memmove(command->argv + HF_ARRAY_LENGTH(words), command->argv, sizeof(command->argv) - sizeof(words));
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
+        command->argv[i] = hf_strdup(words[i]);
+    free(command->path);
+    command->path = hf_strdup(words[0]);
+    if (class != RUNNER_SYSTEMD || (step != GATE_START && step != GATE_STOP))
+        return;
+    while (environment.entries[environment.count] != NULL)
+        environment.capacity = ++environment.count;
+    environment_set(&environment, GATE_SLICE_VARIABLE, slice);
+    command->environment = environment.entries;
+}
+
 void runner_command_clear(struct runner_command *command)
 {
     free(command->path);

@@ -12,6 +12,7 @@
 #ifndef HF_RUNNER_AGENT_H
 #define HF_RUNNER_AGENT_H
 
+#include "proto/runner/gate.h"
 #include "proto/runner/protocol.h"
 
 /* Where things are on this machine. */
@@ -43,7 +44,7 @@ enum runner_class runner_class_resolve(enum runner_class class, bool script_exis
 /* One command to execute. */
 struct runner_command {
     char *path;
-    char *argv[4];      /* NULL-terminated; strings owned */
+    char *argv[GATE_ARGUMENTS + 5]; /* NULL-terminated; strings owned */
     char **environment; /* NULL-terminated; strings owned */
 };
 
@@ -56,6 +57,9 @@ char *runner_script_path(const struct runner_places *places, const char *type);
 struct hf_error *runner_command_make(const struct operation *call, enum runner_class class,
                                      const struct runner_places *places, char *const base[],
                                      struct runner_command *command) HF_MUST_CHECK;
+/* Makes holdfast-gate run the command of an ocf or systemd call. */
+void runner_command_gate(struct runner_command *command, const struct operation *call, enum runner_class class,
+                         enum gate_step step);
 void runner_command_clear(struct runner_command *command);
 
 /* The OCF code for an exit status of a class. */

@@ -256,6 +256,9 @@ static void note(struct rig *rig, const struct guard_update *update)
     case GUARD_DO_REPLY:
         note_news(rig, &update->news.frame);
         break;
+    case GUARD_DO_SERVICE_GATE:
+        rig->service_until = update->service.until;
+        break;
     case GUARD_DO_CHECK:
     case GUARD_DO_LOG:
         break;

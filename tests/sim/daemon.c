@@ -277,7 +277,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         runner_client_ack(daemon->runner, effect->ticket);
         break;
     case NODE_WANT_LOCK:
-        guard_side_want(daemon->guard, effect->resource, effect->interval_ms);
+        guard_side_want(daemon->guard, effect->resource, effect->interval_ms, effect->level != 0);
         break;
     case NODE_UNWANT_LOCK:
         guard_side_unwant(daemon->guard, effect->resource);

@@ -249,6 +249,8 @@ static const char *guard_perform(struct machine *machine, const struct guard_upd
     case GUARD_DO_DISARM:
         guard_set_watchdog(machine, update->action == GUARD_DO_FEED);
         break;
+    case GUARD_DO_SERVICE_GATE:
+        break;
     case GUARD_DO_SAVE:
         guard_save(machine);
         break;

@@ -48,6 +48,14 @@ void node_send_bytes(struct node *node, struct hf_buf *bytes)
     node_effect_take(node_effect_add(node, NODE_SEND), bytes);
 }
 
+/* A node skips the parts of a bundle that are addressed to others, so version 0.2.0 does not complain about
+ * the kinds that it does not know. */
+static bool is_bundled(enum node_message_kind kind)
+{
+    return kind == NODE_MESSAGE_ACTION || kind == NODE_MESSAGE_PRIORITY || kind == NODE_MESSAGE_STANDBY ||
+           kind == NODE_MESSAGE_STAND_DOWN || kind == NODE_MESSAGE_PULSE;
+}
+
 /* Each message wakes all members, and a coordinator has thousands of orders that concern one: these go
  * together. */
 void node_send(struct node *node, const struct node_message *message)
@@ -55,8 +63,7 @@ void node_send(struct node *node, const struct node_message *message)
     struct hf_buf bytes = {0};
 
     node_message_encode(message, &bytes);
-    if ((message->kind != NODE_MESSAGE_ACTION && message->kind != NODE_MESSAGE_PRIORITY) ||
-        cib_replica_first_release(node->replica)) {
+    if (!is_bundled(message->kind) || cib_replica_first_release(node->replica)) {
         node_send_bytes(node, &bytes);
         return;
     }

@@ -85,6 +85,10 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
     case NODE_MESSAGE_ACTION:
         put_action(out, &message->action);
         break;
+    case NODE_MESSAGE_STANDBY:
+        put_action(out, &message->action);
+        hf_put_string(out, message->text);
+        break;
     case NODE_MESSAGE_FENCE:
         hf_put_u64(out, message->ticket);
         put_fencing(out, &message->fencing);
@@ -150,6 +154,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         break;
     case NODE_MESSAGE_SETTLE:
     case NODE_MESSAGE_WITNESS:
+    case NODE_MESSAGE_PULSE:
         hf_put_u64(out, message->ticket);
         break;
     case NODE_MESSAGE_SETTLED:
@@ -161,6 +166,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
     case NODE_MESSAGE_BUNDLE:
     case NODE_MESSAGE_EXIT:
     case NODE_MESSAGE_DRAINED:
+    case NODE_MESSAGE_STAND_DOWN:
         break;
     }
 }
@@ -183,6 +189,10 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
     switch (message->kind) {
     case NODE_MESSAGE_ACTION:
         get_action(in, &message->action);
+        break;
+    case NODE_MESSAGE_STANDBY:
+        get_action(in, &message->action);
+        message->text = hf_get_string(in);
         break;
     case NODE_MESSAGE_FENCE:
         message->ticket = hf_get_u64(in);
@@ -248,6 +258,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         break;
     case NODE_MESSAGE_SETTLE:
     case NODE_MESSAGE_WITNESS:
+    case NODE_MESSAGE_PULSE:
         message->ticket = hf_get_u64(in);
         break;
     case NODE_MESSAGE_SETTLED:
@@ -257,6 +268,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         break;
     case NODE_MESSAGE_EXIT:
     case NODE_MESSAGE_DRAINED:
+    case NODE_MESSAGE_STAND_DOWN:
         break;
     default:
         return hf_error_new(HF_REFUSED, "a group message of unknown kind %d", (int)message->kind);

@@ -43,6 +43,9 @@ enum node_message_kind {
     NODE_MESSAGE_WITNESSED = 25, /* everybody: the sender has all that came before this question */
     NODE_MESSAGE_BUNDLE = 30,    /* bytes are messages, each for one node: u32 node, u32 length, the message */
     NODE_MESSAGE_BOOT = 32,      /* everybody: the boot id of the sender's machine (quorum.c) */
+    NODE_MESSAGE_STANDBY = 40,    /* coordinator to a node: run action if its lock's owner fails; text lists prerequisites */
+    NODE_MESSAGE_STAND_DOWN = 41, /* coordinator to a node: all such orders are withdrawn */
+    NODE_MESSAGE_PULSE = 42,      /* a node to itself, numbered by ticket (standby.c) */
 };
 
 /* How a member stands to such lock servers.  It says so with LOCK, where a member of the first release hears nothing. */
@@ -73,7 +76,7 @@ struct node_message {
     /* REPLICA, BUNDLE: borrowed from the decoded bytes */
     const void *bytes;
     size_t length;
-    struct operation action;     /* ACTION */
+    struct operation action;     /* ACTION, STANDBY */
     struct node_fencing fencing; /* FENCE */
     /* DONE: transition key, exit code, execution status, exit reason.  CLEANUP: text is the resource or "".  HURRY: text is the resource.
      * SETTLED: rc is an enum hf_error_kind, text why.  CONFIRM: text is the node's name.

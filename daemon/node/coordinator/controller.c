@@ -152,6 +152,7 @@ void controller_run(struct node *node)
         recovery_idle(controller->recovery, node->now);
         planning_forget_failures(node);
     }
+    succession_run(node);
     settle_answer(node);
     end_lock(node);
 }
@@ -185,6 +186,8 @@ int64_t controller_deadline(const struct node *node)
     deadline = controller_earliest(deadline, controller->joiners_by, node->now);
     deadline = controller_earliest(deadline, drain_until(node), node->now);
     deadline = controller_earliest(deadline, vip_failover_until(node), node->now);
+    if (succession_deadline(node) < deadline)
+        deadline = succession_deadline(node);
     if (quorum_grace(node) < deadline)
         deadline = quorum_grace(node);
     if (recovery_deadline(controller->recovery) < deadline && controller_idle(node))
@@ -223,5 +226,6 @@ void controller_free(struct controller *controller)
     for (size_t i = 0; i < controller->n_told; i++)
         free(controller->told[i].resource);
     free(controller->told);
+    free(controller->succession.successors);
     free(controller);
 }

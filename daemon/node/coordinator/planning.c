@@ -104,6 +104,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
         node_log(node, LOG_CRIT, "the scheduler refuses the CIB: %s", hf_error_text(error));
         hf_error_free(error);
         controller->recheck_at = 0;
+        controller->succession.pending = false;
         return;
     }
     log_warnings(node);
@@ -115,6 +116,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     note_failures(node);
     lost_planned(node, controller->plan);
     vip_distribute(node, controller->plan);
+    succession_planned(node);
     controller->walk = transition_new(sched_graph(controller->plan));
     /* Without quorum, all stops run at once, because the other partition allows no time for queueing. */
     if (sched_status(plan)->have_quorum)

@@ -115,6 +115,15 @@ struct told {
     int priority, rank;
 };
 
+/* The standby orders that follow the current plan (succession.c). */
+struct succession {
+    bool pending; /* not all members have been considered */
+    size_t next_member;
+    int64_t not_before;   /* ms */
+    uint32_t *successors; /* the nodes that have orders */
+    size_t n_successors, successors_capacity;
+};
+
 /* The coordinator's state.  It is created when a node starts coordinating, and freed when the node stops.
  * Every membership change ends the coordination. */
 struct controller {
@@ -173,6 +182,8 @@ struct controller {
     size_t n_moving, moving_capacity;
     struct told *told;
     size_t n_told, told_capacity;
+
+    struct succession succession;
 };
 
 /* --- controller.c --- */
@@ -297,6 +308,13 @@ void settle_answer(struct node *node);
 /* Nothing is running or undecided, although a start may still be waiting for a lost node (lost_machines.c).
  */
 bool controller_idle(const struct node *node);
+
+/* --- succession.c --- */
+
+/* Withdraws the standby orders.  Call for each new plan, before its first action. */
+void succession_planned(struct node *node);
+void succession_run(struct node *node);
+int64_t succession_deadline(const struct node *node);
 
 /* --- vip_failover.c --- */
 

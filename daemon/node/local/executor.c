@@ -12,6 +12,7 @@
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
 #include "proto/phrases.h"
+#include "proto/runner/gate.h"
 
 static const xmlNode *own_state(const struct node *node)
 {
@@ -424,12 +425,21 @@ static void take_result(struct node *node, struct operation_result *result)
     }
 }
 
+/* Copies a result of the runner, and decodes what the runner has only passed on. */
+static void unpack_result(struct operation_result *own, const struct operation_result *result)
+{
+    operation_result_copy(own, result);
+    userdata_unpack(&own->op);
+    own->gated = own->status == RUNNER_DONE && own->reason != NULL && strcmp(own->reason, GATE_VERIFIED) == 0;
+    if (own->gated)
+        operation_set(&own->reason, "");
+}
+
 void executor_result(struct node *node, const struct operation_result *result)
 {
     HF_CLEANUP(operation_result_clear) struct operation_result own;
 
-    operation_result_copy(&own, result);
-    userdata_unpack(&own.op);
+    unpack_result(&own, result);
     take_result(node, &own);
 }
 
@@ -505,6 +515,7 @@ static void describe_self(struct node *node, xmlNode *state)
     hf_xml_set(state, "crmd", "online");
     hf_xml_set(state, "join", "member");
     hf_xml_set(state, "expected", "member");
+    hf_xml_set(state, NODE_STANDS_BY, "true");
     if (quorum_own_lock(node)->watchdog_ms > 0) {
         char text[12];
 
@@ -526,10 +537,8 @@ static struct operation_result *in_order(const struct operation_result *entries,
 {
     struct operation_result *order = hf_calloc(count + 1, sizeof(*order));
 
-    for (size_t i = 0; i < count; i++) {
-        operation_result_copy(&order[i], &entries[i]);
-        userdata_unpack(&order[i].op);
-    }
+    for (size_t i = 0; i < count; i++)
+        unpack_result(&order[i], &entries[i]);
     qsort(order, count, sizeof(*order), by_call);
     return order;
 }
@@ -608,6 +617,7 @@ static void put_remembered(struct node *node, struct hf_buf *update)
         const char *name = pair.name;
 
         if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name) &&
+            strcmp(name, HISTORY_STANDBY) != 0 &&
             strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
@@ -644,6 +654,8 @@ static void put_state(struct node *node, struct operation_result *entries, size_
         cib_status_set_attribute(update, id, "maintenance", NULL);
         cib_status_set_attribute(update, id, NODE_LEFT_ALONE, NULL);
     }
+    if (cib_transient(state, HISTORY_STANDBY) != NULL)
+        standby_publish_again(node->local->standby);
     if (cib_transient(state, HISTORY_LOST) != NULL)
         cib_status_set_attribute(update, id, HISTORY_LOST, NULL);
     xmlFreeDoc(scratch);
@@ -768,7 +780,7 @@ static struct operation *make_call(struct node *node, const struct operation *as
         operation_add_param(call, RUNNER_BACKSTOP_PARAM, "true");
     if (leases_token(node, call->resource, &token)) {
         snprintf(text, sizeof(text), "%" PRIu64, token);
-        operation_add_param(call, LEASE_TOKEN_PARAM, text);
+        operation_add_param(call, GATE_TOKEN_PARAM, text);
     }
     return call;
 }

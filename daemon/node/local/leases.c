@@ -32,6 +32,9 @@ struct tenant {
     bool active;         /* it runs here, or may */
     bool using;                  /* what its lock is for runs here, or may */
     bool ordered;                /* the guard was told to get the lock */
+    bool reserved;               /* the node stands by for it, and so bids for the lock */
+    bool ordered_in_reserve;     /* ... and the guard was told that nothing runs under the lock */
+    bool serving;                /* the operation that needs the lock has succeeded, and none followed */
     bool yielding;               /* it was told to stop because the lock was lost */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
@@ -152,6 +155,7 @@ static bool changes_state(const char *operation, uint32_t interval_ms)
 
 static void note_order(struct tenant *tenant, const char *operation)
 {
+    tenant->serving = false;
     if (starts(operation) || strcmp(operation, "promote") == 0)
         tenant->gain_id = tenant->state_id;
     tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0;
@@ -160,7 +164,7 @@ static void note_order(struct tenant *tenant, const char *operation)
 
 static void note_inactive(struct tenant *tenant)
 {
-    tenant->active = tenant->using = tenant->yielding = false;
+    tenant->active = tenant->using = tenant->yielding = tenant->serving = false;
 }
 
 /* What a finished operation says; failures say nothing: the resource may be in any state. */
@@ -170,6 +174,8 @@ static void note_end(struct tenant *tenant, const struct operation_result *resul
 
     if (result->status != RUNNER_DONE)
         return;
+    if (gains(&tenant->last, result->op.task))
+        tenant->serving = result->rc == RUNNER_OCF_OK;
     if ((strcmp(result->op.task, "stop") == 0 && result->rc == RUNNER_OCF_OK) ||
         (monitor && result->rc == RUNNER_OCF_NOT_RUNNING)) {
         note_inactive(tenant);
@@ -393,6 +399,26 @@ bool leases_token(const struct node *node, const char *resource, uint64_t *token
     return true;
 }
 
+void leases_reserve(struct node *node, const struct operation *action, bool reserved)
+{
+    struct tenant *tenant = get(node, action);
+    struct operation op = *action;
+
+    leases_classify(&op);
+    if (reserved)
+        learn(tenant, &op);
+    tenant->reserved = reserved;
+    file(node->local->leases, tenant);
+    leases_settle(node);
+}
+
+bool leases_is_serving(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->last.leased && tenant->serving;
+}
+
 /* --- losing it --- */
 
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
@@ -418,7 +444,7 @@ static void yield(struct node *node, struct tenant *tenant)
 /* --- bringing all in line --- */
 
 /* What was given up is not owned, whatever the guard said before it was told so. */
-static void order_lock(struct node *node, const char *resource, bool wanted)
+static void order_lock(struct node *node, const char *resource, bool wanted, bool in_reserve)
 {
     struct own_lock *lock = lock_of(node, resource);
 
@@ -427,6 +453,7 @@ static void order_lock(struct node *node, const char *resource, bool wanted)
     struct node_effect *effect = node_effect_add(node, wanted ? NODE_WANT_LOCK : NODE_UNWANT_LOCK);
 
     effect->resource = hf_asprintf(LOCK_PREFIX "%s", resource);
+    effect->level = in_reserve;
 }
 
 static void settle_tenant(struct node *node, struct tenant *tenant)
@@ -440,11 +467,13 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
         give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
 
-    bool wanted = tenant->waiting != NULL || tenant->using;
+    bool needed = tenant->waiting != NULL || tenant->using;
+    bool wanted = needed || tenant->reserved, in_reserve = wanted && !needed;
 
-    if (wanted != tenant->ordered)
-        order_lock(node, tenant->last.resource, wanted);
+    if (wanted != tenant->ordered || in_reserve != tenant->ordered_in_reserve)
+        order_lock(node, tenant->last.resource, wanted, in_reserve);
     tenant->ordered = wanted;
+    tenant->ordered_in_reserve = in_reserve;
     if (own)
         tenant->yielding = false;
     else if (tenant->using && node->local->leases->known && node->local->executor.attached &&
@@ -484,7 +513,7 @@ static void dismiss(struct node *node, struct own_lock *lock)
         (tenant == NULL ? is_configured(node, resource) : tenant->ordered || tenant->using))
         return;
     lock->dismissed = true;
-    order_lock(node, resource, false);
+    order_lock(node, resource, false, false);
 }
 
 void leases_settle(struct node *node)

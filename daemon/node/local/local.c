@@ -9,6 +9,7 @@ void local_init(struct node *node, const struct node_config *config)
     node->local->leases = leases_new();
     node->local->hidden = hidden_attr_new();
     node->local->witness = witness_new();
+    node->local->standby = standby_new();
     node->local->observations = observations_new();
     vip_init(node);
     vip_placement_init(node);
@@ -23,6 +24,7 @@ void local_free(struct node *node)
     vip_free(node);
     hidden_attr_free(node->local->hidden);
     witness_free(node->local->witness);
+    standby_free(node->local->standby);
     vip_placement_free(node);
     leases_free(node->local->leases);
     free(node->local);

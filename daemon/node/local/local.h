@@ -80,6 +80,18 @@ void leases_settle(struct node *node);
 void leases_locks(struct node *node, const struct node_own_lock *locks, size_t count);
 int64_t leases_deadline(const struct node *node);
 
+/* --- standby.c --- */
+
+/* Whether a takeover on standby would be faster than one after corosync's timeouts. */
+bool standby_is_useful(const struct node *node);
+void standby_ordered(struct node *node, const struct node_message *message);
+/* Drops all orders, because they may be out of date. */
+void standby_cancel(struct node *node);
+void standby_pulse_delivered(struct node *node, uint64_t pulse);
+/* At the end of each step. */
+void standby_settle(struct node *node);
+int64_t standby_deadline(const struct node *node);
+
 /* --- start_records.c --- */
 
 /* Whether a probe for such a resource is outstanding. */

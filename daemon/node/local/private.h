@@ -8,9 +8,6 @@
 #include "daemon/node/local/local.h"
 #include "daemon/node/quorum/quorum.h"
 
-/* Agents receive this parameter as OCF_RESKEY_CRM_meta_lease_token. */
-#define LEASE_TOKEN_PARAM "CRM_meta_lease_token"
-
 struct executor {
     bool attached;        /* to the agent runner */
     bool listing;         /* the runner's history was requested; results wait in late until it arrives */
@@ -49,6 +46,7 @@ struct local {
     struct placements *placements;
     struct hidden_attrs *hidden;
     struct witness *witness;
+    struct standby *standby;
     struct observations *observations;
 };
 
@@ -127,6 +125,10 @@ bool leases_gains_after(const struct node *node, const struct operation *op);
 bool leases_waits(const struct node *node, const char *resource);
 /* The token of a resource's lock, if it has one and this node owns it. */
 bool leases_token(const struct node *node, const char *resource, uint64_t *token);
+/* Begins or ends bidding for the lock of an action that this node may have to run later. */
+void leases_reserve(struct node *node, const struct operation *action, bool reserved);
+/* Whether the start or promotion that needs the resource's lock has succeeded here. */
+bool leases_is_serving(const struct node *node, const char *resource);
 struct leases *leases_new(void);
 void leases_free(struct leases *leases);
 
@@ -146,6 +148,13 @@ void metadata_reload(struct node *node, const struct operation *action);
 void metadata_restart(struct node *node, const struct operation *op);
 void metadata_result(struct node *node, const struct operation_result *result);
 void metadata_free(struct node *node);
+
+/* --- standby.c --- */
+
+/* The list in the CIB may be that of an earlier daemon. */
+void standby_publish_again(struct standby *standby);
+struct standby *standby_new(void);
+void standby_free(struct standby *standby);
 
 /* --- start_records.c --- */
 

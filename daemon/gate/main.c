@@ -1,0 +1,331 @@
+/* main.c - holdfast-gate: runs one action of a gated resource, and keeps its gate in step with the action.
+ *
+ *   holdfast-gate STEP KIND RESOURCE TOKEN PROGRAM ARGUMENT...
+ *
+ * The agent runner executes this program in place of the agent (proto/runner/gate.h).  It answers as an OCF
+ * agent does, with an exit code and an exit reason. */
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "daemon/gate/cgroup.h"
+#include "daemon/gate/inspection.h"
+#include "daemon/gate/programs.h"
+#include "daemon/gate/record.h"
+#include "lib/buf.h"
+#include "lib/clock.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/guard/gate_map.h"
+#include "proto/runner/gate.h"
+
+enum {
+    LISTEN_WAIT_MS = 2000, /* a service may open its sockets after its start action has returned */
+    LISTEN_POLL_MS = 20,
+};
+
+struct launch {
+    const char *resource;
+    bool is_unit;
+    uint64_t token;
+    char **command;
+    const char *pins;
+    struct record record;
+};
+
+static int answer(int code, const char *reason)
+{
+    fprintf(stderr, "\nocf-exit-reason:%s\n", reason);
+    return code;
+}
+
+static int refuse(int code, struct hf_error *error)
+{
+    HF_CLEANUP(hf_freep)
+    char *reason = hf_asprintf("%s; hint: see holdfast-helpers(8)", hf_error_text(error));
+
+    hf_error_free(error);
+    return answer(code, reason);
+}
+
+/* --- running the action --- */
+
+/* On a timeout, the runner signals the whole process group.  This process ends when the agent does. */
+static int await(pid_t agent)
+{
+    int status;
+
+    signal(SIGTERM, SIG_IGN);
+    if (waitpid(agent, &status, 0) < 0)
+        return refuse(RUNNER_OCF_ERROR, hf_error_errno(errno, "cannot wait for the agent"));
+    if (WIFSIGNALED(status)) {
+        signal(WTERMSIG(status), SIG_DFL);
+        raise(WTERMSIG(status));
+    }
+    return WIFEXITED(status) ? WEXITSTATUS(status) : RUNNER_OCF_ERROR;
+}
+
+/* cgroup is -1 to run the action outside the gate. */
+static int run_in(const struct launch *launch, int cgroup)
+{
+    pid_t agent = cgroup < 0 ? fork() : cgroup_fork(cgroup);
+
+    if (agent < 0)
+        return refuse(RUNNER_OCF_ERROR, hf_error_errno(errno, "cannot start the agent"));
+    if (agent > 0)
+        return await(agent);
+    execv(launch->command[0], launch->command);
+    fprintf(stderr, "ocf-exit-reason:%s: %s\n", launch->command[0], strerror(errno));
+    _exit(RUNNER_OCF_NOT_INSTALLED);
+}
+
+/* Any action of an agent may start a daemon, so it runs in the cgroup.  A unit's processes are started by
+ * systemd. */
+static int run(const struct launch *launch)
+{
+    int cgroup = launch->is_unit || launch->record.cgroup == NULL ? -1 : cgroup_open(launch->record.cgroup);
+    int code;
+
+    /* Daemons then remain children of this process, so it finds those that left the cgroup. */
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    code = run_in(launch, cgroup);
+    if (cgroup >= 0)
+        close(cgroup);
+    return code;
+}
+
+/* Adds what the processes show now to the record.  A leak is remembered until the resource stops, because a
+ * process that has left the cgroup can start others that cannot be traced. */
+static struct inspection observe(struct launch *launch)
+{
+    struct record *record = &launch->record;
+    struct inspection found = inspect(record->cgroup);
+    bool is_news =
+        (found.has_sockets && !record->had_sockets) || (found.leak != NULL && record->leak == NULL);
+
+    record->had_sockets = record->had_sockets || found.has_sockets;
+    if (record->leak == NULL)
+        record->leak = HF_STEAL(found.leak);
+    free(HF_STEAL(found.leak));
+    if (is_news) {
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = record_save(launch->resource, record);
+
+        if (error != NULL)
+            record_remove(launch->resource); /* the resource then counts as running outside a gate */
+    }
+    return found;
+}
+
+static int run_and_observe(struct launch *launch)
+{
+    int code = run(launch);
+
+    if (launch->record.cgroup != NULL)
+        observe(launch);
+    return code;
+}
+
+/* --- changing the gate --- */
+
+/* Binds the gate to the lease with this token, or to none if it is 0. */
+static struct hf_error *install(struct launch *launch, uint64_t token)
+{
+    struct record *record = &launch->record;
+    struct hf_error *error = cgroup_check();
+    int cgroup;
+
+    if (error != NULL)
+        return error;
+    if (record->cgroup == NULL)
+        record->cgroup = cgroup_for_resource(launch->resource, launch->is_unit);
+    record->token = token;
+    record->bound_at = hf_boottime_ms();
+    error = record_save(launch->resource, record);
+    if (error == NULL)
+        error = cgroup_create(record->cgroup);
+    if (error != NULL)
+        return error;
+    cgroup = cgroup_open(record->cgroup);
+    error = programs_attach(launch->pins, cgroup, launch->resource, token);
+    close(cgroup);
+    return error;
+}
+
+static int install_and_run(struct launch *launch, uint64_t token)
+{
+    struct hf_error *error = install(launch, token);
+
+    return error != NULL ? refuse(RUNNER_OCF_NOT_INSTALLED, error) : run_and_observe(launch);
+}
+
+static int bind_and_run(struct launch *launch)
+{
+    if (!programs_admit(launch->pins, launch->resource, launch->token))
+        return answer(RUNNER_OCF_ERROR, "the kernel has no lease for the resource; hint: check that "
+                                        "'holdfast-guard --status' shows a gate in the kernel");
+    return install_and_run(launch, launch->token);
+}
+
+static int demote(struct launch *launch)
+{
+    int code = run_and_observe(launch);
+    struct hf_error *error = NULL;
+
+    if (code == RUNNER_OCF_OK && launch->record.cgroup != NULL)
+        error = install(launch, 0);
+    return error != NULL ? refuse(RUNNER_OCF_ERROR, error) : code;
+}
+
+/* The programs are never detached.  They outlive the cgroup for as long as any of its sockets exists. */
+static void dismantle(struct launch *launch)
+{
+    if (launch->record.cgroup != NULL && !launch->is_unit)
+        cgroup_remove(launch->record.cgroup);
+    record_remove(launch->resource);
+    record_clear(&launch->record);
+}
+
+/* The stop runs outside the gate, because it may need the network after the lease has ended. */
+static int stop(struct launch *launch)
+{
+    int code = run_in(launch, -1);
+
+    if (code == RUNNER_OCF_OK)
+        dismantle(launch);
+    return code;
+}
+
+/* --- checking the gate --- */
+
+/* A node that cannot gate the resource must say so before a failover depends on it. */
+static int probe(struct launch *launch)
+{
+    int code = run(launch);
+    struct hf_error *error;
+
+    if (code != RUNNER_OCF_NOT_RUNNING)
+        return code;
+    dismantle(launch);
+    error = cgroup_check();
+    if (error == NULL)
+        error = programs_try();
+    return error != NULL ? refuse(RUNNER_OCF_NOT_INSTALLED, error) : code;
+}
+
+static bool is_attached(const struct record *record)
+{
+    int cgroup = cgroup_open(record->cgroup);
+    bool attached = cgroup >= 0 && programs_are_attached(cgroup);
+
+    if (cgroup >= 0)
+        close(cgroup);
+    return attached;
+}
+
+/* Returns why the gate does not cover the running instance, or NULL if it does. */
+static const char *find_objection(struct launch *launch)
+{
+    const struct record *record = &launch->record;
+    struct inspection found;
+
+    if (record->token == 0 || !is_attached(record))
+        return "it was started outside the gate; hint: restart the resource";
+    found = observe(launch);
+    while (!record->had_sockets && record->leak == NULL &&
+           hf_boottime_ms() < record->bound_at + LISTEN_WAIT_MS) {
+        hf_sleep_ms(LISTEN_POLL_MS);
+        found = observe(launch);
+    }
+    if (record->leak != NULL)
+        return record->leak;
+    if (!found.has_processes)
+        return "none of its processes is in the gate's cgroup; hint: restart the resource, or remove "
+               "gated=true";
+    if (!record->had_sockets)
+        return "none of its processes has a network socket; hint: remove gated=true";
+    return NULL;
+}
+
+/* serving is the agent's exit code for the role that needs the lease. */
+static int monitor(struct launch *launch, int serving)
+{
+    bool promotable = serving == RUNNER_OCF_RUNNING_PROMOTED;
+    int degraded = promotable ? RUNNER_OCF_DEGRADED_PROMOTED : RUNNER_OCF_DEGRADED;
+    int code = run(launch);
+    uint64_t token = launch->record.token;
+    HF_CLEANUP(hf_freep) char *reason = NULL;
+    const char *objection;
+
+    if (code != serving && code != degraded) {
+        if (launch->record.cgroup != NULL)
+            observe(launch);
+        return code;
+    }
+    if (token != 0 && !programs_admit(launch->pins, launch->resource, token))
+        return answer(promotable ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
+                      "its lease was interrupted, so the service gate drops its packets");
+    objection = find_objection(launch);
+    if (objection == NULL)
+        return code == serving ? answer(code, GATE_VERIFIED) : code;
+    reason = hf_asprintf("the resource is not gated, because %s", objection);
+    return answer(degraded, reason);
+}
+
+static int perform(struct launch *launch, enum gate_step step)
+{
+    switch (step) {
+    case GATE_START:
+        record_clear(&launch->record);
+        return bind_and_run(launch);
+    case GATE_START_REPLICA:
+        record_clear(&launch->record);
+        return install_and_run(launch, 0);
+    case GATE_START_OUTSIDE:
+        dismantle(launch);
+        return run(launch);
+    case GATE_PROMOTE:
+        return bind_and_run(launch);
+    case GATE_DEMOTE:
+        return demote(launch);
+    case GATE_STOP:
+        return stop(launch);
+    case GATE_PROBE:
+        return probe(launch);
+    case GATE_MONITOR:
+        return monitor(launch, RUNNER_OCF_OK);
+    case GATE_MONITOR_PROMOTABLE:
+        return monitor(launch, RUNNER_OCF_RUNNING_PROMOTED);
+    case GATE_ENTER:
+    case GATE_NONE:
+        break;
+    }
+    return run_and_observe(launch);
+}
+
+int main(int argc, char **argv)
+{
+    enum gate_step step = argc > GATE_ARGUMENTS + 1 ? gate_step_parse(argv[1]) : GATE_NONE;
+    struct guard_config guard;
+    struct launch launch;
+    int code;
+
+    if (step == GATE_NONE) {
+        fprintf(stderr, "usage: holdfast-gate STEP unit|agent RESOURCE TOKEN PROGRAM ARGUMENT...\n");
+        return RUNNER_OCF_INVALID_PARAM;
+    }
+    guard_config_init(&guard);
+    hf_error_free(guard_config_read(GUARD_CONFIG, &guard)); /* the guard reports a broken file */
+    launch = (struct launch){.is_unit = strcmp(argv[2], "unit") == 0,
+                             .resource = argv[3],
+                             .token = strtoull(argv[4], NULL, 10),
+                             .command = argv + GATE_ARGUMENTS + 1,
+                             .pins = guard.pins != NULL ? guard.pins : GATE_PINS,
+                             .record = record_load(argv[3])};
+    code = perform(&launch, step);
+    record_clear(&launch.record);
+    guard_config_free(&guard);
+    return code;
+}

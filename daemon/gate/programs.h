@@ -1,0 +1,23 @@
+/* programs.h - loads service.bpf.c and attaches it to a cgroup.
+ *
+ * Attached programs belong to the cgroup, so they stay in place when any process exits.  In all functions,
+ * pins is the directory of the guard's pinned maps, and cgroup is an open directory. */
+#ifndef HF_GATE_PROGRAMS_H
+#define HF_GATE_PROGRAMS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/error.h"
+
+/* Returns an error if the kernel cannot run the programs. */
+struct hf_error *programs_try(void) HF_MUST_CHECK;
+/* Binds the cgroup to the lease with this token, or to no lease if the token is 0.  The cgroup's previous
+ * programs are removed only when the new ones are in place. */
+struct hf_error *programs_attach(const char *pins, int cgroup, const char *resource,
+                                 uint64_t token) HF_MUST_CHECK;
+bool programs_are_attached(int cgroup);
+/* Whether the gate is open now for an instance that has this token. */
+bool programs_admit(const char *pins, const char *resource, uint64_t token);
+
+#endif
