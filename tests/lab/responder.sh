@@ -17,3 +17,21 @@ stands_by() { # NODE RESOURCE
     on "$1" /usr/libexec/holdfast/compat/cibadmin -Q --xpath "//node_state[@uname='$1']//nvpair[contains(@name,'#standby-for')]" |
         grep -w "$2"
 }
+
+# The unit web.service, which answers as the agent's server does.
+install_web_unit() { # NODE
+    put "$1" /etc/nginx/web.conf <<CONF
+pid /run/web.pid;
+events {}
+http {
+    access_log off;
+    server { listen 8080; return 200 "$1\\n"; }
+}
+CONF
+    put "$1" /etc/systemd/system/web.service <<'UNIT'
+[Service]
+Type=forking
+PIDFile=/run/web.pid
+ExecStart=/usr/sbin/nginx -e stderr -c /etc/nginx/web.conf
+UNIT
+}

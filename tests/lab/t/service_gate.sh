@@ -1,6 +1,6 @@
 #!/bin/bash
 # service_gate.sh - an agent's resource with gated=true is silent as soon as its lease ends, and its successor does not
-# wait for corosync.  service_gate_systemd.sh covers units.
+# wait for corosync.  systemd.sh covers units.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/responder.sh"
 

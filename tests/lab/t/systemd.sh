@@ -2,6 +2,7 @@
 # systemd.sh - units as resources while systemd and D-Bus restart, and the shutdown of one machine and of all machines.
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/balancer.sh"
+. "$top/tests/lab/responder.sh"
 
 token() { hf n1 setup | sed -n "s/.*holdfast join \($1@.*\)/\1/p"; } # ROLE
 shop() { on "$1" systemctl show --value -p "$2" shop; }              # NODE PROPERTY
@@ -85,6 +86,32 @@ check "it kept its process" shop_has n1 MainPID "$before"
 on n1 systemctl kill -s KILL shop
 within 60 "after a crash, it moves" shop_has n2 ActiveState active
 check "cleanup" hf n1 resource cleanup shop
+
+story "units behind the service gate"
+for n in n1 n2; do
+    install_web_unit $n
+    printf '[Socket]\nListenStream=8090\n' | put $n /etc/systemd/system/activated.socket
+    printf '[Unit]\nRequires=activated.socket\nAfter=activated.socket\n[Service]\nExecStart=/bin/sleep infinity\n' |
+        put $n /etc/systemd/system/activated.service
+done
+check "they are configured" hf n1 --wait=120 configure load update - <<'CRM'
+primitive web-1 systemd:web meta requires=lease gated=true op monitor interval=2s timeout=100s
+primitive activated systemd:activated meta requires=lease gated=true op monitor interval=2s timeout=100s
+location web-on-n1 web-1 1000: n1
+CRM
+within 30 "the successor stands by" stands_by n2 web-1
+check "the unit answers" answers n1
+check "it runs in its own slice" on n1 sh -c 'grep -F "/holdfast.slice/holdfast-web\\x2d1.slice/" /proc/$(cat /run/web.pid)/cgroup'
+within 30 "a socket of systemd's is reported" sh -c 'lab exec n1 holdfast status | grep "uses a socket that systemd holds"'
+check "systemd is reloaded and re-executed" on n1 sh -c 'systemctl daemon-reload && systemctl daemon-reexec'
+on n1 pkill -STOP -x 'holdfastd|holdfast-guard'
+within 10 "the unit falls silent when the lease ends" is_silent n1
+check "although it still runs" answers_locally n1
+on n1 pkill -CONT -x 'holdfastd|holdfast-guard'
+within 60 "it answers again after a restart" answers n1
+check "they are stopped" hf n1 --wait=120 resource stop web-1 activated
+check "and deleted" hf n1 --wait=120 configure delete web-on-n1 web-1 activated
+within 10 "no slice is left" on n1 sh -c '! ls -d /sys/fs/cgroup/holdfast.slice/*.slice'
 
 story "a node that runs IPVS reboots"
 check "a VIP is configured" hf n1 configure vip "$vip/24"
