@@ -55,7 +55,7 @@ owned_token() {
 holds_lease() {
     [ "${OCF_RESKEY_CRM_meta_requires:-}" = lease ] || return 0
     token=$(owned_token)
-    [ -n "$token" ] && [ "$token" = "$(cat "$state/promoted" 2>/dev/null)" ]
+    [ -n "$token" ] && [ "$token" = "${HOLDFAST_GATE_TOKEN:-$(cat "$state/promoted" 2>/dev/null)}" ]
 }
 
 # --- may this node be promoted? ---
@@ -160,8 +160,9 @@ STATE
         [ "$node" = "$this_node" ] || ! is_listed "$node" "$streaming" || : "${wanted:=$node}"
     done
 
-    # A lock that was lost and acquired again may have had another owner in between.
-    holds_lease || [ -z "$token" ] || give_up "$OCF_FAILED_PROMOTED" "the lease of $this_node was interrupted"
+    # A lock that was lost and acquired again may have had another owner in between.  The service gate checks that itself.
+    holds_lease || [ -z "$token" ] || [ -n "${HOLDFAST_GATE_TOKEN:-}" ] ||
+        give_up "$OCF_FAILED_PROMOTED" "the lease of $this_node was interrupted"
 
     why="the cluster cannot record the promotion scores"
     for node in $(node_names); do

@@ -5,6 +5,7 @@
  * The agent runner executes this program in place of the agent (proto/runner/gate.h).  It answers as an OCF
  * agent does, with an exit code and an exit reason. */
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -82,6 +83,16 @@ static int run_in(const struct launch *launch, int cgroup)
     _exit(RUNNER_OCF_NOT_INSTALLED);
 }
 
+static void export_token(const struct launch *launch)
+{
+    uint64_t bound = launch->record.token;
+    uint64_t current = bound == 0 ? 0 : programs_current_token(launch->pins, launch->resource, bound);
+    HF_CLEANUP(hf_freep) char *text = hf_asprintf("%" PRIu64, current);
+
+    if (current != 0)
+        setenv(GATE_TOKEN_VARIABLE, text, 1);
+}
+
 /* Any action of an agent may start a daemon, so it runs in the cgroup.  A unit's processes are started by
  * systemd. */
 static int run(const struct launch *launch)
@@ -91,6 +102,7 @@ static int run(const struct launch *launch)
 
     /* Daemons then remain children of this process, so it finds those that left the cgroup. */
     prctl(PR_SET_CHILD_SUBREAPER, 1);
+    export_token(launch);
     code = run_in(launch, cgroup);
     if (cgroup >= 0)
         close(cgroup);
@@ -163,7 +175,7 @@ static int install_and_run(struct launch *launch, uint64_t token)
 
 static int bind_and_run(struct launch *launch)
 {
-    if (!programs_admit(launch->pins, launch->resource, launch->token))
+    if (programs_current_token(launch->pins, launch->resource, launch->token) == 0)
         return answer(RUNNER_OCF_ERROR, "the kernel has no lease for the resource; hint: check that "
                                         "'holdfast-guard --status' shows a gate in the kernel");
     return install_and_run(launch, launch->token);
@@ -264,7 +276,7 @@ static int monitor(struct launch *launch, int serving)
             observe(launch);
         return code;
     }
-    if (token != 0 && !programs_admit(launch->pins, launch->resource, token))
+    if (token != 0 && programs_current_token(launch->pins, launch->resource, token) == 0)
         return answer(promotable ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
                       "its lease was interrupted, so the service gate drops its packets");
     objection = find_objection(launch);

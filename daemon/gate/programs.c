@@ -163,7 +163,7 @@ bool programs_are_attached(int cgroup)
     return true;
 }
 
-bool programs_admit(const char *pins, const char *resource, uint64_t token)
+uint64_t programs_current_token(const char *pins, const char *resource, uint64_t token)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/" SERVICE_MAP_PIN, pins);
     const struct service_lock lock = lock_of(resource);
@@ -173,8 +173,8 @@ bool programs_admit(const char *pins, const char *resource, uint64_t token)
     uint64_t now = (uint64_t)hf_boottime_ns();
 
     if (map < 0)
-        return false;
+        return 0;
     bpf_map_lookup_elem(map, &lock, &lease);
     close(map);
-    return service_lease_admits(&lease, token, now);
+    return service_lease_admits(&lease, token, now) ? lease.token : 0;
 }

@@ -17,7 +17,8 @@ struct hf_error *programs_try(void) HF_MUST_CHECK;
 struct hf_error *programs_attach(const char *pins, int cgroup, const char *resource,
                                  uint64_t token) HF_MUST_CHECK;
 bool programs_are_attached(int cgroup);
-/* Whether the gate is open now for an instance that has this token. */
-bool programs_admit(const char *pins, const char *resource, uint64_t token);
+/* Returns the lock's current token if the gate is open for an instance that was bound with this token, and
+ * otherwise 0. */
+uint64_t programs_current_token(const char *pins, const char *resource, uint64_t token);
 
 #endif

@@ -17,6 +17,9 @@
  * never sends it, because it does not use holdfast-gate. */
 #define GATE_VERIFIED "holdfast-gate=verified"
 
+/* A guard that restarts gets a new token without an interruption of the lease.  If the lease has lasted since
+ * the start or promotion, agents find its current token in this environment variable. */
+#define GATE_TOKEN_VARIABLE "HOLDFAST_GATE_TOKEN"
 /* Tells holdfast-systemd the slice for the unit. */
 #define GATE_SLICE_VARIABLE "HOLDFAST_SLICE"
 #define GATE_PARENT_SLICE "holdfast.slice"

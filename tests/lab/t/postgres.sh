@@ -50,6 +50,14 @@ two_nodes() {
     serves n1 n2
 
     local was=n1 next kind before
+    story "the primary's guard restarts, and gets a new token"
+    before=$(sql n1 'select pg_postmaster_start_time()')
+    on n1 pkill -KILL -x holdfast-guard
+    lab start n1 holdfast-guard
+    sleep 4 # several monitors
+    serves n1 n2
+    equal "the server was not restarted" "$before" "$(sql n1 'select pg_postmaster_start_time()')"
+
     for kind in power stop partition; do
         story "$kind: the standby takes over, and the old primary rewinds"
         next=$(other "$was") before=$(inode "$was")
@@ -74,6 +82,7 @@ two_nodes() {
     lab off n1 >/dev/null
     lab on n2
     within 90 "n2 is a standby without a primary" reports n2 'n2 finds no primary'
+    check "the cluster need not wait for n1" hf n2 --force fence confirm n1
     check "a constraint demands n2" hf n2 configure location demand db-clone role=Promoted inf: n2
     check "n2 is not promoted" has_no_primary n2
     check "the constraint is deleted" hf n2 configure delete demand
@@ -86,6 +95,7 @@ two_nodes() {
     lab off n2 >/dev/null
     lab on n1
     within 90 "n1 says why" reports n1 'waits for n2'
+    check "the cluster need not wait for n2" hf n1 --force fence confirm n2
     check "n1 is not promoted" has_no_primary n1
     lab on n2
     serves n2 n1
@@ -137,6 +147,7 @@ two_nodes() {
     lab off n1 >/dev/null
     lab on n2
     within 90 "n2 is a standby without a primary" reports n2 'n2 finds no primary'
+    check "the cluster need not wait for n1" hf n2 --force fence confirm n1
     check "n2 is forced" hf n2 node attribute n2 set master-db INFINITY
     within 90 "n2 is the primary" is_primary n2
     lab on n1
