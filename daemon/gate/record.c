@@ -11,16 +11,21 @@
 
 enum { RECORD_VERSION = 1, RECORD_SIZE_MAX = 64 * 1024 };
 
-struct record record_load(const char *resource)
+void record_encode(const struct record *record, struct hf_buf *bytes)
 {
-    HF_CLEANUP(hf_freep) char *path = gate_record_path(resource);
-    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
-    struct record record = {0};
-    struct hf_reader in;
+    hf_put_u8(bytes, RECORD_VERSION);
+    hf_put_string(bytes, record->cgroup);
+    hf_put_u64(bytes, record->token);
+    hf_put_u64(bytes, (uint64_t)record->bound_at);
+    hf_put_u8(bytes, record->had_sockets);
+    hf_put_string(bytes, record->leak);
+}
 
-    if (hf_read_file(path, RECORD_SIZE_MAX, &bytes) != 0)
-        return record;
-    in = hf_reader(bytes.data, bytes.length);
+struct record record_decode(const void *bytes, size_t length)
+{
+    struct hf_reader in = hf_reader(bytes, length);
+    struct record record = {0};
+
     if (hf_get_u8(&in) != RECORD_VERSION)
         return record;
     record.cgroup = hf_get_string(&in);
@@ -35,18 +40,23 @@ struct record record_load(const char *resource)
     return record;
 }
 
+struct record record_load(const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *path = gate_record_path(resource);
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+
+    if (hf_read_file(path, RECORD_SIZE_MAX, &bytes) != 0)
+        return (struct record){0};
+    return record_decode(bytes.data, bytes.length);
+}
+
 struct hf_error *record_save(const char *resource, const struct record *record)
 {
     HF_CLEANUP(hf_freep) char *path = gate_record_path(resource);
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
     int failure;
 
-    hf_put_u8(&bytes, RECORD_VERSION);
-    hf_put_string(&bytes, record->cgroup);
-    hf_put_u64(&bytes, record->token);
-    hf_put_u64(&bytes, (uint64_t)record->bound_at);
-    hf_put_u8(&bytes, record->had_sockets);
-    hf_put_string(&bytes, record->leak);
+    record_encode(record, &bytes);
     hf_make_folder_of(path);
     failure = hf_replace_file(path, bytes.data, bytes.length, 0600, (gid_t)-1);
     return failure == 0 ? NULL : hf_error_errno(failure, "cannot write %s", path);

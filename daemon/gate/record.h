@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/buf.h"
 #include "lib/error.h"
 
 struct record {
@@ -14,6 +15,10 @@ struct record {
     bool had_sockets;
     char *leak; /* the first thing that was seen to bypass the gate, or NULL */
 };
+
+void record_encode(const struct record *record, struct hf_buf *bytes);
+/* Anything but a whole record of a known format gives an empty record. */
+struct record record_decode(const void *bytes, size_t length);
 
 /* A missing or damaged file gives an empty record. */
 struct record record_load(const char *resource);

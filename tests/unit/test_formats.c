@@ -125,6 +125,15 @@ static void messages_of_nodes(void **state)
                    BYTES("\2\x19\0\0\0\0\0\0\0\0\0\0\0\7\0\0\0\3\0\0\0\0"));
     expect_message(&(struct node_message){.kind = NODE_MESSAGE_BOOT, .boot = BOOT_ID},
                    BYTES("\2\x20\0\0\0\0sixteen bytes id"));
+    expect_message(&(struct node_message){.kind = NODE_MESSAGE_STAND_DOWN, .to = 2}, BYTES("\2\x29\0\0\0\2"));
+    expect_message(&(struct node_message){.kind = NODE_MESSAGE_PULSE, .to = 2, .ticket = 7},
+                   BYTES("\2\x2a\0\0\0\2\0\0\0\0\0\0\0\7"));
+    expect_message(&(struct node_message){.kind = NODE_MESSAGE_STANDBY,
+                                          .to = 2,
+                                          .action = {.task = "start", .resource = "web", .timeout_ms = 9},
+                                          .text = "vip "},
+                   BYTES("\2\x28\0\0\0\2\0\0\0\0\0\0\0\5start\0\0\0\0\0\0\0\3web\0\0\0\0\0\0\0\0\0\0\0\0"
+                         "\0\0\0\0\0\0\0\x09\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\4vip "));
     expect_message(&(struct node_message){.kind = NODE_MESSAGE_BUNDLE, .bytes = "messages", .length = 8},
                    BYTES("\2\x1emessages"));
 }

@@ -768,6 +768,35 @@ static void the_right_to_decide_is_left_while_holdfastd_is_away(void **state)
     did("");
 }
 
+static void a_service_gate_follows_its_lease(void **state)
+{
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "cluster"}});
+    rig_elapse(rig, SECOND);
+    assert_int_equal(rig->counts[GUARD_DO_SERVICE_GATE], 0);
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "rsc/db"}});
+    rig_elapse(rig, SECOND);
+    assert_in_range(rig->service_until, rig->now + 1, rig->now + RIG_LEASE_MS * MS);
+    order((struct guard_frame){.type = GUARD_UNWANT, .want = {.lock = "rsc/db"}});
+    assert_int_equal(rig->service_until, 0);
+}
+
+static void only_a_running_resource_keeps_its_lock_while_holdfastd_is_away(void **state)
+{
+    order((struct guard_frame){.type = GUARD_WANT,
+                               .want = {.lock = "rsc/db", .drain_ms = GUARD_DRAIN_DEFAULT}});
+    order((struct guard_frame){.type = GUARD_WANT, .want = {.lock = "rsc/standby"}});
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_OWNER, .present = false});
+    rig_elapse(rig, 12 * SECOND);
+    did("acquire rsc/db; acquire rsc/standby; release rsc/standby to ''; ");
+
+    /* After an interruption, the resource is silent for good, and another node must be able to start it. */
+    rig->cut = true;
+    rig_elapse(rig, 2 * SECOND);
+    rig->cut = false;
+    rig_elapse(rig, 5 * SECOND);
+    assert_int_equal(rig->service_until, 0);
+}
+
 /* holdfastd released the lock and requested it again while disconnected.  It recognizes the answer by the
  * serial number. */
 static void a_new_serial_is_news(void **state)
@@ -1249,6 +1278,8 @@ int main(void)
         STORY(what_another_machine_has_is_not_taken),
         STORY(who_takes_over_does_not_ask),
         STORY(the_right_to_decide_is_left_while_holdfastd_is_away),
+        STORY(a_service_gate_follows_its_lease),
+        STORY(only_a_running_resource_keeps_its_lock_while_holdfastd_is_away),
         STORY(a_new_serial_is_news),
         STORY(a_failover_is_timed_from_the_last_advert),
         STORY(a_silent_server_is_not_blamed_for_an_earlier_trouble),
