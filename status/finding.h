@@ -61,6 +61,8 @@
     X(MTU_MISMATCH, "mtu-mismatch")                                                                          \
     X(CLOCK_SKEW, "clock-skew")                                                                              \
     X(CLOCK_UNSYNCHRONIZED, "clock-unsynchronized")                                                          \
+    X(NODE_PAUSES, "node-pauses")                                                                            \
+    X(LOCK_SERVERS_SLOW, "lock-servers-slow")                                                                \
     X(OBSERVATION_FAILED, "observation-failed")                                                              \
     /* Problems that holdfastd reports about itself */                                                       \
     X(NODE_PROBLEM, "node-problem")                                                                          \

@@ -1,4 +1,5 @@
 /* facts_guard.c - see facts.h: guard.conf, the lock servers and the watchdog. */
+#include <errno.h>
 #include <glob.h>
 #include <netdb.h>
 #include <stdio.h>
@@ -7,9 +8,12 @@
 
 #include "cli/check/facts.h"
 #include "cli/config/hosts.h"
+#include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/ini.h"
 #include "proto/conf/corosync_conf.h"
 #include "proto/conf/guard_conf.h"
+#include "proto/delays.h"
 #include "proto/facts/guard.h"
 #include "proto/guard/report.h"
 #include "proto/lock/config.h"
@@ -116,6 +120,27 @@ static void add_servers(struct survey *survey, struct guard_config *config)
     hf_error_free(error);
 }
 
+/* Compares the recorded pauses and round trips with the lease. */
+static void add_delays(struct survey *survey, uint32_t lease_ms)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    HF_CLEANUP(delays_clear) struct delays record = {0};
+    int number = hf_read_file(DELAYS_PATH, DELAYS_FILE_MAX, &text);
+
+    if (number != 0 && number != ENOENT)
+        SURVEY_FACT(survey, FACT_UNREAD, "pauses and round trips, because " DELAYS_PATH " is unreadable");
+    delays_parse(&record, hf_buf_text(&text));
+    for (enum delay_kind kind = 0; kind < DELAY_KINDS; kind++) {
+        struct delay_summary summary =
+            delays_summarize(&record, kind, lease_ms, delays_day(hf_realtime_ms()));
+
+        if (summary.excessive > 0)
+            SURVEY_FACT(survey, FACT_DELAYS, delay_kind_name(kind), FACT_NUMBER(lease_ms),
+                        FACT_NUMBER(summary.excessive), FACT_NUMBER(summary.longest_ms),
+                        FACT_NUMBER(summary.coverable), FACT_NUMBER(summary.advised_lease_ms));
+    }
+}
+
 /* Adds the status that the guard reports, if it is running. */
 static void add_status(struct survey *survey, const struct guard_config *config)
 {
@@ -132,6 +157,8 @@ static void add_status(struct survey *survey, const struct guard_config *config)
     if (!survey->published) {
         facts_of_lock_servers(&status, &survey->facts);
         facts_of_lock_paths(&status, &survey->facts);
+        if (config->server_count > 0)
+            add_delays(survey, status.lease.lease_ms != 0 ? status.lease.lease_ms : config->lease_ms);
     }
     SURVEY_FACT(survey, FACT_WATCHDOG, has ? "yes" : "no");
     SURVEY_FACT(survey, FACT_WATCHDOG_DEVICE, glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");

@@ -58,6 +58,7 @@ static void say(struct peer *peer, const struct guard_frame *frame)
         (frame->type == GUARD_PATH && !(peer->hears & GUARD_HEARS_PATHS)) ||
         (frame->type == GUARD_LINK_FAULT && !(peer->hears & GUARD_HEARS_LINK_FAULTS)) ||
         (frame->type == GUARD_ALONE && !(peer->hears & GUARD_HEARS_ALONE)) ||
+        (frame->type == GUARD_LEASE && !(peer->hears & GUARD_HEARS_LEASE)) ||
         (frame->type == GUARD_BOOT && !(peer->hears & GUARD_HEARS_BOOT)) ||
         (frame->type == GUARD_RIGHT && !(peer->hears & GUARD_HEARS_RIGHT)))
         return;
@@ -139,6 +140,21 @@ void control_reply(struct control *control, uint64_t client, const struct guard_
             say(peer, frame);
     if (!control->reading)
         drop_broken(control);
+}
+
+bool control_tell_owner(struct control *control, enum guard_hears hears, const struct guard_frame *frame)
+{
+    bool told = false;
+
+    for (struct peer *peer = control->peers; peer != NULL; peer = peer->next) {
+        if (!peer->greeted || peer->kind != GUARD_OWNER || !(peer->hears & hears))
+            continue;
+        say(peer, frame);
+        told = told || !peer->broken;
+    }
+    if (!control->reading)
+        drop_broken(control);
+    return told;
 }
 
 static void greet(struct peer *peer, const struct guard_frame *hello)

@@ -26,6 +26,8 @@ void control_free(struct control *control);
 
 /* News for every client that was greeted. */
 void control_tell(struct control *control, const struct guard_frame *frame);
+/* Returns false if no owner is connected that has asked for such frames. */
+bool control_tell_owner(struct control *control, enum guard_hears hears, const struct guard_frame *frame);
 /* After each round of the loop: SYNCED for the clients with GUARD_HEARS_ROUNDS, if it is due. */
 void control_end_round(struct control *control, int64_t now);
 /* A frame for one client; one that is gone is fine. */

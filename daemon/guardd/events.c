@@ -59,7 +59,13 @@ static void on_client(void *context, uint64_t client, uint32_t only)
 
 static void on_link(void *context, struct guard_event event)
 {
-    guardd_step(context, event);
+    struct guardd *guardd = context;
+
+    if (event.type == GUARD_ON_LINK_FRAME)
+        delay_meter_answered(&guardd->delays, event.server, hf_boottime_ns());
+    else if (event.type == GUARD_ON_LINK_DOWN)
+        delay_meter_asked(&guardd->delays, event.server, hf_boottime_ns());
+    guardd_step(guardd, event);
 }
 
 static void on_packet(void *context, const char *interface, const struct vrrp_received *packet)
@@ -332,13 +338,25 @@ static void look_at_clock(struct guardd *guardd, int64_t now)
     guardd_step(guardd, (struct guard_event){.type = GUARD_ON_CLOCK, .wall = hf_realtime_ns()});
 }
 
+/* holdfastd stores the delays, because the guard must not touch a disk. */
+static void report_delays(struct guardd *guardd, int64_t now)
+{
+    const struct guard_frame frame = {.type = GUARD_DELAYS, .delays = guardd->delays.unreported};
+
+    delay_meter_reported(&guardd->delays, control_tell_owner(guardd->control, GUARD_HEARS_DELAYS, &frame),
+                         now);
+}
+
 void guardd_run(struct guardd *guardd)
 {
+    guardd->delays = delay_meter_new(guardd->config.server_count, hf_boottime_ns());
     while (!guardd->ending && (guardd->backlog || !guard_retired(guardd->guard))) {
         int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
 
-        loop_once(guardd->loop, earlier(due, guard_deadline(guardd->guard)));
+        loop_once(guardd->loop,
+                  delay_meter_sleep(&guardd->delays, earlier(due, guard_deadline(guardd->guard))));
         now = hf_boottime_ns();
+        delay_meter_wake(&guardd->delays, now);
         if (now >= guard_deadline(guardd->guard))
             guardd_step(guardd, (struct guard_event){.type = GUARD_ON_TICK});
         if (now >= addresses_deadline(guardd->addresses))
@@ -349,6 +367,9 @@ void guardd_run(struct guardd *guardd)
         }
         look_at_clock(guardd, now);
         links_tick(guardd->links, now);
+        if (delay_meter_is_due(&guardd->delays, now))
+            report_delays(guardd, now);
         control_end_round(guardd->control, now);
     }
+    report_delays(guardd, hf_boottime_ns());
 }

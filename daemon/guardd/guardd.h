@@ -5,6 +5,7 @@
 #ifndef GUARDD_GUARDD_H
 #define GUARDD_GUARDD_H
 
+#include "daemon/guard/delay_meter.h"
 #include "daemon/guardd/addresses.h"
 #include "proto/conf/guard_conf.h"
 #include "daemon/guardd/control.h"
@@ -37,6 +38,7 @@ struct guardd {
     struct sockets *sockets;
     struct probe *probe;
     struct links *links;
+    struct delay_meter delays;
     int signals;
     int64_t clock_at; /* when the clocks are compared next */
     bool ending;

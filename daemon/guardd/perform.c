@@ -144,6 +144,7 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
         guardd->sockets_stale = true;
         return perform_macvlan(guardd->network, update);
     case GUARD_DO_SEND:
+        delay_meter_asked(&guardd->delays, update->link.server, hf_boottime_ns());
         links_send(guardd->links, update->link.server, update->link.bytes, update->link.length);
         break;
     case GUARD_DO_RECONNECT:

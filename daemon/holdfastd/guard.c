@@ -25,6 +25,7 @@ struct guard_side {
     void (*step)(void *context, struct node_event *event);
     void *context;
     void (*extended)(void *context, int64_t left_ms);
+    void (*measured)(void *context, const struct guard_delays *delays);
     struct guard_client *client;
     char *path;    /* of the guard's file */
     char *node;    /* what that calls this node */
@@ -258,6 +259,20 @@ void guard_side_measure(struct guard_side *side, void (*extended)(void *context,
         side->extended = extended;
 }
 
+static void on_delays(void *context, const struct guard_delays *delays)
+{
+    const struct guard_side *side = context;
+
+    if (side->measured != NULL)
+        side->measured(side->context, delays);
+}
+
+void guard_side_report_delays(struct guard_side *side,
+                              void (*measured)(void *context, const struct guard_delays *delays))
+{
+    side->measured = measured;
+}
+
 static const struct guard_client_hooks hooks = {
     .extended = on_extended,
     .attached = on_attached,
@@ -266,6 +281,7 @@ static const struct guard_client_hooks hooks = {
     .lost = on_lock,
     .changed = on_changed,
     .refused = on_refused,
+    .delays = on_delays,
 };
 
 /* The guard has not been there since this daemon began: whatever it owned then has run out. */

@@ -19,6 +19,10 @@ struct guard_side *guard_side_open(qb_loop_t *loop, const char *config,
                                    void (*step)(void *context, struct node_event *event), void *context);
 /* extended gets what was left of a lease each time it was extended, ms. */
 void guard_side_measure(struct guard_side *side, void (*extended)(void *context, int64_t left_ms));
+/* measured gets the pauses and round trips that the guard reports. */
+struct guard_delays;
+void guard_side_report_delays(struct guard_side *side,
+                              void (*measured)(void *context, const struct guard_delays *delays));
 /* Once there is a node. */
 void guard_side_start(struct guard_side *side);
 /* What the guard's file calls this node, and the cluster; NULL if there is none. */

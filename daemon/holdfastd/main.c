@@ -22,6 +22,7 @@
 #include "daemon/holdfastd/copies.h"
 #include "daemon/holdfastd/copykeys.h"
 #include "daemon/holdfastd/corosync.h"
+#include "daemon/holdfastd/delay_store.h"
 #include "daemon/holdfastd/disk.h"
 #include "daemon/holdfastd/discarded_store.h"
 #include "daemon/holdfastd/file_sync.h"
@@ -67,6 +68,7 @@ struct daemon {
     struct fence_runner *fences;
     struct vote *vote; /* NULL until there is a node */
     struct guard_side *guard;
+    struct delay_store *delays;
     struct networks *networks;
     struct lock_setup *arrange; /* NULL until there is a node */
     struct observer *observer;
@@ -255,6 +257,13 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     }
 }
 
+static void on_delays(void *context, const struct guard_delays *delays)
+{
+    const struct daemon *daemon = context;
+
+    delay_store_add(daemon->delays, delays);
+}
+
 static void on_lease_extended(void *context, int64_t left_ms)
 {
     const struct daemon *daemon = context;
@@ -353,6 +362,8 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->arrange = lock_setup_start(daemon->loop, daemon->guard, on_event, daemon);
     daemon->observer = observer_start(daemon->loop, daemon->node, daemon->corosync, on_event, daemon);
     guard_side_measure(daemon->guard, on_lease_extended);
+    daemon->delays = delay_store_new(daemon->loop, daemon->options.state_directory);
+    guard_side_report_delays(daemon->guard, on_delays);
     guard_side_start(daemon->guard);
     daemon->vote = vote_open(daemon->loop, daemon->corosync, holds_lock, daemon);
 }
@@ -791,6 +802,7 @@ static void finish(struct daemon *daemon)
     lock_setup_stop(daemon->arrange);
     guard_side_close(daemon->guard);
     tickle_process_free(daemon->tickle);
+    delay_store_free(daemon->delays);
     copies_stop(daemon->copies);
     vote_close(daemon->vote);
     fence_runner_free(daemon->fences);

@@ -26,8 +26,6 @@
 #define GUARD_CONFIG HF_SYSCONFDIR "/holdfast/guard.conf"
 #define GUARD_ARRANGED HF_STATEDIR "/lock-servers.conf"
 
-enum { GUARD_LEASE_MIN_MS = 100, GUARD_LEASE_MAX_MS = 60000 };
-
 struct guard_config {
     char *cluster;
     char *node;

@@ -45,6 +45,7 @@ enum fact_source {
     X(COROSYNC, "corosync", 0)                                                                               \
     X(COROSYNC_CONF, "corosync.conf", 1)                                                                     \
     X(DAEMON, "daemon", 1)                                                                                   \
+    X(DELAYS, "delays", 0)                                                                                   \
     X(FILE, "file", 2)                                                                                       \
     X(FILE_MODIFIED, "file-modified", 1)                                                                     \
     X(FILES_LISTED, "files-listed", 0)                                                                       \

@@ -588,6 +588,9 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
         status->alone = frame->alone;
         status->alone_known = true;
         return true;
+    case GUARD_LEASE:
+        status->lease = frame->lease;
+        return true;
     case GUARD_RIGHT:
         status->right = frame->right;
         status->right_known = true;
@@ -615,6 +618,10 @@ static bool take_frame(struct guard_client *client, const struct guard_frame *fr
         return true;
     case GUARD_FAILOVER:
         return take_state(client, frame); /* a change together with the VIP_STATE that follows */
+    case GUARD_DELAYS:
+        if (client->hooks->delays != NULL)
+            client->hooks->delays(client->context, &frame->delays);
+        return true;
     case GUARD_REFUSED:
         if (client->hooks->refused != NULL)
             client->hooks->refused(client->context, frame->text);
@@ -673,7 +680,8 @@ static bool try_to_connect(struct guard_client *client)
     const struct guard_frame hello = {.type = GUARD_HELLO,
                                       .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
-                                                  GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE,
+                                                  GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE |
+                                                  GUARD_HEARS_LEASE | GUARD_HEARS_DELAYS,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;

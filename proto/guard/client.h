@@ -38,6 +38,7 @@ struct guard_status {
     struct guard_clock clock;
     struct guard_right right;
     struct guard_alone alone;
+    struct guard_lease lease; /* zero if the guard is older than version 0.3.0 */
     bool alone_known; /* a guard before version 0.3.0 cannot serve alone */
     uint8_t boot[FRAME_BOOT_BYTES];
     bool boot_known;  /* a guard of the first release does not say it */
@@ -61,6 +62,8 @@ struct guard_client_hooks {
     void (*extended)(void *context, const char *lock, int64_t left_ns);
     /* The guard could not follow an order. */
     void (*refused)(void *context, const char *text);
+    /* The guard has measured these since its last report, and keeps no copy. */
+    void (*delays)(void *context, const struct guard_delays *delays);
 };
 
 struct guard_client_settings {

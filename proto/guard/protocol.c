@@ -27,7 +27,7 @@ void guard_copy(char *to, size_t size, const char *text)
 
 bool guard_is_agents_order(enum guard_frame_type type)
 {
-    return type >= GUARD_VIP_START && type <= GUARD_VIP_TRACK;
+    return (type >= GUARD_VIP_START && type <= GUARD_VIP_TRACK) || type == GUARD_SET_LEASE || type == GUARD_DRILL;
 }
 
 static const char *want_fault(const struct guard_want *want)
@@ -84,7 +84,7 @@ static const char *state_fault(const struct guard_frame *frame)
         return (unsigned)frame->watchdog.mode <= GUARD_WATCHDOG_STARVED ? NULL
                                                                         : "a watchdog's mode must be 0 to 4";
     default:
-        return NULL;
+        return lease_frame_fault(frame);
     }
 }
 
@@ -254,6 +254,7 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
         hf_put_string(buf, frame->text);
         break;
     default:
+        lease_frame_put(buf, frame);
         break;
     }
 }
@@ -488,7 +489,7 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_SYNCED:
         return true;
     default:
-        return false;
+        return lease_frame_get(reader, frame);
     }
 }
 

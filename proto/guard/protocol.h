@@ -21,6 +21,7 @@
 #include <stdint.h>
 
 #include "proto/guard/address.h"
+#include "proto/guard/lease_frames.h"
 #include "proto/guard/vip.h"
 #include "daemon/lease/lease.h"
 #include "lib/buf.h"
@@ -76,6 +77,10 @@ enum guard_frame_type {
     GUARD_PATH = 96,      /* path: only before SYNCED, and only with GUARD_HEARS_PATHS */
     GUARD_LINK_FAULT = 97, /* link_fault: only before SYNCED, and only with GUARD_HEARS_LINK_FAULTS */
     GUARD_ALONE = 98,      /* alone: only with GUARD_HEARS_ALONE */
+    GUARD_SET_LEASE = 110, /* lease_order: from an agent, to a guard that has said LEASE */
+    GUARD_DRILL = 111,     /* drill: likewise */
+    GUARD_LEASE = 112,     /* lease: only with GUARD_HEARS_LEASE */
+    GUARD_DELAYS = 113,    /* delays: only to the owner, and only with GUARD_HEARS_DELAYS */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
@@ -91,6 +96,8 @@ enum guard_hears {
     GUARD_HEARS_PATHS = 1 << 12,
     GUARD_HEARS_LINK_FAULTS = 1 << 13,
     GUARD_HEARS_ALONE = 1 << 14,
+    GUARD_HEARS_LEASE = 1 << 20,
+    GUARD_HEARS_DELAYS = 1 << 21,
 };
 
 /* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */
@@ -263,7 +270,7 @@ struct guard_frame {
     uint64_t instance;           /* of the guard; from a client: enum guard_hears */
     enum guard_client_kind kind; /* from a client; the guard says GUARD_OWNER */
     uint32_t pid;
-    uint32_t serial; /* VIP_START, _STOP, _PROMOTE, _DEMOTE, _TRACK */
+    uint32_t serial; /* of an agent's order */
     union {
         struct guard_want want;
         struct guard_alive alive;
@@ -286,6 +293,10 @@ struct guard_frame {
         struct guard_hint hint;
         struct guard_revoke revoke;
         struct guard_alone alone;
+        struct guard_lease_order lease_order;
+        struct guard_drill drill;
+        struct guard_lease lease;
+        struct guard_delays delays;
         uint8_t boot[FRAME_BOOT_BYTES];
         struct vip_state vip_state;
         struct guard_answer answer;
@@ -306,7 +317,7 @@ void guard_encode_start(const struct vip_config *vip, struct vip_standing standi
  * anything that guard_encode() cannot have made. */
 struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_frame *frame) HF_MUST_CHECK;
 
-/* VIP_START to VIP_TRACK. */
+/* VIP_START to VIP_TRACK, SET_LEASE and DRILL. */
 bool guard_is_agents_order(enum guard_frame_type type);
 
 /* Copies a name or sentence into a member of size bytes, cut if it is too long. */

@@ -52,6 +52,7 @@ struct lock_host lock_host_of(const struct observed *observed, const char *serve
 
 void observed_find_backends(const struct observed *observed);
 void observed_find_daemons(const struct observed *observed);
+void observed_find_delays(const struct observed *observed);
 void observed_find_files(const struct observed *observed);
 void observed_find_lock_servers(const struct observed *observed);
 void observed_find_managed_files(const struct observed *observed);

@@ -248,6 +248,21 @@ static void test_software(void **state)
                  "info mixed-versions: versions of Holdfast differ: 0.2.0 on a, 0.3.0 on b");
 }
 
+static void test_advice_on_the_lease(void **state)
+{
+    assert_found(
+        "delays\tpause\t300\t14\t1100\t14\t2000\n", "", 1,
+        "info node-pauses: in the last 30 days, a paused 14 times for longer than the lease of 300 ms allows "
+        "(up to 1.1 s); a lease of 2 s would have covered all of them [holdfast lease 2s]");
+    assert_found("delays\tround-trip\t300\t1\t250\t1\t500\n", "delays\tpause\t300\t1\t500\t1\t1000\n", 2,
+                 "a waited for the lock servers once for longer than the lease of 300 ms allows (250 ms); "
+                 "a lease of 500 ms would have covered it [holdfast lease 1s]");
+    assert_found("delays\tpause\t300\t3\t60000\t2\t500\n", "", 1,
+                 "would have covered 2 of them [holdfast lease 500ms]");
+    assert_found("delays\tpause\t300\t1\t60000\t0\t0\n", "", 1, "allows (60 s) [before you suspend");
+    assert_found("delays\tfuture\t300\t1\t500\t1\t1000\n", "", 0, "");
+}
+
 static void test_complete_fresh_facts_replace_published_ones(void **state)
 {
     assert_fresh("boot\tholdfastd\tdisabled\n", "", "version\t1\n", 0, "");
@@ -272,6 +287,7 @@ int main(void)
         cmocka_unit_test(test_services),
         cmocka_unit_test(test_network),
         cmocka_unit_test(test_software),
+        cmocka_unit_test(test_advice_on_the_lease),
         cmocka_unit_test(test_complete_fresh_facts_replace_published_ones),
     };
 
