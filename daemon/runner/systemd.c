@@ -138,6 +138,18 @@ static bool has_drop_in(const char *unit)
     return access(last, F_OK) == 0;
 }
 
+/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  A gated unit's slice shows
+ * whether that has happened.  This saves a reload, which can take longer than the rest of a failover. */
+static bool is_in_slice(sd_bus *bus, const char *unit, const char *slice)
+{
+    HF_CLEANUP(hf_freep) char *path = NULL, *actual = NULL;
+
+    return slice != NULL && sd_bus_path_encode("/org/freedesktop/systemd1/unit", unit, &path) >= 0 &&
+           sd_bus_get_property_string(bus, "org.freedesktop.systemd1", path, "org.freedesktop.systemd1.Service",
+                                      "Slice", NULL, &actual) >= 0 &&
+           strcmp(actual, slice) == 0;
+}
+
 /* Returns 0 or ASK_AGAIN. */
 static int put_drop_in(sd_bus *bus, const char *unit)
 {
@@ -160,7 +172,7 @@ static int put_drop_in(sd_bus *bus, const char *unit)
         fclose(file);
     if (symlink(DROP_IN, last) != 0 && errno != EEXIST)
         fprintf(stderr, "%s: %s\n", last, strerror(errno));
-    if (reload(bus) == 0)
+    if (is_in_slice(bus, unit, slice) || reload(bus) == 0)
         return 0;
     unlink(last); /* The next attempt must not take the drop-in for loaded. */
     return ASK_AGAIN;
