@@ -105,6 +105,7 @@ two_nodes() {
     lab off n2 >/dev/null
     lab off n1 >/dev/null
     lab on n1
+    within 90 "the cluster need not wait for n2" hf n1 --force fence confirm n2
     serves n1
     lab on n2
     serves n1 n2
