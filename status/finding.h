@@ -84,6 +84,7 @@
     X(INSTANCE_STOPPED, "instance-stopped")                                                                  \
     X(VIP_WITHOUT_SERVICE, "vip-without-service")                                                            \
     X(RESOURCE_BARRED, "resource-barred")                                                                    \
+    X(NOT_GATED, "not-gated")                                                                                \
     X(RESOURCE_FLAPPING, "resource-flapping")                                                                \
     X(RESOURCE_UNMANAGED, "resource-unmanaged")                                                              \
     X(RESOURCE_DISABLED, "resource-disabled")                                                                \

@@ -44,7 +44,7 @@ struct status_protection status_protection_read(const xmlNode *cib, const struct
 {
     struct fence_config *config = fence_config_read(hf_xml_child(cib, "configuration"), NULL, NULL, NULL);
     struct status_protection protection = {hf_calloc((size_t)model->n_nodes + 1, sizeof(unsigned)),
-                                           (size_t)model->n_nodes};
+                                           (size_t)model->n_nodes, config->watchdog_timeout_ms};
 
     for (int i = 0; i < model->n_nodes; i++) {
         const struct status_node *node = &model->nodes[i];

@@ -13,12 +13,14 @@ enum {
     PROTECTED_BY_LEASE = 2,
     PROTECTED_BY_DEVICE = 4,
     PROTECTED_BY_WATCHDOG = 8,
-    N_PROTECTIONS = 16
+    PROTECTED_BY_SERVICE_GATE = 16,
+    N_PROTECTIONS = 32
 };
 
 struct status_protection {
     unsigned *of_node; /* what can stop each of the model's nodes; the caller frees it */
     size_t count;
+    int64_t watchdog_timeout_ms; /* stonith-watchdog-timeout */
 };
 
 struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,

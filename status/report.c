@@ -21,6 +21,7 @@ static void (*const finders[])(const struct status_report *, struct findings *) 
     find_vip_problems,
     find_resource_problems,
     find_redundancy_problems,
+    find_ungated_services,
     find_losses,
     find_observed_causes,
 };

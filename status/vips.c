@@ -7,6 +7,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "lib/alloc.h"
+#include "lib/duration.h"
 #include "proto/attributes.h"
 #include "proto/facts/facts.h"
 #include "proto/vip_attribute.h"
@@ -99,6 +100,15 @@ static bool is_vip(const xmlNode *primitive)
            strcmp(hf_xml_get_or(agent, "type", ""), "VIP") == 0;
 }
 
+static int64_t advert_ms(const xmlNode *vip)
+{
+    const char *version = cib_parameter(vip, "version");
+    int64_t ms = version != NULL && strcmp(version, "2") == 0 ? 1000 : 100;
+
+    hf_duration_ms(cib_parameter(vip, "advert_int"), HF_BARE_SECONDS, &ms);
+    return ms;
+}
+
 static void collect(const xmlNode *parent, struct status_vips *vips)
 {
     HF_XML_EACH_ANY (child, parent) {
@@ -108,6 +118,7 @@ static void collect(const xmlNode *parent, struct status_vips *vips)
             hf_grow(&vips->item, &vips->capacity, vips->count + 1, sizeof(*vips->item));
             vips->item[vips->count++] = (struct status_vip){.id = hf_xml_get_or(child, "id", ""),
                                                             .ip = cib_parameter(child, "ip"),
+                                                            .advert_ms = advert_ms(child),
                                                             .netmask = cib_parameter(child, "cidr_netmask")};
         }
     }

@@ -26,6 +26,7 @@ struct status_vip {
     const char *id;
     const char *ip, *netmask; /* the parameters, or NULL */
     const char *name;         /* for messages: the first address, or else the id */
+    int64_t advert_ms;        /* the time between VRRP adverts */
     const struct status_vip_node *nodes;
     int n_nodes;
     const struct status_vip_node *owner; /* the online node that answers for it, or NULL */

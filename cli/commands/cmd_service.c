@@ -1,28 +1,22 @@
-/* cmd_service.c - `holdfast configure service', with an estimate of the service's failover time.
- *
- * The estimate follows "The stop timeout" in doc/timeouts.md. */
+/* cmd_service.c - `holdfast configure service', with an estimate of the service's failover time. */
 #include <inttypes.h>
 #include <stdbool.h>
 #include <strings.h>
 
 #include "cli/config/agents.h"
+#include "cli/config/gate_support.h"
 #include "cli/config/resources.h"
 #include "cli/config/services.h"
+#include "cli/config/vips.h"
 #include "cli/session/snapshot.h"
 #include "cli/shell/command.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/shared_storage.h"
 #include "lib/duration.h"
 #include "lib/print.h"
-#include "proto/attributes.h"
-#include "proto/conf/guard_conf.h"
+#include "status/timing.h"
 
-enum {
-    DEFAULT_DETECTION_MS = 6600, /* corosync's token and consensus timeouts */
-    DEFAULT_STOP_MS = 20000,
-    DECISION_MS = 1000,
-    PARTITION_ROUNDS = 3,
-    SHORT_STOP_MS = 5000,
-};
+enum { DEFAULT_STOP_MS = 20000, SHORT_STOP_MS = 5000 };
 
 static int64_t stop_timeout_ms(const xmlNode *primitive)
 {
@@ -35,70 +29,149 @@ static int64_t stop_timeout_ms(const xmlNode *primitive)
     return ms;
 }
 
-/* Returns the longest time until a node's watchdog resets it, or INT64_MAX if a node has no watchdog. */
-static int64_t reset_ms(const xmlNode *cib)
+/* Returns the timing of the node from which a failover takes longest. */
+static struct status_timing slowest_timing(const struct status_report *report, int64_t stop)
 {
+    struct status_timing slowest = status_timing_read(NULL);
     int64_t longest = 0;
 
-    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state") {
-        int64_t ms = INT64_MAX;
+    for (int i = 0; i < report->model->n_nodes; i++) {
+        const struct status_node *node = &report->model->nodes[i];
+        struct status_timing timing = status_timing_read(cib_node_state(report->root, node->name));
+        int64_t ms = status_timing_takeover(&timing, report->model->n_nodes, stop);
 
-        hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &ms);
-        longest = ms > longest ? ms : longest;
+        if (node->online && ms > longest) {
+            longest = ms;
+            slowest = timing;
+        }
     }
-    return longest > 0 ? longest : INT64_MAX;
+    return slowest;
 }
 
-/* The time for which the service may still run on a lost node, after corosync has reported the loss. */
-static int64_t takeover_wait_ms(const struct snapshot *snapshot, int64_t detection, int64_t stop)
+/* Returns the service's address if it is an ordinary resource such as IPaddr2, which must be stopped too. */
+static const xmlNode *ordinary_address(const struct snapshot *snapshot, const struct unit_service *service)
 {
-    int64_t reset = reset_ms(snapshot->report->root);
-    HF_CLEANUP(guard_config_free) struct guard_config config;
+    const xmlNode *address = resource_in(snapshot->cib, service->vip);
 
-    guard_config_init(&config);
-    if (snapshot->guard_answered)
-        hf_error_free(guard_config_read(GUARD_CONFIG, &config));
-    if (config.drains)
-        return config.drain_ms;
-    return detection * (snapshot->report->model->n_nodes > 2 ? PARTITION_ROUNDS : 1) +
-           2 * (int64_t)config.lease_ms + DECISION_MS + (reset < stop ? reset : stop);
+    if (address == NULL)
+        address = vips_find(cib_section(snapshot->report->root, "resources"), service->vip);
+    return address == NULL || resource_is_vip(address) ? NULL : address;
+}
+
+static void write_estimate(struct hf_writer *writer, const char *id, int64_t ms, bool fences)
+{
+    HF_CLEANUP(hf_freep) char *time = status_timing_text(ms);
+
+    hf_write_int(writer, "failover_ms", NULL, ms);
+    hf_write_bool(writer, "waits_for_fencing", NULL, fences);
+    hf_write_line(writer,
+                  "If its node fails, a failover of %s takes about %s, plus the time to %sstart the unit.",
+                  id, time, fences ? "fence the node and " : "");
 }
 
 static void write_failover(struct hf_writer *writer, const struct snapshot *snapshot,
-                           const xmlNode *primitive)
+                           const struct unit_service *service, const xmlNode *primitive)
 {
+    const struct status_model *model = snapshot->report->model;
+    const xmlNode *address = ordinary_address(snapshot, service);
     const char *requirement = cib_meta(primitive, "requires");
     bool waits = requirement == NULL ||
                  (strcasecmp(requirement, "quorum") != 0 && strcasecmp(requirement, "nothing") != 0);
-    bool fences = waits && snapshot->report->model->fencing_enabled;
-    int64_t detection =
-        snapshot->guard.right.notice_ms > 0 ? snapshot->guard.right.notice_ms : DEFAULT_DETECTION_MS;
-    int64_t stop = stop_timeout_ms(primitive);
-    int64_t total = detection + (waits && !fences ? takeover_wait_ms(snapshot, detection, stop) : 0);
+    bool fences = waits && model->fencing_enabled, stops = waits && !fences,
+         gated = unit_service_is_gated(primitive);
+    int64_t own_stop = stop_timeout_ms(primitive),
+            stop = own_stop + (address != NULL ? stop_timeout_ms(address) : 0);
+    struct status_timing timing = slowest_timing(snapshot->report, stop);
 
-    hf_write_int(writer, "failover_ms", NULL, total);
-    hf_write_bool(writer, "waits_for_fencing", NULL, fences);
-    hf_write_line(
-        writer,
-        "If its node fails, a failover of %s takes about %" PRId64 " s, plus the time to %sstart the unit.",
-        hf_xml_get_or(primitive, "id", ""), (total + 999) / 1000, fences ? "fence the node and " : "");
+    if (gated && stops && address == NULL && !timing.drains &&
+        shared_storage_of(primitive, service->id) == NULL) {
+        write_estimate(writer, service->id, timing.lease, false);
+        return;
+    }
+    write_estimate(writer, service->id,
+                   stops ? status_timing_takeover(&timing, model->n_nodes, stop) : timing.detection, fences);
     hf_write_line(writer, "To shorten the failover:");
-    if (waits && !fences && stop > SHORT_STOP_MS)
+    if (gated && stops && address != NULL)
+        hf_write_line(writer, "  * replace %s with a VIP from 'holdfast configure vip'",
+                      hf_xml_get_or(address, "id", ""));
+    if (stops && timing.drains)
+        hf_write_line(writer, "  * lower or remove 'drain' in guard.conf");
+    else if (stops && own_stop > SHORT_STOP_MS)
         hf_write_line(writer,
                       "  * add stop-timeout=5s, if the unit always stops that quickly (now %" PRId64 " s)",
-                      stop / 1000);
-    if (waits && !fences)
-        hf_write_line(writer, "  * configure a fence device%s",
-                      reset_ms(snapshot->report->root) == INT64_MAX ? " or a watchdog" : "");
+                      own_stop / 1000);
+    if (stops)
+        hf_write_line(writer, "  * configure a fence device%s", timing.watchdog == 0 ? " or a watchdog" : "");
     if (waits)
         hf_write_line(
             writer, "  * add requires=quorum, but only if the unit may safely run on two nodes for a moment");
     hf_write_line(writer, "  * lower the token timeout in corosync.conf");
 }
 
-/* The change has been made, so a failure to describe it is not an error. */
-static void describe(struct session *session, const char *id)
+/* --- the service gate --- */
+
+/* What is known before the change. */
+struct outset {
+    struct gate_support support;
+    bool existed, was_gated;
+};
+
+static void outset_clear(struct outset *outset)
 {
+    gate_support_clear(&outset->support);
+}
+
+static struct hf_error *outset_read(struct session *session, const char *id, struct outset *outset)
+{
+    HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
+    struct hf_error *error = session_cib(session, &snapshot.cib);
+    const xmlNode *old;
+
+    if (error == NULL)
+        error = snapshot_build(&snapshot);
+    if (error != NULL)
+        return error;
+    old = resource_in(snapshot.cib, id);
+    outset->support = gate_support_read(snapshot.report);
+    outset->existed = old != NULL;
+    outset->was_gated = old != NULL && unit_service_is_gated(old);
+    return NULL;
+}
+
+static void write_gate(struct hf_writer *writer, const struct unit_service *service,
+                       const struct outset *outset, const xmlNode *primitive)
+{
+    bool gated = unit_service_is_gated(primitive);
+    HF_CLEANUP(hf_freep) char *obstacle = gated ? NULL : unit_service_gate_obstacle(primitive);
+    const char *reason = obstacle != NULL ? obstacle : outset->support.obstacle;
+    bool is_default = gated && !outset->existed && service->gated == UNIT_GATE_UNSET && reason == NULL;
+    bool could_gate = !gated && reason == NULL;
+
+    if (gated)
+        reason = is_default ? "every node supports it" : "it has gated=true";
+    else if (could_gate)
+        reason = "it was created without the gate";
+    hf_write_bool(writer, "gated", NULL, gated);
+    hf_write_string(writer, "gate_reason", NULL, reason);
+    hf_write_line(writer, "%s %s the service gate, because %s.", service->id, gated ? "uses" : "does not use",
+                  reason);
+    if (is_default)
+        hf_write_line(writer, "hint: the gate blocks only network traffic; add gated=false if the unit uses "
+                              "shared storage or has no network sockets");
+    else if (could_gate)
+        hf_write_line(writer, "hint: add gated=true to use the gate, which every node supports");
+    else if (outset->existed && gated != outset->was_gated)
+        hf_write_line(writer,
+                      "hint: the change takes effect at the next start; run 'holdfast resource restart %s'",
+                      service->id);
+}
+
+/* --- the command --- */
+
+/* The change has been made, so a failure to describe it is not an error. */
+static void describe(struct session *session, const struct unit_service *service, const struct outset *outset)
+{
+    const char *id = service->id;
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = snapshot_take(session, &snapshot);
     const xmlNode *primitive = error == NULL ? resource_in(snapshot.cib, id) : NULL;
@@ -112,7 +185,8 @@ static void describe(struct session *session, const char *id)
         hf_print_message("holdfast: warning: %s cannot start, because there is no fence device\n"
                          "hint: configure one, or run 'holdfast configure property stonith-enabled=false'\n",
                          id);
-    write_failover(session->writer, &snapshot, primitive);
+    write_gate(session->writer, service, outset, primitive);
+    write_failover(session->writer, &snapshot, service, primitive);
 }
 
 static struct hf_error *check_installed(const char *unit)
@@ -126,14 +200,22 @@ static struct hf_error *check_installed(const char *unit)
 struct hf_error *run_service(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(unit_service_clear) struct unit_service service = {0};
+    HF_CLEANUP(outset_clear) struct outset outset = {0};
     const struct session_edit edit = {.editor = unit_service_edit, .context = &service};
     struct hf_error *error = unit_service_read(&service, argc - 1, argv + 1);
 
     if (error == NULL && !session->force)
         error = check_installed(service.unit);
     if (error == NULL)
+        error = outset_read(session, service.id, &outset);
+    if (error == NULL && service.gated == UNIT_GATE_ON && outset.support.is_certain && !session->force)
+        error = hf_error_new(HF_REFUSED,
+                             "refused (--force overrides): %s cannot use the service gate, because %s",
+                             service.id, outset.support.obstacle);
+    service.gate_by_default = outset.support.obstacle == NULL;
+    if (error == NULL)
         error = session_change(session, &edit, NULL);
     if (error == NULL)
-        describe(session, service.id);
+        describe(session, &service, &outset);
     return error;
 }

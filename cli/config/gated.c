@@ -5,9 +5,9 @@
 #include <strings.h>
 
 #include "cli/config/resources.h"
+#include "daemon/cib/monitors.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
-#include "lib/duration.h"
 #include "proto/attributes.h"
 
 struct primitives {
@@ -178,19 +178,7 @@ static bool has_monitor(const xmlNode *owner, bool promoted)
 
     if (reference != NULL)
         operations = find_operations(cib_section(owner, "resources"), reference);
-    HF_XML_EACH (op, operations, "op") {
-        const char *role = hf_xml_get(op, "role");
-        int64_t interval = 0;
-
-        hf_duration_ms(hf_xml_get(op, "interval"), HF_BARE_SECONDS, &interval);
-        if (!is_word(hf_xml_get(op, "name"), "monitor") || interval == 0 ||
-            !is_true(hf_xml_get(op, "enabled"), true))
-            continue;
-        if (promoted ? is_word(role, "Promoted") || is_word(role, "Master")
-                     : role == NULL || is_word(role, "Started"))
-            return true;
-    }
-    return false;
+    return cib_has_monitor(operations, promoted);
 }
 
 static bool lacks_monitor(const xmlNode *primitive)

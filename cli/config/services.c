@@ -5,12 +5,14 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "cli/config/resources.h"
 #include "cli/config/sentence.h"
 #include "cli/config/vips.h"
 #include "cli/shell/syntax.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/shared_storage.h"
 #include "lib/duration.h"
 #include "lib/xml.h"
 
@@ -36,6 +38,19 @@ static bool is_unit(const char *name)
     return length > 0 && length <= LONGEST_UNIT && name[length - 1] != '@';
 }
 
+/* Units of these other types have no long-running processes of their own, so there is nothing to gate. */
+static bool is_service_unit(const char *name)
+{
+    static const char *const others[] = {".socket", ".mount",     ".timer", ".path", ".target",
+                                         ".slice",  ".automount", ".scope", ".swap"};
+    const char *suffix = strrchr(name, '.');
+
+    for (size_t i = 0; suffix != NULL && i < HF_ARRAY_LENGTH(others); i++)
+        if (strcmp(suffix, others[i]) == 0)
+            return false;
+    return true;
+}
+
 static const char *option_value(const char *word, const char *name)
 {
     size_t length = strlen(name);
@@ -53,19 +68,32 @@ static struct hf_error *read_timeout(const char *word, const char **timeout)
     return NULL;
 }
 
+static struct hf_error *read_gated(const char *word, enum unit_gate *gated)
+{
+    bool value;
+
+    if (!hf_parse_bool(option_value(word, "gated"), &value))
+        return hf_error_new(HF_USAGE, "found '%s', expected gated=true or gated=false", word);
+    *gated = value ? UNIT_GATE_ON : UNIT_GATE_OFF;
+    return NULL;
+}
+
 static struct hf_error *read_option(struct unit_service *service, const char *word)
 {
     if (option_value(word, "start-timeout") != NULL)
         return read_timeout(word, &service->start_timeout);
     if (option_value(word, "stop-timeout") != NULL)
         return read_timeout(word, &service->stop_timeout);
+    if (option_value(word, "gated") != NULL)
+        return read_gated(word, &service->gated);
     if (strcmp(word, "requires=quorum") == 0) {
         service->requirement = "quorum";
         return NULL;
     }
     if (option_value(word, "id") == NULL)
         return hf_error_new(
-            HF_USAGE, "found '%s', expected id=, start-timeout=, stop-timeout= or requires=quorum", word);
+            HF_USAGE, "found '%s', expected id=, start-timeout=, stop-timeout=, gated= or requires=quorum",
+            word);
     free(service->id);
     service->id = hf_strdup(option_value(word, "id"));
     return NULL;
@@ -93,6 +121,11 @@ struct hf_error *unit_service_read(struct unit_service *service, int count, char
     error = syntax_check_settings(count - 3, words + 3);
     for (int i = 3; i < count && error == NULL; i++)
         error = read_option(service, words[i]);
+    if (error == NULL && service->gated == UNIT_GATE_ON && service->requirement != NULL)
+        error = hf_error_new(HF_USAGE, "gated=true cannot be combined with requires=quorum");
+    if (error == NULL && service->gated == UNIT_GATE_ON && !is_service_unit(service->unit))
+        error = hf_error_new(HF_USAGE, "gated=true applies only to service units, and %s is not one",
+                             service->unit);
     if (error == NULL && (!crm_is_id(service->id) || strlen(service->id) > LONGEST_UNIT))
         error = hf_error_new(HF_USAGE, "'%.60s' is not a valid resource id\nhint: choose one with id=NAME",
                              service->id);
@@ -199,9 +232,74 @@ static struct hf_error *find_vip(const struct crm_edit *edit, const char *name, 
     return NULL;
 }
 
+/* --- the service gate --- */
+
+static bool requires_lease(const xmlNode *primitive)
+{
+    const char *requirement = cib_meta(primitive, "requires");
+
+    return requirement != NULL && strcasecmp(requirement, "lease") == 0;
+}
+
+bool unit_service_is_gated(const xmlNode *primitive)
+{
+    bool gated = false;
+
+    return hf_parse_bool(cib_meta(primitive, "gated"), &gated) && gated && requires_lease(primitive);
+}
+
+char *unit_service_gate_obstacle(const xmlNode *primitive)
+{
+    const char *requirement = cib_meta(primitive, "requires");
+    const xmlNode *storage = shared_storage_of(primitive, hf_xml_get_or(primitive, "id", ""));
+    bool gated = true;
+
+    if (hf_parse_bool(cib_meta(primitive, "gated"), &gated) && !gated)
+        return hf_strdup("it has gated=false");
+    if (requirement != NULL && !requires_lease(primitive))
+        return hf_asprintf("it has requires=%s", requirement);
+    if (!is_service_unit(hf_xml_get_or(primitive, "type", "")))
+        return hf_strdup("the gate applies only to service units");
+    if (storage != NULL)
+        return hf_asprintf("it runs with the shared storage %s", hf_xml_get_or(storage, "id", ""));
+    return NULL;
+}
+
+static void set_meta(struct crm_edit *edit, xmlNode *primitive, const char *name, const char *value)
+{
+    crm_edit_set_attribute(edit, primitive, CIB_META, name, value);
+}
+
+/* An existing resource keeps its protection unless an option changes it. */
+static void set_protection(struct crm_edit *edit, xmlNode *primitive, const struct unit_service *service,
+                           bool is_new)
+{
+    bool was_gated = unit_service_is_gated(primitive), gates = service->gated == UNIT_GATE_ON;
+
+    if (service->gated == UNIT_GATE_OFF || (was_gated && service->requirement != NULL)) {
+        set_meta(edit, primitive, "gated", "false");
+        if (was_gated)
+            set_meta(edit, primitive, "requires", NULL);
+    }
+    if (service->requirement != NULL)
+        set_meta(edit, primitive, "requires", service->requirement);
+    if (!gates && is_new && service->gate_by_default) {
+        HF_CLEANUP(hf_freep) char *obstacle = unit_service_gate_obstacle(primitive);
+
+        gates = obstacle == NULL;
+    }
+    if (gates) {
+        set_meta(edit, primitive, "requires", "lease");
+        set_meta(edit, primitive, "gated", "true");
+    }
+}
+
+/* --- the whole --- */
+
 struct hf_error *unit_service_edit(struct crm_edit *edit, void *context)
 {
     const struct unit_service *service = context;
+    bool is_new = resource_find(edit, service->id) == NULL;
     const xmlNode *vip;
     struct hf_error *error = find_vip(edit, service->vip, &vip);
 
@@ -216,10 +314,11 @@ struct hf_error *unit_service_edit(struct crm_edit *edit, void *context)
         hf_xml_set(crm_edit_operation(edit, primitive, "start", NULL), "timeout", service->start_timeout);
     if (service->stop_timeout != NULL)
         hf_xml_set(crm_edit_operation(edit, primitive, "stop", NULL), "timeout", service->stop_timeout);
-    if (service->requirement != NULL)
-        crm_edit_set_attribute(edit, primitive, CIB_META, "requires", service->requirement);
     unit_service_detach(edit, service->id, vip_name(vip));
-    return attach(edit, service->id, vip);
+    error = attach(edit, service->id, vip);
+    if (error == NULL)
+        set_protection(edit, primitive, service, is_new);
+    return error;
 }
 
 const char *unit_service_timeout(const xmlNode *primitive, const char *operation)

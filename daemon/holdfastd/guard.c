@@ -1,8 +1,10 @@
 /* guard.c - see guard.h. */
 #include "daemon/holdfastd/guard.h"
 
+#include <linux/magic.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "proto/facts/guard.h"
@@ -44,7 +46,9 @@ struct guard_side {
     struct guard_alive said;
     enum node_alone alone; /* of the last NODE_LOCK event */
     char *facts; /* of the last NODE_FACTS event */
-    qb_loop_timer_handle beat, silence, absence;
+    uint32_t notice_ms; /* corosync's, or 0 until it is known */
+    bool has_cgroup2;
+    qb_loop_timer_handle beat, silence, absence, new_timing;
 };
 
 /* --- what the guard says --- */
@@ -129,6 +133,19 @@ static bool taken_by_another(const struct guard_lock *sorted, size_t count, cons
     return lock != NULL ? lock->holder[0] != '\0' : vip->master_heard;
 }
 
+static const char *service_gate_support(const struct guard_side *side)
+{
+    const struct guard_status *status = guard_client_status(side->client);
+
+    if (!side->locks)
+        return FACT_GATE_NO_LOCKS;
+    if (!status->attached)
+        return FACT_GATE_NO_GUARD;
+    if (!status->gate.kernel)
+        return FACT_GATE_NO_BPF;
+    return side->has_cgroup2 ? FACT_GATE_SUPPORTED : FACT_GATE_NO_CGROUP;
+}
+
 static void tell_facts(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
@@ -139,6 +156,10 @@ static void tell_facts(struct guard_side *side)
         facts_of_lock_servers(status, &text);
     else if (side->configured)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "stopped");
+    FACT_WRITE(&text, FACT_SERVICE_GATE, service_gate_support(side));
+    if (side->notice_ms > 0)
+        FACT_WRITE(&text, FACT_TIMING, FACT_NUMBER(side->notice_ms), FACT_NUMBER(side->locks ? side->lease_ms : 0),
+                   side->locks && side->drains ? FACT_NUMBER(side->drain_ms) : "");
     if (side->facts != NULL && strcmp(side->facts, hf_buf_text(&text)) == 0)
         return;
     free(side->facts);
@@ -341,12 +362,25 @@ void guard_side_priority(struct guard_side *side, const char *vip, unsigned prio
     hf_error_free(error);
 }
 
+static void tell_timing(void *data)
+{
+    struct guard_side *side = data;
+
+    side->new_timing = 0;
+    tell_facts(side);
+}
+
 void guard_side_quorum(struct guard_side *side, bool quorate, uint32_t notice_ms)
 {
     struct guard_quorum quorum = {.quorate = quorate, .notice_ms = notice_ms};
 
-    if (side != NULL)
-        guard_client_quorum(side->client, &quorum);
+    if (side == NULL)
+        return;
+    guard_client_quorum(side->client, &quorum);
+    /* This function runs amid the node's effects, where another step is not allowed. */
+    if (notice_ms != side->notice_ms && side->new_timing == 0)
+        qb_loop_timer_add(side->loop, QB_LOOP_LOW, 0, side, tell_timing, &side->new_timing);
+    side->notice_ms = notice_ms;
 }
 
 void guard_side_hint(struct guard_side *side, const char *node, bool fenced)
@@ -453,6 +487,13 @@ static void read_config(struct guard_side *side)
     guard_config_free(&config);
 }
 
+static bool has_cgroup2(void)
+{
+    struct statfs mounted;
+
+    return statfs("/sys/fs/cgroup", &mounted) == 0 && mounted.f_type == CGROUP2_SUPER_MAGIC;
+}
+
 struct guard_side *guard_side_open(qb_loop_t *loop, const char *path,
                                    void (*step)(void *context, struct node_event *event), void *context)
 {
@@ -460,6 +501,7 @@ struct guard_side *guard_side_open(qb_loop_t *loop, const char *path,
     struct guard_side *side = hf_calloc(1, sizeof(*side));
 
     *side = (struct guard_side){.loop = loop, .step = step, .context = context, .path = hf_strdup(path)};
+    side->has_cgroup2 = has_cgroup2();
     side->configured = access(path, F_OK) == 0;
     side->expected = side->configured || access(GUARD_SOCKET, F_OK) == 0;
     if (side->configured)
@@ -542,6 +584,8 @@ void guard_side_close(struct guard_side *side)
         qb_loop_timer_del(side->loop, side->silence);
     if (side->absence != 0)
         qb_loop_timer_del(side->loop, side->absence);
+    if (side->new_timing != 0)
+        qb_loop_timer_del(side->loop, side->new_timing);
     guard_client_free(side->client);
     free(side->node);
     free(side->cluster);

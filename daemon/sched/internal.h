@@ -343,6 +343,8 @@ const char *sc_rc_text(int rc);
 void sc_unpack_lost(struct run *run, struct node *node);
 /* What may run there still counts as running there, and is left alone. */
 void sc_hold_lost(struct run *run);
+/* How long a lost node would be given to stop an instance that is active there, in ms; -1 if no wait applies. */
+int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc);
 /* Treats an online node as if it had just become unreachable. */
 void sc_rehearse_loss(struct node *node);
 /* The history of rsc on the node, or NULL. */

@@ -607,6 +607,12 @@ struct resource {
     int64_t held_ms;            /* for so long */
     const struct node *ends_on; /* while that is found out: what ends_ms is about */
     int64_t ends_ms;
+    const struct node *forecast_on; /* the node for which forecast_ms was computed (forecast.c) */
+    int64_t forecast_ms;
+    struct {
+        int *at;
+        int n, capacity;
+    } orderings; /* the indexes in run->orderings of the constraints in which it is `then' */
 };
 
 /* --- the run --- */
@@ -677,6 +683,7 @@ struct run {
         int n, capacity;
     } orderings;
     bool orders_known; /* the orderings of the configuration are among them */
+    bool orders_complete; /* further orderings are the scheduler's own */
     struct names tickets;
     struct {
         struct ticket **at;

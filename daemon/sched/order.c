@@ -20,6 +20,8 @@ void sc_ordering(struct run *run, struct ordering ordering)
         if (ordering.then_task == TASK_NONE)
             ordering.then_task = ordering.then->key_task;
     }
+    if (!run->orders_complete && ordering.then_rsc != NULL)
+        SC_PUSH(run, &ordering.then_rsc->orderings, run->orderings.n);
     SC_PUSH(run, &run->orderings, ordering);
     sc_order_migration(run, &ordering);
 }

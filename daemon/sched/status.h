@@ -39,6 +39,8 @@ enum status_role { STATUS_STOPPED, STATUS_STARTED, STATUS_UNPROMOTED, STATUS_PRO
 /* Whether the service gate protects an instance in the role that needs its lease. */
 enum status_gate {
     STATUS_GATE_NONE,       /* it is not configured, or the instance is not in that role */
+    STATUS_GATE_NO_LEASE,   /* it has gated=true without requires=lease */
+    STATUS_GATE_UNMONITORED, /* that role has no recurring monitor, so the gate is never verified */
     STATUS_GATE_PENDING,    /* no monitor has reported since the start or promotion */
     STATUS_GATE_UNVERIFIED, /* a monitor did not confirm the gate */
     STATUS_GATE_STORAGE,    /* the gate is in place, but does not protect the resource's shared storage */
@@ -90,6 +92,7 @@ struct status_resource {
     const char *locked_to; /* the node that a shutdown lock ties it to, or NULL */
     const struct status_resource *children;
     int n_children;
+    const struct resource *source; /* primitives: the scheduler's own record, for forecast.h */
 };
 
 struct status_failure {

@@ -1,6 +1,7 @@
 /* status_model.c - copies what the status section says into the model of status.h. */
 #include <strings.h>
 
+#include "daemon/cib/monitors.h"
 #include "daemon/sched/model.h"
 
 /* --- nodes --- */
@@ -129,6 +130,21 @@ static const char *agent_text(struct run *run, const struct resource *rsc)
     return hf_arena_printf(run->arena, "%s:%s", class, type);
 }
 
+/* Fence devices and VIPs can inherit gated=true from a group or the defaults, but they need no gate. */
+static enum status_gate shown_gate(struct run *run, const struct node *node, const struct resource *rsc,
+                                   bool promoted)
+{
+    enum status_gate gate;
+
+    if (!sc_true(sc_attr(&rsc->meta, "gated")) || (rsc->flags & RSC_FENCE_DEVICE) ||
+        (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
+        return STATUS_GATE_NONE;
+    if (!sc_is_gated(rsc))
+        return STATUS_GATE_NO_LEASE;
+    gate = sc_gate_on(run, node, rsc);
+    return gate == STATUS_GATE_PENDING && !cib_has_monitor(rsc->ops, promoted) ? STATUS_GATE_UNMONITORED : gate;
+}
+
 static void fill_primitive(struct run *run, struct status_resource *out, const struct resource *rsc,
                            const struct node *node)
 {
@@ -153,8 +169,9 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
         node = NULL;
     }
     out->is_gated = sc_is_gated(rsc);
-    if (out->is_gated && node != NULL && (role == ROLE_PROMOTED || role == ROLE_STARTED))
-        out->gate = sc_gate_on(run, node, rsc);
+    if (node != NULL && (role == ROLE_PROMOTED || role == ROLE_STARTED))
+        out->gate = shown_gate(run, node, rsc, role == ROLE_PROMOTED);
+    out->source = rsc;
     if (role == ROLE_STOPPED)
         out->probe_failure = failed_probe(run, rsc, node);
     if (rsc->lock_node != NULL)

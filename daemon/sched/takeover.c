@@ -162,10 +162,9 @@ static int64_t ends_after(struct run *run, const struct node *node, struct resou
     rsc->ends_on = node;
     rsc->ends_ms = 0; /* breaks cycles in the orderings */
     for (const struct resource *at = rsc; at != NULL; at = at->parent)
-        for (int i = 0; i < run->orderings.n; i++) {
-            const struct ordering *order = &run->orderings.at[i];
-            if (order->then_rsc == at && order->first_rsc != NULL && is_end(order->then_task) &&
-                is_end(order->first_task))
+        for (int i = 0; i < at->orderings.n; i++) {
+            const struct ordering *order = &run->orderings.at[at->orderings.at[i]];
+            if (order->first_rsc != NULL && is_end(order->then_task) && is_end(order->first_task))
                 before = later(before, ends_after(run, node, order->first_rsc));
         }
     for (int i = 0; group != NULL && i + 1 < group->children.n; i++)
@@ -239,6 +238,14 @@ static void look_at(struct run *run, struct node *node, struct resource *rsc, bo
     needed += node->lost.notice_ms;
     if (node->lost.for_ms < needed)
         hold(run, node, rsc, promoted, needed - node->lost.for_ms);
+}
+
+int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc)
+{
+    if (!is_exclusive(rsc, rsc->orig_role == ROLE_PROMOTED) ||
+        sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED)
+        return -1;
+    return ends_after(run, node, rsc);
 }
 
 /* The node's history is unknown, so any configured resource may be running there. */

@@ -61,7 +61,9 @@ enum fact_source {
     X(PROGRAM_MISSING, "program-missing", 0)                                                                 \
     X(PROXY_REFUSED, "haproxy", 0)                                                                           \
     X(RIVAL, "rival", 0)                                                                                     \
+    X(SERVICE_GATE, "service-gate", 0)                                                                       \
     X(TIMEKEEPER, "timekeeper", 0)                                                                           \
+    X(TIMING, "timing", 0)                                                                                   \
     X(UNIT, "unit", 0)                                                                                       \
     X(UNIT_RUNNING, "unit-running", 2)                                                                       \
     X(UNKNOWN_HOST, "unknown-host", 0)                                                                       \

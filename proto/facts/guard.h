@@ -6,6 +6,13 @@
 
 struct guard_status;
 
+/* The values of the fact `service-gate'. */
+#define FACT_GATE_SUPPORTED "yes"
+#define FACT_GATE_NO_LOCKS "no-lock-servers"
+#define FACT_GATE_NO_GUARD "no-guard"
+#define FACT_GATE_NO_BPF "no-kernel-gate"
+#define FACT_GATE_NO_CGROUP "no-cgroup2"
+
 /* Appends a fact for each lock server that is unreachable or grants no locks. */
 void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text);
 /* Appends a fact for each failed path to a lock server that is reachable on another path. */

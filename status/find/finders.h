@@ -13,6 +13,7 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
 void find_fencing_problems(const struct status_report *report, struct findings *findings);
 void find_vip_problems(const struct status_report *report, struct findings *findings);
 void find_redundancy_problems(const struct status_report *report, struct findings *findings);
+void find_ungated_services(const struct status_report *report, struct findings *findings);
 void find_losses(const struct status_report *report, struct findings *findings);
 void find_resource_problems(const struct status_report *report, struct findings *findings);
 

@@ -1,8 +1,22 @@
 /* watchdogs.c - the finding about nodes that have neither fencing nor a watchdog. */
+#include <strings.h>
+
+#include "daemon/cib/shared_storage.h"
 #include "proto/conf/guard_conf.h"
 #include "status/observed/private.h"
 
 enum { NAMES_LIMIT = 80 }; /* bytes */
+
+/* A resource whose gate does not work gets the finding not-gated instead. */
+static bool relies_on_gate(const xmlNode *primitive)
+{
+    const char *needs = cib_meta(primitive, "requires");
+    bool gated = false;
+
+    hf_parse_bool(cib_meta(primitive, "gated"), &gated);
+    return gated && needs != NULL && strcasecmp(needs, "lease") == 0 &&
+           shared_storage_of(primitive, hf_xml_get_or(primitive, "id", "")) == NULL;
+}
 
 static bool needs_fencing(const xmlNode *primitive)
 {
@@ -21,7 +35,7 @@ static void list_exclusive(const xmlNode *parent, struct hf_buf *ids)
 {
     HF_XML_EACH_ANY (child, parent) {
         if (hf_xml_is(child, "primitive")) {
-            if (ids->length <= NAMES_LIMIT && needs_fencing(child))
+            if (ids->length <= NAMES_LIMIT && needs_fencing(child) && !relies_on_gate(child))
                 observed_list(ids, hf_xml_get_or(child, "id", ""));
         } else if (!hf_xml_is(child, "clone") || cib_is_promotable(child)) {
             list_exclusive(child, ids);

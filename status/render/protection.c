@@ -5,9 +5,10 @@
 #include <strings.h>
 
 #include "lib/alloc.h"
+#include "status/render/failover.h"
 
 /* In the order of the PROTECTED_BY bits. */
-static const char *const means[] = {"lease and gate", "lease", "fence device", "watchdog"};
+static const char *const means[] = {"lease and gate", "lease", "fence device", "watchdog", "service gate"};
 
 struct survey {
     struct hf_writer *writer;
@@ -18,6 +19,8 @@ struct survey {
         struct hf_buf text;
         int count;
     } lines[N_PROTECTIONS];
+    struct failover_context *failovers;
+    struct failover_table times;
 };
 
 /* --- resources --- */
@@ -39,7 +42,8 @@ static unsigned protection_of(const struct status_report *report, const struct s
     if (requires_is(resource, "quorum") || requires_is(resource, "nothing"))
         return 0;
     return report->protection.of_node[node - report->model->nodes] |
-           (requires_is(resource, "lease") ? PROTECTED_BY_LEASE : 0);
+           (requires_is(resource, "lease") ? PROTECTED_BY_LEASE : 0) |
+           (resource->gate == STATUS_GATE_VERIFIED ? PROTECTED_BY_SERVICE_GATE : 0);
 }
 
 static char *words_of(unsigned protection)
@@ -54,17 +58,35 @@ static char *words_of(unsigned protection)
     return hf_buf_take(&words);
 }
 
-static void write_instance(struct survey *survey, const struct status_resource *resource, const char *node,
-                           unsigned protection)
+/* The failover from a node that is already lost has begun, so there is nothing to estimate. */
+static void write_failover(struct survey *survey, const struct status_resource *resource,
+                           const struct status_node *node)
 {
+    struct failover failover;
+
+    if (!node->online) {
+        failover_write_json(survey->writer, NULL);
+        return;
+    }
+    failover = failover_estimate(survey->failovers, resource, node);
+    failover_write_json(survey->writer, &failover);
+    failover_table_add(&survey->times, resource->id, &failover);
+}
+
+static void write_instance(struct survey *survey, const struct status_resource *resource,
+                           const struct status_node *node)
+{
+    unsigned protection = protection_of(survey->report, resource, node);
+
     hf_write_object(survey->writer, NULL);
     hf_write_string(survey->writer, "resource", NULL, resource->id);
-    hf_write_string(survey->writer, "node", NULL, node);
+    hf_write_string(survey->writer, "node", NULL, node->name);
     hf_write_list(survey->writer, "by");
     for (size_t i = 0; i < HF_ARRAY_LENGTH(means); i++)
         if ((protection >> i & 1) != 0)
             hf_write_string(survey->writer, NULL, NULL, means[i]);
     hf_write_end(survey->writer);
+    write_failover(survey, resource, node);
     hf_write_end(survey->writer);
     if (survey->lines[protection].count++ < survey->names)
         hf_buf_printf(&survey->lines[protection].text, " %s", resource->id);
@@ -83,8 +105,7 @@ static void survey_resource(struct survey *survey, const struct status_resource 
         const struct status_node *node = status_report_node(survey->report, resource->nodes[i]);
 
         if (node != NULL)
-            write_instance(survey, resource, resource->nodes[i],
-                           protection_of(survey->report, resource, node));
+            write_instance(survey, resource, node);
     }
 }
 
@@ -120,6 +141,7 @@ static void write_text(const struct survey *survey)
         return;
     hf_write_line(survey->writer, "\nProtection:");
     hf_write_lines(survey->writer, text.data + strlen("\n"));
+    failover_table_write(survey->writer, &survey->times);
 }
 
 void protection_write(struct hf_writer *writer, const struct status_report *report,
@@ -128,6 +150,8 @@ void protection_write(struct hf_writer *writer, const struct status_report *repo
     const struct status_model *model = report->model;
     struct survey survey = {.writer = writer, .model = model, .report = report, .names = (int)names};
 
+    survey.failovers = failover_context_new(report);
+    survey.times.limit = survey.names;
     hf_write_list(writer, "protection");
     for (int i = 0; i < model->n_resources; i++)
         survey_resource(&survey, &model->resources[i], false);
@@ -136,4 +160,6 @@ void protection_write(struct hf_writer *writer, const struct status_report *repo
         write_text(&survey);
     for (size_t i = 0; i < N_PROTECTIONS; i++)
         hf_buf_free(&survey.lines[i].text);
+    failover_table_clear(&survey.times);
+    failover_context_free(survey.failovers);
 }

@@ -1,5 +1,5 @@
 /* protection.h - the section of the status that says what keeps each running resource from running twice when
- * its node hangs or is cut off (doc/fencing.md). */
+ * its node hangs or is cut off, and how long its failover would take (doc/fencing.md). */
 #ifndef HF_STATUS_RENDER_PROTECTION_H
 #define HF_STATUS_RENDER_PROTECTION_H
 

@@ -7,6 +7,7 @@ holdfast: refused (--force overrides): agent systemd:no-such-unit is not install
 [3]
 $ holdfast --force configure service myapp with vip; holdfast configure show related:myapp
 Created resource myapp, constraint myapp-with-vip and constraint vip-before-myapp.
+myapp does not use the service gate, because node n1 is offline and cannot confirm that it supports the gate.
 If its node fails, a failover of myapp takes about 37 s, plus the time to start the unit.
 To shorten the failover:
   * add stop-timeout=5s, if the unit always stops that quickly (now 20 s)
@@ -24,6 +25,7 @@ $ holdfast --force configure service myapp with 10.0.0.11 stop-timeout=5s; holdf
 Created constraint myapp-with-vip2 and constraint vip2-before-myapp.
 Deleted constraint myapp-with-vip and constraint vip-before-myapp.
 Changed resource myapp.
+myapp does not use the service gate, because node n1 is offline and cannot confirm that it supports the gate.
 If its node fails, a failover of myapp takes about 22 s, plus the time to start the unit.
 To shorten the failover:
   * configure a fence device or a watchdog
@@ -38,6 +40,8 @@ order vip2-before-myapp Mandatory: vip2-clone:promote myapp:start
 $ holdfast --force --json configure service report@daily.timer with vip requires=quorum
 {
   "id": "report-daily.timer",
+  "gated": false,
+  "gate_reason": "it has requires=quorum",
   "failover_ms": 6600,
   "waits_for_fencing": false
 }
@@ -56,7 +60,7 @@ $ holdfast --force configure service myapp with vip stop-timeout=soon
 holdfast: found 'stop-timeout=soon', expected a time such as 10s
 [2]
 $ holdfast --force configure service myapp with vip colour=red
-holdfast: found 'colour=red', expected id=, start-timeout=, stop-timeout= or requires=quorum
+holdfast: found 'colour=red', expected id=, start-timeout=, stop-timeout=, gated= or requires=quorum
 [2]
 $ holdfast configure primitive web Dummy; holdfast configure colocation wrong inf: web vip-clone
 Created resource web.

@@ -164,6 +164,11 @@ situation "DRBD's handler lacks a command" 'degraded program-missing' \
     'fact n2 machine program-missing app /usr/sbin/cibadmin drbd-handler missing'
 says "holdfast tools on"
 situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
+situation "a gate that no monitor has confirmed" 'degraded not-gated' \
+    'holdfast resource meta app set requires lease && holdfast resource meta app set gated true'
+says "app on n2 has gated=true, but it was started without the gate"
+situation "a gated resource before its first monitor" healthy \
+    'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && sed -i "/app_monitor_10000/d" cib.xml'
 situation "a recovered failure" 'healthy (operation-failed)' crash
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
 situation "a failure bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' 'fail_start n2 app'

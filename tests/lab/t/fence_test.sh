@@ -60,7 +60,7 @@ check "a wrong port" says 'FAILED: port n7: fence_lab: ' hf n2 fence test n3
 set_param pcmk_host_map 'n1:n1;n2:n2;n3:n3'
 check "all is well" hf n2 fence test
 refute "and status has no complaint" prints 'be fenced' hf n2 status
-check "d1 is protected" json_has 'j["protection"] == [{"resource": "d1", "node": "n3", "by": ["fence device"]}]' status
+check "d1 is protected" json_has '[(p["resource"], p["node"], p["by"], p["failover"]["waits-for"]) for p in j["protection"]] == [("d1", "n3", ["fence device"], "fencing")]' status
 check "JSON says who reaches it" json_has \
     'sorted(l["node"] for l in j["nodes"][0]["devices"][0]["logins"]) == ["n1", "n2"]' fence test n3
 

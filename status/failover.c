@@ -1,0 +1,142 @@
+/* failover.c - see failover.h. */
+#include "status/failover.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "daemon/cib/query.h"
+#include "daemon/sched/forecast.h"
+#include "daemon/sched/history.h"
+#include "status/timing.h"
+
+enum { MISSED_ADVERTS = 4 }; /* VRRP waits for three intervals and a skew of up to one more */
+
+struct node_settings {
+    struct status_timing timing;
+    const char *stands_by_for; /* resource ids, or NULL */
+};
+
+struct failover_context {
+    const struct status_report *report;
+    struct node_settings *nodes; /* in the order of the model's nodes */
+};
+
+struct failover_context *failover_context_new(const struct status_report *report)
+{
+    const struct status_model *model = report->model;
+    struct failover_context *context = hf_calloc(1, sizeof(*context));
+
+    context->report = report;
+    context->nodes = hf_calloc((size_t)model->n_nodes + 1, sizeof(*context->nodes));
+    for (int i = 0; i < model->n_nodes; i++) {
+        const xmlNode *state = cib_node_state(report->root, model->nodes[i].name);
+
+        context->nodes[i].timing = status_timing_read(state);
+        context->nodes[i].stands_by_for =
+            model->nodes[i].online ? cib_transient(state, HISTORY_STANDBY) : NULL;
+    }
+    return context;
+}
+
+void failover_context_free(struct failover_context *context)
+{
+    free(context->nodes);
+    free(context);
+}
+
+static int64_t longer(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static bool has_word(const char *list, const char *word)
+{
+    while (list != NULL && *list != '\0') {
+        size_t length = strcspn(list, " ");
+
+        if (length == strlen(word) && strncmp(list, word, length) == 0)
+            return true;
+        list += length + (list[length] != '\0');
+    }
+    return false;
+}
+
+static const char *find_standby(const struct failover_context *context,
+                                const struct status_resource *resource, const struct status_node *owner)
+{
+    const struct status_model *model = context->report->model;
+
+    for (int i = 0; resource->gate == STATUS_GATE_VERIFIED && i < model->n_nodes; i++)
+        if (&model->nodes[i] != owner && has_word(context->nodes[i].stands_by_for, resource->id))
+            return model->nodes[i].name;
+    return NULL;
+}
+
+static struct failover of_vip(const struct status_vip *vip, const struct status_node *node,
+                              const struct status_timing *timing)
+{
+    const struct status_vip_node *state = status_vip_on(vip, node->name);
+
+    if (state != NULL && strcmp(state->right, "lock") == 0)
+        return (struct failover){.wait = FAILOVER_LEASE,
+                                 .ms = state->lease_ms > 0 ? state->lease_ms : timing->lease};
+    if (state != NULL && strcmp(state->right, "none") == 0)
+        return (struct failover){.wait = FAILOVER_ADVERTS, .ms = MISSED_ADVERTS * vip->advert_ms};
+    return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
+}
+
+static struct failover with_fencing(const struct status_report *report,
+                                    const struct status_resource *resource, const struct status_node *node,
+                                    const struct status_timing *timing)
+{
+    unsigned means = report->protection.of_node[node - report->model->nodes];
+    const char *required = resource->required != NULL ? resource->required : "";
+
+    if (strcasecmp(required, "quorum") == 0 || strcasecmp(required, "nothing") == 0)
+        return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
+    if ((means & PROTECTED_BY_DEVICE) != 0)
+        return (struct failover){.wait = FAILOVER_FENCING, .ms = timing->detection};
+    if ((means & PROTECTED_BY_WATCHDOG) != 0)
+        return (struct failover){.wait = FAILOVER_WATCHDOG,
+                                 .ms = timing->detection +
+                                       longer(timing->watchdog, report->protection.watchdog_timeout_ms)};
+    return (struct failover){.wait = FAILOVER_OPERATOR};
+}
+
+static struct failover without_fencing(const struct failover_context *context,
+                                       const struct status_resource *resource, const struct status_node *node,
+                                       const struct status_timing *timing)
+{
+    const struct status_report *report = context->report;
+    const char *standby = find_standby(context, resource, node);
+    int64_t stop;
+
+    if (timing->drains)
+        return (struct failover){.wait = FAILOVER_DRAIN,
+                                 .ms = status_timing_takeover(timing, report->model->n_nodes, 0)};
+    if (standby != NULL)
+        return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease, .standby = standby};
+    stop = sched_forecast_stop_ms(report->plan, resource);
+    if (stop == SCHED_NO_WAIT && resource->is_gated && timing->lease > timing->detection)
+        return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease};
+    if (stop == SCHED_NO_WAIT)
+        return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
+    return (struct failover){.wait = timing->watchdog > 0 && timing->watchdog < stop ? FAILOVER_WATCHDOG
+                                                                                     : FAILOVER_STOP_TIMEOUT,
+                             .ms = status_timing_takeover(timing, report->model->n_nodes, stop)};
+}
+
+struct failover failover_estimate(const struct failover_context *context,
+                                  const struct status_resource *resource, const struct status_node *node)
+{
+    const struct status_report *report = context->report;
+    const struct status_timing *timing = &context->nodes[node - report->model->nodes].timing;
+
+    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) /* the guards move it, even in maintenance */
+        return of_vip(status_vips_find(&report->vips, resource->id), node, timing);
+    if (!resource->managed || resource->blocked || node->maintenance)
+        return (struct failover){.wait = FAILOVER_OPERATOR};
+    if (report->model->fencing_enabled)
+        return with_fencing(report, resource, node, timing);
+    return without_fencing(context, resource, node, timing);
+}

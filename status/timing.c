@@ -1,0 +1,53 @@
+/* timing.c - see timing.h. */
+#include "status/timing.h"
+
+#include <inttypes.h>
+
+#include "daemon/cib/query.h"
+#include "proto/attributes.h"
+#include "proto/facts/facts.h"
+
+enum {
+    DEFAULT_DETECTION_MS = 6600, /* corosync's token and consensus timeouts */
+    DEFAULT_LEASE_MS = 1000,
+    /* These two follow daemon/node/quorum/drain.c. */
+    DECISION_MS = 1000,
+    PARTITION_ROUNDS = 3,
+};
+
+struct status_timing status_timing_read(const xmlNode *state)
+{
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+    struct status_timing timing = {.detection = DEFAULT_DETECTION_MS, .lease = DEFAULT_LEASE_MS};
+    const struct fact *fact;
+
+    hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &timing.watchdog);
+    facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_GUARD)));
+    fact = facts_next(&facts, FACT_TIMING, NULL);
+    if (fact == NULL)
+        return timing;
+    timing.detection = fact_number(fact, 0);
+    timing.lease = fact_number(fact, 1);
+    timing.drains = !fact_is(fact, 2, "");
+    timing.drain = fact_number(fact, 2);
+    return timing;
+}
+
+int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms)
+{
+    if (timing->drains)
+        return timing->detection + timing->lease + timing->drain;
+    if (timing->watchdog > 0 && timing->watchdog < stop_ms)
+        stop_ms = timing->watchdog;
+    return timing->detection + timing->detection * (n_nodes > 2 ? PARTITION_ROUNDS : 1) + 2 * timing->lease +
+           DECISION_MS + stop_ms;
+}
+
+char *status_timing_text(int64_t ms)
+{
+    int64_t tenths = (ms + 99) / 100;
+
+    if (tenths >= 100 || tenths % 10 == 0)
+        return hf_asprintf("%" PRId64 " s", (ms + 999) / 1000);
+    return hf_asprintf("%" PRId64 ".%" PRId64 " s", tenths / 10, tenths % 10);
+}

@@ -1,0 +1,28 @@
+/* timing.h - the settings of a node that determine how long a failover from it takes. */
+#ifndef HF_STATUS_TIMING_H
+#define HF_STATUS_TIMING_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/* All times are in ms. */
+struct status_timing {
+    int64_t detection; /* until corosync reports the loss of the node */
+    int64_t lease;     /* 0 without lock servers */
+    int64_t watchdog;  /* until the node's watchdog resets it; 0 if it has none */
+    int64_t drain;
+    bool drains; /* `drain' in guard.conf replaces the wait for stop timeouts */
+};
+
+/* Reads what the node has published in its <node_state>.  If it has published nothing, or state is NULL, the
+ * defaults of corosync and guard.conf apply. */
+struct status_timing status_timing_read(const xmlNode *state);
+
+/* The time from the loss of the node until a resource may start elsewhere in a cluster without fencing, if
+ * the node needs stop_ms to stop the resource.  See "The stop timeout" in doc/timeouts.md. */
+int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms);
+/* Formats an estimate, such as "0.3 s" or "35 s".  The caller frees the result. */
+char *status_timing_text(int64_t ms);
+
+#endif
