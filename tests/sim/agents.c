@@ -20,7 +20,7 @@ struct service *service_find(const struct machine *machine, const char *id)
     return service;
 }
 
-static struct service *service_get(struct machine *machine, const char *id)
+struct service *service_get(struct machine *machine, const char *id)
 {
     struct service *service = service_find(machine, id);
 
@@ -152,6 +152,7 @@ void agent_exit(struct machine *machine, uint64_t run, int rc)
 {
     const struct operation *operation = sim_runner_operation(machine, run);
     struct service *service;
+    const char *reason = "";
 
     if (operation == NULL)
         return;
@@ -167,7 +168,21 @@ void agent_exit(struct machine *machine, uint64_t run, int rc)
         free(service->runs_with);
         service->runs_with = hf_strdup(agent_param(operation, SIM_PARAMETER));
     }
-    sim_runner_exit(machine, run, rc);
+    rc = sim_gate_after(machine, service, operation, rc, &reason);
+    sim_runner_exit(machine, run, rc, reason);
+}
+
+struct refusal {
+    uint64_t run;
+    const char *reason;
+};
+
+static void refuse(void *context, const void *bytes, size_t length)
+{
+    const struct refusal *refusal = bytes;
+
+    if (sim_runner_operation(context, refusal->run) != NULL)
+        sim_runner_exit(context, refusal->run, RUNNER_OCF_ERROR, refusal->reason);
 }
 
 static void finish(void *context, const void *bytes, size_t length)
@@ -188,12 +203,18 @@ void agent_begin(struct machine *machine, uint64_t run, const struct operation *
 {
     struct service *service = service_get(machine, operation->resource);
     int64_t time = SIM_MS + machine_random(machine, AGENT_MOST + machine->ailments.agent_ms * SIM_MS);
+    const struct refusal refusal = {run, sim_gate_before(machine, service, operation)};
 
+    if (refusal.reason != NULL) {
+        process_post(&machine->runner_process, SIM_MS, refuse, machine, &refusal, sizeof(refusal));
+        return;
+    }
     if (service->slow != NULL && is(operation, service->slow))
         time += service->slow_ms * SIM_MS;
     if (strcmp(operation->type, "VIP") != 0 && (is(operation, "start") || is(operation, "promote"))) {
         service->claim = is(operation, "start") ? SERVICE_STARTED : SERVICE_PROMOTED;
         owners_claim(machine, operation, service->claim);
+        owners_gated(machine, service);
     }
     process_post(&machine->runner_process, time, finish, machine, &run, sizeof(run));
 }

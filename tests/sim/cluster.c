@@ -198,7 +198,8 @@ static int where_at_least(const struct cluster *cluster, const char *resource, e
         const struct service *service = service_find(&cluster->machines[i], resource);
 
         if (vip >= 0 ? owners_answers(&cluster->machines[i], (unsigned)vip)
-                     : service != NULL && service->state >= state)
+                     : service != NULL && service->state >= state &&
+                           sim_gate_passes(&cluster->machines[i], service))
             where = where == -1 ? (int)i : -2;
     }
     return where;

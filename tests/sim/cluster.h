@@ -103,7 +103,7 @@ bool cluster_settle(struct cluster *cluster, int64_t ms);
 
 bool cluster_is_settled(const struct cluster *cluster);
 /* The number of the machine on which the resource is active, or that answers for the VIP; -1 for none, -2 for
- * several. */
+ * several.  An instance that its service gate silences does not count. */
 int cluster_where(const struct cluster *cluster, const char *resource);
 /* The same of its promoted instance. */
 int cluster_promoted(const struct cluster *cluster, const char *resource);

@@ -105,6 +105,7 @@ static void faults_ail(struct machine *machine, const int64_t *has)
         .server_disk_ms = has[FAULT_SLOW_DISK],
         .server_disk_full = has[FAULT_FULL_DISK] != 0,
         .gates_stuck = has[FAULT_STUCK_GATES] != 0,
+        .leaks = has[FAULT_LEAK] != 0,
         .start_percent = (unsigned)has[FAULT_BAD_STARTS],
         .stop_percent = (unsigned)has[FAULT_BAD_STOPS],
         .lie_percent = (unsigned)has[FAULT_LIES],

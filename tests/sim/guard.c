@@ -250,6 +250,7 @@ static const char *guard_perform(struct machine *machine, const struct guard_upd
         guard_set_watchdog(machine, update->action == GUARD_DO_FEED);
         break;
     case GUARD_DO_SERVICE_GATE:
+        sim_gate_set_lease(machine, update->service.lock, update->service.until, update->service.token);
         break;
     case GUARD_DO_SAVE:
         guard_save(machine);

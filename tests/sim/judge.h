@@ -14,6 +14,8 @@ void judge_fail(struct cluster *cluster, const char *rule, const char *format, .
 
 /* An agent begins to start or to promote. */
 void owners_claim(struct machine *machine, const struct operation *operation, enum service_state claim);
+/* The gate or the state of a resource has changed. */
+void owners_gated(struct machine *machine, const struct service *service);
 /* The gate or the address of a VIP has changed. */
 void owners_vip(struct machine *machine, unsigned vip);
 bool owners_answers(const struct machine *machine, unsigned vip);

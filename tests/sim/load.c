@@ -4,7 +4,7 @@
 #include "lib/buf.h"
 #include "tests/sim/run.h"
 
-const char *const load_exclusive[] = {"plain", "leased", "first", "second", NULL};
+const char *const load_exclusive[] = {"plain", "leased", "gated", "first", "second", NULL};
 const char *const load_vips[] = {"vip", "inner", "outer", NULL};
 
 static void load_pair(struct hf_buf *xml, const char *set, const char *id, const char *name,
@@ -21,12 +21,21 @@ static void load_monitor(struct hf_buf *xml, const char *id, int seconds, const 
                   seconds, role);
 }
 
+static void load_gate(struct hf_buf *xml, const char *id)
+{
+    if (strncmp(id, "gated", strlen("gated")) != 0)
+        return;
+    load_pair(xml, "meta_attributes", id, "requires", "lease");
+    load_pair(xml, "meta_attributes", id, "gated", "true");
+}
+
 static void load_primitive(struct hf_buf *xml, const char *into, const char *id, bool leased)
 {
     hf_buf_printf(xml, "<create into='%s'><primitive id='%s' class='ocf' provider='heartbeat' type='Dummy'>",
                   into, id);
     if (leased)
         load_pair(xml, "meta_attributes", id, "requires", "lease");
+    load_gate(xml, id);
     hf_buf_puts(xml, "<operations>");
     load_monitor(xml, id, 2, "");
     hf_buf_puts(xml, "</operations></primitive></create>");
@@ -42,6 +51,7 @@ static void load_promotable(struct hf_buf *xml, const char *id, bool vip, const 
         load_pair(xml, "instance_attributes", id, "sync_group", sync_group);
     if (strcmp(id, "outer") == 0)
         load_pair(xml, "instance_attributes", id, "nic", "eth1");
+    load_gate(xml, id);
     hf_buf_puts(xml, "<operations>");
     if (vip) /* as `holdfast configure vip' has it */
         hf_buf_printf(xml, "<op id='%s-promote' name='promote' interval='0' timeout='30s'/>", id);
@@ -111,6 +121,14 @@ char *load_configuration(const struct plan *plan)
     }
     if (plan->load[LOAD_PROMOTABLE])
         load_promotable(&xml, "database", false, NULL);
+    if (plan->load[LOAD_GATED])
+        load_primitive(&xml, "resources", "gated", false);
+    if (plan->load[LOAD_GATED] && plan->load[LOAD_VIP] && plan->seed % 2 == 0)
+        hf_buf_puts(&xml,
+                    "<create into='constraints'><rsc_colocation id='with-vip' score='INFINITY' rsc='gated' "
+                    "with-rsc='vip-clone' with-rsc-role='Promoted'/></create>");
+    if (plan->load[LOAD_GATED_PROMOTABLE])
+        load_promotable(&xml, "gated-database", false, NULL);
     if (plan->load[LOAD_BANS] && plan->load[LOAD_VIP])
         load_ban(&xml, "vip-clone", "Promoted");
     else if (plan->load[LOAD_BANS] && plan->load[LOAD_PLAIN])
@@ -132,15 +150,18 @@ static const char *load_find_absent(const struct cluster *cluster, const struct 
     static const struct {
         enum plan_load load;
         const char *id;
-    } singles[] = {{LOAD_VIP, "vip"},     {LOAD_VIP_PAIR, "inner"}, {LOAD_VIP_PAIR, "outer"},
-                   {LOAD_PLAIN, "plain"}, {LOAD_LEASED, "leased"},  {LOAD_GROUP, "first"},
-                   {LOAD_GROUP, "second"}};
+    } singles[] = {{LOAD_VIP, "vip"},      {LOAD_VIP_PAIR, "inner"}, {LOAD_VIP_PAIR, "outer"},
+                   {LOAD_PLAIN, "plain"},  {LOAD_LEASED, "leased"},  {LOAD_GROUP, "first"},
+                   {LOAD_GROUP, "second"}, {LOAD_GATED, "gated"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(singles); i++)
         if (plan->load[singles[i].load] && load_is_absent(cluster_where(cluster, singles[i].id), once))
             return singles[i].id;
     if (plan->load[LOAD_PROMOTABLE] && load_is_absent(cluster_promoted(cluster, "database"), once))
         return "database";
+    if (plan->load[LOAD_GATED_PROMOTABLE] &&
+        load_is_absent(cluster_promoted(cluster, "gated-database"), once))
+        return "gated-database";
     return NULL;
 }
 

@@ -5,6 +5,7 @@
 #define SIM_MACHINE_H
 
 #include "proto/guard/protocol.h"
+#include "proto/guard/service_map.h"
 #include "daemon/node/node.h"
 #include "tests/sim/cluster.h"
 
@@ -23,6 +24,7 @@ struct ailments {
     int64_t server_disk_ms; /* maximum duration of a write by its lock server */
     bool server_disk_full;
     bool gates_stuck;
+    bool leaks;                           /* gated resources that start now leave their cgroup */
     char barred[GUARD_NAME_MAX + 1];      /* its guard's requests for this lock are dropped */
     unsigned start_percent, stop_percent; /* failure rates */
     unsigned lie_percent;                 /* rate of false results from starts and recurring monitors */
@@ -226,9 +228,18 @@ void sim_runner_start(struct machine *machine);
 void sim_runner_kill(struct machine *machine);
 /* The operation of an agent that runs; NULL if that has ended. */
 const struct operation *sim_runner_operation(const struct machine *machine, uint64_t run);
-void sim_runner_exit(struct machine *machine, uint64_t run, int rc);
+void sim_runner_exit(struct machine *machine, uint64_t run, int rc, const char *reason);
 
 enum service_state { SERVICE_STOPPED, SERVICE_STARTED, SERVICE_PROMOTED };
+
+struct service_gate {
+    struct service_lease lease; /* the entry in the kernel's map */
+    bool installed;
+    enum service_state role; /* the role that needs the lease */
+    uint64_t token;          /* 0: the gate is not bound to a lease */
+    bool leaks;              /* a process is outside the cgroup */
+    bool superseded;         /* a newer instance has reached the network */
+};
 
 /* The actual state of a resource on one machine. */
 struct service {
@@ -240,10 +251,12 @@ struct service {
     char *runs_with;
     char *slow; /* this operation takes slow_ms longer; NULL: none */
     int64_t slow_ms;
+    struct service_gate gate;
 };
 
 /* NULL if no agent was ever run for it. */
 struct service *service_find(const struct machine *machine, const char *id);
+struct service *service_get(struct machine *machine, const char *id);
 void services_free(struct machine *machine);
 /* "" if it has none. */
 const char *agent_param(const struct operation *operation, const char *name);
@@ -257,5 +270,18 @@ bool vip_agent_act(struct machine *machine, uint64_t run, const struct operation
 /* Called when the guard has answered an agent, and when the guard has died. */
 void vip_agent_answered(struct machine *machine, uint64_t run, bool done);
 void vip_agents_hang_up(struct machine *machine);
+
+/* --- gate.c: holdfast-gate and the service gate in the kernel --- */
+
+/* until is 0 to close the gate. */
+void sim_gate_set_lease(struct machine *machine, const char *lock, int64_t until, uint64_t token);
+/* Whether the service's packets reach the network.  True for a service without a gate. */
+bool sim_gate_passes(const struct machine *machine, const struct service *service);
+/* Returns why the agent must not run, or NULL. */
+const char *sim_gate_before(struct machine *machine, struct service *service,
+                            const struct operation *operation);
+/* Takes the agent's exit code and returns that of holdfast-gate.  May set *reason. */
+int sim_gate_after(struct machine *machine, struct service *service, const struct operation *operation,
+                   int rc, const char **reason);
 
 #endif

@@ -45,6 +45,12 @@ static void owners_check_token(struct machine *machine, const struct operation *
                    operation->resource, token);
 }
 
+/* Such an instance may keep running.  owners_gated() checks that it is silent. */
+static bool owners_is_gated(const struct service *service)
+{
+    return service->gate.installed && !service->gate.leaks;
+}
+
 void owners_claim(struct machine *machine, const struct operation *operation, enum service_state claim)
 {
     struct cluster *cluster = machine->cluster;
@@ -57,11 +63,56 @@ void owners_claim(struct machine *machine, const struct operation *operation, en
          other++) {
         const struct service *service = service_find(other, operation->resource);
 
-        if (other != machine && service != NULL && service->claim >= claim && !owners_is_excused(other) &&
-            !owners_is_excused(machine))
+        if (other != machine && service != NULL && service->claim >= claim && !owners_is_gated(service) &&
+            !owners_is_excused(other) && !owners_is_excused(machine))
             judge_fail(cluster, "no start before stop or fence", "%s begins to %s %s, which %s has still",
                        machine->name, operation->task, operation->resource, other->name);
     }
+}
+
+/* --- gated resources --- */
+
+static bool owners_is_active(const struct service *service)
+{
+    return service != NULL && service->gate.installed &&
+           (service->state >= service->gate.role || service->claim >= service->gate.role);
+}
+
+/* No machine is excused from these rules, because the gate needs no help from user space. */
+void owners_gated(struct machine *machine, const struct service *service)
+{
+    struct cluster *cluster = machine->cluster;
+
+    if (!owners_is_active(service) || !owners_is_gated(service) || !sim_gate_passes(machine, service))
+        return;
+    if (service->gate.superseded)
+        judge_fail(cluster, "an old instance stays silent",
+                   "%s on %s reaches the network again after a newer instance", service->id, machine->name);
+    for (const struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
+         other++) {
+        struct service *rival = service_find(other, service->id);
+
+        if (other == machine || !owners_is_active(rival) || !owners_is_gated(rival))
+            continue;
+        if (sim_gate_passes(other, rival))
+            judge_fail(cluster, "one instance reaches the network", "%s reaches it on %s and %s", service->id,
+                       other->name, machine->name);
+        rival->gate.superseded = true;
+    }
+}
+
+static void owners_check_release(struct machine *machine, const struct frame_item *item)
+{
+    const struct service *service;
+
+    if (item->op != FRAME_RELEASE ||
+        strncmp(item->lock, SERVICE_LOCK_PREFIX, strlen(SERVICE_LOCK_PREFIX)) != 0)
+        return;
+    service = service_find(machine, item->lock + strlen(SERVICE_LOCK_PREFIX));
+    if (service != NULL && item->term >= service->gate.lease.token &&
+        (uint64_t)machine_now(machine) < service->gate.lease.deadline)
+        judge_fail(machine->cluster, "shut before release", "%s releases %s while its service gate is open",
+                   machine->name, item->lock);
 }
 
 /* --- VIPs --- */
@@ -98,6 +149,8 @@ void owners_request(struct machine *machine, const void *bytes, size_t length)
 
     if (frame_decode(bytes, length, &frame, items) != NULL)
         abort();
+    for (const struct frame_item *item = items; item < items + frame.items; item++)
+        owners_check_release(machine, item);
     for (const struct frame_item *item = items; item < items + frame.items; item++)
         for (unsigned vip = 0; item->op == FRAME_RELEASE && vip < SIM_VIPS; vip++)
             if (strcmp(cluster->vip_locks[vip], item->lock) == 0 && owners_gate_is_open(machine, vip) &&

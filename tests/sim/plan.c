@@ -35,6 +35,8 @@ static const struct field plan_fields[] = {
     {"leased", offsetof(struct plan, load[LOAD_LEASED]), NULL},
     {"group", offsetof(struct plan, load[LOAD_GROUP]), NULL},
     {"promotable", offsetof(struct plan, load[LOAD_PROMOTABLE]), NULL},
+    {"gated", offsetof(struct plan, load[LOAD_GATED]), NULL},
+    {"gated-promotable", offsetof(struct plan, load[LOAD_GATED_PROMOTABLE]), NULL},
     {"bans", offsetof(struct plan, load[LOAD_BANS]), NULL},
     {"alert", offsetof(struct plan, load[LOAD_ALERT]), NULL},
     {"all-trials", offsetof(struct plan, all_trials), NULL},

@@ -47,7 +47,8 @@
     X(FAULT_MAINTENANCE, "maintenance", "an operator on & has @ in maintenance")                             \
     X(FAULT_LEAVE, "leave", "an operator has stopped holdfastd on @")                                        \
     X(FAULT_CARRIER, "carrier", "the outer interface of the sync group has no carrier on @")                 \
-    X(FAULT_BAN, "ban", "an operator on & has banned the services from @, with bans=1")
+    X(FAULT_BAN, "ban", "an operator on & has banned the services from @, with bans=1")                      \
+    X(FAULT_LEAK, "leak", "gated resources that start on @ leave their cgroup")
 
 enum fault_kind {
 #define FAULT_ENUM(kind, name, meaning) kind,
@@ -74,6 +75,8 @@ enum plan_load {
     LOAD_LEASED,
     LOAD_GROUP,
     LOAD_PROMOTABLE,
+    LOAD_GATED,
+    LOAD_GATED_PROMOTABLE,
     LOAD_BANS,
     LOAD_ALERT,
     LOADS

@@ -253,18 +253,59 @@ static void plot_lasting(struct scene *scene)
     }
 }
 
+/* A hypervisor pauses a machine.  Its gated resources keep running, which is the worst case. */
+static void pause_machine(struct scene *scene, int64_t node, int64_t lasts)
+{
+    add(scene, FAULT_STOP_GUARD, node, lasts);
+    add(scene, FAULT_STOP_DAEMON, node, lasts);
+    add(scene, FAULT_ISOLATE, node, lasts);
+}
+
+/* The owner of a gated resource pauses.  Its successor may fail next, so that the owner wins the lock again.
+ */
+static void plot_gate(struct scene *scene)
+{
+    int64_t lasts = scene->plan->lease_ms + a_while(scene);
+
+    if (one_in(scene->plotter, 5)) {
+        add(scene, FAULT_LEAK, scene->victim, 5000);
+        add(scene, FAULT_CRASH, scene->victim, 0);
+        later(scene, 0, 10000);
+        add(scene, FAULT_SLOW_AGENTS, scene->victim, lasts);
+        add(scene, FAULT_ISOLATE, scene->victim, lasts);
+        return;
+    }
+    pause_machine(scene, scene->victim, lasts);
+    if (one_in(scene->plotter, 2))
+        return;
+    add(scene, FAULT_STOP_DAEMON, scene->victim, lasts + a_while(scene));
+    later(scene, 0, lasts);
+    if (one_in(scene->plotter, 2))
+        pause_machine(scene, scene->peer, a_while(scene));
+    else
+        add(scene, FAULT_POWER, scene->peer, a_while(scene));
+}
+
 static void (*const plots[])(struct scene *) = {plot_single,   plot_turns,   plot_busy,    plot_contest,
                                                 plot_flutter,  plot_few,     plot_upgrade, plot_exile,
                                                 plot_handover, plot_amnesia, plot_blackout};
 
 /* --- drawing --- */
 
-static int64_t aim(struct plotter *plotter, const struct cluster *cluster)
+static bool has_gates(const struct plan *plan)
+{
+    return plan->load[LOAD_GATED] || plan->load[LOAD_GATED_PROMOTABLE];
+}
+
+static int64_t aim(struct plotter *plotter, const struct plan *plan, const struct cluster *cluster)
 {
     const int owners[] = {cluster_holder(cluster, NODE_CLUSTER_LOCK), cluster_where(cluster, "vip"),
                           cluster_where(cluster, "leased"), cluster_where(cluster, "plain")};
     int owner = owners[between(plotter, 0, HF_ARRAY_LENGTH(owners) - 1)];
 
+    if (has_gates(plan) && one_in(plotter, 2))
+        owner = plan->load[LOAD_GATED] ? cluster_where(cluster, "gated")
+                                       : cluster_promoted(cluster, "gated-database");
     return owner >= 0 ? owner + 1 : between(plotter, 1, cluster->options.nodes);
 }
 
@@ -273,7 +314,7 @@ int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct clus
     struct scene scene = {.plotter = plotter,
                           .plan = plan,
                           .at = world_now(cluster->world) + 1,
-                          .victim = aim(plotter, cluster)};
+                          .victim = aim(plotter, plan, cluster)};
 
     scene.peer = (scene.victim + between(plotter, 0, plan->nodes - 2)) % plan->nodes + 1;
     do
@@ -283,10 +324,25 @@ int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct clus
         plot_lasting(&scene);
         return INT64_MAX;
     }
-    plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
+    if (has_gates(plan) && one_in(plotter, 3))
+        plot_gate(&scene);
+    else
+        plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
     if (plan->load[LOAD_VIP_PAIR] && one_in(plotter, 2))
         add(&scene, FAULT_CARRIER, between(plotter, 1, plan->nodes), a_while(&scene));
     return --plotter->draws == 0 ? INT64_MAX : scene.at + between(plotter, 1, plotter->pause_ms);
+}
+
+/* The gate matters most without a fence device or watchdog.  This draws from a copy of the generator, so that
+ * it does not change the other runs. */
+static void add_gates(struct plotter plotter, struct plan *plan)
+{
+    if (plan->right != RIGHT_SERVERS || !one_in(&plotter, plan->protection == PROTECTION_NONE ? 2 : 6))
+        return;
+    plan->load[LOAD_GATED] = !one_in(&plotter, 3);
+    plan->load[LOAD_GATED_PROMOTABLE] = !plan->load[LOAD_GATED] || one_in(&plotter, 3);
+    if (one_in(&plotter, 2))
+        plan->load[LOAD_PLAIN] = plan->load[LOAD_LEASED] = 0;
 }
 
 struct plotter plots_begin(int64_t seed, struct plan *plan)
@@ -319,5 +375,6 @@ struct plotter plots_begin(int64_t seed, struct plan *plan)
     plotter.lasting = one_in(&plotter, 6);
     plan->load[LOAD_BANS] = plan->load[LOAD_ALERT] = plotter.lasting;
     plan->all_trials = plotter.lasting && plan->nodes <= 3;
+    add_gates(plotter, plan);
     return plotter;
 }

@@ -96,7 +96,7 @@ static const char *output_of(const struct operation *operation)
     return "<resource-agent><actions><action name='reload-agent'/></actions></resource-agent>";
 }
 
-void sim_runner_exit(struct machine *machine, uint64_t run, int rc)
+void sim_runner_exit(struct machine *machine, uint64_t run, int rc, const char *reason)
 {
     const char *output = output_of(sim_runner_operation(machine, run));
     struct sim_runner *runner = machine->runner;
@@ -107,7 +107,7 @@ void sim_runner_exit(struct machine *machine, uint64_t run, int rc)
     runner_step(machine, (struct runner_event){
                              .type = RUNNER_ENDED,
                              .run = run,
-                             .end = {.rc = rc, .status = RUNNER_DONE, .reason = "", .output = output}});
+                             .end = {.rc = rc, .status = RUNNER_DONE, .reason = reason, .output = output}});
 }
 
 void sim_runner_read(void *context, const void *bytes, size_t length)

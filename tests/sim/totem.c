@@ -386,6 +386,11 @@ void world_corosync(struct world *world, unsigned node, bool runs)
     totem_review(world);
 }
 
+void world_hold_deliveries(struct world *world, unsigned node, int64_t ms)
+{
+    alarm_set(&world->hosts[node].deliver, world->events.now + ms * SIM_MS);
+}
+
 void world_cables(struct world *world, const world_set *cut)
 {
     for (unsigned i = 0; i < world->n; i++)

@@ -26,7 +26,7 @@ static uint64_t verdicts_state(const struct cluster *cluster)
         state = state * 31 + world_place(cluster->world, i)->life;
         state = state * 31 + (machine->daemon == NULL ? 0 : daemon_ring(machine));
         for (const struct service *service = machine->services; service != NULL; service = service->next)
-            state = state * 31 + service->state;
+            state = (state * 31 + service->state) * 31 + sim_gate_passes(machine, service);
         for (unsigned vip = 0; vip < SIM_VIPS; vip++)
             state = state * 31 + owners_answers(machine, vip);
     }
@@ -120,7 +120,8 @@ static bool verdicts_service_is_hidden(const struct cluster *cluster, const stru
          machine++)
         if (verdicts_is_unobserved(machine, plan, report) &&
             (verdicts_hosts_any(machine, load_vips) || verdicts_hosts_any(machine, load_exclusive) ||
-             cluster_promoted(cluster, "database") == (int)machine->number))
+             cluster_promoted(cluster, "database") == (int)machine->number ||
+             cluster_promoted(cluster, "gated-database") == (int)machine->number))
             return true;
     return cluster->failed_stops > 0;
 }

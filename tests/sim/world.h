@@ -104,6 +104,8 @@ void world_cut(struct world *world, const unsigned *side);
 void world_heal(struct world *world);
 /* Any partition: cut[i] are the machines that node i does not hear. */
 void world_cables(struct world *world, const world_set *cut);
+/* The node's corosync delivers nothing for this time, as after a pause of the whole machine. */
+void world_hold_deliveries(struct world *world, unsigned node, int64_t ms);
 /* Corosync dies, and the program is a group of one as holdfastd makes it; or it is back. */
 void world_corosync(struct world *world, unsigned node, bool runs);
 /* Corosync's token timeout, ms; without this a loss is noticed within 20 to 300 ms. */
