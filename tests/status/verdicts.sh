@@ -165,7 +165,7 @@ situation "DRBD's handler lacks a command" 'degraded program-missing' \
 says "holdfast tools on"
 situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
 situation "a gate that no monitor has confirmed" 'degraded not-gated' \
-    'holdfast resource meta app set requires lease && holdfast resource meta app set gated true'
+    'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && fact n2 guard service-gate yes'
 says "app on n2 has gated=true, but it was started without the gate"
 situation "a gated resource before its first monitor" healthy \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && sed -i "/app_monitor_10000/d" cib.xml'
