@@ -19,7 +19,7 @@ struct observations {
         char *text;
         int64_t changes_at;
     } sources[FACTS_SOURCE_COUNT];
-    bool runner_attached;
+    bool runner_missing;
     bool ready;         /* the node can update the CIB */
     int64_t compare_at; /* when the CIB must be compared with the texts */
     int64_t compared_at, resend_at;
@@ -57,10 +57,11 @@ static void observations_watch_runner(struct node *node)
     struct observations *observations = node->local->observations;
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
-    if (observations->runner_attached == executor_is_attached(node))
+    if (observations->sources[FACTS_RUNNER].text != NULL &&
+        observations->runner_missing != executor_is_attached(node))
         return;
-    observations->runner_attached = executor_is_attached(node);
-    if (!observations->runner_attached)
+    observations->runner_missing = !executor_is_attached(node);
+    if (observations->runner_missing)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-runner", "stopped");
     observations_take(node, FACTS_RUNNER, hf_buf_text(&text));
 }
@@ -112,8 +113,10 @@ void observations_settle(struct node *node)
         observations->sources[i].text = hf_buf_take(&text);
         changed = true;
     }
-    observations->ready =
-        executor_is_published(node) && cib_replica_in_sync(node->replica) && !node->farewell;
+    /* Without a runner, the node cannot publish its state, and the CIB may still show that of its last boot.
+     */
+    observations->ready = (executor_is_published(node) || observations->runner_missing) &&
+                          cib_replica_in_sync(node->replica) && !node->farewell;
     /* Others can remove the attributes, so they are also compared whenever the node is awake anyway. */
     if (observations->compare_at == INT64_MAX &&
         (changed || node->now >= observations->compared_at + VERIFY_MS))
