@@ -170,6 +170,7 @@ static int put_drop_in(sd_bus *bus, const char *unit)
         fprintf(stderr, "%s: %s\n", path, strerror(errno));
     if (file != NULL)
         fclose(file);
+    chmod(path, 0644); /* systemd warns about a file that the agents' umask makes private */
     if (symlink(DROP_IN, last) != 0 && errno != EEXIST)
         fprintf(stderr, "%s: %s\n", last, strerror(errno));
     if (is_in_slice(bus, unit, slice) || reload(bus) == 0)
