@@ -1,4 +1,5 @@
 /* replication.c - passes each update from the CIB's replica to the parts of the node that it concerns. */
+#include "daemon/cib/query.h"
 #include "daemon/node/alert/alert.h"
 #include "daemon/node/private.h"
 
@@ -53,13 +54,14 @@ struct mention {
 static void look_for_mention(void *context, const struct cib_status_seen *seen)
 {
     struct mention *mention = context;
+    bool left_alone = seen->kind == CIB_STATUS_ATTRIBUTE && strcmp(seen->name, NODE_LEFT_ALONE) == 0;
 
-    if (seen->kind == CIB_STATUS_NODE && strcmp(seen->node_id, mention->id) == 0)
+    if ((seen->kind == CIB_STATUS_NODE || left_alone) && strcmp(seen->node_id, mention->id) == 0)
         mention->found = true;
 }
 
 /* The coordinator marks all lost nodes in one update.  A node that returns before the update is delivered is
- * marked wrongly, and must republish its state. */
+ * marked wrongly, and must republish its state.  The same holds for the mark of a node without a daemon. */
 static void contradict(struct node *node, const struct hf_buf *bytes)
 {
     char id[12];
@@ -69,7 +71,8 @@ static void contradict(struct node *node, const struct hf_buf *bytes)
     if (!executor_is_published(node) || node->farewell)
         return;
     state = cib_document_node_state(cib_replica_document(node->replica), id);
-    if (state == NULL || strcmp(hf_xml_get_or(state, "join", ""), "member") == 0)
+    if (state == NULL || (strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 &&
+                          cib_transient(state, NODE_LEFT_ALONE) == NULL))
         return;
     cib_status_update_each(bytes->data, bytes->length, look_for_mention, &mention);
     if (!mention.found)
