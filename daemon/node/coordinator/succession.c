@@ -8,19 +8,18 @@
 
 enum { REHEARSAL_GAP_MS = 20 }; /* other events are handled between two scheduler runs */
 
-/* Whether the node runs this resource, or any if it is NULL, behind a verified gate. */
-static bool runs_gated(const struct status_resource *resources, int count, const char *resource,
-                       const char *name)
+static const xmlNode *state_of(const struct node *node, const char *id)
 {
-    for (int i = 0; i < count; i++) {
-        const struct status_resource *one = &resources[i];
+    return cib_document_node_state(cib_replica_document(node->replica), id);
+}
 
-        if (one->gate == STATUS_GATE_VERIFIED && one->node != NULL && strcmp(one->node, name) == 0 &&
-            (resource == NULL || strcmp(one->id, resource) == 0))
-            return true;
-        if (runs_gated(one->children, one->n_children, resource, name))
-            return true;
-    }
+/* Whether a monitor on the node has verified a gate. */
+static bool runs_gated(const xmlNode *state)
+{
+    HF_XML_EACH (resource, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
+        HF_XML_EACH (op, resource, "lrm_rsc_op")
+            if (hf_xml_get(op, HISTORY_GATE) != NULL)
+                return true;
     return false;
 }
 
@@ -77,12 +76,6 @@ static bool note_prerequisites(struct search *search, const struct graph_action 
     return true;
 }
 
-static bool takes_orders(const struct node *node, const char *id)
-{
-    return hf_xml_get(cib_document_node_state(cib_replica_document(node->replica), id), NODE_STANDS_BY) !=
-           NULL;
-}
-
 static void note_successor(struct succession *succession, uint32_t id)
 {
     for (size_t i = 0; i < succession->n_successors; i++)
@@ -110,9 +103,9 @@ static void send_order(struct node *node, const struct sched_graph *graph, const
     hf_buf_free(&search.after);
 }
 
+/* The scheduler holds an instance on the lost node unless its gate is verified, so only those are started. */
 static void rehearse(struct node *node, const char *lost)
 {
-    const struct status_model *now = sched_status(node->controller->plan);
     const struct sched_input input = {.now = node->wall,
                                       .utc_offset = node->utc_offset,
                                       .executes = true,
@@ -128,8 +121,7 @@ static void rehearse(struct node *node, const char *lost)
     for (int i = 0; i < graph->n_actions; i++) {
         const struct graph_action *action = &graph->actions[i];
 
-        if (needs_lock(action) && takes_orders(node, action->node_id) &&
-            runs_gated(now->resources, now->n_resources, action->op.resource, lost))
+        if (needs_lock(action) && hf_xml_get(state_of(node, action->node_id), NODE_STANDS_BY) != NULL)
             send_order(node, graph, action);
     }
     sched_output_free(plan);
@@ -159,24 +151,16 @@ void succession_planned(struct node *node)
 
 void succession_run(struct node *node)
 {
-    struct controller *controller = node->controller;
-    struct succession *succession = &controller->succession;
-    const struct status_model *status;
+    struct succession *succession = &node->controller->succession;
+    char id[12];
 
     if (succession_deadline(node) > node->now)
         return;
-    /* The status of a plan with actions is the one from before those actions. */
-    if (controller->progressed) {
-        succession->pending = false;
-        controller_want(node, "the successors of gated resources must be chosen");
-        return;
-    }
-    status = sched_status(controller->plan);
     while (succession->next_member < node->n_members) {
-        const char *name = node_name(node, node->members[succession->next_member++].id);
+        uint32_t member = node->members[succession->next_member++].id;
 
-        if (runs_gated(status->resources, status->n_resources, NULL, name)) {
-            rehearse(node, name);
+        if (runs_gated(state_of(node, node_id_text(member, id)))) {
+            rehearse(node, node_name(node, member));
             succession->not_before = node->now + REHEARSAL_GAP_MS;
             return;
         }
