@@ -407,8 +407,8 @@ static struct hf_error *compare(const struct setup_wish *wish, const struct guar
     if (wish->lease_ms != 0 && wish->lease_ms != guard->lease_ms)
         return hf_error_new(HF_REFUSED,
                             "the cluster '%s' already has a lease of %u ms\n"
-                            "hint: see holdfast-guard(8) for how to change it",
-                            guard->cluster, guard->lease_ms);
+                            "hint: to change it, run 'holdfast lease %ums'",
+                            guard->cluster, guard->lease_ms, wish->lease_ms);
     if (names_other_arbiter(wish, guard) && !can_correct_arbiter(wish, guard))
         return hf_error_new(HF_REFUSED,
                             "the cluster '%s' has %s%s%s\n"

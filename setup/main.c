@@ -10,6 +10,7 @@
 #include "setup/address.h"
 #include "setup/arbiter_paths.h"
 #include "setup/join.h"
+#include "setup/lease.h"
 #include "setup/leave.h"
 #include "setup/members.h"
 #include "setup/rekey.h"
@@ -22,7 +23,7 @@ static const char usage_text[] =
     "usage: holdfast-join TOKEN | -\n"
     "       holdfast-join --listen | --forget NODE | --follow CHANGE\n"
     "       holdfast-join --take | --taken | --blank | --servers | --arbiter | --address |\n"
-    "                     --corosync-key | --lock-key | --leave | --arbiter-paths\n"
+    "                     --corosync-key | --lock-key | --leave | --arbiter-paths | --lease\n"
     "  -l, --listen   accept joining machines while an unused token exists\n"
     "      --forget   remove a node from the cluster once it has stopped\n"
     "      --follow   change a node's address once it has stopped\n"
@@ -37,6 +38,7 @@ static const char usage_text[] =
     "      --address  change a node's address\n"
     "      --corosync-key, --lock-key\n"
     "                 install a new key\n"
+    "      --lease    carry out one step of a change of the lease\n"
     "      --leave    arrange for a node to be removed once it has stopped\n"
     "  -V, --version\n"
     "Example: holdfast-join arbiter@192.0.2.1/m2fzd-90tqv-rr4xk-c8a1h\n";
@@ -64,7 +66,8 @@ static int answer(struct hf_error *error)
 int main(int argc, char **argv)
 {
     bool listens = false, takes = false, looks = false, leaves = false, blanks = false, serves = false,
-         arbiter = false, address = false, corosync_key = false, lock_key = false, paths = false;
+         arbiter = false, address = false, corosync_key = false, lock_key = false, paths = false,
+         lease = false;
     const char *gone = NULL, *change = NULL;
     const struct hf_option known[] = {{.name = "listen", .letter = 'l', .flag = &listens},
                                       {.name = "take", .flag = &takes},
@@ -77,6 +80,7 @@ int main(int argc, char **argv)
                                       {.name = "corosync-key", .flag = &corosync_key},
                                       {.name = "lock-key", .flag = &lock_key},
                                       {.name = "follow", .text = &change},
+                                      {.name = "lease", .flag = &lease},
                                       {.name = "leave", .flag = &leaves},
                                       {.name = "forget", .text = &gone}};
     const struct hf_program program = {.name = NAME,
@@ -97,6 +101,8 @@ int main(int argc, char **argv)
     }
     if (leaves)
         return answer(leave_take());
+    if (lease)
+        return answer(lease_take_step());
     if (corosync_key)
         return answer(rekey_take_corosync());
     if (lock_key)

@@ -5,6 +5,7 @@
 
 #include "cli/config/resources.h"
 #include "cli/simulate/explain.h"
+#include "cli/commands/cmd_lease.h"
 #include "cli/shell/command.h"
 #include "cli/config/constraints.h"
 #include "cli/session/snapshot.h"
@@ -574,6 +575,8 @@ static const struct command commands[] = {
      "node2", run_replace, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"rekey", "", "Replace the keys of the running cluster, and print the command to run on the arbiter", "",
      run_rekey, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
+    {"lease", "[TIME]", "Change the lease on all nodes of the running cluster, or print it with this node's delays",
+     "2s", run_lease, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"address", "ADDRESS",
      "Change this node's cluster address; the machine needs both addresses during the change", "192.0.2.5",
      run_address, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},

@@ -4,6 +4,8 @@
 
 #include <assert.h>
 
+#include "daemon/guard/lease_orders.h"
+
 enum {
     CHECK_MS = 1000,     /* how often gates and interfaces are compared with the orders */
     CHECK_AGAIN_MS = 50, /* the minimum interval between those checks */
@@ -177,6 +179,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
             reports_tell_only(guard, event->client, event->only);
         else
             reports_tell_all(guard, event->client);
+        lease_orders_tell(guard, &event->client);
         break;
     case GUARD_ON_OWNER:
         owner_present(guard, event->present);
@@ -184,7 +187,9 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
     case GUARD_ON_ORDER:
         if (guard_saves_at_once(guard, event->frame->type))
             guard->save_at = 0;
-        if (guard_is_agents_order(event->frame->type))
+        if (event->frame->type == GUARD_SET_LEASE || event->frame->type == GUARD_DRILL)
+            lease_orders_take(guard, event);
+        else if (guard_is_agents_order(event->frame->type))
             agents_order(guard, event);
         else
             owner_order(guard, event);

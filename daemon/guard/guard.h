@@ -240,6 +240,9 @@ int64_t guard_deadline(const struct guard *guard);
 /* Whether the guard has stopped feeding a running watchdog on purpose. */
 bool guard_starves_watchdog(const struct guard *guard);
 
+/* The current lease, which an order can change. */
+uint32_t guard_lease_ms(const struct guard *guard);
+
 /* After GUARD_ON_RETIRE: nothing is left to give up. */
 bool guard_retired(const struct guard *guard);
 /* Appends the state for the next guard of this boot, in the format of orders_decode(). */

@@ -198,6 +198,7 @@ struct guard {
     uint64_t losses, top_token;
     struct server *servers;
     struct guard_alone alone;
+    uint32_t longest_lease_ms; /* that any node may use during a change of the lease; otherwise 0 */
     struct guard_right right;
     int64_t quorate_until; /* 0 or NEVER from holdfastd; after a restart, the inherited gates' deadline */
 

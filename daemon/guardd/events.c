@@ -39,6 +39,8 @@ static void on_order(void *context, uint64_t client, const struct guard_frame *f
         event.network = &survey.seen;
     }
     guardd_step(guardd, event);
+    if (frame->type == GUARD_SET_LEASE)
+        links_set_lease(guardd->links, guard_lease_ms(guardd->guard));
 }
 
 static void on_owner(void *context, bool present)

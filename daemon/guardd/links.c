@@ -208,6 +208,12 @@ void links_reconnect(struct links *links, unsigned server)
     links->servers[server].reconnect = true;
 }
 
+void links_set_lease(struct links *links, uint32_t lease_ms)
+{
+    for (unsigned i = 0; i < links->config->server_count; i++)
+        links->servers[i].choice.lease = paths_new(lease_ms).lease;
+}
+
 static void links_reset(struct server *server)
 {
     struct path *path = links_active(server);

@@ -40,6 +40,7 @@ struct guard_side {
     bool expected; /* there is a guard, or is to be */
     bool configured; /* it has its file */
     uint32_t lease_ms, drain_ms, watchdog_ms; /* the last: until a reset, with limit_ms */
+    uint32_t longest_lease_ms;                /* that another node may be using while the lease changes */
     bool drains;                              /* guard.conf says how long */
     uint32_t limit_ms;     /* 0: there are no locks, and no heartbeat */
     struct node_duty duty; /* the last that was said */
@@ -77,6 +78,10 @@ static void tell_cluster_lock(struct guard_side *side)
     if (!side->locks)
         return;
     lock.owned = guard_client_owns(side->client, NODE_CLUSTER_LOCK, &lock.token);
+    /* While the lease changes, a survivor must allow for the longest lease of a lost node.  A node without the
+     * lock must give up within its own lease, which is all that the others allow for. */
+    if (lock.owned && side->longest_lease_ms > lock.lease_ms)
+        lock.lease_ms = side->longest_lease_ms;
     lock.boot.known = guard_client_status(side->client)->boot_known;
     memcpy(lock.boot.id, guard_client_status(side->client)->boot, sizeof(lock.boot.id));
     lock.alone = side->alone = alone_state(side);
@@ -208,6 +213,18 @@ static void take_new_servers(struct guard_side *side)
         on_beat(side);
 }
 
+/* Adopts the guard's lease, which `holdfast lease' can change.  Returns whether it has changed. */
+static bool follow_lease(struct guard_side *side)
+{
+    const struct guard_lease *lease = &guard_client_status(side->client)->lease;
+
+    if (lease->lease_ms == 0 || (lease->lease_ms == side->lease_ms && lease->longest_ms == side->longest_lease_ms))
+        return false;
+    side->lease_ms = lease->lease_ms;
+    side->longest_lease_ms = lease->longest_ms;
+    return true;
+}
+
 static void on_attached(void *context, bool same)
 {
     struct guard_side *side = context;
@@ -215,6 +232,7 @@ static void on_attached(void *context, bool same)
     hf_info("guard: attached");
     if (!side->locks && guard_client_status(side->client)->server_count > 0)
         take_new_servers(side);
+    follow_lease(side);
     if (side->silence != 0)
         qb_loop_timer_del(side->loop, side->silence);
     side->silence = 0;
@@ -254,7 +272,7 @@ static void on_changed(void *context)
 {
     struct guard_side *side = context;
 
-    if (side->alone != alone_state(side))
+    if (follow_lease(side) || side->alone != alone_state(side))
         tell_cluster_lock(side);
     tell_own_locks(side);
     if (guard_client_status(side->client)->attached)

@@ -39,6 +39,7 @@ static const struct answer {
                {"write-corosync-key", HF_LIBEXECDIR "/holdfast-join", "--corosync-key"},
                {"write-corosync-keyfile", HF_LIBEXECDIR "/holdfast-join", "--corosync-key"},
                {"write-lock-key", HF_LIBEXECDIR "/holdfast-join", "--lock-key"},
+               {"write-lease", HF_LIBEXECDIR "/holdfast-join", "--lease"},
                {"write-leave", HF_LIBEXECDIR "/holdfast-join", "--leave"}};
 
 struct question {

@@ -34,6 +34,8 @@ struct view {
     uint64_t asked_term; /* of our last ACQUIRE; 0 when given back */
     int64_t until;       /* our grant counts until then; 0 for none */
     bool renewable;      /* the server has our grant: RENEW, not ACQUIRE */
+    uint32_t granted_ms; /* the lease of our grant; 0 once another lease was asked for */
+    uint32_t sure_ms;    /* the shortest lease that the server may have on its disk for that grant */
     enum bid bid;
     uint32_t min_seq; /* answers to what was asked before are ignored */
     int64_t free_at;  /* when it is (or was) free, as far as it said; NEVER if it did not */
@@ -71,6 +73,9 @@ struct lock {
     int64_t urgent_before; /* nor, if one is urged, before this: not_before without the hold-down */
     int64_t backoff;       /* ns, for the next lost bid */
     int64_t hold_down;     /* ns, of the last loss */
+    int64_t abandon_at;    /* OWNING: when a drill stops the renewals; 0 for never */
+    bool abandon_closes;   /* the gate is closed at that time too */
+    bool abandoned;
     struct view views[];   /* one for each server */
 };
 
@@ -98,6 +103,7 @@ struct server {
     int64_t welcome_sent;  /* when the HELLO was sent that the last WELCOME answered */
     int64_t unknown_since; /* when we first heard that this incarnation has no record */
     int64_t ready_at;
+    uint32_t max_hold_ms;
     enum frame_answer refusal;
     /* which of the other entries are other servers */
     int64_t alive_from, alive_to; /* this incarnation began before the first, and ran at the second */
@@ -113,6 +119,9 @@ struct lease {
     unsigned majority;
     int64_t usable; /* ns of a lease that we use */
     int64_t renew;  /* ns */
+    uint32_t asked_ms;  /* the lease in an ACQUIRE; longer than config.lease_ms until shorten_at */
+    int64_t shorten_at; /* all deadlines that rest on a longer lease have passed by then */
+    bool uneven;        /* a grant may have another lease than config.lease_ms */
     uint64_t random;
     uint64_t last_session;
     uint64_t alone_floor; /* 0 unless this node serves alone */
@@ -241,17 +250,22 @@ static void begin_request(const struct step *step, struct server *server)
 }
 
 /* Adds a request about a lock to what this step sends to a server. */
-static void ask(const struct step *step, unsigned index, const struct lock *lock, enum frame_op op,
+static void ask(const struct step *step, unsigned index, struct lock *lock, enum frame_op op,
                 uint64_t term, const char *successor)
 {
     struct server *server = &step->lease->servers[index];
+    struct view *view = &lock->views[index];
     struct frame_item item = {.op = (uint8_t)op,
                               .term = term,
-                              .lease_ms = step->lease->config.lease_ms,
+                              .lease_ms = step->lease->asked_ms,
                               .drain_ms = lock->drain_ms};
 
     if (!server->up)
         return;
+    if (op == FRAME_ACQUIRE && item.lease_ms != view->granted_ms)
+        view->granted_ms = 0;
+    if (op == FRAME_ACQUIRE && item.lease_ms < view->sure_ms)
+        view->sure_ms = item.lease_ms;
     strcpy(item.lock, lock->name);
     if (successor != NULL)
         strcpy(item.node, successor);
@@ -462,6 +476,8 @@ static void lost(const struct step *step, struct lock *lock, enum lease_loss why
 
     update->lock = lock->name;
     update->loss = why;
+    lock->abandon_at = 0;
+    lock->abandoned = false;
     lock->state = lock->wanted ? LEASE_WAITING : LEASE_IDLE;
     lock->next_ask = step->now;
 }
@@ -473,8 +489,8 @@ static void expire(const struct step *step, struct lock *lock)
     struct lease_update *update = add_update(step, LEASE_CLOSE_GATE);
 
     update->lock = lock->name;
-    release_all(step, lock, lock->drain_ms == 0 && step->now >= step->lease->open_until, NULL);
-    if (step->now - lock->owned_since > HOLD_DOWN_MAX)
+    release_all(step, lock, lock->drain_ms == 0 && step->now >= step->lease->open_until && !lock->abandoned, NULL);
+    if (step->now - lock->owned_since > HOLD_DOWN_MAX || lock->abandoned)
         lock->hold_down = 0;
     lock->hold_down = lock->hold_down == 0 ? step->lease->config.lease_ms * NS_PER_MS : lock->hold_down * 2;
     if (lock->hold_down > HOLD_DOWN_MAX)
@@ -482,7 +498,8 @@ static void expire(const struct step *step, struct lock *lock)
     lock->not_before = step->now + lock->hold_down;
     if (lock->not_before < step->now + lock->drain_ms * NS_PER_MS)
         lock->not_before = step->now + lock->drain_ms * NS_PER_MS;
-    lock->urgent_before = step->now + lock->drain_ms * NS_PER_MS;
+    /* The servers still hold an abandoned lock for this node, and would grant it again at once. */
+    lock->urgent_before = lock->abandoned ? lock->not_before : step->now + lock->drain_ms * NS_PER_MS;
     lost(step, lock, LEASE_EXPIRED);
 }
 
@@ -527,15 +544,23 @@ static void start_bid(const struct step *step, struct lock *lock)
     }
 }
 
-/* Asks one server to keep what it granted, or to join in. */
+static bool has_other_lease(const struct lease *lease, const struct view *view)
+{
+    return view->renewable && view->granted_ms != lease->asked_ms;
+}
+
+/* Asks one server to keep what it granted, or to join in.  A new lease needs a new term, and the old grant is
+ * renewed until the server has written that term. */
 static void renew_at(const struct step *step, struct lock *lock, unsigned index)
 {
     struct view *view = &lock->views[index];
 
-    if (view->renewable) {
-        ask(step, index, lock, FRAME_RENEW, view->term, NULL);
+    if (lock->abandoned)
         return;
-    }
+    if (view->renewable)
+        ask(step, index, lock, FRAME_RENEW, view->term, NULL);
+    if (view->renewable && !has_other_lease(step->lease, view))
+        return;
     if (view->asked_term < lock->token || view->asked_term <= view->seen)
         view->asked_term = view->seen < lock->token ? lock->token : view->seen + 1;
     if (view->asked_term > lock->top_asked)
@@ -650,7 +675,7 @@ static int64_t owned_until(const struct lease *lease, const struct lock *lock)
 
     if (until < lock->alone_until)
         until = lock->alone_until;
-    return until > lock->deadline && is_superseded(lease, lock) ? lock->deadline : until;
+    return until > lock->deadline && (lock->abandoned || is_superseded(lease, lock)) ? lock->deadline : until;
 }
 
 /* A hold-down lets others go first.  Where nobody went for a lease, all that are left hold down, and it would
@@ -687,6 +712,16 @@ static bool bid_again(const struct step *step, struct lock *lock)
     return true;
 }
 
+static void abandon_if_due(const struct step *step, struct lock *lock)
+{
+    if (lock->abandon_at == 0 || step->now < lock->abandon_at)
+        return;
+    lock->abandon_at = 0;
+    lock->abandoned = true;
+    if (lock->abandon_closes && lock->state == LEASE_OWNING)
+        add_update(step, LEASE_CLOSE_GATE)->lock = lock->name;
+}
+
 /* Brings one lock to where its views and the time say it is. */
 static void settle(const struct step *step, struct lock *lock)
 {
@@ -715,6 +750,7 @@ static void settle(const struct step *step, struct lock *lock)
         break;
     case LEASE_OWNING:
     case LEASE_CLOSING:
+        abandon_if_due(step, lock);
         renew_alone(step, lock);
         until = owned_until(step->lease, lock);
         if (until <= step->now) {
@@ -747,6 +783,8 @@ static int64_t lock_due(const struct lease *lease, const struct lock *lock)
         return NEVER;
     if (lock->state == LEASE_BIDDING)
         return lock->bid_until;
+    if (lock->abandon_at != 0)
+        return earlier(lock->abandon_at, earlier(lock->next_ask, lock->deadline));
     return earlier(lock->next_ask, lock->state == LEASE_WAITING ? bid_time(lease, lock) : lock->deadline);
 }
 
@@ -797,7 +835,7 @@ static void take_grant(const struct step *step, struct view *view, const struct 
                        int64_t sent)
 {
     int64_t from = HF_MUTANT(MUTANT_FROM_RECEIPT) ? step->now : sent;
-    int64_t until = from + usable_of(step->lease, item->lease_ms);
+    int64_t until = from + usable_of(step->lease, item->lease_ms < view->sure_ms ? item->lease_ms : view->sure_ms);
 
     view->term = item->term;
     view->renewable = true;
@@ -862,6 +900,8 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
         if (!own || item->term != view->asked_term)
             return;
         view->bid = BID_GRANTED;
+        view->granted_ms = view->sure_ms = item->lease_ms;
+        step->lease->uneven |= item->lease_ms != step->lease->config.lease_ms;
         server->refusal = 0;
         take_grant(step, view, item, sent);
         break;
@@ -890,6 +930,77 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
     strcpy(view->holder, item->op == FRAME_HELD || item->op == FRAME_NOT_YOURS ? item->node : "");
 }
 
+/* --- changing the lease --- */
+
+static bool server_has_other_lease(const struct lease *lease, unsigned index)
+{
+    for (size_t i = 0; lease->uneven && i < lease->lock_count; i++)
+        if (has_other_lease(lease, &lease->slots[i].lock->views[index]))
+            return true;
+    return false;
+}
+
+static void set_renewal_interval(const struct step *step, int64_t renew)
+{
+    struct lease *lease = step->lease;
+    bool sooner = renew < lease->renew;
+
+    lease->renew = renew;
+    if (!sooner)
+        return;
+    lease->next_sum = step->now;
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        lease->servers[i].next_beat = lease->servers[i].next_hello = step->now;
+    for (size_t i = 0; i < lease->lock_count; i++)
+        lease->slots[i].lock->next_ask = step->now;
+    touch_all(step);
+}
+
+/* A server that restarts holds a lock only for the lease on its disk.  It must therefore not learn of a shorter
+ * lease while a gate may be open because of the longer one. */
+static void resize(const struct step *step, uint32_t lease_ms)
+{
+    struct lease *lease = step->lease;
+    int64_t old_until = step->now + lease->config.lease_ms * NS_PER_MS;
+
+    if (lease_ms < lease->config.lease_ms) {
+        if (old_until > lease->shorten_at && !HF_MUTANT(MUTANT_SHORTEN_AT_ONCE))
+            lease->shorten_at = old_until;
+        /* The silence that was normal until now must not end the connections. */
+        for (unsigned i = 0; i < lease->config.servers; i++)
+            if (lease->servers[i].up)
+                lease->servers[i].last_heard = step->now;
+    }
+    lease->config.lease_ms = lease_ms;
+    lease->usable = usable_of(lease, lease_ms);
+    if (lease_ms > lease->asked_ms)
+        lease->asked_ms = lease_ms;
+    lease->uneven = true;
+}
+
+/* Renewals keep the pace of the shortest lease that is still in use. */
+static void follow_resize(const struct step *step)
+{
+    struct lease *lease = step->lease;
+    uint32_t shortest_ms = lease->config.lease_ms;
+
+    if (!lease->uneven)
+        return;
+    if (step->now >= lease->shorten_at)
+        lease->asked_ms = lease->config.lease_ms;
+    lease->uneven = lease->asked_ms != lease->config.lease_ms;
+    for (size_t i = 0; i < lease->lock_count; i++) {
+        for (unsigned k = 0; k < lease->config.servers; k++) {
+            const struct view *view = &lease->slots[i].lock->views[k];
+
+            lease->uneven |= has_other_lease(lease, view);
+            if (view->renewable && view->sure_ms != 0 && view->sure_ms < shortest_ms)
+                shortest_ms = view->sure_ms;
+        }
+    }
+    set_renewal_interval(step, shortest_ms * NS_PER_MS / 4);
+}
+
 /* --- many locks in one frame --- */
 
 /* Stands for the RENEW and WAIT of each lock that the server has as we think. */
@@ -904,7 +1015,7 @@ static void send_sum(const struct step *step, unsigned index)
     for (size_t i = 0; i < step->lease->lock_count; i++) {
         struct lock *lock = step->lease->slots[i].lock;
         struct view *view = &lock->views[index];
-        bool holds = view->renewable && (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING);
+        bool holds = view->renewable && !lock->abandoned && (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING);
 
         view->sum_seq = holds || (view->held && lock->state == LEASE_WAITING) ? frame.seq : 0;
         view->sum_term = holds ? view->term : 0;
@@ -927,7 +1038,7 @@ static void send_sums(const struct step *step)
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct server *server = &lease->servers[i];
 
-        if (server->welcomed && frame_is_extended(server->incarnation) &&
+        if (server->welcomed && frame_is_extended(server->incarnation) && !server_has_other_lease(lease, i) &&
             (server->sum_seq == 0 || step->now - server->sum_sent > lease->config.lease_ms * NS_PER_MS))
             send_sum(step, i);
     }
@@ -1111,6 +1222,7 @@ static void take_welcome(const struct step *step, unsigned index, const struct f
     note_incarnation(step, index, frame->incarnation);
     note_alive(step, index, sent);
     server->top = frame->top;
+    server->max_hold_ms = frame->max_hold_ms;
     server->ready_at = step->now + frame->ready_ms * NS_PER_MS;
     if (news) {
         server->unknown_since = step->now;
@@ -1355,6 +1467,15 @@ static void urge(const struct step *step, struct lock *lock)
         lock->not_before = lock->urgent_before;
 }
 
+/* Half way between two renewals gives the outage of an average power cut. */
+static void abandon(const struct step *step, struct lock *lock, bool close_gate)
+{
+    if (lock->state != LEASE_OWNING || lock->abandoned)
+        return;
+    lock->abandon_at = next_round(step) + step->lease->renew / 2;
+    lock->abandon_closes = close_gate;
+}
+
 static void take_wish(const struct step *step, const struct lease_event *event)
 {
     struct lock *lock;
@@ -1373,6 +1494,8 @@ static void take_wish(const struct step *step, const struct lease_event *event)
         start_closing(step, lock, event->successor);
     else if (event->type == LEASE_URGE)
         urge(step, lock);
+    else if (event->type == LEASE_ABANDON)
+        abandon(step, lock, event->close_gate);
     else if (event->type == LEASE_GATE_CLOSED)
         gate_closed(step, lock);
 }
@@ -1401,6 +1524,7 @@ struct lease *lease_new(const struct lease_config *config)
     lease->majority = config->servers / 2 + 1;
     lease->renew = config->lease_ms * NS_PER_MS / 4;
     lease->usable = usable_of(lease, config->lease_ms);
+    lease->asked_ms = config->lease_ms;
     lease->random = config->seed;
     for (unsigned i = 0; i < LEASE_SERVERS_MAX; i++) {
         lease->servers[i].seq = FIRST_SEQ;
@@ -1464,7 +1588,11 @@ void lease_step(struct lease *lease, const struct lease_event *event, struct lea
     case LEASE_HANDOVER:
     case LEASE_URGE:
     case LEASE_GATE_CLOSED:
+    case LEASE_ABANDON:
         take_wish(&step, event);
+        break;
+    case LEASE_RESIZE:
+        resize(&step, event->lease_ms);
         break;
     case LEASE_REVOKE:
         revoke_boot(&step, event);
@@ -1474,6 +1602,7 @@ void lease_step(struct lease *lease, const struct lease_event *event, struct lea
         touch_all(&step);
         break;
     }
+    follow_resize(&step);
     send_sums(&step);
     settle_due(&step);
     refresh(&step);
@@ -1527,6 +1656,14 @@ bool lease_has_majority(const struct lease *lease, int64_t now)
     return true;
 }
 
+bool lease_is_resizing(const struct lease *lease)
+{
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        if (lease->servers[i].welcomed && server_has_other_lease(lease, i))
+            return true;
+    return lease->asked_ms != lease->config.lease_ms;
+}
+
 const char *lease_take_changed(struct lease *lease)
 {
     struct lock *lock = lease->changed;
@@ -1568,5 +1705,6 @@ void lease_server_status(const struct lease *lease, unsigned index, struct lease
                                            .same_as = server->same_as,
                                            .last_heard = server->last_heard,
                                            .ready_at = server->ready_at,
+                                           .max_hold_ms = server->max_hold_ms,
                                            .refusal = server->refusal};
 }

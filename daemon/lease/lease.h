@@ -54,6 +54,8 @@ enum lease_input {
     LEASE_GATE_CLOSED, /* after CLOSE_GATE with verify: everything this lock covers has stopped */
     LEASE_REVOKE,      /* a boot of another node was fenced: the servers that are reached now are told */
     LEASE_ALONE,       /* begin or end to own locks without a majority: "Serving alone" in doc/protocol.md */
+    LEASE_RESIZE,      /* use another lease from now on: "Changing the lease" in doc/protocol.md */
+    LEASE_ABANDON,     /* for a drill: stop renewing an owned lock, and do not release it */
 };
 
 struct lease_event {
@@ -62,7 +64,7 @@ struct lease_event {
     unsigned server;       /* LINK_UP, LINK_DOWN, FRAME, PING: 0 to servers - 1 */
     const uint8_t *bytes;  /* FRAME */
     size_t length;         /* FRAME */
-    const char *lock;      /* WANT, UNWANT, HANDOVER, URGE, GATE_CLOSED */
+    const char *lock;      /* WANT, UNWANT, HANDOVER, URGE, GATE_CLOSED, ABANDON */
     unsigned rank;         /* WANT; may be given again with another rank */
     uint32_t drain_ms;     /* WANT: this lock's drain, or LEASE_DRAIN_DEFAULT; a new one holds from the next
                             * bid on, since it is for a term that the servers know it */
@@ -70,6 +72,8 @@ struct lease_event {
     const char *node;      /* REVOKE */
     const uint8_t *boot;   /* REVOKE: FRAME_BOOT_BYTES */
     uint64_t floor;        /* ALONE: such locks have tokens above this; 0 ends it */
+    uint32_t lease_ms;     /* RESIZE */
+    bool close_gate;       /* ABANDON: close the gate as a power cut would, instead of letting it expire */
 };
 
 enum lease_action {
@@ -123,6 +127,9 @@ uint64_t lease_top_term(const struct lease *lease);
 /* Whether a majority of the servers is able to grant, and has granted every lock that this node owns. */
 bool lease_has_majority(const struct lease *lease, int64_t now);
 
+/* Whether a connected server may still hold one of this node's locks with an earlier lease. */
+bool lease_is_resizing(const struct lease *lease);
+
 /* --- for status --- */
 
 /* Where a lock stands. */
@@ -156,6 +163,7 @@ struct lease_server_status {
     int same_as;        /* another index that leads to the same server, or -1 */
     int64_t last_heard; /* CLOCK_BOOTTIME, ns; 0 for never */
     int64_t ready_at;   /* grants nothing before */
+    uint32_t max_hold_ms; /* the longest lease and drain time that it accepts */
     enum frame_answer
         refusal; /* the last refusal that is not about who holds: NOT_READY, DISK, LIMIT; or 0 */
 };

@@ -33,6 +33,7 @@ enum hf_mutant {
     MUTANT_COPY_ONE_KEPT,      /* keeper: what one server has on disk is kept */
     MUTANT_COPY_BLANK_COUNTS,  /* keeper: a server that lost its disk counts as one that said what it has */
     MUTANT_ALIAS_COUNTS,       /* holder: a server that is configured twice has two votes */
+    MUTANT_SHORTEN_AT_ONCE,    /* holder: asks for a shorter lease while its gate is open for the longer one */
     MUTANTS,
 };
 

@@ -16,7 +16,7 @@ struct hf_error *guard_agent_open(const char *socket, const char *id, int timeou
 /* The orders stay in effect.  Accepts NULL. */
 void guard_agent_close(struct guard_agent *agent);
 
-/* Gives an order (VIP_START to VIP_TRACK) and waits for its answer.  *refusal: why not, the caller's;
+/* Gives an order (see guard_is_agents_order()) and waits for its answer.  *refusal: why not, the caller's;
  * NULL if it is done.  HF_FAILED if there is no answer in time, or the guard ended meanwhile. */
 struct hf_error *guard_agent_order(struct guard_agent *agent, const struct guard_frame *order, int timeout_ms,
                                    char **refusal) HF_MUST_CHECK;

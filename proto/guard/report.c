@@ -160,7 +160,8 @@ static void write_watchdog(struct hf_writer *writer, const struct guard_watchdog
     write_hint(writer, watchdog->reason);
 }
 
-void guard_write_paths(struct hf_writer *writer, const struct guard_status *status, const char *prefix, bool all)
+void guard_write_paths(struct hf_writer *writer, const struct guard_status *status, const char *prefix,
+                       bool all)
 {
     if (status->path_count == 0)
         return;
@@ -347,6 +348,8 @@ static void write_status(struct hf_writer *writer, const struct guard_status *st
     hf_write_int(writer, "pid", NULL, status->pid);
     hf_write_line(writer, "guard: process %u", status->pid);
     write_gate(writer, &status->gate);
+    if (status->lease.lease_ms != 0)
+        hf_write_int(writer, "lease_ms", NULL, status->lease.lease_ms);
     write_clock(writer, &status->clock, now);
     write_watchdog(writer, &status->watchdog);
     hf_write_list(writer, "servers");

@@ -130,6 +130,9 @@ static int hunt(uint64_t first, uint64_t runs)
     puts("locksim: with two networks");
     if (campaign(WORLD_PATH_SEEDS + first, variant_runs) != 0)
         return 1;
+    puts("locksim: with changing leases");
+    if (campaign(WORLD_RESIZE_SEEDS + first, variant_runs) != 0)
+        return 1;
     puts("locksim: with one server under two names");
     return campaign(WORLD_ALIAS_SEEDS + first, variant_runs);
 }
@@ -160,6 +163,7 @@ static const char *const mutant_names[MUTANTS] = {
     [MUTANT_COPY_ONE_KEPT] = "a change that one server has is acknowledged",
     [MUTANT_COPY_BLANK_COUNTS] = "a server without its copy says that there is none",
     [MUTANT_ALIAS_COUNTS] = "a server under two names has two votes",
+    [MUTANT_SHORTEN_AT_ONCE] = "a shorter lease is recorded while the gate is open for the longer one",
 };
 
 /* What shows once in thousands of runs is looked for from the seed on that found it last. */
@@ -168,7 +172,8 @@ static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 7904,
                                              [MUTANT_REVOKE_ANY_BOOT] = 2018,
                                              [MUTANT_ANY_SUM] = 503334,
                                              [MUTANT_COPY_BLANK_COUNTS] = 604,
-                                             [MUTANT_ALIAS_COUNTS] = WORLD_ALIAS_SEEDS};
+                                             [MUTANT_ALIAS_COUNTS] = WORLD_ALIAS_SEEDS,
+                                             [MUTANT_SHORTEN_AT_ONCE] = WORLD_RESIZE_SEEDS};
 
 /* Runs seeds from first on; returns the first that was unsafe, or 0. */
 static uint64_t run_many(uint64_t first, uint64_t runs, struct world_result *last)

@@ -33,6 +33,7 @@ enum event_kind {
     EV_SECOND,      /* the second half of fault a, on b and c */
     EV_REVOKE,      /* the others hear that the boot in bytes of node a was fenced */
     EV_GATE_CLOSED, /* node a has verified that lock b's gate is closed */
+    EV_RESIZE,
 };
 
 struct event {
@@ -118,7 +119,7 @@ struct world {
     int node_count;
     struct server servers[SERVERS_MAX];
     int server_count;
-    bool has_paths, has_alias;
+    bool has_paths, has_alias, has_resizes;
     int alias; /* with has_alias: the server that the last entry of n1's configuration leads to */
     bool network_down[NETWORKS];
     struct conn conns[CONNS_MAX];
@@ -1165,6 +1166,22 @@ static void start_fault(struct world *w)
         push(w, (struct event){.kind = EV_FAULT, .time = w->now + (1 + pick(w, w->lease_ms)) * MS});
 }
 
+/* A node restarts with w->lease_ms, so no node's lease is longer than that. */
+static void resize_or_abandon(struct world *w)
+{
+    int node = (int)pick(w, w->node_count);
+    struct lease_event event = {.type = LEASE_RESIZE, .lease_ms = w->lease_ms / (1 + 2 * (uint32_t)pick(w, 3))};
+
+    if (pick(w, 8) == 0)
+        event = (struct lease_event){.type = LEASE_ABANDON, .lock = lock_names[0], .close_gate = pick(w, 2) == 0};
+    if (node_runs(w, node)) {
+        say(w, "%s %s %" PRIu32, node_names[node], event.type == LEASE_RESIZE ? "uses the lease" : "abandons lock",
+            event.lease_ms);
+        step_node(w, node, event);
+    }
+    push(w, (struct event){.kind = EV_RESIZE, .time = w->now + (1 + pick(w, w->lease_ms)) * MS});
+}
+
 static void undo_links(struct world *w, int node, int server)
 {
     for (int i = 0; i < w->node_count; i++)
@@ -1373,6 +1390,10 @@ static void handle(struct world *w, struct event *event)
         if (!w->quiet)
             start_fault(w);
         break;
+    case EV_RESIZE:
+        if (!w->quiet)
+            resize_or_abandon(w);
+        break;
     case EV_UNDO:
         if (!w->quiet)
             undo_fault(w, (enum fault)event->a, event->b, event->c);
@@ -1545,6 +1566,9 @@ static void calm(struct world *w)
         w->servers[i].latency = MS;
     }
     resume(w);
+    for (int i = 0; i < w->node_count && w->has_resizes; i++)
+        if (node_runs(w, i))
+            step_node(w, i, (struct lease_event){.type = LEASE_RESIZE, .lease_ms = w->lease_ms});
     copying_wake(w->copying);
     for (int i = 0; i < w->host_count; i++)
         power_on(w, i);
@@ -1812,9 +1836,12 @@ void world_run(uint64_t seed, bool verbose, struct world_result *result)
     w->random = seed * UINT64_C(0x9e3779b97f4a7c15) + 1;
     w->verbose = verbose;
     w->result = result;
-    w->has_paths = seed >= WORLD_PATH_SEEDS;
-    w->has_alias = seed >= WORLD_ALIAS_SEEDS;
+    w->has_resizes = seed >= WORLD_RESIZE_SEEDS;
+    w->has_paths = seed >= WORLD_PATH_SEEDS && !w->has_resizes;
+    w->has_alias = seed >= WORLD_ALIAS_SEEDS && !w->has_resizes;
     set_up(w);
+    if (w->has_resizes)
+        push(w, (struct event){.kind = EV_RESIZE, .time = pick(w, w->lease_ms) * MS});
     result->lease = w->lease_ms * MS;
     w->faults_left = 1 + (int)pick(w, 10);
     push(w, (struct event){.kind = EV_FAULT, .time = (1 + pick(w, 2 * w->lease_ms)) * MS});

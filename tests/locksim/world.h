@@ -8,7 +8,8 @@
  *
  * From WORLD_PATH_SEEDS on, each server is reached over two networks (daemon/lease/paths.h), which fail
  * separately.  From WORLD_ALIAS_SEEDS on, one of n1's names for the servers also leads to the wrong server,
- * which n1 then has twice.
+ * which n1 then has twice.  From WORLD_RESIZE_SEEDS on, there is one network again, and the nodes keep changing
+ * their leases and abandoning locks.
  *
  * One seed is one run; the same seed is the same run.  Checked at every step: never two open gates for one
  * lock; fencing tokens only rise.  Checked at the end, when all faults are over: there is an owner, and
@@ -21,6 +22,7 @@
 
 #define WORLD_PATH_SEEDS (UINT64_C(1) << 48)
 #define WORLD_ALIAS_SEEDS (UINT64_C(1) << 49)
+#define WORLD_RESIZE_SEEDS (UINT64_C(1) << 50)
 
 struct world_result {
     bool failed;

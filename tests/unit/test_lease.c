@@ -21,6 +21,7 @@ struct world {
     struct frame head[SERVERS];
     struct frame_item items[SERVERS][FRAME_ITEMS_MAX];
     struct frame_item release; /* the last that server 0 got; op 0 for none */
+    uint32_t lease_ms;         /* the lease in the next answers; 0 means L */
     char named[8];             /* the node in the next answers */
 };
 
@@ -65,7 +66,8 @@ static void answer_seq(struct world *w, unsigned server, uint32_t seq, enum fram
                        uint64_t term, uint32_t remaining)
 {
     struct frame_item item = {
-        .op = (uint8_t)answer, .term = term, .remaining_ms = remaining, .lease_ms = L, .lock = "k"};
+        .op = (uint8_t)answer, .term = term, .remaining_ms = remaining, .lease_ms = w->lease_ms != 0 ? w->lease_ms : L,
+        .lock = "k"};
     struct frame_writer writer;
 
     strcpy(item.node, w->named);
@@ -772,6 +774,83 @@ static void test_a_survivor_respects_the_remaining_server(void **state)
     end(&w);
 }
 
+static void answer_majority(struct world *w, enum frame_answer what, uint64_t term)
+{
+    answer(w, 0, what, term);
+    answer(w, 1, what, term);
+}
+
+static void a_longer_lease_counts_once_it_is_granted(void **state)
+{
+    struct world w;
+
+    begin(&w, 0);
+    own(&w);
+    step(&w, (struct lease_event){.type = LEASE_RESIZE, .lease_ms = 8 * L});
+    for (int round = 0; round < 5; round++) { /* The disks are slow. */
+        tick(&w, L / 4 * MS);
+        assert_int_equal(w.items[0][0].op, FRAME_RENEW);
+        assert_int_equal(w.items[0][1].op, FRAME_ACQUIRE);
+        assert_int_equal(w.items[0][1].term, 6);
+        assert_int_equal(w.items[0][1].lease_ms, 8 * L);
+        answer_majority(&w, FRAME_RENEWED, 5);
+        assert_int_equal(find(&w, LEASE_OPEN_GATE)->deadline, w.now + 900 * MS);
+    }
+    assert_true(lease_is_resizing(w.lease));
+    w.lease_ms = 8 * L;
+    answer_majority(&w, FRAME_GRANTED, 6);
+    assert_int_equal(find(&w, LEASE_OPEN_GATE)->deadline, w.now + 7200 * MS);
+    assert_int_equal(find(&w, LEASE_OPEN_GATE)->token, 5);
+    assert_false(lease_is_resizing(w.lease));
+    end(&w);
+}
+
+static void a_shorter_lease_is_requested_after_the_longer_one_has_passed(void **state)
+{
+    struct world w;
+
+    begin(&w, 0);
+    own(&w);
+    step(&w, (struct lease_event){.type = LEASE_RESIZE, .lease_ms = L / 5});
+    for (int round = 0; round < 20; round++) {
+        assert_int_equal(w.head[0].items, 1);
+        answer_majority(&w, FRAME_RENEWED, 5);
+        tick(&w, L / 20 * MS);
+    }
+    assert_int_equal(w.items[0][1].op, FRAME_ACQUIRE);
+    assert_int_equal(w.items[0][1].lease_ms, L / 5);
+
+    /* The servers may still write the shorter lease, although the node has changed its mind. */
+    step(&w, (struct lease_event){.type = LEASE_RESIZE, .lease_ms = L});
+    answer_majority(&w, FRAME_RENEWED, 5);
+    assert_int_equal(find(&w, LEASE_OPEN_GATE)->deadline, w.now + 180 * MS);
+    end(&w);
+}
+
+static void an_abandoned_lock_is_neither_renewed_nor_released(void **state)
+{
+    for (int closes = 0; closes < 2; closes++) {
+        struct world w;
+        uint32_t seq;
+
+        begin(&w, 0);
+        own(&w);
+        step(&w, (struct lease_event){.type = LEASE_ABANDON, .lock = "k", .close_gate = closes});
+        tick(&w, L / 4 * MS);
+        answer_majority(&w, FRAME_RENEWED, 5);
+        assert_int_equal(lease_deadline(w.lease), w.now + L / 8 * MS);
+        seq = w.head[0].seq;
+        tick(&w, L / 8 * MS);
+        assert_int_equal(find(&w, LEASE_CLOSE_GATE) != NULL, closes);
+        tick(&w, L / 2 * MS);
+        assert_int_equal(w.head[0].seq, seq);
+        tick(&w, 275 * MS);
+        assert_non_null(find(&w, LEASE_LOST));
+        assert_int_equal(w.release.op, 0);
+        end(&w);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -804,6 +883,9 @@ int main(void)
         cmocka_unit_test(one_server_under_two_names_has_one_vote),
         cmocka_unit_test(servers_must_have_run_at_the_same_time),
         cmocka_unit_test(a_ping_is_a_heartbeat),
+        cmocka_unit_test(a_longer_lease_counts_once_it_is_granted),
+        cmocka_unit_test(a_shorter_lease_is_requested_after_the_longer_one_has_passed),
+        cmocka_unit_test(an_abandoned_lock_is_neither_renewed_nor_released),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -8,6 +8,7 @@
 record=/var/lib/holdfast/delays
 
 is_healthy() { hf n1 cluster health && hf n2 cluster health && settled n1 5; }
+token() { on "$1" holdfast-guard --status | grep -oE '^router vip: MASTER.*' | grep -oE 'token [0-9]+'; } # NODE
 advises() { hf n1 check | grep -E -- "$1"; } # PATTERN
 pause() { # SECONDS MACHINE...
     local machine
@@ -34,7 +35,6 @@ within 60 "its record has survived" advises 'n2 paused (2|[3-9]) times'
 within 60 "the advice does not affect the verdict" is_healthy
 
 story "a disk that hangs does not delay the guard"
-token() { on "$1" holdfast-guard --status | grep -oE '^router vip: MASTER.*' | grep -oE 'token [0-9]+'; } # NODE
 is_reading_record() { on n1 sh -c 'grep -qE "wait_for_partner|pipe_wait|fifo_open" /proc/$(pidof holdfastd)/task/*/wchan'; }
 before=$(token n1)
 check "n1 owns the VIP" test -n "$before"
@@ -46,4 +46,53 @@ equal "n1 keeps its lock" "$before" "$(token n1)"
 check "holdfastd still answers" is_healthy
 check "the record becomes readable, but is damaged" on n1 sh -c "echo damaged >$record"
 within 20 "a new record replaces it" on n1 sh -c "test -f $record && grep pause $record"
+
+story "the lease changes"
+has_lease() { # MILLISECONDS: in the file, the guard and holdfastd of both nodes
+    local n
+    for n in n1 n2; do
+        on $n grep -x "lease = $1\(ms\)\?" /etc/holdfast/guard.conf && hf $n --json lease | grep -E "\"lease-ms\": ?$1\b" &&
+            hf $n --json lease | grep -E '"changing": ?false' || return 1
+    done
+    [ "$(hf n1 --json status | grep -oE '"lease-ms": ?[0-9]+' | grep -oE '[0-9]+' | sort -u)" = "$1" ]
+}
+daemons() { on n1 pidof holdfast-guard holdfastd && on n2 pidof holdfast-guard holdfastd; }
+all_servers_grant() {
+    local n
+    for n in n1 n2; do
+        [ "$(on $n holdfast-guard --status | grep -cE '^server [^ ]*: answers, heard [0-9]+ ms ago$')" = 3 ] || return 1
+    done
+}
+processes=$(daemons)
+check "a lease out of range is a usage error" exits 2 hf n1 lease 50ms
+check "one that the lock servers would not grant is refused" says 'raise max-hold' hf n1 lease 3s
+for n in n1 n2 arb; do
+    on $n sed -i 's/^max-hold.*/max-hold = 5s/' /etc/holdfast/arbiter.conf
+    kill_hard $n holdfast-arbiterd
+    await_exit $n holdfast-arbite >/dev/null
+    lab start $n holdfast-arbiterd
+    within 30 "the lock server of $n allows 5 s" all_servers_grant
+done
+check "the other node makes it 3 s" hf n2 lease 3s
+within 10 "all nodes use it" has_lease 3000
+refute "the advice about the pauses is gone" advises 'n2 paused'
+pause 1.2 n1
+equal "the owner has kept its lock, even through a pause longer than the old lease" "$before" "$(token n1)"
+check "the owner shortens it again" hf n1 lease 1s
+within 10 "all nodes use it" has_lease 1000
+equal "the VIP has not moved" "$before" "$(token n1)"
+equal "no daemon has restarted" "$processes" "$(daemons)"
+within 30 "the cluster is healthy" is_healthy
+
+story "a change that cannot succeed leaves the lease alone"
+check "guard.conf of n2 cannot be replaced" on n2 mount --bind /etc/holdfast/guard.conf /etc/holdfast/guard.conf
+check "the command names the node" says 'the lease is still 1 s: n2: .*guard.conf' hf n1 lease 2s
+on n2 umount /etc/holdfast/guard.conf
+within 10 "n1 has returned to the old lease" has_lease 1000
+lab stop arb
+within 20 "the arbiter is missed" sh -c '! lab exec n1 holdfast cluster health'
+check "the change is refused without it" says 'not changed: n1: lock server .* is unreachable' hf n1 lease 2s
+check "nothing was changed" has_lease 1000
+lab cont arb
+within 60 "the cluster is healthy again" is_healthy
 finish
