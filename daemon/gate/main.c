@@ -286,8 +286,29 @@ static int monitor(struct launch *launch, int serving)
     return answer(degraded, reason);
 }
 
+/* An agent's start succeeds if the service is already running.  A new binding would then let an instance
+ * whose lease was interrupted back onto the network, and a replica's binding would free a promoted instance
+ * from its lease. */
+static bool would_free_old_instance(const struct launch *launch, enum gate_step step)
+{
+    const struct record *record = &launch->record;
+    struct inspection found;
+
+    if (record->token == 0 || (step != GATE_START && step != GATE_PROMOTE && step != GATE_START_REPLICA))
+        return false;
+    if (step != GATE_START_REPLICA &&
+        programs_current_token(launch->pins, launch->resource, record->token) != 0)
+        return false;
+    found = inspect(record->cgroup);
+    free(found.leak);
+    return found.has_processes;
+}
+
 static int perform(struct launch *launch, enum gate_step step)
 {
+    if (would_free_old_instance(launch, step))
+        return answer(RUNNER_OCF_ERROR,
+                      "an earlier instance is still running in the service gate, and must be stopped first");
     switch (step) {
     case GATE_START:
         record_clear(&launch->record);

@@ -49,6 +49,9 @@ const char *sim_gate_before(struct machine *machine, struct service *service,
 
     if (!binds && step != GATE_START_REPLICA)
         return NULL;
+    if (gate->token != 0 && service->state != SERVICE_STOPPED &&
+        (!binds || !gate_admits(machine, service, gate->token)))
+        return "an earlier instance is still running";
     if (binds && !gate_admits(machine, service, gate_token_of(operation)))
         return "the kernel has no lease for the resource";
     gate->installed = true;

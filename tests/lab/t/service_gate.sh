@@ -80,6 +80,12 @@ on $owner nft delete table inet cut
 lab heal
 within 20 "the node has won the lock again" on $owner sh -c 'holdfast-guard --status | grep "^lock rsc/web: owning"'
 check "the old instance stays silent" is_silent $owner
+token=$(on $owner holdfast-guard --status | sed -n 's|^lock rsc/web: owning.*token \([0-9]*\).*|\1|p')
+for step in start promote start-replica; do
+    equal "holdfast-gate refuses another $step with the new token $token" 1 \
+        "$(on $owner /usr/libexec/holdfast/holdfast-gate $step agent web "$token" /bin/true 2>/dev/null; echo $?)"
+done
+check "the old instance is still silent" is_silent $owner
 on $owner rm /run/responder.hang
 on $owner pkill -CONT -x holdfastd
 await_roles "the service is restarted" is_owner
