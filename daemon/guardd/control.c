@@ -122,12 +122,18 @@ void control_end_round(struct control *control, int64_t now)
     drop_broken(control);
 }
 
+static bool wants_news(const struct peer *peer, const struct guard_frame *frame)
+{
+    return !(peer->hears & GUARD_HEARS_ONLY_VIPS) || frame->type == GUARD_ADDRESS ||
+           frame->type == GUARD_VIP_STATE;
+}
+
 void control_tell(struct control *control, const struct guard_frame *frame)
 {
     if (frame->type == GUARD_VIP_STATE || frame->type == GUARD_FITNESS)
         control->round_due = 0;
     for (struct peer *peer = control->peers; peer != NULL; peer = peer->next)
-        if (peer->greeted && peer->hears >> GUARD_HEARS_VIP_SHIFT == 0)
+        if (peer->greeted && peer->hears >> GUARD_HEARS_VIP_SHIFT == 0 && wants_news(peer, frame))
             say(peer, frame);
     if (!control->reading)
         drop_broken(control);

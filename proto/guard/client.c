@@ -38,7 +38,7 @@ struct guard_client {
     const struct guard_client_hooks *hooks;
     void *context;
     char *socket_path;
-    bool observer;
+    bool observer, only_vips;
     int fd; /* -1: not connected */
     bool synced, ever_synced;
     bool told_stranger;                   /* that somebody else serves the socket */
@@ -679,6 +679,7 @@ static bool try_to_connect(struct guard_client *client)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
                                       .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
+                                                  (client->only_vips ? GUARD_HEARS_ONLY_VIPS : 0) |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
                                                   GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE |
                                                   GUARD_HEARS_LEASE | GUARD_HEARS_DELAYS,
@@ -724,6 +725,7 @@ struct guard_client *guard_client_new(qb_loop_t *loop, const struct guard_client
     client->context = context;
     client->socket_path = hf_strdup(settings->socket == NULL ? GUARD_SOCKET : settings->socket);
     client->observer = settings->observer;
+    client->only_vips = settings->only_vips;
     client->fd = -1;
     client->serial = (uint32_t)(hf_boottime_ns() / 1000000); /* more than an earlier life of this daemon got to */
     client->retry_ms = RETRY_MIN_MS;

@@ -69,6 +69,7 @@ struct guard_client_hooks {
 struct guard_client_settings {
     const char *socket; /* NULL: GUARD_SOCKET */
     bool observer;      /* only reads */
+    bool only_vips;     /* for an observer: only the status of addresses and VIPs is kept up to date */
 };
 
 /* Begins to connect; hooks is a const table that must outlive the client. */

@@ -98,6 +98,8 @@ enum guard_hears {
     GUARD_HEARS_ALONE = 1 << 14,
     GUARD_HEARS_LEASE = 1 << 20,
     GUARD_HEARS_DELAYS = 1 << 21,
+    /* Of the news after SYNCED, only ADDRESS and VIP_STATE.  A guard before version 0.3.0 sends all. */
+    GUARD_HEARS_ONLY_VIPS = 1 << 28,
 };
 
 /* In the bits from this one on, an agent may say the vip_id_hash() of the only VIP that it cares about. */
